@@ -24,9 +24,26 @@ const nodes = [];
 async function start(name, port) {
   run('certs', 'issue', '--node', name);
   mkdirSync(join(cwd, name));
-  writeFileSync(join(cwd, name, 'apps.toml'), '[[apps]]\nkey = "test"\nsecret = "not-a-secret-but-a-test"\nname = "Test"\n', { mode: 0o600 });
-  const settings = [`node=${name}`, `mesh.listen=127.0.0.1:${port}`, 'mesh.seeds=127.0.0.1:27401,127.0.0.1:27402', 'sessions.drain_timeout=0'];
-  const flags = ['--data', name, '--listen', `127.0.0.1:${port}`, '--admin-listen', 'off', ...settings.flatMap((setting) => ['--set', setting])];
+  writeFileSync(
+    join(cwd, name, 'apps.toml'),
+    '[[apps]]\nkey = "test"\nsecret = "not-a-secret-but-a-test"\nname = "Test"\n',
+    { mode: 0o600 },
+  );
+  const settings = [
+    `node=${name}`,
+    `mesh.listen=127.0.0.1:${port}`,
+    'mesh.seeds=127.0.0.1:27401,127.0.0.1:27402',
+    'sessions.drain_timeout=0',
+  ];
+  const flags = [
+    '--data',
+    name,
+    '--listen',
+    `127.0.0.1:${port}`,
+    '--admin-listen',
+    'off',
+    ...settings.flatMap((setting) => ['--set', setting]),
+  ];
   nodes.push(spawn(program, flags, { cwd, stdio: 'ignore' }));
   const url = `http://127.0.0.1:${port}`;
   await until(() => fetch(`${url}/v1/ping`).catch(() => false), 'the node is up', 30_000);
@@ -49,7 +66,13 @@ try {
   const tokens = {};
   const homes = { ann: a, bo: b, 雁: a, dee: b, banned: a, revoked: a };
   for (const userId of Object.keys(homes)) {
-    tokens[userId] = (await api('user/getToken', { userId, name: `Name of ${userId}`, portraitUri: `https://example.com/${userId.length}.png` })).token;
+    tokens[userId] = (
+      await api('user/getToken', {
+        userId,
+        name: `Name of ${userId}`,
+        portraitUri: `https://example.com/${userId.length}.png`,
+      })
+    ).token;
   }
   await api('user/refresh', { userId: 'bo', name: 'Bo 小波' });
   await sleep(1000);
@@ -61,12 +84,22 @@ try {
     return answer;
   };
   let count = 0;
-  const send = (user, target, more) => ask(user, { t: 'send', id: `c${++count}`, kind: 1, target, type: 'RC:TxtMsg', content: { content: `text ${count}` }, ...more });
+  const send = (user, target, more) =>
+    ask(user, {
+      t: 'send',
+      id: `c${++count}`,
+      kind: 1,
+      target,
+      type: 'RC:TxtMsg',
+      content: { content: `text ${count}` },
+      ...more,
+    });
   const act = async (user, t, target, more) => {
     await sleep(500);
     await ask(user, { t, kind: 1, target, ...more });
   };
-  const publish = (kind, fromUserId, toUserId, content) => api(`message/${kind}/publish`, { fromUserId, toUserId, objectName: 'RC:TxtMsg', content });
+  const publish = (kind, fromUserId, toUserId, content) =>
+    api(`message/${kind}/publish`, { fromUserId, toUserId, objectName: 'RC:TxtMsg', content });
 
   // Many messages within a millisecond, read in part.
   await Promise.all(Array.from({ length: 40 }, () => send('ann', 'bo')));

@@ -18,5 +18,7 @@ test(`${values.mib} MiB arrive intact`, async (t) => {
   t.after(() => s3?.stop());
   await s3?.start();
   const { growth, seconds, sent } = await largeUpload(t, Number(values.mib), await s3?.bucket('chat'));
-  t.diagnostic(`${seconds.toFixed(1)} s, ${sent.toFixed(2)} times the size was sent, the memory has grown by ${growth.toFixed(1)} MiB`);
+  t.diagnostic(
+    `${seconds.toFixed(1)} s, ${sent.toFixed(2)} times the size was sent, the memory has grown by ${growth.toFixed(1)} MiB`,
+  );
 });

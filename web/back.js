@@ -44,7 +44,8 @@ export class Back {
     const arrived = this.#arrived;
     this.#arrived = null;
     arrived?.();
-    for (let excess = arrived ? 0 : this.#layers - this.#entries; excess > 0; excess--) (this.#dialogs.at(-1) ?? this.page())?.close();
+    for (let excess = arrived ? 0 : this.#layers - this.#entries; excess > 0; excess--)
+      (this.#dialogs.at(-1) ?? this.page())?.close();
     this.#follow();
   }
 }

@@ -31,8 +31,10 @@ export class Contacts {
     this.store = store;
     this.friends = new Friends(sdk.contacts, store.people);
     this.hosted = new HostedGroups(sdk.hosted, store, names);
-    page.search.friends = async (text, limit) => (sdk.contacts.settings ? (await sdk.contacts.list({ text, limit })).users : []);
-    page.search.byHandle = async (handle) => (page.hasContacts ? [await sdk.contacts.cardByHandle(handle.replace(/^@/, ''))] : []);
+    page.search.friends = async (text, limit) =>
+      sdk.contacts.settings ? (await sdk.contacts.list({ text, limit })).users : [];
+    page.search.byHandle = async (handle) =>
+      page.hasContacts ? [await sdk.contacts.cardByHandle(handle.replace(/^@/, ''))] : [];
     this.#tabs = new Tabs(ui, { contacts: () => this.#showBook(), prepare: () => this.#load().catch(() => {}) });
     this.#bars = new GroupBars(ui, store, ui.isPage ? page.host.keeping.login : ui.preferences, {
       jump: (id) => page.show(id, ui.t('search.gone')),
@@ -82,7 +84,8 @@ export class Contacts {
       const refused = items.filter((item) => item.kind === KIND.private && item.error === 'not_friends');
       const card = refused.length > 0 && (await sdk.contacts.card(refused[0].target).catch(() => null));
       if (!card || !card.friend) continue;
-      for (const { state, local = '' } of refused) if (state === 'failed') store.setSending(key, local, 'failed', 'now_friends');
+      for (const { state, local = '' } of refused)
+        if (state === 'failed') store.setSending(key, local, 'failed', 'now_friends');
     }
   }
 
@@ -112,11 +115,13 @@ export class Contacts {
   }
 
   async #showBook() {
-    await this.ui.attempt(this.#load().then(({ Book }) => {
-      this.#book ??= new Book(this, this.#tabs.pane);
-      this.#tabs.select('contacts');
-      this.#book.shown();
-    }));
+    await this.ui.attempt(
+      this.#load().then(({ Book }) => {
+        this.#book ??= new Book(this, this.#tabs.pane);
+        this.#tabs.select('contacts');
+        this.#book.shown();
+      }),
+    );
   }
 
   /** Renders the address book again, in another language or with other functions. */
@@ -125,13 +130,16 @@ export class Contacts {
   }
 
   #load() {
-    return (this.#views ??= parts.book().then((views) => {
-      views.install(this.ui);
-      return views;
-    }, (e) => {
-      this.#views = undefined;
-      throw e;
-    }));
+    return (this.#views ??= parts.book().then(
+      (views) => {
+        views.install(this.ui);
+        return views;
+      },
+      (e) => {
+        this.#views = undefined;
+        throw e;
+      },
+    ));
   }
 
   /** Loads the dialogs, and opens one. @param {(views: Views) => unknown} open */

@@ -36,7 +36,8 @@ export function messageActions(page) {
     canForward: () => !page.only && ui.has('forward'),
     hasCards: () => page.hasContacts,
     card: (item) => actions.card(item.from, keyOf(item.kind, item.target)),
-    befriend: (item) => page.withContacts((contacts) => contacts.open((views) => views.askFriend(contacts, item.target))),
+    befriend: (item) =>
+      page.withContacts((contacts) => contacts.open((views) => views.askFriend(contacts, item.target))),
     pinning,
     pin: (item) => page.contacts?.pin(item, pinning(item) === 'pin'),
     reactors: (item) => actions.reactors(item),
@@ -48,13 +49,16 @@ export function messageActions(page) {
       page.composer?.insert(text);
       page.composer?.focus();
     },
-    reply: (item) => page.composer?.about({
-      title: t(item.to_users?.length ? 'reply.directed' : 'reply.title', { name: store.people.name(item.from, keyOf(item.kind, item.target)) }),
-      preview: previewOf(item),
-      fields: referenceTo(item),
-      options: audienceOf(item, store.people.me.id),
-      alerts: hasMembers(item) && !item.mine ? [item.from] : [],
-    }),
+    reply: (item) =>
+      page.composer?.about({
+        title: t(item.to_users?.length ? 'reply.directed' : 'reply.title', {
+          name: store.people.name(item.from, keyOf(item.kind, item.target)),
+        }),
+        preview: previewOf(item),
+        fields: referenceTo(item),
+        options: audienceOf(item, store.people.me.id),
+        alerts: hasMembers(item) && !item.mine ? [item.from] : [],
+      }),
     edit(item) {
       const text = textOf(item) ?? '';
       const mentioned = mentionedUsers(item.content);
@@ -66,37 +70,54 @@ export function messageActions(page) {
         text,
         mentions,
         alerts: mentioned.filter((id) => id === describe(item).quote?.from),
-        send: (content) => (content.content === text && String(mentionedUsers(content).sort()) === String([...mentioned].sort())) || client.edit(item, content).catch((e) => {
-          toast(explain(e));
-          // The text is not lost.
-          const c = actions.conversation(keyOf(item.kind, item.target));
-          if (store.open === c.key) page.composer?.insert(content.content);
-          else page.memory.setDraft(c.key, [c.draft, content.content].filter(Boolean).join('\n'));
-        }),
+        send: (content) =>
+          (content.content === text && String(mentionedUsers(content).sort()) === String([...mentioned].sort())) ||
+          client.edit(item, content).catch((e) => {
+            toast(explain(e));
+            // The text is not lost.
+            const c = actions.conversation(keyOf(item.kind, item.target));
+            if (store.open === c.key) page.composer?.insert(content.content);
+            else page.memory.setDraft(c.key, [c.draft, content.content].filter(Boolean).join('\n'));
+          }),
       });
     },
     react(item, emoji) {
-      const isOn = item.reactions?.some((reaction) => sameEmoji(reaction.emoji, emoji) && reaction.users.includes(store.people.me.id));
+      const isOn = item.reactions?.some(
+        (reaction) => sameEmoji(reaction.emoji, emoji) && reaction.users.includes(store.people.me.id),
+      );
       ui.attempt(client.react(item, emoji, !isOn));
     },
     async remove(item) {
       if (await confirm(ui, t('message.delete.confirm'), t('message.delete'))) ui.attempt(client.deleteForMe(item));
     },
-    forward: (item) => actions.withDialogs(({ forwardTo }) => forwardTo(ui, actions.receivers, previewOf(item), (keys) => {
-      const { type, content } = forwarded(item, store.people.me.id);
-      for (const key of keys) chat.send(type, content, actions.conversation(key).key);
-      toast(t('forward.done'));
-    })),
+    forward: (item) =>
+      actions.withDialogs(({ forwardTo }) =>
+        forwardTo(ui, actions.receivers, previewOf(item), (keys) => {
+          const { type, content } = forwarded(item, store.people.me.id);
+          for (const key of keys) chat.send(type, content, actions.conversation(key).key);
+          toast(t('forward.done'));
+        }),
+      ),
     jump: (id) => page.show(id, t('quote.gone')),
     view(item) {
       const shown = store.thread(keyOf(item.kind, item.target)).items.flatMap((one) => {
         const what = describe(one);
-        const isShown = (what.as === 'image' && (what.url || pictureSource(what.data))) || (what.as === 'video' && what.url);
+        const isShown =
+          (what.as === 'image' && (what.url || pictureSource(what.data))) || (what.as === 'video' && what.url);
         return isShown ? [{ what, isChosen: one.id ? one.id === item.id : one === item }] : [];
       });
       const index = shown.findIndex((one) => one.isChosen);
       player(ui).stop();
-      if (index >= 0) page.whenLoaded(parts.pictures(), ({ Viewer }) => new Viewer(ui, shown.map((one) => one.what), index));
+      if (index >= 0)
+        page.whenLoaded(
+          parts.pictures(),
+          ({ Viewer }) =>
+            new Viewer(
+              ui,
+              shown.map((one) => one.what),
+              index,
+            ),
+        );
     },
   };
 }

@@ -30,7 +30,8 @@ async function install() {
 }
 
 async function removeOldCaches() {
-  for (const name of await caches.keys()) if (name.startsWith(CACHE_PREFIX) && name !== CACHE) await caches.delete(name);
+  for (const name of await caches.keys())
+    if (name.startsWith(CACHE_PREFIX) && name !== CACHE) await caches.delete(name);
 }
 
 /** @param {Request | string} request */
@@ -39,16 +40,26 @@ const stored = (request) => caches.match(request, { cacheName: CACHE, ignoreVary
 /** A proxy responds with 502 to 504 while the node is down. @param {Request} request */
 async function page(request) {
   const network = fetch(request);
-  const answer = await Promise.race([network.catch(() => null), new Promise((resolve) => setTimeout(resolve, PATIENCE))]);
-  return answer && answer.status < 500 ? answer : (await stored(PAGE)) ?? network;
+  const answer = await Promise.race([
+    network.catch(() => null),
+    new Promise((resolve) => setTimeout(resolve, PATIENCE)),
+  ]);
+  return answer && answer.status < 500 ? answer : ((await stored(PAGE)) ?? network);
 }
 
 // Notifications also work if there is no space for the files.
-worker.addEventListener('install', (/** @type {any} */ event) => event.waitUntil(install().catch(() => {}).then(() => worker.skipWaiting())));
+worker.addEventListener('install', (/** @type {any} */ event) =>
+  event.waitUntil(
+    install()
+      .catch(() => {})
+      .then(() => worker.skipWaiting()),
+  ),
+);
 worker.addEventListener('activate', (/** @type {any} */ event) => event.waitUntil(removeOldCaches().catch(() => {})));
 worker.addEventListener('fetch', (/** @type {any} */ event) => {
   const { request } = event;
   const path = request.url.split(/[?#]/)[0];
   if (request.mode === 'navigate' && (path === PAGE || path === `${PAGE}index.html`)) event.respondWith(page(request));
-  else if (path.startsWith(PAGE + ASSETS)) event.respondWith(stored(request).then((response) => response ?? fetch(request)));
+  else if (path.startsWith(PAGE + ASSETS))
+    event.respondWith(stored(request).then((response) => response ?? fetch(request)));
 });

@@ -11,7 +11,11 @@ import { parseArgs } from 'node:util';
 import { callMany, openSession, percentile, report, sendFrame, startNode } from './support/api-load.js';
 
 const { values } = parseArgs({
-  options: { users: { type: 'string', default: '50000' }, rounds: { type: 'string', default: '3' }, crash: { type: 'boolean', default: false } },
+  options: {
+    users: { type: 'string', default: '50000' },
+    rounds: { type: 'string', default: '3' },
+    crash: { type: 'boolean', default: false },
+  },
 });
 const users = Number(values.users);
 const user = (/** @type {number} */ number) => `u${`${number}`.padStart(8, '0')}`;
@@ -24,13 +28,20 @@ function broadcast(text) {
 }
 
 /** @param {{onFrame: (frame: any) => void}} session @param {string} text @returns {Promise<void>} */
-const arrival = (session, text) => new Promise((resolve) => {
-  session.onFrame = (frame) => frame.m?.content.content?.trim() === text && resolve();
-});
+const arrival = (session, text) =>
+  new Promise((resolve) => {
+    session.onFrame = (frame) => frame.m?.content.content?.trim() === text && resolve();
+  });
 
 try {
-  await callMany(node, 'a', 'user/getToken', (number) => (number < users ? `userId=${user(number)}&name=x` : undefined));
-  const [ann, bo, last] = [await openSession(node, 'b', 'ann'), await openSession(node, 'b', 'bo'), await openSession(node, 'a', user(users - 1))];
+  await callMany(node, 'a', 'user/getToken', (number) =>
+    number < users ? `userId=${user(number)}&name=x` : undefined,
+  );
+  const [ann, bo, last] = [
+    await openSession(node, 'b', 'ann'),
+    await openSession(node, 'b', 'bo'),
+    await openSession(node, 'a', user(users - 1)),
+  ];
 
   /** Chats until `end`. @param {Promise<unknown>} end @returns {Promise<number[]>} the latencies in ms */
   const chat = async (end) => {
@@ -56,10 +67,20 @@ try {
     rounds.push({ quiet, during, rate: (users * 1000) / (performance.now() - start) });
   }
   console.log(`${users} users\nminimum / median / maximum`);
-  report('messages of the broadcast per second', rounds.map(({ rate }) => rate), 0);
+  report(
+    'messages of the broadcast per second',
+    rounds.map(({ rate }) => rate),
+    0,
+  );
   for (const [name, share] of Object.entries({ p50: 0.5, p99: 0.99 })) {
-    report(`${name} of chat during it, ms`, rounds.map(({ during }) => percentile(during, share)));
-    report(`${name} relative to chat without it`, rounds.map(({ quiet, during }) => percentile(during, share) / percentile(quiet, share)));
+    report(
+      `${name} of chat during it, ms`,
+      rounds.map(({ during }) => percentile(during, share)),
+    );
+    report(
+      `${name} relative to chat without it`,
+      rounds.map(({ quiet, during }) => percentile(during, share) / percentile(quiet, share)),
+    );
   }
 
   if (values.crash) {

@@ -18,7 +18,13 @@ import { createGzip } from 'node:zlib';
 import { BINARY, KEY, Nodes } from '../../tests/services/support/webhooks.js';
 import { options, report } from './support/webhooks.js';
 
-const { users, messages, requests, rounds, seconds } = options({ users: 1_000_000, messages: 10_000_000, requests: 100, rounds: 3, seconds: 30 });
+const { users, messages, requests, rounds, seconds } = options({
+  users: 1_000_000,
+  messages: 10_000_000,
+  requests: 100,
+  rounds: 3,
+  seconds: 30,
+});
 const GROUPS = Math.ceil(users / 50);
 const PERIOD = 180 * 86_400_000;
 const BEGIN = Date.now() - PERIOD;
@@ -33,17 +39,30 @@ const any = (below) => Math.floor(Math.random() * below);
 /** @param {number} n */
 function message(n) {
   const from = (n * 7919) % users;
-  const to = [{ targetType: 3, targetId: 'large' }, { targetType: 3, targetId: `group${from % GROUPS}` }][n % 10];
+  const to = [
+    { targetType: 3, targetId: 'large' },
+    { targetType: 3, targetId: `group${from % GROUPS}` },
+  ][n % 10];
   const content = { content: `message ${n} `.padEnd(100, 'and so on ') };
   const timestamp = BEGIN + Math.floor((n / messages) * PERIOD);
   const target = to ?? { targetType: 1, targetId: user(from + (n % 7) + 1) };
-  return { appId: KEY, fromUserId: user(from), ...target, classname: 'RC:TxtMsg', content, timestamp, msgUID: `ID-${n}` };
+  return {
+    appId: KEY,
+    fromUserId: user(from),
+    ...target,
+    classname: 'RC:TxtMsg',
+    content,
+    timestamp,
+    msgUID: `ID-${n}`,
+  };
 }
 
 /** @param {number} count @param {(n: number) => object} row */
 function* lines(count, row) {
   for (let first = 0; first < count; first += 1000) {
-    yield Array.from({ length: Math.min(1000, count - first) }, (_, at) => `${JSON.stringify(row(first + at))}\n`).join('');
+    yield Array.from({ length: Math.min(1000, count - first) }, (_, at) => `${JSON.stringify(row(first + at))}\n`).join(
+      '',
+    );
   }
 }
 
@@ -51,8 +70,17 @@ function* lines(count, row) {
 async function migrate(node, kind, count, row) {
   const path = join(node.data, '..', kind);
   // Only logs of messages can be compressed.
-  await pipeline(lines(count, row), kind === 'messages' ? createGzip({ level: 1 }) : new PassThrough(), createWriteStream(path));
-  const [code] = await once(spawn(BINARY, ['--data', node.data, 'migrate', kind, '--app', KEY, path], { stdio: ['ignore', 'ignore', 'inherit'] }), 'exit');
+  await pipeline(
+    lines(count, row),
+    kind === 'messages' ? createGzip({ level: 1 }) : new PassThrough(),
+    createWriteStream(path),
+  );
+  const [code] = await once(
+    spawn(BINARY, ['--data', node.data, 'migrate', kind, '--app', KEY, path], {
+      stdio: ['ignore', 'ignore', 'inherit'],
+    }),
+    'exit',
+  );
   if (code !== 0) throw new Error(`the import of ${kind} has ended with ${code}`);
   rmSync(path);
 }
@@ -62,7 +90,11 @@ async function signIn(node) {
   let token = '';
   const call = async (/** @type {string} */ name, body = {}) => {
     const headers = { 'hongyan-console-token': token };
-    const response = await fetch(`${node.admin}/console/api/${name}`, { method: 'POST', headers, body: JSON.stringify({ app: KEY, ...body }) });
+    const response = await fetch(`${node.admin}/console/api/${name}`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify({ app: KEY, ...body }),
+    });
     const answer = await response.json();
     if (!response.ok) throw new Error(`${name}: ${answer.message}`);
     return answer;
@@ -75,7 +107,13 @@ async function signIn(node) {
 /** The requests of each view. @param {Awaited<ReturnType<typeof signIn>>} call @returns {Record<string, () => Promise<unknown>>} */
 function views(call) {
   const sent = () => message(any(messages));
-  const find = (of = sent()) => call('messages.find', { from: of.fromUserId, to: of.targetId, since: of.timestamp - 1_800_000, until: of.timestamp + 1_800_000 });
+  const find = (of = sent()) =>
+    call('messages.find', {
+      from: of.fromUserId,
+      to: of.targetId,
+      since: of.timestamp - 1_800_000,
+      until: of.timestamp + 1_800_000,
+    });
   return {
     start: () => call('session'),
     overview: () => Promise.all([call('overview'), call('history', { hours: 24 })]),
@@ -100,9 +138,17 @@ function views(call) {
 /** The share of a core that a process uses during `work`, in percent. @param {number | undefined} pid @param {() => Promise<unknown>} work */
 async function cpu(pid, work) {
   // `schedstat` counts nanoseconds, but not those of threads that have ended. `stat` has those, in hundredths of a second.
-  const read = (/** @type {string} */ thread) => [thread, Number(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ')[0]) / 1e6];
+  const read = (/** @type {string} */ thread) => [
+    thread,
+    Number(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ')[0]) / 1e6,
+  ];
   const threads = () => new Map(/** @type {[string, number][]} */ (readdirSync(`/proc/${pid}/task`).map(read)));
-  const ticks = () => readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ').slice(11, 13).reduce((sum, n) => sum + Number(n) * 10, 0);
+  const ticks = () =>
+    readFileSync(`/proc/${pid}/stat`, 'utf8')
+      .split(') ')[1]
+      .split(' ')
+      .slice(11, 13)
+      .reduce((sum, n) => sum + Number(n) * 10, 0);
   const [before, ticked, began] = [threads(), ticks(), performance.now()];
   await work();
   const exact = [...threads()].reduce((sum, [thread, ms]) => sum + ms - (before.get(thread) ?? 0), 0);
@@ -112,7 +158,9 @@ async function cpu(pid, work) {
 /** Compares idle nodes without data: this program, and `base`. @param {string} base @param {string} directory */
 async function compareIdle(base, directory) {
   const start = (/** @type {string} */ program, /** @type {string} */ name) =>
-    spawn(program, ['--data', join(directory, name), '--listen', '127.0.0.1:0', '--admin-listen', '127.0.0.1:0'], { stdio: 'ignore' });
+    spawn(program, ['--data', join(directory, name), '--listen', '127.0.0.1:0', '--admin-listen', '127.0.0.1:0'], {
+      stdio: 'ignore',
+    });
   const nodes = [start(BINARY, 'new'), start(base, 'base')];
   try {
     await sleep(15_000);
@@ -132,7 +180,9 @@ try {
   const [node] = await group.start(1, {});
   await migrate(node, 'users', users, (n) => ({ userId: user(n), name: `Name ${n}` }));
   const member = (/** @type {number} */ n) =>
-    (n < users ? { groupId: `group${n % GROUPS}`, groupName: `Group ${n % GROUPS}`, userId: user(n) } : { groupId: 'large', groupName: 'Large', userId: user(n * 10) });
+    n < users
+      ? { groupId: `group${n % GROUPS}`, groupName: `Group ${n % GROUPS}`, userId: user(n) }
+      : { groupId: 'large', groupName: 'Large', userId: user(n * 10) };
   await migrate(node, 'groups', users + Math.floor(users / 10) - 1, member);
   await migrate(node, 'messages', messages, message);
   // The search index and the merges of the store continue after an import.

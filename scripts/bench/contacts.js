@@ -26,7 +26,8 @@ const PAIRS = 20;
 
 /** @param {number} n */
 function nameOf(n) {
-  const pick = (/** @type {string} */ characters, /** @type {number} */ step) => characters[Math.floor(n / step) % characters.length];
+  const pick = (/** @type {string} */ characters, /** @type {number} */ step) =>
+    characters[Math.floor(n / step) % characters.length];
   return n % 20 === 0 ? `User ${n}` : pick(SURNAMES, 1) + pick(GIVEN, 7) + pick(GIVEN, 331);
 }
 
@@ -87,30 +88,44 @@ async function measureLists(node) {
     assert.deepEqual([response.total, response.users.length], [total, Math.min(total, 100)]);
   };
   console.log(`${friends} friends (aim: 100 ms)`);
-  await coldAndWarm(node, 'connect and first page', () => timed(() => inSession(node, token, (device) => page(device, 'contacts', friends))));
+  await coldAndWarm(node, 'connect and first page', () =>
+    timed(() => inSession(node, token, (device) => page(device, 'contacts', friends))),
+  );
 
   console.log(`directory of ${users} users`);
-  await coldAndWarm(node, 'first page', () => inSession(node, token, (device) => timed(() => page(device, 'directory', users))));
+  await coldAndWarm(node, 'first page', () =>
+    inSession(node, token, (device) => timed(() => page(device, 'directory', users))),
+  );
   await inSession(node, token, async (device) => {
     const times = [];
     for (let response = await device.ok({ t: 'directory' }); response.more;) {
       times.push(await timed(async () => (response = await device.ok({ t: 'directory', after: response.next }))));
     }
     if (times.length > 0) report(`each of ${times.length} later pages, ms`, times, 1);
-    for (const text of ['zw', 'nobody']) report(`first page of a search for "${text}", ms`, await repeated(() => timed(() => device.ok({ t: 'directory', text }))), 1);
+    for (const text of ['zw', 'nobody'])
+      report(
+        `first page of a search for "${text}", ms`,
+        await repeated(() => timed(() => device.ok({ t: 'directory', text }))),
+        1,
+      );
   });
 }
 
 async function measureProfile(node) {
   console.log('log items of one change of a profile (aim: 1)');
-  for (const [user, count] of [['lonely', 0], ['popular', friends]]) {
-    const items = await inSession(node, await node.token(user), (device) => repeated(async () => {
-      await settle(node);
-      const before = (await node.status()).items;
-      await device.ok({ t: 'card_set', set: { location: `${Date.now()}` } });
-      await settle(node);
-      return (await node.status()).items - before;
-    }));
+  for (const [user, count] of [
+    ['lonely', 0],
+    ['popular', friends],
+  ]) {
+    const items = await inSession(node, await node.token(user), (device) =>
+      repeated(async () => {
+        await settle(node);
+        const before = (await node.status()).items;
+        await device.ok({ t: 'card_set', set: { location: `${Date.now()}` } });
+        await settle(node);
+        return (await node.status()).items - before;
+      }),
+    );
     report(`with ${count} friends`, items, 0);
   }
 }
@@ -118,7 +133,9 @@ async function measureProfile(node) {
 /** Starts a node with pairs of connected users. `send` returns its CPU time per message in microseconds. */
 async function startChat(node, contacts) {
   node.environment.HONGYAN_CONFIG = join(node.directory, 'hongyan.toml');
-  writeFileSync(node.environment.HONGYAN_CONFIG, `[[apps]]\nkey = "${KEY}"\nsecret = "${SECRET}"\n${contacts}\n`, { mode: 0o600 });
+  writeFileSync(node.environment.HONGYAN_CONFIG, `[[apps]]\nkey = "${KEY}"\nsecret = "${SECRET}"\n${contacts}\n`, {
+    mode: 0o600,
+  });
   await node.start();
   const pairs = [];
   for (let n = 0; n < PAIRS; n++) {
@@ -131,12 +148,15 @@ async function startChat(node, contacts) {
   return async () => {
     const each = Math.ceil(messages / PAIRS);
     const before = cpuTime(node.process.pid);
-    await Promise.all(pairs.map(async ({ sender, reader, target }) => {
-      let last;
-      for (let n = 0; n < each; n++) last = await sender.ok(say(to(target), `message ${n} `.padEnd(100, 'and so on ')));
-      await eventually(() => reader.frames.some(({ m }) => m?.id === last.id));
-      for (const { frames } of [sender, reader]) frames.length = 0;
-    }));
+    await Promise.all(
+      pairs.map(async ({ sender, reader, target }) => {
+        let last;
+        for (let n = 0; n < each; n++)
+          last = await sender.ok(say(to(target), `message ${n} `.padEnd(100, 'and so on ')));
+        await eventually(() => reader.frames.some(({ m }) => m?.id === last.id));
+        for (const { frames } of [sender, reader]) frames.length = 0;
+      }),
+    );
     // The search index follows the messages.
     await settle(node);
     return (1000 * (cpuTime(node.process.pid) - before)) / (each * PAIRS);
@@ -152,7 +172,12 @@ async function measureMessages() {
   ];
   const limits = ['SENDS', 'FRAMES', 'BYTES'].map((name) => [`HONGYAN_LIMITS_${name}_PER_SECOND`, '0']);
   // The sessions send no pings while the other nodes have their turns.
-  const environment = { HONGYAN_APPS: undefined, HONGYAN_GROUPS_SAMPLE: 'false', HONGYAN_SESSIONS_IDLE_TIMEOUT: '600', ...Object.fromEntries(limits) };
+  const environment = {
+    HONGYAN_APPS: undefined,
+    HONGYAN_GROUPS_SAMPLE: 'false',
+    HONGYAN_SESSIONS_IDLE_TIMEOUT: '600',
+    ...Object.fromEntries(limits),
+  };
   const turns = [];
   try {
     for (const [label, program, contacts] of variants) {
@@ -167,7 +192,12 @@ async function measureMessages() {
     console.log(`CPU time of a private message, in turns of ${messages}`);
     for (const { label, results } of turns) report(`${label}, µs`, results, 1);
     const [first, ...others] = turns;
-    for (const { label, results } of others) report(`${label}, ratio to ${first.label}`, results.map((time, round) => time / first.results[round]), 3);
+    for (const { label, results } of others)
+      report(
+        `${label}, ratio to ${first.label}`,
+        results.map((time, round) => time / first.results[round]),
+        3,
+      );
   } finally {
     await Promise.all(turns.map(({ node }) => node.remove()));
   }
@@ -180,9 +210,27 @@ try {
   assert.ok(users >= friends + 2, '--users has to exceed --friends by 2');
   const [node] = await group.start(1, {});
   for (const user of ['popular', 'lonely']) await node.token(user);
-  await migrate(node, 'users', file(node, Array.from({ length: users - 2 }, (_, n) => ({ userId: `user${n}`, name: nameOf(n) }))));
-  const friend = (/** @type {number} */ n) => ({ userId: 'popular', targetId: `user${Math.floor((n * (users - 2)) / friends)}`, remarkName: n % 5 === 0 ? nameOf(n + 1) : '' });
-  await migrate(node, 'friends', file(node, Array.from({ length: friends }, (_, n) => friend(n))));
+  await migrate(
+    node,
+    'users',
+    file(
+      node,
+      Array.from({ length: users - 2 }, (_, n) => ({ userId: `user${n}`, name: nameOf(n) })),
+    ),
+  );
+  const friend = (/** @type {number} */ n) => ({
+    userId: 'popular',
+    targetId: `user${Math.floor((n * (users - 2)) / friends)}`,
+    remarkName: n % 5 === 0 ? nameOf(n + 1) : '',
+  });
+  await migrate(
+    node,
+    'friends',
+    file(
+      node,
+      Array.from({ length: friends }, (_, n) => friend(n)),
+    ),
+  );
   await measureLists(node);
   await measureProfile(node);
 } finally {

@@ -15,7 +15,11 @@ import { MIB, apiUpload, eventually, onDisk, startNode } from '../../tests/servi
 import { freePort } from '../../sdk/js/test/support/cluster.js';
 import { spread, withCleanup } from './support/files.js';
 
-const options = { mib: { type: 'string', default: '256' }, rounds: { type: 'string', default: '5' }, clients: { type: 'string', default: '1,8' } };
+const options = {
+  mib: { type: 'string', default: '256' },
+  rounds: { type: 'string', default: '5' },
+  clients: { type: 'string', default: '1,8' },
+};
 const { values } = parseArgs({ options });
 const mib = Number(values.mib);
 
@@ -31,20 +35,34 @@ await withCleanup(async (t) => {
   const node = await startNode(t);
   const { url } = await apiUpload(node, {}, new Blob(Array(mib).fill(new Blob([randomBytes(MIB)]))));
   const port = await freePort();
-  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((kind) => `${kind}_temp_path ${node.directory}/${kind};`).join(' ');
-  writeFileSync(join(node.directory, 'nginx.conf'), `daemon off; user ${userInfo().username}; worker_processes auto; pid nginx.pid; events {}
-    http { access_log off; sendfile on; tcp_nopush on; ${temporary} server { listen 127.0.0.1:${port}; location = /file { alias ${onDisk(node)[0]}; } } }`);
+  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
+    .map((kind) => `${kind}_temp_path ${node.directory}/${kind};`)
+    .join(' ');
+  writeFileSync(
+    join(node.directory, 'nginx.conf'),
+    `daemon off; user ${userInfo().username}; worker_processes auto; pid nginx.pid; events {}
+    http { access_log off; sendfile on; tcp_nopush on; ${temporary} server { listen 127.0.0.1:${port}; location = /file { alias ${onDisk(node)[0]}; } } }`,
+  );
   const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin` };
   const nginx = spawn('nginx', ['-e', 'stderr', '-p', node.directory, '-c', 'nginx.conf'], { stdio: 'inherit', env });
   t.after(() => nginx.kill() && once(nginx, 'exit'));
   const reference = `http://127.0.0.1:${port}/file`;
-  await eventually(() => fetch(reference, { method: 'HEAD' }).then(({ ok }) => ok, () => false), 'nginx is up');
+  await eventually(
+    () =>
+      fetch(reference, { method: 'HEAD' }).then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    'nginx is up',
+  );
   for (const clients of values.clients.split(',').map(Number)) {
     const [own, others] = [[], []];
     for (let round = 0; round < Number(values.rounds); round += 1) {
       others.push(await rate([reference], clients));
       own.push(await rate([url], clients));
     }
-    console.log(`${clients} at once: Hongyan ${spread(own, 0)} MiB/s, nginx ${spread(others, 0)} MiB/s, ratio ${spread(own.map((one, i) => one / others[i]))}`);
+    console.log(
+      `${clients} at once: Hongyan ${spread(own, 0)} MiB/s, nginx ${spread(others, 0)} MiB/s, ratio ${spread(own.map((one, i) => one / others[i]))}`,
+    );
   }
 });

@@ -17,7 +17,11 @@ import { MIB, request, run, startNode } from '../../tests/services/support/files
 import { spread, withCleanup } from './support/files.js';
 
 const defaults = { uploads: '200', mbit: '1000', seconds: '4', rounds: '3' };
-const { values } = parseArgs({ options: Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, { type: 'string', default: value }])) });
+const { values } = parseArgs({
+  options: Object.fromEntries(
+    Object.entries(defaults).map(([name, value]) => [name, { type: 'string', default: value }]),
+  ),
+});
 const [uploads, mbit, seconds, rounds] = Object.keys(defaults).map((name) => Number(values[name]));
 const CHUNK = randomBytes(64 << 10);
 const FILE = 4 * MIB;
@@ -34,7 +38,9 @@ async function upload(node, token, load) {
     assert.ok(id, msg);
     for (const { url, size } of parts) {
       const put = httpRequest(node.url + url, { method: 'PUT', agent, headers: { 'content-length': size } });
-      const status = new Promise((resolve) => put.on('response', (response) => resolve(response.resume().statusCode)).on('error', resolve));
+      const status = new Promise((resolve) =>
+        put.on('response', (response) => resolve(response.resume().statusCode)).on('error', resolve),
+      );
       for (let sent = 0; sent < size; sent += CHUNK.length) {
         if (interval > 0) await sleep(Math.max(0, (due += interval) - performance.now()));
         if (!load.isOn) return void put.destroy();
@@ -50,14 +56,33 @@ async function upload(node, token, load) {
 
 /** @returns {Promise<number>} the p99 of the time until a message is delivered, ms */
 async function chat(node) {
-  const { code, text } = await run(['bench', '--url', node.url, '--pairs', '20', '--every', '20', '--warmup', '1', '--seconds', `${seconds}`, '--no-echo', '--json']);
+  const { code, text } = await run([
+    'bench',
+    '--url',
+    node.url,
+    '--pairs',
+    '20',
+    '--every',
+    '20',
+    '--warmup',
+    '1',
+    '--seconds',
+    `${seconds}`,
+    '--no-echo',
+    '--json',
+  ]);
   assert.equal(code, 0, text);
   return JSON.parse(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1)).end_to_end_us.p99 / 1000;
 }
 
 await withCleanup(async (t) => {
   const node = await startNode(t);
-  const tokens = await Promise.all(Array.from({ length: uploads }, async (_, i) => (await node.api('user/getToken', { userId: `u${i}`, name: 'u' })).token));
+  const tokens = await Promise.all(
+    Array.from(
+      { length: uploads },
+      async (_, i) => (await node.api('user/getToken', { userId: `u${i}`, name: 'u' })).token,
+    ),
+  );
   const [quiet, busy, rates] = [[], [], []];
   for (let round = 0; round < rounds; round += 1) {
     quiet.push(await chat(node));

@@ -15,7 +15,16 @@ import { createGzip } from 'node:zlib';
 import { BINARY, KEY, Nodes, postgres } from '../../tests/services/support/webhooks.js';
 import { options, report } from './support/webhooks.js';
 
-const settings = options({ messages: 10_000_000, rounds: 5, nodes: 1, postgres: 0, limit: 0, pairs: 50, every: 50, seconds: 10 });
+const settings = options({
+  messages: 10_000_000,
+  rounds: 5,
+  nodes: 1,
+  postgres: 0,
+  limit: 0,
+  pairs: 50,
+  every: 50,
+  seconds: 10,
+});
 const { messages, rounds, pairs, every, seconds } = settings;
 const USERS = 100_000;
 const PERIOD = 180 * 86_400_000;
@@ -27,7 +36,10 @@ function* lines(first, count) {
     yield Array.from({ length: Math.min(1000, first + count - page) }, (_, at) => {
       const n = page + at;
       const from = (n * 7919) % USERS;
-      const target = n % 5 ? { targetType: 1, targetId: `user${(from + (n % 7) + 1) % USERS}` } : { targetType: 3, targetId: `group${from % 1000}` };
+      const target =
+        n % 5
+          ? { targetType: 1, targetId: `user${(from + (n % 7) + 1) % USERS}` }
+          : { targetType: 3, targetId: `group${from % 1000}` };
       const content = { content: `message ${n} about order ${from} `.padEnd(100, 'and so on ') };
       const timestamp = BEGIN + Math.floor((n / messages) * PERIOD);
       return `${JSON.stringify({ appId: KEY, fromUserId: `user${from}`, ...target, classname: 'RC:TxtMsg', content, timestamp, msgUID: `ID-${n}` })}\n`;
@@ -48,9 +60,13 @@ const group = new Nodes();
 /** @type {(() => Promise<void>)[]} */
 const cleanups = [];
 try {
-  const store = settings.postgres ? { 'store.url': await postgres({ after: (cleanup) => cleanups.push(cleanup) }) } : {};
+  const store = settings.postgres
+    ? { 'store.url': await postgres({ after: (cleanup) => cleanups.push(cleanup) }) }
+    : {};
   const [node] = await group.start(settings.nodes, {}, store);
-  const load = Object.entries({ url: node.url, app: KEY, pairs, every, seconds, warmup: 1 }).flatMap(([name, value]) => [`--${name}`, `${value}`]);
+  const load = Object.entries({ url: node.url, app: KEY, pairs, every, seconds, warmup: 1 }).flatMap(
+    ([name, value]) => [`--${name}`, `${value}`],
+  );
   const chat = async () => {
     const { code, text } = await node.command('bench', ...load, '--no-echo', '--json');
     if (code !== 0) throw new Error(text);
@@ -64,9 +80,14 @@ try {
   for (let round = 0; round < rounds; round++) {
     await pipeline(lines(round * part, part), createGzip({ level: 1 }), createWriteStream(path));
     const began = performance.now();
-    const command = spawn(BINARY, ['--data', node.data, 'migrate', 'messages', '--app', KEY, ...limit, path], { stdio: 'ignore' });
+    const command = spawn(BINARY, ['--data', node.data, 'migrate', 'messages', '--app', KEY, ...limit, path], {
+      stdio: 'ignore',
+    });
     const peaks = [0, 0];
-    const timer = setInterval(() => [command, node.process].forEach(({ pid }, at) => (peaks[at] = Math.max(peaks[at], memory(pid)))), 200);
+    const timer = setInterval(
+      () => [command, node.process].forEach(({ pid }, at) => (peaks[at] = Math.max(peaks[at], memory(pid)))),
+      200,
+    );
     const ended = once(command, 'exit').then(([code]) => ({ code, elapsed: performance.now() - began }));
     while (command.exitCode === null) {
       const p99 = await chat();
@@ -76,7 +97,9 @@ try {
     clearInterval(timer);
     if (code !== 0) throw new Error(`the import has ended with ${code}`);
     rates.push(part / (elapsed / 1000));
-    console.log(`${(round + 1) * part} messages: ${rates[round].toFixed(0)} per second; the command uses ${peaks[0].toFixed(0)} MiB, the node ${peaks[1].toFixed(0)} MiB`);
+    console.log(
+      `${(round + 1) * part} messages: ${rates[round].toFixed(0)} per second; the command uses ${peaks[0].toFixed(0)} MiB, the node ${peaks[1].toFixed(0)} MiB`,
+    );
   }
   console.log('minimum / median / maximum');
   report('imported messages per second', rates, 0);

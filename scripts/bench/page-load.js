@@ -43,8 +43,14 @@ function delay(browser, port) {
     lineFree = Math.max(lineFree, performance.now()) + data.length / BYTES_PER_MS;
     down(lineFree + ROUND_TRIP / 2, () => browser.write(data));
   });
-  browser.setNoDelay().on('error', () => {}).on('close', () => node.destroy());
-  node.setNoDelay().on('error', () => {}).on('close', () => down(0, () => browser.end()));
+  browser
+    .setNoDelay()
+    .on('error', () => {})
+    .on('close', () => node.destroy());
+  node
+    .setNoDelay()
+    .on('error', () => {})
+    .on('close', () => down(0, () => browser.end()));
 }
 
 /** Runs in the page: notes when an element first appears, also in the chat element. @param {string} selector */
@@ -79,14 +85,28 @@ const server = await Server.start();
 const proxy = createServer((socket) => delay(socket, server.port));
 const url = await listen(proxy);
 const token = await server.token('ann');
-for (let n = 0; n < 20; n++) await server.api('message/private/publish', { fromUserId: `user${n}`, toUserId: 'ann', objectName: 'RC:TxtMsg', content: '{"content":"Shall we meet at eight?"}' });
+for (let n = 0; n < 20; n++)
+  await server.api('message/private/publish', {
+    fromUserId: `user${n}`,
+    toUserId: 'ann',
+    objectName: 'RC:TxtMsg',
+    content: '{"content":"Shall we meet at eight?"}',
+  });
 const site = createSite((request, response) => {
   const attributes = decodeURIComponent(request.url?.slice(2) ?? '');
-  response.writeHead(200, { 'content-type': 'text/html' })
-    .end(`<!doctype html><script type="module" src="${url}sdk/chat.js"></script><hongyan-chat token="${token}" ${attributes}></hongyan-chat>`);
+  response
+    .writeHead(200, { 'content-type': 'text/html' })
+    .end(
+      `<!doctype html><script type="module" src="${url}sdk/chat.js"></script><hongyan-chat token="${token}" ${attributes}></hongyan-chat>`,
+    );
 });
 const siteUrl = await listen(site);
-const loggedIn = { cookies: [], origins: [{ origin: new URL(url).origin, localStorage: [{ name: 'hongyan.login', value: JSON.stringify({ token }) }] }] };
+const loggedIn = {
+  cookies: [],
+  origins: [
+    { origin: new URL(url).origin, localStorage: [{ name: 'hongyan.login', value: JSON.stringify({ token }) }] },
+  ],
+};
 const CASES = [
   { name: 'page, login form', address: url, selector: '#login:not(.busy) form' },
   { name: 'page, chats', address: url, selector: '.chat-item', storageState: loggedIn },
@@ -101,7 +121,8 @@ try {
   for (let run = 0; run < RUNS; run++) {
     for (const { name, address, selector, storageState } of CASES) {
       const context = await browser.newContext({ storageState });
-      for (const visit of ['first visit', 'cached']) (results[`${name}: ${visit}`] ??= []).push(await load(context, address, selector));
+      for (const visit of ['first visit', 'cached'])
+        (results[`${name}: ${visit}`] ??= []).push(await load(context, address, selector));
       await context.close();
     }
   }
@@ -119,6 +140,15 @@ function spread(values) {
 }
 
 console.log(`minimum / median / maximum of ${RUNS} runs, until that is visible`);
-console.table(Object.fromEntries(Object.entries(results).map(([name, runs]) => [name, {
-  ms: spread(runs.map((one) => one.ms)), requests: spread(runs.map((one) => one.requests)), kB: spread(runs.map((one) => one.bytes / 1000)),
-}])));
+console.table(
+  Object.fromEntries(
+    Object.entries(results).map(([name, runs]) => [
+      name,
+      {
+        ms: spread(runs.map((one) => one.ms)),
+        requests: spread(runs.map((one) => one.requests)),
+        kB: spread(runs.map((one) => one.bytes / 1000)),
+      },
+    ]),
+  ),
+);

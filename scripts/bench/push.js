@@ -12,7 +12,9 @@ import { parseArgs, promisify } from 'node:util';
 import { environment } from '../../sdk/js/test/support/real-node.js';
 import { PushService, absent, binary, call, say, startNodes, until } from '../../tests/services/support/push.js';
 
-const { values } = parseArgs({ options: { members: { type: 'string', default: '10000' }, rounds: { type: 'string', default: '3' } } });
+const { values } = parseArgs({
+  options: { members: { type: 'string', default: '10000' }, rounds: { type: 'string', default: '3' } },
+});
 /** `push.delay` in seconds. */
 const DELAY = 3;
 const users = Array.from({ length: Number(values.members) }, (_, n) => `member-${n}`);
@@ -20,7 +22,9 @@ const users = Array.from({ length: Number(values.members) }, (_, n) => `member-$
 /** @param {string} name @param {number[]} numbers @param {string} unit */
 function report(name, numbers, unit) {
   const sorted = numbers.toSorted((a, b) => a - b);
-  const [min, median, max] = [sorted[0], sorted[sorted.length >> 1], sorted[sorted.length - 1]].map((number) => number.toFixed(2));
+  const [min, median, max] = [sorted[0], sorted[sorted.length >> 1], sorted[sorted.length - 1]].map((number) =>
+    number.toFixed(2),
+  );
   console.log(`${name}: minimum ${min}, median ${median}, maximum ${max} ${unit}`);
 }
 
@@ -37,7 +41,9 @@ const node = cluster.nodes.get('one');
 async function chat(after) {
   const load = { url: node.url, pairs: 25, every: 100, warmup: after, seconds: 2 };
   const flags = Object.entries(load).flatMap(([name, value]) => [`--${name}`, `${value}`]);
-  const { stdout } = await promisify(execFile)(binary, ['bench', ...flags, '--no-echo', '--json'], { env: environment });
+  const { stdout } = await promisify(execFile)(binary, ['bench', ...flags, '--no-echo', '--json'], {
+    env: environment,
+  });
   return JSON.parse(stdout).end_to_end_us.p99 / 1000;
 }
 
@@ -46,16 +52,22 @@ try {
   /** @type {any[]} */
   const subscriptions = [];
   const waiting = users.values();
-  await Promise.all(Array.from({ length: 64 }, async () => {
-    for (const user of waiting) subscriptions.push(await absent(node, service, user));
-  }));
-  for (let n = 0; n < users.length; n += 1000) await call(node, 'group/join', { groupId: 'all', groupName: 'All', userId: users.slice(n, n + 1000) });
+  await Promise.all(
+    Array.from({ length: 64 }, async () => {
+      for (const user of waiting) subscriptions.push(await absent(node, service, user));
+    }),
+  );
+  for (let n = 0; n < users.length; n += 1000)
+    await call(node, 'group/join', { groupId: 'all', groupName: 'All', userId: users.slice(n, n + 1000) });
   const [seconds, ratios] = [/** @type {number[]} */ ([]), /** @type {number[]} */ ([])];
   for (let round = 0; round < Number(values.rounds); round += 1) {
     const start = Date.now();
     await say(node, 'ann', { group: 'all' }, `round ${round}`);
     ratios.push((await chat(DELAY)) / idle);
-    await until(() => subscriptions.every((one) => one.requests.length === round + 1), 'each member has one notification more');
+    await until(
+      () => subscriptions.every((one) => one.requests.length === round + 1),
+      'each member has one notification more',
+    );
     seconds.push((subscriptions.reduce((last, one) => Math.max(last, one.requests[round].at), 0) - start) / 1000);
     const { body } = subscriptions[0].open(subscriptions[0].requests[round]);
     if (body !== `ann: round ${round}`) throw new Error(`the notification says: ${body}`);

@@ -63,7 +63,12 @@ const samples = [];
 /** Records what all processes have used. */
 function sample() {
   const ofNodes = nodes.map((node) => usage(node.process.pid));
-  const taken = { at: now(), nodes: ofNodes, generators: generators.map(({ pid }) => usage(pid)), receivers: usage(process.pid) };
+  const taken = {
+    at: now(),
+    nodes: ofNodes,
+    generators: generators.map(({ pid }) => usage(pid)),
+    receivers: usage(process.pid),
+  };
   samples.push(taken);
   return taken;
 }
@@ -72,14 +77,22 @@ function sample() {
 async function setUp() {
   const logins = [...(await populate(nodes[0].url, population)).entries()];
   const absent = logins.slice(population.sessions);
-  await Promise.all(generators.map((one, index) => one.call('visit', absent.filter(([user]) => user % generators.length === index))));
+  await Promise.all(
+    generators.map((one, index) =>
+      one.call(
+        'visit',
+        absent.filter(([user]) => user % generators.length === index),
+      ),
+    ),
+  );
   const before = sample();
   await Promise.all(generators.map((one) => one.call('connect', logins.slice(one.first, one.end))));
   const after = sample();
-  const perSession = (/** @type {'cpu' | 'memory'} */ what) => nodes.map((_, node) => {
-    const growth = (after.nodes[node]?.[what] ?? NaN) - (before.nodes[node]?.[what] ?? NaN);
-    return (growth / (population.sessions / NODES)).toFixed(what === 'cpu' ? 2 : 1);
-  });
+  const perSession = (/** @type {'cpu' | 'memory'} */ what) =>
+    nodes.map((_, node) => {
+      const growth = (after.nodes[node]?.[what] ?? NaN) - (before.nodes[node]?.[what] ?? NaN);
+      return (growth / (population.sessions / NODES)).toFixed(what === 'cpu' ? 2 : 1);
+    });
   row(`until ${population.sessions} sessions are live, s`, ((after.at - before.at) / 1000).toFixed(1));
   row('  memory of each node per session, KiB', perSession('memory').join(' / '));
   row('  CPU time of each node per session, ms', perSession('cpu').join(' / '));
@@ -140,18 +153,35 @@ async function stop() {
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => stop().then(() => process.exit(1)));
 try {
   await receivers.start();
-  nodes = await startNodes(group, receivers.url, Object.fromEntries(values.set.map((setting) => setting.split(/=(.*)/))));
+  nodes = await startNodes(
+    group,
+    receivers.url,
+    Object.fromEntries(values.set.map((setting) => setting.split(/=(.*)/))),
+  );
   const urls = nodes.map(({ url }) => url);
-  generators = startGenerators({ sessions: population.sessions, connecting: Number(values.connecting), urls }, Number(values['per-generator']));
+  generators = startGenerators(
+    { sessions: population.sessions, connecting: Number(values.connecting), urls },
+    Number(values['per-generator']),
+  );
   await setUp();
   const times = await fail();
   const records = await Promise.all(generators.map((one) => one.call('records')));
-  const report = new Report({ population, victim: VICTIM, urls, homes: generators.map(({ home }) => home), records, receivers, samples, ...times });
+  const report = new Report({
+    population,
+    victim: VICTIM,
+    urls,
+    homes: generators.map(({ home }) => home),
+    records,
+    receivers,
+    samples,
+    ...times,
+  });
   report.recovery();
   report.periods();
   if (values.timeline) report.timeline();
   if (!report.ledger()) process.exitCode = 1;
-  for (const node of nodes) for (const line of node.output.match(/^.* (WARN|ERROR) .*$/gm) ?? []) console.log(`${node.name}: ${line}`);
+  for (const node of nodes)
+    for (const line of node.output.match(/^.* (WARN|ERROR) .*$/gm) ?? []) console.log(`${node.name}: ${line}`);
 } finally {
   await stop();
 }

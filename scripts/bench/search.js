@@ -20,7 +20,11 @@ const SENDERS = 32;
 const RECEIVERS = 5000;
 const WINDOW = 64;
 const defaults = { messages: '200000', groups: '10000', searches: '40', rounds: '3', seconds: '1.5' };
-const { values } = parseArgs({ options: Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, { type: 'string', default: value }])) });
+const { values } = parseArgs({
+  options: Object.fromEntries(
+    Object.entries(defaults).map(([name, value]) => [name, { type: 'string', default: value }]),
+  ),
+});
 const [messages, groups, searches, rounds, seconds] = Object.keys(defaults).map((name) => Number(values[name]));
 
 let seed = 1;
@@ -28,8 +32,12 @@ let seed = 1;
 const random = (below) => (seed = (seed * 48_271) % 2_147_483_647) % below;
 /** Small numbers are frequent. @param {number} below */
 const zipf = (below) => Math.floor((below + 1) ** (random(1e6) / 1e6)) - 1;
-const chinese = Array.from({ length: 30_000 }, () => String.fromCodePoint(...Array.from({ length: 1 + random(3) }, () => 0x4e00 + zipf(4000))));
-const latin = Array.from({ length: 30_000 }, () => Array.from({ length: 2 + random(8) }, () => 'etaoinshrdlcumwfgypbvkjxqz'[zipf(26)]).join(''));
+const chinese = Array.from({ length: 30_000 }, () =>
+  String.fromCodePoint(...Array.from({ length: 1 + random(3) }, () => 0x4e00 + zipf(4000))),
+);
+const latin = Array.from({ length: 30_000 }, () =>
+  Array.from({ length: 2 + random(8) }, () => 'etaoinshrdlcumwfgypbvkjxqz'[zipf(26)]).join(''),
+);
 /** @param {string[]} words @param {number} count */
 const some = (words, count) => Array.from({ length: count }, () => words[zipf(words.length)]);
 const sentence = () => (random(5) < 3 ? some(chinese, 2 + random(17)).join('') : some(latin, 2 + random(11)).join(' '));
@@ -44,7 +52,8 @@ async function restart(enabled, pin = false) {
   rmSync(directory, { recursive: true, force: true });
   Object.assign(node.environment, { HONGYAN_SEARCH_ENABLED: String(enabled), HONGYAN_LIMITS_READ_TIME: '0' });
   // A child inherits the cores of this process.
-  const taskset = (/** @type {string[]} */ ...cores) => execFileSync('taskset', ['-cp', ...cores, `${process.pid}`], { encoding: 'utf8' });
+  const taskset = (/** @type {string[]} */ ...cores) =>
+    execFileSync('taskset', ['-cp', ...cores, `${process.pid}`], { encoding: 'utf8' });
   const all = taskset().split(': ')[1].trim();
   if (pin) taskset(all.split(/\D/)[0]);
   const started = node.start();
@@ -57,19 +66,24 @@ async function load(next) {
   const senders = await Promise.all(Array.from({ length: SENDERS }, (_, n) => openSession(node, 'a', `sender${n}`)));
   const start = performance.now();
   let done = 0;
-  await Promise.all(senders.map((sender, n) => new Promise((resolve, reject) => {
-    let open = 0;
-    const fill = () => {
-      const frames = Array.from({ length: WINDOW }, () => next(n)).filter(Boolean);
-      open = frames.length;
-      return open ? sender.send(frames) : resolve(undefined);
-    };
-    sender.onFrame = (frame) => {
-      if (frame.t === 'err') reject(new Error(JSON.stringify(frame)));
-      if (frame.t === 'ok' && ++done && --open === 0) fill();
-    };
-    fill();
-  })));
+  await Promise.all(
+    senders.map(
+      (sender, n) =>
+        new Promise((resolve, reject) => {
+          let open = 0;
+          const fill = () => {
+            const frames = Array.from({ length: WINDOW }, () => next(n)).filter(Boolean);
+            open = frames.length;
+            return open ? sender.send(frames) : resolve(undefined);
+          };
+          sender.onFrame = (frame) => {
+            if (frame.t === 'err') reject(new Error(JSON.stringify(frame)));
+            if (frame.t === 'ok' && ++done && --open === 0) fill();
+          };
+          fill();
+        }),
+    ),
+  );
   const rate = done / ((performance.now() - start) / 1000);
   for (const sender of senders) sender.close();
   return rate;
@@ -78,14 +92,16 @@ async function load(next) {
 /** @param {string} user */
 async function searcher(user) {
   const session = await openSession(node, 'a', user);
-  const ask = (/** @type {object} */ query) => new Promise((resolve, reject) => {
-    session.onFrame = (frame) => frame.r === 1 && (frame.t === 'ok' ? resolve(frame) : reject(new Error(frame.msg)));
-    session.send([{ t: 'search', r: 1, ...query }]);
-  });
+  const ask = (/** @type {object} */ query) =>
+    new Promise((resolve, reject) => {
+      session.onFrame = (frame) => frame.r === 1 && (frame.t === 'ok' ? resolve(frame) : reject(new Error(frame.msg)));
+      session.send([{ t: 'search', r: 1, ...query }]);
+    });
   /** Milliseconds until there are 20 results, or no more. @param {object} query */
   const time = async (query) => {
     const start = performance.now();
-    for (let found = 0, page = { more: true }; page.more && found < 20; found += page.messages.length) page = await ask({ ...query, before: page.next });
+    for (let found = 0, page = { more: true }; page.more && found < 20; found += page.messages.length)
+      page = await ask({ ...query, before: page.next });
     return performance.now() - start;
   };
   return { ask, time, close: session.close };
@@ -104,8 +120,15 @@ const queries = {
 
 try {
   await restart(false);
-  const members = (/** @type {number} */ n) => `userId=sender${n % SENDERS}&userId=heavy${n < 30 ? '&userId=typical' : ''}`;
-  await callMany(node, 'a', 'group/create', (n) => (n < groups ? `groupId=g${n}&groupName=g&${members(n)}` : undefined), 32);
+  const members = (/** @type {number} */ n) =>
+    `userId=sender${n % SENDERS}&userId=heavy${n < 30 ? '&userId=typical' : ''}`;
+  await callMany(
+    node,
+    'a',
+    'group/create',
+    (n) => (n < groups ? `groupId=g${n}&groupName=g&${members(n)}` : undefined),
+    32,
+  );
   let left = messages;
   const rate = await load((sender) => {
     if (left-- <= 0) return undefined;
@@ -121,8 +144,12 @@ try {
   console.log(`index built in ${((performance.now() - start) / 1000).toFixed(0)} s`);
   for (let cpu = -Infinity; cpuTime(node) - cpu > 100_000; await sleep(1000)) cpu = cpuTime(node); // merges
   const size = files().reduce((sum, name) => sum + statSync(join(directory, name)).size, 0);
-  console.log(`index: ${(size / 1e6).toFixed(1)} MB in ${files().length} files, ${(size / messages).toFixed(0)} bytes per message`);
-  console.log(`first search, which verifies the files: ${(await users.typical.time({ text: '\u{1f9ed}' })).toFixed(0)} ms\nminimum / median / maximum`);
+  console.log(
+    `index: ${(size / 1e6).toFixed(1)} MB in ${files().length} files, ${(size / messages).toFixed(0)} bytes per message`,
+  );
+  console.log(
+    `first search, which verifies the files: ${(await users.typical.time({ text: '\u{1f9ed}' })).toFixed(0)} ms\nminimum / median / maximum`,
+  );
   for (const [name, user] of Object.entries(users)) {
     const all = [];
     for (const [kind, query] of Object.entries(queries)) {
@@ -141,17 +168,29 @@ try {
     for (const enabled of round % 2 ? [true, false] : [false, true]) {
       await restart(enabled, true);
       // The time begins when the senders are connected.
-      const run = (/** @type {number} */ ms, end = 0) => load(() => {
-        end ||= performance.now() + ms;
-        return performance.now() < end ? sendFrame(`user${random(RECEIVERS)}`, texts[random(texts.length)]) : undefined;
-      });
+      const run = (/** @type {number} */ ms, end = 0) =>
+        load(() => {
+          end ||= performance.now() + ms;
+          return performance.now() < end
+            ? sendFrame(`user${random(RECEIVERS)}`, texts[random(texts.length)])
+            : undefined;
+        });
       await run(seconds * 300);
       pair[enabled] = await run(seconds * 1000);
     }
     rates.push(pair);
   }
-  if (rounds) report('peak rate on one core without search, messages/s', rates.map((pair) => pair.false), 0);
-  if (rounds) report('with search, relative to without', rates.map((pair) => pair.true / pair.false));
+  if (rounds)
+    report(
+      'peak rate on one core without search, messages/s',
+      rates.map((pair) => pair.false),
+      0,
+    );
+  if (rounds)
+    report(
+      'with search, relative to without',
+      rates.map((pair) => pair.true / pair.false),
+    );
 } finally {
   await node.remove();
 }

@@ -15,7 +15,9 @@ const SENDERS = 50;
 const BURST = 25;
 const TEXT = 'x'.repeat(200);
 
-const { values } = parseArgs({ options: { messages: { type: 'string', default: '125000' }, rounds: { type: 'string', default: '7' } } });
+const { values } = parseArgs({
+  options: { messages: { type: 'string', default: '125000' }, rounds: { type: 'string', default: '7' } },
+});
 
 /** @typedef {import('../../sdk/js/test/support/real-node.js').RealNode} RealNode */
 
@@ -57,10 +59,21 @@ try {
     rounds.push(times);
   }
   console.log('minimum / median / maximum');
-  report('start after kill -9, ms', rounds.map(([time]) => time), 0);
+  report(
+    'start after kill -9, ms',
+    rounds.map(([time]) => time),
+    0,
+  );
   if (process.env.BASELINE) {
-    report('baseline, ms', rounds.map(([, baseline]) => baseline), 0);
-    report('ratio to the baseline', rounds.map(([time, baseline]) => time / baseline));
+    report(
+      'baseline, ms',
+      rounds.map(([, baseline]) => baseline),
+      0,
+    );
+    report(
+      'ratio to the baseline',
+      rounds.map(([time, baseline]) => time / baseline),
+    );
   }
 } finally {
   for (const node of nodes) await node.remove();

@@ -17,12 +17,17 @@ function memory({ process: { pid } }) {
 
 const groups = [new Nodes(), new Nodes()];
 try {
-  const nodes = [...(await groups[0].start(1, {})), ...(await groups[1].start(1, { messages: `http://127.0.0.1:${await freePort()}/` }))];
+  const nodes = [
+    ...(await groups[0].start(1, {})),
+    ...(await groups[1].start(1, { messages: `http://127.0.0.1:${await freePort()}/` })),
+  ];
   const ratios = [];
   for (let step = 1; step <= steps; step++) {
     await Promise.all(nodes.map((node) => publish(node, events / steps)));
     const [[without, waiting], { webhooks }] = [nodes.map(memory), await nodes[1].status()];
-    console.log(`${(step * events) / steps} waiting, ${webhooks[0].waiting} of them in memory: ${waiting.toFixed(0)} MiB; without a webhook: ${without.toFixed(0)} MiB`);
+    console.log(
+      `${(step * events) / steps} waiting, ${webhooks[0].waiting} of them in memory: ${waiting.toFixed(0)} MiB; without a webhook: ${without.toFixed(0)} MiB`,
+    );
     ratios.push(waiting / without);
   }
   console.log('minimum / median / maximum');

@@ -12,7 +12,9 @@ import { options, publish, report } from './support/webhooks.js';
 
 const { events, rounds } = options({ events: 30_000, rounds: 3 });
 let received = 0;
-const receiver = createServer((request, response) => request.resume().on('end', () => response.end(`${(received += 1)}`)));
+const receiver = createServer((request, response) =>
+  request.resume().on('end', () => response.end(`${(received += 1)}`)),
+);
 const port = await freePort();
 await once(receiver.listen(port, '127.0.0.1'), 'listening');
 const nodes = new Nodes();

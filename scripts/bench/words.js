@@ -14,7 +14,11 @@ const WINDOW = 16;
 /** The apps take this many turns in a round, so that both pay for the background work of the store. */
 const SLICES = 12;
 const options = { words: '50000', seconds: '1.2', rounds: '5' };
-const { values } = parseArgs({ options: Object.fromEntries(Object.entries(options).map(([name, value]) => [name, { type: 'string', default: value }])) });
+const { values } = parseArgs({
+  options: Object.fromEntries(
+    Object.entries(options).map(([name, value]) => [name, { type: 'string', default: value }]),
+  ),
+});
 
 let seed = 1;
 /** @param {number} below */
@@ -29,13 +33,18 @@ while (words.size < Number(values.words)) words.add(random(5) ? chinese(2 + rand
 
 /** @param {() => string} create @returns {string[]} texts without a word */
 function texts(create) {
-  const has = (/** @type {string} */ text) => [...text].some((_, at) => [2, 3, 4, 5, 6, 7, 8, 9, 10].some((length) => words.has(text.slice(at, at + length))));
+  const has = (/** @type {string} */ text) =>
+    [...text].some((_, at) => [2, 3, 4, 5, 6, 7, 8, 9, 10].some((length) => words.has(text.slice(at, at + length))));
   return Array.from({ length: 3000 }, create).filter((text) => !has(text));
 }
 
 const languages = {
   Chinese: texts(() => Array.from({ length: 6 }, () => chinese(10)).join('，')),
-  Latin: texts(() => Array.from({ length: 50 }, () => latin(2 + random(7))).join(' ').slice(0, 200)),
+  Latin: texts(() =>
+    Array.from({ length: 50 }, () => latin(2 + random(7)))
+      .join(' ')
+      .slice(0, 200),
+  ),
 };
 const node = await startNode();
 
@@ -43,25 +52,37 @@ const node = await startNode();
 async function measure(senders, samples) {
   const [end, cpu] = [performance.now() + (Number(values.seconds) * 1000) / SLICES, cpuTime(node)];
   let sent = 0;
-  await Promise.all(senders.map((sender, pair) => new Promise((resolve) => {
-    let open = 0;
-    const fill = () => {
-      if (performance.now() > end) return resolve(undefined);
-      open = WINDOW;
-      sender.send(Array.from({ length: WINDOW }, () => sendFrame(`receiver${pair}`, samples[sent++ % samples.length])));
-    };
-    sender.onFrame = (frame) => frame.t === 'ok' && --open === 0 && fill();
-    fill();
-  })));
+  await Promise.all(
+    senders.map(
+      (sender, pair) =>
+        new Promise((resolve) => {
+          let open = 0;
+          const fill = () => {
+            if (performance.now() > end) return resolve(undefined);
+            open = WINDOW;
+            sender.send(
+              Array.from({ length: WINDOW }, () => sendFrame(`receiver${pair}`, samples[sent++ % samples.length])),
+            );
+          };
+          sender.onFrame = (frame) => frame.t === 'ok' && --open === 0 && fill();
+          fill();
+        }),
+    ),
+  );
   return [cpuTime(node) - cpu, sent];
 }
 
 const sessions = [];
 try {
   const [list, start] = [[...words], performance.now()];
-  const batch = (/** @type {number} */ n) => (n * 50 < list.length ? JSON.stringify({ words: list.slice(n * 50, n * 50 + 50).map((word) => ({ word })) }) : undefined);
+  const batch = (/** @type {number} */ n) =>
+    n * 50 < list.length
+      ? JSON.stringify({ words: list.slice(n * 50, n * 50 + 50).map((word) => ({ word })) })
+      : undefined;
   await callMany(node, 'a', 'sensitiveword/batch/add', batch, 1);
-  console.log(`${words.size} words added in ${((performance.now() - start) / 1000).toFixed(1)} s\nminimum / median / maximum`);
+  console.log(
+    `${words.size} words added in ${((performance.now() - start) / 1000).toFixed(1)} s\nminimum / median / maximum`,
+  );
   const senders = { a: [], b: [] };
   for (const [app, ofApp] of Object.entries(senders)) {
     for (let pair = 0; pair < PAIRS; pair++) {
@@ -74,7 +95,10 @@ try {
   for (const [language, samples] of Object.entries(languages)) {
     const rounds = [];
     for (let round = 0; round < Number(values.rounds); round++) {
-      const [cpu, sent] = [{ a: 0, b: 0 }, { a: 0, b: 0 }];
+      const [cpu, sent] = [
+        { a: 0, b: 0 },
+        { a: 0, b: 0 },
+      ];
       for (let slice = 0; slice < SLICES; slice++) {
         for (const app of slice % 2 ? ['a', 'b'] : ['b', 'a']) {
           const [time, count] = await measure(senders[app], samples);
@@ -84,8 +108,15 @@ try {
       }
       rounds.push({ a: cpu.a / sent.a, b: cpu.b / sent.b });
     }
-    report(`${language}: server CPU per message without words, µs`, rounds.map(({ b }) => b), 1);
-    report(`${language}: with words, relative to without`, rounds.map(({ a, b }) => a / b));
+    report(
+      `${language}: server CPU per message without words, µs`,
+      rounds.map(({ b }) => b),
+      1,
+    );
+    report(
+      `${language}: with words, relative to without`,
+      rounds.map(({ a, b }) => a / b),
+    );
   }
 } finally {
   for (const session of sessions) session.close();

@@ -24,7 +24,10 @@ const START_TIMEOUT = 30_000;
 
 /** @param {Package} name @returns {string | undefined} its program or directory, if it is installed */
 export function find(name) {
-  const directories = name === 'socket.io' ? [join(HERE, 'node_modules')] : [...(process.env.PATH ?? '').split(':'), '/usr/sbin', join(UNPACKED, 'usr/sbin')];
+  const directories =
+    name === 'socket.io'
+      ? [join(HERE, 'node_modules')]
+      : [...(process.env.PATH ?? '').split(':'), '/usr/sbin', join(UNPACKED, 'usr/sbin')];
   return directories.map((directory) => resolve(directory, name)).find((path) => existsSync(path));
 }
 
@@ -66,7 +69,10 @@ export class Processes {
    */
   start(command) {
     const pinned = this.pin ? ['taskset', '-c', SERVER_CORE] : [];
-    const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...pinned, ...command], { env: environment(), stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...pinned, ...command], {
+      env: environment(),
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
     this.#children.push(child);
     let [output, ended] = ['', false];
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (output += data));
@@ -125,7 +131,9 @@ async function createStream(address) {
   const [host, port] = address.split(':');
   const socket = connect({ host, port: Number(port), signal: AbortSignal.timeout(START_TIMEOUT) });
   const stream = JSON.stringify({ name: 'bench', subjects: ['bench.*'], storage: 'file' });
-  socket.write(`CONNECT {"verbose":false}\r\nSUB reply 1\r\nPUB $JS.API.STREAM.CREATE.bench reply ${stream.length}\r\n${stream}\r\n`);
+  socket.write(
+    `CONNECT {"verbose":false}\r\nSUB reply 1\r\nPUB $JS.API.STREAM.CREATE.bench reply ${stream.length}\r\n${stream}\r\n`,
+  );
   let output = '';
   for await (const data of socket) {
     output += data;

@@ -19,7 +19,10 @@ text { font: 12px system-ui, sans-serif; fill: var(--text) }
 
 /** @type {Record<string, [string, import('./plan.js').Figure][]>} The columns of each kind of row. */
 const PANELS = {
-  rate: [['deliveries per second (more is better)', FIGURES.rate], ['CPU per delivery, µs (less is better)', FIGURES.cpu]],
+  rate: [
+    ['deliveries per second (more is better)', FIGURES.rate],
+    ['CPU per delivery, µs (less is better)', FIGURES.cpu],
+  ],
   memory: [['KiB per session (less is better)', FIGURES.memory]],
   latency: [['ms until acknowledged (less is better)', FIGURES.ack]],
 };

@@ -22,7 +22,9 @@ const USAGE = `Usage: scripts/compare.sh [OPTIONS]
 
 Runs the same loads against Hongyan and other servers, in turns. Writes results.json, results.md and results.svg.
 
-  --rows A,B        loads: ${rows(SIZES).map(({ name }) => name).join(', ')} [default: all]
+  --rows A,B        loads: ${rows(SIZES)
+    .map(({ name }) => name)
+    .join(', ')} [default: all]
   --servers A,B     ${Object.keys(SERVERS).join(', ')} [default: all]
   --baseline PATH   also measure this older Hongyan program
   --program PATH    Hongyan [default: $TEST_HONGYAN, or a new release build]
@@ -49,9 +51,28 @@ function readOptions() {
   const [text, flag] = /** @type {const} */ ([{ type: 'string' }, { type: 'boolean' }]);
   const { values } = parseArgs({
     options: {
-      rows: text, servers: text, baseline: text, program: text, generator: text, brokers: text, set: { ...text, multiple: true }, rounds: text, seconds: text, warmup: text, pairs: text,
-      messages: text, size: text, members: text, sessions: text, tcp: flag, 'no-pin': flag, data: text, out: text,
-      from: { ...text, multiple: true }, docs: text, help: { ...flag, short: 'h' },
+      rows: text,
+      servers: text,
+      baseline: text,
+      program: text,
+      generator: text,
+      brokers: text,
+      set: { ...text, multiple: true },
+      rounds: text,
+      seconds: text,
+      warmup: text,
+      pairs: text,
+      messages: text,
+      size: text,
+      members: text,
+      sessions: text,
+      tcp: flag,
+      'no-pin': flag,
+      data: text,
+      out: text,
+      from: { ...text, multiple: true },
+      docs: text,
+      help: { ...flag, short: 'h' },
     },
   });
   /** @type {(name: keyof typeof values, preset: number, min: number, max: number) => number} */
@@ -84,12 +105,23 @@ function readOptions() {
     pin: !values['no-pin'],
     tcp: values.tcp ?? false,
   };
-  const names = list('rows', rows(settings).map(({ name }) => name));
+  const names = list(
+    'rows',
+    rows(settings).map(({ name }) => name),
+  );
   const servers = list('servers', Object.keys(SERVERS)).filter((server) => server !== 'baseline' || values.baseline);
-  const plan = rows(settings).filter(({ name }) => names.includes(name)).map((row) => ({ ...row, servers: row.servers.filter((server) => servers.includes(server)) }));
+  const plan = rows(settings)
+    .filter(({ name }) => names.includes(name))
+    .map((row) => ({ ...row, servers: row.servers.filter((server) => servers.includes(server)) }));
   if (plan.every((row) => row.servers.length === 0)) throw new Error('none of these servers takes part in these rows');
-  if (settings.pin && !values.help && !values.from && availableParallelism() < 2) throw new Error('pinning needs two cores. Use --no-pin');
-  const [program, generator, brokers, baseline] = [values.program ?? process.env.TEST_HONGYAN, values.generator, values.brokers, values.baseline].map(file);
+  if (settings.pin && !values.help && !values.from && availableParallelism() < 2)
+    throw new Error('pinning needs two cores. Use --no-pin');
+  const [program, generator, brokers, baseline] = [
+    values.program ?? process.env.TEST_HONGYAN,
+    values.generator,
+    values.brokers,
+    values.baseline,
+  ].map(file);
   const from = values.from && joinRuns(values.from.map((path) => JSON.parse(readFileSync(file(path) ?? path, 'utf8'))));
   const docs = file(values.docs);
   const [data, out] = [values.data, values.out].map((path) => resolve(path ?? join(TARGET, 'compare')));
@@ -117,7 +149,13 @@ function build(name) {
 /** Runs all turns. After a signal, it returns those that are complete. @param {ReturnType<typeof readOptions>} options @returns {Promise<Results>} */
 async function measure({ settings, plan, program = build('hongyan'), generator, brokers, baseline, data }) {
   /** @type {Results} */
-  const results = { settings, machine: `${cpus()[0].model}, ${cpus().length} cores`, versions: {}, rounds: {}, failures: [] };
+  const results = {
+    settings,
+    machine: `${cpus()[0].model}, ${cpus().length} cores`,
+    versions: {},
+    rounds: {},
+    failures: [],
+  };
   install(plan, results);
   brokers ??= plan.some((row) => row.servers.some((server) => SERVERS[server].needs)) ? build('hongyan-brokers') : '';
   mkdirSync(data, { recursive: true });
@@ -135,7 +173,12 @@ async function measure({ settings, plan, program = build('hongyan'), generator, 
         const name = `round ${number}, ${row.name}, ${server}`;
         const began = performance.now();
         try {
-          const turn = await runTurn(row, server, { ...settings, program, generator, brokers, baseline, data }, stop.signal);
+          const turn = await runTurn(
+            row,
+            server,
+            { ...settings, program, generator, brokers, baseline, data },
+            stop.signal,
+          );
           round[server] = turn;
           console.error(`${name}: ${brief(row, turn)} (${((performance.now() - began) / 1000).toFixed(1)} s)`);
         } catch (error) {
@@ -153,7 +196,9 @@ async function measure({ settings, plan, program = build('hongyan'), generator, 
 /** @param {Row} row @param {import('./plan.js').Turn} turn */
 function brief({ kind }, turn) {
   if (kind === 'memory') return `${format(turn.kib_per_session ?? 0)} KiB`;
-  return kind === 'latency' ? `${format(turn.ack_us.p50 / 1000)} ms` : `${format(turn.per_second)}/s, ${format(turn.cpu_us)} µs`;
+  return kind === 'latency'
+    ? `${format(turn.ack_us.p50 / 1000)} ms`
+    : `${format(turn.per_second)}/s, ${format(turn.cpu_us)} µs`;
 }
 
 /** Prints the tables and writes the files. @param {Results} results @param {string} directory */

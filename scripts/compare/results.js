@@ -21,9 +21,14 @@ const SATURATED = 0.9;
 
 /** @param {(number | null | undefined)[]} values @returns {Spread | undefined} of the finite ones */
 export function spread(values) {
-  const sorted = values.filter((value) => Number.isFinite(value)).map(Number).sort((a, b) => a - b);
+  const sorted = values
+    .filter((value) => Number.isFinite(value))
+    .map(Number)
+    .sort((a, b) => a - b);
   const middle = (sorted.length - 1) / 2;
-  return sorted.length > 0 ? [sorted[0], (sorted[Math.floor(middle)] + sorted[Math.ceil(middle)]) / 2, sorted[sorted.length - 1]] : undefined;
+  return sorted.length > 0
+    ? [sorted[0], (sorted[Math.floor(middle)] + sorted[Math.ceil(middle)]) / 2, sorted[sorted.length - 1]]
+    : undefined;
 }
 
 /**
@@ -35,7 +40,8 @@ export function spread(values) {
 export function join(runs) {
   const [first] = runs;
   const describe = (/** @type {Results} */ run) => JSON.stringify([run.machine, { ...run.settings, rounds: 0 }]);
-  if (runs.some((run) => describe(run) !== describe(first))) throw new Error('the results have different settings or machines');
+  if (runs.some((run) => describe(run) !== describe(first)))
+    throw new Error('the results have different settings or machines');
   /** @type {Results['rounds']} */
   const rounds = {};
   for (const [name, more] of runs.flatMap((run) => Object.entries(run.rounds))) (rounds[name] ??= []).push(...more);
@@ -48,7 +54,9 @@ export function join(runs) {
 export class RowResults {
   /** @param {Results} results @returns {RowResults[]} the loads that were measured */
   static all(results) {
-    return rows(results.settings).map((row) => new RowResults(row, results.rounds[row.name] ?? [])).filter(({ servers }) => servers.length > 0);
+    return rows(results.settings)
+      .map((row) => new RowResults(row, results.rounds[row.name] ?? []))
+      .filter(({ servers }) => servers.length > 0);
   }
 
   /** @param {import('./plan.js').Row} row @param {Round[]} rounds */
@@ -87,5 +95,10 @@ export class RowResults {
 
 /** @param {number} value @returns {string} with three significant digits */
 export function format(value) {
-  return value.toLocaleString('en', Math.abs(value) < 1 ? { minimumFractionDigits: 2, maximumFractionDigits: 2 } : { minimumSignificantDigits: 3, maximumSignificantDigits: 3 });
+  return value.toLocaleString(
+    'en',
+    Math.abs(value) < 1
+      ? { minimumFractionDigits: 2, maximumFractionDigits: 2 }
+      : { minimumSignificantDigits: 3, maximumSignificantDigits: 3 },
+  );
 }

@@ -19,19 +19,30 @@ const percent = (share) => `${Math.round(100 * (share ?? 0))} %`;
 /** @param {string[]} head @param {string[][]} lines @returns {string} empty without lines. A first cell is not repeated */
 function table(head, lines) {
   if (lines.length === 0) return '';
-  const all = [head, ...lines.map(([first, ...rest], index) => [first === lines[index - 1]?.[0] ? '' : first, ...rest])];
-  all.splice(1, 0, head.map(() => '---'));
+  const all = [
+    head,
+    ...lines.map(([first, ...rest], index) => [first === lines[index - 1]?.[0] ? '' : first, ...rest]),
+  ];
+  all.splice(
+    1,
+    0,
+    head.map(() => '---'),
+  );
   return all.map((line) => `|${line.map((cell) => (cell ? ` ${cell} ` : ' ')).join('|')}|`).join('\n');
 }
 
 /** One line for each server in the rows of a kind. @param {RowResults[]} all @param {string} kind @param {(row: RowResults, server: ServerName) => string[]} cells */
 function lines(all, kind, cells) {
-  return all.filter(({ row }) => row.kind === kind).flatMap((each) => each.servers.map((server) => [each.row.title, SERVERS[server].label, ...cells(each, server)]));
+  return all
+    .filter(({ row }) => row.kind === kind)
+    .flatMap((each) => each.servers.map((server) => [each.row.title, SERVERS[server].label, ...cells(each, server)]));
 }
 
 /** @param {Results} results @returns {string} how and where they were measured */
 function describe({ settings: { pairs, size, rounds, seconds, messages, pin, tcp }, machine, versions }) {
-  const others = Object.entries(versions).map(([name, version]) => `${name} ${version}${name !== 'socket.io' ? ` over ${tcp ? 'TCP' : 'WebSocket'}` : ''}`);
+  const others = Object.entries(versions).map(
+    ([name, version]) => `${name} ${version}${name !== 'socket.io' ? ` over ${tcp ? 'TCP' : 'WebSocket'}` : ''}`,
+  );
   const length = `at least ${seconds} s${messages ? ` and, for Hongyan's private chats, ${messages.toLocaleString('en')} messages` : ''}`;
   return `${pairs} pairs, ${size} bytes, servers ${pin ? 'on one core' : 'not pinned'}. Rounds: ${rounds}. Turns: ${length}.\n${[machine, ...others].join('; ')}.`;
 }
@@ -39,7 +50,8 @@ function describe({ settings: { pairs, size, rounds, seconds, messages, pin, tcp
 /** The cells of a server in the table of rates. @param {RowResults} row @param {ServerName} server */
 function rateCells(row, server) {
   const { rate, cpu, deferredCpu, delivery } = FIGURES;
-  const mark = (/** @type {ServerName[]} */ servers) => (servers.some((each) => row.isLimitedByGenerator(each)) ? ' †' : '');
+  const mark = (/** @type {ServerName[]} */ servers) =>
+    servers.some((each) => row.isLimitedByGenerator(each)) ? ' †' : '';
   const hasRatios = server !== 'hongyan' && row.servers.includes('hongyan');
   return [
     range(row.of(server, rate)) + mark([server]),
@@ -57,37 +69,65 @@ export function summary(results) {
   const all = RowResults.all(results);
   const { memory, ack, fsync } = FIGURES;
   const rates = lines(all, 'rate', rateCells);
-  const head = ['deliveries per second', 'CPU per delivery, µs', 'of that after the load', 'until delivered, ms', 'generator busy'];
+  const head = [
+    'deliveries per second',
+    'CPU per delivery, µs',
+    'of that after the load',
+    'until delivered, ms',
+    'generator busy',
+  ];
   return [
     describe(results),
     table(['load', 'server', ...head, "Hongyan's rate to it", "Hongyan's CPU to it"], rates),
-    rates.some((line) => line[2].endsWith('†')) ? '† The load generator is saturated, or busier than the server. The server can do more.' : '',
-    table(['load', 'server', 'KiB per session'], lines(all, 'memory', (row, server) => [range(row.of(server, memory))])),
-    table(['load', 'server', 'until acknowledged, ms', 'one fsync, ms'], lines(all, 'latency', (row, server) => [ack, fsync].map((figure) => range(row.of(server, figure))))),
-    warnings(results, all).map((warning) => `* ${warning}`).join('\n'),
-  ].filter(Boolean).join('\n\n');
+    rates.some((line) => line[2].endsWith('†'))
+      ? '† The load generator is saturated, or busier than the server. The server can do more.'
+      : '',
+    table(
+      ['load', 'server', 'KiB per session'],
+      lines(all, 'memory', (row, server) => [range(row.of(server, memory))]),
+    ),
+    table(
+      ['load', 'server', 'until acknowledged, ms', 'one fsync, ms'],
+      lines(all, 'latency', (row, server) => [ack, fsync].map((figure) => range(row.of(server, figure)))),
+    ),
+    warnings(results, all)
+      .map((warning) => `* ${warning}`)
+      .join('\n'),
+  ]
+    .filter(Boolean)
+    .join('\n\n');
 }
 
 /** @param {RowResults[]} all @returns {string} */
 function aimsTable(all) {
-  const aims = all.flatMap((each) => each.aims().map(({ label, atLeast, atMost, measured, met }) => [
-    each.row.title,
-    label,
-    atLeast === undefined ? `at most ${atMost}` : `at least ${atLeast}`,
-    range(measured),
-    met === undefined ? 'not measured' : met ? 'yes' : 'no',
-  ]));
+  const aims = all.flatMap((each) =>
+    each
+      .aims()
+      .map(({ label, atLeast, atMost, measured, met }) => [
+        each.row.title,
+        label,
+        atLeast === undefined ? `at most ${atMost}` : `at least ${atLeast}`,
+        range(measured),
+        met === undefined ? 'not measured' : met ? 'yes' : 'no',
+      ]),
+  );
   return table(['load', "Hongyan's", 'aim', 'measured', 'met'], aims);
 }
 
 /** @param {Results} results @param {RowResults[]} all @returns {string[]} what makes the figures less reliable */
 function warnings(results, all) {
-  const turns = all.filter(({ row }) => row.kind !== 'memory').flatMap(({ rounds }) => rounds.flatMap((round) => Object.values(round)));
+  const turns = all
+    .filter(({ row }) => row.kind !== 'memory')
+    .flatMap(({ rounds }) => rounds.flatMap((round) => Object.values(round)));
   const disturbed = turns.filter((turn) => turn.other_cores > DISTURBED).length;
   const refused = turns.flatMap((turn) => Object.values(turn.refused)).reduce((sum, count) => sum + count, 0);
   return [
     ...results.failures.map((failure) => `**Failed:** ${failure.replaceAll('\n', ' ')}`),
-    ...(disturbed > 0 ? [`Other work used more than ${percent(DISTURBED)} of a core in ${disturbed} of ${turns.length} turns. Their rates are too low.`] : []),
+    ...(disturbed > 0
+      ? [
+          `Other work used more than ${percent(DISTURBED)} of a core in ${disturbed} of ${turns.length} turns. Their rates are too low.`,
+        ]
+      : []),
     ...(refused > 0 ? [`Hongyan refused ${refused} messages. They do not count as deliveries.`] : []),
   ];
 }
@@ -106,7 +146,9 @@ export function details(results) {
     aimsTable(all),
     table(['load', 'server', 'server busy', 'other work', 'until acknowledged, ms', 'messages per commit'], loads),
     table(['load', "Hongyan's threads", 'CPU per delivery, µs', 'share', 'deliveries per second of one core'], threads),
-  ].filter(Boolean).join('\n\n');
+  ]
+    .filter(Boolean)
+    .join('\n\n');
 }
 
 /** Hongyan's threads by name, the busiest first. Those below 1 % are omitted. @param {RowResults} each */

@@ -52,7 +52,13 @@ export async function runTurn(row, server, settings, signal) {
       deliveries: isHongyan ? Math.round(settings.messages * (row.stored ?? 0)) : 0,
     };
     const program = server === 'baseline' ? settings.baseline : settings.program;
-    const options = { ...row.load, size: settings.size, data: directory, turn: JSON.stringify(turn), ...(isHongyan && { program }) };
+    const options = {
+      ...row.load,
+      size: settings.size,
+      data: directory,
+      turn: JSON.stringify(turn),
+      ...(isHongyan && { program }),
+    };
     const flags = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
     if (settings.pin) flags.push('--pin');
     if (server === 'hongyan') flags.push(...settings.set.map((setting) => `--set=${setting}`));
@@ -64,15 +70,20 @@ export async function runTurn(row, server, settings, signal) {
     // It stops its servers before it ends.
     const stop = () => running.child.kill();
     signal.addEventListener('abort', stop);
-    output = await running.finally(() => signal.removeEventListener('abort', stop)).catch((error) => {
-      throw new Error(error.stderr?.trim() || error.message);
-    });
+    output = await running
+      .finally(() => signal.removeEventListener('abort', stop))
+      .catch((error) => {
+        throw new Error(error.stderr?.trim() || error.message);
+      });
   } finally {
     await processes.stop();
     rmSync(directory, { recursive: true, force: true });
   }
   process.stderr.write(output.stderr);
-  return { ...JSON.parse(output.stdout), other_cores: Math.max(0, foreignSeconds() - before) / ((performance.now() - began) / 1000) };
+  return {
+    ...JSON.parse(output.stdout),
+    other_cores: Math.max(0, foreignSeconds() - before) / ((performance.now() - began) / 1000),
+  };
 }
 
 /** @param {Row} row @param {ServerName} server @param {Settings} settings @param {Processes} processes */
@@ -80,14 +91,26 @@ function startBroker(row, server, settings, processes) {
   if (server === 'mosquitto') return startMosquitto(processes, !settings.tcp);
   if (server === 'socket.io') return startSocketIo(processes);
   if (server !== 'nats' && server !== 'jetstream') return undefined;
-  return startNats(processes, { nodes: Number(row.load.nodes ?? 1), jetstream: server === 'jetstream', websocket: !settings.tcp });
+  return startNats(processes, {
+    nodes: Number(row.load.nodes ?? 1),
+    jetstream: server === 'jetstream',
+    websocket: !settings.tcp,
+  });
 }
 
 /** The CPU seconds of cores 0 and 1, without those of this process and its ended children. See proc(5). */
 function foreignSeconds() {
   const sum = (/** @type {string[]} */ fields) => fields.reduce((total, field) => total + Number(field), 0);
-  const cores = readFileSync('/proc/stat', 'utf8').split('\n').filter((line) => /^cpu[01] /.test(line)).map((line) => line.split(' '));
+  const cores = readFileSync('/proc/stat', 'utf8')
+    .split('\n')
+    .filter((line) => /^cpu[01] /.test(line))
+    .map((line) => line.split(' '));
   const busy = sum(cores.flatMap((fields) => [...fields.slice(1, 4), ...fields.slice(6, 9)]));
-  const own = sum(readFileSync('/proc/self/stat', 'utf8').replace(/^.*\) /, '').split(' ').slice(11, 15));
+  const own = sum(
+    readFileSync('/proc/self/stat', 'utf8')
+      .replace(/^.*\) /, '')
+      .split(' ')
+      .slice(11, 15),
+  );
   return (busy - own) / 100;
 }

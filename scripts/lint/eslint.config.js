@@ -5,7 +5,9 @@ import js from '@eslint/js';
 import globals from 'globals';
 
 /** The files of the first release. Do not add to this list. */
-const exempt = readFileSync(new URL('exempt.txt', import.meta.url), 'utf8').trim().split('\n');
+const exempt = readFileSync(new URL('exempt.txt', import.meta.url), 'utf8')
+  .trim()
+  .split('\n');
 
 export default [
   { ignores: ['target/', 'fuzz/target/', 'data/', 'tests/vendor/.python/', '**/dist/', 'sdk/js/*.cjs', ...exempt] },

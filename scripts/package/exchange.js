@@ -8,11 +8,16 @@ import { login } from '../../sdk/js/test/support/real-node.js';
 
 const [program, ...list] = process.argv.slice(2);
 const env = { PATH: process.env.PATH, HONGYAN_APPS: `test:${randomBytes(16).toString('hex')}` };
-const node = new NodeProcess().launch(program, [...list, '--listen', '127.0.0.1:0', '--admin-listen', 'off', '--dev-login=true'], { env });
+const node = new NodeProcess().launch(
+  program,
+  [...list, '--listen', '127.0.0.1:0', '--admin-listen', 'off', '--dev-login=true'],
+  { env },
+);
 const clients = [];
 try {
   const url = await node.listening();
-  for (const path of ['/', '/docs', '/sdk/hongyan.js', '/sdk/RongIMLib.js']) assert.equal((await fetch(url + path)).status, 200, path);
+  for (const path of ['/', '/docs', '/sdk/hongyan.js', '/sdk/RongIMLib.js'])
+    assert.equal((await fetch(url + path)).status, 200, path);
   for (const name of ['ann', 'bo']) {
     clients.push(client({ url }));
     await clients.at(-1).connect(await login(url, name));

@@ -17,7 +17,10 @@ const steps = readFileSync(new URL(`../../${process.argv[2]}`, import.meta.url),
 /** Runs the commands of a step, and returns their output. @param {number} number */
 function follow(number) {
   const commands = [...steps[number].matchAll(/^```sh\n(.*?)^```/gms)].map(([, block]) => block).join('');
-  return execFileSync('bash', ['-ec', `. "$0"\n${commands}`, join(import.meta.dirname, 'stand-ins.sh')], { encoding: 'utf8', stdio: 'pipe' });
+  return execFileSync('bash', ['-ec', `. "$0"\n${commands}`, join(import.meta.dirname, 'stand-ins.sh')], {
+    encoding: 'utf8',
+    stdio: 'pipe',
+  });
 }
 
 /** Runs `work` with a new device of each user. @param {string[]} tokens @param {(...users: any[]) => Promise<void>} work */
@@ -49,6 +52,9 @@ assert.match(follow(6), /ready/);
 await chat(tokens, async (ann, bo) => {
   await ann.send(text('after the restore'));
   const { messages } = await bo.history(1, 'ann');
-  assert.deepEqual(messages.map((/** @type {any} */ { content }) => content.content), ['in the backup', 'after the restore']);
+  assert.deepEqual(
+    messages.map((/** @type {any} */ { content }) => content.content),
+    ['in the backup', 'after the restore'],
+  );
 });
 assert.equal((await (await fetch(link)).arrayBuffer()).byteLength, 3 << 20);

@@ -11,7 +11,9 @@
 
   /** @type {any} */
   const root = globalThis;
-  const script = /** @type {HTMLScriptElement | null} */ (typeof document === 'undefined' ? null : document.currentScript);
+  const script = /** @type {HTMLScriptElement | null} */ (
+    typeof document === 'undefined' ? null : document.currentScript
+  );
 
   /** The decoder, relative to this script: on a node, and in the npm package. */
   const DECODERS = ['vendor/decode-amr/decode-amr.js', 'dist/decode-amr/decode-amr.js'];
@@ -33,19 +35,25 @@
 
   /** Looks at the node, next to this script, next to RongIMLib.js, and in the bundle of the page. */
   async function loadDecoder() {
-    const neighbours = [script?.src ?? '', ...[...document.scripts].map((one) => one.src)].filter((src) => /\/RongIM(Voice|Lib)[^/]*$/i.test(src));
+    const neighbours = [script?.src ?? '', ...[...document.scripts].map((one) => one.src)].filter((src) =>
+      /\/RongIM(Voice|Lib)[^/]*$/i.test(src),
+    );
     for (const base of new Set([...(nodeUrl ? [`${nodeUrl}/sdk/`] : []), ...neighbours])) {
       const isNode = /\/sdk\/[^/]*$/.test(base);
       for (const path of isNode ? DECODERS : [...DECODERS].reverse()) {
         try {
-          return await import(/* webpackIgnore: true */ /* @vite-ignore */ new URL(path, new URL(base, location.href)).href);
+          return await import(
+            /* webpackIgnore: true */ /* @vite-ignore */ new URL(path, new URL(base, location.href)).href
+          );
         } catch {
           // A page can have a copy of a script without the decoder.
         }
       }
     }
     return import('@audio/decode-amr').catch((cause) => {
-      throw new Error('cannot load the AMR decoder. Name a node: RongIMVoice.init({ url: "https://im.example.com" })', { cause });
+      throw new Error('cannot load the AMR decoder. Name a node: RongIMVoice.init({ url: "https://im.example.com" })', {
+        cause,
+      });
     });
   }
 
@@ -54,12 +62,21 @@
     const pcm = Int16Array.from(samples, (sample) => Math.max(-1, Math.min(1, sample)) * 0x7fff);
     const numbers = (/** @type {number[]} */ ...values) => new Uint32Array(values);
     const format = [numbers(16), new Uint16Array([1, 1]), numbers(rate, rate * 2), new Uint16Array([2, 16])];
-    return new Blob(['RIFF', numbers(36 + pcm.byteLength), 'WAVEfmt ', ...format, 'data', numbers(pcm.byteLength), pcm], { type: 'audio/wav' });
+    return new Blob(
+      ['RIFF', numbers(36 + pcm.byteLength), 'WAVEfmt ', ...format, 'data', numbers(pcm.byteLength), pcm],
+      { type: 'audio/wav' },
+    );
   }
 
   /** @param {string} data base64, or a data URL @returns {Promise<Blob>} a file that browsers can play */
   async function decode(data) {
-    const text = atob(data.slice(data.indexOf(',') + 1).replace(/\s/g, '').replace(/-/g, '+').replace(/_/g, '/'));
+    const text = atob(
+      data
+        .slice(data.indexOf(',') + 1)
+        .replace(/\s/g, '')
+        .replace(/-/g, '+')
+        .replace(/_/g, '/'),
+    );
     const bytes = Uint8Array.from(text, (character) => character.charCodeAt(0));
     if (!text.startsWith('#!AMR')) return new Blob([bytes]);
     decoder ??= loadDecoder();
@@ -93,7 +110,10 @@
 
     /** Decodes a clip, so that `play` starts at once. @param {string} data @param {() => void} [callback] not called after an error */
     preLoaded(data, callback) {
-      clip(data).then(() => callback?.(), (error) => RongIMVoice.onerror(error));
+      clip(data).then(
+        () => callback?.(),
+        (error) => RongIMVoice.onerror(error),
+      );
     },
 
     /**
@@ -121,17 +141,19 @@
         end();
         RongIMVoice.onerror(error);
       };
-      clip(data).then(async (file) => {
-        if (current !== turn) return;
-        element.src = url = URL.createObjectURL(file);
-        element.onerror = () => fail(new Error('the browser cannot play this clip'));
-        element.onended = () => {
-          end();
-          if (typeof callback === 'function') callback();
-        };
-        ticker = setInterval(() => RongIMVoice.onprogress(), 1000);
-        await element.play();
-      }).catch(fail);
+      clip(data)
+        .then(async (file) => {
+          if (current !== turn) return;
+          element.src = url = URL.createObjectURL(file);
+          element.onerror = () => fail(new Error('the browser cannot play this clip'));
+          element.onended = () => {
+            end();
+            if (typeof callback === 'function') callback();
+          };
+          ticker = setInterval(() => RongIMVoice.onprogress(), 1000);
+          await element.play();
+        })
+        .catch(fail);
     },
 
     /** @param {string} [data] default: any clip */
@@ -151,9 +173,15 @@
   root.RongIMLib = Object.assign(root.RongIMLib ?? {}, { RongIMVoice });
 
   // RequireJS throws if a script that it has not loaded calls `define`. In a bundle, its optimizer has given the call a name.
-  const besideRequireJs = typeof root.requirejs === 'function' && /rong[^/]*$/i.test(script?.src ?? '') && !script?.hasAttribute('data-requiremodule');
+  const besideRequireJs =
+    typeof root.requirejs === 'function' &&
+    /rong[^/]*$/i.test(script?.src ?? '') &&
+    !script?.hasAttribute('data-requiremodule');
   // @ts-ignore: the loader declares `module`
   if (typeof module === 'object' && module && module.exports) module.exports = RongIMVoice;
   // @ts-ignore: the loader declares `define`
-  else if (typeof define === 'function' && (define.amd || define.cmd) && !besideRequireJs) define(function () { return RongIMVoice; });
+  else if (typeof define === 'function' && (define.amd || define.cmd) && !besideRequireJs)
+    define(function () {
+      return RongIMVoice;
+    });
 })();

@@ -68,7 +68,10 @@ export function applyAmendment(message, amendment) {
   const known = reactions.find((reaction) => sameEmoji(reaction.emoji, emoji));
   const users = known?.users;
   if ((users?.includes(by) ?? false) === amendment.on) return message;
-  const changed = { emoji: known && !amendment.on ? known.emoji : emoji, users: amendment.on ? [...(users ?? []), by] : (users ?? []).filter((user) => user !== by) };
+  const changed = {
+    emoji: known && !amendment.on ? known.emoji : emoji,
+    users: amendment.on ? [...(users ?? []), by] : (users ?? []).filter((user) => user !== by),
+  };
   const all = users ? reactions.map((reaction) => (reaction === known ? changed : reaction)) : [...reactions, changed];
   return { ...message, reactions: all.filter((reaction) => reaction.users.length > 0) };
 }
@@ -93,16 +96,25 @@ export class Amendments {
     this.#latest.delete(id);
     this.#latest.set(id, slots);
     if (this.#latest.size > REMEMBERED) this.#latest.delete(/** @type {string} */ (this.#latest.keys().next().value));
-    const isLatest = (/** @type {string} */ slot, /** @type {Amendment} */ part) => amendment.at >= (slots.get(slot)?.at ?? 0) && Boolean(slots.set(slot, part));
-    if (what === 'edit' || what === 'hide' || what === 'react') return isLatest(what === 'react' ? `react ${plain(emoji ?? '')}\0${by}` : what, amendment) ? amendment : null;
+    const isLatest = (/** @type {string} */ slot, /** @type {Amendment} */ part) =>
+      amendment.at >= (slots.get(slot)?.at ?? 0) && Boolean(slots.set(slot, part));
+    if (what === 'edit' || what === 'hide' || what === 'react')
+      return isLatest(what === 'react' ? `react ${plain(emoji ?? '')}\0${by}` : what, amendment) ? amendment : null;
     if (what !== 'expand') return null;
-    const keys = Object.entries(amendment.expansion ?? {}).filter(([key, value]) => isLatest(`key ${key}`, { ...amendment, expansion: { [key]: value } }));
+    const keys = Object.entries(amendment.expansion ?? {}).filter(([key, value]) =>
+      isLatest(`key ${key}`, { ...amendment, expansion: { [key]: value } }),
+    );
     return keys.length > 0 ? { ...amendment, expansion: Object.fromEntries(keys) } : null;
   }
 
   /** Applies the amendments that have arrived before a message. @param {Message} message @returns {Message | null} */
   apply(message) {
-    const early = [...(this.#latest.get(messageKey(message))?.values() ?? [])].filter(({ at }) => at > (message.amended ?? 0));
-    return early.reduce((/** @type {Message | null} */ result, amendment) => result && applyAmendment(result, amendment), message);
+    const early = [...(this.#latest.get(messageKey(message))?.values() ?? [])].filter(
+      ({ at }) => at > (message.amended ?? 0),
+    );
+    return early.reduce(
+      (/** @type {Message | null} */ result, amendment) => result && applyAmendment(result, amendment),
+      message,
+    );
   }
 }

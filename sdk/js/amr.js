@@ -38,7 +38,10 @@ export async function convert(nodes, route, body, signal) {
       if (response?.ok) return response;
       const { msg, code = 'network' } = (await response?.json().catch(() => null)) ?? {};
       const reason = msg ?? (response ? `status ${response.status}` : `${node} is unreachable`);
-      failure = Object.assign(new Error(`cannot convert the sound: ${reason}`), { code, temporary: !response || !FINAL.includes(response.status) });
+      failure = Object.assign(new Error(`cannot convert the sound: ${reason}`), {
+        code,
+        temporary: !response || !FINAL.includes(response.status),
+      });
       if (!failure.temporary) throw failure;
     }
   }
@@ -86,7 +89,10 @@ const nothing = () => ({ channelData: [], sampleRate: 0 });
 function audioData(wav, skipped = 0) {
   const pcm = new Int16Array(wav, WAV_HEADER).subarray(skipped);
   if (!pcm.length) return nothing();
-  return { channelData: [Float32Array.from(pcm, (sample) => sample / 0x8000)], sampleRate: new DataView(wav).getUint32(WAV_RATE, true) };
+  return {
+    channelData: [Float32Array.from(pcm, (sample) => sample / 0x8000)],
+    sampleRate: new DataView(wav).getUint32(WAV_RATE, true),
+  };
 }
 
 /** Decodes an AMR or AMR-WB file. @param {Uint8Array | ArrayBuffer} source @returns {Promise<AudioData>} */

@@ -53,7 +53,13 @@ export class Client extends Emitter {
     const { url, options } = link;
     this.#link = link;
     this.#driver = link.driver;
-    this.#files = new Files({ home: url, node: () => this.node?.url || url, token: () => this.#driver.token, user: () => this.user, fetch: options.fetch });
+    this.#files = new Files({
+      home: url,
+      node: () => this.node?.url || url,
+      token: () => this.#driver.token,
+      user: () => this.user,
+      fetch: options.fetch,
+    });
     this.#push = new PushRegistration(this, this.#request, url, options.storage);
     /** Cards, friends, the directory and requests. @readonly */
     this.contacts = new Contacts(this.#request, () => this.#driver.session.contacts);
@@ -350,7 +356,7 @@ export class Client extends Emitter {
    *   `indexing`: messages may be missing, because the node has not indexed them yet
    */
   async searchMessages(query) {
-    const page = await searchPage(this.#request, typeof query === 'string' ? { text: query } : query ?? {});
+    const page = await searchPage(this.#request, typeof query === 'string' ? { text: query } : (query ?? {}));
     return { ...page, messages: page.messages.map((m) => toMessage(m, this.user ?? '')) };
   }
 
@@ -379,7 +385,12 @@ export class Client extends Emitter {
   /** @param {number} kind @param {string} target @returns {Promise<void>} */
   async removeConversation(kind, target) {
     const { session } = this.#driver;
-    await this.#request({ t: 'remove', kind, target, upto: session.isCovered(true) ? session.cursor : await this.#driver.awaitCursor(true) });
+    await this.#request({
+      t: 'remove',
+      kind,
+      target,
+      upto: session.isCovered(true) ? session.cursor : await this.#driver.awaitCursor(true),
+    });
   }
 
   /** @param {{muted?: boolean}} [options] `muted: false` leaves out conversations with `dnd` @returns {Promise<number>} unread messages in all conversations */
@@ -438,7 +449,11 @@ export class Client extends Emitter {
    * @returns {Promise<Profile>}
    */
   async setProfile(changes) {
-    const { name, portrait, editable } = await this.#request({ t: 'profile_set', name: changes.name, portrait: changes.portrait });
+    const { name, portrait, editable } = await this.#request({
+      t: 'profile_set',
+      name: changes.name,
+      portrait: changes.portrait,
+    });
     return { name, portrait, editable };
   }
 
@@ -568,8 +583,18 @@ export class Client extends Emitter {
   async joinRoom(target, { count, create } = {}) {
     check({ target });
     // After a reconnect, the session needs to know which messages were the newest at this time.
-    const { messages, total, attributes, more } = await this.#request({ t: 'room_join', target, count: count === 0 ? 1 : count, create });
-    return { messages: count === 0 ? [] : messages.map((/** @type {any} */ m) => toMessage(m, this.user ?? '')), total, attributes, ...(more && { more }) };
+    const { messages, total, attributes, more } = await this.#request({
+      t: 'room_join',
+      target,
+      count: count === 0 ? 1 : count,
+      create,
+    });
+    return {
+      messages: count === 0 ? [] : messages.map((/** @type {any} */ m) => toMessage(m, this.user ?? '')),
+      total,
+      attributes,
+      ...(more && { more }),
+    };
   }
 
   /** @param {string} target @returns {Promise<void>} */

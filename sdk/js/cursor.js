@@ -76,5 +76,8 @@ function decode(text) {
 
 /** @param {Records} records */
 function encode(records) {
-  return btoa([...records.values()].sort().join('') || EMPTY).replace(/\+/g, '-').replace(/\//g, '_').replace(/=+$/, '');
+  return btoa([...records.values()].sort().join('') || EMPTY)
+    .replace(/\+/g, '-')
+    .replace(/\//g, '_')
+    .replace(/=+$/, '');
 }

@@ -41,7 +41,16 @@ const MIN_PAUSE = 200;
 const MAX_PAUSE = 5_000;
 
 /** Errors after which an upload goes on. */
-const TEMPORARY = new Set(['network', 'busy', 'rate_limited', 'unavailable', 'node_unreachable', 'incomplete', 'link_expired', 'wrong_length']);
+const TEMPORARY = new Set([
+  'network',
+  'busy',
+  'rate_limited',
+  'unavailable',
+  'node_unreachable',
+  'incomplete',
+  'link_expired',
+  'wrong_length',
+]);
 /** Errors after which the next `upload` of the same blob continues. */
 const RESUMABLE = new Set([...TEMPORARY, 'closed', 'token_expired', 'bad_token', 'disk_full']);
 
@@ -83,9 +92,12 @@ export class Files {
     for (;;) {
       try {
         signal?.throwIfAborted();
-        if (user !== null && user !== this.#access.user()) throw new HongyanError('closed', 'the client has connected as another user');
+        if (user !== null && user !== this.#access.user())
+          throw new HongyanError('closed', 'the client has connected as another user');
         /** @type {Progress} */
-        const progress = await (id ? this.#request('GET', `/v1/uploads/${id}`, { signal }) : this.#begin(name, blob.size, signal));
+        const progress = await (id
+          ? this.#request('GET', `/v1/uploads/${id}`, { signal })
+          : this.#begin(name, blob.size, signal));
         id = progress.id;
         advance(progress.received);
         report(progress.received);
@@ -100,11 +112,17 @@ export class Files {
         hasFailed = true;
         since = Math.min(since, performance.now());
         const waited = performance.now() - since;
-        const isLost = code === 'not_found' || code === 'gone' || (code === 'node_unreachable' && waited > Math.min(NODE_TIMEOUT, timeout / 2));
+        const isLost =
+          code === 'not_found' ||
+          code === 'gone' ||
+          (code === 'node_unreachable' && waited > Math.min(NODE_TIMEOUT, timeout / 2));
         if (id && isLost && restarts < 2) {
           this.#discard(id);
           [id, received, since, restarts] = [undefined, 0, Infinity, restarts + 1];
-        } else if (TEMPORARY.has(code) && waited < Math.min(timeout, code === 'unavailable' ? (id ? UNAVAILABLE_TIMEOUT : 0) : Infinity)) {
+        } else if (
+          TEMPORARY.has(code) &&
+          waited < Math.min(timeout, code === 'unavailable' ? (id ? UNAVAILABLE_TIMEOUT : 0) : Infinity)
+        ) {
           await sleep(pause * (0.5 + Math.random()), signal);
           pause = Math.min(2 * pause, MAX_PAUSE);
         } else {
@@ -118,9 +136,14 @@ export class Files {
 
   /** The request outlives a cancelled upload, to learn what has to be deleted. @param {string} name @param {number} size @param {AbortSignal} [signal] */
   #begin(name, size, signal) {
-    const begun = this.#request('POST', '/v1/uploads', { body: { name: name.replace(/[\ud800-\udfff]/gu, '\ufffd'), size } });
+    const begun = this.#request('POST', '/v1/uploads', {
+      body: { name: name.replace(/[\ud800-\udfff]/gu, '\ufffd'), size },
+    });
     return abortable(begun, signal).catch((error) => {
-      begun.then(({ id }) => this.#discard(id), () => {});
+      begun.then(
+        ({ id }) => this.#discard(id),
+        () => {},
+      );
       throw error;
     });
   }
@@ -197,8 +220,14 @@ export class Files {
 
   /** @param {{after?: string, limit?: number}} options @returns {Promise<{files: (UploadedFile & {at: number})[], next?: string}>} */
   async list({ after, limit = 100 }) {
-    const { files, next } = await this.#request('GET', `/v1/files?${new URLSearchParams({ limit: `${limit}`, ...(after && { after }) })}`);
-    return { files: files.map((/** @type {any} */ file) => ({ ...this.#file(file), at: file.at })), ...(next && { next }) };
+    const { files, next } = await this.#request(
+      'GET',
+      `/v1/files?${new URLSearchParams({ limit: `${limit}`, ...(after && { after }) })}`,
+    );
+    return {
+      files: files.map((/** @type {any} */ file) => ({ ...this.#file(file), at: file.at })),
+      ...(next && { next }),
+    };
   }
 
   /** @returns {Promise<{token: string, expires: number, host: string}>} `host`: the address for uploads */
@@ -276,7 +305,10 @@ async function exchange(custom, url, init, timeout, signal) {
 
 /** @param {string} url */
 function unreachable(url) {
-  return new HongyanError('network', `the connection to ${new URL(url).host} has failed, or it does not allow this page (CORS)`);
+  return new HongyanError(
+    'network',
+    `the connection to ${new URL(url).host} has failed, or it does not allow this page (CORS)`,
+  );
 }
 
 /**

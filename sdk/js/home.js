@@ -9,7 +9,8 @@ const ADVICE = 'Pass the address of your server: new Hongyan({ url: "https://im.
  * @returns {string} the part before `/sdk/`, which is where a node serves it; otherwise the origin
  */
 export function defaultUrl(moduleUrl) {
-  if (!moduleUrl || !/^https?:/.test(moduleUrl)) throw new TypeError(`url is missing, and this SDK was not loaded from a server. ${ADVICE}`);
+  if (!moduleUrl || !/^https?:/.test(moduleUrl))
+    throw new TypeError(`url is missing, and this SDK was not loaded from a server. ${ADVICE}`);
   const { origin, pathname } = new URL(moduleUrl);
   return origin + (/^(.*?)(\/assets\/[0-9a-f]+)?\/sdk\/[^/]+$/.exec(pathname)?.[1] ?? '');
 }
@@ -25,5 +26,8 @@ export async function checkDefaultUrl(url, request) {
   const response = await request(`${url}/v1/ping`, { cache: 'no-store' }).catch(() => null);
   // Web servers respond to an unknown path with their start page or one of these errors.
   if (!response || ![200, 400, 403, 404, 405].includes(response.status)) return null;
-  return new HongyanError('no_url', `url is missing, and ${url}, from where this SDK was loaded, is not a Hongyan server. ${ADVICE}`);
+  return new HongyanError(
+    'no_url',
+    `url is missing, and ${url}, from where this SDK was loaded, is not a Hongyan server. ${ADVICE}`,
+  );
 }

@@ -88,7 +88,13 @@ export class Hosted {
    */
   async create(name, { users = [], ...changes } = {}) {
     check({ name, users });
-    const frame = { t: 'hosted_create', id: this.#driver.newId(), name, users: [...users], set: JSON.parse(JSON.stringify(changes)) };
+    const frame = {
+      t: 'hosted_create',
+      id: this.#driver.newId(),
+      name,
+      users: [...users],
+      set: JSON.parse(JSON.stringify(changes)),
+    };
     const { target, states } = await this.#request(frame);
     return { kind: 3, target, states };
   }
@@ -130,7 +136,11 @@ export class Hosted {
   async members(target, { users, after, limit } = {}) {
     check({ target });
     if (users !== undefined) check({ users });
-    return listPage(this.#request, { t: 'hosted_members', target, users: users && [...users], after, limit }, 'members');
+    return listPage(
+      this.#request,
+      { t: 'hosted_members', target, users: users && [...users], after, limit },
+      'members',
+    );
   }
 
   /**

@@ -39,19 +39,28 @@ export class Link extends Emitter {
   constructor(options = {}) {
     super();
     const url = (options.url ?? defaultUrl(import.meta.url)).replace(/\/+$/, '');
-    if (!/^https?:\/\//.test(url)) throw new TypeError(`url is ${JSON.stringify(url)}, but must begin with http:// or https://, such as "https://im.example.com"`);
+    if (!/^https?:\/\//.test(url))
+      throw new TypeError(
+        `url is ${JSON.stringify(url)}, but must begin with http:// or https://, such as "https://im.example.com"`,
+      );
     const transports = options.transports ?? ['ws', 'poll'];
     if (transports.length === 0 || transports.some((name) => name !== 'ws' && name !== 'poll')) {
       throw new TypeError(`transports is ${JSON.stringify(transports)}, but must be a list of "ws" and "poll"`);
     }
     const { node = options.relay ?? 'nearest' } = options;
-    if (node !== 'nearest' && node !== 'home') throw new TypeError(`node is ${JSON.stringify(node)}, but must be "nearest" or "home"`);
+    if (node !== 'nearest' && node !== 'home')
+      throw new TypeError(`node is ${JSON.stringify(node)}, but must be "nearest" or "home"`);
     this.url = url;
     this.options = options;
-    this.driver = new Driver({ ...options, url, node, transports, sdk: `hongyan-js/${VERSION}` }, (name, detail) => this.#emit(name, detail));
+    this.driver = new Driver({ ...options, url, node, transports, sdk: `hongyan-js/${VERSION}` }, (name, detail) =>
+      this.#emit(name, detail),
+    );
     if (options.url === undefined || options.url === null) {
       this.addEventListener('state', async ({ detail }) => {
-        const error = detail.state === 'waiting' && this.driver.session.user === null && (await checkDefaultUrl(url, options.fetch ?? fetch));
+        const error =
+          detail.state === 'waiting' &&
+          this.driver.session.user === null &&
+          (await checkDefaultUrl(url, options.fetch ?? fetch));
         if (error) this.driver.fail(error);
       });
     }
@@ -59,9 +68,13 @@ export class Link extends Emitter {
 
   /** @param {string} token */
   connect(token) {
-    if (typeof token !== 'string' || token === '') return Promise.reject(new HongyanError('bad_token', 'the token is empty: request one from the server API'));
+    if (typeof token !== 'string' || token === '')
+      return Promise.reject(new HongyanError('bad_token', 'the token is empty: request one from the server API'));
     const welcome = this.driver.connect(token);
-    welcome.then(() => this.#client?.welcomed(), () => {});
+    welcome.then(
+      () => this.#client?.welcomed(),
+      () => {},
+    );
     return welcome;
   }
 

@@ -99,5 +99,8 @@ export function webLocks() {
 
 /** @param {string} prefix */
 export function randomName(prefix) {
-  return prefix + Array.from(crypto.getRandomValues(new Uint8Array(8)), (byte) => byte.toString(16).padStart(2, '0')).join('');
+  return (
+    prefix +
+    Array.from(crypto.getRandomValues(new Uint8Array(8)), (byte) => byte.toString(16).padStart(2, '0')).join('')
+  );
 }

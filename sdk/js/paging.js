@@ -27,7 +27,8 @@ const MAX_ATTEMPTS = 10;
 export async function historyPage(request, query) {
   const direction = query.after === undefined ? 'before' : 'after';
   let ok = await request({ t: 'history', ...query });
-  while (ok.more && ok.messages.length === 0) ok = await further(request, { t: 'history', ...query, [direction]: ok.next });
+  while (ok.more && ok.messages.length === 0)
+    ok = await further(request, { t: 'history', ...query, [direction]: ok.next });
   return ok;
 }
 
@@ -40,7 +41,8 @@ export async function historyPage(request, query) {
  */
 export async function conversationPage(request, query) {
   let ok = await request({ t: 'conversations', ...query });
-  while (ok.more && ok.next && ok.conversations.length === 0) ok = await further(request, { t: 'conversations', ...query, before: ok.next });
+  while (ok.more && ok.next && ok.conversations.length === 0)
+    ok = await further(request, { t: 'conversations', ...query, before: ok.next });
   const { conversations, more } = ok;
   if (!more) return { conversations, more };
   // Pinned conversations are not in the order of their messages.
@@ -63,7 +65,8 @@ export async function allGroups(request) {
 export async function allUsers(request, ids) {
   if (!Array.isArray(ids)) return (await request({ t: 'users', ids })).users;
   const { users } = await request({ t: 'users', ids: ids.slice(0, USERS_PAGE) });
-  for (let at = USERS_PAGE; at < ids.length; at += USERS_PAGE) users.push(...(await further(request, { t: 'users', ids: ids.slice(at, at + USERS_PAGE) })).users);
+  for (let at = USERS_PAGE; at < ids.length; at += USERS_PAGE)
+    users.push(...(await further(request, { t: 'users', ids: ids.slice(at, at + USERS_PAGE) })).users);
   return users;
 }
 
@@ -107,14 +110,23 @@ export async function searchPage(request, { text, from, kind, target, since, unt
 export async function listPage(request, frame, field) {
   let ok = await (frame.after === undefined ? request(frame) : further(request, frame));
   while (ok.more && ok[field].length === 0) ok = await further(request, { ...frame, after: ok.next });
-  return { [field]: ok[field], more: ok.more === true, ...(ok.more && { next: ok.next }), ...(ok.total !== undefined && { total: ok.total }) };
+  return {
+    [field]: ok[field],
+    more: ok.more === true,
+    ...(ok.more && { next: ok.next }),
+    ...(ok.total !== undefined && { total: ok.total }),
+  };
 }
 
 /** Searches until there are `limit` users, or no more. @param {Request} request @param {string} text @param {number} [limit] */
 export async function matchingUsers(request, text, limit) {
   const wanted = limit ?? DEFAULT_FOUND;
   const found = new Map();
-  for (let page = await userPage(request, { text, limit }); ; page = await userPage(request, { text, limit, after: page.next })) {
+  for (
+    let page = await userPage(request, { text, limit });
+    ;
+    page = await userPage(request, { text, limit, after: page.next })
+  ) {
     for (const user of page.users) found.set(user.id, user);
     if (!page.more || found.size >= wanted) return [...found.values()].slice(0, wanted);
   }

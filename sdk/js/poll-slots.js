@@ -19,7 +19,8 @@ export class PollSlots {
   /** @param {string} url of the node */
   constructor(url) {
     this.#host = url.split('/')[2];
-    this.#locks = typeof document === 'undefined' ? null : new Locks(browserStorage('localStorage') ?? memoryStorage(), webLocks());
+    this.#locks =
+      typeof document === 'undefined' ? null : new Locks(browserStorage('localStorage') ?? memoryStorage(), webLocks());
   }
 
   /** Keeps the slot of this tab, or takes a free one. @returns {Promise<boolean>} false: all are taken */

@@ -104,7 +104,8 @@ export class PollTransport {
       const url = `${this.#url}/${this.#sid}`;
       // Queued messages have to arrive before `bye`. `keepalive`: the requests outlive the page.
       const finish = async () => {
-        for (const body of [...rest, BYE]) await this.#fetch.call(globalThis, url, { method: 'POST', body, keepalive: true });
+        for (const body of [...rest, BYE])
+          await this.#fetch.call(globalThis, url, { method: 'POST', body, keepalive: true });
       };
       finish().catch(() => {}); // without `bye`, the server ends the session after a timeout
     }
@@ -121,7 +122,7 @@ export class PollTransport {
   async #post() {
     this.#posting = true;
     if (this.#sid === '') await this.#hello();
-    for (let failures = 0; this.#queue.length > 0 && this.#listener; ) {
+    for (let failures = 0; this.#queue.length > 0 && this.#listener;) {
       this.#join();
       const reply = await this.#request('POST', `/${this.#sid}?`, 0, this.#queue[0]);
       if (reply.status === 413 && this.#tooLarge()) continue;
@@ -146,7 +147,8 @@ export class PollTransport {
       if (bytes > this.#joinLimit) break;
       count += 1;
     }
-    if (count > 1) this.#queue.unshift(JSON.stringify(this.#queue.splice(0, count).flatMap((text) => JSON.parse(text))));
+    if (count > 1)
+      this.#queue.unshift(JSON.stringify(this.#queue.splice(0, count).flatMap((text) => JSON.parse(text))));
   }
 
   /** `hello` is not repeated here: a second one would end the session that the first one has created. */
@@ -179,7 +181,14 @@ export class PollTransport {
       return true;
     }
     this.#queue.shift();
-    this.#listener?.frames([{ t: 'err', r: frames.r, code: 'too_large', msg: `a proxy does not accept requests of ${utf8Length(text)} bytes (HTTP 413)` }]);
+    this.#listener?.frames([
+      {
+        t: 'err',
+        r: frames.r,
+        code: 'too_large',
+        msg: `a proxy does not accept requests of ${utf8Length(text)} bytes (HTTP 413)`,
+      },
+    ]);
     return true;
   }
 
@@ -209,13 +218,15 @@ export class PollTransport {
 
   async #poll() {
     let [longest, usePost] = [this.#times.pollWait, false];
-    for (let failures = 0; this.#listener; ) {
+    for (let failures = 0; this.#listener;) {
       const hasSlot = await this.#slots.take();
       if (!this.#listener) break;
       const carried = this.#held && hasSlot ? this.#carry() : null;
       if (!carried?.count) this.#release();
       // During a long upload, only polls show that the connection works.
-      const wait = hasSlot ? Math.min(longest, this.#uploading ? SHORT_WAIT : Infinity, carried?.count ? EXCHANGE_WAIT : Infinity) : 0;
+      const wait = hasSlot
+        ? Math.min(longest, this.#uploading ? SHORT_WAIT : Infinity, carried?.count ? EXCHANGE_WAIT : Infinity)
+        : 0;
       const started = performance.now();
       const suffix = carried ? '/exchange' : usePost ? '/next' : '';
       const path = `/${this.#sid}${suffix}?wait=${Math.ceil(wait / 1000)}&seq=${this.#seq}&`;
@@ -231,7 +242,8 @@ export class PollTransport {
         this.#queue.splice(0, carried.count);
       }
       if (reply.problem) {
-        if (took > SHORT_WAIT) longest = Math.max(SHORT_WAIT, longest / 2); // a proxy may limit the duration of requests
+        if (took > SHORT_WAIT)
+          longest = Math.max(SHORT_WAIT, longest / 2); // a proxy may limit the duration of requests
         else if (reply.status !== 0) usePost = !usePost;
         await this.#failed(reply, failures++);
         continue;
@@ -314,14 +326,29 @@ export class PollTransport {
     this.#requests.set(abort, restart);
     try {
       const redirect = this.#sid === '' || this.#redirected ? 'follow' : 'error';
-      const response = await this.#fetch.call(globalThis, path ? `${this.#url}${path}nonce=${nonce}` : this.#url, { method, body, signal: abort.signal, cache: 'no-store', redirect });
+      const response = await this.#fetch.call(globalThis, path ? `${this.#url}${path}nonce=${nonce}` : this.#url, {
+        method,
+        body,
+        signal: abort.signal,
+        cache: 'no-store',
+        redirect,
+      });
       this.#redirected ||= response.redirected;
       const { status, ok } = response;
       const json = await this.#readJson(response);
-      if (!ok || !Array.isArray(json?.frames)) return { status, json, problem: json?.msg || `HTTP ${status} without frames` };
-      return { status, json, problem: (json.nonce ?? nonce) === nonce ? '' : 'a cache has sent the response to another request' };
+      if (!ok || !Array.isArray(json?.frames))
+        return { status, json, problem: json?.msg || `HTTP ${status} without frames` };
+      return {
+        status,
+        json,
+        problem: (json.nonce ?? nonce) === nonce ? '' : 'a cache has sent the response to another request',
+      };
     } catch (cause) {
-      return { status: 0, json: null, problem: abort.signal.aborted ? 'the server did not respond in time' : String(cause) };
+      return {
+        status: 0,
+        json: null,
+        problem: abort.signal.aborted ? 'the server did not respond in time' : String(cause),
+      };
     } finally {
       clearTimeout(timer);
       this.#requests.delete(abort);

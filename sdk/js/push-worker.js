@@ -36,7 +36,10 @@
     // The notice of a recall replaces a notification without alerting the user again.
     const alert = payload.withdrawn ? { renotify: false, silent: true, vibrate: undefined } : { renotify: true };
     const options = { ...worker.hongyanPush, ...alert, body, tag, timestamp: at, data: { hongyan: payload } };
-    await worker.registration.showNotification(unread > 1 ? `${title} (${unread > 999 ? '999+' : unread})` : title, options);
+    await worker.registration.showNotification(
+      unread > 1 ? `${title} (${unread > 999 ? '999+' : unread})` : title,
+      options,
+    );
     if (badge !== undefined) await worker.navigator.setAppBadge?.(badge).catch(() => {});
   }
 

@@ -26,7 +26,12 @@ const SERVER_WAIT = 2000;
  */
 
 export function pushSupported() {
-  return typeof navigator !== 'undefined' && 'serviceWorker' in navigator && 'PushManager' in globalThis && 'Notification' in globalThis;
+  return (
+    typeof navigator !== 'undefined' &&
+    'serviceWorker' in navigator &&
+    'PushManager' in globalThis &&
+    'Notification' in globalThis
+  );
 }
 
 export class PushRegistration {
@@ -53,7 +58,8 @@ export class PushRegistration {
     client.addEventListener('push_ended', (event) => this.#ended(/** @type {CustomEvent} */ (event).detail));
     client.addEventListener('state', (event) => {
       if (!pushSupported()) return;
-      const method = /** @type {CustomEvent} */ (event).detail.state === 'closed' ? 'removeEventListener' : 'addEventListener';
+      const method =
+        /** @type {CustomEvent} */ (event).detail.state === 'closed' ? 'removeEventListener' : 'addEventListener';
       navigator.serviceWorker[method]('message', this.#clicked);
     });
   }
@@ -64,10 +70,13 @@ export class PushRegistration {
 
   /** @param {PushOptions} options @returns {Promise<boolean>} */
   async enable({ serviceWorker, url = '', preview, language }) {
-    if (!pushSupported()) throw new HongyanError('not_supported', 'this browser has no Web Push, or the page does not use https');
+    if (!pushSupported())
+      throw new HongyanError('not_supported', 'this browser has no Web Push, or the page does not use https');
     const worker = serviceWorker ?? `${this.#url}/sdk/push-worker.js`;
     if (typeof worker === 'string' && new URL(worker, location.href).origin !== location.origin) {
-      throw new TypeError(`serviceWorker must be a script of this site that contains: importScripts("${this.#url}/sdk/push-worker.js")`);
+      throw new TypeError(
+        `serviceWorker must be a script of this site that contains: importScripts("${this.#url}/sdk/push-worker.js")`,
+      );
     }
     // First, because browsers ask only during a click.
     if ((await Notification.requestPermission()) !== 'granted') return false;
@@ -89,7 +98,10 @@ export class PushRegistration {
     if (remembered && this.#client.user !== null && remembered.user !== this.#client.user) return;
     // At once, because an earlier change can be waiting for a connection.
     const ended = [this.#end(), this.#inTurn(() => this.#end())];
-    await Promise.race([Promise.allSettled(ended), new Promise((resolve) => (timer = setTimeout(resolve, SERVER_WAIT)))]);
+    await Promise.race([
+      Promise.allSettled(ended),
+      new Promise((resolve) => (timer = setTimeout(resolve, SERVER_WAIT))),
+    ]);
     clearTimeout(timer);
   }
 
@@ -134,7 +146,9 @@ export class PushRegistration {
   async #register({ pushManager, scope }, { url, preview, language }, dead) {
     const { key } = await this.#request({ t: 'push_key' });
     const user = /** @type {string} */ (this.#client.user);
-    const applicationServerKey = Uint8Array.from(atob(key.replaceAll('-', '+').replaceAll('_', '/')), (c) => c.charCodeAt(0));
+    const applicationServerKey = Uint8Array.from(atob(key.replaceAll('-', '+').replaceAll('_', '/')), (c) =>
+      c.charCodeAt(0),
+    );
     let subscription = await pushManager.getSubscription();
     const subscribedKey = new Uint8Array(subscription?.options.applicationServerKey ?? new ArrayBuffer(0));
     if (subscription && (subscription.endpoint === dead || subscribedKey.join() !== applicationServerKey.join())) {
@@ -146,7 +160,17 @@ export class PushRegistration {
     const earlier = this.#recall()?.endpoint;
     if (earlier && earlier !== endpoint) await this.#request({ t: 'push_unregister', endpoint: earlier });
     if (user !== this.#client.user) throw new HongyanError('closed', 'another user has connected');
-    await this.#request({ t: 'push_register', service: 'webpush', endpoint, p256dh: keys?.p256dh, auth: keys?.auth, key, url, preview, language });
+    await this.#request({
+      t: 'push_register',
+      service: 'webpush',
+      endpoint,
+      p256dh: keys?.p256dh,
+      auth: keys?.auth,
+      key,
+      url,
+      preview,
+      language,
+    });
     this.#storage.setItem(this.#key, JSON.stringify({ user, scope, endpoint, url, preview, language }));
   }
 
@@ -159,12 +183,18 @@ export class PushRegistration {
       await (await registration?.pushManager.getSubscription())?.unsubscribe();
     };
     const { endpoint, scope } = remembered;
-    await Promise.allSettled([this.#request({ t: 'push_unregister', endpoint }), unsubscribe(), closeNotifications(scope), navigator.clearAppBadge?.()]);
+    await Promise.allSettled([
+      this.#request({ t: 'push_unregister', endpoint }),
+      unsubscribe(),
+      closeNotifications(scope),
+      navigator.clearAppBadge?.(),
+    ]);
   }
 
   /** @param {{endpoint?: string}} ended */
   #ended({ endpoint }) {
-    if (this.enabled && this.#recall()?.endpoint === endpoint) this.#inTurn(() => this.#renew(endpoint)).catch(() => {});
+    if (this.enabled && this.#recall()?.endpoint === endpoint)
+      this.#inTurn(() => this.#renew(endpoint)).catch(() => {});
   }
 
   /** @returns {Remembered | null} */
@@ -205,5 +235,6 @@ function activated({ active, installing, waiting }) {
 /** @param {string | undefined} scope @param {string} [tag] default: all of Hongyan's */
 async function closeNotifications(scope, tag) {
   const registration = await navigator.serviceWorker.getRegistration(scope);
-  for (const notification of (await registration?.getNotifications({ tag })) ?? []) if (notification.data?.hongyan) notification.close();
+  for (const notification of (await registration?.getNotifications({ tag })) ?? [])
+    if (notification.data?.hongyan) notification.close();
 }

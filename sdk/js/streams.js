@@ -29,7 +29,9 @@ export class Pieces {
     const stream = { m: m ?? known?.m, seq, text: m ? text : known?.text + text };
     this.#open.set(id, stream);
     if (this.#open.size > FOLLOWED) this.#open.delete(/** @type {string} */ (this.#open.keys().next().value));
-    return stream.text === (known?.text ?? '') ? null : { ...stream.m, content: { ...stream.m.content, content: stream.text } };
+    return stream.text === (known?.text ?? '')
+      ? null
+      : { ...stream.m, content: { ...stream.m.content, content: stream.text } };
   }
 
   /** @param {string} id of a message that has arrived */
@@ -72,7 +74,8 @@ export class StreamWriter {
 
   /** Adds text. It is sent in the background, and errors are reported by `finish`. @param {string} text */
   append(text) {
-    if (typeof text !== 'string') throw new HongyanError('bad_frame', `text is ${JSON.stringify(text)}, but must be a string`);
+    if (typeof text !== 'string')
+      throw new HongyanError('bad_frame', `text is ${JSON.stringify(text)}, but must be a string`);
     if (this.#finished) throw new HongyanError('not_allowed', 'the stream is finished');
     this.#text += text;
     void this.#write();
@@ -81,7 +84,11 @@ export class StreamWriter {
   /** Sends the whole text as one ordinary message. @returns {Promise<Message>} as `send` */
   finish() {
     clearTimeout(this.#timer);
-    this.#finished ??= this.#send({ ...this.#head, streamed: true, content: { ...this.#head.content, content: this.#text } });
+    this.#finished ??= this.#send({
+      ...this.#head,
+      streamed: true,
+      content: { ...this.#head.content, content: this.#text },
+    });
     return this.#finished;
   }
 
@@ -98,7 +105,13 @@ export class StreamWriter {
     let wait = PACE;
     try {
       this.#seq += 1;
-      await this.#request({ ...head, t: 'piece', seq: this.#seq, whole, text: this.#text.slice(whole ? 0 : this.#sent, end) });
+      await this.#request({
+        ...head,
+        t: 'piece',
+        seq: this.#seq,
+        whole,
+        text: this.#text.slice(whole ? 0 : this.#sent, end),
+      });
       this.#sent = end;
     } catch (/** @type {any} */ error) {
       this.#sent = -1;

@@ -34,7 +34,11 @@ export class Tab {
     const local = storage ? null : browserStorage('localStorage');
     this.store = new Store(storage ?? local ?? memoryStorage(), url);
     this.#fixedName = device;
-    this.#names = new DeviceNames(this.store, storage ? null : browserStorage('sessionStorage'), storage ? null : webLocks());
+    this.#names = new DeviceNames(
+      this.store,
+      storage ? null : browserStorage('sessionStorage'),
+      storage ? null : webLocks(),
+    );
     this.#overflow = local && typeof indexedDB !== 'undefined' ? new Overflow(indexedDB, local) : null;
     this.unsent = new UnsentStore(this.store, this.#overflow, saveAgain);
   }
@@ -47,7 +51,9 @@ export class Tab {
   }
 
   async #claimName() {
-    const { name, release, inherited } = await this.#names.claim().catch(() => ({ name: randomName('web-'), release: heldUntil(), inherited: false }));
+    const { name, release, inherited } = await this.#names
+      .claim()
+      .catch(() => ({ name: randomName('web-'), release: heldUntil(), inherited: false }));
     if (!this.hasName) this.#release();
     this.#updated = inherited && name !== this.device ? new Set() : null;
     this.device = name;
@@ -79,7 +85,9 @@ export class Tab {
     const own = this.store.cursor(user, this.device);
     if (own === null || !this.#updated || this.#updated.has(user)) return own;
     this.#updated.add(user);
-    const merged = this.store.devices().reduce((cursor, name) => mergeCursors(cursor, this.store.cursor(user, name) ?? cursor) ?? cursor, own);
+    const merged = this.store
+      .devices()
+      .reduce((cursor, name) => mergeCursors(cursor, this.store.cursor(user, name) ?? cursor) ?? cursor, own);
     if (merged !== own) this.store.setCursor(user, this.device, merged);
     return merged;
   }

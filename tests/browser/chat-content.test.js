@@ -28,14 +28,29 @@ describe('the chat page', () => {
   it('shows a malformed message as unsupported, and draws any JSON in its list, thread, search and gallery', async () => {
     const seed = Number(process.env.SEED ?? 1);
     const any = anyJson(seeded(seed));
-    const generated = [...CLASSES, ...CLASSES, ...CLASSES].map((type) => ({ kind: 1, target: 'bo', type, content: any.content(), stored: true }));
+    const generated = [...CLASSES, ...CLASSES, ...CLASSES].map((type) => ({
+      kind: 1,
+      target: 'bo',
+      type,
+      content: any.content(),
+      stored: true,
+    }));
     await as('cy', 'Cy Young', (cy) => cy.send(text('an ordinary message')));
     await as('eve', 'Eve', async (eve) => {
       await eve.send({ kind: 1, target: 'bo', type: 'RC:FileMsg', content: { name: 'first.txt' } });
-      await eve.send({ kind: 1, target: 'bo', type: 'RC:ImgMsg', content: { imageUri: 'http://127.0.0.1:1/first.png' } });
+      await eve.send({
+        kind: 1,
+        target: 'bo',
+        type: 'RC:ImgMsg',
+        content: { imageUri: 'http://127.0.0.1:1/first.png' },
+      });
       await Promise.all(generated.filter(({ content }) => fits(content)).map((message) => eve.send(message)));
-      await eve.send(text('', 'bo', { content: { content: 'hello', mentionedInfo: { type: 2, userIdList: ['x'.repeat(65)] } } }));
-      await eve.send(text('', 'bo', { content: { content: 'an ordinary word', mentionedInfo: { type: { toString: 0 } } } }));
+      await eve.send(
+        text('', 'bo', { content: { content: 'hello', mentionedInfo: { type: 2, userIdList: ['x'.repeat(65)] } } }),
+      );
+      await eve.send(
+        text('', 'bo', { content: { content: 'an ordinary word', mentionedInfo: { type: { toString: 0 } } } }),
+      );
     });
     const bo = await Person.login('Bo');
     await bo.item('Eve').getByText('[Unsupported message]').waitFor();
@@ -62,12 +77,15 @@ describe('the chat page', () => {
 
   it("names the member who has sent a notice in another user's name", async () => {
     await Person.server.token('boss', 'The Boss');
-    for (const userId of ['mal', 'di']) await Person.server.api('group/join', { userId, groupId: 'team', groupName: 'Team' });
+    for (const userId of ['mal', 'di'])
+      await Person.server.api('group/join', { userId, groupId: 'team', groupName: 'Team' });
     const content = { operation: 'Bulletin', operatorUserId: 'boss', data: { bulletin: 'Pay today' } };
     await as('mal', 'Mal', (mal) => mal.send({ kind: 3, target: 'team', type: 'RC:GrpNtf', content }));
     const di = await Person.login('Di', PHONE);
     await di.open('Team');
-    await di.page.locator('.line', { hasText: /^Mal sent a notice: .* changed the announcement: Pay today$/ }).waitFor();
+    await di.page
+      .locator('.line', { hasText: /^Mal sent a notice: .* changed the announcement: Pay today$/ })
+      .waitFor();
     await inspect(di, 'notice-phone');
     await di.leave();
   });
@@ -75,7 +93,13 @@ describe('the chat page', () => {
   it('scrolls only the messages to the original of a quote, also with the keyboard', async () => {
     await as('fay', 'Fay', async (fay) => {
       const sent = await Promise.all(Array.from({ length: 28 }, (_, n) => fay.send(text(`number ${n}`, 'gus'))));
-      const content = { content: 'answer', referMsgUid: sent.at(-1).id, referMsgUserId: 'fay', objName: 'RC:TxtMsg', referMsg: sent.at(-1).content };
+      const content = {
+        content: 'answer',
+        referMsgUid: sent.at(-1).id,
+        referMsgUserId: 'fay',
+        objName: 'RC:TxtMsg',
+        referMsg: sent.at(-1).content,
+      };
       await fay.send({ kind: 1, target: 'gus', type: 'RC:ReferenceMsg', content });
     });
     const gus = await Person.login('Gus');

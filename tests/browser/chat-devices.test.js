@@ -55,7 +55,10 @@ describe('devices in the chat page', () => {
     await ann.page.getByText('From another device').waitFor();
     await inspect(ann, 'devices');
 
-    await ann.page.getByRole('dialog').getByRole('button', { name: /^Log out ./ }).click();
+    await ann.page
+      .getByRole('dialog')
+      .getByRole('button', { name: /^Log out ./ })
+      .click();
     await ann.page.locator('.question').getByRole('button', { name: 'Log out' }).click();
     await phone.page.getByText('Your login has ended. Add this device again').waitFor();
     await ann.page.getByText('From another device').waitFor({ state: 'detached' });

@@ -44,12 +44,18 @@ async function saved(page, link) {
 
 /** Drops or pastes text files. */
 function transfer(page, how, files) {
-  return page.evaluate(([name, list]) => {
-    const data = new DataTransfer();
-    for (const [file, content] of list) data.items.add(new File([content], file));
-    const event = name === 'drop' ? new DragEvent(name, { dataTransfer: data, bubbles: true }) : new ClipboardEvent(name, { clipboardData: data });
-    document.querySelector('#input').dispatchEvent(event);
-  }, [how, Object.entries(files)]);
+  return page.evaluate(
+    ([name, list]) => {
+      const data = new DataTransfer();
+      for (const [file, content] of list) data.items.add(new File([content], file));
+      const event =
+        name === 'drop'
+          ? new DragEvent(name, { dataTransfer: data, bubbles: true })
+          : new ClipboardEvent(name, { clipboardData: data });
+      document.querySelector('#input').dispatchEvent(event);
+    },
+    [how, Object.entries(files)],
+  );
 }
 
 const confirm = (page) => page.getByRole('dialog').getByRole('button', { name: 'Send', exact: true }).click();
@@ -62,7 +68,11 @@ describe('files in the chat page', () => {
     const screenshot = await ann.page.screenshot();
     await ann.page.setViewportSize(DESK.viewport);
     const plain = await ann.page.screenshot({ type: 'jpeg' });
-    const photo = Buffer.concat([plain.subarray(0, 2), jpegSegment(0xe1, Buffer.concat([Buffer.from('Exif\0\0'), exif(6)])), plain.subarray(2)]);
+    const photo = Buffer.concat([
+      plain.subarray(0, 2),
+      jpegSegment(0xe1, Buffer.concat([Buffer.from('Exif\0\0'), exif(6)])),
+      plain.subarray(2),
+    ]);
     const report = { name: '年报 <b>"1".pdf', mimeType: 'application/pdf', buffer: randomBytes(300_000) };
     await ann.page.setInputFiles('#file', [
       { name: 'screen.png', mimeType: 'image/png', buffer: screenshot },
@@ -83,7 +93,10 @@ describe('files in the chat page', () => {
     const shown = bo.page.locator('.viewer img');
     await holds(bo.page, "document.querySelector('.viewer img')?.naturalWidth === 1920");
     await ann.context.route('**/original.png', (route) => route.fulfill({ body: screenshot }));
-    assert.equal(await bo.page.evaluate(pixels, await shown.getAttribute('src')), await ann.page.evaluate(pixels, 'original.png'));
+    assert.equal(
+      await bo.page.evaluate(pixels, await shown.getAttribute('src')),
+      await ann.page.evaluate(pixels, 'original.png'),
+    );
     await inspect(bo, 'viewer-phone');
     const { width } = await shown.boundingBox();
     await bo.page.getByRole('button', { name: 'Zoom in' }).tap();
@@ -94,14 +107,23 @@ describe('files in the chat page', () => {
     const { name, buffer } = await saved(bo.page, bo.page.getByRole('link', { name: 'Save' }).last());
     assert.deepEqual([name, photo.includes(PLACE), buffer.includes(PLACE)], ['photo.jpg', true, false]);
     assert.ok(buffer.subarray(-5000).equals(plain.subarray(-5000)), 'the photo is not compressed again');
-    assert.ok(await bo.page.locator('.photo img').nth(1).evaluate((img) => img.naturalHeight > img.naturalWidth), 'the thumbnail is upright');
+    assert.ok(
+      await bo.page
+        .locator('.photo img')
+        .nth(1)
+        .evaluate((img) => img.naturalHeight > img.naturalWidth),
+      'the thumbnail is upright',
+    );
 
     await bo.page.keyboard.press('ArrowRight');
     await holds(bo.page, "document.querySelector('.viewer video')?.readyState > 1");
-    const reached = await bo.page.locator('.viewer video').evaluate((video) => new Promise((done) => {
-      video.pause();
-      Object.assign(video, { onseeked: () => done(video.currentTime), currentTime: 1 });
-    }));
+    const reached = await bo.page.locator('.viewer video').evaluate(
+      (video) =>
+        new Promise((done) => {
+          video.pause();
+          Object.assign(video, { onseeked: () => done(video.currentTime), currentTime: 1 });
+        }),
+    );
     assert.equal(reached, 1);
     await bo.page.keyboard.press('Escape');
 
@@ -117,7 +139,10 @@ describe('files in the chat page', () => {
   it('a photo whose place cannot be removed is sent only if the user selects it', async () => {
     const ed = await Person.login('Ed', PHONE);
     await ed.begin('fay');
-    const files = [{ name: 'IMG_1.HEIC', mimeType: 'image/heic', buffer: exif(1) }, { name: 'notes.txt', mimeType: 'text/plain', buffer: Buffer.from('notes') }];
+    const files = [
+      { name: 'IMG_1.HEIC', mimeType: 'image/heic', buffer: exif(1) },
+      { name: 'notes.txt', mimeType: 'text/plain', buffer: Buffer.from('notes') },
+    ];
     await ed.page.setInputFiles('#file', files);
     await ed.page.locator('dialog .primary:enabled').waitFor();
     await inspect(ed, 'metadata-phone');
@@ -134,7 +159,11 @@ describe('files in the chat page', () => {
   it('dropped and pasted files show their progress, and can be cancelled and repeated', async () => {
     const cy = await Person.login('Cy', { ...DESK, colorScheme: 'dark' });
     await publish('di', 'cy', 'RC:LBSMsg', { latitude: 53.54, longitude: 9.98, poi: 'Harbour' });
-    await publish('di', 'cy', 'RC:ImgTextMsg', { title: 'Tides', content: 'High water is at eight.', url: 'https://example.com/tides' });
+    await publish('di', 'cy', 'RC:ImgTextMsg', {
+      title: 'Tides',
+      content: 'High water is at eight.',
+      url: 'https://example.com/tides',
+    });
     await cy.open('di');
     await cy.context.route('**/v1/uploads', () => {}); // never answered
     await transfer(cy.page, 'drop', { 'first.txt': 'one', 'empty.txt': '' });
@@ -145,7 +174,9 @@ describe('files in the chat page', () => {
     await cy.message('first.txt').getByRole('button', { name: 'Cancel' }).click();
     await cy.message('first.txt').waitFor({ state: 'detached' });
 
-    await cy.context.route('**/v1/uploads', (route) => route.fulfill({ status: 403, json: { code: 'quota_exceeded', msg: 'no space' } }));
+    await cy.context.route('**/v1/uploads', (route) =>
+      route.fulfill({ status: 403, json: { code: 'quota_exceeded', msg: 'no space' } }),
+    );
     await transfer(cy.page, 'paste', { 'second.txt': 'two' });
     await confirm(cy.page);
     await cy.message('second.txt').getByText('Your space for files is used up.').waitFor();

@@ -41,7 +41,11 @@ async function accept(link, device) {
 
 /** Presses a key until the element has the focus. */
 function reach(page, locator, key = 'Tab') {
-  return until(`the focus is on ${locator}`, async () => (await locator.evaluate((el) => el === document.activeElement)) || void (await page.keyboard.press(key)));
+  return until(
+    `the focus is on ${locator}`,
+    async () =>
+      (await locator.evaluate((el) => el === document.activeElement)) || void (await page.keyboard.press(key)),
+  );
 }
 
 async function choose(page, name) {
@@ -49,51 +53,67 @@ async function choose(page, name) {
   await page.keyboard.press('Enter');
 }
 
-test('an invitation survives a preview and a lost response, works once, and stays out of the access log', { skip: !nginx && 'nginx is not installed', timeout }, async (t) => {
-  const machine = await start(t, 'proxy.trusted = ["127.0.0.1"]');
-  const port = await machine.nginx((site) => site.replace(/location \/ \{(\s+proxy_pass)/, 'location /im/ {$1').replace('Prefix ""', 'Prefix /im'));
-  const base = `https://127.0.0.1:${port}/im/`;
-  const link = await machine.succeeds('invite', '--user', 'ann', '--name', 'Ann <b>', '--url', base);
-  const preview = await follow(link, { ...PHONE, locale: 'zh-CN' });
-  await preview.page.getByText('邀请你以“Ann <b>”的身份加入。').waitFor();
-  await inspect(preview, 'invitation-zh-phone');
+test(
+  'an invitation survives a preview and a lost response, works once, and stays out of the access log',
+  { skip: !nginx && 'nginx is not installed', timeout },
+  async (t) => {
+    const machine = await start(t, 'proxy.trusted = ["127.0.0.1"]');
+    const port = await machine.nginx((site) =>
+      site.replace(/location \/ \{(\s+proxy_pass)/, 'location /im/ {$1').replace('Prefix ""', 'Prefix /im'),
+    );
+    const base = `https://127.0.0.1:${port}/im/`;
+    const link = await machine.succeeds('invite', '--user', 'ann', '--name', 'Ann <b>', '--url', base);
+    const preview = await follow(link, { ...PHONE, locale: 'zh-CN' });
+    await preview.page.getByText('邀请你以“Ann <b>”的身份加入。').waitFor();
+    await inspect(preview, 'invitation-zh-phone');
 
-  const ann = await follow(link, { ...DESK, colorScheme: 'dark', serviceWorkers: 'block' });
-  await ann.page.route('**/accept', async (route) => {
-    await fetch(`${machine.url}/v1/sign-in/accept`, { method: 'POST', body: route.request().postData() });
-    await route.abort();
-  }, { times: 1 });
-  await ann.page.getByRole('button', { name: 'Accept the invitation' }).click();
-  await ann.page.getByText('Cannot reach the server.').waitFor();
-  await inspect(ann, 'invitation-dark-desk');
-  await ann.page.getByRole('button', { name: 'Accept the invitation' }).click();
-  await ann.page.locator('#me-name', { hasText: 'Ann <b>' }).waitFor();
-  assert.equal(ann.page.url(), base);
-  await preview.page.locator('#login-accept').tap();
-  await preview.page.getByText('邀请链接已被使用').waitFor();
+    const ann = await follow(link, { ...DESK, colorScheme: 'dark', serviceWorkers: 'block' });
+    await ann.page.route(
+      '**/accept',
+      async (route) => {
+        await fetch(`${machine.url}/v1/sign-in/accept`, { method: 'POST', body: route.request().postData() });
+        await route.abort();
+      },
+      { times: 1 },
+    );
+    await ann.page.getByRole('button', { name: 'Accept the invitation' }).click();
+    await ann.page.getByText('Cannot reach the server.').waitFor();
+    await inspect(ann, 'invitation-dark-desk');
+    await ann.page.getByRole('button', { name: 'Accept the invitation' }).click();
+    await ann.page.locator('#me-name', { hasText: 'Ann <b>' }).waitFor();
+    assert.equal(ann.page.url(), base);
+    await preview.page.locator('#login-accept').tap();
+    await preview.page.getByText('邀请链接已被使用').waitFor();
 
-  // People keep the link as their way to the chat.
-  const storageState = await storageAfterRestart(ann.context);
-  const { token } = JSON.parse(storageState.origins[0].localStorage[0].value);
-  const restarted = await follow(link, { ...DESK, storageState });
-  await restarted.page.locator('#chat').waitFor();
-  const second = await ann.context.newPage();
-  await second.goto(await machine.succeeds('invite', '--user', 'bo', '--url', base));
-  await second.getByText('This logs out ann in this browser.').waitFor();
-  await second.getByRole('button', { name: 'Not now' }).click();
-  await second.locator('#logout').click();
-  await second.getByRole('dialog', { name: 'you will need a new invitation' }).getByRole('button', { name: 'Log out' }).click();
-  await restarted.page.getByText('Your login has ended. Please ask for a new invitation.').waitFor();
-  for (const page of [ann.page, second]) {
-    await page.getByLabel('Access token').waitFor();
-    assert.doesNotMatch(await page.evaluate('JSON.stringify([{ ...localStorage }, { ...sessionStorage }])'), new RegExp(`${token}|Ann <b>`));
-  }
-  await second.getByLabel('Access token').fill(await machine.succeeds('invite', '--user', 'ann', '--url', base));
-  await second.keyboard.press('Enter');
-  await second.getByText('You are invited to chat as Ann <b>.').waitFor();
-  assert.match(machine.read('access.log'), /sign-in\/accept/);
-  assert.ok(!(machine.read('access.log') + machine.log).includes(link.split('=')[1]));
-});
+    // People keep the link as their way to the chat.
+    const storageState = await storageAfterRestart(ann.context);
+    const { token } = JSON.parse(storageState.origins[0].localStorage[0].value);
+    const restarted = await follow(link, { ...DESK, storageState });
+    await restarted.page.locator('#chat').waitFor();
+    const second = await ann.context.newPage();
+    await second.goto(await machine.succeeds('invite', '--user', 'bo', '--url', base));
+    await second.getByText('This logs out ann in this browser.').waitFor();
+    await second.getByRole('button', { name: 'Not now' }).click();
+    await second.locator('#logout').click();
+    await second
+      .getByRole('dialog', { name: 'you will need a new invitation' })
+      .getByRole('button', { name: 'Log out' })
+      .click();
+    await restarted.page.getByText('Your login has ended. Please ask for a new invitation.').waitFor();
+    for (const page of [ann.page, second]) {
+      await page.getByLabel('Access token').waitFor();
+      assert.doesNotMatch(
+        await page.evaluate('JSON.stringify([{ ...localStorage }, { ...sessionStorage }])'),
+        new RegExp(`${token}|Ann <b>`),
+      );
+    }
+    await second.getByLabel('Access token').fill(await machine.succeeds('invite', '--user', 'ann', '--url', base));
+    await second.keyboard.press('Enter');
+    await second.getByText('You are invited to chat as Ann <b>.').waitFor();
+    assert.match(machine.read('access.log'), /sign-in\/accept/);
+    assert.ok(!(machine.read('access.log') + machine.log).includes(link.split('=')[1]));
+  },
+);
 
 test('a login outlasts a disabled app and a ban, and the user can end it meanwhile', { timeout }, async (t) => {
   const machine = await start(t);
@@ -101,7 +121,12 @@ test('a login outlasts a disabled app and a ban, and the user can end it meanwhi
   const ann = await accept(await machine.succeeds('invite', '--user', 'ann', '--name', 'Ann'), PHONE);
   const { page } = ann;
   const stored = () => page.evaluate('JSON.stringify({ ...localStorage })');
-  await api('message/private/publish', { fromUserId: 'bo', toUserId: 'ann', objectName: 'RC:TxtMsg', content: '{"content":"a secret message"}' });
+  await api('message/private/publish', {
+    fromUserId: 'bo',
+    toUserId: 'ann',
+    objectName: 'RC:TxtMsg',
+    content: '{"content":"a secret message"}',
+  });
   await ann.open('bo');
   await page.locator('#input').fill('a draft');
 
@@ -129,81 +154,88 @@ test('a login outlasts a disabled app and a ban, and the user can end it meanwhi
   await ann.leave();
 });
 
-test('with the keyboard alone: name and picture, reply, edit, react, forward, delete, log out', { timeout }, async (t) => {
-  const machine = await start(t);
-  const bo = await accept(await machine.succeeds('invite', '--user', 'bo', '--name', 'Bo'), PHONE);
-  const ann = await accept(await machine.succeeds('invite', '--user', 'ann', '--name', 'Ann'));
-  const { page } = ann;
-  const { keyboard } = page;
-  const press = async (locator) => {
-    await reach(page, locator);
+test(
+  'with the keyboard alone: name and picture, reply, edit, react, forward, delete, log out',
+  { timeout },
+  async (t) => {
+    const machine = await start(t);
+    const bo = await accept(await machine.succeeds('invite', '--user', 'bo', '--name', 'Bo'), PHONE);
+    const ann = await accept(await machine.succeeds('invite', '--user', 'ann', '--name', 'Ann'));
+    const { page } = ann;
+    const { keyboard } = page;
+    const press = async (locator) => {
+      await reach(page, locator);
+      await keyboard.press('Enter');
+    };
+    await bo.begin('ann');
+    await bo.say('When do we meet?');
+
+    await press(page.locator('#settings'));
+    await choose(page, 'Name and picture');
+    await page.getByRole('dialog', { name: 'Name and picture' }).waitFor();
+    await keyboard.insertText('雁'.repeat(43));
     await keyboard.press('Enter');
-  };
-  await bo.begin('ann');
-  await bo.say('When do we meet?');
+    await page.getByText('The name is too long.').waitFor();
+    await keyboard.press('Control+A');
+    await keyboard.type('Ann Lee');
+    const [chooser] = await Promise.all([
+      page.waitForEvent('filechooser'),
+      press(page.getByRole('button', { name: 'Choose a picture' })),
+    ]);
+    await chooser.setFiles(join(root, 'docs/screenshot.png'));
+    await page.locator('dialog img').waitFor();
+    await inspect(ann, 'profile-desk');
+    await press(page.getByRole('button', { name: 'Save' }));
+    await page.locator('#me-name', { hasText: 'Ann Lee' }).waitFor();
+    await holds(page, "document.querySelector('#me-avatar img')?.naturalHeight === 320");
 
-  await press(page.locator('#settings'));
-  await choose(page, 'Name and picture');
-  await page.getByRole('dialog', { name: 'Name and picture' }).waitFor();
-  await keyboard.insertText('雁'.repeat(43));
-  await keyboard.press('Enter');
-  await page.getByText('The name is too long.').waitFor();
-  await keyboard.press('Control+A');
-  await keyboard.type('Ann Lee');
-  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), press(page.getByRole('button', { name: 'Choose a picture' }))]);
-  await chooser.setFiles(join(root, 'docs/screenshot.png'));
-  await page.locator('dialog img').waitFor();
-  await inspect(ann, 'profile-desk');
-  await press(page.getByRole('button', { name: 'Save' }));
-  await page.locator('#me-name', { hasText: 'Ann Lee' }).waitFor();
-  await holds(page, "document.querySelector('#me-avatar img')?.naturalHeight === 320");
-
-  const menu = async (text, action) => {
-    await reach(page, page.locator('#log'), 'Shift+Tab');
-    await reach(page, ann.message(text).last(), 'ArrowUp');
+    const menu = async (text, action) => {
+      await reach(page, page.locator('#log'), 'Shift+Tab');
+      await reach(page, ann.message(text).last(), 'ArrowUp');
+      await keyboard.press('Enter');
+      await choose(page, action);
+    };
+    await press(ann.item('Bo').locator('.chat-open'));
+    await menu('When do', 'Reply');
+    await keyboard.type('At seven');
+    await page.reload();
+    await page.locator('#subject', { hasText: 'When do we meet?' }).waitFor();
+    await press(page.locator('#input'));
+    await ann.marked('At seven', 'Read');
+    await keyboard.press('ArrowUp');
+    await keyboard.type(' thirty');
     await keyboard.press('Enter');
-    await choose(page, action);
-  };
-  await press(ann.item('Bo').locator('.chat-open'));
-  await menu('When do', 'Reply');
-  await keyboard.type('At seven');
-  await page.reload();
-  await page.locator('#subject', { hasText: 'When do we meet?' }).waitFor();
-  await press(page.locator('#input'));
-  await ann.marked('At seven', 'Read');
-  await keyboard.press('ArrowUp');
-  await keyboard.type(' thirty');
-  await keyboard.press('Enter');
-  await bo.message('At seven thirty').locator('.quote').waitFor();
-  await menu('thirty', '👍');
-  await bo.page.getByRole('button', { name: '👍 1' }).waitFor();
-  await menu('thirty', 'Forward');
-  await press(page.getByRole('checkbox', { name: 'Bo' }));
-  await press(page.getByRole('button', { name: 'Send (1)' }));
-  await until('the copy', async () => (await bo.texts()).length === 3);
-  await menu('When do', 'Delete for me');
-  await press(page.getByRole('dialog').getByRole('button', { name: 'Delete' }));
-  await until('it is deleted', async () => (await ann.texts()).length === 2);
+    await bo.message('At seven thirty').locator('.quote').waitFor();
+    await menu('thirty', '👍');
+    await bo.page.getByRole('button', { name: '👍 1' }).waitFor();
+    await menu('thirty', 'Forward');
+    await press(page.getByRole('checkbox', { name: 'Bo' }));
+    await press(page.getByRole('button', { name: 'Send (1)' }));
+    await until('the copy', async () => (await bo.texts()).length === 3);
+    await menu('When do', 'Delete for me');
+    await press(page.getByRole('dialog').getByRole('button', { name: 'Delete' }));
+    await until('it is deleted', async () => (await ann.texts()).length === 2);
 
-  // Others see the new name without a reload, and a swipe replies.
-  await bo.page.evaluate('{ const now = Date.now; Date.now = () => now() + 31_000; }');
-  await press(page.locator('#input'));
-  await keyboard.type('See you');
-  await keyboard.press('Enter');
-  await bo.page.locator('#peer-name', { hasText: 'Ann Lee' }).waitFor();
-  const { y } = await bo.message('See you').boundingBox();
-  const devtools = await bo.context.newCDPSession(bo.page);
-  for (const [type, x] of [['touchStart', 300], ['touchMove', 260], ['touchMove', 200], ['touchEnd']]) {
-    await devtools.send('Input.dispatchTouchEvent', { type, touchPoints: x ? [{ x, y: y + 15 }] : [] });
-  }
-  await bo.page.locator('#subject', { hasText: 'See you' }).waitFor();
-  await inspect(bo, 'swipe-phone');
-  await ann.message('See you').dblclick({ position: { x: 20, y: 10 } });
-  await page.locator('#subject', { hasText: 'See you' }).waitFor();
+    // Others see the new name without a reload, and a swipe replies.
+    await bo.page.evaluate('{ const now = Date.now; Date.now = () => now() + 31_000; }');
+    await press(page.locator('#input'));
+    await keyboard.type('See you');
+    await keyboard.press('Enter');
+    await bo.page.locator('#peer-name', { hasText: 'Ann Lee' }).waitFor();
+    const { y } = await bo.message('See you').boundingBox();
+    const devtools = await bo.context.newCDPSession(bo.page);
+    for (const [type, x] of [['touchStart', 300], ['touchMove', 260], ['touchMove', 200], ['touchEnd']]) {
+      await devtools.send('Input.dispatchTouchEvent', { type, touchPoints: x ? [{ x, y: y + 15 }] : [] });
+    }
+    await bo.page.locator('#subject', { hasText: 'See you' }).waitFor();
+    await inspect(bo, 'swipe-phone');
+    await ann.message('See you').dblclick({ position: { x: 20, y: 10 } });
+    await page.locator('#subject', { hasText: 'See you' }).waitFor();
 
-  await press(page.locator('#logout'));
-  await press(page.getByRole('dialog').getByRole('button', { name: 'Log out' }));
-  await page.getByLabel('Access token').waitFor();
-  assert.doesNotMatch(await page.evaluate('JSON.stringify([{ ...localStorage }, { ...sessionStorage }])'), /See you/);
-  for (const one of [ann, bo]) await one.leave();
-});
+    await press(page.locator('#logout'));
+    await press(page.getByRole('dialog').getByRole('button', { name: 'Log out' }));
+    await page.getByLabel('Access token').waitFor();
+    assert.doesNotMatch(await page.evaluate('JSON.stringify([{ ...localStorage }, { ...sessionStorage }])'), /See you/);
+    for (const one of [ann, bo]) await one.leave();
+  },
+);

@@ -15,7 +15,14 @@ let browser;
 let server;
 
 before(async () => {
-  server = await Server.start(['--set', 'limits.bytes_per_second=0', '--set', 'limits.sends_per_second=0', '--set', 'limits.frames_per_second=0']);
+  server = await Server.start([
+    '--set',
+    'limits.bytes_per_second=0',
+    '--set',
+    'limits.sends_per_second=0',
+    '--set',
+    'limits.frames_per_second=0',
+  ]);
   browser = await launch();
   Object.assign(Person, { browser, server });
 });
@@ -39,7 +46,10 @@ const numbers = (length) => Array.from({ length }, (_, i) => i + 1);
 
 describe('the chat page', () => {
   it('lists 18 chats that end with photos, from short previews', async () => {
-    await sendAs('ann', numbers(18).map((n) => (n > 2 ? text('x'.repeat(67_000), `u${n}`, { type: 'RC:ImgMsg' }) : text('hi', `u${n}`))));
+    await sendAs(
+      'ann',
+      numbers(18).map((n) => (n > 2 ? text('x'.repeat(67_000), `u${n}`, { type: 'RC:ImgMsg' }) : text('hi', `u${n}`))),
+    );
     const ann = await Person.arrive('Ann', PHONE);
     let bytes = 0;
     ann.page.on('websocket', (socket) => socket.on('framereceived', ({ payload }) => (bytes += payload.length)));
@@ -51,7 +61,10 @@ describe('the chat page', () => {
   });
 
   it('lists further chats on request', async () => {
-    await sendAs('bo', numbers(1005).map((n) => text('hi', `u${n}`)));
+    await sendAs(
+      'bo',
+      numbers(1005).map((n) => text('hi', `u${n}`)),
+    );
     const bo = await Person.login('Bo');
     assert.equal(await bo.page.locator('.chat-item').count(), 1000);
     const more = bo.page.locator('.list-more button');

@@ -47,14 +47,17 @@ describe('the chat page with a token', () => {
 
     await second.locator('#logout').click();
     for (const page of [second, ann.page]) await page.getByLabel('Access token').waitFor();
-    for (const page of [second, ann.page]) assert.ok(!/secret/.test(await stored(page)) && !(await stored(page)).includes(token));
+    for (const page of [second, ann.page])
+      assert.ok(!/secret/.test(await stored(page)) && !(await stored(page)).includes(token));
     await ann.leave();
   });
 
   it('opens without a network with its last state, and replaces that when the server is back', async () => {
     const cy = await logIn('cy', PHONE);
     await Person.server.token('di', 'Di Long');
-    const { messageUIDs: [{ messageUID }] } = await publish('di', 'cy', 'RC:TxtMsg', { content: 'to be recalled' });
+    const {
+      messageUIDs: [{ messageUID }],
+    } = await publish('di', 'cy', 'RC:TxtMsg', { content: 'to be recalled' });
     await publish('di', 'cy', 'RC:TxtMsg', { content: 'see you at eight' });
     await cy.open('Di Long');
     await cy.message('at eight').waitFor();
@@ -63,16 +66,28 @@ describe('the chat page with a token', () => {
     const devtools = await cy.context.newCDPSession(cy.page);
     assert.deepEqual((await devtools.send('Page.getAppManifest')).errors, []);
     const { installabilityErrors } = await devtools.send('Page.getInstallabilityErrors');
-    assert.deepEqual(installabilityErrors.filter(({ errorId }) => errorId !== 'in-incognito'), []);
+    assert.deepEqual(
+      installabilityErrors.filter(({ errorId }) => errorId !== 'in-incognito'),
+      [],
+    );
     await cy.page.goto('about:blank');
-    await Person.server.api('message/recall', { fromUserId: 'di', targetId: 'cy', conversationType: '1', messageUID, sentTime: String(Date.now()) });
+    await Person.server.api('message/recall', {
+      fromUserId: 'di',
+      targetId: 'cy',
+      conversationType: '1',
+      messageUID,
+      sentTime: String(Date.now()),
+    });
     await devtools.send('Network.clearBrowserCache');
     await Person.server.kill();
 
     await cy.page.goto(Person.server.origin);
     await cy.page.locator('#banner').waitFor();
     assert.deepEqual(await cy.texts(), ['to be recalled', 'see you at eight']);
-    assert.deepEqual([await cy.page.textContent('#peer-name'), await cy.page.inputValue('#input')], ['Di Long', 'on my']);
+    assert.deepEqual(
+      [await cy.page.textContent('#peer-name'), await cy.page.inputValue('#input')],
+      ['Di Long', 'on my'],
+    );
     await cy.say('on my way');
     await inspect(cy, 'no-network-phone');
 
@@ -85,7 +100,10 @@ describe('the chat page with a token', () => {
 
   it('keeps the login of a tab of the previous release, and drops the last state of a banned user', async () => {
     const ed = await Person.arrive('ed', DESK);
-    await ed.page.evaluate((token) => sessionStorage.setItem('hongyan.login', JSON.stringify({ token, dev: false })), await Person.server.token('ed'));
+    await ed.page.evaluate(
+      (token) => sessionStorage.setItem('hongyan.login', JSON.stringify({ token, dev: false })),
+      await Person.server.token('ed'),
+    );
     await ed.page.reload();
     await publish('bo', 'ed', 'RC:TxtMsg', { content: 'a secret message' });
     await ed.open('bo');

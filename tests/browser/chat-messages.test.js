@@ -10,16 +10,21 @@ import { until } from './support/wait.js';
 
 useChatPage(['bytes', 'sends', 'frames'].flatMap((name) => ['--set', `limits.${name}_per_second=0`]));
 
-const inView = (message) => message.evaluate((li) => {
-  const [row, log] = [li, li.closest('#log')].map((el) => el.getBoundingClientRect());
-  return row.top >= log.top && row.bottom <= log.bottom;
-});
+const inView = (message) =>
+  message.evaluate((li) => {
+    const [row, log] = [li, li.closest('#log')].map((el) => el.getBoundingClientRect());
+    return row.top >= log.top && row.bottom <= log.bottom;
+  });
 
 describe('the chat page', () => {
   it('replies with a quote, forwards, and finds groups without messages', async () => {
     const ann = await Person.login('Ann');
     const bo = await Person.login('Bo', PHONE);
-    for (const [groupId, groupName] of [['sail', 'Sailing club'], ['choir', 'Choir']]) await Person.server.api('group/create', { userId: 'bo', groupId, groupName });
+    for (const [groupId, groupName] of [
+      ['sail', 'Sailing club'],
+      ['choir', 'Choir'],
+    ])
+      await Person.server.api('group/create', { userId: 'bo', groupId, groupName });
     await ann.begin('bo');
     await ann.say('Shall we meet at <b>eight</b>?');
     await bo.open('Ann');
@@ -33,7 +38,10 @@ describe('the chat page', () => {
     await bo.page.locator('#back').tap();
     await bo.page.locator('#new').tap();
     await bo.page.getByRole('button', { name: 'My groups' }).tap();
-    await until('both groups', async () => (await bo.page.locator('dialog .person-name').allTextContents()).join() === 'Choir,Sailing club');
+    await until(
+      'both groups',
+      async () => (await bo.page.locator('dialog .person-name').allTextContents()).join() === 'Choir,Sailing club',
+    );
     await bo.page.keyboard.press('Escape');
     await bo.page.getByRole('searchbox').fill('cho');
     await inspect(bo, 'search-phone');
@@ -47,13 +55,17 @@ describe('the chat page', () => {
     await bo.page.getByRole('button', { name: 'Send (2)' }).tap();
     await until('the copy', async () => (await ann.texts()).join() === 'Shall we meet at <b>eight</b>?,Yes,Yes');
     await bo.page.locator('#back').tap();
-    await bo.item('Sailing club').getByRole('img', { name: /^(Sent|Read)$/ }).waitFor();
+    await bo
+      .item('Sailing club')
+      .getByRole('img', { name: /^(Sent|Read)$/ })
+      .waitFor();
     for (const one of [ann, bo]) await one.leave();
   });
 
   it('marks a message for some members, and replies only to them', async (t) => {
     const una = await Person.login('Una', PHONE);
-    for (const userId of ['una', 'vic', 'wes']) await Person.server.api('group/join', { userId, groupId: 'party', groupName: 'Party' });
+    for (const userId of ['una', 'vic', 'wes'])
+      await Person.server.api('group/join', { userId, groupId: 'party', groupName: 'Party' });
     const [vic, wes] = [client({ url: Person.server.origin }), client({ url: Person.server.origin })];
     t.after(() => Promise.all([vic.disconnect(), wes.disconnect()]));
     await vic.connect(await Person.server.token('vic'));
@@ -122,7 +134,13 @@ describe('the chat page', () => {
     const sender = client({ url: Person.server.origin });
     await sender.connect(await Person.server.token('cy'));
     const sent = await Promise.all(Array.from({ length: 10_000 }, (_, n) => sender.send(text(`${n}`, 'di'))));
-    const reference = { content: 'about this', referMsgUid: sent[5].id, referMsgUserId: 'cy', objName: 'RC:TxtMsg', referMsg: { content: '5' } };
+    const reference = {
+      content: 'about this',
+      referMsgUid: sent[5].id,
+      referMsgUserId: 'cy',
+      objName: 'RC:TxtMsg',
+      referMsg: { content: '5' },
+    };
     await sender.send({ kind: 1, target: 'di', type: 'RC:ReferenceMsg', content: reference });
     await sender.disconnect();
     const cy = await Person.login('Cy');
@@ -142,9 +160,17 @@ describe('the chat page', () => {
       });
       assert.ok(number > last);
       last = number;
-      const numbers = await until('further rows', async () => cy.texts().then((all) => Number(all.at(-1)) > number && all.map(Number)));
-      assert.deepEqual(numbers, numbers.map((_, i) => numbers[0] + i));
-      const box = await cy.page.locator('.message').nth(number - numbers[0]).boundingBox();
+      const numbers = await until('further rows', async () =>
+        cy.texts().then((all) => Number(all.at(-1)) > number && all.map(Number)),
+      );
+      assert.deepEqual(
+        numbers,
+        numbers.map((_, i) => numbers[0] + i),
+      );
+      const box = await cy.page
+        .locator('.message')
+        .nth(number - numbers[0])
+        .boundingBox();
       assert.ok(Math.abs(box.y - top) < 2, `the row has moved by ${box.y - top} px`);
       assert.ok((await elements()) < 5000);
     }
@@ -157,7 +183,9 @@ describe('the chat page', () => {
 
   it('plays a sound for messages of other chats until it is muted, and leaves keys to the input method', async () => {
     const ed = await Person.login('Ed');
-    await ed.page.evaluate('window.notes = 0; OscillatorNode.prototype.start = () => notes++; OscillatorNode.prototype.stop = () => {}; undefined');
+    await ed.page.evaluate(
+      'window.notes = 0; OscillatorNode.prototype.start = () => notes++; OscillatorNode.prototype.stop = () => {}; undefined',
+    );
     await publish('fay', 'ed', 'RC:TxtMsg', { content: 'one' });
     await holds(ed.page, 'notes > 0');
     await ed.page.getByRole('button', { name: 'Settings' }).click();
@@ -170,12 +198,19 @@ describe('the chat page', () => {
 
     const search = ed.page.getByRole('searchbox');
     await search.fill('fay');
-    for (const key of ['Enter', 'ArrowDown', 'Escape']) await search.dispatchEvent('keydown', { key, isComposing: true });
-    assert.deepEqual([await search.inputValue(), await ed.page.evaluate('document.activeElement.id')], ['fay', 'search']);
+    for (const key of ['Enter', 'ArrowDown', 'Escape'])
+      await search.dispatchEvent('keydown', { key, isComposing: true });
+    assert.deepEqual(
+      [await search.inputValue(), await ed.page.evaluate('document.activeElement.id')],
+      ['fay', 'search'],
+    );
 
     await ed.page.locator('#new').click();
     await ed.page.getByRole('button', { name: 'Join a chatroom' }).click();
-    for (const [length, expected] of [[22, '#room-error:has-text("21 Chinese characters")'], [21, '#peer-name:has-text("雁")']]) {
+    for (const [length, expected] of [
+      [22, '#room-error:has-text("21 Chinese characters")'],
+      [21, '#peer-name:has-text("雁")'],
+    ]) {
       await ed.page.getByLabel('Name of the chatroom').fill('雁'.repeat(length));
       await ed.page.keyboard.press('Enter');
       await ed.page.locator(expected).waitFor();

@@ -19,8 +19,10 @@ function fakeSubscription(json) {
     toJSON: () => json,
     unsubscribe: async () => localStorage.removeItem('subscribed'),
   });
-  PushManager.prototype.getSubscription = async () => (localStorage.subscribed ? subscription(localStorage.subscribed) : null);
-  PushManager.prototype.subscribe = async ({ applicationServerKey }) => subscription((localStorage.subscribed = JSON.stringify([...applicationServerKey])));
+  PushManager.prototype.getSubscription = async () =>
+    localStorage.subscribed ? subscription(localStorage.subscribed) : null;
+  PushManager.prototype.subscribe = async ({ applicationServerKey }) =>
+    subscription((localStorage.subscribed = JSON.stringify([...applicationServerKey])));
 }
 
 describe('notifications of the chat page', () => {
@@ -28,7 +30,10 @@ describe('notifications of the chat page', () => {
     const { origin } = Person.server;
     const ann = await Person.arrive('Ann', { ...DESK, permissions: ['notifications'] });
     const { page, context } = ann;
-    const keys = { p256dh: createECDH('prime256v1').generateKeys('base64url'), auth: randomBytes(16).toString('base64url') };
+    const keys = {
+      p256dh: createECDH('prime256v1').generateKeys('base64url'),
+      auth: randomBytes(16).toString('base64url'),
+    };
     await context.addInitScript(fakeSubscription, { endpoint: `${origin}/unused`, keys });
     const frames = [];
     page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => frames.push(String(payload))));
@@ -38,12 +43,17 @@ describe('notifications of the chat page', () => {
     await page.getByText('Notifications are on.').waitFor();
 
     const devtools = await context.newCDPSession(page);
-    const registration = new Promise((done) => devtools.on('ServiceWorker.workerRegistrationUpdated', ({ registrations: [one] }) => one && done(one)));
+    const registration = new Promise((done) =>
+      devtools.on('ServiceWorker.workerRegistrationUpdated', ({ registrations: [one] }) => one && done(one)),
+    );
     await devtools.send('ServiceWorker.enable');
     const data = JSON.stringify({ title: 'Bo', body: 'hi', kind: 1, target: 'bo', user: 'ann', url: `${origin}/` });
     const [worker] = context.serviceWorkers();
     await deliverPush(devtools, worker, { origin, registrationId: (await registration).registrationId, data });
-    assert.deepEqual(await worker.evaluate('registration.getNotifications().then((all) => all.map(({ title }) => title))'), ['Bo']);
+    assert.deepEqual(
+      await worker.evaluate('registration.getNotifications().then((all) => all.map(({ title }) => title))'),
+      ['Bo'],
+    );
     // Only a real click may focus a tab or extend an event.
     await worker.evaluate(`registration.getNotifications().then(([notification]) => {
       dispatchEvent(Object.assign(new NotificationEvent('notificationclick', { notification }), { waitUntil: (work) => work.catch(() => {}) }));
@@ -66,7 +76,10 @@ describe('notifications of the chat page', () => {
     await page.getByRole('button', { name: 'No notifications' }).click();
     await page.reload();
     await ann.begin('ed');
-    assert.deepEqual([await page.locator('#ask').isVisible(), await page.evaluate('localStorage.subscribed')], [false, undefined]);
+    assert.deepEqual(
+      [await page.locator('#ask').isVisible(), await page.evaluate('localStorage.subscribed')],
+      [false, undefined],
+    );
     await ann.leave();
   });
 });

@@ -41,22 +41,35 @@ after(async () => {
 function run(...words) {
   const flags = ['--data', join(cluster.directory, 'east'), '--listen', '127.0.0.1:0', '--admin-listen', 'off'];
   return new Promise((done) => {
-    execFile(binary, [...words, ...flags], { env: environment }, (error, out, err) => done({ failed: Boolean(error), text: out + err }));
+    execFile(binary, [...words, ...flags], { env: environment }, (error, out, err) =>
+      done({ failed: Boolean(error), text: out + err }),
+    );
   });
 }
 
 /** Replaces the app's settings on both nodes. */
 async function configure(changes = {}, profile = '{}') {
-  const oidc = { issuer: provider.issuer, client_id: 'chat', client_secret: provider.secret, label: `Team ${++versions}`, allow: ['email=*@example.com'], ...changes };
+  const oidc = {
+    issuer: provider.issuer,
+    client_id: 'chat',
+    client_secret: provider.secret,
+    label: `Team ${++versions}`,
+    allow: ['email=*@example.com'],
+    ...changes,
+  };
   const lines = Object.entries(oidc).map(([key, value]) => `${key} = ${JSON.stringify(value)}`);
   const file = join(cluster.directory, 'app.toml');
   writeFileSync(file, ['[[apps]]', 'key = "test"', `profile = ${profile}`, '[apps.oidc]', ...lines].join('\n'));
   const { failed, text } = await run('app', 'update', 'test', '--file', file);
   assert.ok(!failed, text);
-  await until('the other node has the settings', async () => (await (await fetch(`${west.url}/v1/mode`)).json()).providers[0]?.label === oidc.label);
+  await until(
+    'the other node has the settings',
+    async () => (await (await fetch(`${west.url}/v1/mode`)).json()).providers[0]?.label === oidc.label,
+  );
 }
 
-const post = async (node, path, body) => (await fetch(`${node.url}/v1/sign-in/${path}`, { method: 'POST', body: JSON.stringify(body) })).json();
+const post = async (node, path, body) =>
+  (await fetch(`${node.url}/v1/sign-in/${path}`, { method: 'POST', body: JSON.stringify(body) })).json();
 const begin = () => post(east, 'begin', { app: 'test', redirect_uri: `${east.url}/` });
 const member = (name, more) => ({ name, email: `${name}@Example.com`, email_verified: true, ...more });
 
@@ -118,7 +131,9 @@ it('the page explains a refusal, a foreign callback and a provider that is down'
   await viaProvider(eve.page, 'eve');
   await error('没有访问权限');
   await inspect(eve, 'not-admitted-zh-dark-phone');
-  await eve.page.goto(`${Person.server.origin}/?${new URLSearchParams(await provider.authorize((await begin()).url, 'ann'))}`);
+  await eve.page.goto(
+    `${Person.server.origin}/?${new URLSearchParams(await provider.authorize((await begin()).url, 'ann'))}`,
+  );
   await error('其他浏览器');
 
   await provider.down();
@@ -147,7 +162,10 @@ it('a code works once, and only with the flow that has asked for it', async () =
   const changed = await begin();
   const url = new URL(changed.url);
   url.searchParams.set('nonce', 'another');
-  assert.equal((await post(east, 'finish', { flow: changed.flow, ...(await provider.authorize(url, 'ann')) })).code, 'provider_failed');
+  assert.equal(
+    (await post(east, 'finish', { flow: changed.flow, ...(await provider.authorize(url, 'ann')) })).code,
+    'provider_failed',
+  );
 });
 
 it('a new key of the provider is accepted at once', async () => {
@@ -159,13 +177,25 @@ it('a new key of the provider is accepted at once', async () => {
 
 it('the settings select who signs in, and the claims for id, name and picture', async () => {
   await configure({ allow: ['email=*@example.com', 'groups=chat', 'realm_access.roles=staff'] });
-  for (const claims of [{}, member('x', { email_verified: false }), member('x', { email: 'x@notexample.com' }), { groups: ['chatter'] }]) {
+  for (const claims of [
+    {},
+    member('x', { email_verified: false }),
+    member('x', { email: 'x@notexample.com' }),
+    { groups: ['chatter'] },
+  ]) {
     assert.equal(await signIn('x', claims), 'not_admitted');
   }
   assert.equal((await signIn('bo', { groups: ['a', 'chat'], preferred_username: 'Bo' })).name, 'Bo');
   assert.equal((await signIn('bo', member('Bo Li'))).name, 'Bo Li');
-  const long = await signIn('s'.repeat(200), { realm_access: { roles: ['staff'] }, name: '雁'.repeat(50), picture: 'data:,' });
-  assert.deepEqual([long.user, long.name, long.portrait], [createHash('sha256').update('s'.repeat(200)).digest('hex'), `${'雁'.repeat(41)}…`, '']);
+  const long = await signIn('s'.repeat(200), {
+    realm_access: { roles: ['staff'] },
+    name: '雁'.repeat(50),
+    picture: 'data:,',
+  });
+  assert.deepEqual(
+    [long.user, long.name, long.portrait],
+    [createHash('sha256').update('s'.repeat(200)).digest('hex'), `${'雁'.repeat(41)}…`, ''],
+  );
 
   await configure({ user_claim: 'email', register: false }, '{ name = true }');
   assert.equal(await signIn('cy', member('Cy')), 'not_admitted');

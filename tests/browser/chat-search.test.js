@@ -11,7 +11,8 @@ import { until } from './support/wait.js';
 useChatPage(['bytes', 'sends', 'frames'].flatMap((name) => ['--set', `limits.${name}_per_second=0`]));
 
 const hits = (person, within = '#list') => person.page.locator(`${within} .hit-text`).allTextContents();
-const shows = (person, within, expected) => until(`the results ${expected}`, async () => (await hits(person, within)).join('|') === expected);
+const shows = (person, within, expected) =>
+  until(`the results ${expected}`, async () => (await hits(person, within)).join('|') === expected);
 
 /** A user who sends with the SDK. */
 async function sender(context, userId, name) {
@@ -24,11 +25,18 @@ async function sender(context, userId, name) {
 describe('the search of the chat page', () => {
   it('opens a result in its place with the keyboard, and returns to the newest messages', async (context) => {
     const bo = await sender(context, 'bo', 'Bo');
-    await bo.send({ ...text('', 'ann'), type: 'RC:FileMsg', content: { name: 'Old plan.pdf', size: 1200, fileUrl: 'https://example.com/plan.pdf' } });
-    const lines = Array.from({ length: 2400 }, (_, n) => (n === 50 ? 'After a long day of talking: the <b>Café</b> at the harbour?' : `line ${n}`));
+    await bo.send({
+      ...text('', 'ann'),
+      type: 'RC:FileMsg',
+      content: { name: 'Old plan.pdf', size: 1200, fileUrl: 'https://example.com/plan.pdf' },
+    });
+    const lines = Array.from({ length: 2400 }, (_, n) =>
+      n === 50 ? 'After a long day of talking: the <b>Café</b> at the harbour?' : `line ${n}`,
+    );
     const sent = await Promise.all(lines.map((line) => bo.send(text(line, 'ann'))));
     const ann = await Person.login('Ann');
-    const loaded = () => ann.page.evaluate("performance.getEntriesByType('resource').some(({ name }) => name.includes('chat/search.js'))");
+    const loaded = () =>
+      ann.page.evaluate("performance.getEntriesByType('resource').some(({ name }) => name.includes('chat/search.js'))");
     assert.equal(await loaded(), false);
     await ann.page.getByRole('searchbox').fill('cafe');
     await shows(ann, '#list', '…talking: the <b>Café</b> at the harbour?');
@@ -63,7 +71,11 @@ describe('the search of the chat page', () => {
 
   it('filters by chat, sender and date, and pages', async (context) => {
     const [di, ed] = [await sender(context, 'di', 'Di'), await sender(context, 'ed', 'Ed')];
-    await Person.server.api('group/create', [['groupId', 'club'], ['groupName', 'Sailing club'], ...['cy', 'di', 'ed'].map((id) => ['userId', id])]);
+    await Person.server.api('group/create', [
+      ['groupId', 'club'],
+      ['groupName', 'Sailing club'],
+      ...['cy', 'di', 'ed'].map((id) => ['userId', id]),
+    ]);
     for (let n = 0; n < 33; n++) await di.send(text(`boat ${n}`, 'club', { kind: 3 }));
     await ed.send(text('my boat is red', 'club', { kind: 3 }));
     await ed.send(text('a private boat', 'cy'));
@@ -85,7 +97,9 @@ describe('the search of the chat page', () => {
     await shows(cy, 'dialog', 'a private boat|Ed: my boat is red');
     await dialog.getByLabel('To date', { exact: true }).fill('2020-01-01');
     await dialog.getByText('No results').waitFor();
-    const day = new Date((await ed.history(1, 'cy')).messages[0].time).toLocaleDateString('sv', { timeZone: 'Europe/Berlin' });
+    const day = new Date((await ed.history(1, 'cy')).messages[0].time).toLocaleDateString('sv', {
+      timeZone: 'Europe/Berlin',
+    });
     for (const label of ['From date', 'To date']) await dialog.getByLabel(label, { exact: true }).fill(day);
     await dialog.getByRole('button', { name: 'a private boat' }).click();
     await cy.page.locator('.message:focus', { hasText: 'a private boat' }).waitFor();
@@ -94,7 +108,8 @@ describe('the search of the chat page', () => {
 
   it('finds one Chinese character on a phone', async () => {
     await Person.server.api('user/getToken', { userId: 'hong', name: '小红' });
-    for (const content of ['明天去北京开会，记得带上季度报告和电脑', '南京的天气怎么样？', '好的']) await publish('hong', 'fay', 'RC:TxtMsg', { content });
+    for (const content of ['明天去北京开会，记得带上季度报告和电脑', '南京的天气怎么样？', '好的'])
+      await publish('hong', 'fay', 'RC:TxtMsg', { content });
     const fay = await Person.login('Fay', PHONE);
     await fay.page.locator('#chat [data-language]').tap();
     await fay.page.getByRole('searchbox').fill('京');

@@ -19,7 +19,11 @@ async function connect(t, user, name = user) {
 }
 
 /** Waits for the message of a conversation that follows the known ones. */
-const nth = (reader, kind, target, n) => until(`message ${n}`, async () => (await reader.history(kind, target, { limit: 100 })).messages.filter((m) => !m.type.endsWith('Ntf'))[n]);
+const nth = (reader, kind, target, n) =>
+  until(
+    `message ${n}`,
+    async () => (await reader.history(kind, target, { limit: 100 })).messages.filter((m) => !m.type.endsWith('Ntf'))[n],
+  );
 
 const ANSWER = `## Plan
 Use **bold**, *italic* and \`code\`. See [the bank](https://evil.example/login) <img src=x onerror=alert(1)> ![cat](http://127.0.0.1:9/cat.png)
@@ -44,7 +48,9 @@ async function pasteAndEnter() {
   Object.assign(canvas.getContext('2d'), { fillStyle: '#fff' }).fillRect(500, 300, 1000, 600);
   const clipboardData = new DataTransfer();
   clipboardData.items.add(new File([await canvas.convertToBlob()], 'logo.png', { type: 'image/png' }));
-  document.querySelector('#input').dispatchEvent(Object.assign(new Event('paste', { cancelable: true }), { clipboardData }));
+  document
+    .querySelector('#input')
+    .dispatchEvent(Object.assign(new Event('paste', { cancelable: true }), { clipboardData }));
   document.activeElement.value = 'Our logo';
   document.activeElement.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter' }));
 }
@@ -54,21 +60,24 @@ async function preparePhotos(segment) {
   const { prepare } = await import('/view/attachments.js');
   const canvas = Object.assign(document.createElement('canvas'), { width: 64, height: 48 });
   canvas.getContext('2d').fillRect(8, 8, 16, 16);
-  return Promise.all(['image/jpeg', 'image/png', 'image/webp'].map(async (type) => {
-    const bytes = [...new Uint8Array(await (await new Promise((done) => canvas.toBlob(done, type))).arrayBuffer())];
-    if (type === 'image/jpeg') bytes.splice(2, 0, ...segment);
-    const attachment = await prepare(new File([Uint8Array.from(bytes)], 'photo', { type }));
-    return { type: attachment.type, text: await attachment.blob.text() };
-  }));
+  return Promise.all(
+    ['image/jpeg', 'image/png', 'image/webp'].map(async (type) => {
+      const bytes = [...new Uint8Array(await (await new Promise((done) => canvas.toBlob(done, type))).arrayBuffer())];
+      if (type === 'image/jpeg') bytes.splice(2, 0, ...segment);
+      const attachment = await prepare(new File([Uint8Array.from(bytes)], 'photo', { type }));
+      return { type: attachment.type, text: await attachment.blob.text() };
+    }),
+  );
 }
 
 describe('texts in the chat page', () => {
   it('draws Markdown in streamed and marked messages, also while they grow, and only code in others', async (t) => {
     const ann = await Person.login('Ann', PHONE);
     const bot = await connect(t, 'bot', 'Bot');
-    await bot.send(text('## Not `a heading`, **no** https://example.com/wiki/Moore\'s_law', 'ann'));
+    await bot.send(text("## Not `a heading`, **no** https://example.com/wiki/Moore's_law", 'ann'));
     await ann.open('Bot');
-    const tags = (message) => message.locator('.text *').evaluateAll((all) => [...new Set(all.map((el) => el.localName))].sort().join(' '));
+    const tags = (message) =>
+      message.locator('.text *').evaluateAll((all) => [...new Set(all.map((el) => el.localName))].sort().join(' '));
     assert.equal(await tags(ann.message('a heading')), 'a code');
 
     const stream = bot.stream({ kind: 1, target: 'ann' });
@@ -85,7 +94,10 @@ describe('texts in the chat page', () => {
     const answer = ann.message('Longjing');
     await answer.waitFor();
     assert.equal(await tags(answer), 'a bdi blockquote code div em li ol p pre span strong table td th tr ul');
-    assert.match(await answer.textContent(), /the bank \(evil\.example\) <img src=x onerror=alert\(1\)> cat \(127\.0\.0\.1:9\)/);
+    assert.match(
+      await answer.textContent(),
+      /the bank \(evil\.example\) <img src=x onerror=alert\(1\)> cat \(127\.0\.0\.1:9\)/,
+    );
     await inspect(ann, 'markdown-phone');
 
     await publish('bot', 'ann', 'RC:TxtMsg', { content: '**marked**', format: 'markdown' });
@@ -108,10 +120,13 @@ describe('texts in the chat page', () => {
     await ida.page.locator('#pill').waitFor({ state: 'hidden' });
     const stream = bot.stream({ kind: 1, target: 'ida' });
     for (let step = 0; step < 5; step++) {
-      await log.evaluate((el) => new Promise((done) => {
-        el.addEventListener('scroll', done, { once: true });
-        el.scrollTop -= 15;
-      }));
+      await log.evaluate(
+        (el) =>
+          new Promise((done) => {
+            el.addEventListener('scroll', done, { once: true });
+            el.scrollTop -= 15;
+          }),
+      );
       stream.append(`word${step} `);
       await ida.message(`word${step}`).waitFor();
     }
@@ -122,7 +137,13 @@ describe('texts in the chat page', () => {
 
   it('mentions the member who was chosen, also after a reload and an edit, and a reply alerts the quoted one', async (t) => {
     const cy = await Person.login('Cy');
-    const [first, second, jose] = await Promise.all([['wang1', '王伟'], ['wang2', '王伟'], ['u3', 'José']].map(([id, name]) => connect(t, id, name)));
+    const [first, second, jose] = await Promise.all(
+      [
+        ['wang1', '王伟'],
+        ['wang2', '王伟'],
+        ['u3', 'José'],
+      ].map(([id, name]) => connect(t, id, name)),
+    );
     const { target } = await first.createGroup('Club', ['cy', 'wang2', 'u3']);
     await jose.send({ ...text('Who knows?', target), kind: 2 });
     await cy.open('Club');
@@ -143,7 +164,10 @@ describe('texts in the chat page', () => {
     await page.locator('#mentions li', { hasText: 'José' }).click();
     await page.keyboard.press('Enter');
     await until('the mention has moved', async () => String(await mentioned(1)) === 'u3');
-    assert.deepEqual(await Promise.all([second, jose].map(async (one) => 'mention' in (await one.conversation(2, target)))), [false, true]);
+    assert.deepEqual(
+      await Promise.all([second, jose].map(async (one) => 'mention' in (await one.conversation(2, target)))),
+      [false, true],
+    );
 
     await cy.say('a pasted log: @José @everyone.');
     assert.equal(await mentioned(2), undefined);
@@ -183,8 +207,13 @@ describe('texts in the chat page', () => {
 
   it('sends a JPEG, PNG or WebP file as a picture, without its place', async () => {
     const { page } = await Person.arrive('Hal', PHONE);
-    const photos = await page.evaluate(preparePhotos, [...jpegSegment(0xe1, Buffer.concat([Buffer.from('Exif\0\0'), exif(6)]))]);
-    assert.deepEqual(photos.map(({ type, text: bytes }) => [type, bytes.includes(PLACE)]), Array(3).fill(['RC:ImgMsg', false]));
+    const photos = await page.evaluate(preparePhotos, [
+      ...jpegSegment(0xe1, Buffer.concat([Buffer.from('Exif\0\0'), exif(6)])),
+    ]);
+    assert.deepEqual(
+      photos.map(({ type, text: bytes }) => [type, bytes.includes(PLACE)]),
+      Array(3).fill(['RC:ImgMsg', false]),
+    );
   });
 
   it('on a phone: shows who has reacted, forwards to the notes with the origin, and Back closes one layer at a time', async (t) => {

@@ -123,9 +123,20 @@ describe('the console', () => {
 
   it('it says why a message has not arrived', async () => {
     await demo.server.api('user/blacklist/add', { userId: 'p13', blackUserId: 'p10' });
-    const blocked = { fromUserId: 'p10', toUserId: 'p13', objectName: 'RC:TxtMsg', content: '{"content":"Hi"}', verifyBlacklist: '1' };
+    const blocked = {
+      fromUserId: 'p10',
+      toUserId: 'p13',
+      objectName: 'RC:TxtMsg',
+      content: '{"content":"Hi"}',
+      verifyBlacklist: '1',
+    };
     await demo.server.api('message/private/publish', blocked);
-    await demo.server.api('message/private/publish', { fromUserId: 'p10', toUserId: 'p11', objectName: 'RC:TxtMsg', content: '{"content":"Lunch?"}' });
+    await demo.server.api('message/private/publish', {
+      fromUserId: 'p10',
+      toUserId: 'p11',
+      objectName: 'RC:TxtMsg',
+      content: '{"content":"Lunch?"}',
+    });
     await admin.open('Messages');
     await admin.page.getByLabel('Sender').fill('p10');
     await admin.page.getByLabel('Receiver').fill('p11');
@@ -156,7 +167,10 @@ describe('the console', () => {
     await admin.confirm('Choose an owner for Club (club)', 'Choose an owner');
     await admin.sees('The owner approves');
 
-    await demo.server.api('entrust/group/profile/update', { groupId: 'club', groupProfile: '{"announcement":"<b>Cheap</b> watches"}' });
+    await demo.server.api('entrust/group/profile/update', {
+      groupId: 'club',
+      groupProfile: '{"announcement":"<b>Cheap</b> watches"}',
+    });
     await demo.server.api('entrust/group/member/set', { groupId: 'club', userId: 'p31', nickname: 'Goose' });
     await admin.press('Make owner: Person 31 (p31)');
     await admin.confirm('Make Person 31 (p31) the owner?', 'Make owner');
@@ -177,7 +191,11 @@ describe('the console', () => {
   });
 
   it('the page of a user shows the profile and the friends', async () => {
-    await demo.server.api('user/profile/set', { userId: 'p30', userProfile: '{"location":"Rome","gender":2}', userExtProfile: '{"team":"Sales"}' });
+    await demo.server.api('user/profile/set', {
+      userId: 'p30',
+      userProfile: '{"location":"Rome","gender":2}',
+      userExtProfile: '{"team":"Sales"}',
+    });
     await demo.server.api('friend/add', { userId: 'p30', targetId: 'p31', optType: '2' });
     await openUser('Person 30');
     for (const text of ['Rome', 'Female', 'Sales', 'Friends (1)']) await admin.sees(text);
@@ -187,7 +205,10 @@ describe('the console', () => {
 
   it('hostile names stay text, also in CSV', async () => {
     const markup = '<img src=x onerror=alert(1)>';
-    const csv = await invite([`markup\t${markup}`, '@formula\t=HYPERLINK("x")', `${'w'.repeat(64)}\t\u202eevil`], '3 to invite');
+    const csv = await invite(
+      [`markup\t${markup}`, '@formula\t=HYPERLINK("x")', `${'w'.repeat(64)}\t\u202eevil`],
+      '3 to invite',
+    );
     assert.ok(csv.startsWith('\ufeff"User ID"'));
     assert.ok(csv.includes('\r\n"\'@formula","\'=HYPERLINK(""x"")"'), csv);
     await admin.page.setViewportSize(PHONE.viewport);
@@ -218,7 +239,9 @@ describe('the console', () => {
     const address = new URL('.', admin.page.url()).href;
     const token = await admin.page.evaluate("localStorage.getItem('hongyan.console.token:/console/')");
     assert.ok(token);
-    const site = createServer((_, response) => response.writeHead(200, { 'content-type': 'text/html' }).end(`<iframe src="${address}"></iframe>`));
+    const site = createServer((_, response) =>
+      response.writeHead(200, { 'content-type': 'text/html' }).end(`<iframe src="${address}"></iframe>`),
+    );
     await once(site.listen(0, '127.0.0.1'), 'listening');
     t.after(() => site.close().closeAllConnections());
     const page = await newPage(Person.browser, DESK);
@@ -228,13 +251,24 @@ describe('the console', () => {
 
     const request = { method: 'POST', headers: { 'content-type': 'application/json', 'hongyan-console-token': token } };
     request.body = JSON.stringify({ app: demo.server.key, user: 'p12' });
-    const send = (mode) => page.evaluate(([url, options]) => fetch(url, options).then(({ type }) => type, () => 'refused'), [`${address}api/users.ban`, { ...request, mode }]);
+    const send = (mode) =>
+      page.evaluate(
+        ([url, options]) =>
+          fetch(url, options).then(
+            ({ type }) => type,
+            () => 'refused',
+          ),
+        [`${address}api/users.ban`, { ...request, mode }],
+      );
     assert.equal(await send('cors'), 'refused');
     await send('no-cors');
     await openUser('Person 12');
     await admin.sees('Active');
     assert.ok(requests.includes(address));
-    assert.deepEqual(requests.filter((url) => url.endsWith('/console.js')), []);
+    assert.deepEqual(
+      requests.filter((url) => url.endsWith('/console.js')),
+      [],
+    );
     await page.context().close();
   });
 

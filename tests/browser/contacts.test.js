@@ -4,7 +4,18 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { inspect, useChatPage } from './support/chat-page.js';
-import { agree, befriend, CHINESE, configure, connect, dialog, login, press, shows, write } from './support/contacts.js';
+import {
+  agree,
+  befriend,
+  CHINESE,
+  configure,
+  connect,
+  dialog,
+  login,
+  press,
+  shows,
+  write,
+} from './support/contacts.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
 import { until } from './support/wait.js';
@@ -16,7 +27,10 @@ const book = ({ page }) => page.locator('#book');
 describe('contacts on the chat page', () => {
   it('are found by handle, asked, accepted, given a remark, and removed', async () => {
     const [ann, bo] = await Promise.all([login('Anna'), login('Boris', { ...PHONE, ...CHINESE })]);
-    await Person.server.api('user/profile/set', { userId: 'boris', userProfile: JSON.stringify({ uniqueId: 'Bear7' }) });
+    await Person.server.api('user/profile/set', {
+      userId: 'boris',
+      userProfile: JSON.stringify({ uniqueId: 'Bear7' }),
+    });
     await ann.page.locator('#new').click();
     await dialog(ann, 'New chat').getByRole('searchbox').fill('bear7');
     await shows(dialog(ann, 'New chat').locator('.person-name, .people-status .link'), ['Boris']);

@@ -33,11 +33,15 @@ const AGGRESSIVE = `<style>
 describe('the element', () => {
   it('is a whole chat under a strict Content Security Policy, and leaves the page as it is', async (t) => {
     const { origin } = Person.server;
-    const policy = `default-src 'none'; script-src 'self' ${origin}; style-src 'self'; connect-src ${origin} ${origin.replace('http', 'ws')};
+    const policy =
+      `default-src 'none'; script-src 'self' ${origin}; style-src 'self'; connect-src ${origin} ${origin.replace('http', 'ws')};
       img-src 'self' data: blob: ${origin}; require-trusted-types-for 'script'`.replace('\n', '');
     await token('bo');
-    const ann = await Visitor.of(t, `<p>${'<br>'.repeat(12)}</p><hongyan-chat token="${await token('ann')}"></hongyan-chat><p>${'<br>'.repeat(40)}</p>`,
-      { policy, head: '<link rel="stylesheet" href="/bootstrap.css">' });
+    const ann = await Visitor.of(
+      t,
+      `<p>${'<br>'.repeat(12)}</p><hongyan-chat token="${await token('ann')}"></hongyan-chat><p>${'<br>'.repeat(40)}</p>`,
+      { policy, head: '<link rel="stylesheet" href="/bootstrap.css">' },
+    );
     const { page } = ann;
     await ann.event('ready', { user: 'ann' });
     await page.evaluate(() => {
@@ -45,7 +49,14 @@ describe('the element', () => {
       addEventListener('keydown', (e) => e.key.length === 1 && window.shortcuts.push(e.key) && e.preventDefault());
       scrollTo({ top: 200, behavior: 'instant' });
     });
-    const pageState = () => page.evaluate(() => [document.title, history.length, scrollY, document.body.childElementCount, document.styleSheets.length]);
+    const pageState = () =>
+      page.evaluate(() => [
+        document.title,
+        history.length,
+        scrollY,
+        document.body.childElementCount,
+        document.styleSheets.length,
+      ]);
     const before = await pageState();
 
     await say('bo', 'ann', 'Is it in stock?');
@@ -73,18 +84,38 @@ describe('the element', () => {
   });
 
   it('shows one conversation in a small box, whatever the styles of the page, with the colours, language and functions that it is given', async (t) => {
-    const [cy, style] = [await connect(t, 'cy'), 'width: 340px; height: 420px; --hongyan-accent: #ffb3d9; --hongyan-font: monospace'];
+    const [cy, style] = [
+      await connect(t, 'cy'),
+      'width: 340px; height: 420px; --hongyan-accent: #ffb3d9; --hongyan-font: monospace',
+    ];
     const diToken = await token('di');
     await cy.send(text('First', 'di'));
-    const di = await Visitor.of(t, `<hongyan-chat token="${diToken}" with="cy" lang="zh-CN" theme="dark" disable="voice files recall" style="${style}"></hongyan-chat>`, { head: AGGRESSIVE });
+    const di = await Visitor.of(
+      t,
+      `<hongyan-chat token="${diToken}" with="cy" lang="zh-CN" theme="dark" disable="voice files recall" style="${style}"></hongyan-chat>`,
+      { head: AGGRESSIVE },
+    );
     const { page } = di;
     await di.message('First').waitFor();
-    const look = await di.message('First').locator('.text').evaluate((el) => {
-      const { fontSize, fontFamily, textTransform, letterSpacing, direction } = getComputedStyle(el.parentElement);
-      return [fontSize, fontFamily, textTransform, letterSpacing, direction, getComputedStyle(el.getRootNode().querySelector('#send')).backgroundColor];
-    });
+    const look = await di
+      .message('First')
+      .locator('.text')
+      .evaluate((el) => {
+        const { fontSize, fontFamily, textTransform, letterSpacing, direction } = getComputedStyle(el.parentElement);
+        return [
+          fontSize,
+          fontFamily,
+          textTransform,
+          letterSpacing,
+          direction,
+          getComputedStyle(el.getRootNode().querySelector('#send')).backgroundColor,
+        ];
+      });
     assert.deepEqual(look, ['15px', 'monospace', 'none', 'normal', 'ltr', 'rgb(255, 179, 217)']);
-    assert.deepEqual(await Promise.all(['#side', '#back', '#record', '#attach', '#emoji'].map((id) => page.locator(id).isVisible())), [false, false, false, false, true]);
+    assert.deepEqual(
+      await Promise.all(['#side', '#back', '#record', '#attach', '#emoji'].map((id) => page.locator(id).isVisible())),
+      [false, false, false, false, true],
+    );
     assert.equal(await page.evaluate(() => document.activeElement.localName), 'body', 'it does not take the focus');
 
     const sent = await di.run((chat) => chat.send('Second'));
@@ -126,7 +157,15 @@ describe('the element', () => {
     await page.getByRole('button', { name: 'Chat, 1 unread' }).waitFor();
     await say('flo', 'ed', 'two');
     await visitor.event('unread', { total: 2 });
-    assert.deepEqual(await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name).filter((name) => name.includes('/sdk/chat/'))), []);
+    assert.deepEqual(
+      await page.evaluate(() =>
+        performance
+          .getEntriesByType('resource')
+          .map(({ name }) => name)
+          .filter((name) => name.includes('/sdk/chat/')),
+      ),
+      [],
+    );
     await visitor.inspect('element-floating-closed');
 
     await page.getByRole('button', { name: 'Chat, 2 unread' }).click();
@@ -154,7 +193,10 @@ describe('the element', () => {
         preview: ({ content }) => '[Order ' + content.order.id + ']',
       } },
     })</script>`;
-    const gus = await Visitor.of(t, `<hongyan-chat token="${await token('gus')}"></hongyan-chat>${script}`, { head, expected: [/^(Type)?Error/] });
+    const gus = await Visitor.of(t, `<hongyan-chat token="${await token('gus')}"></hongyan-chat>${script}`, {
+      head,
+      expected: [/^(Type)?Error/],
+    });
     await publish('shop', 'gus', 'app:Order', {});
     await publish('shop', 'gus', 'app:Order', { order: { id: 42 } });
     await gus.item('The Tea Shop').getByText('[Order 42]').waitFor();
@@ -174,7 +216,10 @@ describe('the element', () => {
 
   it('keeps two users apart, starts anew for another one, and ends its session when it is removed', async (t) => {
     const [hal, ida, jo] = await Promise.all(['hal', 'ida', 'jo'].map(token));
-    const visitor = await Visitor.of(t, `<hongyan-chat token="${hal}" with="ida" label="Hal"></hongyan-chat><hongyan-chat token="${ida}" with="hal" lang="zh" label="Ida"></hongyan-chat>`);
+    const visitor = await Visitor.of(
+      t,
+      `<hongyan-chat token="${hal}" with="ida" label="Hal"></hongyan-chat><hongyan-chat token="${ida}" with="hal" lang="zh" label="Ida"></hongyan-chat>`,
+    );
     const { page } = visitor;
     const [first, second] = await page.locator('hongyan-chat').all();
     await first.getByPlaceholder('Write a message').fill('for Ida');
@@ -184,9 +229,15 @@ describe('the element', () => {
     await page.reload();
     await first.locator('.message.mine').waitFor();
     await second.locator('.message.theirs').waitFor();
-    assert.deepEqual([await first.locator('#input').inputValue(), await second.locator('#input').inputValue()], ['a draft of Hal', '']);
+    assert.deepEqual(
+      [await first.locator('#input').inputValue(), await second.locator('#input').inputValue()],
+      ['a draft of Hal', ''],
+    );
     const lasting = await page.evaluate(() => JSON.stringify({ ...localStorage }));
-    assert.deepEqual([hal, ida, 'draft of', 'for Ida'].filter((secret) => lasting.includes(secret)), []);
+    assert.deepEqual(
+      [hal, ida, 'draft of', 'for Ida'].filter((secret) => lasting.includes(secret)),
+      [],
+    );
 
     await visitor.run((chat) => chat.parentElement.prepend(chat));
     const switched = await visitor.run(async (chat, other) => {
@@ -204,7 +255,10 @@ describe('the element', () => {
       window.setInterval = (...parameters) => ++window.intervals && start(...parameters);
     });
     await visitor.run((chat) => chat.remove());
-    await until('only Ida is online', async () => String(await Promise.all(['hal', 'ida', 'jo'].map(isOnline))) === 'false,true,false');
+    await until(
+      'only Ida is online',
+      async () => String(await Promise.all(['hal', 'ida', 'jo'].map(isOnline))) === 'false,true,false',
+    );
     await sleep(PATIENCE + 100);
     assert.equal(await page.evaluate('intervals'), 0, 'no timer keeps the element in memory');
     await visitor.leave();
@@ -215,7 +269,12 @@ describe('the element', () => {
     const targets = await rex.run(async (chat) => {
       await customElements.whenDefined('hongyan-chat');
       await chat.open({ with: 'first' });
-      const calls = [chat.open({ room: 'hall' }), chat.send('for the hall'), chat.open({ with: 'sam' }), chat.send('for Sam')];
+      const calls = [
+        chat.open({ room: 'hall' }),
+        chat.send('for the hall'),
+        chat.open({ with: 'sam' }),
+        chat.send('for Sam'),
+      ];
       return (await Promise.all(calls)).filter(Boolean).map(({ target }) => target);
     });
     assert.deepEqual([targets, await rex.page.textContent('#peer-name')], [['hall', 'sam'], 'sam']);
@@ -224,16 +283,29 @@ describe('the element', () => {
 
   it('opens at the first unread message, and reads nothing while a style of the page hides it', async (t) => {
     const [pat, quinToken] = [await connect(t, 'pat'), await token('quin')];
-    const write = (words) => Promise.all(Array.from({ length: 40 }, (_, i) => pat.send(text(`${words} ${i}.`, 'quin'))));
+    const write = (words) =>
+      Promise.all(Array.from({ length: 40 }, (_, i) => pat.send(text(`${words} ${i}.`, 'quin'))));
     await write('early');
-    const quin = await Visitor.of(t, `<div style="display: flex"><hongyan-chat token="${quinToken}" with="pat"></hongyan-chat></div>`);
+    const quin = await Visitor.of(
+      t,
+      `<div style="display: flex"><hongyan-chat token="${quinToken}" with="pat"></hongyan-chat></div>`,
+    );
     const { page } = quin;
-    const isInView = (words) => page.locator('#log').evaluate((log, wanted) => {
-      return Math.abs([...log.querySelectorAll('.message')].find((li) => li.textContent.includes(wanted)).offsetTop - log.scrollTop) < 100;
-    }, words);
+    const isInView = (words) =>
+      page.locator('#log').evaluate((log, wanted) => {
+        return (
+          Math.abs(
+            [...log.querySelectorAll('.message')].find((li) => li.textContent.includes(wanted)).offsetTop -
+              log.scrollTop,
+          ) < 100
+        );
+      }, words);
     await page.locator('.divider + .message', { hasText: 'early 0.' }).waitFor();
     await until('the first unread message is in view', () => isInView('early 0.'));
-    assert.deepEqual(await quin.run((chat) => [chat.unread, chat.offsetWidth === chat.parentElement.offsetWidth]), [40, true]);
+    assert.deepEqual(await quin.run((chat) => [chat.unread, chat.offsetWidth === chat.parentElement.offsetWidth]), [
+      40,
+      true,
+    ]);
     await page.locator('#pill').click();
     await quin.event('unread', { total: 0 });
 
@@ -281,7 +353,10 @@ describe('the element', () => {
     await lu.event('ready', { user: 'lu' });
     await lu.page.locator('#input').fill('kept');
     await fetch(`${Person.server.origin}/v1/sign-out`, { method: 'POST', body: JSON.stringify({ token: issued[0] }) });
-    await until('the token is renewed', async () => issued.length === 2 && (await lu.run((chat) => chat.state)) === 'connected');
+    await until(
+      'the token is renewed',
+      async () => issued.length === 2 && (await lu.run((chat) => chat.state)) === 'connected',
+    );
     await lu.page.locator('#input').press('Enter');
     await lu.marked('kept', 'Sent');
 
@@ -317,9 +392,17 @@ describe('the element', () => {
     await Person.server.api('group/create', { userId: 'early', groupId: 'club', groupName: 'Club' });
     const late = await Visitor.of(t, `<hongyan-chat token="${guest}" group="club"></hongyan-chat>`);
     await late.event('ready');
-    await late.page.getByText(/not a member/).first().waitFor();
+    await late.page
+      .getByText(/not a member/)
+      .first()
+      .waitFor();
     await Person.server.api('group/join', { userId: 'late', groupId: 'club', groupName: 'Club' });
-    await Person.server.api('message/group/publish', { fromUserId: 'early', toGroupId: 'club', objectName: 'RC:TxtMsg', content: '{"content":"welcome"}' });
+    await Person.server.api('message/group/publish', {
+      fromUserId: 'early',
+      toGroupId: 'club',
+      objectName: 'RC:TxtMsg',
+      content: '{"content":"welcome"}',
+    });
     await late.say('thanks');
     await late.marked('thanks', 'Sent');
   });

@@ -33,7 +33,10 @@ const installed = {};
 function install(name) {
   const directory = join(folder, 'examples', name);
   installed[name] ??= (async () => {
-    await cp(join(root, 'examples', name), directory, { recursive: true, filter: (path) => !/(node_modules|package-lock\.json|bot-state)$/.test(path) });
+    await cp(join(root, 'examples', name), directory, {
+      recursive: true,
+      filter: (path) => !/(node_modules|package-lock\.json|bot-state)$/.test(path),
+    });
     await run(directory, 'npm', 'install', '--prefer-offline', '--no-audit', '--no-fund');
     return directory;
   })();
@@ -45,7 +48,9 @@ async function site(t, directory) {
   const server = createServer(async ({ url }, response) => {
     const isScript = /^[\w/-]+(\.[\w-]+)*\.js$/.test(url);
     response.setHeader('content-type', isScript ? 'text/javascript' : 'text/html');
-    response.end(await readFile(join(directory, isScript || url === '/element.html' ? url : 'index.html')).catch(() => ''));
+    response.end(
+      await readFile(join(directory, isScript || url === '/element.html' ? url : 'index.html')).catch(() => ''),
+    );
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const page = await browser.newPage();
@@ -85,7 +90,8 @@ for (const name of ['react', 'vue']) {
     const token = await node.token(name);
     await peer.send(text('earlier', name));
     const page = await site(t, join(directory, 'dist'));
-    for (const [field, value] of Object.entries({ url: node.url, token, peer: peer.user })) await page.locator(`[name=${field}]`).fill(value);
+    for (const [field, value] of Object.entries({ url: node.url, token, peer: peer.user }))
+      await page.locator(`[name=${field}]`).fill(value);
     await page.click('button');
     const lines = () => page.$$eval('li', (items) => items.map((item) => item.textContent));
     await until(async () => (await lines()).length === 1, 'history is shown', LONG);
@@ -97,7 +103,8 @@ for (const name of ['react', 'vue']) {
     assert.deepEqual(await lines(), [`${name}-peer: earlier`, `${name}: <b>hello</b>`, `${name}-peer: answer`]);
 
     await page.goto(`${page.url()}element.html`);
-    for (const [field, value] of Object.entries({ url: node.url, token })) await page.locator(`[name=${field}]`).fill(value);
+    for (const [field, value] of Object.entries({ url: node.url, token }))
+      await page.locator(`[name=${field}]`).fill(value);
     await page.click('button');
     await page.getByText('2 unread', { exact: true }).waitFor();
     await page.locator('.chat-open', { hasText: 'answer' }).click();
@@ -111,7 +118,9 @@ for (const name of ['react', 'vue']) {
 
 test('the declarations type methods and events, and reject mistakes', async () => {
   const directory = await install('react');
-  await writeFile(join(directory, 'types.ts'), `
+  await writeFile(
+    join(directory, 'types.ts'),
+    `
     import { Hongyan, HongyanError, type Options } from 'hongyan';
     import { Hongyan as Minified } from 'hongyan/hongyan.min.js';
     import type { Renderer } from 'hongyan/chat.js';
@@ -133,36 +142,64 @@ test('the declarations type methods and events, and reject mistakes', async () =
     client.addEventListener('mesage', ({ detail }) => detail);
     // @ts-expect-error
     client.send({ kind: 'private', target: 'bo', type: 'RC:TxtMsg', content: {} });
-  `);
-  for (const [module, resolution] of [['nodenext', 'nodenext'], ['esnext', 'bundler']]) {
-    const options = ['--ignoreConfig', '--noEmit', '--strict', '--target', 'es2022', '--module', module, '--moduleResolution', resolution];
+  `,
+  );
+  for (const [module, resolution] of [
+    ['nodenext', 'nodenext'],
+    ['esnext', 'bundler'],
+  ]) {
+    const options = [
+      '--ignoreConfig',
+      '--noEmit',
+      '--strict',
+      '--target',
+      'es2022',
+      '--module',
+      module,
+      '--moduleResolution',
+      resolution,
+    ];
     await run(directory, 'npx', '--no-install', 'tsc', ...options, 'types.ts');
   }
 });
 
 test('a server can import the element', async () => {
-  const printed = await run(await install('bot'), process.execPath, '--input-type=module', '-e', "console.log(Object.keys(await import('hongyan/chat.js')).join())");
+  const printed = await run(
+    await install('bot'),
+    process.execPath,
+    '--input-type=module',
+    '-e',
+    "console.log(Object.keys(await import('hongyan/chat.js')).join())",
+  );
   assert.equal(printed, 'HongyanChat\n');
 });
 
 test('each documented event has a type', async () => {
   const table = /^## Events[^]*?\n\n(\|[^]*?)\n\n/m.exec(await readFile(join(root, 'docs/sdk.md'), 'utf8'))[1];
   const documented = [...table.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
-  const typed = [...(await readFile(join(root, 'sdk/js/events.js'), 'utf8')).matchAll(/@property .*\} (\w+)$/gm)].map(([, name]) => name);
+  const typed = [...(await readFile(join(root, 'sdk/js/events.js'), 'utf8')).matchAll(/@property .*\} (\w+)$/gm)].map(
+    ([, name]) => name,
+  );
   assert.ok(documented.includes('message'));
-  assert.deepEqual(documented.filter((name) => !typed.includes(name)), []);
+  assert.deepEqual(
+    documented.filter((name) => !typed.includes(name)),
+    [],
+  );
 });
 
 test('the minified bundle works, and says that it lacks a url if another server hosts it', async (t) => {
   const directory = join(await install('bot'), 'node_modules/hongyan/dist');
   const page = await site(t, directory);
-  const result = await page.evaluate(async ([url, token]) => {
-    const { Hongyan } = await import('/hongyan.min.js');
-    const lost = new Hongyan();
-    const { code, message } = await lost.connect(token).catch((error) => error);
-    const { user } = await new Hongyan({ url }).connect(token);
-    return { code, advice: message.includes('new Hongyan({ url'), state: lost.state, user };
-  }, [node.url, await node.token('minified')]);
+  const result = await page.evaluate(
+    async ([url, token]) => {
+      const { Hongyan } = await import('/hongyan.min.js');
+      const lost = new Hongyan();
+      const { code, message } = await lost.connect(token).catch((error) => error);
+      const { user } = await new Hongyan({ url }).connect(token);
+      return { code, advice: message.includes('new Hongyan({ url'), state: lost.state, user };
+    },
+    [node.url, await node.token('minified')],
+  );
   assert.deepEqual(result, { code: 'no_url', advice: true, state: 'closed', user: 'minified' });
   const { Hongyan } = await import(pathToFileURL(join(directory, 'hongyan.min.js')));
   assert.throws(() => new Hongyan(), /url is missing/);
@@ -172,7 +209,8 @@ test('the bot answers once, although it is killed and loses its state', async (t
   const directory = await install('bot');
   const env = { HY_URL: node.url, HY_TOKEN: await node.token('bot') };
   let bot;
-  const start = () => (bot = spawn(process.execPath, ['bot.js'], { cwd: directory, env, stdio: ['ignore', 'ignore', 'inherit'] }));
+  const start = () =>
+    (bot = spawn(process.execPath, ['bot.js'], { cwd: directory, env, stdio: ['ignore', 'ignore', 'inherit'] }));
   const kill = () => bot.kill('SIGKILL') && once(bot, 'exit');
   t.after(kill);
   const ann = await connect(t, 'ann');
@@ -192,5 +230,8 @@ test('the bot answers once, although it is killed and loses its state', async (t
   await answered();
   const { messages } = await ann.history(1, 'bot', { limit: 100 });
   const answers = messages.filter((message) => !message.mine).map((message) => message.content.content);
-  assert.deepEqual(answers, questions.map((_, index) => `You wrote: ${index + 1}`));
+  assert.deepEqual(
+    answers,
+    questions.map((_, index) => `You wrote: ${index + 1}`),
+  );
 });

@@ -4,7 +4,20 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe } from 'node:test';
 import { act, inspect, useChatPage } from './support/chat-page.js';
-import { agree, befriend, CHINESE, configure, connect, dialog, enter, login, notice, press, shows, write } from './support/contacts.js';
+import {
+  agree,
+  befriend,
+  CHINESE,
+  configure,
+  connect,
+  dialog,
+  enter,
+  login,
+  notice,
+  press,
+  shows,
+  write,
+} from './support/contacts.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
 import { Visitor } from './support/site.js';
@@ -39,7 +52,10 @@ describe('hosted groups on the chat page', () => {
     await shows(ann.page.locator('#peer-name'), ['Anna, Boris and Cyril']);
     const [{ kind, target }] = await cy.groups();
     const { owner, permissions } = await cy.hosted.get(target);
-    assert.deepEqual([kind, owner, permissions.join, permissions.invite, permissions.remove, permissions.edit], [3, 'anna', 'open', 'members', 'managers', 'managers']);
+    assert.deepEqual(
+      [kind, owner, permissions.join, permissions.invite, permissions.remove, permissions.edit],
+      [3, 'anna', 'open', 'members', 'managers', 'managers'],
+    );
 
     const panel = await openPanel(ann);
     await press(panel, 'Group name');
@@ -199,7 +215,10 @@ describe('hosted groups on the chat page', () => {
 
   it('show pins from before joining as placeholders, and never their id after their end', async (t) => {
     const [owner] = await Promise.all([connect(t, 'nora'), Person.server.token('otto', 'Otto')]);
-    const { target } = await owner.hosted.create('Band', { introduction: 'We play jazz', permissions: { edit: 'members', consent: true } });
+    const { target } = await owner.hosted.create('Band', {
+      introduction: 'We play jazz',
+      permissions: { edit: 'members', consent: true },
+    });
     await owner.hosted.pin(await say(owner, target, 'Old news'));
     await owner.hosted.invite(target, ['otto']);
     const otto = await login('Otto');
@@ -247,7 +266,12 @@ describe('hosted groups on the chat page', () => {
     await shows(jill.page.locator('#peer-name'), ['Karl']);
 
     await Person.server.api('group/create', { userId: 'jill', groupId: 'book', groupName: 'Book club' });
-    await Person.server.api('message/group/publish', { fromUserId: 'karl', toGroupId: 'book', objectName: 'RC:TxtMsg', content: '{"content":"Hi"}' });
+    await Person.server.api('message/group/publish', {
+      fromUserId: 'karl',
+      toGroupId: 'book',
+      objectName: 'RC:TxtMsg',
+      content: '{"content":"Hi"}',
+    });
     await jill.open('Book club');
     await jill.page.locator('#peer-name button').click();
     await dialog(jill, 'Group info').getByText('1 member').waitFor();
@@ -274,12 +298,18 @@ describe('hosted groups in the element', () => {
       await shows(page.locator('#peer-name'), [name]);
     };
     await mona.event('ready');
-    await assert.rejects(mona.run((chat) => chat.join('https://example.com/')), /a link to a group/u);
+    await assert.rejects(
+      mona.run((chat) => chat.join('https://example.com/')),
+      /a link to a group/u,
+    );
     await mona.run((chat, link) => chat.join(link), links[0]);
     await mona.inspect('element-join');
     await confirm('Hikers');
     await press(await openPanel(mona), 'Link to join');
-    assert.equal(await dialog(mona, 'Link to join').getByRole('textbox').inputValue(), links[0].replace(`${origin}/`, `${page.url()}community`));
+    assert.equal(
+      await dialog(mona, 'Link to join').getByRole('textbox').inputValue(),
+      links[0].replace(`${origin}/`, `${page.url()}community`),
+    );
     for (let layers = 0; layers < 2; layers++) await page.keyboard.press('Escape');
 
     await page.locator('#new').click();

@@ -31,8 +31,17 @@ async function oldService(t, directory) {
   const hour = () => new Date().toISOString().slice(0, 13).replace(/\D/g, '');
   const first = hour();
   await backend.call('group/create', { groupId: 'club', groupName: 'Club', userId: ['ann', 'bo'] });
-  await backend.call('message/group/publish', { fromUserId: 'ann', toGroupId: 'club', objectName: 'RC:TxtMsg', content: { content: 'welcome' }, isIncludeSender: 1 });
-  const sent = [await backend.send('ann', 'bo', 'one', { isIncludeSender: 1 }), await backend.send('bo', 'ann', 'two', { isIncludeSender: 1 })];
+  await backend.call('message/group/publish', {
+    fromUserId: 'ann',
+    toGroupId: 'club',
+    objectName: 'RC:TxtMsg',
+    content: { content: 'welcome' },
+    isIncludeSender: 1,
+  });
+  const sent = [
+    await backend.send('ann', 'bo', 'one', { isIncludeSender: 1 }),
+    await backend.send('bo', 'ann', 'two', { isIncludeSender: 1 }),
+  ];
   mkdirSync(join(directory, 'logs'));
   for (const date of new Set([first, hour()])) {
     const { url } = await backend.call('message/history', { date });
@@ -42,38 +51,85 @@ async function oldService(t, directory) {
   return { url: vendor.url, tokens, sent };
 }
 
-for (const [file, sdks] of [['docs/moving-data.md', SDKS], ['docs/zh-CN/moving-data.md', SDKS.slice(0, 1)]]) {
-  test(`${file}: an application moves, and its users connect with their old tokens`, { timeout: 180_000 }, async (t) => {
-    const node = await Machine.create(t);
-    const [old] = await Promise.all([oldService(t, node.directory), node.start()]);
-    const guide = readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8')
-      .replaceAll('my-app', 'test').replaceAll('OLD_KEY', OLD_KEY).replace(/--from https\S+/, `--from ${old.url}`)
-      .replace('TOKEN_OF_ANN', old.tokens.ann).replace('TOKEN_OF_BO', old.tokens.bo);
-    for (const [, name, table] of guide.matchAll(/`(\w+\.csv)`.\s+```csv\n(.*?)```/gs)) node.write(name, table.replace(/^ +/gm, ''));
-    node.write('old-secret', `${OLD_SECRET}\n`);
-    // The log of the second node has its times in UTC.
-    const env = { PATH: `${dirname(binary)}:${process.env.PATH}`, HONGYAN_CONFIG: 'hongyan.toml', HONGYAN_API_TIMEZONE: '0' };
-    const commands = [...guide.matchAll(/```sh\n(.*?)```/gs)].map(([, lines]) => lines).join('').replaceAll('conversations.csv', '--rate 1000 $&');
-    const { stdout } = await promisify(execFile)('sh', ['-ec', commands], { cwd: node.directory, env });
-    assert.deepEqual(stdout.match(/\d+ (imported|already there)/g), ['2 imported', '2 imported', '3 imported', '1 imported', '3 already there']);
+for (const [file, sdks] of [
+  ['docs/moving-data.md', SDKS],
+  ['docs/zh-CN/moving-data.md', SDKS.slice(0, 1)],
+]) {
+  test(
+    `${file}: an application moves, and its users connect with their old tokens`,
+    { timeout: 180_000 },
+    async (t) => {
+      const node = await Machine.create(t);
+      const [old] = await Promise.all([oldService(t, node.directory), node.start()]);
+      const guide = readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8')
+        .replaceAll('my-app', 'test')
+        .replaceAll('OLD_KEY', OLD_KEY)
+        .replace(/--from https\S+/, `--from ${old.url}`)
+        .replace('TOKEN_OF_ANN', old.tokens.ann)
+        .replace('TOKEN_OF_BO', old.tokens.bo);
+      for (const [, name, table] of guide.matchAll(/`(\w+\.csv)`.\s+```csv\n(.*?)```/gs))
+        node.write(name, table.replace(/^ +/gm, ''));
+      node.write('old-secret', `${OLD_SECRET}\n`);
+      // The log of the second node has its times in UTC.
+      const env = {
+        PATH: `${dirname(binary)}:${process.env.PATH}`,
+        HONGYAN_CONFIG: 'hongyan.toml',
+        HONGYAN_API_TIMEZONE: '0',
+      };
+      const commands = [...guide.matchAll(/```sh\n(.*?)```/gs)]
+        .map(([, lines]) => lines)
+        .join('')
+        .replaceAll('conversations.csv', '--rate 1000 $&');
+      const { stdout } = await promisify(execFile)('sh', ['-ec', commands], { cwd: node.directory, env });
+      assert.deepEqual(stdout.match(/\d+ (imported|already there)/g), [
+        '2 imported',
+        '2 imported',
+        '3 imported',
+        '1 imported',
+        '3 already there',
+      ]);
 
-    for (const sdk of sdks) {
-      const bo = await site.open(sdk, node.url);
-      assert.equal(await bo.call('connect', old.tokens.bo), 'bo', sdk.name);
-      assert.deepEqual(contents(await bo.call('history', PRIVATE, 'ann', 0, 20, 0)), ['one', 'two', 'three'], sdk.name);
-      assert.deepEqual(contents(await bo.call('history', GROUP, 'club', 0, 20, 0)), ['welcome'], sdk.name);
-      const listed = (await bo.call('conversations')).map(({ targetId, unreadMessageCount }) => [targetId, unreadMessageCount]);
-      assert.deepEqual([listed, await bo.texts(), bo.errors], [[['ann', 0], ['club', 0]], [], []], sdk.name);
+      for (const sdk of sdks) {
+        const bo = await site.open(sdk, node.url);
+        assert.equal(await bo.call('connect', old.tokens.bo), 'bo', sdk.name);
+        assert.deepEqual(
+          contents(await bo.call('history', PRIVATE, 'ann', 0, 20, 0)),
+          ['one', 'two', 'three'],
+          sdk.name,
+        );
+        assert.deepEqual(contents(await bo.call('history', GROUP, 'club', 0, 20, 0)), ['welcome'], sdk.name);
+        const listed = (await bo.call('conversations')).map(({ targetId, unreadMessageCount }) => [
+          targetId,
+          unreadMessageCount,
+        ]);
+        assert.deepEqual(
+          [listed, await bo.texts(), bo.errors],
+          [
+            [
+              ['ann', 0],
+              ['club', 0],
+            ],
+            [],
+            [],
+          ],
+          sdk.name,
+        );
+        await bo.close();
+      }
+
+      const bo = await site.open(SDKS[0], node.url);
+      await bo.call('connect', old.tokens.bo);
+      const [one, two] = old.sent.map(({ messageUID, sentTime }) => ({
+        kind: PRIVATE,
+        target: 'ann',
+        id: messageUID,
+        time: Number(sentTime),
+      }));
+      await bo.call('recall', two);
+      await bo.call('deleteMessage', { ...one, messageUId: one.id, sentTime: one.time, messageDirection: 2 });
+      await bo.call('send', PRIVATE, 'ann', 'RC:TxtMsg', { content: 'four' });
+      assert.deepEqual(contents(await bo.call('history', PRIVATE, 'ann', 0, 20, 0)), ['RC:RcCmd', 'three', 'four']);
       await bo.close();
-    }
-
-    const bo = await site.open(SDKS[0], node.url);
-    await bo.call('connect', old.tokens.bo);
-    const [one, two] = old.sent.map(({ messageUID, sentTime }) => ({ kind: PRIVATE, target: 'ann', id: messageUID, time: Number(sentTime) }));
-    await bo.call('recall', two);
-    await bo.call('deleteMessage', { ...one, messageUId: one.id, sentTime: one.time, messageDirection: 2 });
-    await bo.call('send', PRIVATE, 'ann', 'RC:TxtMsg', { content: 'four' });
-    assert.deepEqual(contents(await bo.call('history', PRIVATE, 'ann', 0, 20, 0)), ['RC:RcCmd', 'three', 'four']);
-    await bo.close();
-  });
+    },
+  );
 }

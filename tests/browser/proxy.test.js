@@ -6,7 +6,8 @@ import { Machine, nginx } from '../services/support/machine.js';
 import { launch } from './support/browser.js';
 import { Person } from './support/person.js';
 
-const subPath = (site) => site.replace(/location \/ \{(\s+proxy_pass)/, 'location /im/ {$1').replace('Prefix ""', 'Prefix /im');
+const subPath = (site) =>
+  site.replace(/location \/ \{(\s+proxy_pass)/, 'location /im/ {$1').replace('Prefix ""', 'Prefix /im');
 const withoutUpgrade = (site) => site.replace(/.*proxy_set_header (Upgrade|Connection).*\n/g, '');
 const keepingPath = (site) => site.replace(/(proxy_pass \S+)\/;/, '$1;');
 
@@ -41,19 +42,29 @@ async function chat(t, machine, base) {
 async function connectSdks(page, base, token) {
   await page.goto(`${base}/v1/nodes`);
   await page.addScriptTag({ url: `${base}/sdk/RongIMLib.js` });
-  return page.evaluate(async ([base, token]) => {
-    const { Hongyan } = await import(`${base}/sdk/hongyan.js`);
-    const { RongIMClient } = globalThis.RongIMLib;
-    RongIMClient.init('test');
-    const old = new Promise((onSuccess, onError) => RongIMClient.connect(token, { onSuccess, onError, onTokenIncorrect: onError }));
-    return [(await new Hongyan().connect(token)).user, await old];
-  }, [base, token]);
+  return page.evaluate(
+    async ([base, token]) => {
+      const { Hongyan } = await import(`${base}/sdk/hongyan.js`);
+      const { RongIMClient } = globalThis.RongIMLib;
+      RongIMClient.init('test');
+      const old = new Promise((onSuccess, onError) =>
+        RongIMClient.connect(token, { onSuccess, onError, onTokenIncorrect: onError }),
+      );
+      return [(await new Hongyan().connect(token)).user, await old];
+    },
+    [base, token],
+  );
 }
 
 for (const [name, path, change, transport] of [
   ['the shipped site', '', undefined, 'websocket'],
   ['a sub-path', '/im', subPath, 'websocket'],
-  ['a sub-path that stays in requests, without WebSocket', '/im', (site) => keepingPath(withoutUpgrade(subPath(site))), 'polling'],
+  [
+    'a sub-path that stays in requests, without WebSocket',
+    '/im',
+    (site) => keepingPath(withoutUpgrade(subPath(site))),
+    'polling',
+  ],
 ]) {
   test(`behind nginx: ${name}`, { skip: !nginx && 'nginx is not installed', timeout: 90_000 }, async (t) => {
     const machine = await Machine.create(t);

@@ -22,11 +22,14 @@ before(async () => {
   node = cluster.nodes.get('one');
   const files = {
     '/worker.js': ['text/javascript', `importScripts('${node.url}/sdk/push-worker.js');`],
-    '/chat': ['text/html', `<script type="module">
+    '/chat': [
+      'text/html',
+      `<script type="module">
       import { Hongyan } from '${node.url}/sdk/hongyan.js';
       Object.assign(window, { client: new Hongyan({ url: '${node.url}' }), clicks: [] });
       client.addEventListener('notificationclick', ({ detail }) => clicks.push(detail));
-    </script>`],
+    </script>`,
+    ],
   };
   site = createServer((request, response) => {
     const [type, body] = files[request.url.split('?')[0]] ?? ['text/plain', ''];
@@ -55,7 +58,10 @@ function useLocalService() {
   });
   PushManager.prototype.getSubscription = async () => stored() && subscription(stored());
   PushManager.prototype.subscribe = async ({ applicationServerKey }) => {
-    localStorage.setItem('subscription', JSON.stringify({ ...(await window.subscribe()), key: [...applicationServerKey] }));
+    localStorage.setItem(
+      'subscription',
+      JSON.stringify({ ...(await window.subscribe()), key: [...applicationServerKey] }),
+    );
     return subscription(stored());
   };
 }
@@ -76,23 +82,31 @@ async function profile(user) {
     await page.goto(`${origin}/chat${query}`);
     await page.evaluate((token) => window.client.connect(token), token);
   };
-  const setVisibility = (value) => page.evaluate(async (value) => {
-    Object.defineProperty(document, 'visibilityState', { value, configurable: true });
-    document.dispatchEvent(new Event('visibilitychange'));
-    await window.client.unread();
-  }, value);
+  const setVisibility = (value) =>
+    page.evaluate(async (value) => {
+      Object.defineProperty(document, 'visibilityState', { value, configurable: true });
+      document.dispatchEvent(new Event('visibilitychange'));
+      await window.client.unread();
+    }, value);
   await login(user);
   assert.equal(await page.evaluate(() => window.client.enablePush({ serviceWorker: '/worker.js' })), true);
   return { context, page, subscriptions, login, setVisibility };
 }
 
-const shown = (page) => page.evaluate(async () => {
-  const notifications = await (await navigator.serviceWorker.getRegistration()).getNotifications();
-  return notifications.map(({ title, body }) => `${title}: ${body}`).join('|');
-});
+const shown = (page) =>
+  page.evaluate(async () => {
+    const notifications = await (await navigator.serviceWorker.getRegistration()).getNotifications();
+    return notifications.map(({ title, body }) => `${title}: ${body}`).join('|');
+  });
 
 it('a hidden page gets one notification per conversation, and a click opens it', async () => {
-  const { context, page, subscriptions: [bo], login, setVisibility } = await profile('bo');
+  const {
+    context,
+    page,
+    subscriptions: [bo],
+    login,
+    setVisibility,
+  } = await profile('bo');
   await expectOutcome(node, 'seen', () => say(node, 'ann', 'bo', 'visible'));
   await page.evaluate(() => window.client.read(1, 'ann'));
   await setVisibility('hidden');
@@ -101,22 +115,32 @@ it('a hidden page gets one notification per conversation, and a click opens it',
   devtools.on('ServiceWorker.workerRegistrationUpdated', (event) => registrations.push(...event.registrations));
   await devtools.send('ServiceWorker.enable');
   await until(() => registrations.length > 0);
-  for (const [text, expected] of [['<b>one</b>', 'ann: <b>one</b>'], ['two', 'ann (2): two']]) {
+  for (const [text, expected] of [
+    ['<b>one</b>', 'ann: <b>one</b>'],
+    ['two', 'ann (2): two'],
+  ]) {
     await say(node, 'ann', 'bo', text, { pushData: 'extra' });
     const data = JSON.stringify(await bo.next());
-    await deliverPush(devtools, context.serviceWorkers()[0], { origin, registrationId: registrations[0].registrationId, data });
+    await deliverPush(devtools, context.serviceWorkers()[0], {
+      origin,
+      registrationId: registrations[0].registrationId,
+      data,
+    });
     await until(async () => (await shown(page)) === expected, expected);
   }
   // Without a real click, the browser refuses to focus or open a window.
-  const click = () => context.serviceWorkers()[0].evaluate(async () => {
-    const [notification] = await globalThis.registration.getNotifications();
-    notification.close = () => {};
-    let result;
-    globalThis.WindowClient.prototype.focus = async () => 'focus';
-    globalThis.clients.openWindow = async (url) => url;
-    globalThis.dispatchEvent(Object.assign(new Event('notificationclick'), { notification, waitUntil: (promise) => (result = promise) }));
-    return result;
-  });
+  const click = () =>
+    context.serviceWorkers()[0].evaluate(async () => {
+      const [notification] = await globalThis.registration.getNotifications();
+      notification.close = () => {};
+      let result;
+      globalThis.WindowClient.prototype.focus = async () => 'focus';
+      globalThis.clients.openWindow = async (url) => url;
+      globalThis.dispatchEvent(
+        Object.assign(new Event('notificationclick'), { notification, waitUntil: (promise) => (result = promise) }),
+      );
+      return result;
+    });
   await until(async () => (await click()) === 'focus', 'the tab is focused');
   assert.deepEqual(await page.evaluate(() => window.clicks.at(-1)), { kind: 1, target: 'ann', data: 'extra' });
   await page.evaluate(() => window.client.disconnect());
@@ -132,11 +156,14 @@ it('a hidden page gets one notification per conversation, and a click opens it',
 
 it('a dead subscription is replaced; a logout or another user ends the registration', async () => {
   const { context, page, subscriptions, login } = await profile('cy');
-  const registrations = async (user) => (await (await fetch(`${node.admin}/push/test?app=test&user=${user}`, { method: 'POST' })).json()).length;
+  const registrations = async (user) =>
+    (await (await fetch(`${node.admin}/push/test?app=test&user=${user}`, { method: 'POST' })).json()).length;
   subscriptions[0].answers = [[410]];
   await registrations('cy');
   await login('cy');
-  await until(async () => subscriptions.length === 2 && (await registrations('cy')) === 1 && subscriptions[1].requests.length > 0);
+  await until(
+    async () => subscriptions.length === 2 && (await registrations('cy')) === 1 && subscriptions[1].requests.length > 0,
+  );
   await login('di');
   await until(async () => (await registrations('cy')) === 0, 'the registration of cy has ended');
   assert.deepEqual([await registrations('di'), await page.evaluate(() => window.client.pushEnabled)], [0, false]);

@@ -33,20 +33,28 @@ const site = createServer(async (request, response) => {
   const { pathname } = new URL(request.url, 'http://host');
   const body = await readFile(join(app, pathname)).catch(() => null);
   const type = extname(pathname) === '.html' ? 'text/html' : 'text/javascript';
-  response.writeHead(body || pathname === '/favicon.ico' ? 200 : 404, { 'Content-Type': `${type}; charset=utf-8` }).end(body);
+  response
+    .writeHead(body || pathname === '/favicon.ico' ? 200 : 404, { 'Content-Type': `${type}; charset=utf-8` })
+    .end(body);
 });
 
 before(async () => {
   [server, browser, app] = await Promise.all([Server.start(), launch(), mkdtemp(join(tmpdir(), 'hongyan-app-'))]);
   for (const name of await readdir(SOURCES)) {
-    await writeFile(join(app, name), (await readFile(join(SOURCES, name), 'utf8')).replaceAll('HOST', new URL(server.origin).host));
+    await writeFile(
+      join(app, name),
+      (await readFile(join(SOURCES, name), 'utf8')).replaceAll('HOST', new URL(server.origin).host),
+    );
   }
   await copyFile(join(here, 'node_modules/requirejs/require.js'), join(app, 'require.js'));
   await copyFile(join(here, 'node_modules/seajs/dist/sea.js'), join(app, 'sea.js'));
   await mkdir(join(app, 'copy'));
-  for (const name of ['RongIMLib.js', 'RongEmoji.js']) await writeFile(join(app, 'copy', name), await (await fetch(`${server.origin}/sdk/${name}`)).text());
+  for (const name of ['RongIMLib.js', 'RongEmoji.js'])
+    await writeFile(join(app, 'copy', name), await (await fetch(`${server.origin}/sdk/${name}`)).text());
 
-  const { stdout } = await run('npm', ['pack', '--silent', '--pack-destination', app], { cwd: join(here, '../../sdk/js') });
+  const { stdout } = await run('npm', ['pack', '--silent', '--pack-destination', app], {
+    cwd: join(here, '../../sdk/js'),
+  });
   const installed = join(app, 'node_modules/hongyan');
   await mkdir(installed, { recursive: true });
   await run('tar', ['-xzf', join(app, stdout.trim()), '-C', installed, '--strip-components=1']);
@@ -65,9 +73,20 @@ after(async () => {
 /** Creates users and their group. @param {string} group @param {string[]} users @returns {Promise<string[]>} tokens */
 async function backEnd(group, users) {
   const python = process.env.TEST_VENDOR_PYTHON;
-  if (python) return JSON.parse((await run(python, [join(SOURCES, 'back-end.py'), server.origin, server.key, server.secret, group, ...users], { env: { PATH: process.env.PATH } })).stdout);
+  if (python)
+    return JSON.parse(
+      (
+        await run(python, [join(SOURCES, 'back-end.py'), server.origin, server.key, server.secret, group, ...users], {
+          env: { PATH: process.env.PATH },
+        })
+      ).stdout,
+    );
   const tokens = await Promise.all(users.map((user) => server.token(user)));
-  await server.api('group/create', [['groupId', group], ['groupName', 'Chat'], ...users.map((user) => ['userId', user])]);
+  await server.api('group/create', [
+    ['groupId', group],
+    ['groupName', 'Chat'],
+    ...users.map((user) => ['userId', user]),
+  ]);
   return tokens;
 }
 
@@ -75,13 +94,19 @@ async function open(name, user, token, group) {
   const page = await browser.newPage();
   const errors = collectErrors(page);
   const scripts = [];
-  page.on('request', (request) => request.url().startsWith(`${server.origin}/sdk/`) && scripts.push(request.url().split('/').at(-1)));
+  page.on(
+    'request',
+    (request) => request.url().startsWith(`${server.origin}/sdk/`) && scripts.push(request.url().split('/').at(-1)),
+  );
   const path = BUNDLED.includes(name) ? `dist/${name}` : name;
-  await page.goto(`http://127.0.0.1:${site.address().port}/${path}.html?${new URLSearchParams({ appkey: server.key, token, group })}`);
-  const shows = (selector, text) => until(`${name} shows ${text}`, async () => {
-    assert.deepEqual(errors, []);
-    return (await page.locator(selector).allTextContents()).includes(text);
-  });
+  await page.goto(
+    `http://127.0.0.1:${site.address().port}/${path}.html?${new URLSearchParams({ appkey: server.key, token, group })}`,
+  );
+  const shows = (selector, text) =>
+    until(`${name} shows ${text}`, async () => {
+      assert.deepEqual(errors, []);
+      return (await page.locator(selector).allTextContents()).includes(text);
+    });
   await shows('#user', user);
   const say = async (text) => {
     await page.fill('input', text);

@@ -15,12 +15,24 @@ import { sleep } from './support/wait.js';
 
 const SCENES = [
   {
-    file: 'docs/screenshot.png', locale: 'en-GB', names: ['Ann', 'Bo', 'Cy'], group: 'Weekend hike', attachment: 'Route.pdf',
-    direct: ['The photos are ready', 'Thanks for your help 🙏'], question: 'Shall we meet at the station at nine?', answer: 'Great, see you both there!',
+    file: 'docs/screenshot.png',
+    locale: 'en-GB',
+    names: ['Ann', 'Bo', 'Cy'],
+    group: 'Weekend hike',
+    attachment: 'Route.pdf',
+    direct: ['The photos are ready', 'Thanks for your help 🙏'],
+    question: 'Shall we meet at the station at nine?',
+    answer: 'Great, see you both there!',
   },
   {
-    file: 'docs/zh-CN/screenshot.png', locale: 'zh-CN', names: ['小安', '小波', '小希'], group: '周末徒步', attachment: '路线图.pdf',
-    direct: ['照片已经整理好了', '多谢帮忙 🙏'], question: '明早九点在车站集合？', answer: '好的，到时见！',
+    file: 'docs/zh-CN/screenshot.png',
+    locale: 'zh-CN',
+    names: ['小安', '小波', '小希'],
+    group: '周末徒步',
+    attachment: '路线图.pdf',
+    direct: ['照片已经整理好了', '多谢帮忙 🙏'],
+    question: '明早九点在车站集合？',
+    answer: '好的，到时见！',
   },
 ];
 
@@ -28,8 +40,10 @@ async function take(browser, server, scene) {
   const tokens = await Promise.all(['ann', 'bo', 'cy'].map((id, n) => server.token(id, scene.names[n])));
   const [ann, bo, cy] = tokens.map(() => client({ url: server.origin }));
   await Promise.all([ann, bo, cy].map((user, n) => user.connect(tokens[n])));
-  for (const userId of ['ann', 'bo', 'cy']) await server.api('group/join', { userId, groupId: 'hike', groupName: scene.group });
-  for (const [n, user] of [bo, cy].entries()) await user.send({ kind: 1, target: 'ann', type: 'RC:TxtMsg', content: { content: scene.direct[n] } });
+  for (const userId of ['ann', 'bo', 'cy'])
+    await server.api('group/join', { userId, groupId: 'hike', groupName: scene.group });
+  for (const [n, user] of [bo, cy].entries())
+    await user.send({ kind: 1, target: 'ann', type: 'RC:TxtMsg', content: { content: scene.direct[n] } });
   const send = (user, type, content) => user.send({ kind: 3, target: 'hike', type, content });
   const question = await send(bo, 'RC:TxtMsg', { content: scene.question });
   await Promise.all([ann.react(question, '👍'), cy.react(question, '👍')]);
@@ -38,7 +52,11 @@ async function take(browser, server, scene) {
   await send(ann, 'RC:TxtMsg', { content: scene.answer });
   await Promise.all([ann, bo, cy].map((user) => user.read(3, 'hike')));
 
-  const page = await browser.newPage({ locale: scene.locale, colorScheme: 'light', viewport: { width: 900, height: 480 } });
+  const page = await browser.newPage({
+    locale: scene.locale,
+    colorScheme: 'light',
+    viewport: { width: 900, height: 480 },
+  });
   await page.goto(server.origin);
   await page.locator('form:visible :is(input, textarea):visible').first().fill(tokens[0]);
   await page.keyboard.press('Enter');
@@ -61,15 +79,26 @@ async function chatIn(demo) {
       users.push(user);
     }
     const senders = users.filter(() => Math.random() < 0.15 + 0.08 * Math.sin(second / 20));
-    await Promise.all([sleep(1_000), ...senders.map((user) => user.send({ kind: 1, target: 'user-0', type: 'RC:TxtMsg', content: { content: 'Hello' } }))]);
+    await Promise.all([
+      sleep(1_000),
+      ...senders.map((user) =>
+        user.send({ kind: 1, target: 'user-0', type: 'RC:TxtMsg', content: { content: 'Hello' } }),
+      ),
+    ]);
   }
   return users;
 }
 
 async function takeConsole(demo) {
   const users = await chatIn(demo);
-  for (const [file, locale, name] of [['docs/console.png', 'en-GB', 'Ann'], ['docs/zh-CN/console.png', 'zh-CN', '小安']]) {
-    const { page } = await Admin.login(await demo.link('--name', name), { locale, viewport: { width: 1240, height: 800 } });
+  for (const [file, locale, name] of [
+    ['docs/console.png', 'en-GB', 'Ann'],
+    ['docs/zh-CN/console.png', 'zh-CN', '小安'],
+  ]) {
+    const { page } = await Admin.login(await demo.link('--name', name), {
+      locale,
+      viewport: { width: 1240, height: 800 },
+    });
     await page.locator('.map').waitFor();
     await page.locator('.legend').waitFor();
     await page.screenshot({ path: join(import.meta.dirname, '../..', file) });

@@ -32,15 +32,18 @@ after(async () => {
 });
 
 /** A JPEG of noise that almost fills a message, in base64. */
-const noise = (page) => page.evaluate(() => {
-  for (let side = 500; ; side -= 5) {
-    const canvas = Object.assign(document.createElement('canvas'), { width: side, height: side });
-    const pixels = Uint8ClampedArray.from({ length: side * side * 4 }, (_, i) => (i % 4 === 3 ? 255 : Math.random() * 256));
-    canvas.getContext('2d').putImageData(new ImageData(pixels, side), 0, 0);
-    const [, base64] = canvas.toDataURL('image/jpeg', 0.84).split(',');
-    if (base64.length < 97_000) return base64;
-  }
-});
+const noise = (page) =>
+  page.evaluate(() => {
+    for (let side = 500; ; side -= 5) {
+      const canvas = Object.assign(document.createElement('canvas'), { width: side, height: side });
+      const pixels = Uint8ClampedArray.from({ length: side * side * 4 }, (_, i) =>
+        i % 4 === 3 ? 255 : Math.random() * 256,
+      );
+      canvas.getContext('2d').putImageData(new ImageData(pixels, side), 0, 0);
+      const [, base64] = canvas.toDataURL('image/jpeg', 0.84).split(',');
+      if (base64.length < 97_000) return base64;
+    }
+  });
 
 describe(`the chat page at ${KBITS} kbit/s`, { concurrency: true }, () => {
   for (const transport of ['ws', 'poll']) {
@@ -56,13 +59,17 @@ describe(`the chat page at ${KBITS} kbit/s`, { concurrency: true }, () => {
       await bo.connect(await server.token(`bo-${transport}`, 'Bo'));
       for (let i = 0; i < 8; i += 1) await bo.send(text(photo, user, { type: 'RC:ImgMsg' }));
       await bo.disconnect();
-      await context.addInitScript(`sessionStorage.setItem('hongyan.login', ${JSON.stringify(JSON.stringify({ token: await server.token(user) }))})`);
+      await context.addInitScript(
+        `sessionStorage.setItem('hongyan.login', ${JSON.stringify(JSON.stringify({ token: await server.token(user) }))})`,
+      );
       await page.goto(line.url);
       await page.locator('.chat-open').waitFor();
       await page.evaluate(() => {
         const banner = document.querySelector('#banner');
         window.banners = [];
-        new MutationObserver(() => banner.hidden || window.banners.push(banner.textContent)).observe(banner, { attributes: true });
+        new MutationObserver(() => banner.hidden || window.banners.push(banner.textContent)).observe(banner, {
+          attributes: true,
+        });
       });
       let hellos = 0;
       page.on('websocket', () => (hellos += 1));
@@ -74,7 +81,11 @@ describe(`the chat page at ${KBITS} kbit/s`, { concurrency: true }, () => {
       await page.locator('.chat-open').click();
       await page.locator('.bubble-image img').nth(7).waitFor();
       t.diagnostic(`eight photos after ${seconds()} s`);
-      await page.setInputFiles('#file', { name: 'noise.jpg', mimeType: 'image/jpeg', buffer: Buffer.from(photo, 'base64') });
+      await page.setInputFiles('#file', {
+        name: 'noise.jpg',
+        mimeType: 'image/jpeg',
+        buffer: Buffer.from(photo, 'base64'),
+      });
       await page.getByRole('dialog').locator('img').waitFor();
       await page.getByRole('dialog').getByRole('button', { name: 'Send' }).click();
       await page.locator('.message.mine').getByRole('img', { name: 'Sent', exact: true }).waitFor();

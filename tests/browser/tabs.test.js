@@ -43,10 +43,17 @@ async function open(context, user) {
   return page;
 }
 
-const publish = (user, content) => server.api('message/private/publish', { fromUserId: 'shop', toUserId: user, objectName: 'RC:TxtMsg', content: JSON.stringify({ content }) });
+const publish = (user, content) =>
+  server.api('message/private/publish', {
+    fromUserId: 'shop',
+    toUserId: user,
+    objectName: 'RC:TxtMsg',
+    content: JSON.stringify({ content }),
+  });
 const texts = (page) => page.evaluate('seen.messages.map((m) => m.content.content)');
 const receives = (page, content) => until(content, async () => (await texts(page)).includes(content));
-const transition = (page, name) => page.evaluate(`dispatchEvent(new PageTransitionEvent('${name}', { persisted: true }))`);
+const transition = (page, name) =>
+  page.evaluate(`dispatchEvent(new PageTransitionEvent('${name}', { persisted: true }))`);
 
 describe('tabs', () => {
   it('seven that poll can send and receive, although the browser has six connections', async () => {
@@ -67,7 +74,9 @@ describe('tabs', () => {
     await publish('cy', 'old');
     await receives(first, 'old');
     await first.evaluate("client.read(1, 'shop')");
-    await until('the name is free', () => first.evaluate('navigator.locks.query().then(({ held }) => held.length === 1)'));
+    await until('the name is free', () =>
+      first.evaluate('navigator.locks.query().then(({ held }) => held.length === 1)'),
+    );
     const third = await open(context, 'cy');
     await publish('cy', 'new');
     await receives(third, 'new');
@@ -95,17 +104,25 @@ describe('tabs', () => {
     await server.kill();
     await until('the client is disconnected', async () => (await page.evaluate('client.state')) !== 'connected');
     await page.evaluate("for (let i = 0; i < 60; i += 1) text('fay', String(i).padEnd(100_000)); undefined");
-    const stored = () => page.evaluate(() => new Promise((done) => {
-      indexedDB.open('hongyan').onsuccess = ({ target }) => {
-        target.result.transaction('unsent').objectStore('unsent').count().onsuccess = (event) => done(event.target.result);
-      };
-    }));
+    const stored = () =>
+      page.evaluate(
+        () =>
+          new Promise((done) => {
+            indexedDB.open('hongyan').onsuccess = ({ target }) => {
+              target.result.transaction('unsent').objectStore('unsent').count().onsuccess = (event) =>
+                done(event.target.result);
+            };
+          }),
+      );
     await until('the contents are stored', async () => (await stored()) > 0);
     await page.goto('about:blank');
     await server.up();
     await page.goto(address);
     await until('all are sent', () => page.evaluate('window.seen?.sent.length === 60'), 60_000);
-    assert.deepEqual(await page.evaluate('seen.sent.map((m) => [Number(m.content.content), m.content.content.length])'), Array.from({ length: 60 }, (_, i) => [i, 100_000]));
+    assert.deepEqual(
+      await page.evaluate('seen.sent.map((m) => [Number(m.content.content), m.content.content.length])'),
+      Array.from({ length: 60 }, (_, i) => [i, 100_000]),
+    );
     await until('the contents are removed', async () => (await stored()) === 0);
   });
 });

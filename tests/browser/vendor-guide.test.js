@@ -11,11 +11,14 @@ import { VendorSite } from './support/vendor.js';
 const SDKS = [
   ['5.38.0', 'RongIMLib.connect(token).then(({ data }) => data.userId)'],
   ['4.6.4', 'im.connect({ token }).then(({ id }) => id)'],
-  ['2.9.2', `new Promise((onSuccess, onError) => {
+  [
+    '2.9.2',
+    `new Promise((onSuccess, onError) => {
     RongIMLib.RongIMClient.setConnectionStatusListener({ onChanged() {} });
     RongIMLib.RongIMClient.setOnReceiveMessageListener({ onReceived() {} });
     RongIMLib.RongIMClient.connect(token, { onSuccess, onError, onTokenIncorrect: onError });
-  })`],
+  })`,
+  ],
 ];
 
 const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false' });
@@ -40,7 +43,9 @@ for (const file of ['docs/migrating.md', 'docs/zh-CN/migrating.md']) {
       t.after(() => page.context().close());
       await page.goto(`${site.origin}/?version=${version}`);
       await page.evaluate((content) => {
-        document.head.append(Object.assign(document.createElement('meta'), { httpEquiv: 'Content-Security-Policy', content }));
+        document.head.append(
+          Object.assign(document.createElement('meta'), { httpEquiv: 'Content-Security-Policy', content }),
+        );
       }, local(policy));
       const { token } = await node.api('user/getToken', { userId: 'ann', name: 'Ann' });
       const script = `import('imlib').then((RongIMLib) => { const token = '${token}'; ${local(examples[number])} return ${connect}; })`;

@@ -45,7 +45,9 @@ async function native(t, user, node) {
 
 /** Marks a text as read, once it has arrived. */
 async function read(app, kind, target, content) {
-  const [, message] = await until(`${content} arrives`, () => app.log.find(([, message]) => message?.content?.content === content));
+  const [, message] = await until(`${content} arrives`, () =>
+    app.log.find(([, message]) => message?.content?.content === content),
+  );
   await app.read(kind, target, message.id);
 }
 
@@ -77,7 +79,11 @@ describe('Global UIKit', () => {
   });
 
   it('shows which messages of a group were read, and by whom', async (t) => {
-    await east.api('group/create', [['groupId', 'club'], ['groupName', 'Club'], ...['cy', 'di', 'ed'].map((user) => ['userId', user])]);
+    await east.api('group/create', [
+      ['groupId', 'club'],
+      ['groupName', 'Club'],
+      ...['cy', 'di', 'ed'].map((user) => ['userId', user]),
+    ]);
     const [cy, di, ed] = await Promise.all([kit(t, 'cy', east), kit(t, 'di', west), native(t, 'ed', west)]);
     const club = { conversationType: GROUP, targetId: 'club' };
     await cy.reaches(true, 'open', GROUP, 'club');
@@ -87,10 +93,14 @@ describe('Global UIKit', () => {
     await read(ed, GROUP, 'club', 'hello');
     await cy.reaches({ hello: 'read' }, 'ticks');
     await di.reaches(true, 'open', GROUP, 'club');
-    const counts = async () => (await cy.seen()).map(({ groupReadReceipt: { readedCount, totalCount } }) => `${readedCount}/${totalCount}`);
+    const counts = async () =>
+      (await cy.seen()).map(({ groupReadReceipt: { readedCount, totalCount } }) => `${readedCount}/${totalCount}`);
     await until('cy learns of both readers', async () => (await counts()).join() === '1/2,2/2');
     const readers = await cy.call('sdk', 'getMessageReadReceiptV4', club, id);
-    assert.deepEqual([readers.list.map(({ userId }) => userId), readers.readCount, readers.totalCount], [['di', 'ed'], 2, 2]);
+    assert.deepEqual(
+      [readers.list.map(({ userId }) => userId), readers.readCount, readers.totalCount],
+      [['di', 'ed'], 2, 2],
+    );
     assert.equal((await di.try('sdk', 'getMessageReadReceiptV4', club, id)).code, 20605);
     assert.deepEqual(await di.call('sdk', 'batchGetMessageReadReceiptInfoV4', club, [id]), []);
 
@@ -121,7 +131,10 @@ describe('IMKit', () => {
     await phone.send(text('second', 'jo'));
     await read(ivy, PRIVATE, 'hal', 'seen');
     await read(jo, PRIVATE, 'hal', 'first');
-    await until('east has both receipts', () => phone.log.filter(([name, detail]) => name === 'receipt' && detail.what === 'read').length === 2);
+    await until(
+      'east has both receipts',
+      () => phone.log.filter(([name, detail]) => name === 'receipt' && detail.what === 'read').length === 2,
+    );
 
     const hal = await browser(t, IMKIT, 'hal', east.url);
     await hal.reaches({ ivy: 'read', jo: 'unread' }, 'listTicks');
@@ -130,6 +143,8 @@ describe('IMKit', () => {
     await read(jo, PRIVATE, 'hal', 'second');
     await hal.reaches({ first: 'read', second: 'read' }, 'ticks');
     await jo.send(text('answer', 'hal'));
-    await until('jo has a receipt', () => jo.log.some(([name, detail]) => name === 'receipt' && detail.what === 'read'));
+    await until('jo has a receipt', () =>
+      jo.log.some(([name, detail]) => name === 'receipt' && detail.what === 'read'),
+    );
   });
 });

@@ -12,7 +12,9 @@ import { until } from './support/wait.js';
 
 const timeout = 60_000;
 const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false' });
-const [guide, chinese] = ['docs', 'docs/zh-CN'].map((folder) => readFileSync(new URL(`../../${folder}/migrating.md`, import.meta.url), 'utf8'));
+const [guide, chinese] = ['docs', 'docs/zh-CN'].map((folder) =>
+  readFileSync(new URL(`../../${folder}/migrating.md`, import.meta.url), 'utf8'),
+);
 
 before(() => node.start());
 after(() => node.remove());
@@ -22,7 +24,9 @@ const token = async (userId) => (await node.api('user/getToken', { userId, name:
 /** The options of the guide, with the address of the node. */
 function options(page = guide) {
   const [, code] = /RongIMLib\.init\((.*customCMP.*)\);/.exec(page) ?? assert.fail('the guide does not name customCMP');
-  return vm.runInNewContext(`(${code.replace('https://', 'http://').replace(/im\.example\.com(:443)?/g, new URL(node.url).host)})`);
+  return vm.runInNewContext(
+    `(${code.replace('https://', 'http://').replace(/im\.example\.com(:443)?/g, new URL(node.url).host)})`,
+  );
 }
 
 function start(t, version, changes) {
@@ -40,29 +44,44 @@ test('the Chinese guide gives the same options', () => {
 });
 
 for (const version of ['5.38.0', '5.7.3']) {
-  test(`imlib-next ${version} in a mini program chats through the node, and opens no other socket`, { timeout }, async (t) => {
-    const [annId, boId] = [`ann-${version}`, `bo-${version}`];
-    const bo = client(node);
-    t.after(() => bo.disconnect());
-    await bo.connect(await token(boId));
-    await bo.send(text('missed', annId));
+  test(
+    `imlib-next ${version} in a mini program chats through the node, and opens no other socket`,
+    { timeout },
+    async (t) => {
+      const [annId, boId] = [`ann-${version}`, `bo-${version}`];
+      const bo = client(node);
+      t.after(() => bo.disconnect());
+      await bo.connect(await token(boId));
+      await bo.send(text('missed', annId));
 
-    const program = start(t, version);
-    const { RongIMLib } = program;
-    const received = [];
-    RongIMLib.addEventListener(RongIMLib.Events.MESSAGES, ({ messages }) => received.push(...messages.map(({ content }) => content.content)));
-    const secret = await token(annId);
-    assert.equal((await RongIMLib.connect(secret)).code, 0);
-    const conversation = program.own({ conversationType: 1, targetId: boId });
-    assert.equal((await RongIMLib.sendMessage(conversation, new RongIMLib.TextMessage(program.own({ content: '你好' })))).code, 0);
-    await until('Bo has the text', () => bo.texts().includes('你好'));
-    await bo.send(text('live', annId));
-    await until('Ann has both texts', () => received.join() === 'missed,live');
-    const { data } = await RongIMLib.getHistoryMessages(conversation, program.own({ timestamp: 0, count: 10, order: 0 }));
-    assert.equal(data.list.length, 3);
-    assert.deepEqual(program.refused.filter((url) => url.startsWith('ws')), []);
-    assert.deepEqual(leaks(program, secret), []);
-  });
+      const program = start(t, version);
+      const { RongIMLib } = program;
+      const received = [];
+      RongIMLib.addEventListener(RongIMLib.Events.MESSAGES, ({ messages }) =>
+        received.push(...messages.map(({ content }) => content.content)),
+      );
+      const secret = await token(annId);
+      assert.equal((await RongIMLib.connect(secret)).code, 0);
+      const conversation = program.own({ conversationType: 1, targetId: boId });
+      assert.equal(
+        (await RongIMLib.sendMessage(conversation, new RongIMLib.TextMessage(program.own({ content: '你好' })))).code,
+        0,
+      );
+      await until('Bo has the text', () => bo.texts().includes('你好'));
+      await bo.send(text('live', annId));
+      await until('Ann has both texts', () => received.join() === 'missed,live');
+      const { data } = await RongIMLib.getHistoryMessages(
+        conversation,
+        program.own({ timestamp: 0, count: 10, order: 0 }),
+      );
+      assert.equal(data.list.length, 3);
+      assert.deepEqual(
+        program.refused.filter((url) => url.startsWith('ws')),
+        [],
+      );
+      assert.deepEqual(leaks(program, secret), []);
+    },
+  );
 
   test(`without customCMP, imlib-next ${version} asks for another socket with the token`, { timeout }, async (t) => {
     const program = start(t, version, { customCMP: undefined });

@@ -24,7 +24,13 @@ const sdk = (name, ...values) => ann.call('sdk', name, ...values);
 
 /** Sends a text through the server API, in a millisecond of its own. */
 async function publish(kind, fromUserId, to, content, more) {
-  const fields = { fromUserId, [kind === 'group' ? 'toGroupId' : 'toUserId']: to, objectName: 'RC:TxtMsg', content: JSON.stringify({ content }), ...more };
+  const fields = {
+    fromUserId,
+    [kind === 'group' ? 'toGroupId' : 'toUserId']: to,
+    objectName: 'RC:TxtMsg',
+    content: JSON.stringify({ content }),
+    ...more,
+  };
   const [sent] = (await api(`message/${kind}/publish`, fields)).messageUIDs;
   await until('the clock advances', () => Date.now() > sent.sentTime + 1);
   return sent;
@@ -38,7 +44,12 @@ async function reload(app, user) {
 before(async () => {
   [site] = await Promise.all([VendorSite.start(), node.start()]);
   [ann, other] = await Promise.all([site.open(NEWEST, node.url), site.open(NEWEST, node.url)]);
-  await api('group/create', [['groupId', 'club'], ['groupName', 'Club'], ['userId', 'ann'], ['userId', 'bo']]);
+  await api('group/create', [
+    ['groupId', 'club'],
+    ['groupName', 'Club'],
+    ['userId', 'ann'],
+    ['userId', 'bo'],
+  ]);
   await ann.call('connect', await token('ann'));
   for (const user of ['bo', 'cy', 'di']) await publish('private', user, 'ann', `from ${user}`);
   await publish('group', 'bo', 'club', 'in the club');
@@ -70,18 +81,32 @@ it('a loader pages through the list, by kind and by tag', async () => {
   await ann.call('createTag', 'work', 'Work');
   await sdk('addConversationsToTag', 'work', [of(PRIVATE, 'bo'), of(PRIVATE, 'cy'), of(GROUP, 'club')]);
   await sdk('setConversationToTopInTag', 'work', of(PRIVATE, 'cy'), true);
-  await api('tag/conversation/set', { userId: 'ann', tagId: 'work', conversations: JSON.stringify([of(PRIVATE, 'cy')]) });
+  await api('tag/conversation/set', {
+    userId: 'ann',
+    tagId: 'work',
+    conversations: JSON.stringify([of(PRIVATE, 'cy')]),
+  });
   assert.deepEqual(await ann.call('load', { tagFilter: { tagIds: ['work'] } }, 2), [['club', 'cy'], ['bo']]);
-  assert.deepEqual(await ann.call('load', { tagFilter: { tagIds: ['work'], topPriority: true } }, 2), [['cy', 'club'], ['bo']]);
+  assert.deepEqual(await ann.call('load', { tagFilter: { tagIds: ['work'], topPriority: true } }, 2), [
+    ['cy', 'club'],
+    ['bo'],
+  ]);
 });
 
 it('messages are found by id, but only those that the user can see', async () => {
-  const [open, directed] = [await publish('group', 'bo', 'club', 'open'), await publish('group', 'bo', 'club', 'secret', { toUserId: 'bo' })];
+  const [open, directed] = [
+    await publish('group', 'bo', 'club', 'open'),
+    await publish('group', 'bo', 'club', 'secret', { toUserId: 'bo' }),
+  ];
   const find = async (app, conversationIdentifier, messageUIds) => {
     const results = await app.call('sdk', 'getMessagesByUIds', { conversationIdentifier, messageUIds });
     return results.map(({ message }) => message?.content.content);
   };
-  assert.deepEqual(await find(ann, of(GROUP, 'club'), [directed.messageUID, open.messageUID, 'UNKNOWN']), [undefined, 'open', undefined]);
+  assert.deepEqual(await find(ann, of(GROUP, 'club'), [directed.messageUID, open.messageUID, 'UNKNOWN']), [
+    undefined,
+    'open',
+    undefined,
+  ]);
   await other.call('connect', await token('stranger'));
   assert.deepEqual(await find(other, of(GROUP, 'club'), [open.messageUID]), [undefined]);
 });
@@ -93,7 +118,14 @@ it('disableUpdateLastMessage keeps the last message of a conversation, for clien
   assert.equal((await ann.receives('aside')).disableUpdateLastMessage, true);
   const { messageUID, sentTime } = await publish('private', 'bo', 'ann', 'footnote', { disableUpdateLastMsg: '1' });
   assert.equal((await ann.receives('footnote')).disableUpdateLastMessage, true);
-  await api('message/recall', { fromUserId: 'bo', targetId: 'ann', conversationType: '1', messageUID, sentTime, disableUpdateLastMsg: '1' });
+  await api('message/recall', {
+    fromUserId: 'bo',
+    targetId: 'ann',
+    conversationType: '1',
+    messageUID,
+    sentTime,
+    disableUpdateLastMsg: '1',
+  });
   assert.equal((await ann.receives('RC:RcCmd')).disableUpdateLastMessage, true);
   await reload(ann, 'ann');
   assert.equal(await last(ann, 'bo'), 'from bo');
@@ -108,10 +140,19 @@ it('quiet hours are those of the server API, and keep their time zone', async ()
   const stored = async () => (await api('user/blockPushPeriod/get', { userId: 'ann' })).data;
   const night = { startTime: '22:30:00', spanMinutes: 480, level: 5 };
   await sdk('setNotificationQuietHoursWithSetting', { ...night, timezone: 'Europe/Berlin' });
-  assert.deepEqual(await stored(), { startTime: '22:30:00', period: 480, level: 5, unPushLevel: 5, timezone: 'Europe/Berlin' });
+  assert.deepEqual(await stored(), {
+    startTime: '22:30:00',
+    period: 480,
+    level: 5,
+    unPushLevel: 5,
+    timezone: 'Europe/Berlin',
+  });
   await sdk('setNotificationQuietHoursWithSetting', night);
   assert.deepEqual(await sdk('getNotificationQuietHoursSetting'), { ...night, timezone: 'UTC' });
-  assert.equal((await ann.try('sdk', 'setNotificationQuietHoursWithSetting', { ...night, timezone: 'Atlantis' })).code, 33003);
+  assert.equal(
+    (await ann.try('sdk', 'setNotificationQuietHoursWithSetting', { ...night, timezone: 'Atlantis' })).code,
+    33003,
+  );
 
   await api('user/blockPushPeriod/set', { userId: 'ann', startTime: '23:00:00', period: '60' });
   const ofApi = await sdk('getNotificationQuietHoursSetting');
@@ -133,17 +174,28 @@ it('levels of kinds are those of the server API, and reach other browsers', asyn
 });
 
 it('mutes and bans in chatrooms are events, also for the user whom they concern', async () => {
-  const events = async (app, name, field) => (await app.seen('rooms')).flatMap((event) => (event[name] ? [event[name][field]] : [])).join();
+  const events = async (app, name, field) =>
+    (await app.seen('rooms')).flatMap((event) => (event[name] ? [event[name][field]] : [])).join();
   await Promise.all([reload(ann, 'ann'), reload(other, 'bo')]);
   await Promise.all([ann, other].map((app) => app.call('join', 'hall', -1)));
   const notice = { userId: 'ann', chatroomId: 'hall', minute: '5', needNotify: 'true' };
   await api('chatroom/user/ban/add', notice);
-  await until('ann learns of the mute in all rooms', async () => (await events(ann, 'chatroomNotifyBan', 'banType')) === '7');
+  await until(
+    'ann learns of the mute in all rooms',
+    async () => (await events(ann, 'chatroomNotifyBan', 'banType')) === '7',
+  );
   await api('chatroom/user/block/add', notice);
   await until('ann learns of the ban', async () => (await events(ann, 'chatroomNotifyBlock', 'operateType')) === '1');
   await api('chatroom/user/block/rollback', notice);
-  for (const app of [ann, other]) await until('both have both events', async () => (await events(app, 'chatroomNotifyBlock', 'operateType')) === '1,0');
-  assert.deepEqual((await ann.seen()).filter(({ type }) => type?.startsWith('RC:Chrm')), []);
+  for (const app of [ann, other])
+    await until(
+      'both have both events',
+      async () => (await events(app, 'chatroomNotifyBlock', 'operateType')) === '1,0',
+    );
+  assert.deepEqual(
+    (await ann.seen()).filter(({ type }) => type?.startsWith('RC:Chrm')),
+    [],
+  );
 });
 
 it('5.7.3 asks only for the node while that is down', async (t) => {
@@ -162,6 +214,9 @@ it('5.7.3 asks only for the node while that is down', async (t) => {
   });
   await app.call('connect', await alone.token('ann'));
   alone.process.kill('SIGTERM');
-  const hosts = await until('it has tried twice', async () => (await app.seen('sockets')).length >= 3 && app.seen('sockets'));
+  const hosts = await until(
+    'it has tried twice',
+    async () => (await app.seen('sockets')).length >= 3 && app.seen('sockets'),
+  );
   assert.deepEqual([...new Set(hosts)], [new URL(alone.url).host]);
 });

@@ -18,7 +18,11 @@ const SEED = Number(process.env.SEED ?? 1);
 const RANDOM_MESSAGES = 30;
 const PATIENCE = 10_000;
 
-const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false', HONGYAN_LIMITS_SENDS_PER_SECOND: '0', HONGYAN_GROUPS_ROOM_RATE: '1000' });
+const node = new RealNode(binary, {
+  HONGYAN_GROUPS_SAMPLE: 'false',
+  HONGYAN_LIMITS_SENDS_PER_SECOND: '0',
+  HONGYAN_GROUPS_ROOM_RATE: '1000',
+});
 let site, ann, cy;
 
 const token = async (userId) => (await node.api('user/getToken', { userId, name: userId })).token;
@@ -54,19 +58,47 @@ function random(user, seed) {
     return list[(state >>> 16) % list.length];
   };
   const leaf = () => pick([0, 2, true, null, '', user, '__proto__', [], [user], [null], { toString: 0 }]);
-  const object = (keys, value) => Object.fromEntries(keys.filter(() => pick([true, false])).map((key) => [key, value()]));
+  const object = (keys, value) =>
+    Object.fromEntries(keys.filter(() => pick([true, false])).map((key) => [key, value()]));
   const field = () => pick([leaf(), object(['type', 'userIdList', 'portrait', user], leaf)]);
-  const classes = ['RC:TxtMsg', 'RC:ReferenceMsg', 'RC:TypSts', 'RC:ReadNtf', 'RC:SRSMsg', 'RC:RRReqMsg', 'RC:RRRspMsg', 'app:Card', 'valueOf'];
-  const keys = ['mentionedInfo', 'user', 'messageUId', 'receiptMessageDic', 'lastMessageSendTime', 'typingContentType', 'referMsg', '__proto__'];
+  const classes = [
+    'RC:TxtMsg',
+    'RC:ReferenceMsg',
+    'RC:TypSts',
+    'RC:ReadNtf',
+    'RC:SRSMsg',
+    'RC:RRReqMsg',
+    'RC:RRRspMsg',
+    'app:Card',
+    'valueOf',
+  ];
+  const keys = [
+    'mentionedInfo',
+    'user',
+    'messageUId',
+    'receiptMessageDic',
+    'lastMessageSendTime',
+    'typingContentType',
+    'referMsg',
+    '__proto__',
+  ];
   return Array.from({ length: RANDOM_MESSAGES }, () => [pick(classes), object(keys, field)]);
 }
 
 for (const [number, sdk] of SDKS.filter(({ polling }) => !polling).entries()) {
   it(`RongCloud's SDK ${sdk.name} gets the messages that follow odd ones (seed ${SEED})`, async () => {
     const [BO, CLUB, HALL] = ['bo', 'club', 'hall'].map((name) => `${name}${number}`);
-    const targets = [[PRIVATE, BO], [GROUP, CLUB], [ROOM, HALL]];
+    const targets = [
+      [PRIVATE, BO],
+      [GROUP, CLUB],
+      [ROOM, HALL],
+    ];
     const mentionedInfo = { type: 2, userIdList: [BO] };
-    await node.api('group/create', [['groupId', CLUB], ['groupName', 'Club'], ...['ann', 'cy', BO].map((user) => ['userId', user])]);
+    await node.api('group/create', [
+      ['groupId', CLUB],
+      ['groupName', 'Club'],
+      ...['ann', 'cy', BO].map((user) => ['userId', user]),
+    ]);
     await Promise.all([ann.joinRoom(HALL), cy.joinRoom(HALL)]);
     const bo = await site.open(sdk, node.url);
     const call = (name, ...values) => within(PATIENCE, name, bo.call(name, ...values));
@@ -78,9 +110,15 @@ for (const [number, sdk] of SDKS.filter(({ polling }) => !polling).entries()) {
     async function send(round, seed) {
       const odd = [...harmful(BO), ...random(BO, seed)];
       for (const [kind, target] of targets) {
-        await Promise.all(odd.map(([type, content]) => ann.send({ kind, target, type, content, mentioned: true, stored: true, counted: true, status: false })));
+        await Promise.all(
+          odd.map(([type, content]) =>
+            ann.send({ kind, target, type, content, mentioned: true, stored: true, counted: true, status: false }),
+          ),
+        );
         await ann.send(text(`${round} flag ${kind}`, target, { kind, mentioned: true }));
-        await cy.send(text('', target, { kind, mentioned: true, content: { content: `${round} ${kind}`, mentionedInfo } }));
+        await cy.send(
+          text('', target, { kind, mentioned: true, content: { content: `${round} ${kind}`, mentionedInfo } }),
+        );
       }
     }
     async function expect(round) {
@@ -102,7 +140,9 @@ for (const [number, sdk] of SDKS.filter(({ polling }) => !polling).entries()) {
       await send('missed', SEED + 1);
       await connect();
       await expect('missed');
-      assert.ok((await bo.seen()).some(({ content }) => content.name === 'hongyan:withheld' && content.data === '__proto__'));
+      assert.ok(
+        (await bo.seen()).some(({ content }) => content.name === 'hongyan:withheld' && content.data === '__proto__'),
+      );
 
       const { list } = await call('history', GROUP, CLUB, 0, 20, 0);
       assert.ok(list.some(({ content }) => content.content === `missed ${GROUP}`));

@@ -23,11 +23,13 @@ const numbered = (prefix, count) => Array.from({ length: count }, (_, n) => `${p
 /** A native client on this node. Its ids have the time that the test chooses. */
 async function sender(node) {
   const [socket, waiting] = [new TinyWebSocket(`${node.url}/v1/ws`), new Map()];
-  socket.onmessage = ({ data }) => JSON.parse(data).forEach((frame) => waiting.get(frame.t === 'welcome' ? 0 : frame.r)?.(frame));
-  const call = (frame) => new Promise((done) => {
-    socket.send(JSON.stringify({ ...frame, r: waiting.size }));
-    waiting.set(waiting.size, done);
-  }).then((answer) => assert.notEqual(answer.t, 'err', answer.msg));
+  socket.onmessage = ({ data }) =>
+    JSON.parse(data).forEach((frame) => waiting.get(frame.t === 'welcome' ? 0 : frame.r)?.(frame));
+  const call = (frame) =>
+    new Promise((done) => {
+      socket.send(JSON.stringify({ ...frame, r: waiting.size }));
+      waiting.set(waiting.size, done);
+    }).then((answer) => assert.notEqual(answer.t, 'err', answer.msg));
   await until('the socket is open', () => socket.readyState === 1);
   await call({ t: 'hello', v: 1, token: tokens.sender, device: node.name });
   /** Sends to the group, to the room, or to each user. */
@@ -46,7 +48,9 @@ async function sender(node) {
 function allArrive({ mayRepeat = false } = {}) {
   return everybody(async (app) => {
     const missing = async () => app.texts().then((texts) => expected.filter((text) => !texts.includes(text)));
-    await until('all messages arrive', async () => (await missing()).length === 0, 60_000).catch(async () => assert.fail(`${app.sdk.name} lacks ${await missing()}`));
+    await until('all messages arrive', async () => (await missing()).length === 0, 60_000).catch(async () =>
+      assert.fail(`${app.sdk.name} lacks ${await missing()}`),
+    );
     if (!mayRepeat) assert.deepEqual((await app.texts()).sort(), [...expected].sort(), app.sdk.name);
   });
 }
@@ -55,16 +59,28 @@ before(async () => {
   [site] = await Promise.all([VendorSite.start(), cluster.start()]);
   [east, west] = cluster.nodes.values();
   tokens = Object.fromEntries(await Promise.all([...users, 'sender'].map(async (user) => [user, await token(user)])));
-  await east.api('group/create', [['groupId', 'club'], ['groupName', 'Club'], ...Object.keys(tokens).map((user) => ['userId', user])]);
-  await until('west knows the group', async () => (await west.api('group/user/query', { groupId: 'club' })).users?.length === users.length + 1);
+  await east.api('group/create', [
+    ['groupId', 'club'],
+    ['groupName', 'Club'],
+    ...Object.keys(tokens).map((user) => ['userId', user]),
+  ]);
+  await until(
+    'west knows the group',
+    async () => (await west.api('group/user/query', { groupId: 'club' })).users?.length === users.length + 1,
+  );
   apps = await Promise.all(SDKS.map((sdk) => site.open(sdk, east.url)));
   // Old versions choose the node that answers first.
-  await everybody((app) => app.page.route(`${west.url}/ping*`, (route) => (west.isNear ? route.continue() : route.abort())));
+  await everybody((app) =>
+    app.page.route(`${west.url}/ping*`, (route) => (west.isNear ? route.continue() : route.abort())),
+  );
   await everybody((app, n) => app.call('connect', tokens[users[n]]));
 });
 after(async () => {
   await Promise.all([site?.stop(), cluster.stop()]);
-  assert.deepEqual(apps.flatMap((app) => app.errors), []);
+  assert.deepEqual(
+    apps.flatMap((app) => app.errors),
+    [],
+  );
 });
 
 it('messages from behind a cut link arrive once: a minute late, and 50 in one millisecond', async () => {

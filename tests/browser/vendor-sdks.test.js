@@ -25,7 +25,13 @@ async function api(path, fields) {
 }
 const token = async (userId) => (await api('user/getToken', { userId, name: userId })).token;
 const publish = (kind, fromUserId, to, content, more) =>
-  api(`message/${kind}/publish`, { fromUserId, [kind === 'group' ? 'toGroupId' : 'toUserId']: to, objectName: 'RC:TxtMsg', content: JSON.stringify({ content }), ...more });
+  api(`message/${kind}/publish`, {
+    fromUserId,
+    [kind === 'group' ? 'toGroupId' : 'toUserId']: to,
+    objectName: 'RC:TxtMsg',
+    content: JSON.stringify({ content }),
+    ...more,
+  });
 const say = (app, kind, target, content, options) => app.call('send', kind, target, 'RC:TxtMsg', { content }, options);
 const contents = ({ list }) => list.map(({ content }) => content.content);
 const pick = (object, ...keys) => keys.map((key) => object[key]);
@@ -44,7 +50,11 @@ for (const [number, sdk] of SDKS.entries()) {
       [ann, bo] = await Promise.all([site.open(sdk, node.url), site.open(sdk, node.url)]);
       cy = client(node);
       await cy.connect(await token(CY));
-      await api('group/create', [['groupId', CLUB], ['groupName', 'Club'], ...[ANN, BO, CY].map((user) => ['userId', user])]);
+      await api('group/create', [
+        ['groupId', CLUB],
+        ['groupName', 'Club'],
+        ...[ANN, BO, CY].map((user) => ['userId', user]),
+      ]);
     });
     after(async () => {
       await Promise.all([ann.close(), bo.close(), cy.disconnect()]);
@@ -58,9 +68,19 @@ for (const [number, sdk] of SDKS.entries()) {
     });
 
     it('sends private messages of all kinds of classes', async () => {
-      const sent = await say(ann, PRIVATE, BO, 'Hi é 鸿 😀', { disableNotification: true, pushConfig: { pushTitle: 'Ann', pushContent: 'Hi' } });
+      const sent = await say(ann, PRIVATE, BO, 'Hi é 鸿 😀', {
+        disableNotification: true,
+        pushConfig: { pushTitle: 'Ann', pushContent: 'Hi' },
+      });
       const got = await bo.receives('Hi é 鸿 😀');
-      assert.deepEqual(pick(got, 'kind', 'from', 'target', 'id', 'time', 'messageDirection'), [PRIVATE, ANN, ANN, sent.id, sent.time, 2]);
+      assert.deepEqual(pick(got, 'kind', 'from', 'target', 'id', 'time', 'messageDirection'), [
+        PRIVATE,
+        ANN,
+        ANN,
+        sent.id,
+        sent.time,
+        2,
+      ]);
       assert.equal(got.disableNotification, true);
       // 4.x does not pass this field to the application.
       if (sdk.major !== 4) assert.equal(got.pushConfig.pushContent, 'Hi');
@@ -68,9 +88,15 @@ for (const [number, sdk] of SDKS.entries()) {
       await ann.call('send', PRIVATE, BO, 'app:Signal', { title: 'signal' });
       await ann.call('send', PRIVATE, BO, 'RC:ImgMsg', { content: 'A'.repeat(100_000), imageUri: 'picture' });
       assert.equal((await bo.receives('RC:ImgMsg')).content.content.length, 100_000);
-      assert.deepEqual((await bo.seen()).map(({ type }) => type), ['RC:TxtMsg', 'app:Card', 'app:Signal', 'RC:ImgMsg']);
+      assert.deepEqual(
+        (await bo.seen()).map(({ type }) => type),
+        ['RC:TxtMsg', 'app:Card', 'app:Signal', 'RC:ImgMsg'],
+      );
       const { list } = await ann.call('history', PRIVATE, BO, 0, 20, 0);
-      assert.deepEqual(list.map(({ type }) => type), ['RC:TxtMsg', 'app:Card', 'RC:ImgMsg']);
+      assert.deepEqual(
+        list.map(({ type }) => type),
+        ['RC:TxtMsg', 'app:Card', 'RC:ImgMsg'],
+      );
       assert.deepEqual(pick(list[0], 'from', 'target', 'messageDirection'), [ANN, BO, 1]);
       assert.deepEqual(await ann.seen(), []);
     });
@@ -82,7 +108,9 @@ for (const [number, sdk] of SDKS.entries()) {
       assert.equal((await ann.receives('RC:ReadNtf')).content.lastMessageSendTime, sent.time);
       await cy.send(text('from native', ANN));
       await ann.call('receipt', await ann.receives('from native'));
-      await until('cy has the receipt', () => cy.log.some(([name, detail]) => name === 'receipt' && detail.what === 'read'));
+      await until('cy has the receipt', () =>
+        cy.log.some(([name, detail]) => name === 'receipt' && detail.what === 'read'),
+      );
     });
 
     it('shows typing, one receipt, and system messages', async () => {
@@ -99,11 +127,19 @@ for (const [number, sdk] of SDKS.entries()) {
     it('sends to groups, with mentions, directed messages and receipts', async () => {
       await say(ann, GROUP, CLUB, 'only cy', { only: [CY] });
       const content = { content: '@bo', mentionedInfo: { type: 2, userIdList: [BO] } };
-      const sent = await ann.call('send', GROUP, CLUB, 'RC:TxtMsg', content, { isMentioned: true, mentionedType: 2, mentionedUserIdList: [BO] });
+      const sent = await ann.call('send', GROUP, CLUB, 'RC:TxtMsg', content, {
+        isMentioned: true,
+        mentionedType: 2,
+        mentionedUserIdList: [BO],
+      });
       const got = await bo.receives('@bo');
       assert.deepEqual([got.from, got.target, got.content.mentionedInfo.userIdList], [ANN, CLUB, [BO]]);
       assert.ok(!(await bo.texts()).includes('only cy'));
-      await until('cy has both', () => cy.texts().includes('only cy') && cy.log.some(([, message]) => message?.id === sent.id && message.mentioned));
+      await until(
+        'cy has both',
+        () =>
+          cy.texts().includes('only cy') && cy.log.some(([, message]) => message?.id === sent.id && message.mentioned),
+      );
       await ann.call('askReceipt', sent);
       await bo.receives('RC:RRReqMsg');
       await bo.call('groupReceipt', got);
@@ -111,7 +147,10 @@ for (const [number, sdk] of SDKS.entries()) {
     });
 
     it('recalls its own messages', async () => {
-      for (const [kind, target] of [[PRIVATE, BO], [GROUP, CLUB]]) {
+      for (const [kind, target] of [
+        [PRIVATE, BO],
+        [GROUP, CLUB],
+      ]) {
         const sent = await say(ann, kind, target, `oops ${kind}`);
         assert.notEqual((await bo.try('recall', await bo.receives(`oops ${kind}`))).code, 0);
         await ann.call('recall', sent);
@@ -135,13 +174,19 @@ for (const [number, sdk] of SDKS.entries()) {
       assert.deepEqual(await bo.texts(), ['after the reload']);
       const newest = await bo.call('history', GROUP, CLUB, 0, 20, 0);
       const older = await bo.call('history', GROUP, CLUB, newest.list[0].time, 20, 0);
-      assert.deepEqual([contents(older), contents(newest), older.hasMore], [numbers.slice(5, 25), numbers.slice(25), true]);
+      assert.deepEqual(
+        [contents(older), contents(newest), older.hasMore],
+        [numbers.slice(5, 25), numbers.slice(25), true],
+      );
       const newer = await bo.call('history', GROUP, CLUB, newest.list[9].time, 20, 1);
       assert.deepEqual([contents(newer), newer.hasMore], [numbers.slice(35), false]);
     });
 
     it('lists, pins, silences and removes conversations, also on a second device', async () => {
-      await until('the list is complete', async () => (await listed(bo, CY))?.text === 'after the reload' && (await listed(bo, CLUB))?.text === 'n44');
+      await until(
+        'the list is complete',
+        async () => (await listed(bo, CY))?.text === 'after the reload' && (await listed(bo, CLUB))?.text === 'n44',
+      );
       const other = client(node);
       await other.connect(await token(BO));
       try {
@@ -160,9 +205,16 @@ for (const [number, sdk] of SDKS.entries()) {
         }
 
         await bo.call('syncRead', await bo.receives('after the reload'));
-        await until('the other device has no unread message', async () => (await other.conversation(PRIVATE, CY)).unread === 0);
+        await until(
+          'the other device has no unread message',
+          async () => (await other.conversation(PRIVATE, CY)).unread === 0,
+        );
         await other.send(text('from the other device', CY));
-        assert.deepEqual(pick(await bo.receives('from the other device'), 'from', 'target', 'messageDirection'), [BO, CY, 1]);
+        assert.deepEqual(pick(await bo.receives('from the other device'), 'from', 'target', 'messageDirection'), [
+          BO,
+          CY,
+          1,
+        ]);
         await bo.call('remove', PRIVATE, ANN);
         assert.equal(await listed(bo, ANN), undefined);
         assert.ok(!(await other.conversations()).conversations.some(({ target }) => target === ANN));
@@ -175,11 +227,21 @@ for (const [number, sdk] of SDKS.entries()) {
       const tagged = async (tagId) => (await api('tag/conversation/get', { userId: BO, tagId })).data.conversations;
       await bo.call('createTag', 'work', '工作');
       await bo.call('tag', 'work', GROUP, CLUB);
-      assert.deepEqual((await api('user/conversation/tag/get', { userId: BO })).data.tags.map(({ tagName }) => tagName), ['工作']);
+      assert.deepEqual(
+        (await api('user/conversation/tag/get', { userId: BO })).data.tags.map(({ tagName }) => tagName),
+        ['工作'],
+      );
       assert.deepEqual(await tagged('work'), [{ targetId: CLUB, conversationType: GROUP }]);
 
-      await api('user/conversation/tag/set', { userId: BO, tags: JSON.stringify([{ tagId: 'home', tagName: 'Home' }]) });
-      await api('tag/conversation/set', { userId: BO, tagId: 'home', conversations: JSON.stringify([{ targetId: CY, conversationType: PRIVATE }]) });
+      await api('user/conversation/tag/set', {
+        userId: BO,
+        tags: JSON.stringify([{ tagId: 'home', tagName: 'Home' }]),
+      });
+      await api('tag/conversation/set', {
+        userId: BO,
+        tagId: 'home',
+        conversations: JSON.stringify([{ targetId: CY, conversationType: PRIVATE }]),
+      });
       await bo.reaches(['工作', 'Home'], 'tags');
       await bo.reaches(['home'], 'tagsOf', PRIVATE, CY);
       assert.equal((await listed(bo, CY)).isTop, true);
@@ -201,9 +263,13 @@ for (const [number, sdk] of SDKS.entries()) {
       const first = await say(ann, PRIVATE, BO, 'first');
       const sent = await say(ann, PRIVATE, BO, 'vote', { canIncludeExpansion: true, expansion: { a: '1', b: '2' } });
       await bo.call('expand', await bo.receives('vote'), { c: '3' });
-      await until('ann learns of it', async () => (await ann.seen('expansions')).some(({ updatedExpansion }) => updatedExpansion?.expansion.c === '3'));
+      await until('ann learns of it', async () =>
+        (await ann.seen('expansions')).some(({ updatedExpansion }) => updatedExpansion?.expansion.c === '3'),
+      );
       await ann.call('unexpand', sent, ['a']);
-      await until('bo learns of it', async () => (await bo.seen('expansions')).some(({ deletedExpansion }) => deletedExpansion?.messageUId === sent.id));
+      await until('bo learns of it', async () =>
+        (await bo.seen('expansions')).some(({ deletedExpansion }) => deletedExpansion?.messageUId === sent.id),
+      );
       assert.deepEqual((await newest(bo, ANN)).expansion, { b: '2', c: '3' });
       await ann.call('deleteMessage', sent);
       assert.deepEqual([(await newest(ann, BO)).id, (await newest(bo, ANN)).id], [first.id, sent.id]);
@@ -226,15 +292,25 @@ for (const [number, sdk] of SDKS.entries()) {
       await cy.joinRoom(HALL);
       await cy.send({ ...text('four', HALL), kind: ROOM });
       await Promise.all([ann.receives('four'), bo.receives('four')]);
-      const inRoom = async (app) => (await app.seen()).filter(({ kind }) => kind === ROOM).map(({ content }) => content.content);
+      const inRoom = async (app) =>
+        (await app.seen()).filter(({ kind }) => kind === ROOM).map(({ content }) => content.content);
       assert.deepEqual([await inRoom(ann), await inRoom(bo)], [['four'], ['two', 'three', 'four']]);
       assert.deepEqual(await ann.call('members', HALL), [ANN, BO, CY]);
       assert.deepEqual(contents(await bo.call('roomHistory', HALL)), ['one', 'two', 'three', 'four']);
     });
 
     it('shares attributes in a room', async () => {
-      const has = (app, entries) => until(`the attributes are ${JSON.stringify(entries)}`, async () => JSON.stringify(await app.call('entries', HALL)) === JSON.stringify(entries));
-      await ann.call('setEntry', HALL, { key: 'host', value: 'ann', isSendNotification: true, notificationExtra: 'new' });
+      const has = (app, entries) =>
+        until(
+          `the attributes are ${JSON.stringify(entries)}`,
+          async () => JSON.stringify(await app.call('entries', HALL)) === JSON.stringify(entries),
+        );
+      await ann.call('setEntry', HALL, {
+        key: 'host',
+        value: 'ann',
+        isSendNotification: true,
+        notificationExtra: 'new',
+      });
       await has(bo, { host: 'ann' });
       await bo.receives('RC:chrmKVNotiMsg');
       assert.equal((await bo.try('setEntry', HALL, { key: 'host', value: 'bo' })).code, 23424);
@@ -244,21 +320,38 @@ for (const [number, sdk] of SDKS.entries()) {
       await bo.call('removeEntry', HALL, 'host');
       await has(ann, { song: 'a' });
       if (sdk.major === 2 || sdk.version < '4.6') return;
-      assert.equal((await ann.try('setEntries', HALL, [{ key: 'seat', value: '1' }, { key: 'song', value: 'b' }])).code, 23428);
+      assert.equal(
+        (
+          await ann.try('setEntries', HALL, [
+            { key: 'seat', value: '1' },
+            { key: 'song', value: 'b' },
+          ])
+        ).code,
+        23428,
+      );
       await has(bo, { song: 'a', seat: '1' });
     });
 
     it("reports refusals with the vendor's codes", async () => {
       const code = async (kind, target) => (await ann.try('send', kind, target, 'RC:TxtMsg', { content: 'no' })).code;
       await api('sensitiveword/add', { word: 'forbidden' });
-      await until('the word is refused', async () => (await ann.try('send', PRIVATE, CY, 'RC:TxtMsg', { content: 'forbidden' })).code === 21501);
+      await until(
+        'the word is refused',
+        async () => (await ann.try('send', PRIVATE, CY, 'RC:TxtMsg', { content: 'forbidden' })).code === 21501,
+      );
       await api('user/blacklist/add', { userId: BO, blackUserId: ANN });
       await api('group/user/gag/add', { userId: ANN, groupId: CLUB, minute: '5' });
       await api('chatroom/user/gag/add', { userId: ANN, chatroomId: HALL, minute: '5' });
-      assert.deepEqual([await code(PRIVATE, BO), await code(GROUP, CLUB), await code(GROUP, 'other'), await code(ROOM, HALL)], [405, 22408, 22406, 23408]);
+      assert.deepEqual(
+        [await code(PRIVATE, BO), await code(GROUP, CLUB), await code(GROUP, 'other'), await code(ROOM, HALL)],
+        [405, 22408, 22406, 23408],
+      );
       await ann.call('quit', HALL);
       assert.equal(await code(ROOM, HALL), 23406);
-      const unsupported = sdk.major === 5 && sdk.minor >= 28 ? ['sdk', 'setTranslationLanguage', 'en'] : ['history', CUSTOMER_SERVICE, 'desk', 0, 20, 0];
+      const unsupported =
+        sdk.major === 5 && sdk.minor >= 28
+          ? ['sdk', 'setTranslationLanguage', 'en']
+          : ['history', CUSTOMER_SERVICE, 'desk', 0, 20, 0];
       assert.equal((await ann.try(...unsupported)).code, 20606);
       // 2.9.2 throws instead of reporting a refused join.
       if (sdk.version < '4.6') return;
@@ -269,7 +362,9 @@ for (const [number, sdk] of SDKS.entries()) {
     it('ends with a ban', async () => {
       const banned = await token(ANN);
       await api('user/block', { userId: ANN, minute: '5' });
-      await until('ann learns of the ban', async () => (await ann.seen('states')).includes(sdk.major === 5 && sdk.minor >= 7 ? 31011 : 9));
+      await until('ann learns of the ban', async () =>
+        (await ann.seen('states')).includes(sdk.major === 5 && sdk.minor >= 7 ? 31011 : 9),
+      );
       await ann.load();
       assert.equal((await ann.try('connect', banned)).code, sdk.major === 2 ? 30002 : 31009);
     });

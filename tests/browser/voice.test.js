@@ -16,7 +16,8 @@ import { until } from './support/wait.js';
 
 const sox = (args, input) => spawnSync('sox', args.split(' '), { input }).stdout;
 const skip = !sox('--help')?.includes('amr-nb') && 'SoX with AMR is not installed';
-const tone = (format, seconds, hertz) => sox(`-n -r 8000 -c 1 -t ${format} - synth ${seconds} sine ${hertz} vol 0.5`).toString('base64');
+const tone = (format, seconds, hertz) =>
+  sox(`-n -r 8000 -c 1 -t ${format} - synth ${seconds} sine ${hertz} vol 0.5`).toString('base64');
 /** 2 s of 700 Hz in AMR-WB, from the encoder vo-amrwbenc. SoX only decodes this format. */
 const WIDE = readFileSync(new URL('fixtures/tone.awb', import.meta.url), 'base64');
 const SDK = join(import.meta.dirname, '../../sdk/js');
@@ -39,7 +40,9 @@ function listen() {
 /** The frequency of a tone: the median of tenths of a second, from their crossings of zero. @param {number[]} samples 8,000 per second */
 function pitch(samples) {
   const tenths = Array.from({ length: samples.length / 800 }, (_, n) => samples.slice(n * 800, n * 800 + 800));
-  return tenths.map((part) => 10 * part.filter((sample, i) => sample >= 0 && part[i - 1] < 0).length).sort((a, b) => a - b)[tenths.length >> 1];
+  return tenths
+    .map((part) => 10 * part.filter((sample, i) => sample >= 0 && part[i - 1] < 0).length)
+    .sort((a, b) => a - b)[tenths.length >> 1];
 }
 
 async function assertPlays(page, seconds, hertz) {
@@ -72,7 +75,11 @@ describe('voice', { skip }, () => {
   it('the chat page plays AMR with its length and pitch, and clips in other formats', async () => {
     const ann = await Person.login('Ann', { ...PHONE, colorScheme: 'dark' });
     await ann.page.evaluate(listen);
-    const clips = [[tone('amr-nb', 3, 440), 3, 440], [WIDE, 2, 700], [tone('ogg', 2, 300), 2, 300]];
+    const clips = [
+      [tone('amr-nb', 3, 440), 3, 440],
+      [WIDE, 2, 700],
+      [tone('ogg', 2, 300), 2, 300],
+    ];
     for (const [content, duration] of clips) await publish('bo', 'ann', 'RC:VcMsg', { content, duration });
     await publish('bo', 'ann', 'RC:VcMsg', { content: btoa('#!AMR\n'), duration: 1 });
     await ann.open('bo');
@@ -93,11 +100,20 @@ describe('voice', { skip }, () => {
   it('the chat page records AMR, and converts nothing before', async () => {
     const cy = await Person.login('Cy');
     await cy.begin('di');
-    assert.deepEqual([cy.page.workers().length, await cy.page.evaluate("performance.getEntriesByType('resource').some((r) => /amr|voice/.test(r.name))")], [0, false]);
+    assert.deepEqual(
+      [
+        cy.page.workers().length,
+        await cy.page.evaluate("performance.getEntriesByType('resource').some((r) => /amr|voice/.test(r.name))"),
+      ],
+      [0, false],
+    );
     await cy.page.evaluate(() => {
       navigator.mediaDevices.getUserMedia = async () => {
         const context = new AudioContext();
-        const [source, microphone] = [new OscillatorNode(context, { frequency: 500 }), context.createMediaStreamDestination()];
+        const [source, microphone] = [
+          new OscillatorNode(context, { frequency: 500 }),
+          context.createMediaStreamDestination(),
+        ];
         source.connect(new GainNode(context, { gain: 0.4 })).connect(microphone);
         source.start();
         return microphone.stream;
@@ -115,7 +131,10 @@ describe('voice', { skip }, () => {
     assert.equal(type, 'RC:VcMsg');
     const raw = sox('-t amr-nb - -t s16 -r 8000 -', Buffer.from(content.content, 'base64'));
     const samples = Array.from({ length: raw.length / 2 }, (_, i) => raw.readInt16LE(i * 2));
-    assert.ok(content.duration >= 1 && Math.abs(samples.length / 8000 - content.duration) <= 0.55, `${samples.length} samples in ${content.duration} s`);
+    assert.ok(
+      content.duration >= 1 && Math.abs(samples.length / 8000 - content.duration) <= 0.55,
+      `${samples.length} samples in ${content.duration} s`,
+    );
     assert.ok(Math.abs(pitch(samples) - 500) <= 10, `${pitch(samples)} Hz`);
     await cy.leave();
   });
@@ -125,7 +144,10 @@ describe('voice', { skip }, () => {
     const { page } = gus;
     await gus.begin('hal');
     const isListening = 'microphones.some((stream) => stream.active)';
-    const begin = () => until('the recorder is shown', () => page.evaluate("document.getElementById('record').click(), !document.getElementById('recording').hidden"));
+    const begin = () =>
+      until('the recorder is shown', () =>
+        page.evaluate("document.getElementById('record').click(), !document.getElementById('recording').hidden"),
+      );
     const record = async () => {
       await begin();
       await until('a second is recorded', async () => (await page.textContent('#record-time')) >= '0:01');
@@ -136,7 +158,11 @@ describe('voice', { skip }, () => {
     const hal = client({ url: Person.server.origin });
     t.after(() => hal.disconnect());
     await hal.connect(await Person.server.token('hal'));
-    const received = (count) => until('the recording has arrived', async () => (await hal.history(1, 'gus')).messages.filter(({ content }) => content.content).length === count);
+    const received = (count) =>
+      until(
+        'the recording has arrived',
+        async () => (await hal.history(1, 'gus')).messages.filter(({ content }) => content.content).length === count,
+      );
     await page.evaluate(() => {
       const { fetch } = window;
       window.microphones = [];
@@ -189,7 +215,10 @@ describe('voice', { skip }, () => {
     await eve.open('fay');
     await eve.page.locator('.voice-play').nth(39).click();
     await assertPlays(eve.page, 2, 440);
-    await holds(eve.page, "/v2\\d/.test([...document.querySelectorAll('.wave path:first-child')].at(-1).getAttribute('d'))");
+    await holds(
+      eve.page,
+      "/v2\\d/.test([...document.querySelectorAll('.wave path:first-child')].at(-1).getAttribute('d'))",
+    );
     const asked = await eve.page.evaluate("asked.filter((name) => name === 'levels').length");
     assert.ok(asked < 35, `${asked} requests`);
     await eve.leave();
@@ -198,23 +227,39 @@ describe('voice', { skip }, () => {
   it('the address that copies of RongIMVoice.js import behaves like @audio/decode-amr', async (t) => {
     const page = await otherPage(t);
     const errors = collectErrors(page);
-    await page.route('**/package/**', (route) => route.fulfill({ path: join(SDK, 'node_modules/@audio/decode-amr', route.request().url().split('/package/')[1]) }));
-    const clips = [tone('amr-nb', 1, 440), WIDE, btoa(atob(WIDE).slice(0, -5)), btoa('#!AMR\n'), btoa('no sound at all')];
+    await page.route('**/package/**', (route) =>
+      route.fulfill({ path: join(SDK, 'node_modules/@audio/decode-amr', route.request().url().split('/package/')[1]) }),
+    );
+    const clips = [
+      tone('amr-nb', 1, 440),
+      WIDE,
+      btoa(atob(WIDE).slice(0, -5)),
+      btoa('#!AMR\n'),
+      btoa('no sound at all'),
+    ];
     const use = async ([address, clips]) => {
       const module = await import(address);
-      const summary = ({ channelData, sampleRate }) => [sampleRate, channelData.map((samples) => [samples.constructor.name, samples.length, Math.max(...samples).toFixed(2)])];
+      const summary = ({ channelData, sampleRate }) => [
+        sampleRate,
+        channelData.map((samples) => [samples.constructor.name, samples.length, Math.max(...samples).toFixed(2)]),
+      ];
       const results = [Object.keys(module)];
       for (const clip of clips) {
         const file = Uint8Array.from(atob(clip), (character) => character.charCodeAt(0));
         const decoder = await module.decoder();
         const parts = [file.slice(0, 3), file.slice(3, 500), file.slice(500)].map((part) => decoder.decode(part));
-        results.push([await module.default(file), await module.default(file.buffer), ...parts, decoder.flush()].map(summary));
+        results.push(
+          [await module.default(file), await module.default(file.buffer), ...parts, decoder.flush()].map(summary),
+        );
         decoder.free();
       }
       return results;
     };
     const expected = await page.evaluate(use, ['/package/decode-amr.js', clips]);
-    assert.deepEqual(await page.evaluate(use, [`${Person.server.origin}/sdk/vendor/decode-amr/decode-amr.js`, clips]), expected);
+    assert.deepEqual(
+      await page.evaluate(use, [`${Person.server.origin}/sdk/vendor/decode-amr/decode-amr.js`, clips]),
+      expected,
+    );
     assert.deepEqual(errors, []);
   });
 
@@ -224,11 +269,22 @@ describe('voice', { skip }, () => {
       const errors = collectErrors(page);
       if (script.startsWith('package/')) {
         execFileSync(process.execPath, [join(SDK, 'tools/package.js')]);
-        await page.route('**/package/**', (route) => route.fulfill({ path: join(SDK, route.request().url().split('/package/')[1]) }));
+        await page.route('**/package/**', (route) =>
+          route.fulfill({ path: join(SDK, route.request().url().split('/package/')[1]) }),
+        );
       } else {
         const rolldownOptions = { input: join(SDK, 'rongimlib/voice.js'), output: { entryFileNames: 'voice.js' } };
-        const { output } = await build({ root: SDK, base: './', configFile: false, logLevel: 'error', build: { write: false, rolldownOptions } });
-        for (const { fileName, code } of output) await page.route(`**/bundle/${fileName}`, (route) => route.fulfill({ contentType: 'text/javascript', body: code }));
+        const { output } = await build({
+          root: SDK,
+          base: './',
+          configFile: false,
+          logLevel: 'error',
+          build: { write: false, rolldownOptions },
+        });
+        for (const { fileName, code } of output)
+          await page.route(`**/bundle/${fileName}`, (route) =>
+            route.fulfill({ contentType: 'text/javascript', body: code }),
+          );
       }
       await page.addScriptTag({ url: script, type: script.startsWith('bundle/') ? 'module' : undefined });
       await page.evaluate((data) => window.RongIMLib.RongIMVoice.play(data), WIDE);
@@ -255,15 +311,25 @@ describe('voice', { skip }, () => {
       await assertPlays(page, 1.5, 440);
       await holds(page, 'window.ended && window.progressed');
 
-      await page.evaluate((data) => window.RongIMLib.RongIMVoice.play(`data:audio/amr;base64,${data.replace(/.{76}/g, '$&\n')}`), long);
+      await page.evaluate(
+        (data) => window.RongIMLib.RongIMVoice.play(`data:audio/amr;base64,${data.replace(/.{76}/g, '$&\n')}`),
+        long,
+      );
       await assertPlays(page, 30, 600);
       assert.equal(await page.evaluate("RongIMLib.RongIMVoice.stop('another clip'); element.paused"), false);
       assert.equal(await page.evaluate('RongIMLib.RongIMVoice.stop(); element.paused'), true);
 
       for (const broken of ['%%%', btoa('#!AMR\n'), btoa('no sound'), null]) {
-        const reported = await page.evaluate((data) => new Promise((done) => {
-          Object.assign(window.RongIMLib.RongIMVoice, { onerror: (error) => done(error instanceof Error) }).play(data, 1);
-        }), broken);
+        const reported = await page.evaluate(
+          (data) =>
+            new Promise((done) => {
+              Object.assign(window.RongIMLib.RongIMVoice, { onerror: (error) => done(error instanceof Error) }).play(
+                data,
+                1,
+              );
+            }),
+          broken,
+        );
         assert.ok(reported, broken);
       }
       assert.deepEqual(errors, []);

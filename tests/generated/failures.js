@@ -118,7 +118,9 @@ export const FAILURES = [
     needs: ({ model }) => model.files.some((file) => file.exists.value === YES),
     async run(step, node) {
       const hasSpare = (file) => step.cluster.nodes.some((other) => other !== node && goodCopy(other.disk.path, file));
-      const files = step.model.files.filter((file) => file.exists.value === YES && goodCopy(node.disk.path, file) && hasSpare(file));
+      const files = step.model.files.filter(
+        (file) => file.exists.value === YES && goodCopy(node.disk.path, file) && hasSpare(file),
+      );
       for (const file of files.slice(0, 3)) {
         const damage = step.random.pick(Object.keys(DAMAGES));
         DAMAGES[damage](goodCopy(node.disk.path, file), file);

@@ -22,9 +22,17 @@ async function play(context, seed, options) {
 
 test('with embedded stores, all readers agree with the model after each failure', async (context) => {
   const report = await play(context, 1, { phases: 8 });
-  assert.deepEqual(READERS.filter(({ name }) => !report.counts.get(name)).map(({ name }) => name), [], 'each reader has compared something');
+  assert.deepEqual(
+    READERS.filter(({ name }) => !report.counts.get(name)).map(({ name }) => name),
+    [],
+    'each reader has compared something',
+  );
 });
 
-test('with a shared database, all readers agree with the model', { skip: !POSTGRES && 'PostgreSQL is not installed' }, async (context) => {
-  await play(context, 2, { phases: 3, postgres: true });
-});
+test(
+  'with a shared database, all readers agree with the model',
+  { skip: !POSTGRES && 'PostgreSQL is not installed' },
+  async (context) => {
+    await play(context, 2, { phases: 3, postgres: true });
+  },
+);

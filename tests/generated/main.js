@@ -22,7 +22,18 @@ const USAGE = `Usage: scripts/test-generated.sh [OPTION…]
 const text = { type: 'string' };
 const flag = { type: 'boolean', default: false };
 const { values } = parseArgs({
-  options: { seed: text, minutes: text, phases: text, program: text, patience: text, postgres: flag, quick: flag, 'keep-going': flag, verbose: flag, help: flag },
+  options: {
+    seed: text,
+    minutes: text,
+    phases: text,
+    program: text,
+    patience: text,
+    postgres: flag,
+    quick: flag,
+    'keep-going': flag,
+    verbose: flag,
+    help: flag,
+  },
 });
 
 function number(name, otherwise) {
@@ -61,7 +72,9 @@ try {
   do {
     const report = await runSeed(seed, options);
     reports.push(report);
-    console.log(`seed ${seed}: ${report.violations.length} violations, at most ${report.peakMib} MiB per node (${seconds()} s so far)`);
+    console.log(
+      `seed ${seed}: ${report.violations.length} violations, at most ${report.peakMib} MiB per node (${seconds()} s so far)`,
+    );
     if (values.verbose) console.log(Object.fromEntries([...report.counts].sort()));
     seed += 1;
   } while (Date.now() < end && (options.keepGoing || !hasFailed()));

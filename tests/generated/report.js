@@ -78,6 +78,8 @@ export function summarise(reports) {
     }
   }
   const sorted = [...kinds].sort(([a], [b]) => a.localeCompare(b));
-  const lines = sorted.map(([name, { count, seeds }]) => `${String(count).padStart(5)}  ${name} (seeds ${[...seeds].slice(0, 8).join(', ')})`);
+  const lines = sorted.map(
+    ([name, { count, seeds }]) => `${String(count).padStart(5)}  ${name} (seeds ${[...seeds].slice(0, 8).join(', ')})`,
+  );
   return [...sorted.map(([, { example }]) => example), lines.join('\n')].join('\n\n');
 }

@@ -43,10 +43,19 @@ class Run {
   #tried = new Set(OPERATIONS.filter(({ weight }) => weight < RARE).map(({ name }) => name));
 
   constructor(seed, options) {
-    this.shared = { seed, options, model: new Model(), cluster: new Cluster(options), report: new Report(seed, options) };
+    this.shared = {
+      seed,
+      options,
+      model: new Model(),
+      cluster: new Cluster(options),
+      report: new Report(seed, options),
+    };
     Object.assign(this, this.shared);
     this.random = new Random(seed);
-    this.operations = OPERATIONS.map((row) => ({ ...row, weight: row.weight * new Random(seed, row.name).pick(EMPHASES) }));
+    this.operations = OPERATIONS.map((row) => ({
+      ...row,
+      weight: row.weight * new Random(seed, row.name).pick(EMPHASES),
+    }));
   }
 
   async play() {
@@ -90,8 +99,11 @@ class Run {
   }
 
   #nextOperation() {
-    const weightOf = (row) => row.weight * (this.cluster.isHealthy ? 1 : row.inFailure ?? 1) * (this.#tried.has(row.name) ? 1 : UNTRIED);
-    return new Random(this.seed, this.#steps).weighted(this.#possible(this.operations).map((row) => ({ ...row, weight: weightOf(row) })));
+    const weightOf = (row) =>
+      row.weight * (this.cluster.isHealthy ? 1 : (row.inFailure ?? 1)) * (this.#tried.has(row.name) ? 1 : UNTRIED);
+    return new Random(this.seed, this.#steps).weighted(
+      this.#possible(this.operations).map((row) => ({ ...row, weight: weightOf(row) })),
+    );
   }
 
   #nextFailure() {

@@ -84,7 +84,8 @@ export class Step {
   /** Repeats a request that every running node has to carry out, even a full one. */
   async insist(text, request) {
     const outcome = await repeat(this.options.patience, request, (last) => !last.isBusy);
-    if (!outcome.isOk) this.violation('a node does not carry out a ban, revocation, erasure or deletion', `${text} → ${outcome}`);
+    if (!outcome.isOk)
+      this.violation('a node does not carry out a ban, revocation, erasure or deletion', `${text} → ${outcome}`);
     return this.did(text, outcome);
   }
 
@@ -96,7 +97,8 @@ export class Step {
   async change(node, changes, request) {
     for (const [fact] of changes) fact.beginChange();
     const outcome = await request();
-    for (const [fact, value, happens] of changes) fact.endChange(this, node, value, and(outcome.done, happens?.(outcome) ?? YES));
+    for (const [fact, value, happens] of changes)
+      fact.endChange(this, node, value, and(outcome.done, happens?.(outcome) ?? YES));
     await this.share(node);
     return outcome;
   }
@@ -106,14 +108,26 @@ export class Step {
     if (node.state !== 'healthy') return;
     const unshared = this.cluster.isHealthy ? this.model.unshared(node) : [];
     const behind = await this.cluster.barrier(node);
-    if (behind) this.report.abort({ kind: 'a healthy node does not store a message', subject: behind.name, detail: behind.lastWords, steps: [this] });
+    if (behind)
+      this.report.abort({
+        kind: 'a healthy node does not store a message',
+        subject: behind.name,
+        detail: behind.lastWords,
+        steps: [this],
+      });
     for (const one of unshared) one.share();
   }
 
   /** Waits until all nodes are ready, and have everything. */
   async settle() {
     const unready = await this.cluster.awaitReady();
-    if (unready) this.report.abort({ kind: 'a node does not become ready', subject: unready.name, detail: unready.lastWords, steps: [this] });
+    if (unready)
+      this.report.abort({
+        kind: 'a node does not become ready',
+        subject: unready.name,
+        detail: unready.lastWords,
+        steps: [this],
+      });
     await Promise.all(this.cluster.nodes.map((node) => this.share(node)));
   }
 

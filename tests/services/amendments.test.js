@@ -25,8 +25,13 @@ after(async () => {
 
 const history = async (client, kind, target) => (await client.history(kind, target, { limit: 100 })).messages;
 const texts = async (...values) => (await history(...values)).map((message) => message.content.content);
-const code = (promise) => promise.then(() => 'ok', (error) => error.code);
-const group = (id, members) => east.api('group/create', [['groupId', id], ['groupName', id], ...members.map((user) => ['userId', user])]);
+const code = (promise) =>
+  promise.then(
+    () => 'ok',
+    (error) => error.code,
+  );
+const group = (id, members) =>
+  east.api('group/create', [['groupId', id], ['groupName', id], ...members.map((user) => ['userId', user])]);
 
 test('events and history agree on edits, reactions and expansions, in both regions', async () => {
   const [ann, bo] = [await users.connect(east, 'ann1'), await users.connect(west, 'bo1')];
@@ -40,13 +45,23 @@ test('events and history agree on edits, reactions and expansions, in both regio
   await bo.react(received, '🎉', false);
   await bo.setExpansion(received, { state: 'open', ['__proto__']: 'x', gone: '1' });
   await bo.setExpansion(received, { gone: null });
-  for (const [client, message, other] of [[ann, sent, 'bo1'], [bo, received, 'ann1']]) {
+  for (const [client, message, other] of [
+    [ann, sent, 'bo1'],
+    [bo, received, 'ann1'],
+  ]) {
     await eventually(() => client.events('amended').length === 7);
     const [stored] = await history(client, 1, other);
-    for (const shown of [stored, client.events('amended').reduce(applyAmendment, message), (await client.conversation(1, other)).last]) {
+    for (const shown of [
+      stored,
+      client.events('amended').reduce(applyAmendment, message),
+      (await client.conversation(1, other)).last,
+    ]) {
       assert.deepEqual(shown.content, { content: 'hello' });
       assert.deepEqual(shown.reactions, [{ emoji: '👍', users: ['bo1', 'ann1'] }]);
-      assert.deepEqual(Object.entries(shown.expansion).sort(), [['__proto__', 'x'], ['state', 'open']]);
+      assert.deepEqual(Object.entries(shown.expansion).sort(), [
+        ['__proto__', 'x'],
+        ['state', 'open'],
+      ]);
       assert.equal(shown.edited, stored.edited);
     }
   }
@@ -58,7 +73,15 @@ test('events and history agree on edits, reactions and expansions, in both regio
   const [recalled] = await history(ann, 1, 'bo1');
   assert.deepEqual([recalled.content, recalled.reactions, recalled.edited], [{}, undefined, undefined]);
   assert.deepEqual((await east.api('message/expansion/query', { msgUID: sent.id })).extraContent, {});
-  assert.equal(await code(bo.react(received, '👍').then(() => eventually(() => bo.events('recall')[0])).then(() => bo.react(received, '👍'))), 'not_found');
+  assert.equal(
+    await code(
+      bo
+        .react(received, '👍')
+        .then(() => eventually(() => bo.events('recall')[0]))
+        .then(() => bo.react(received, '👍')),
+    ),
+    'not_found',
+  );
 });
 
 test('an emoji with and without U+FE0F is one reaction, also for clients that compare strings', async () => {
@@ -72,24 +95,46 @@ test('an emoji with and without U+FE0F is one reaction, also for clients that co
   await bo.react(received, '❤');
   await eventually(() => ann.events('amended').length === 4);
   await ann.react(sent, '❤', false);
-  for (const [client, other] of [[ann, 'bo-emoji'], [bo, 'ann-emoji']]) {
+  for (const [client, other] of [
+    [ann, 'bo-emoji'],
+    [bo, 'ann-emoji'],
+  ]) {
     await eventually(() => client.events('amended').length === 5);
-    assert.deepEqual(client.events('amended').map(({ emoji }) => emoji), ['👍', '❤\ufe0f', '👍', '❤\ufe0f', '❤\ufe0f']);
-    assert.deepEqual((await history(client, 1, other))[0].reactions, [{ emoji: '👍', users: ['ann-emoji', 'bo-emoji'] }, { emoji: '❤\ufe0f', users: ['bo-emoji'] }]);
+    assert.deepEqual(
+      client.events('amended').map(({ emoji }) => emoji),
+      ['👍', '❤\ufe0f', '👍', '❤\ufe0f', '❤\ufe0f'],
+    );
+    assert.deepEqual((await history(client, 1, other))[0].reactions, [
+      { emoji: '👍', users: ['ann-emoji', 'bo-emoji'] },
+      { emoji: '❤\ufe0f', users: ['bo-emoji'] },
+    ]);
   }
 });
 
 test('an edit adds, moves and removes an unread mention', async () => {
   await group('mentions', ['ann-at', 'bo-at', 'cy-at']);
-  const [ann, bo, cy] = [await users.connect(east, 'ann-at'), await users.connect(west, 'bo-at'), await users.connect(east, 'cy-at')];
+  const [ann, bo, cy] = [
+    await users.connect(east, 'ann-at'),
+    await users.connect(west, 'bo-at'),
+    await users.connect(east, 'cy-at'),
+  ];
   const naming = (user) => ({ content: 'look', mentionedInfo: user && { type: 2, userIdList: [user] } });
   for (const first of [undefined, 'cy-at']) {
-    const sent = await ann.send({ kind: 3, target: 'mentions', type: 'RC:TxtMsg', content: naming(first), mentioned: first !== undefined });
+    const sent = await ann.send({
+      kind: 3,
+      target: 'mentions',
+      type: 'RC:TxtMsg',
+      content: naming(first),
+      mentioned: first !== undefined,
+    });
     for (const named of ['bo-at', 'cy-at', undefined]) {
       const known = bo.events('amended').length;
       await ann.edit(sent, naming(named));
       await eventually(() => bo.events('amended').length > known);
-      for (const [client, user] of [[bo, 'bo-at'], [cy, 'cy-at']]) {
+      for (const [client, user] of [
+        [bo, 'bo-at'],
+        [cy, 'cy-at'],
+      ]) {
         const { mention, last } = await client.conversation(3, 'mentions');
         assert.equal(mention, named === user ? sent.id : undefined);
         assert.equal(last.mentioned ?? false, named !== undefined);
@@ -107,13 +152,20 @@ test('a client that has not asked gets no amendments, but their result', async (
   await ann.edit(sent, { content: 'third' });
   await ann.send(text('next', 'bo2'));
   await eventually(() => bo.frames.findLast(({ t }) => t === 'cursor')?.n === 2);
-  assert.deepEqual(bo.frames.filter(({ t }) => t === 'msg' || t === 'amend').map(({ m }) => m.content.content), ['second', 'next']);
+  assert.deepEqual(
+    bo.frames.filter(({ t }) => t === 'msg' || t === 'amend').map(({ m }) => m.content.content),
+    ['second', 'next'],
+  );
   bo.close();
 });
 
 test('a device that returns gets the amendments of a group, or a gap; others get none', async () => {
   await group('g3', ['ann3', 'bo3', 'cy3']);
-  const [ann, bo, cy] = [await users.connect(east, 'ann3'), await users.connect(east, 'bo3'), await users.connect(east, 'cy3')];
+  const [ann, bo, cy] = [
+    await users.connect(east, 'ann3'),
+    await users.connect(east, 'bo3'),
+    await users.connect(east, 'cy3'),
+  ];
   const old = await ann.send({ ...text('old', 'g3'), kind: 3 });
   const secret = await ann.send({ ...text('secret', 'g3', { to: ['bo3'] }), kind: 3 });
   await eventually(() => bo.events('message').length === 2);
@@ -133,22 +185,44 @@ test('a device that returns gets the amendments of a group, or a gap; others get
   const gap = await eventually(() => bo.events('gap')[0]);
   assert.ok(gap.since <= old.id && gap.missed === 0);
   assert.deepEqual((await history(bo, 3, 'g3'))[0].expansion, { n: '29' });
-  assert.deepEqual(cy.events('amended').filter(({ id }) => id !== old.id), []);
+  assert.deepEqual(
+    cy.events('amended').filter(({ id }) => id !== old.id),
+    [],
+  );
   assert.deepEqual(di.events('amended'), []);
 });
 
 test('deleting for oneself reaches all devices of the user, and nobody else', async () => {
-  const [ann, bo, phone] = [await users.connect(east, 'ann4'), await users.connect(east, 'bo4'), await users.connect(west, 'bo4', 'phone')];
+  const [ann, bo, phone] = [
+    await users.connect(east, 'ann4'),
+    await users.connect(east, 'bo4'),
+    await users.connect(west, 'bo4', 'phone'),
+  ];
   for (const word of ['one', 'two', 'three']) await ann.send(text(word, 'bo4'));
   const [one, , three] = await history(bo, 1, 'ann4');
   await bo.deleteForMe(three);
   assert.equal((await eventually(() => phone.events('amended')[0])).what, 'hide');
   const listed = await phone.conversation(1, 'ann4');
-  assert.deepEqual([await texts(phone, 1, 'ann4'), listed.unread, listed.last.content.content], [['one', 'two'], 2, 'two']);
+  assert.deepEqual(
+    [await texts(phone, 1, 'ann4'), listed.unread, listed.last.content.content],
+    [['one', 'two'], 2, 'two'],
+  );
   await bo.clearHistory(one, one.id);
   assert.deepEqual(await texts(bo, 1, 'ann4'), ['two']);
-  assert.equal((await east.api('conversation/message/history/clean', { conversationType: '1', fromUserId: 'bo4', targetId: 'ann4' })).code, 200);
-  assert.deepEqual([await texts(bo, 1, 'ann4'), await bo.unread(), (await bo.conversation(1, 'ann4')).last], [[], 0, null]);
+  assert.equal(
+    (
+      await east.api('conversation/message/history/clean', {
+        conversationType: '1',
+        fromUserId: 'bo4',
+        targetId: 'ann4',
+      })
+    ).code,
+    200,
+  );
+  assert.deepEqual(
+    [await texts(bo, 1, 'ann4'), await bo.unread(), (await bo.conversation(1, 'ann4')).last],
+    [[], 0, null],
+  );
   await ann.send(text('four', 'bo4'));
   const fresh = await users.connect(east, 'bo4', 'new');
   assert.deepEqual([fresh.texts(), await texts(bo, 1, 'ann4')], [['four'], ['four']]);
@@ -168,17 +242,27 @@ test('a back end changes a message through another node at once', async () => {
   await group('g6', ['bo6']);
   const bo = await users.connect(west, 'bo6');
   const message = { fromUserId: 'bot', objectName: 'RC:TxtMsg', content: '{"content":"draft"}' };
-  const [{ messageUID: msgUID }] = (await east.api('message/group/publish', { ...message, toGroupId: 'g6' })).messageUIDs;
+  const [{ messageUID: msgUID }] = (await east.api('message/group/publish', { ...message, toGroupId: 'g6' }))
+    .messageUIDs;
   const edit = { ...message, msgUID, groupId: 'g6', content: '{"content":"final"}' };
   assert.equal((await west.api('message/group/modify', edit)).code, 200);
   assert.deepEqual(await texts(bo, 3, 'g6'), ['final']);
-  for (const [wrong, field] of [[{ fromUserId: 'bo6' }, /msgUID/], [{ objectName: 'RC:ImgMsg' }, /objectName/], [{ msgUID: 'X' }, /msgUID/]]) {
+  for (const [wrong, field] of [
+    [{ fromUserId: 'bo6' }, /msgUID/],
+    [{ objectName: 'RC:ImgMsg' }, /objectName/],
+    [{ msgUID: 'X' }, /msgUID/],
+  ]) {
     assert.match((await west.api('message/group/modify', { ...edit, ...wrong })).errorMessage, field);
   }
   const which = { msgUID, userId: 'bo6', conversationType: '3', targetId: 'g6' };
-  const keys = (from) => JSON.stringify(Object.fromEntries(Array.from({ length: 100 }, (_, n) => [`k${from + n}`, '值'])));
-  for (const from of [0, 100, 200]) assert.equal((await west.api('message/expansion/set', { ...which, extraKeyVal: keys(from) })).code, 200);
-  assert.match((await west.api('message/expansion/set', { ...which, extraKeyVal: keys(201) })).errorMessage, /at most 300 keys/);
+  const keys = (from) =>
+    JSON.stringify(Object.fromEntries(Array.from({ length: 100 }, (_, n) => [`k${from + n}`, '值'])));
+  for (const from of [0, 100, 200])
+    assert.equal((await west.api('message/expansion/set', { ...which, extraKeyVal: keys(from) })).code, 200);
+  assert.match(
+    (await west.api('message/expansion/set', { ...which, extraKeyVal: keys(201) })).errorMessage,
+    /at most 300 keys/,
+  );
   assert.equal((await west.api('message/expansion/delete', { ...which, extraKey: '["k0"]' })).code, 200);
   const { extraContent } = await west.api('message/expansion/query', { msgUID });
   assert.deepEqual([Object.keys(extraContent).length, extraContent.k1.v, extraContent.k0], [299, '值', undefined]);
@@ -194,7 +278,10 @@ test('sensitive words apply to edits, reactions, and streamed text across pieces
   await ann.edit(sent, { content: 'darn it' });
   assert.deepEqual(await texts(bo, 1, 'ann7'), ['** it']);
   const stream = ann.stream({ kind: 1, target: 'bo7' });
-  for (const [piece, shown] of [['da', 'da'], ['rn, for', '**, for']]) {
+  for (const [piece, shown] of [
+    ['da', 'da'],
+    ['rn, for', '**, for'],
+  ]) {
     stream.append(piece);
     await eventually(() => bo.events('stream').at(-1)?.content.content === shown);
   }

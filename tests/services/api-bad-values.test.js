@@ -39,15 +39,28 @@ function bad(schema) {
   if (schema.type === 'integer') {
     const [min, max] = [schema.minimum ?? Math.min(...schema.enum), schema.maximum ?? Math.max(...schema.enum)];
     const gap = schema.enum?.map((n) => n + 1).find((n) => !schema.enum.includes(n));
-    const values = { word: 'many', fraction: min + 0.5, small: min - 1, huge: '9'.repeat(30), several: [min, max], object: { a: 1 } };
+    const values = {
+      word: 'many',
+      fraction: min + 0.5,
+      small: min - 1,
+      huge: '9'.repeat(30),
+      several: [min, max],
+      object: { a: 1 },
+    };
     return { ...values, ...(max < Number.MAX_SAFE_INTEGER && { large: max + 1 }), ...(gap !== undefined && { gap }) };
   }
   if (schema.type === 'array') {
     const values = { 'too many': Array(schema.maxItems + 1).fill(valid(schema.items)) };
-    return schema.items.type === 'object' ? { ...values, text: 'a', numbers: [1] } : { ...values, nested: [['a']], 'half a character': ['\ud800'] };
+    return schema.items.type === 'object'
+      ? { ...values, text: 'a', numbers: [1] }
+      : { ...values, nested: [['a']], 'half a character': ['\ud800'] };
   }
   if (schema.type === 'object') return { text: 'a', number: 1, list: ['a', 'b'] };
-  return { 'too long': 'x'.repeat((schema.maxLength ?? 128 * 1024) + 1), several: ['a', 'b'], 'half a character': '\ud800' };
+  return {
+    'too long': 'x'.repeat((schema.maxLength ?? 128 * 1024) + 1),
+    several: ['a', 'b'],
+    'half a character': '\ud800',
+  };
 }
 
 /** Whether an error begins with the name of the parameter. */
@@ -62,28 +75,42 @@ test('each bad value gets a 4xx that names its parameter', async () => {
     // Its body is the file.
     if (path === 'file/upload') continue;
     const { properties, required } = post.requestBody.content['application/json'].schema;
-    const fields = Object.fromEntries(required.map((name) => [name, VALID[`${path} ${name}`] ?? VALID[name] ?? valid(properties[name])]));
+    const fields = Object.fromEntries(
+      required.map((name) => [name, VALID[`${path} ${name}`] ?? VALID[name] ?? valid(properties[name])]),
+    );
     // Without this, the parameters of the notice are not read.
-    if (properties.bindNotifyMsg) Object.assign(fields, { bindNotifyMsg: 1, fromUserId: 'a', objectName: 'a', content: 'a' });
+    if (properties.bindNotifyMsg)
+      Object.assign(fields, { bindNotifyMsg: 1, fromUserId: 'a', objectName: 'a', content: 'a' });
     if (properties.extraContent) fields.expansion = 1;
     const check = async (name, what, body) => {
       const response = await backend.try(path, body);
       count += 1;
       // The limit of the parameter is above that of the body.
       if (response.code === 1508 && body[name].length > 1 << 20) return;
-      if (response.status !== 400 || !names(response, name)) failures.push(`${path} ${name} (${what}): ${response.status} ${response.errorMessage}`);
+      if (response.status !== 400 || !names(response, name))
+        failures.push(`${path} ${name} (${what}): ${response.status} ${response.errorMessage}`);
     };
-    await Promise.all(Object.entries(properties).map(async ([name, schema]) => {
-      const missing = required.includes(name) && { missing: undefined, empty: '', null: null };
-      for (const [what, value] of Object.entries({ ...bad(schema), ...missing })) await check(name, what, { ...fields, [name]: value });
-    }));
+    await Promise.all(
+      Object.entries(properties).map(async ([name, schema]) => {
+        const missing = required.includes(name) && { missing: undefined, empty: '', null: null };
+        for (const [what, value] of Object.entries({ ...bad(schema), ...missing }))
+          await check(name, what, { ...fields, [name]: value });
+      }),
+    );
   }
   assert.equal(failures.length, 0, failures.join('\n'));
   assert.ok(count > 2_000, `${count}`);
 });
 
 test('so do those of an upload, which are in the query', async () => {
-  for (const query of [`name=${'x'.repeat(256)}`, `userId=${'x'.repeat(65)}`, 'name=a&name=b', 'userId=a&userId=b', 'name=%FF', 'userId=%FF']) {
+  for (const query of [
+    `name=${'x'.repeat(256)}`,
+    `userId=${'x'.repeat(65)}`,
+    'name=a&name=b',
+    'userId=a&userId=b',
+    'name=%FF',
+    'userId=%FF',
+  ]) {
     const response = await backend.try(`file/upload.json?${query}&suffix=`, { file: 'content' });
     assert.ok(response.status === 400 && names(response, query.split('=')[0]), `${query}: ${JSON.stringify(response)}`);
   }

@@ -19,7 +19,11 @@ after(async () => {
   await cluster.stop();
 });
 
-const sends = (sender, to, more) => sender.send(text('hi', to, more)).then(() => 'sent', (error) => error.code);
+const sends = (sender, to, more) =>
+  sender.send(text('hi', to, more)).then(
+    () => 'sent',
+    (error) => error.code,
+  );
 
 test('users are listed by the time of their registration', async () => {
   for (const user of ['cy', 'ann', 'bo']) await east.token(user);
@@ -34,7 +38,8 @@ test('users are listed by the time of their registration', async () => {
 });
 
 test('the list follows registrations and deletions at any node, and those that come too fast to follow', async () => {
-  const ids = async (fields) => (await east.call('user/query', { pageSize: 1000, ...fields })).users.map(({ userId }) => userId);
+  const ids = async (fields) =>
+    (await east.call('user/query', { pageSize: 1000, ...fields })).users.map(({ userId }) => userId);
   await east.token('dee');
   await east.call('user/delusers', { userId: 'cy' });
   assert.deepEqual(await ids(), ['ann', 'bo', 'dee']);
@@ -43,14 +48,25 @@ test('the list follows registrations and deletions at any node, and those that c
   await eventually(async () => (await ids()).join() === 'ann,bo,dee,cy');
   await east.register(Array.from({ length: 1100 }, (_, n) => `listed${n}`));
   const all = [...(await ids()), ...(await ids({ page: 2 }))];
-  assert.deepEqual([new Set(all).size, all.slice(0, 4), await ids({ order: 1, pageSize: 3, page: 2 })], [1104, ['ann', 'bo', 'dee', 'cy'], all.slice(-6, -3).reverse()]);
+  assert.deepEqual(
+    [new Set(all).size, all.slice(0, 4), await ids({ order: 1, pageSize: 3, page: 2 })],
+    [1104, ['ann', 'bo', 'dee', 'cy'], all.slice(-6, -3).reverse()],
+  );
 });
 
 test('a white list refuses all others, even those who have just sent a message', async () => {
-  const [ann, bo, cy, far] = [await east.connect('ann'), await east.connect('bo'), await east.connect('cy'), await west.connect('far')];
+  const [ann, bo, cy, far] = [
+    await east.connect('ann'),
+    await east.connect('bo'),
+    await east.connect('cy'),
+    await west.connect('far'),
+  ];
   assert.deepEqual([await sends(cy, 'bo'), await sends(far, 'bo')], ['sent', 'sent']);
   await east.call('user/whitelist/add', { userId: 'bo', whiteUserId: ['ann', 'di'] });
-  assert.deepEqual([await sends(ann, 'bo'), await sends(cy, 'bo'), await sends(bo, 'cy'), await sends(bo, 'bo')], ['sent', 'blocked', 'sent', 'sent']);
+  assert.deepEqual(
+    [await sends(ann, 'bo'), await sends(cy, 'bo'), await sends(bo, 'cy'), await sends(bo, 'bo')],
+    ['sent', 'blocked', 'sent', 'sent'],
+  );
   await eventually(async () => (await sends(far, 'bo')) === 'blocked');
   assert.ok(await east.send('cy', 'bo', 'from the back end'));
   assert.equal(await east.send('cy', 'bo', 'checked', { verifyBlacklist: 1 }), undefined);
@@ -66,7 +82,10 @@ test('a white list refuses all others, even those who have just sent a message',
   assert.equal(await sends(cy, 'bo'), 'sent');
   await east.call('user/whitesetting/set', { userId: 'di', whiteSetting: 1 });
   const { users } = await east.call('user/whitesetting/query', { userId: ['bo', 'di'] });
-  assert.deepEqual(users, [{ userId: 'bo', whiteSetting: '0' }, { userId: 'di', whiteSetting: '1' }]);
+  assert.deepEqual(users, [
+    { userId: 'bo', whiteSetting: '0' },
+    { userId: 'di', whiteSetting: '1' },
+  ]);
   assert.equal(await sends(ann, 'di'), 'blocked');
 });
 
@@ -75,7 +94,10 @@ test('a private mute stops private messages of clients only', async () => {
   await east.call('group/create', { userId: 'ed', groupId: 'club', groupName: 'Club' });
   assert.equal(await sends(ed, 'ann'), 'sent');
   await east.call('user/chat/fb/set', { userId: ['ed', 'flo'], state: 1, type: 'PERSON' });
-  assert.deepEqual([await sends(ed, 'ann'), await sends(ed, 'cy'), await sends(ed, 'club', { kind: 3 })], ['muted', 'muted', 'sent']);
+  assert.deepEqual(
+    [await sends(ed, 'ann'), await sends(ed, 'cy'), await sends(ed, 'club', { kind: 3 })],
+    ['muted', 'muted', 'sent'],
+  );
   assert.ok(await east.send('ed', 'ann', 'from the back end', { verifyBlacklist: 1 }));
   const { total, users } = await east.call('user/chat/fb/querylist', { type: 'PERSON', offset: 1, num: 5 });
   assert.deepEqual([total, users], [2, ['flo']]);
@@ -84,16 +106,28 @@ test('a private mute stops private messages of clients only', async () => {
 });
 
 test('conversations have tags, which a deleted tag does not pass to a new one', async () => {
-  const [bo, club] = [{ targetId: 'bo', conversationType: 1 }, { targetId: 'club', conversationType: 3 }];
+  const [bo, club] = [
+    { targetId: 'bo', conversationType: 1 },
+    { targetId: 'club', conversationType: 3 },
+  ];
   const get = async (path, fields) => (await east.call(path, { userId: 'ann', ...fields }, 'GET')).data;
   const work = { userId: 'ann', tagId: 'work' };
   await east.refused('tag/conversation/set', { ...work, conversations: [bo] }, /^tagId is not a tag/);
-  await east.call('user/conversation/tag/set', { userId: 'ann', tags: [{ tagId: 'work', tagName: 'W' }, { tagId: 'work2', tagName: '工作' }] });
+  await east.call('user/conversation/tag/set', {
+    userId: 'ann',
+    tags: [
+      { tagId: 'work', tagName: 'W' },
+      { tagId: 'work2', tagName: '工作' },
+    ],
+  });
   await east.call('tag/conversation/set', { ...work, conversations: [club, bo] });
   await east.call('tag/conversation/set', { ...work, tagId: 'work2', conversations: [club] });
   await east.call('user/conversation/tag/set', { userId: 'ann', tags: [{ tagId: 'work', tagName: 'Work' }] });
   const { tags } = await get('user/conversation/tag/get');
-  assert.deepEqual(tags.map(({ tagName }) => tagName), ['Work', '工作']);
+  assert.deepEqual(
+    tags.map(({ tagName }) => tagName),
+    ['Work', '工作'],
+  );
   assert.deepEqual(await get('tag/conversation/get', work), { tagId: 'work', conversations: [club, bo] });
   assert.deepEqual(await get('conversation/attribute/get', club), { ...club, tags });
 

@@ -31,7 +31,9 @@ const data = (node) => join(cluster.directory, node.name);
 function run(node, ...words) {
   const flags = ['--data', data(node), '--admin-listen', `127.0.0.1:${node.adminPort}`];
   return new Promise((resolve) => {
-    execFile(binary, [...words, ...flags], { env: environment }, (error, stdout, stderr) => resolve({ failed: Boolean(error), stdout, stderr }));
+    execFile(binary, [...words, ...flags], { env: environment }, (error, stdout, stderr) =>
+      resolve({ failed: Boolean(error), stdout, stderr }),
+    );
   });
 }
 
@@ -49,7 +51,8 @@ function backend(node, key, secret) {
 }
 
 const code = async (one) => (await one.try('user/checkOnline', { userId: 'ann' })).code;
-const problems = async (node) => (await (await fetch(`${node.admin}/status`)).json()).problems.filter((line) => line.includes(' app '));
+const problems = async (node) =>
+  (await (await fetch(`${node.admin}/status`)).json()).problems.filter((line) => line.includes(' app '));
 
 function file(name, content) {
   writeFileSync(join(cluster.directory, name), content);
@@ -90,7 +93,12 @@ test('the settings of an app apply on all nodes', async (t) => {
   await eventually(async () => (await app(east, 'list')).includes('mail'));
   const settings = `[[apps]]\nkey = "mail"\nwebhooks.before_send = "http://127.0.0.1:${server.address().port}/"\n`;
   await app(east, 'update', 'mail', '--file', file('mail.toml', settings));
-  await eventually(() => ann.send(text('hi')).then(() => false, (error) => error.code === 'not_allowed'));
+  await eventually(() =>
+    ann.send(text('hi')).then(
+      () => false,
+      (error) => error.code === 'not_allowed',
+    ),
+  );
 });
 
 test('the old secret and its tokens are valid during the overlap only', async () => {
@@ -105,7 +113,11 @@ test('the old secret and its tokens are valid during the overlap only', async ()
   await early.send(text('hi'));
 
   const secret = randomBytes(12).toString('hex');
-  assert.ok(!(await app(west, 'rotate', 'blog', '--overlap', '3s', '--secret-file', file('secret', `${secret}\n`))).includes(secret));
+  assert.ok(
+    !(await app(west, 'rotate', 'blog', '--overlap', '3s', '--secret-file', file('secret', `${secret}\n`))).includes(
+      secret,
+    ),
+  );
   const current = backend(west, 'blog', secret);
   const late = await current.connect('bo');
   await eventually(() => early.state === 'closed');
@@ -131,7 +143,9 @@ test('a change at a node that has missed a rotation and a disable does not undo 
   await app(west, 'update', 'wiki', '--name', 'Renamed');
   await east.start();
   for (const node of [east, west]) {
-    await eventually(async () => new RegExp(`^wiki +disabled +${secret} +Renamed$`, 'm').test(await app(node, 'list', '--show-secret')));
+    await eventually(async () =>
+      new RegExp(`^wiki +disabled +${secret} +Renamed$`, 'm').test(await app(node, 'list', '--show-secret')),
+    );
   }
   await cluster.settled();
   await app(west, 'enable', 'wiki');
@@ -174,7 +188,11 @@ test('changes need access to the data directory of a running node', async () => 
     [east, ['rotate', 'shop', '--secret-file', file('short', 'short')], /secret must be 8 to 128/],
     [east, ['rotate', 'shop', '--overlap', 'soon'], /whole number/],
     [east, ['update', 'shop', '--name', 'x'.repeat(65)], /name must be at most 64/],
-    [east, ['update', 'shop', '--file', file('other.toml', '[[apps]]\nkey = "other"\n')], /no \[\[apps\]\] with this key/],
+    [
+      east,
+      ['update', 'shop', '--file', file('other.toml', '[[apps]]\nkey = "other"\n')],
+      /no \[\[apps\]\] with this key/,
+    ],
   ]) {
     const { failed, stderr } = await run(node, 'app', ...words);
     assert.ok(failed);
@@ -188,8 +206,11 @@ test('with a key file, the store has no secrets, and a node without the key is r
   await east.start(...key);
   await cluster.settled();
   const secret = secretIn(await app(east, 'create', '--key', 'bank', '--show-secret'));
-  for (const node of [east, west]) await eventually(async () => /^west cannot decrypt the app bank\./.test(await problems(node)));
-  const files = readdirSync(data(west), { recursive: true }).map((name) => join(data(west), name)).filter((path) => statSync(path).isFile());
+  for (const node of [east, west])
+    await eventually(async () => /^west cannot decrypt the app bank\./.test(await problems(node)));
+  const files = readdirSync(data(west), { recursive: true })
+    .map((name) => join(data(west), name))
+    .filter((path) => statSync(path).isFile());
   const stored = Buffer.concat(files.map((path) => readFileSync(path)));
   assert.deepEqual([stored.includes('{"encrypted":'), stored.includes(secret)], [true, false]);
   assert.equal(await code(backend(west, 'bank', secret)), 1001);

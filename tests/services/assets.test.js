@@ -19,7 +19,9 @@ after(() => node.remove());
 
 /** The response as it was sent. `fetch` would decompress it. */
 async function request(path, headers = {}) {
-  const response = await new Promise((resolve, reject) => get(node.url + path, { headers }, resolve).on('error', reject));
+  const response = await new Promise((resolve, reject) =>
+    get(node.url + path, { headers }, resolve).on('error', reject),
+  );
   return { status: response.statusCode, headers: response.headers, body: await buffer(response) };
 }
 
@@ -33,8 +35,16 @@ test('a file is compressed with the best coding that the client accepts', async 
   const plain = (await request('/app.js')).body;
   const decoders = { br: brotliDecompressSync, gzip: gunzipSync };
   for (const [accepted, coding] of [
-    ['gzip, deflate, br, zstd', 'br'], ['gzip, deflate', 'gzip'], ['GZIP', 'gzip'], ['br;q=0, gzip;q=0.5', 'gzip'], ['*', 'br'],
-    ['*, br; q=0.0', 'gzip'], ['identity', undefined], ['', undefined], ['gzip;q=0', undefined], ['brotli, ;;=', undefined],
+    ['gzip, deflate, br, zstd', 'br'],
+    ['gzip, deflate', 'gzip'],
+    ['GZIP', 'gzip'],
+    ['br;q=0, gzip;q=0.5', 'gzip'],
+    ['*', 'br'],
+    ['*, br; q=0.0', 'gzip'],
+    ['identity', undefined],
+    ['', undefined],
+    ['gzip;q=0', undefined],
+    ['brotli, ;;=', undefined],
   ]) {
     const { headers, body } = await request('/app.js', { 'accept-encoding': accepted });
     assert.deepEqual([headers['content-encoding'], headers.vary], [coding, 'accept-encoding'], accepted);
@@ -44,8 +54,13 @@ test('a file is compressed with the best coding that the client accepts', async 
 
 test('the page has relative links, and less than 150 kB even with gzip', async (t) => {
   const links = await linked();
-  assert.deepEqual(links.filter((link) => /^(\/|\w+:)/.test(link)), []);
-  const responses = await Promise.all(['', 'sw.js', ...links].map((link) => request(`/${link}`, { 'accept-encoding': 'gzip' })));
+  assert.deepEqual(
+    links.filter((link) => /^(\/|\w+:)/.test(link)),
+    [],
+  );
+  const responses = await Promise.all(
+    ['', 'sw.js', ...links].map((link) => request(`/${link}`, { 'accept-encoding': 'gzip' })),
+  );
   assert.equal(links.filter((link) => /\.(js|css)$/.test(link)).length, 2);
   const size = responses.reduce((sum, { body }) => sum + body.length, 0);
   t.diagnostic(`${size} bytes`);
@@ -60,7 +75,14 @@ test('only addresses with the version of the node are cached without revalidatio
     const { status, headers } = await request(path);
     assert.deepEqual([status, headers['cache-control']], [200, 'no-cache'], path);
   }
-  for (const path of ['/assets/', '/assets/x', '/assets/x/', '/assets/x/none.js', '/sdk/package.json', '/test/pure.test.js']) {
+  for (const path of [
+    '/assets/',
+    '/assets/x',
+    '/assets/x/',
+    '/assets/x/none.js',
+    '/sdk/package.json',
+    '/test/pure.test.js',
+  ]) {
     assert.equal((await request(path)).status, 404, path);
   }
 });
@@ -76,20 +98,30 @@ test('an unchanged file is not sent again, also if a proxy has made its tag weak
 });
 
 test('each module and style sheet has an address of its own', async () => {
-  for (const [directory, prefix] of [['web', '/'], ['sdk/js', '/sdk/']]) {
+  for (const [directory, prefix] of [
+    ['web', '/'],
+    ['sdk/js', '/sdk/'],
+  ]) {
     const names = ['', 'element/', 'model/', 'service/', 'view/', 'rongimlib/']
       .filter((folder) => !folder || readdirSync(join(root, directory)).includes(folder.slice(0, -1)))
       .flatMap((folder) => readdirSync(join(root, directory, folder)).map((name) => folder + name))
-      .filter((name) => /\.(js|css|svg)$/.test(name) && !['app.js', 'page.css', 'sw.js', 'RongIMLib.js'].includes(name));
+      .filter(
+        (name) => /\.(js|css|svg)$/.test(name) && !['app.js', 'page.css', 'sw.js', 'RongIMLib.js'].includes(name),
+      );
     assert.ok(names.length > 40);
-    for (const name of names) assert.ok((await request(prefix + name)).body.equals(readFileSync(join(root, directory, name))), name);
+    for (const name of names)
+      assert.ok((await request(prefix + name)).body.equals(readFileSync(join(root, directory, name))), name);
   }
 });
 
 test('with --assets, an edit is served at once, and a missing file is named', async (t) => {
   const machine = await Machine.create(t);
   assert.match((await machine.run('serve', '--assets', '.')).err, /--assets must name a checkout/);
-  for (const name of ['web', 'sdk/js']) cpSync(join(root, name), machine.path(name), { recursive: true, filter: (path) => !/\/(node_modules|dist|types)$/.test(path) });
+  for (const name of ['web', 'sdk/js'])
+    cpSync(join(root, name), machine.path(name), {
+      recursive: true,
+      filter: (path) => !/\/(node_modules|dist|types)$/.test(path),
+    });
   await machine.start('serve', '--assets', '.');
   const served = async (path) => (await fetch(machine.url + path)).text();
   const page = await served('/');

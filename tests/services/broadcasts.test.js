@@ -21,11 +21,13 @@ async function start(t) {
 /** The receivers of all messages in the logs since `begin`. */
 async function receivers(backend, begin) {
   const hour = (time) => new Date(time + 8 * 3_600_000).toISOString().replace(/\D/g, '').slice(0, 10);
-  const script = 'import io,json,sys,zipfile; z=zipfile.ZipFile(io.BytesIO(sys.stdin.buffer.read())); [print(json.loads(l)["targetId"]) for l in z.open(z.namelist()[0])]';
+  const script =
+    'import io,json,sys,zipfile; z=zipfile.ZipFile(io.BytesIO(sys.stdin.buffer.read())); [print(json.loads(l)["targetId"]) for l in z.open(z.namelist()[0])]';
   let all = '';
   for (const date of new Set([hour(begin), hour(Date.now())])) {
     const { url } = await backend.call('message/history', { date });
-    if (url) all += execFileSync('python3', ['-c', script], { input: Buffer.from(await (await fetch(url)).arrayBuffer()) });
+    if (url)
+      all += execFileSync('python3', ['-c', script], { input: Buffer.from(await (await fetch(url)).arrayBuffer()) });
   }
   return all.split('\n').filter(Boolean).sort();
 }
@@ -46,8 +48,15 @@ test('a broadcast reaches the registered users of its app once, and can be recal
 
   await backend.call('message/broadcast/recall', { fromUserId: 'somebody else', messageUID: sent[3].messageUID });
   await backend.call('message/broadcast/recall', { fromUserId: 'news', messageUID: sent[0].messageUID });
-  await backend.call('message/broadcast/recall', { fromUserId: 'news', messageUID: (await ann.history(SYSTEM, 'news')).messages[1].id });
-  await backend.call('message/broadcast', { fromUserId: 'news', objectName: 'RC:RcCmd', content: { messageUId: sent[2].messageUID, conversationType: 6, isAdmin: 1 } });
+  await backend.call('message/broadcast/recall', {
+    fromUserId: 'news',
+    messageUID: (await ann.history(SYSTEM, 'news')).messages[1].id,
+  });
+  await backend.call('message/broadcast', {
+    fromUserId: 'news',
+    objectName: 'RC:RcCmd',
+    content: { messageUId: sent[2].messageUID, conversationType: 6, isAdmin: 1 },
+  });
   await eventually(() => ann.log.filter(([name]) => name === 'recall').length === 3);
   assert.deepEqual(await history(bo, SYSTEM, 'news'), ['(recalled)', '(recalled)', '(recalled)', '4']);
   assert.deepEqual([await history(late, SYSTEM, 'news'), await history(stranger, SYSTEM, 'news')], [[], []]);
@@ -56,10 +65,14 @@ test('a broadcast reaches the registered users of its app once, and can be recal
 test('a broadcast to those online is not stored', async (t) => {
   const backend = await start(t);
   const [ann, token] = [await backend.connect('ann'), await backend.token('bo')];
-  for (const words of ['now', 'now', 'end']) await backend.call('message/online/broadcast', news(words, { msgRandom: words }));
+  for (const words of ['now', 'now', 'end'])
+    await backend.call('message/online/broadcast', news(words, { msgRandom: words }));
   await eventually(() => ann.texts().includes('end'));
   const bo = await backend.connect('bo', token);
-  assert.deepEqual([ann.texts(), await history(ann, SYSTEM, 'news'), await history(bo, SYSTEM, 'news'), bo.texts()], [['now', 'end'], [], [], []]);
+  assert.deepEqual(
+    [ann.texts(), await history(ann, SYSTEM, 'news'), await history(bo, SYSTEM, 'news'), bo.texts()],
+    [['now', 'end'], [], [], []],
+  );
 });
 
 test('a broadcast continues after crashes, and nobody gets it twice', async (t) => {
@@ -91,7 +104,10 @@ test('another node completes the broadcast of a forgotten one', async (t) => {
   west = new Backend(cluster.nodes.get('west'));
   const [all, begin] = [users(80), Date.now()];
   await east.register(all);
-  const [first, last] = [await west.connect(all[0], await east.token(all[0])), await west.connect(all.at(-1), await east.token(all.at(-1)))];
+  const [first, last] = [
+    await west.connect(all[0], await east.token(all[0])),
+    await west.connect(all.at(-1), await east.token(all.at(-1))),
+  ];
   await east.call('message/broadcast', news('x'.repeat(70_000)));
   await eventually(() => first.texts().length > 0);
   await east.node.kill();
@@ -113,7 +129,10 @@ describe('a node dies during a broadcast', { concurrency: true }, () => {
     backends.push(...[...cluster.nodes.values()].map((node) => new Backend(node)));
     const [[east, west], all, begin] = [backends, users(80), Date.now()];
     await east.register(all);
-    const [first, last] = [await west.connect(all[0], await east.token(all[0])), await west.connect(all.at(-1), await east.token(all.at(-1)))];
+    const [first, last] = [
+      await west.connect(all[0], await east.token(all[0])),
+      await west.connect(all.at(-1), await east.token(all.at(-1))),
+    ];
     const { messageUID } = await east.call('message/broadcast', news('x'.repeat(70_000)));
     await eventually(() => first.texts().length > 0);
     await east.node.kill();
@@ -142,7 +161,8 @@ describe('a node dies during a broadcast', { concurrency: true }, () => {
     await eventually(async () => `${await history(first, SYSTEM, 'news')}` === '(recalled)');
     await east.node.start();
     await eventually(() => /-recall-/.test(east.node.output));
-    for (const user of all.slice(0, 20)) assert.match(`${await history(await east.connect(user), SYSTEM, 'news')}`, /^(\(recalled\))?$/);
+    for (const user of all.slice(0, 20))
+      assert.match(`${await history(await east.connect(user), SYSTEM, 'news')}`, /^(\(recalled\))?$/);
     assert.deepEqual(last.texts(), []);
   });
 });

@@ -17,7 +17,18 @@ function temporary(t) {
 }
 
 function compare(directory, options, ...more) {
-  const flags = [...`${SMALL} ${options}`.trim().split(' '), '--program', binary, '--brokers', `${binary}-brokers`, '--data', directory, '--out', directory, ...more];
+  const flags = [
+    ...`${SMALL} ${options}`.trim().split(' '),
+    '--program',
+    binary,
+    '--brokers',
+    `${binary}-brokers`,
+    '--data',
+    directory,
+    '--out',
+    directory,
+    ...more,
+  ];
   return spawnSync(join(ROOT, 'scripts/compare.sh'), flags, { encoding: 'utf8', timeout: 300_000 });
 }
 
@@ -37,12 +48,26 @@ function delivers(t, expected, ...more) {
 }
 
 test('Hongyan and the echo server deliver every load', (t) => {
-  const rounds = delivers(t, { 'one-8': ['hongyan', 'echo', 'batched-echo'], 'two-1': ['hongyan'], poll: ['hongyan'], group: ['hongyan'] });
+  const rounds = delivers(t, {
+    'one-8': ['hongyan', 'echo', 'batched-echo'],
+    'two-1': ['hongyan'],
+    poll: ['hongyan'],
+    group: ['hongyan'],
+  });
   assert.ok('store' in rounds['one-8'][0].hongyan.threads_us);
 });
 
 test('a turn of Hongyan stores the requested messages, and ends with a complete search index', (t) => {
-  const [{ hongyan }] = delivers(t, { 'one-8': ['hongyan'] }, '--messages', '4000', '--seconds', '1.2', '--pairs', '20')['one-8'];
+  const [{ hongyan }] = delivers(
+    t,
+    { 'one-8': ['hongyan'] },
+    '--messages',
+    '4000',
+    '--seconds',
+    '1.2',
+    '--pairs',
+    '20',
+  )['one-8'];
   assert.ok(hongyan.delivered >= 4000, JSON.stringify(hongyan));
   assert.ok(hongyan.unindexed <= 1024, JSON.stringify(hongyan));
   assert.ok(hongyan.deferred_cpu_us > 0, JSON.stringify(hongyan));
@@ -77,7 +102,12 @@ test('a turn that fails is reported, and the others run', (t) => {
 });
 
 test('invalid options are explained', (t) => {
-  for (const [options, reason] of [['--rows one', /one-1, one-8/], ['--rounds 1.5', /integer/], ['--baseline /no/file', /does not exist/], ['--rows poll --servers nats', /none of these/]]) {
+  for (const [options, reason] of [
+    ['--rows one', /one-1, one-8/],
+    ['--rounds 1.5', /integer/],
+    ['--baseline /no/file', /does not exist/],
+    ['--rows poll --servers nats', /none of these/],
+  ]) {
     const { status, stderr } = compare(temporary(t), options);
     assert.equal(status, 2);
     assert.match(stderr, reason);
@@ -85,13 +115,28 @@ test('invalid options are explained', (t) => {
 });
 
 const turn = (cpu, generator, deferred = 0) => ({
-  per_second: 1e6 / cpu, cpu_us: cpu, deferred_cpu_us: deferred, threads_us: { store: cpu / 4 }, server_cores: 0.8, generator_cores: generator, other_cores: 0,
-  ack_us: { p50: 1 }, delivery_us: { p50: 2000 }, refused: {},
+  per_second: 1e6 / cpu,
+  cpu_us: cpu,
+  deferred_cpu_us: deferred,
+  threads_us: { store: cpu / 4 },
+  server_cores: 0.8,
+  generator_cores: generator,
+  other_cores: 0,
+  ack_us: { p50: 1 },
+  delivery_us: { p50: 2000 },
+  refused: {},
 });
 
 /** Writes the results of a run, and returns the options that read them. */
 function from(directory, name, rounds, more = {}) {
-  const results = { settings: { pairs: 1, members: 2, sessions: 1 }, machine: '', versions: {}, rounds, failures: [], ...more };
+  const results = {
+    settings: { pairs: 1, members: 2, sessions: 1 },
+    machine: '',
+    versions: {},
+    rounds,
+    failures: [],
+    ...more,
+  };
   writeFileSync(join(directory, name), JSON.stringify(results));
   return ['--from', join(directory, name)];
 }
@@ -99,7 +144,14 @@ function from(directory, name, rounds, more = {}) {
 test('ratios are calculated within a round, and a saturated load generator is marked', (t) => {
   const directory = temporary(t);
   const round = ([own, echo]) => ({ hongyan: turn(own, 0.5, own / 2), echo: turn(echo, 0.99), nats: turn(8, 0.85) });
-  const rounds = { 'one-1': [[10, 10], [40, 20], [30, 10]].map(round), 'two-1': [{ hongyan: turn(10, 0.5) }] };
+  const rounds = {
+    'one-1': [
+      [10, 10],
+      [40, 20],
+      [30, 10],
+    ].map(round),
+    'two-1': [{ hongyan: turn(10, 0.5) }],
+  };
   const text = compare(directory, '', ...from(directory, 'in.json', rounds)).stdout;
   for (const expected of [
     '| CPU to the echo | at most 2.3 | 1.00 / 2.00 / 3.00 | yes |',
@@ -109,7 +161,8 @@ test('ratios are calculated within a round, and a saturated load generator is ma
     '| 50,000 / 100,000 / 100,000 † | 10.0 / 10.0 / 20.0 | 0.00 | 2.00 | 99 % | 0.33 / 0.50 / 1.00 † | 1.00 / 2.00 / 3.00 |',
     '| 125,000 † |',
     '| store | 2.50 / 7.50 / 10.0 | 25 % | 133,000 |',
-  ]) assert.ok(text.includes(expected), `${expected} is not in ${text}`);
+  ])
+    assert.ok(text.includes(expected), `${expected} is not in ${text}`);
   assert.match(readFileSync(join(directory, 'results.svg'), 'utf8'), />100,000 †</);
 });
 
@@ -120,7 +173,8 @@ test('runs are joined and written into the documentation, unless they differ or 
   writeFileSync(page, original);
   const first = from(directory, 'a.json', { 'one-1': [{ hongyan: turn(10, 0.5) }] });
   const second = { 'one-1': [{ hongyan: turn(20, 0.5) }], poll: [{ hongyan: turn(50, 0.5) }] };
-  const publish = (more) => compare(directory, '', ...first, ...from(directory, 'b.json', second, more), '--docs', directory).status;
+  const publish = (more) =>
+    compare(directory, '', ...first, ...from(directory, 'b.json', second, more), '--docs', directory).status;
   assert.equal(publish({ machine: 'another' }), 2);
   assert.equal(publish({ failures: ['a message was lost'] }), 1);
   assert.equal(readFileSync(page, 'utf8'), original);

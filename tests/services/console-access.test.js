@@ -50,7 +50,18 @@ const OPERATIONS = [
   ['words.remove', MANAGERS, ({ app, word }) => ({ app, words: [word] })],
   ['webhooks.test', MANAGERS, ({ app }) => ({ app, webhook: 'messages' })],
   ['api.list', MANAGERS, () => ({})],
-  ['api.call', MANAGERS, ({ app, user }) => ({ app, path: 'user/refresh', parameters: [['userId', user], ['name', 'Renamed']] })],
+  [
+    'api.call',
+    MANAGERS,
+    ({ app, user }) => ({
+      app,
+      path: 'user/refresh',
+      parameters: [
+        ['userId', user],
+        ['name', 'Renamed'],
+      ],
+    }),
+  ],
   ['users.ban', MANAGERS, ({ app, user }) => ({ app, user })],
   ['users.unban', MANAGERS, ({ app, other }) => ({ app, user: other })],
   ['users.sign-out', MANAGERS, ({ app, user }) => ({ app, user })],
@@ -131,7 +142,21 @@ async function newScene(number) {
     return sent.map(({ messageUID }) => listed.find(({ id }) => id.includes(messageUID)).id);
   });
   const message = { id: sent[0].messageUID, kind: 'private', from: user, to: other };
-  return { app, number, user, other, removed, group, word, secret, token, subscription, message, events, loginId: login.id };
+  return {
+    app,
+    number,
+    user,
+    other,
+    removed,
+    group,
+    word,
+    secret,
+    token,
+    subscription,
+    message,
+    events,
+    loginId: login.id,
+  };
 }
 
 /** All that the operations can change in a scene. */
@@ -166,7 +191,10 @@ async function newLogin(base, role, app) {
 }
 
 const addresses = () => [east.admin, east.url];
-const namesFor = (role) => OPERATIONS.filter(([, roles]) => roles.includes(role)).map(([name]) => name).sort();
+const namesFor = (role) =>
+  OPERATIONS.filter(([, roles]) => roles.includes(role))
+    .map(([name]) => name)
+    .sort();
 
 /** Calls the operations, and compares the statuses with `expected`. Returns the texts of the responses by name. */
 async function expectStatuses(caller, scene, expected, operations = OPERATIONS) {
@@ -178,7 +206,11 @@ async function expectStatuses(caller, scene, expected, operations = OPERATIONS) 
     const wanted = expected(roles, fields);
     assert.equal(status, wanted, where);
     if (wanted !== 200) assert.equal(body.code, { 401: 'unauthorized', 403: 'forbidden' }[wanted], where);
-    assert.deepEqual(Object.keys(headers).filter((header) => /^(access-control-|set-cookie)/.test(header)), [], where);
+    assert.deepEqual(
+      Object.keys(headers).filter((header) => /^(access-control-|set-cookie)/.test(header)),
+      [],
+      where,
+    );
     assert.equal(headers['cache-control'], 'no-store', where);
     texts[name] = text;
   }
@@ -200,32 +232,48 @@ test('the table of this test has exactly the operations that the node offers to 
   await root.refused('users.promote', {}, 'not_found');
 });
 
-test('the role read changes nothing, and sees no contents or secrets', () => withoutChanges(async (scene) => {
-  for (const base of addresses()) {
-    const texts = await expectStatuses(await newLogin(base, 'read'), scene, (roles) => (roles.includes('read') ? 200 : 403));
-    assertLacks(texts, 'HIDDEN', scene.secret, scene.token, scene.subscription.endpoint, root.token);
-    const { settings } = JSON.parse(texts['apps.show']);
-    assert.deepEqual(settings.filter(({ isEditable }) => isEditable), []);
-    assert.equal(settings.find(({ name }) => name === 'webhooks.messages').value, `http://127.0.0.1:${receiver.port}/…`);
-  }
-}));
+test('the role read changes nothing, and sees no contents or secrets', () =>
+  withoutChanges(async (scene) => {
+    for (const base of addresses()) {
+      const texts = await expectStatuses(await newLogin(base, 'read'), scene, (roles) =>
+        roles.includes('read') ? 200 : 403,
+      );
+      assertLacks(texts, 'HIDDEN', scene.secret, scene.token, scene.subscription.endpoint, root.token);
+      const { settings } = JSON.parse(texts['apps.show']);
+      assert.deepEqual(
+        settings.filter(({ isEditable }) => isEditable),
+        [],
+      );
+      assert.equal(
+        settings.find(({ name }) => name === 'webhooks.messages').value,
+        `http://127.0.0.1:${receiver.port}/…`,
+      );
+    }
+  }));
 
-test('the role app can neither name another app nor reach its objects', () => withoutChanges(async (scene) => {
-  for (const base of addresses()) {
-    const expected = (roles, { app }) => (roles.includes('app') && !app ? 200 : 403);
-    const texts = await expectStatuses(await newLogin(base, 'app', 'shop'), scene, expected);
-    assert.deepEqual(JSON.parse(texts.session).apps.map(({ key }) => key), ['shop']);
-    assertLacks(texts, 'OURS', 'HIDDEN', scene.secret);
-  }
-  const login = await newLogin(east.admin, 'app', 'shop');
-  const texts = {};
-  for (const [name, , argumentsOf] of OPERATIONS) texts[name] = (await login.try(name, { ...argumentsOf(scene), app: undefined })).text;
-  assertLacks(texts, 'OURS', 'HIDDEN', scene.secret, '"test"', `${receiver.port}/`);
-  assert.deepEqual(JSON.parse(texts['messages.find']).messages, []);
-  assert.deepEqual(JSON.parse(texts['events.list']).events, []);
-  const codes = ['users.show', 'groups.show', 'messages.content', 'events.discard'].map((name) => JSON.parse(texts[name]).code);
-  assert.deepEqual(codes, ['unknown_user', 'unknown_group', 'unknown_message', 'not_found']);
-}));
+test('the role app can neither name another app nor reach its objects', () =>
+  withoutChanges(async (scene) => {
+    for (const base of addresses()) {
+      const expected = (roles, { app }) => (roles.includes('app') && !app ? 200 : 403);
+      const texts = await expectStatuses(await newLogin(base, 'app', 'shop'), scene, expected);
+      assert.deepEqual(
+        JSON.parse(texts.session).apps.map(({ key }) => key),
+        ['shop'],
+      );
+      assertLacks(texts, 'OURS', 'HIDDEN', scene.secret);
+    }
+    const login = await newLogin(east.admin, 'app', 'shop');
+    const texts = {};
+    for (const [name, , argumentsOf] of OPERATIONS)
+      texts[name] = (await login.try(name, { ...argumentsOf(scene), app: undefined })).text;
+    assertLacks(texts, 'OURS', 'HIDDEN', scene.secret, '"test"', `${receiver.port}/`);
+    assert.deepEqual(JSON.parse(texts['messages.find']).messages, []);
+    assert.deepEqual(JSON.parse(texts['events.list']).events, []);
+    const codes = ['users.show', 'groups.show', 'messages.content', 'events.discard'].map(
+      (name) => JSON.parse(texts[name]).code,
+    );
+    assert.deepEqual(codes, ['unknown_user', 'unknown_group', 'unknown_message', 'not_found']);
+  }));
 
 test('nothing but a valid login opens the console', async () => {
   const { link } = await root.call('logins.link', { name: 'unused', role: 'all' });
@@ -237,10 +285,19 @@ test('nothing but a valid login opens the console', async () => {
   await withoutChanges(async (scene) => {
     const others = [scene.token, scene.secret, adminToken(east), expired.token, revoked.token, rootId];
     for (const base of addresses()) {
-      const elsewhere = { authorization: `Bearer ${root.token}`, cookie: `hongyan-console-token=${root.token}`, 'hongyan-admin-token': adminToken(east) };
-      const callers = [new Caller(base), new Caller(base, undefined, elsewhere), ...[link, ...others].map((token) => new Caller(base, token))];
+      const elsewhere = {
+        authorization: `Bearer ${root.token}`,
+        cookie: `hongyan-console-token=${root.token}`,
+        'hongyan-admin-token': adminToken(east),
+      };
+      const callers = [
+        new Caller(base),
+        new Caller(base, undefined, elsewhere),
+        ...[link, ...others].map((token) => new Caller(base, token)),
+      ];
       for (const caller of callers) await expectStatuses(caller, scene, () => 401);
-      for (const other of [...others, root.token]) await new Caller(base).refused('sign-in.link', { link: other }, 'link_invalid');
+      for (const other of [...others, root.token])
+        await new Caller(base).refused('sign-in.link', { link: other }, 'link_invalid');
     }
   });
 });
@@ -253,14 +310,28 @@ test('another origin is refused even with a login, and gets no permission from a
       const origins = ['https://site.example', 'null', otherPort].map((origin) => ({ origin }));
       const sites = ['cross-site', 'same-site'].map((value) => ({ 'sec-fetch-site': value, origin: base }));
       const all = [...OPERATIONS, ...SIGN_IN.map((name) => [name, [], () => ({ link })])];
-      for (const headers of [...origins, ...sites]) await expectStatuses(new Caller(base, root.token, headers), scene, () => 403, all);
+      for (const headers of [...origins, ...sites])
+        await expectStatuses(new Caller(base, root.token, headers), scene, () => 403, all);
       for (const [name] of all) {
-        const headers = { origin: 'https://site.example', 'access-control-request-method': 'POST', 'access-control-request-headers': 'hongyan-console-token' };
+        const headers = {
+          origin: 'https://site.example',
+          'access-control-request-method': 'POST',
+          'access-control-request-headers': 'hongyan-console-token',
+        };
         const preflight = await send(`${base}/console/api/${name}`, { method: 'OPTIONS', headers });
-        assert.deepEqual(Object.keys(preflight.headers).filter((header) => header.startsWith('access-control-')), [], `${name} at ${base}`);
+        assert.deepEqual(
+          Object.keys(preflight.headers).filter((header) => header.startsWith('access-control-')),
+          [],
+          `${name} at ${base}`,
+        );
       }
-      assert.equal((await send(`${base}/console/api/session`, { method: 'GET', headers: { 'hongyan-console-token': root.token } })).status, 405);
-      for (const headers of [{ origin: base }, { origin: base, 'sec-fetch-site': 'same-origin' }]) await new Caller(base, root.token, headers).call('session');
+      assert.equal(
+        (await send(`${base}/console/api/session`, { method: 'GET', headers: { 'hongyan-console-token': root.token } }))
+          .status,
+        405,
+      );
+      for (const headers of [{ origin: base }, { origin: base, 'sec-fetch-site': 'same-origin' }])
+        await new Caller(base, root.token, headers).call('session');
       const page = await send(`${base}/console/`, { method: 'GET' });
       assert.match(page.headers['content-security-policy'], /frame-ancestors 'none'/);
     }
@@ -273,10 +344,16 @@ test('a login opens no route of commands or users, and the public address has no
   for (const path of ['operations/logins.list', 'commands/purge', 'apps', 'migrate/2']) {
     const withLogin = { ...form, 'hongyan-console-token': root.token, 'hongyan-admin-token': root.token };
     assert.equal((await send(`${east.admin}/${path}`, { headers: withLogin, body })).status, 403, path);
-    const { status } = await send(`${east.url}/${path}`, { headers: { ...form, 'hongyan-admin-token': adminToken(east) }, body });
+    const { status } = await send(`${east.url}/${path}`, {
+      headers: { ...form, 'hongyan-admin-token': adminToken(east) },
+      body,
+    });
     assert.ok([401, 404, 405].includes(status), `${path}: ${status}`);
   }
-  assert.equal((await send(`${east.url}/v1/uploads/token`, { headers: { authorization: `Bearer ${root.token}` } })).status, 401);
+  assert.equal(
+    (await send(`${east.url}/v1/uploads/token`, { headers: { authorization: `Bearer ${root.token}` } })).status,
+    401,
+  );
 });
 
 test('the role all can call everything', async () => {
@@ -287,14 +364,17 @@ test('the role all can call everything', async () => {
     assert.match(texts['users.show'], /HIDDEN-location/);
     const { secret } = JSON.parse(texts['apps.secrets']);
     await new Backend(east, `test:${secret}`).token('di');
-    for (const word of ['HIDDEN-path', 'HIDDEN-header', 'HIDDEN-client-secret']) assert.ok(texts['apps.secrets'].includes(word), word);
+    for (const word of ['HIDDEN-path', 'HIDDEN-header', 'HIDDEN-client-secret'])
+      assert.ok(texts['apps.secrets'].includes(word), word);
     assertLacks({ 'apps.show': texts['apps.show'] }, secret, 'HIDDEN-header', 'HIDDEN-client-secret');
   }
 });
 
 test('the role app manages its own app', async () => {
   for (const base of addresses()) {
-    const texts = await expectStatuses(await newLogin(base, 'app', 'test'), scenes.pop(), (roles) => (roles.includes('app') ? 200 : 403));
+    const texts = await expectStatuses(await newLogin(base, 'app', 'test'), scenes.pop(), (roles) =>
+      roles.includes('app') ? 200 : 403,
+    );
     assertLacks(texts, 'shop', 'Shop', 'HIDDEN-client-secret');
   }
 });

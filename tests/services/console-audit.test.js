@@ -20,10 +20,16 @@ after(() => site.close());
 
 const entries = (fields, login = root) => login.rows('audit.list', fields, 'entries');
 /** The lines of somebody, oldest first. */
-const linesOf = async (who, fields) => (await entries({ text: who, ...fields })).filter((entry) => entry.who === who).reverse().map(line);
+const linesOf = async (who, fields) =>
+  (await entries({ text: who, ...fields }))
+    .filter((entry) => entry.who === who)
+    .reverse()
+    .map(line);
 
 function line({ action, app: key, target, isChange, failed }) {
-  return [isChange ? 'change' : 'read', action, key && `[${key}]`, target, failed && `failed: ${failed}`].filter(Boolean).join(' ');
+  return [isChange ? 'change' : 'read', action, key && `[${key}]`, target, failed && `failed: ${failed}`]
+    .filter(Boolean)
+    .join(' ');
 }
 
 test('the log says who has changed, read and tried what, on every node', async () => {
@@ -36,22 +42,30 @@ test('the log says who has changed, read and tried what, on every node', async (
   await ida.at(west.admin).call('users.unban', { user: 'ann' });
   await ida.call('sign-out');
   await rex.refused('users.erase', { user: 'bo' }, 'forbidden');
-  await soon(async () => assert.deepEqual(await linesOf('Ida'), [
-    'change sign-in role=all via=link',
-    'read users.show [test] user=ann',
-    'change users.ban [test] user=ann seconds=60',
-    'change users.ban [test] user=nobody failed: unknown_user',
-    'change users.unban [test] user=ann',
-    'change sign-out',
-  ]));
-  assert.deepEqual(await linesOf('Rex'), ['change sign-in role=read via=link', 'change users.erase [test] user=bo failed: forbidden']);
+  await soon(async () =>
+    assert.deepEqual(await linesOf('Ida'), [
+      'change sign-in role=all via=link',
+      'read users.show [test] user=ann',
+      'change users.ban [test] user=ann seconds=60',
+      'change users.ban [test] user=nobody failed: unknown_user',
+      'change users.unban [test] user=ann',
+      'change sign-out',
+    ]),
+  );
+  assert.deepEqual(await linesOf('Rex'), [
+    'change sign-in role=read via=link',
+    'change users.erase [test] user=bo failed: forbidden',
+  ]);
   assert.ok((await linesOf('root')).includes('change logins.link role=read name=Rex'));
   const [{ at, via, address, node }] = await entries({ text: 'users.unban' });
   assert.deepEqual([via, address, node], ['console', '127.0.0.1', 'west']);
   assert.ok(at >= began && at <= Date.now() + 1000);
   const changes = await entries({ changesOnly: true });
   await soon(async () => assert.deepEqual(await west.commands.rows('audit', '--changes'), changes));
-  assert.match(await west.commands.run('audit', '--search', 'nobody'), /^TIME +WHO +VIA +APP +ACTION +TARGET\n.* UTC +Ida +console +test +users.ban \(failed: unknown_user\) +user=nobody$/);
+  assert.match(
+    await west.commands.run('audit', '--search', 'nobody'),
+    /^TIME +WHO +VIA +APP +ACTION +TARGET\n.* UTC +Ida +console +test +users.ban \(failed: unknown_user\) +user=nobody$/,
+  );
 });
 
 test('commands are recorded with the account that runs them', async () => {
@@ -64,7 +78,10 @@ test('commands are recorded with the account that runs them', async () => {
     [['user', 'restore', '--user', 'bo'], 'change users.restore [test] user=bo'],
     [['user', 'erase', '--user', 'Bo', '--yes'], 'change users.erase [test] user=Bo failed: unknown_user'],
     [['user', 'export', '--user', 'bo'], 'read users.export [test] user=bo'],
-    [['group', 'add', '--group', 'club', '--name', 'Club', '--user', 'ann', '--user', 'bo'], 'change groups.add [test] users=ann,bo group=club'],
+    [
+      ['group', 'add', '--group', 'club', '--name', 'Club', '--user', 'ann', '--user', 'bo'],
+      'change groups.add [test] users=ann,bo group=club',
+    ],
     [['invite', '--user', 'cy'], 'change users.invite [test] user=cy'],
     [['token', '--user', 'ann'], 'change tokens.create [test] user=ann'],
     [['why', messageUID], `read messages.why id=${messageUID}`],
@@ -100,28 +117,41 @@ test('the log has no contents, values or secrets', async () => {
     ['users.list', { text: 'HIDDEN' }],
     ['words.add', { words: [{ word: 'HIDDEN' }] }],
     ['apps.set', { settings: { 'webhooks.headers': { Authorization: 'HIDDEN' } } }],
-  ]) await root.call(name, { app, ...fields });
+  ])
+    await root.call(name, { app, ...fields });
   await root.refused('apps.set', { app, settings: { 'webhooks.messages': 'HIDDEN' } }, 'invalid');
   await new Caller(east.admin, 'HIDDEN').refused('users.list', { app }, 'unauthorized');
   const log = JSON.stringify(await entries());
-  for (const secret of ['HIDDEN', created.secret, rotated.secret, link, root.token, invitations[0].link.split('=')[1]]) assert.ok(!log.includes(secret), secret);
+  for (const secret of ['HIDDEN', created.secret, rotated.secret, link, root.token, invitations[0].link.split('=')[1]])
+    assert.ok(!log.includes(secret), secret);
   const lines = await linesOf('root');
   assert.ok(lines.includes(`read messages.content [test] from=ann to=bo id=${id}`));
-  assert.equal(lines.filter((text) => text === 'change api.call [test] path=message/private/publish fromUserId=ann toUserId=bo').length, 2);
+  assert.equal(
+    lines.filter((text) => text === 'change api.call [test] path=message/private/publish fromUserId=ann toUserId=bo')
+      .length,
+    2,
+  );
 });
 
 test('no argument keeps an id out of an entry, and a refused call is marked', async () => {
   const sly = await root.admit({ name: 'sly', role: 'all' });
   const { messageUID: id } = await east.backend.send('ann', 'bo', 'hi');
-  await sly.refused('messages.content', { app, id, kind: 'private', from: 'ann', to: 'bo', users: Array(500).fill('cy') }, 'invalid');
+  await sly.refused(
+    'messages.content',
+    { app, id, kind: 'private', from: 'ann', to: 'bo', users: Array(500).fill('cy') },
+    'invalid',
+  );
   await sly.call('api.call', { app, path: 'user/unblock', parameters: [['userId', 'decoy']], json: '{"userId":"bo"}' });
   await sly.call('api.call', { app, path: 'user/unblock', parameters: [['userId[]', 'cy']] });
   assert.equal((await sly.call('api.call', { app, path: 'user/block', parameters: [['userId', 'cy']] })).status, 400);
-  assert.deepEqual((await linesOf('sly')).filter((text) => text.includes('api.call')), [
-    'change api.call [test] path=user/unblock userId=bo',
-    'change api.call [test] path=user/unblock userId[]=cy',
-    'change api.call [test] path=user/block userId=cy failed: invalid',
-  ]);
+  assert.deepEqual(
+    (await linesOf('sly')).filter((text) => text.includes('api.call')),
+    [
+      'change api.call [test] path=user/unblock userId=bo',
+      'change api.call [test] path=user/unblock userId[]=cy',
+      'change api.call [test] path=user/block userId=cy failed: invalid',
+    ],
+  );
 });
 
 test('the entry of a new app has its key', async () => {
@@ -137,8 +167,14 @@ test('the role app sees only the entries of its app', async () => {
   await manager.refused('audit.list', { app }, 'forbidden');
   const seen = await entries({}, manager);
   assert.deepEqual([...new Set(seen.map((entry) => entry.app))], ['shop']);
-  assert.deepEqual(seen.filter(({ isChange }) => isChange).map(({ action }) => action), ['users.invite', 'sign-in', 'logins.link', 'apps.rotate', 'apps.create']);
-  assert.deepEqual((await linesOf('Sam')).filter((text) => text.includes('failed')), ['read users.show user=ann failed: forbidden', 'read audit.list failed: forbidden']);
+  assert.deepEqual(
+    seen.filter(({ isChange }) => isChange).map(({ action }) => action),
+    ['users.invite', 'sign-in', 'logins.link', 'apps.rotate', 'apps.create'],
+  );
+  assert.deepEqual(
+    (await linesOf('Sam')).filter((text) => text.includes('failed')),
+    ['read users.show user=ann failed: forbidden', 'read audit.list failed: forbidden'],
+  );
 });
 
 test('the log is paged, and searched by text and time', async () => {
@@ -146,10 +182,16 @@ test('the log is paged, and searched by text and time', async () => {
   const users = Array.from({ length: 25 }, (_, n) => `Émile${n}`);
   for (const id of users) await pat.call('users.invite', { app, users: [{ id }] });
   const all = await entries({ text: 'EMILE', limit: 7 });
-  assert.deepEqual(all.map(({ target }) => target), users.map((id) => `users=${id}`).reverse());
+  assert.deepEqual(
+    all.map(({ target }) => target),
+    users.map((id) => `users=${id}`).reverse(),
+  );
   assert.equal((await root.call('audit.list', { text: 'emile', limit: 7 })).entries.length, 7);
   const [since, until] = [all[19].at, all[4].at];
-  assert.deepEqual(await entries({ text: 'emile', since, until, limit: 3 }), all.filter(({ at }) => at >= since && at <= until));
+  assert.deepEqual(
+    await entries({ text: 'emile', since, until, limit: 3 }),
+    all.filter(({ at }) => at >= since && at <= until),
+  );
   assert.deepEqual(await entries({ text: 'emile', app: 'shop' }), []);
   assert.deepEqual(await east.commands.rows('audit', '--until', '2020-01-01 08:00+8'), []);
   for (const limit of [0, 1001]) await root.refused('audit.list', { limit }, 'invalid');

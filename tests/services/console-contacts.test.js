@@ -6,7 +6,14 @@ import { Site, administrator, soon } from './support/console.js';
 import { device } from './support/wire.js';
 
 const app = 'test';
-const DEFAULT_PERMISSIONS = { join: 'owner', remove: 'owner', invite: 'owner', edit: 'owner', consent: false, member_edit: 'managers' };
+const DEFAULT_PERMISSIONS = {
+  join: 'owner',
+  remove: 'owner',
+  invite: 'owner',
+  edit: 'owner',
+  consent: false,
+  member_edit: 'managers',
+};
 const TEXTS = { announcement: 'On Friday', introduction: 'We read', portraitUrl: 'https://example.com/club.png' };
 
 const site = new Site();
@@ -26,7 +33,8 @@ after(() => site.close());
 const call = (name, fields) => root.call(name, { app, ...fields });
 const show = (group) => call('groups.show', { group });
 const roles = async (group) => Object.fromEntries((await show(group)).members.map(({ id, role }) => [id, role]));
-const create = (groupId, fields) => backend.call('entrust/group/create', { groupId, name: 'Club', owner: 'ann', userIds: 'bo,cy', ...fields });
+const create = (groupId, fields) =>
+  backend.call('entrust/group/create', { groupId, name: 'Club', owner: 'ann', userIds: 'bo,cy', ...fields });
 
 /** Expects that the request is the caller's fault, and returns the message. */
 async function rejected(name, fields) {
@@ -39,19 +47,28 @@ test('the settings of contacts have their types and defaults, and refuse other v
   const { key } = await root.call('apps.create', { name: 'Fresh' });
   const { settings } = await root.call('apps.show', { app: key });
   const ours = settings.filter(({ name }) => name.startsWith('contacts.'));
-  assert.deepEqual(Object.fromEntries(ours.map(({ name, type, value, choices }) => [name, [type, value, ...(choices ?? []).toSorted()]])), {
-    'contacts.enabled': ['choice', 'auto', 'auto', 'off', 'on'],
-    'contacts.directory': ['choice', 'auto', 'auto', 'off', 'on'],
-    'contacts.create_groups': ['flag', true],
-    'contacts.friends_only': ['flag', false],
-    'contacts.visibility': ['choice', 'nobody', 'everybody', 'friends', 'nobody'],
-    'contacts.adding': ['choice', 'consent', 'anybody', 'consent', 'nobody'],
-    'contacts.profile_keys': ['list', []],
-    'contacts.friend_keys': ['list', []],
-    'contacts.group_keys': ['list', []],
-  });
+  assert.deepEqual(
+    Object.fromEntries(
+      ours.map(({ name, type, value, choices }) => [name, [type, value, ...(choices ?? []).toSorted()]]),
+    ),
+    {
+      'contacts.enabled': ['choice', 'auto', 'auto', 'off', 'on'],
+      'contacts.directory': ['choice', 'auto', 'auto', 'off', 'on'],
+      'contacts.create_groups': ['flag', true],
+      'contacts.friends_only': ['flag', false],
+      'contacts.visibility': ['choice', 'nobody', 'everybody', 'friends', 'nobody'],
+      'contacts.adding': ['choice', 'consent', 'anybody', 'consent', 'nobody'],
+      'contacts.profile_keys': ['list', []],
+      'contacts.friend_keys': ['list', []],
+      'contacts.group_keys': ['list', []],
+    },
+  );
   const eleven = Array.from({ length: 11 }, (_, n) => `key${n}`);
-  for (const wrong of [{ 'contacts.visibility': 'all' }, { 'contacts.profile_keys': ['two words'] }, { 'contacts.group_keys': eleven }]) {
+  for (const wrong of [
+    { 'contacts.visibility': 'all' },
+    { 'contacts.profile_keys': ['two words'] },
+    { 'contacts.group_keys': eleven },
+  ]) {
     await root.refused('apps.set', { app: key, settings: wrong }, 'invalid');
   }
 });
@@ -61,7 +78,10 @@ test('a hosted group shows its roles, nicknames and texts, and the role read get
   await create('shown', { groupProfile: TEXTS, permissions: { joinPerm: 1, invitePerm: 1 } });
   await backend.call('entrust/group/manager/add', { groupId: 'shown', userIds: 'bo' });
   await backend.call('entrust/group/member/set', { groupId: 'shown', userId: 'cy', nickname: 'Goose' });
-  const { hosted: { created, ...hosted }, members } = await show('shown');
+  const {
+    hosted: { created, ...hosted },
+    members,
+  } = await show('shown');
   assert.deepEqual(hosted, {
     owner: 'ann',
     managers: ['bo'],
@@ -71,8 +91,20 @@ test('a hosted group shows its roles, nicknames and texts, and the role read get
     permissions: { ...DEFAULT_PERMISSIONS, join: 'open', consent: true },
   });
   assert.ok(Math.abs(created - began) < 60_000, `created: ${created}`);
-  assert.deepEqual(members.map(({ id, role, nickname }) => [id, role, nickname]), [['ann', 'owner', ''], ['bo', 'manager', ''], ['cy', 'member', 'Goose']]);
-  assert.deepEqual((await reader.call('groups.show', { app, group: 'shown' })).hosted, { ...hosted, created, announcement: '', introduction: '' });
+  assert.deepEqual(
+    members.map(({ id, role, nickname }) => [id, role, nickname]),
+    [
+      ['ann', 'owner', ''],
+      ['bo', 'manager', ''],
+      ['cy', 'member', 'Goose'],
+    ],
+  );
+  assert.deepEqual((await reader.call('groups.show', { app, group: 'shown' })).hosted, {
+    ...hosted,
+    created,
+    announcement: '',
+    introduction: '',
+  });
   assert.match(await east.commands.run('group', 'show', '--app', app, '--group', 'shown'), /ann.*owner[^]*bo.*manager/);
 });
 
@@ -87,7 +119,9 @@ test('a transfer and a change of managers reach the other node, and need members
   await rejected('groups.managers', { group, users: ['di'], on: true });
   await rejected('groups.managers', { group, users: ['bo'], on: true });
   assert.deepEqual(await roles(group), { ann: 'member', bo: 'owner', cy: 'member' });
-  await soon(async () => assert.deepEqual(await root.at(west.admin).call('groups.show', { app, group }), await show(group)));
+  await soon(async () =>
+    assert.deepEqual(await root.at(west.admin).call('groups.show', { app, group }), await show(group)),
+  );
 });
 
 test('a manager takes over from an owner who is taken out of the group', async () => {
@@ -116,15 +150,26 @@ test('clearing the texts keeps the name and the permissions, and the audit log h
   await create(group, { groupProfile: TEXTS, permissions: { joinPerm: 3 } });
   const earlier = await show(group);
   await call('groups.clear-texts', { group });
-  assert.deepEqual(await show(group), { ...earlier, hosted: { ...earlier.hosted, announcement: '', introduction: '', portrait: '' } });
+  assert.deepEqual(await show(group), {
+    ...earlier,
+    hosted: { ...earlier.hosted, announcement: '', introduction: '', portrait: '' },
+  });
   const { entries } = await root.call('audit.list', { text: 'groups.clear-texts' });
-  assert.deepEqual(entries.map(({ target, isChange }) => [target, isChange]), [['group=cleared', true]]);
+  assert.deepEqual(
+    entries.map(({ target, isChange }) => [target, isChange]),
+    [['group=cleared', true]],
+  );
 });
 
 test('discussions and unknown groups are neither transferred nor dismissed', async (t) => {
   const ann = await device(t, east, 'ann');
   const { target } = await ann.ok({ t: 'group_create', name: 'Trip', users: ['bo'] });
-  for (const [name, fields] of [['groups.transfer', { user: 'bo' }], ['groups.managers', { users: ['bo'], on: true }], ['groups.clear-texts'], ['groups.dismiss']]) {
+  for (const [name, fields] of [
+    ['groups.transfer', { user: 'bo' }],
+    ['groups.managers', { users: ['bo'], on: true }],
+    ['groups.clear-texts'],
+    ['groups.dismiss'],
+  ]) {
     await rejected(name, { group: target, ...fields });
     await root.refused(name, { app, group: 'unknown', ...fields }, 'unknown_group');
   }
@@ -136,13 +181,26 @@ test('a user has a profile, which the role read does not get, and pages of frien
   await backend.call('user/profile/set', { userId: 'di', userProfile, userExtProfile: { team: 'Sales' } });
   for (const targetId of ['cy', 'ann', 'bo']) await backend.call('friend/add', { userId: 'di', targetId, optType: 2 });
   const { profile, friends } = await call('users.show', { user: 'di' });
-  assert.deepEqual(profile, { handle: 'di88', birthday: '', location: 'Rome', email: '', gender: 2, role: 0, level: 7, attributes: { team: 'Sales' } });
+  assert.deepEqual(profile, {
+    handle: 'di88',
+    birthday: '',
+    location: 'Rome',
+    email: '',
+    gender: 2,
+    role: 0,
+    level: 7,
+    attributes: { team: 'Sales' },
+  });
   assert.equal(friends, 3);
   assert.equal((await reader.call('users.show', { app, user: 'di' })).profile, null);
 
   assert.equal((await call('users.friends', { user: 'di', limit: 2 })).users.length, 2);
   const rows = await reader.rows('users.friends', { app, user: 'di', limit: 2 }, 'users');
-  assert.deepEqual(rows.map(({ id, name }) => [id, name]).sort(), [['ann', 'ann'], ['bo', 'bo'], ['cy', 'cy']]);
+  assert.deepEqual(rows.map(({ id, name }) => [id, name]).sort(), [
+    ['ann', 'ann'],
+    ['bo', 'bo'],
+    ['cy', 'cy'],
+  ]);
   for (const { since } of rows) assert.ok(Math.abs(since - Date.now()) < 60_000, `since: ${since}`);
   await root.refused('users.friends', { app, user: 'nobody' }, 'unknown_user');
 });

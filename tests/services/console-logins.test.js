@@ -3,7 +3,19 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
-import { Caller, Endpoint, OPERATOR, Provider, Site, adminToken, administrator, admission, post, send, soon } from './support/console.js';
+import {
+  Caller,
+  Endpoint,
+  OPERATOR,
+  Provider,
+  Site,
+  adminToken,
+  administrator,
+  admission,
+  post,
+  send,
+  soon,
+} from './support/console.js';
 import { Machine, binary } from './support/machine.js';
 
 const CLIENT_SECRET = 'secret-of-the-console';
@@ -48,9 +60,14 @@ describe('in a cluster', () => {
   const account = (email, more) => ({ sub: email.split('@')[0], email, email_verified: true, ...more });
 
   test('the public address has no console without console.public', async () => {
-    for (const path of ['console', 'console/', 'console/index.html', 'console/console.js']) assert.equal((await get(`${east.url}/${path}`)).status, 404, path);
+    for (const path of ['console', 'console/', 'console/index.html', 'console/console.js'])
+      assert.equal((await get(`${east.url}/${path}`)).status, 404, path);
     const { link } = await newLink();
-    for (const [name, fields] of [['session', {}], ['sign-in.options', {}], ['sign-in.link', { link }]]) {
+    for (const [name, fields] of [
+      ['session', {}],
+      ['sign-in.options', {}],
+      ['sign-in.link', { link }],
+    ]) {
       assert.ok([404, 405].includes((await root.at(east.url).try(name, fields)).status), name);
     }
     assert.equal((await root.call('session')).consoleAddress, null);
@@ -66,7 +83,10 @@ describe('in a cluster', () => {
     const { id, created, expires, ...rest } = login;
     assert.deepEqual(rest, { name: '安 Ann', role: 'app', app: 'test', via: 'link', by: OPERATOR, isLink: true });
     assert.equal(expires - created, 7_200_000);
-    assert.deepEqual((await west.commands.rows('console', 'list')).find((one) => one.id === id), login);
+    assert.deepEqual(
+      (await west.commands.rows('console', 'list')).find((one) => one.id === id),
+      login,
+    );
     const session = (await (await visitor.useLink(link)).call('session')).login;
     assert.deepEqual([session.name, session.role, session.app, session.isLink], ['安 Ann', 'app', 'test', false]);
     assert.equal(session.expires - session.created, 12 * 3_600_000);
@@ -82,7 +102,10 @@ describe('in a cluster', () => {
       const { link } = await newLink({ name: `racer ${round}` });
       const use = (_, index) => new Caller([east, west][index % 2].admin).try('sign-in.link', { link });
       const responses = await Promise.all(Array.from({ length: 10 }, use));
-      assert.deepEqual(responses.map(({ body }) => body.code ?? 'token').sort(), [...Array(9).fill('link_invalid'), 'token']);
+      assert.deepEqual(responses.map(({ body }) => body.code ?? 'token').sort(), [
+        ...Array(9).fill('link_invalid'),
+        'token',
+      ]);
       secrets.push(responses.find(({ status }) => status === 200).body.token);
       assert.equal((await root.call('logins.list')).logins.filter(({ name }) => name === `racer ${round}`).length, 1);
     }
@@ -93,7 +116,8 @@ describe('in a cluster', () => {
     await west.commands.run('console', 'revoke', revoked.login.id);
     await soon(() => assert.ok(Date.now() > brief.login.expires + 1));
     for (const node of [east, west]) {
-      for (const { link } of [brief, revoked]) await visitor.at(node.admin).refused('sign-in.link', { link }, 'link_invalid');
+      for (const { link } of [brief, revoked])
+        await visitor.at(node.admin).refused('sign-in.link', { link }, 'link_invalid');
     }
     await root.refused('logins.revoke', { id: brief.login.id }, 'not_found');
   });
@@ -112,27 +136,51 @@ describe('in a cluster', () => {
       assert.deepEqual([login.name, login.role, login.app, login.via], [claims.email, role, app, 'provider']);
       await visitor.refused('sign-in.finish', callback, 'sign_in_expired');
     }
-    for (const claims of [account('ann@example.org'), account('ann@example.com', { email_verified: false }), { sub: 'ann@example.com' }]) {
+    for (const claims of [
+      account('ann@example.org'),
+      account('ann@example.com', { email_verified: false }),
+      { sub: 'ann@example.com' },
+    ]) {
       await visitor.refused('sign-in.finish', provider.authorize(await begin(), claims), 'not_admitted');
     }
     const ann = account('ann@example.com');
-    await visitor.refused('sign-in.finish', { ...provider.authorize(await begin(), ann), flow: (await begin()).flow }, 'sign_in_expired');
-    await visitor.refused('sign-in.finish', provider.authorize(await begin(), { ...ann, aud: 'chat' }), 'provider_failed');
+    await visitor.refused(
+      'sign-in.finish',
+      { ...provider.authorize(await begin(), ann), flow: (await begin()).flow },
+      'sign_in_expired',
+    );
+    await visitor.refused(
+      'sign-in.finish',
+      provider.authorize(await begin(), { ...ann, aud: 'chat' }),
+      'provider_failed',
+    );
   });
 
   test('without UserInfo, a sign-in fails if an earlier rule could have selected another role', async (t) => {
     provider.isUserInfoDown = true;
     t.after(() => (provider.isUserInfoDown = false));
-    await visitor.refused('sign-in.finish', provider.authorize(await begin(), account('bo@example.com')), 'provider_failed');
+    await visitor.refused(
+      'sign-in.finish',
+      provider.authorize(await begin(), account('bo@example.com')),
+      'provider_failed',
+    );
     await visitor.call('sign-in.finish', provider.authorize(await begin(), account('ann@example.com')));
   });
 
   test('the sign-in of an app does not open the console, nor that of the console the app', async () => {
     // Even with the same provider, client and secret.
-    const settings = { 'oidc.issuer': provider.issuer, 'oidc.client_id': 'console', 'oidc.client_secret': CLIENT_SECRET, 'oidc.allow': ['*'] };
+    const settings = {
+      'oidc.issuer': provider.issuer,
+      'oidc.client_id': 'console',
+      'oidc.client_secret': CLIENT_SECRET,
+      'oidc.allow': ['*'],
+    };
     await root.call('apps.set', { settings });
     const ann = account('ann@example.com');
-    const ofUser = provider.authorize(await post(east, 'sign-in/begin', { app: 'test', redirect_uri: `${east.admin}/console/` }), ann);
+    const ofUser = provider.authorize(
+      await post(east, 'sign-in/begin', { app: 'test', redirect_uri: `${east.admin}/console/` }),
+      ann,
+    );
     await visitor.refused('sign-in.finish', ofUser, 'sign_in_expired');
     const ofAdministrator = provider.authorize(await begin(), ann);
     const crossed = await post(east, 'sign-in/finish', ofAdministrator);
@@ -148,11 +196,20 @@ describe('in a cluster', () => {
     const manager = await root.admit({ name: 'manager', role: 'app', app: 'test' });
     const { settings } = await manager.call('apps.show');
     const reserved = settings.filter(({ name }) => /^(oidc\..*|disabled|webhooks\.guarded)$/.test(name));
-    assert.deepEqual(settings.filter(({ isEditable }) => !isEditable), reserved);
+    assert.deepEqual(
+      settings.filter(({ isEditable }) => !isEditable),
+      reserved,
+    );
     for (const { name, default: value } of reserved) {
-      for (const given of [value, null]) await manager.refused('apps.set', { settings: { name: 'Changed', [name]: given } }, 'forbidden');
+      for (const given of [value, null])
+        await manager.refused('apps.set', { settings: { name: 'Changed', [name]: given } }, 'forbidden');
     }
-    for (const nested of [{ oidc: { allow: ['*'] } }, { webhooks: { guarded: [] } }, { secret: 'a-secret-of-my-choice' }, { key: 'other' }]) {
+    for (const nested of [
+      { oidc: { allow: ['*'] } },
+      { webhooks: { guarded: [] } },
+      { secret: 'a-secret-of-my-choice' },
+      { key: 'other' },
+    ]) {
       await manager.refused('apps.set', { settings: nested }, 'invalid');
     }
     assert.deepEqual((await manager.call('apps.show')).settings, settings);
@@ -167,27 +224,49 @@ describe('in a cluster', () => {
         assert.match(await manager.refused('apps.set', { settings }, 'address_refused'), /console\.allow_hosts/);
       }
     }
-    const shown = await manager.call('apps.set', { settings: { ...allowed.settings(...hooks), 'webhooks.server_messages': true } });
+    const shown = await manager.call('apps.set', {
+      settings: { ...allowed.settings(...hooks), 'webhooks.server_messages': true },
+    });
     assert.deepEqual(shown.settings.find(({ name }) => name === 'webhooks.guarded').value.sort(), [...hooks].sort());
     for (const webhook of hooks) assert.equal((await manager.call('webhooks.test', { webhook })).error, null);
-    assert.deepEqual(allowed.requests.map(({ hook }) => hook), hooks);
+    assert.deepEqual(
+      allowed.requests.map(({ hook }) => hook),
+      hooks,
+    );
 
     site.configure({ 'console.allow_hosts': '' });
     for (const node of [east, west]) await site.restart(node);
-    for (const webhook of hooks) assert.match((await manager.call('webhooks.test', { webhook })).error, /public|private|https|allowed/);
+    for (const webhook of hooks)
+      assert.match((await manager.call('webhooks.test', { webhook })).error, /public|private|https|allowed/);
     await east.backend.send('ann', 'bo', 'guarded');
-    const errorAt = async (node) => (await manager.at(node.admin).call('apps.show')).webhooks.find(({ webhook }) => webhook === 'messages')?.error;
-    await soon(async () => assert.match(`${await errorAt(east)} ${await errorAt(west)}`, /public|private|https|allowed/));
+    const errorAt = async (node) =>
+      (await manager.at(node.admin).call('apps.show')).webhooks.find(({ webhook }) => webhook === 'messages')?.error;
+    await soon(async () =>
+      assert.match(`${await errorAt(east)} ${await errorAt(west)}`, /public|private|https|allowed/),
+    );
     assert.deepEqual([allowed.requests.length, forbidden.requests.length], [hooks.length, 0]);
 
     await root.call('apps.set', { settings: forbidden.settings('presence') });
-    assert.equal((await manager.call('webhooks.test', { webhook: 'presence' })).error, null, 'the URL of an operator is not guarded');
-    await manager.refused('apps.set', { settings: { 'webhooks.headers': { 'X-Original-URL': '/admin' } } }, 'address_refused');
+    assert.equal(
+      (await manager.call('webhooks.test', { webhook: 'presence' })).error,
+      null,
+      'the URL of an operator is not guarded',
+    );
+    await manager.refused(
+      'apps.set',
+      { settings: { 'webhooks.headers': { 'X-Original-URL': '/admin' } } },
+      'address_refused',
+    );
   });
 
   test('a login works on every node until it is revoked, ended or expired, also across a restart', async () => {
     const admit = (name) => root.admit({ name, role: 'read' });
-    const [kept, revoked, missed, left] = [await admit('kept'), await admit('revoked'), await admit('missed'), await admit('left')];
+    const [kept, revoked, missed, left] = [
+      await admit('kept'),
+      await admit('revoked'),
+      await admit('missed'),
+      await admit('left'),
+    ];
     const { link } = await newLink();
     await visitor.useLink(link);
     secrets.push(kept.token, revoked.token);
@@ -214,7 +293,10 @@ describe('in a cluster', () => {
 
   test('no link or token is in a log', async () => {
     const logs = east.output + west.output + (await east.commands.run('audit', '--json'));
-    assert.deepEqual(secrets.filter((secret) => logs.includes(secret)), []);
+    assert.deepEqual(
+      secrets.filter((secret) => logs.includes(secret)),
+      [],
+    );
     assert.doesNotMatch(logs, /#link=/);
   });
 });
@@ -236,10 +318,14 @@ describe('on one machine', () => {
     assert.equal(page, 'https://example.com/a/im/console/');
     const base = `${machine.url}/a/im`;
     assert.equal(new URL((await get(`${base}/console`)).headers.location, `${base}/console`).href, `${base}/console/`);
-    for (const path of ['', 'console.js', 'console.css']) assert.equal((await get(`${base}/console/${path}`)).status, 200, path);
+    for (const path of ['', 'console.js', 'console.css'])
+      assert.equal((await get(`${base}/console/${path}`)).status, 200, path);
     const { token } = await new Caller(base).useLink(link);
     const session = await new Caller(base, token, { origin: 'https://example.com' }).call('session');
-    assert.deepEqual([session.address, session.consoleAddress, session.isAddressConfigured], ['https://example.com/a/im', page, true]);
+    assert.deepEqual(
+      [session.address, session.consoleAddress, session.isAddressConfigured],
+      ['https://example.com/a/im', page, true],
+    );
     await new Caller(base, token, { origin: 'https://example.com:8443' }).refused('session', {}, 'forbidden');
     await new Caller(base).refused('session', {}, 'unauthorized');
     assert.deepEqual(await new Caller(base).call('sign-in.options'), { provider: false });
@@ -254,14 +340,21 @@ describe('on one machine', () => {
     const machine = await start(t, 'admin_require_token = true');
     const id = '01ARZ3NDEKTSV4RRFFQ69G5FAV';
     const copy = machine.path('copy');
-    const routes = [`backup?directory=${copy}`, 'forget?nodes=lost', 'drain', 'push/test?app=test&user=ann', ...['retry', 'discard'].map((verb) => `webhooks/${verb}?app=test&id=${id}`)];
+    const routes = [
+      `backup?directory=${copy}`,
+      'forget?nodes=lost',
+      'drain',
+      'push/test?app=test&user=ann',
+      ...['retry', 'discard'].map((verb) => `webhooks/${verb}?app=test&id=${id}`),
+    ];
     for (const route of routes) {
       for (const headers of [{}, { 'hongyan-admin-token': 'f'.repeat(64) }, { 'hongyan-admin-token': '' }]) {
         assert.equal((await send(`${machine.adminUrl}/${route}`, { headers })).status, 403, route);
       }
     }
     assert.equal(existsSync(copy), false);
-    for (const route of ['healthz', 'readyz', 'metrics', 'status', 'webhooks']) assert.equal((await get(`${machine.adminUrl}/${route}`)).status, 200, route);
+    for (const route of ['healthz', 'readyz', 'metrics', 'status', 'webhooks'])
+      assert.equal((await get(`${machine.adminUrl}/${route}`)).status, 200, route);
 
     await machine.succeeds('backup', copy);
     assert.equal(existsSync(copy), true);
@@ -281,7 +374,14 @@ describe('on one machine', () => {
 
   test('without that setting, the routes need no token, and the audit log names the route', async (t) => {
     const machine = await start(t, '');
-    assert.equal((await send(`${machine.adminUrl}/backup?directory=${machine.path('copy')}`, { headers: { 'hongyan-operator': 'somebody' } })).status, 200);
+    assert.equal(
+      (
+        await send(`${machine.adminUrl}/backup?directory=${machine.path('copy')}`, {
+          headers: { 'hongyan-operator': 'somebody' },
+        })
+      ).status,
+      200,
+    );
     const { who, via, action, target } = JSON.parse(await machine.succeeds('audit', '--search', 'backup', '--json'));
     assert.deepEqual([who, via, action, target], ['', 'route', 'backup', `directory=${machine.path('copy')}`]);
     assert.equal((await send(`${machine.adminUrl}/drain`)).status, 202);
@@ -292,35 +392,47 @@ describe('on one machine', () => {
     const machine = await Machine.create(t);
     // `check` does not listen.
     const everywhere = ['--admin-listen', `0.0.0.0:${machine.admin}`];
-    for (const [flags, warns] of [[[], false], [everywhere, true], [[...everywhere, '--set', 'admin_require_token=true'], false]]) {
+    for (const [flags, warns] of [
+      [[], false],
+      [everywhere, true],
+      [[...everywhere, '--set', 'admin_require_token=true'], false],
+    ]) {
       const { code, text } = await machine.run('check', ...flags);
       assert.deepEqual([code, /can drain this node.*admin_require_token/.test(text)], [0, warns], text);
     }
   });
 
-  test('local mode prints a link only to a terminal', { skip: !existsSync('/usr/bin/script') || process.platform !== 'linux' }, async (t) => {
-    const machine = await Machine.create(t);
-    const admin = `127.0.0.1:${machine.admin}`;
-    const flags = ['--listen', `127.0.0.1:${machine.port}`, '--admin-listen', admin, '--set', 'store.reserve=16'];
-    const banner = async (program, words) => {
-      const child = machine.spawn(program, words, { env: { PATH: process.env.PATH } });
-      let output = '';
-      child.stdout.on('data', (chunk) => (output += chunk));
-      await soon(() => assert.match(output, /Console[^]*hongyan console/));
-      return { child, output };
-    };
-    const piped = await banner(binary, flags);
-    assert.doesNotMatch(piped.output, /#link=/);
-    piped.child.kill();
-    await piped.child.ended;
+  test(
+    'local mode prints a link only to a terminal',
+    { skip: !existsSync('/usr/bin/script') || process.platform !== 'linux' },
+    async (t) => {
+      const machine = await Machine.create(t);
+      const admin = `127.0.0.1:${machine.admin}`;
+      const flags = ['--listen', `127.0.0.1:${machine.port}`, '--admin-listen', admin, '--set', 'store.reserve=16'];
+      const banner = async (program, words) => {
+        const child = machine.spawn(program, words, { env: { PATH: process.env.PATH } });
+        let output = '';
+        child.stdout.on('data', (chunk) => (output += chunk));
+        await soon(() => assert.match(output, /Console[^]*hongyan console/));
+        return { child, output };
+      };
+      const piped = await banner(binary, flags);
+      assert.doesNotMatch(piped.output, /#link=/);
+      piped.child.kill();
+      await piped.child.ended;
 
-    const terminal = await banner('/usr/bin/script', ['-qec', `exec '${binary}' ${flags.join(' ')} 2>log`, '/dev/null']);
-    const [, page, link] = /(http:\S+?)#link=(\w+)/.exec(terminal.output);
-    assert.equal(page, `http://${admin}/console/`);
-    const { login } = await (await new Caller(`http://${admin}`).useLink(link)).call('session');
-    assert.equal(login.role, 'all');
-    terminal.child.stdin.write('\x03');
-    await terminal.child.ended;
-    assert.ok(!machine.read('log').includes(link));
-  });
+      const terminal = await banner('/usr/bin/script', [
+        '-qec',
+        `exec '${binary}' ${flags.join(' ')} 2>log`,
+        '/dev/null',
+      ]);
+      const [, page, link] = /(http:\S+?)#link=(\w+)/.exec(terminal.output);
+      assert.equal(page, `http://${admin}/console/`);
+      const { login } = await (await new Caller(`http://${admin}`).useLink(link)).call('session');
+      assert.equal(login.role, 'all');
+      terminal.child.stdin.write('\x03');
+      await terminal.child.ended;
+      assert.ok(!machine.read('log').includes(link));
+    },
+  );
 });

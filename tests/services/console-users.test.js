@@ -67,9 +67,22 @@ describe('users', () => {
     const all = await commands.rows('user', 'list');
     assert.deepEqual(ids(all), ['ann', 'bo', 'cy', ...many, 'zhang']);
     const { registered, ...zhang } = all.at(-1);
-    assert.deepEqual(zhang, { id: 'zhang', name: '张三 Émile', portrait: '', bannedUntil: null, isRemoved: false, isDeactivated: false });
+    assert.deepEqual(zhang, {
+      id: 'zhang',
+      name: '张三 Émile',
+      portrait: '',
+      bannedUntil: null,
+      isRemoved: false,
+      isDeactivated: false,
+    });
     assert.ok(registered > 1.7e12 && registered <= Date.now() + 1000);
-    for (const [search, expected] of [['STAFF', many], ['aff11', many.slice(110, 120)], ['张', ['zhang']], ['emile', ['zhang']], ['nobody', []]]) {
+    for (const [search, expected] of [
+      ['STAFF', many],
+      ['aff11', many.slice(110, 120)],
+      ['张', ['zhang']],
+      ['emile', ['zhang']],
+      ['nobody', []],
+    ]) {
       assert.deepEqual(ids(await commands.rows('user', 'list', '--search', search)).sort(), expected, search);
     }
     const lines = (await commands.run('user', 'list')).split('\n');
@@ -85,10 +98,19 @@ describe('users', () => {
     await session(t, west, token);
     await soon(async () => {
       const shown = await user('show', 'di');
-      assert.deepEqual([shown.devices.map(({ via }) => via), shown.sessions.map(({ node }) => node)], [['invitation'], ['west']]);
-      assert.deepEqual([shown.push, shown.groups, shown.unreachable], [['webpush'], [{ id: 'chess', kind: 'group', name: 'Chess' }], []]);
+      assert.deepEqual(
+        [shown.devices.map(({ via }) => via), shown.sessions.map(({ node }) => node)],
+        [['invitation'], ['west']],
+      );
+      assert.deepEqual(
+        [shown.push, shown.groups, shown.unreachable],
+        [['webpush'], [{ id: 'chess', kind: 'group', name: 'Chess' }], []],
+      );
     });
-    assert.match(await commands.run('user', 'show', '--user', 'di'), /^User +di\nName +di\nState +active\n[^]*Session .* on west\nPush +webpush\nGroup +chess +Chess$/);
+    assert.match(
+      await commands.run('user', 'show', '--user', 'di'),
+      /^User +di\nName +di\nState +active\n[^]*Session .* on west\nPush +webpush\nGroup +chess +Chess$/,
+    );
   });
 
   test('a ban ends sessions, and the tokens work again after it', async (t) => {
@@ -98,7 +120,10 @@ describe('users', () => {
     assert.equal(await away.ended(), 'banned');
     await expectAdmission(token, 'banned');
     assert.deepEqual(ids(await commands.rows('user', 'list', '--state', 'banned')), ['ed']);
-    assert.deepEqual((await backend.call('user/block/query')).users.map(({ userId }) => userId), ['ed']);
+    assert.deepEqual(
+      (await backend.call('user/block/query')).users.map(({ userId }) => userId),
+      ['ed'],
+    );
     assert.equal(await commands.run('user', 'unban', '--user', 'ed'), 'The user ed is active.');
     await expectAdmission(token, 'welcome');
 
@@ -113,9 +138,17 @@ describe('users', () => {
   test('a sign-out ends one device or all, on every node', async (t) => {
     const phone = await accept(east, await invite('fay'));
     const [{ id }] = (await user('show', 'fay')).devices;
-    const [laptop, unused, plain] = [await accept(east, await invite('fay')), await invite('fay'), await backend.token('fay')];
+    const [laptop, unused, plain] = [
+      await accept(east, await invite('fay')),
+      await invite('fay'),
+      await backend.token('fay'),
+    ];
     await absent(east, service, 'fay', {}, { token: plain });
-    const sessions = [await session(t, west, phone.token), await session(t, west, laptop.token), await session(t, east, plain)];
+    const sessions = [
+      await session(t, west, phone.token),
+      await session(t, west, laptop.token),
+      await session(t, east, plain),
+    ];
     await commands.fails(/no device with this id/, 'user', 'sign-out', '--user', 'ann', '--device', id);
     await user('sign-out', 'fay', '--device', id);
     assert.equal(await sessions[0].ended(), 'token_expired');
@@ -139,7 +172,13 @@ describe('users', () => {
       return post(node, 'sign-in/finish', provider.authorize(begun, { sub: 'gus', preferred_username: 'gus' }));
     };
     const old = `${randomBytes(32).toString('base64')}@nav.invalid`;
-    await commands.run('migrate', 'users', '--app', 'test', file('users.json', JSON.stringify({ userId: 'gus', name: 'gus', token: old })));
+    await commands.run(
+      'migrate',
+      'users',
+      '--app',
+      'test',
+      file('users.json', JSON.stringify({ userId: 'gus', name: 'gus', token: old })),
+    );
     const signedIn = await signIn(east);
     assert.equal(signedIn.userId, 'gus');
     const tokens = [old, signedIn.token, await backend.token('gus'), (await accept(east, await invite('gus'))).token];
@@ -166,7 +205,11 @@ describe('users', () => {
     await user('unban', 'gus');
     for (const token of tokens) await expectAdmission(token, 'token_expired');
     for (const node of [east, west]) {
-      for (const token of tokens) assert.equal((await send(`${node.url}/v1/uploads/token`, { headers: { authorization: `Bearer ${token}` } })).status, 401);
+      for (const token of tokens)
+        assert.equal(
+          (await send(`${node.url}/v1/uploads/token`, { headers: { authorization: `Bearer ${token}` } })).status,
+          401,
+        );
       assert.equal((await accept(node, unused)).code, 'deactivated');
       assert.equal((await signIn(node)).code, 'deactivated');
       await node.backend.refused('user/getToken', { userId: 'gus', name: 'gus' }, /removed by an operator/);
@@ -193,7 +236,8 @@ describe('users', () => {
     assert.equal((await accept(east, unused)).code, 'invitation_invalid');
     await expectNoNotification();
     assert.deepEqual(await found(), ['gus']);
-    for (const { token } of [await signIn(west), await accept(west, await invite('gus'))]) await expectAdmission(token, 'welcome');
+    for (const { token } of [await signIn(west), await accept(west, await invite('gus'))])
+      await expectAdmission(token, 'welcome');
     assert.deepEqual(await texts(await device(t, west, 'gus'), to('office', GROUP)), ['my report']);
     await commands.fails(/is not removed/, 'user', 'restore', '--user', 'gus');
   });
@@ -209,7 +253,16 @@ describe('users', () => {
   });
 
   test('an unknown user is an error, unless an erasure or export is forced', async () => {
-    for (const verb of [['show'], ['ban'], ['unban'], ['sign-out'], ['remove'], ['restore'], ['export'], ['erase', '--yes']]) {
+    for (const verb of [
+      ['show'],
+      ['ban'],
+      ['unban'],
+      ['sign-out'],
+      ['remove'],
+      ['restore'],
+      ['export'],
+      ['erase', '--yes'],
+    ]) {
       assert.equal(await commands.fails(/unknown user "Ann".*Did you mean "ann"/, 'user', ...verb, '--user', 'Ann'), 1);
     }
     await commands.fails(/unknown app/, 'user', 'show', '--user', 'ann', '--app', 'none');
@@ -230,13 +283,22 @@ describe('users', () => {
     await backend.send(id, 'ann', 'hello', { objectName: 'a:\u202e', isIncludeSender: 1 });
     const escaped = String.raw`Eve\u{1b}[2J\n\u{9b}\u{202e}`;
     const printed = {};
-    for (const words of [['user', 'list', '--search', 'eve'], ['user', 'show', '--user', id], ['group', 'list'], ['group', 'show', '--group', 'evil']]) {
+    for (const words of [
+      ['user', 'list', '--search', 'eve'],
+      ['user', 'show', '--user', id],
+      ['group', 'list'],
+      ['group', 'show', '--group', 'evil'],
+    ]) {
       printed[words] = await commands.run(...words);
       assert.ok(printed[words].includes(escaped), printed[words]);
     }
-    for (const words of [['audit'], ['why', '--from', id, '--to', 'ann'], ['why', '--user', id]]) printed[words] = await commands.run(...words);
+    for (const words of [['audit'], ['why', '--from', id, '--to', 'ann'], ['why', '--user', id]])
+      printed[words] = await commands.run(...words);
     const isUnsafe = (text) => [...'\u001b\u009b\u202e'].some((character) => text.includes(character));
-    assert.deepEqual(Object.keys(printed).filter((words) => isUnsafe(printed[words])), []);
+    assert.deepEqual(
+      Object.keys(printed).filter((words) => isUnsafe(printed[words])),
+      [],
+    );
     assert.equal((await user('show', id)).user.name, name);
   });
 });
@@ -252,26 +314,66 @@ describe('groups', () => {
 
   test('add creates a group only with a name, and show lists all pages of members', async () => {
     await commands.fails(/unknown group "sales"/, 'group', 'add', '--group', 'sales', '--user', 'ann');
-    await commands.fails(/unknown user "Bo"/, 'group', 'add', '--group', 'sales', '--name', 'Sales', '--user', 'ann', '--user', 'Bo');
+    await commands.fails(
+      /unknown user "Bo"/,
+      'group',
+      'add',
+      '--group',
+      'sales',
+      '--name',
+      'Sales',
+      '--user',
+      'ann',
+      '--user',
+      'Bo',
+    );
     await commands.fails(/unknown group/, 'group', 'show', '--group', 'sales');
     const staff = ids(await commands.rows('user', 'list', '--search', 'staff')).sort();
-    const added = await commands.json('group', 'add', '--group', 'sales', '--name', '销售', ...staff.flatMap((id) => ['--user', id]));
+    const added = await commands.json(
+      'group',
+      'add',
+      '--group',
+      'sales',
+      '--name',
+      '销售',
+      ...staff.flatMap((id) => ['--user', id]),
+    );
     assert.deepEqual(added, { group: 'sales', users: staff });
     assert.deepEqual(await members('sales'), staff);
-    assert.deepEqual(await commands.rows('group', 'list', '--search', '销'), [{ id: 'sales', kind: 'group', name: '销售' }]);
+    assert.deepEqual(await commands.rows('group', 'list', '--search', '销'), [
+      { id: 'sales', kind: 'group', name: '销售' },
+    ]);
     assert.deepEqual(ids(await commands.rows('group', 'list', '--user', 'staff007')), ['sales']);
-    await commands.fails(/"cy" is not a member/, 'group', 'remove', '--group', 'sales', '--user', 'staff000', '--user', 'cy');
-    assert.match(await commands.run('group', 'show', '--group', 'sales'), /^Group +sales \(group\)\nName +销售\nMembers +230\n/);
+    await commands.fails(
+      /"cy" is not a member/,
+      'group',
+      'remove',
+      '--group',
+      'sales',
+      '--user',
+      'staff000',
+      '--user',
+      'cy',
+    );
+    assert.match(
+      await commands.run('group', 'show', '--group', 'sales'),
+      /^Group +sales \(group\)\nName +销售\nMembers +230\n/,
+    );
 
     // The help says of --name: create the group with this name if it does not exist.
     await commands.run('group', 'add', '--group', 'sales', '--name', 'Other', '--user', 'ann');
-    assert.deepEqual(await commands.rows('group', 'list', '--search', 'sales'), [{ id: 'sales', kind: 'group', name: '销售' }]);
+    assert.deepEqual(await commands.rows('group', 'list', '--search', 'sales'), [
+      { id: 'sales', kind: 'group', name: '销售' },
+    ]);
   });
 
   test('add and remove change who reads and writes in a group or discussion', async (t) => {
     const [target, ann, bo, cy] = await discussion(t, 'Lunch');
     await backend.call('group/create', { groupId: 'lunch', groupName: 'Lunch', userId: ['ann', 'bo'] });
-    const listed = [{ id: 'lunch', kind: 'group', name: 'Lunch' }, { id: target, kind: 'discussion', name: 'Lunch' }];
+    const listed = [
+      { id: 'lunch', kind: 'group', name: 'Lunch' },
+      { id: target, kind: 'discussion', name: 'Lunch' },
+    ];
     assert.deepEqual(await commands.rows('group', 'list', '--search', 'lunch'), listed);
     for (const where of [to('lunch', GROUP), to(target, DISCUSSION)]) {
       await ann.ok(say(where, 'before'));
@@ -281,7 +383,12 @@ describe('groups', () => {
       await soon(() => cy.ok(say(where, 'after')));
       await refused(bo, say(where, 'refused'), 'not_member');
       const written = async (one) => (await texts(one, where)).filter(Boolean);
-      await soon(async () => assert.deepEqual([await written(ann), await written(bo), await written(cy)], [['before', 'after'], ['before'], ['after']]));
+      await soon(async () =>
+        assert.deepEqual(
+          [await written(ann), await written(bo), await written(cy)],
+          [['before', 'after'], ['before'], ['after']],
+        ),
+      );
     }
   });
 
@@ -295,7 +402,10 @@ describe('groups', () => {
     assert.deepEqual(await queried(), ['ann', 'cy']);
     await refused(bo, say(where, 'refused'), 'not_member');
     await backend.call('group/user/gag/add', { groupId, userId: 'cy', minute: 5 });
-    assert.deepEqual((await backend.call('group/user/gag/list', { groupId })).users.map(({ userId }) => userId), ['cy']);
+    assert.deepEqual(
+      (await backend.call('group/user/gag/list', { groupId })).users.map(({ userId }) => userId),
+      ['cy'],
+    );
     await soon(() => refused(cy, say(where, 'muted'), 'muted'));
     await backend.call('group/user/gag/rollback', { groupId, userId: 'cy' });
     await soon(() => cy.ok(say(where, 'allowed')));
@@ -304,7 +414,10 @@ describe('groups', () => {
     await backend.refused('group/dismiss', { groupId, userId: 'ann' }, /names a discussion/);
     await backend.refused('group/refresh', { groupId, groupName: 'Other' }, /names a discussion/);
     await ann.ok(say(where, 'still here'));
-    assert.deepEqual((await commands.rows('group', 'list')).filter(({ id }) => id === groupId), [{ id: groupId, kind: 'discussion', name: 'Trip' }]);
+    assert.deepEqual(
+      (await commands.rows('group', 'list')).filter(({ id }) => id === groupId),
+      [{ id: groupId, kind: 'discussion', name: 'Trip' }],
+    );
   });
 });
 
@@ -314,21 +427,43 @@ describe('apps', () => {
   test('set changes single settings on all nodes, and show hides secrets', async () => {
     const earlier = await settings();
     const headers = `webhooks.headers=${file('headers', '{ Authorization = "Bearer open-sesame" }')}`;
-    await commands.run('app', 'set', 'test', 'name=123', 'profile.name=true', 'webhooks.timeout=3', '--from-file', headers);
+    await commands.run(
+      'app',
+      'set',
+      'test',
+      'name=123',
+      'profile.name=true',
+      'webhooks.timeout=3',
+      '--from-file',
+      headers,
+    );
     const expected = { ...earlier, name: '123', 'profile.name': true, 'webhooks.timeout': 3, 'webhooks.headers': null };
-    await soon(async () => assert.deepEqual(await west.commands.json('app', 'show'), { key: 'test', isStored: true, settings: expected }));
+    await soon(async () =>
+      assert.deepEqual(await west.commands.json('app', 'show'), { key: 'test', isStored: true, settings: expected }),
+    );
     const text = await commands.run('app', 'show', 'test');
     assert.match(text, /^name = "123"$[^]*^webhooks.headers = \(hidden/m);
     assert.doesNotMatch(text, new RegExp(`open-sesame|${backend.secret}`));
     const revealed = await commands.json('app', 'show', '--show-secret');
-    assert.deepEqual([revealed.secret, revealed.settings['webhooks.headers']], [backend.secret, { Authorization: 'Bearer open-sesame' }]);
+    assert.deepEqual(
+      [revealed.secret, revealed.settings['webhooks.headers']],
+      [backend.secret, { Authorization: 'Bearer open-sesame' }],
+    );
 
-    for (const [setting, message] of [['profile.nam=true', /did you mean profile.name/], ['profile.name=maybe', /true or false/], ['webhooks.messages=nonsense', /URL/], ['secret=x', /app rotate/]]) {
+    for (const [setting, message] of [
+      ['profile.nam=true', /did you mean profile.name/],
+      ['profile.name=maybe', /true or false/],
+      ['webhooks.messages=nonsense', /URL/],
+      ['secret=x', /app rotate/],
+    ]) {
       assert.equal(await commands.fails(message, 'app', 'set', 'test', 'name=Lost', setting), 2);
     }
     await commands.fails(/unknown app/, 'app', 'set', 'none', 'name=Lost');
     assert.deepEqual(await settings(), expected);
-    assert.equal((await commands.json('app', 'set', 'test', '--reset', 'webhooks.timeout')).settings['webhooks.timeout'], earlier['webhooks.timeout']);
+    assert.equal(
+      (await commands.json('app', 'set', 'test', '--reset', 'webhooks.timeout')).settings['webhooks.timeout'],
+      earlier['webhooks.timeout'],
+    );
   });
 
   test('update --file names the settings that it drops', async () => {
@@ -338,7 +473,9 @@ describe('apps', () => {
     const { code, err } = await commands.try('app', 'update', 'test', '--file', path);
     assert.equal(code, 0, err);
     const now = await settings();
-    const dropped = Object.keys(now).filter((name) => name !== 'webhooks.timeout' && JSON.stringify(now[name]) !== JSON.stringify(earlier[name]));
+    const dropped = Object.keys(now).filter(
+      (name) => name !== 'webhooks.timeout' && JSON.stringify(now[name]) !== JSON.stringify(earlier[name]),
+    );
     assert.ok(dropped.includes('profile.name'));
     assert.deepEqual(/all settings: (.*)\.\n/.exec(err)[1].split(', ').sort(), dropped.sort());
     assert.equal((await commands.try('app', 'update', 'test', '--file', path)).err, '');
@@ -348,17 +485,35 @@ describe('apps', () => {
 test('why finds a message by sender, receiver and time', async () => {
   await backend.register(['ivy', 'jo']);
   const hours = (count) => Date.now() - count * 3_600_000;
-  const line = (timestamp) => JSON.stringify({ appId: 'test', fromUserId: 'ivy', targetId: 'jo', targetType: 1, classname: 'RC:TxtMsg', content: { content: 'private' }, timestamp, msgUID: `old-${timestamp}` });
+  const line = (timestamp) =>
+    JSON.stringify({
+      appId: 'test',
+      fromUserId: 'ivy',
+      targetId: 'jo',
+      targetType: 1,
+      classname: 'RC:TxtMsg',
+      content: { content: 'private' },
+      timestamp,
+      msgUID: `old-${timestamp}`,
+    });
   const times = [hours(5.2), hours(5), hours(4.8)];
   await commands.run('migrate', 'messages', '--app', 'test', file('messages.log', times.map(line).join('\n')));
-  const [toJo, toAnn] = [await backend.send('ivy', 'jo', 'private'), await backend.send('ivy', 'ann', 'private', { isIncludeSender: 1 })];
+  const [toJo, toAnn] = [
+    await backend.send('ivy', 'jo', 'private'),
+    await backend.send('ivy', 'ann', 'private', { isIncludeSender: 1 }),
+  ];
   const why = (...flags) => commands.run('why', '--from', 'ivy', ...flags);
   const at = (time) => ['--at', new Date(time + 8 * 3_600_000).toISOString().slice(0, 16).replace('T', ' ') + '+8'];
   assert.match(await why(), new RegExp(`^Message ${toAnn.messageUID} `));
   const text = await why('--to', 'jo');
   assert.match(text, new RegExp(`^Message ${toJo.messageUID} [^]*from ivy to the user jo\n +accepted by`));
   assert.doesNotMatch(text, new RegExp(`private|${toAnn.messageUID}`));
-  for (const time of times) assert.ok((await why('--to', 'jo', ...at(time))).includes(`another service at ${new Date(time).toUTCString().slice(0, -4)}`));
+  for (const time of times)
+    assert.ok(
+      (await why('--to', 'jo', ...at(time))).includes(
+        `another service at ${new Date(time).toUTCString().slice(0, -4)}`,
+      ),
+    );
   await commands.fails(/no such message within 30 minutes/, 'why', '--from', 'ivy', ...at(hours(2)));
   await commands.fails(/unknown user "Ivy"/, 'why', '--from', 'Ivy');
   assert.equal(await commands.fails(/--at/, 'why', '--from', 'ivy', '--at', 'noon'), 2);
@@ -385,11 +540,20 @@ describe('a node that has missed a removal', () => {
     const sessions = await Promise.all(Object.values(tokens).map((token) => session(t, west, token)));
     site.isCut = true;
     t.after(() => (site.isCut = false));
-    await Promise.all([user('remove', 'lu'), user('remove', 'max').then(() => user('restore', 'max')), user('sign-out', 'ned')]);
+    await Promise.all([
+      user('remove', 'lu'),
+      user('remove', 'max').then(() => user('restore', 'max')),
+      user('sign-out', 'ned'),
+    ]);
     const meanwhile = await west.backend.token('lu');
     sessions.push(await session(t, west, meanwhile));
     site.isCut = false;
-    assert.deepEqual(await Promise.all(sessions.map((one) => one.ended())), ['token_expired', 'token_expired', 'token_expired', 'banned']);
+    assert.deepEqual(await Promise.all(sessions.map((one) => one.ended())), [
+      'token_expired',
+      'token_expired',
+      'token_expired',
+      'banned',
+    ]);
     await expectAdmission(meanwhile, 'banned');
     await user('restore', 'lu');
     for (const token of [meanwhile, ...Object.values(tokens)]) await expectAdmission(token, 'token_expired');

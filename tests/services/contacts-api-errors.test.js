@@ -12,7 +12,9 @@ import { newId } from './support/wire.js';
 
 /** The fields that any of the paths requires, except `groupId`. */
 const REQUIRED = {
-  ...Object.fromEntries(['userIds', 'targetId', 'targetIds', 'owner', 'newOwner', 'followUserIds'].map((field) => [field, 'bo'])),
+  ...Object.fromEntries(
+    ['userIds', 'targetId', 'targetIds', 'owner', 'newOwner', 'followUserIds'].map((field) => [field, 'bo']),
+  ),
   userId: 'ann',
   groupIds: 'club',
   name: 'Club',
@@ -25,7 +27,16 @@ const long = (count) => '雁'.repeat(count);
 describe('the server API refuses', { concurrency: 3 }, () => {
   test('bad profiles with the numbers of the vendor, and stores nothing of them', async (t) => {
     const { api } = await start(t);
-    const largest = { uniqueId: 'A'.repeat(32), name: 'n'.repeat(128), birthday: long(32), location: long(32), email: 'e'.repeat(128), gender: 2, role: 100, level: 100 };
+    const largest = {
+      uniqueId: 'A'.repeat(32),
+      name: 'n'.repeat(128),
+      birthday: long(32),
+      location: long(32),
+      email: 'e'.repeat(128),
+      gender: 2,
+      role: 100,
+      level: 100,
+    };
     await api.call('user/profile/set', { userId: 'ann', userProfile: largest, userExtProfile: { team: long(256) } });
     const profiles = [
       [{ shoe: '42' }, 24_361],
@@ -37,18 +48,28 @@ describe('the server API refuses', { concurrency: 3 }, () => {
       [{ level: 'high' }, 24_367],
       ...[{ gender: 3 }, { role: 101 }, { level: -1 }].map((profile) => [profile, 24_368]),
     ];
-    for (const [profile, code] of profiles) await api.refused('user/profile/set', { userId: 'ann', userProfile: { email: 'new', ...profile } }, code);
-    for (const [userExtProfile, code] of [[{ shoe: '42' }, 24_362], [{ team: long(257) }, 24_364]]) {
+    for (const [profile, code] of profiles)
+      await api.refused('user/profile/set', { userId: 'ann', userProfile: { email: 'new', ...profile } }, code);
+    for (const [userExtProfile, code] of [
+      [{ shoe: '42' }, 24_362],
+      [{ team: long(257) }, 24_364],
+    ]) {
       await api.refused('user/profile/set', { userId: 'ann', userProfile: { name: 'New' }, userExtProfile }, code);
     }
     for (const userProfile of ['{', '[1]']) await api.refused('user/profile/set', { userId: 'ann', userProfile }, 1002);
     await api.refused('user/profile/set', { userId: 'bo', userProfile: { uniqueId: 'a'.repeat(32) } }, 1002);
     const { userList } = await api.call('user/profile/batch/query', { userId: ['ann', 'bo'] });
-    assert.deepEqual(userList.map(({ userProfile, userExtProfile }) => [userProfile, userExtProfile]), [[largest, { team: long(256) }]]);
+    assert.deepEqual(
+      userList.map(({ userProfile, userExtProfile }) => [userProfile, userExtProfile]),
+      [[largest, { team: long(256) }]],
+    );
 
     await api.call('user/profile/set', { userId: 'ann', userProfile: { uniqueId: 'other' } });
     await api.call('user/profile/set', { userId: 'bo', userProfile: { uniqueId: 'a'.repeat(32) } });
-    for (const [path, limit] of [['user/profile/clean', 20], ['user/profile/batch/query', 100]]) {
+    for (const [path, limit] of [
+      ['user/profile/clean', 20],
+      ['user/profile/batch/query', 100],
+    ]) {
       await api.call(path, { userId: numbered('user', limit) });
       await api.refused(path, { userId: numbered('user', limit + 1) }, 24_365);
     }
@@ -63,21 +84,34 @@ describe('the server API refuses', { concurrency: 3 }, () => {
     await api.refused('friend/add', { userId: 'ann', targetId: 'ann' }, 25_473);
     await api.refused('friend/add', { userId: 'ann', targetId: 'ann', optType: 2 }, 25_473);
     await api.refused('friend/profile/set', { userId: 'ann', targetId: 'closed', remarkName: 'x' }, 25_469);
-    for (const [targetId, code] of [['closed', 25_471], ['blocker', 25_462], ['blocked', 25_464]]) {
+    for (const [targetId, code] of [
+      ['closed', 25_471],
+      ['blocker', 25_462],
+      ['blocked', 25_464],
+    ]) {
       await api.refused('friend/add', { userId: 'ann', targetId }, code);
       await api.befriend('ann', targetId);
       await api.refused('friend/add', { userId: 'ann', targetId, optType: 2 }, 25_460);
     }
     assert.equal((await api.call('friend/get', { userId: 'ann' })).totalCount, 3);
     await api.call('friend/permission/set', { userIds: 'closed', permissionType: 0 });
-    assert.deepEqual((await api.call('friend/permission/get', { userIds: 'closed' })).permissionSettings, [{ userId: 'closed', type: 2 }]);
+    assert.deepEqual((await api.call('friend/permission/get', { userIds: 'closed' })).permissionSettings, [
+      { userId: 'closed', type: 2 },
+    ]);
   });
 
   test('more than 3,000 friends on either side, as the frames of clients do', async (t) => {
     const { node, api, connect } = await start(t);
     const [ann, bo, cy] = await connect('ann bo cy di');
     await cy.ok('friend_add', { user: 'ann' });
-    await migrate(node, 'friends', file(node, numbered('user', 2999).map((targetId) => ({ userId: 'ann', targetId }))));
+    await migrate(
+      node,
+      'friends',
+      file(
+        node,
+        numbered('user', 2999).map((targetId) => ({ userId: 'ann', targetId })),
+      ),
+    );
     await api.befriend('ann', 'di');
     await api.refused('friend/add', { userId: 'ann', targetId: 'bo', optType: 2 }, 25_467);
     await api.refused('friend/add', { userId: 'bo', targetId: 'ann', optType: 2 }, 25_468);
@@ -99,7 +133,9 @@ describe('the server API refuses', { concurrency: 3 }, () => {
     for (const groupId of ['club', 'plain']) await refused('create', { groupId, name: 'Again', owner: 'bo' }, 25_409);
     await refused('import', { name: 'Again', owner: 'bo' }, 25_409);
     await refused('import', { groupId: 'unknown', name: 'New', owner: 'bo' }, 25_410);
-    const ofOneGroup = PATHS.filter((path) => !/^(user|friend)|(create|import|profile\/query|group\/query|all)$/.test(path));
+    const ofOneGroup = PATHS.filter(
+      (path) => !/^(user|friend)|(create|import|profile\/query|group\/query|all)$/.test(path),
+    );
     assert.equal(ofOneGroup.length, 17);
     for (const path of ofOneGroup) {
       await api.refused(path, { ...REQUIRED, groupId: 'unknown' }, 25_410);
@@ -113,36 +149,62 @@ describe('the server API refuses', { concurrency: 3 }, () => {
     await refused('join', { userIds: numbered('new', 9) }, 25_411);
     await api.call('entrust/group/manager/add', { groupId: 'club', userIds: members.slice(0, 10) });
     await refused('manager/add', { userIds: members[10] }, 25_419);
-    for (const first of [0, 100]) await api.call('entrust/group/member/follow', { groupId: 'club', userId: 'ann', followUserIds: members.slice(first, first + 100) });
+    for (const first of [0, 100])
+      await api.call('entrust/group/member/follow', {
+        groupId: 'club',
+        userId: 'ann',
+        followUserIds: members.slice(first, first + 100),
+      });
     await refused('member/follow', { userId: 'ann', followUserIds: members[200] }, 25_419);
 
-    const groupProfile = { introduction: long(512), announcement: long(1024), portraitUrl: 'https://example.com/'.padEnd(1024, 'p') };
+    const groupProfile = {
+      introduction: long(512),
+      announcement: long(1024),
+      portraitUrl: 'https://example.com/'.padEnd(1024, 'p'),
+    };
     await api.call('entrust/group/profile/update', { groupId: 'club', groupProfile });
-    for (const [key, text] of Object.entries(groupProfile)) await refused('profile/update', { name: 'New', groupProfile: { [key]: `${text}x` } }, 25_406);
+    for (const [key, text] of Object.entries(groupProfile))
+      await refused('profile/update', { name: 'New', groupProfile: { [key]: `${text}x` } }, 25_406);
     await refused('profile/update', { name: long(65) }, 25_406);
     await refused('profile/update', { groupExtProfile: { shoe: '42' } }, 25_415);
-    for (const permissions of [{ joinPerm: 4 }, { removePerm: 3 }, { invitePerm: 2 }, { other: 0 }]) await refused('profile/update', { permissions }, 1002);
+    for (const permissions of [{ joinPerm: 4 }, { removePerm: 3 }, { invitePerm: 2 }, { other: 0 }])
+      await refused('profile/update', { permissions }, 1002);
     await refused('create', { groupId: 'new', name: 'New', owner: 'bo', groupExtProfile: { shoe: '42' } }, 25_415);
     const { profiles } = await api.call('entrust/group/profile/query', { groupIds: ['club', 'new'] });
-    assert.deepEqual(profiles.map((one) => [one.name, one.owner, one.memberCount, one.groupProfile]), [[long(64), 'ann', 202, groupProfile]]);
+    assert.deepEqual(
+      profiles.map((one) => [one.name, one.owner, one.memberCount, one.groupProfile]),
+      [[long(64), 'ann', 202, groupProfile]],
+    );
   });
 
   test('missing fields, bad tokens, and lists and pages that are too long', async (t) => {
     const { api } = await start(t);
-    for (const path of PATHS.filter((one) => !['user/profile/query', 'entrust/group/query'].includes(one))) await api.refused(path, { other: 'x' }, 1002);
+    for (const path of PATHS.filter((one) => !['user/profile/query', 'entrust/group/query'].includes(one)))
+      await api.refused(path, { other: 'x' }, 1002);
     const club = { groupId: 'club', userId: 'ann' };
     await api.call('entrust/group/create', { ...club, name: 'Club', owner: 'ann' });
     const refusedAsInvalid = async (path, fields) => {
       const { status, code } = await api.try(path, fields);
       assert.match(`${status} ${code}`, /^400 100[25]$/, `${path} ${JSON.stringify(fields).slice(0, 200)}`);
     };
-    const sizes = { 'friend/get': 100, 'entrust/group/query': 1000, 'entrust/group/member/query': 1000, 'entrust/joined/group/query': 1000 };
+    const sizes = {
+      'friend/get': 100,
+      'entrust/group/query': 1000,
+      'entrust/group/member/query': 1000,
+      'entrust/joined/group/query': 1000,
+    };
     for (const path of Object.keys(sizes)) await api.refused(path, { ...club, pageToken: '*nonsense*' }, 25_432);
     for (const [path, size] of Object.entries({ ...sizes, 'user/profile/query': 100 })) {
       await api.call(path, { ...club, size });
-      for (const bad of [{ size: 1001 }, { size: 'many' }, { order: 2 }]) await refusedAsInvalid(path, { ...club, ...bad });
+      for (const bad of [{ size: 1001 }, { size: 'many' }, { order: 2 }])
+        await refusedAsInvalid(path, { ...club, ...bad });
     }
-    const lists = [['friend/check', 'targetIds', 100], ['friend/delete', 'targetIds', 100], ['entrust/group/join', 'userIds', 100], ['entrust/group/create', 'userIds', 1000]];
+    const lists = [
+      ['friend/check', 'targetIds', 100],
+      ['friend/delete', 'targetIds', 100],
+      ['entrust/group/join', 'userIds', 100],
+      ['entrust/group/create', 'userIds', 1000],
+    ];
     for (const [path, field, limit] of lists) {
       const fields = { ...club, ...(path.endsWith('create') && { groupId: 'large', name: 'Large', owner: 'ann' }) };
       await refusedAsInvalid(path, { ...fields, [field]: numbered('user', limit + 1) });
@@ -164,14 +226,57 @@ describe('the functions', { concurrency: 3 }, () => {
       assert.deepEqual([path, status, code], [path, 404, 404]);
       assert.match(errorMessage, /contacts\.enabled/);
     }
-    const fields = { id: newId(), user: 'bo', users: ['bo'], target: 'club', name: 'Club', text: 'x', set: {}, on: true };
-    const types = ['card', 'card_set', 'contacts', 'directory', 'friend_add', 'friend_remove', 'friend_set', 'friend_remarks', 'requests', 'hosted'];
-    const ofGroups = ['create', 'groups', 'set', 'members', 'join', 'invite', 'remove', 'leave', 'dismiss', 'transfer', 'managers', 'member_set', 'remark', 'follow', 'pin', 'pins', 'link'];
-    for (const type of [...types, ...ofGroups.map((name) => `hosted_${name}`)]) await ann.refused(type, fields, 'not_supported');
+    const fields = {
+      id: newId(),
+      user: 'bo',
+      users: ['bo'],
+      target: 'club',
+      name: 'Club',
+      text: 'x',
+      set: {},
+      on: true,
+    };
+    const types = [
+      'card',
+      'card_set',
+      'contacts',
+      'directory',
+      'friend_add',
+      'friend_remove',
+      'friend_set',
+      'friend_remarks',
+      'requests',
+      'hosted',
+    ];
+    const ofGroups = [
+      'create',
+      'groups',
+      'set',
+      'members',
+      'join',
+      'invite',
+      'remove',
+      'leave',
+      'dismiss',
+      'transfer',
+      'managers',
+      'member_set',
+      'remark',
+      'follow',
+      'pin',
+      'pins',
+      'link',
+    ];
+    for (const type of [...types, ...ofGroups.map((name) => `hosted_${name}`)])
+      await ann.refused(type, fields, 'not_supported');
 
     await setApp(node, 'test', 'contacts.enabled=on');
     await becomes(() => ann.outcome('contacts'), 'ok');
-    assert.deepEqual((await connect('bo'))[0].frames[0].contacts, { directory: false, create_groups: true, friends_only: false });
+    assert.deepEqual((await connect('bo'))[0].frames[0].contacts, {
+      directory: false,
+      create_groups: true,
+      friends_only: false,
+    });
     await ann.refused('directory', {}, 'not_allowed');
     await api.befriend('ann', 'bo');
     await setApp(node, 'test', 'contacts.enabled=off');
@@ -206,7 +311,10 @@ describe('the functions', { concurrency: 3 }, () => {
     assert.deepEqual((await other.call('entrust/group/query')).groups, []);
 
     const [namesake] = await connect('ann', node, { token: await other.backend.token('ann') });
-    assert.deepEqual([await namesake.friends(), await namesake.requests(), ids((await namesake.ok('directory')).users)], [[], [], ['ann']]);
+    assert.deepEqual(
+      [await namesake.friends(), await namesake.requests(), ids((await namesake.ok('directory')).users)],
+      [[], [], ['ann']],
+    );
     await namesake.refused('card', { handle: 'handle' }, 'not_found');
     await namesake.refused('hosted', { target: 'club' }, 'not_found');
     await namesake.refused('request_answer', { request: (await ann.requests())[0].id, accept: true }, 'not_found');

@@ -21,37 +21,93 @@ async function expectHint(devices, hint, change, read) {
 
 describe('two nodes', { concurrency: true }, () => {
   test('send hints to the devices on the other node', async (t) => {
-    const { nodes: [east, west], api, connect } = await start(t, { count: 2 });
+    const {
+      nodes: [east, west],
+      api,
+      connect,
+    } = await start(t, { count: 2 });
     const [ann] = await connect('ann', east);
     const [bo, cy, tablet] = await connect('bo cy ann', west);
     await becomes(() => ann.outcome('card', { user: 'cy' }), 'ok');
     await becomes(() => ann.outcome('card', { user: 'bo' }), 'ok');
     const requests = { what: 'requests' };
     const contacts = { what: 'contacts' };
-    await expectHint([bo], requests, () => ann.ok('friend_add', { user: 'bo' }), async () => (await bo.requests()).length === 1);
-    await expectHint([ann, tablet], contacts, () => bo.answer(true), async (one) => (await one.friends()).length === 1);
-    await expectHint([tablet], contacts, () => ann.ok('friend_set', { user: 'bo', set: { remark: 'Boss' } }), async () => (await tablet.card('bo')).remark === 'Boss');
-    await expectHint([ann, bo], contacts, () => api.call('friend/clean', { userId: 'ann' }), async (one) => (await one.friends()).length === 0);
+    await expectHint(
+      [bo],
+      requests,
+      () => ann.ok('friend_add', { user: 'bo' }),
+      async () => (await bo.requests()).length === 1,
+    );
+    await expectHint(
+      [ann, tablet],
+      contacts,
+      () => bo.answer(true),
+      async (one) => (await one.friends()).length === 1,
+    );
+    await expectHint(
+      [tablet],
+      contacts,
+      () => ann.ok('friend_set', { user: 'bo', set: { remark: 'Boss' } }),
+      async () => (await tablet.card('bo')).remark === 'Boss',
+    );
+    await expectHint(
+      [ann, bo],
+      contacts,
+      () => api.call('friend/clean', { userId: 'ann' }),
+      async (one) => (await one.friends()).length === 0,
+    );
 
     const target = await ann.create('Club', ['bo']);
     const group = { what: 'group', target };
     const { link } = await ann.ok('hosted_link', { target });
     await becomes(() => cy.outcome('hosted', { target, link }), 'ok');
-    await expectHint([ann], requests, () => cy.ok('hosted_join', { target, link }), async () => (await ann.requests()).length === 1);
-    await expectHint([cy], requests, () => ann.answer(true), async () => (await cy.requests({ sent: true }))[0].state === 'accepted');
-    const announce = () => api.call('entrust/group/profile/update', { groupId: target, groupProfile: { announcement: 'Friday' } });
-    await expectHint([ann, bo, cy], group, announce, async (one) => (await one.group(target)).announcement === 'Friday');
-    await expectHint([tablet], group, () => ann.ok('hosted_remark', { target, text: 'Chess' }), async () => (await tablet.group(target)).remark === 'Chess');
+    await expectHint(
+      [ann],
+      requests,
+      () => cy.ok('hosted_join', { target, link }),
+      async () => (await ann.requests()).length === 1,
+    );
+    await expectHint(
+      [cy],
+      requests,
+      () => ann.answer(true),
+      async () => (await cy.requests({ sent: true }))[0].state === 'accepted',
+    );
+    const announce = () =>
+      api.call('entrust/group/profile/update', { groupId: target, groupProfile: { announcement: 'Friday' } });
+    await expectHint(
+      [ann, bo, cy],
+      group,
+      announce,
+      async (one) => (await one.group(target)).announcement === 'Friday',
+    );
+    await expectHint(
+      [tablet],
+      group,
+      () => ann.ok('hosted_remark', { target, text: 'Chess' }),
+      async () => (await tablet.group(target)).remark === 'Chess',
+    );
     const isOut = async (one) => (await one.outcome('hosted_members', { target })) !== 'ok';
     await expectHint([cy], group, () => ann.ok('hosted_remove', { target, users: ['cy'] }), isOut);
     await expectHint([bo], group, () => ann.ok('hosted_dismiss', { target }), isOut);
   });
 
   test('agree after both sides of a cut link have transferred a group, removed managers, and answered requests', async (t) => {
-    const { nodes, nodes: [east, west], api, connect, setCut } = await startWithRelay(t);
+    const {
+      nodes,
+      nodes: [east, west],
+      api,
+      connect,
+      setCut,
+    } = await startWithRelay(t);
     const target = 'club';
     const [ann, guest, friend] = await connect('ann guest friend');
-    await api.call('entrust/group/create', { groupId: target, name: 'Club', owner: 'ann', userIds: ['bo', 'cy', 'di', 'ed', 'fay'] });
+    await api.call('entrust/group/create', {
+      groupId: target,
+      name: 'Club',
+      owner: 'ann',
+      userIds: ['bo', 'cy', 'di', 'ed', 'fay'],
+    });
     await ann.ok('hosted_managers', { target, users: ['di', 'ed', 'fay'], on: true });
     await guest.ok('hosted_join', { target });
     await friend.ok('friend_add', { user: 'ann' });
@@ -59,7 +115,11 @@ describe('two nodes', { concurrency: true }, () => {
     const [annInWest] = await connect('ann', west);
     await becomes(async () => (await annInWest.requests()).length, 2);
     await api.call('user/profile/set', { userId: 'ann', userProfile: { location: 'the last change' } });
-    await becomes(async () => (await west.forms.call('user/profile/batch/query', { userId: 'ann' })).userList[0].userProfile.location, 'the last change');
+    await becomes(
+      async () =>
+        (await west.forms.call('user/profile/batch/query', { userId: 'ann' })).userList[0].userProfile.location,
+      'the last change',
+    );
 
     await setCut(true);
     // The earlier side accepts the application and the later side the friendship, so accepting wins in either order.
@@ -70,7 +130,10 @@ describe('two nodes', { concurrency: true }, () => {
     for (const { node, manager, heir, accepted, refused } of sides) {
       const [owner] = await connect('ann', node);
       assert.equal((await owner.ok('request_answer', { request: accepted, accept: true })).state, 'accepted');
-      assert.match((await owner.ok('request_answer', { request: refused, accept: false })).state, /^(refused|declined)$/);
+      assert.match(
+        (await owner.ok('request_answer', { request: refused, accept: false })).state,
+        /^(refused|declined)$/,
+      );
       await owner.ok('hosted_managers', { target, users: [manager], on: false });
       await owner.ok('hosted_transfer', { target, user: heir });
     }
@@ -81,7 +144,10 @@ describe('two nodes', { concurrency: true }, () => {
     await setCut(false);
     for (const node of nodes) {
       await becomes(() => node.forms.roles(target), { ...common, cy: 'owner', guest: 'member' });
-      for (const [userId, targetIds] of [['ann', 'friend'], ['friend', 'ann']]) {
+      for (const [userId, targetIds] of [
+        ['ann', 'friend'],
+        ['friend', 'ann'],
+      ]) {
         await becomes(async () => (await node.forms.call('friend/check', { userId, targetIds })).results[0].result, 1);
       }
       for (const sender of await connect('guest friend', node)) {

@@ -68,13 +68,30 @@ describe('the webhook contacts', { concurrency: 3 }, () => {
     const [first, second] = receiver.requests;
     assert.deepEqual([second.body, second.headers['webhook-id']], [first.body, first.headers['webhook-id']]);
     const events = new Webhook(`whsec_${Buffer.from(SECRET).toString('base64')}`).verify(second.body, second.headers);
-    assert.deepEqual(events.map(({ event }) => event), ['profile.changed']);
+    assert.deepEqual(
+      events.map(({ event }) => event),
+      ['profile.changed'],
+    );
   });
 });
 
 describe('the data of a user', { concurrency: 3 }, () => {
   /** The texts that Ann writes in `scene`, and her profile. */
-  const MARKS = ['announcement', 'application', 'attribute', 'extra', 'introduction', 'location', 'name', 'nickname', 'remark', 'request', 'tag', 'team', 'title'];
+  const MARKS = [
+    'announcement',
+    'application',
+    'attribute',
+    'extra',
+    'introduction',
+    'location',
+    'name',
+    'nickname',
+    'remark',
+    'request',
+    'tag',
+    'team',
+    'title',
+  ];
 
   /** Ann has friends and requests, and owns a group in which Bo is a manager. */
   async function scene(t) {
@@ -82,7 +99,9 @@ describe('the data of a user', { concurrency: 3 }, () => {
     const { api, backend } = all;
     const [ann, bo, cy, di] = await all.connect('ann bo cy di');
     await api.call('user/profile/set', { userId: 'ann', userProfile: { uniqueId: 'handle' } });
-    await ann.ok('card_set', { set: { location: 'MARK-location', attributes: { team: 'MARK-team' }, visibility: 'everybody', adding: 'consent' } });
+    await ann.ok('card_set', {
+      set: { location: 'MARK-location', attributes: { team: 'MARK-team' }, visibility: 'everybody', adding: 'consent' },
+    });
     await api.befriend('ann', 'bo');
     await ann.ok('friend_set', { user: 'bo', set: { remark: 'MARK-remark', attributes: { tag: 'MARK-tag' } } });
     await ann.ok('friend_add', { user: 'cy', text: 'MARK-request' });
@@ -91,7 +110,13 @@ describe('the data of a user', { concurrency: 3 }, () => {
     await ann.ok('hosted_join', { target: 'other', text: 'MARK-application' });
     const target = await createClub(ann, bo, [cy], { join: 'managers' });
     const portrait = await uploadPicture(backend, 'ann');
-    const set = { name: 'MARK-name', announcement: 'MARK-announcement', introduction: 'MARK-introduction', attributes: { topic: 'MARK-attribute' }, portrait };
+    const set = {
+      name: 'MARK-name',
+      announcement: 'MARK-announcement',
+      introduction: 'MARK-introduction',
+      attributes: { topic: 'MARK-attribute' },
+      portrait,
+    };
     await ann.ok('hosted_set', { target, set });
     await ann.ok('hosted_member_set', { target, set: { nickname: 'MARK-nickname', extra: 'MARK-extra' } });
     await ann.ok('hosted_remark', { target, text: 'MARK-title' });
@@ -103,10 +128,16 @@ describe('the data of a user', { concurrency: 3 }, () => {
   test('is exported, without what others have written', async (t) => {
     const { node, bo, target } = await scene(t);
     await bo.ok('friend_set', { user: 'ann', set: { remark: 'MARK-private' } });
-    const account = JSON.parse((await succeeds(node, 'user', 'export', '--app', 'test', '--user', 'ann')).split('\n')[0]);
+    const account = JSON.parse(
+      (await succeeds(node, 'user', 'export', '--app', 'test', '--user', 'ann')).split('\n')[0],
+    );
     const marks = (value) => marksIn(Buffer.from(JSON.stringify(value)));
     const { profile, friends, requests, groupMembers, groupFollows } = account.settings;
-    assert.deepEqual([profile, requests, groupMembers].map(marks), [['location', 'team'], ['application', 'request'], ['extra', 'nickname']]);
+    assert.deepEqual([profile, requests, groupMembers].map(marks), [
+      ['location', 'team'],
+      ['application', 'request'],
+      ['extra', 'nickname'],
+    ]);
     assert.deepEqual(marks(account.groupTexts), ['announcement', 'attribute', 'introduction']);
     assert.match(JSON.stringify(friends), /"bo"/);
     for (const id of [target, 'bo']) assert.ok(JSON.stringify(groupFollows).includes(id), id);
@@ -123,7 +154,10 @@ describe('the data of a user', { concurrency: 3 }, () => {
 
     await becomes(() => api.roles(target), { bo: 'owner', cy: 'member' });
     const { name, announcement, introduction, portrait, attributes, permissions } = await cy.group(target);
-    assert.deepEqual([name, announcement, introduction, portrait, attributes, permissions.join], ['', '', '', '', {}, 'managers']);
+    assert.deepEqual(
+      [name, announcement, introduction, portrait, attributes, permissions.join],
+      ['', '', '', '', {}, 'managers'],
+    );
     assert.deepEqual([await bo.friends(), await cy.requests(), await di.requests()], [[], [], []]);
     await bo.refused('card', { handle: 'handle' }, 'not_found');
     await succeeds(node, 'purge');
@@ -132,14 +166,23 @@ describe('the data of a user', { concurrency: 3 }, () => {
     const [ann] = await connect('ann');
     await cy.refused('request_answer', { request: request.id, accept: true }, 'not_found');
     const { profile, settings } = await ann.card('ann');
-    assert.deepEqual([profile.handle, profile.location, profile.attributes, settings], ['', '', {}, { visibility: 'default', adding: 'default' }]);
-    assert.deepEqual([await ann.friends(), await ann.requests(), await ann.requests({ sent: true }), (await ann.ok('groups')).groups], [[], [], [], []]);
+    assert.deepEqual(
+      [profile.handle, profile.location, profile.attributes, settings],
+      ['', '', {}, { visibility: 'default', adding: 'default' }],
+    );
+    assert.deepEqual(
+      [await ann.friends(), await ann.requests(), await ann.requests({ sent: true }), (await ann.ok('groups')).groups],
+      [[], [], [], []],
+    );
     const seenByBo = await bo.card('ann');
     assert.deepEqual([seenByBo.friend, seenByBo.remark], [false, '']);
     await api.call('user/profile/set', { userId: 'cy', userProfile: { uniqueId: 'handle' } });
     await bo.ok('hosted_invite', { target, users: ['ann'] });
     const group = await ann.group(target);
-    assert.deepEqual([group.role, group.owner, group.nickname, group.remark, group.followed], ['member', 'bo', '', '', []]);
+    assert.deepEqual(
+      [group.role, group.owner, group.nickname, group.remark, group.followed],
+      ['member', 'bo', '', '', []],
+    );
     assert.deepEqual((await cy.group(target)).followed, []);
   });
 
@@ -158,7 +201,10 @@ describe('the data of a user', { concurrency: 3 }, () => {
     await bo.ok('hosted_set', { target, set: { permissions: { join: 'closed' } } });
     await command('restore');
     assert.equal(await owner(), 'bo');
-    assert.deepEqual((await cy.ok('hosted_members', { target })).members.map(({ role }) => role), ['owner', 'member', 'member']);
+    assert.deepEqual(
+      (await cy.ok('hosted_members', { target })).members.map(({ role }) => role),
+      ['owner', 'member', 'member'],
+    );
   });
 });
 
@@ -167,7 +213,10 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     const { node, api, receiver, connect } = await start(t, { hooks: ['contacts'] });
     const [ann, bo] = await connect('ann bo cy di');
     const userProfile = { uniqueId: 'ann1', location: '北京', gender: 2 };
-    const profiles = file(node, [{ userId: 'ann', userProfile, userExtProfile: '{"team":"red"}' }, { userId: 'bo', userProfile: '{"location":"Oslo"}' }]);
+    const profiles = file(node, [
+      { userId: 'ann', userProfile, userExtProfile: '{"team":"red"}' },
+      { userId: 'bo', userProfile: '{"location":"Oslo"}' },
+    ]);
     const friends = file(node, [
       'userId,friendId,remarkName,friendExtProfile,time',
       'ann,bo,老博,"{""tag"":""work""}",2024-03-01 08:00:00',
@@ -176,11 +225,34 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     ]);
     await migrate(node, 'friends', [friends, '--dry-run']);
     assert.deepEqual(await ann.friends(), []);
-    const importAll = async () => [(await migrate(node, 'profiles', profiles)).counts.imported, (await migrate(node, 'friends', [friends, '--timezone', '+08:00'])).counts.imported];
+    const importAll = async () => [
+      (await migrate(node, 'profiles', profiles)).counts.imported,
+      (await migrate(node, 'friends', [friends, '--timezone', '+08:00'])).counts.imported,
+    ];
     assert.deepEqual(await importAll(), [2, 3]);
-    assert.deepEqual((await ann.card('ann')).profile, { handle: 'ann1', birthday: '', location: '北京', email: '', gender: 2, role: 0, level: 0, attributes: { team: 'red' } });
-    const friend = (userId, year, more) => ({ userId, name: userId, remarkName: '', friendExtProfile: {}, time: Date.UTC(year, 2, 1), ...more });
-    const friendList = [friend('cy', 2023), friend('bo', 2024, { remarkName: '老博', friendExtProfile: { tag: 'work' } }), friend('di', 2025)];
+    assert.deepEqual((await ann.card('ann')).profile, {
+      handle: 'ann1',
+      birthday: '',
+      location: '北京',
+      email: '',
+      gender: 2,
+      role: 0,
+      level: 0,
+      attributes: { team: 'red' },
+    });
+    const friend = (userId, year, more) => ({
+      userId,
+      name: userId,
+      remarkName: '',
+      friendExtProfile: {},
+      time: Date.UTC(year, 2, 1),
+      ...more,
+    });
+    const friendList = [
+      friend('cy', 2023),
+      friend('bo', 2024, { remarkName: '老博', friendExtProfile: { tag: 'work' } }),
+      friend('di', 2025),
+    ];
     assert.deepEqual((await api.call('friend/get', { userId: 'ann' })).friendList, friendList);
     assert.deepEqual((await api.call('friend/get', { userId: 'bo' })).friendList, [friend('ann', 2024)]);
 
@@ -188,30 +260,71 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     await ann.ok('friend_set', { user: 'bo', set: { remark: 'Boss' } });
     await ann.ok('friend_remove', { users: ['cy'] });
     assert.deepEqual(await importAll(), [0, 0]);
-    assert.deepEqual([await ann.friends(), (await ann.card('bo')).remark, (await bo.card('bo')).profile.location], [['bo', 'di'], 'Boss', 'Rome']);
+    assert.deepEqual(
+      [await ann.friends(), (await ann.card('bo')).remark, (await bo.card('bo')).profile.location],
+      [['bo', 'di'], 'Boss', 'Rome'],
+    );
     await eventually(() => receiver.events('contacts').some(({ event }) => event === 'friend.removed'));
-    assert.deepEqual(receiver.events('contacts').filter(({ operatorId }) => operatorId === null), []);
+    assert.deepEqual(
+      receiver.events('contacts').filter(({ operatorId }) => operatorId === null),
+      [],
+    );
   });
 
   test('keeps the remarks of both friends if the file has a row for each', async (t) => {
     const { node, connect } = await start(t);
     const [ann, bo] = await connect('ann bo');
-    await migrate(node, 'friends', file(node, [{ userId: 'ann', targetId: 'bo', remarkName: 'Boss' }, { userId: 'bo', targetId: 'ann', remarkName: 'Annie' }]));
+    await migrate(
+      node,
+      'friends',
+      file(node, [
+        { userId: 'ann', targetId: 'bo', remarkName: 'Boss' },
+        { userId: 'bo', targetId: 'ann', remarkName: 'Annie' },
+      ]),
+    );
     assert.deepEqual([(await ann.card('bo')).remark, (await bo.card('ann')).remark], ['Boss', 'Annie']);
   });
 
   test('gives imported groups their owners, managers and nicknames', async (t) => {
     const { node, api, connect } = await start(t);
     const [ann, bo] = await connect('ann bo');
-    await migrate(node, 'groups', file(node, ['groupId,groupName,userId,nickname', 'club,Club,ann,', 'club,Club,bo,博士', 'club,Club,cy,', 'club,Club,di,', 'other,Other,ann,']));
+    await migrate(
+      node,
+      'groups',
+      file(node, [
+        'groupId,groupName,userId,nickname',
+        'club,Club,ann,',
+        'club,Club,bo,博士',
+        'club,Club,cy,',
+        'club,Club,di,',
+        'other,Other,ann,',
+      ]),
+    );
     const createTime = Date.now() - 400 * DAY;
-    const club = { groupId: 'club', owner: 'ann', managers: 'bo,cy', groupProfile: { announcement: '公告' }, groupExtProfile: { topic: 'go' }, permissions: { joinPerm: 2 }, createTime };
+    const club = {
+      groupId: 'club',
+      owner: 'ann',
+      managers: 'bo,cy',
+      groupProfile: { announcement: '公告' },
+      groupExtProfile: { topic: 'go' },
+      permissions: { joinPerm: 2 },
+      createTime,
+    };
     const owners = file(node, [club]);
     assert.equal((await migrate(node, 'owners', owners)).counts.imported, 1);
     assert.deepEqual(await api.roles('club'), { ann: 'owner', bo: 'manager', cy: 'manager', di: 'member' });
     const { name, announcement, attributes, join, created, nickname } = await bo.group('club');
-    assert.deepEqual([name, announcement, attributes, join, created, nickname], ['Club', '公告', { topic: 'go' }, 'managers', createTime, '博士']);
-    const { text } = await node.command('migrate', 'owners', '--app', 'test', file(node, [{ groupId: 'other', owner: 'bo' }]));
+    assert.deepEqual(
+      [name, announcement, attributes, join, created, nickname],
+      ['Club', '公告', { topic: 'go' }, 'managers', createTime, '博士'],
+    );
+    const { text } = await node.command(
+      'migrate',
+      'owners',
+      '--app',
+      'test',
+      file(node, [{ groupId: 'other', owner: 'bo' }]),
+    );
     assert.match(text, /member/);
     assert.deepEqual(ids((await api.call('entrust/group/query')).groups), ['club']);
 

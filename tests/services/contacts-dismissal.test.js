@@ -11,13 +11,15 @@ const entrust = (node, path, groupId, fields) => node.forms.call(`entrust/group/
 const members = async (node, groupId) => ids((await node.forms.call('group/user/query', { groupId })).users).sort();
 
 /** `undefined` if the group is not hosted. */
-const profile = async (node, groupIds) => (await node.forms.call('entrust/group/profile/query', { groupIds })).profiles[0];
+const profile = async (node, groupIds) =>
+  (await node.forms.call('entrust/group/profile/query', { groupIds })).profiles[0];
 
 /** Waits until `reader` has what `writer` has written so far. */
 async function catchUp(writer, reader) {
   const userProfile = { location: newId() };
   await writer.forms.call('user/profile/set', { userId: writer.name, userProfile });
-  const read = async () => (await reader.forms.call('user/profile/batch/query', { userId: writer.name })).userList[0]?.userProfile.location;
+  const read = async () =>
+    (await reader.forms.call('user/profile/batch/query', { userId: writer.name })).userList[0]?.userProfile.location;
   await becomes(read, userProfile.location);
 }
 
@@ -27,12 +29,21 @@ describe('a dismissal', { concurrency: true }, () => {
     const users = numbered('user', 1500);
     for (const delay of [15, 60]) {
       const target = `club${delay}`;
-      await entrust(node, 'create', target, { name: 'Club', owner: 'ann', userIds: users.slice(0, 1000), groupProfile: { announcement: 'Friday' } });
-      for (let n = 1000; n < users.length; n += 100) await entrust(node, 'join', target, { userIds: users.slice(n, n + 100) });
+      await entrust(node, 'create', target, {
+        name: 'Club',
+        owner: 'ann',
+        userIds: users.slice(0, 1000),
+        groupProfile: { announcement: 'Friday' },
+      });
+      for (let n = 1000; n < users.length; n += 100)
+        await entrust(node, 'join', target, { userIds: users.slice(n, n + 100) });
       const before = await profile(node, target);
       const [ann] = await connect('ann');
       let isConfirmed = false;
-      ann.ok('hosted_dismiss', { target }).then(() => (isConfirmed = true), () => {});
+      ann.ok('hosted_dismiss', { target }).then(
+        () => (isConfirmed = true),
+        () => {},
+      );
       await sleep(delay);
       await node.stop('SIGKILL');
       await node.start();
@@ -54,11 +65,22 @@ describe('a dismissal', { concurrency: true }, () => {
   });
 
   test('and other changes on the two sides of a cut link converge', async (t) => {
-    const { nodes, nodes: [east, west], api, connect, setCut } = await startWithRelay(t);
+    const {
+      nodes,
+      nodes: [east, west],
+      api,
+      connect,
+      setCut,
+    } = await startWithRelay(t);
     const [ann, friend, asker] = await connect('ann friend asker bo cy');
     const [annInWest, guest, askerInWest] = await connect('ann guest asker', west);
     for (const id of ['changed', 'renamed', 'twice', 'early', 'late']) {
-      await entrust(east, 'create', id, { name: 'Old', owner: 'ann', userIds: ['bo', 'cy'], permissions: { joinPerm: 1 } });
+      await entrust(east, 'create', id, {
+        name: 'Old',
+        owner: 'ann',
+        userIds: ['bo', 'cy'],
+        permissions: { joinPerm: 1 },
+      });
     }
     await api.befriend('ann', 'friend');
     await asker.ok('friend_add', { user: 'ann' });
@@ -70,8 +92,12 @@ describe('a dismissal', { concurrency: true }, () => {
 
     await guest.ok('hosted_join', { target: 'early' });
     for (const target of ['changed', 'renamed', 'twice', 'early', 'late']) await ann.ok('hosted_dismiss', { target });
-    for (const id of ['changed', 'renamed', 'twice']) await entrust(east, 'create', id, { name: 'New', owner: 'zed', userIds: ['di'], permissions: { joinPerm: 3 } });
-    await annInWest.ok('hosted_set', { target: 'changed', set: { announcement: 'Old', permissions: { join: 'managers' } } });
+    for (const id of ['changed', 'renamed', 'twice'])
+      await entrust(east, 'create', id, { name: 'New', owner: 'zed', userIds: ['di'], permissions: { joinPerm: 3 } });
+    await annInWest.ok('hosted_set', {
+      target: 'changed',
+      set: { announcement: 'Old', permissions: { join: 'managers' } },
+    });
     await annInWest.ok('hosted_managers', { target: 'changed', users: ['cy'], on: true });
     await annInWest.ok('hosted_transfer', { target: 'changed', user: 'bo' });
     for (const target of ['renamed', 'late']) {
@@ -82,7 +108,10 @@ describe('a dismissal', { concurrency: true }, () => {
 
     const creation = { id: newId(), name: 'First', users: ['bo', 'cy', 'friend'] };
     const { target: repeated } = await ann.ok('hosted_create', creation);
-    await ann.ok('hosted_set', { target: repeated, set: { name: 'Second', announcement: 'Friday', permissions: { join: 'closed' } } });
+    await ann.ok('hosted_set', {
+      target: repeated,
+      set: { name: 'Second', announcement: 'Friday', permissions: { join: 'closed' } },
+    });
     await ann.ok('hosted_managers', { target: repeated, users: ['cy'], on: true });
     await ann.ok('hosted_remove', { target: repeated, users: ['friend'] });
     await ann.ok('hosted_transfer', { target: repeated, user: 'bo' });
@@ -107,7 +136,11 @@ describe('a dismissal', { concurrency: true }, () => {
       assert.deepEqual(await summary('changed'), ['New', {}, 3]);
       await becomes(() => node.forms.roles('renamed'), { zed: 'owner', di: 'member', guest: 'member' });
       assert.deepEqual(await summary('renamed'), ['Renamed', {}, 3]);
-      for (const [id, expected] of [['twice', []], ['early', []], ['late', ['guest']]]) {
+      for (const [id, expected] of [
+        ['twice', []],
+        ['early', []],
+        ['late', ['guest']],
+      ]) {
         await becomes(() => members(node, id), expected);
         assert.equal(await profile(node, id), undefined, id);
       }
@@ -126,11 +159,14 @@ describe('a dismissal', { concurrency: true }, () => {
   });
 
   test('or a replacement lets the picture of a group expire', async (t) => {
-    const { node, backend, connect } = await start(t, { settings: { 'files.retention': 5 / 86_400, 'files.upload_timeout': 4 } });
+    const { node, backend, connect } = await start(t, {
+      settings: { 'files.retention': 5 / 86_400, 'files.upload_timeout': 4 },
+    });
     const [ann, bo] = await connect('ann bo');
     const links = {};
     const upload = async (name) => (links[name] = await uploadPicture(backend, 'ann', name));
-    const create = async (name) => ann.create('Club', ['bo'], { portrait: await upload(name), permissions: { edit: 'members' } });
+    const create = async (name) =>
+      ann.create('Club', ['bo'], { portrait: await upload(name), permissions: { edit: 'members' } });
     await bo.ok('hosted_set', { target: await create('used'), set: { name: 'Chess', portrait: links.used } });
     await create('shared');
     await ann.ok('hosted_dismiss', { target: await ann.create('Club', [], { portrait: links.shared }) });
@@ -139,7 +175,9 @@ describe('a dismissal', { concurrency: true }, () => {
     await backend.call('group/dismiss', { groupId: await create('dismissed by the back end'), userId: 'ann' });
     await bo.ok('hosted_set', { target: await create('removed by a member'), set: { portrait: '' } });
     const target = await create('replaced by the back end');
-    await entrust(node, 'profile/update', target, { groupProfile: { portraitUrl: await upload('set by the back end') } });
+    await entrust(node, 'profile/update', target, {
+      groupProfile: { portraitUrl: await upload('set by the back end') },
+    });
     const id = newId();
     await ann.ok('hosted_create', { id, name: 'Club' });
     await ann.ok('hosted_create', { id, name: 'Club', set: { portrait: await upload('of a repeated creation') } });

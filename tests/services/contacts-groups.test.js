@@ -5,7 +5,14 @@ import { describe, test } from 'node:test';
 import { NOW, createClub, ids, numbered, start, timeless, uploadPicture } from './support/contacts.js';
 import { newId, texts, to } from './support/wire.js';
 
-const DEFAULTS = { join: 'owner', remove: 'owner', invite: 'owner', edit: 'owner', consent: false, member_edit: 'managers' };
+const DEFAULTS = {
+  join: 'owner',
+  remove: 'owner',
+  invite: 'owner',
+  edit: 'owner',
+  consent: false,
+  member_edit: 'managers',
+};
 
 /** The roles that each value of a permission includes. */
 const INCLUDED = { owner: ['owner'], managers: ['owner', 'manager'], members: ['owner', 'manager', 'member'] };
@@ -31,7 +38,13 @@ describe('a hosted group', { concurrency: 3 }, () => {
     const { backend, connect } = await start(t);
     const [ann, bo, cy] = await connect('ann bo cy di');
     const portrait = await uploadPicture(backend, 'ann');
-    const set = { introduction: '简介', announcement: '公告', portrait, attributes: { topic: 'go' }, permissions: { invite: 'members' } };
+    const set = {
+      introduction: '简介',
+      announcement: '公告',
+      portrait,
+      attributes: { topic: 'go' },
+      permissions: { invite: 'members' },
+    };
     const creation = { id: newId(), name: '棋社', users: ['di'], set };
     await ann.refused('hosted_create', { ...creation, users: ['di', 'unknown'] }, 'not_found');
     const { target, states } = await ann.ok('hosted_create', creation);
@@ -66,10 +79,28 @@ describe('a hosted group', { concurrency: 3 }, () => {
     const { role, nickname, remark, followed } = await bo.group(target);
     assert.deepEqual([role, nickname, remark, followed], ['manager', '', '', []]);
 
-    const member = (id, itsRole) => ({ id, name: id, portrait: '', nickname: '', extra: '', role: itsRole, joined: NOW });
-    const members = [member('ann', 'owner'), member('bo', 'manager'), member('di', 'member'), { ...member('cy', 'member'), nickname: '小西', extra: 'table 2' }];
+    const member = (id, itsRole) => ({
+      id,
+      name: id,
+      portrait: '',
+      nickname: '',
+      extra: '',
+      role: itsRole,
+      joined: NOW,
+    });
+    const members = [
+      member('ann', 'owner'),
+      member('bo', 'manager'),
+      member('di', 'member'),
+      { ...member('cy', 'member'), nickname: '小西', extra: 'table 2' },
+    ];
     assert.deepEqual(timeless(await bo.ok('hosted_members', { target })), { members, total: 4, more: false });
-    assert.deepEqual((await bo.pages('hosted_members', 'members', { target, limit: 1 })).flatMap(ids), ['ann', 'bo', 'di', 'cy']);
+    assert.deepEqual((await bo.pages('hosted_members', 'members', { target, limit: 1 })).flatMap(ids), [
+      'ann',
+      'bo',
+      'di',
+      'cy',
+    ]);
     assert.deepEqual(ids((await bo.ok('hosted_members', { target, users: ['cy', 'unknown'] })).members), ['cy']);
   });
 
@@ -78,12 +109,21 @@ describe('a hosted group', { concurrency: 3 }, () => {
     const largest = { name: '雁'.repeat(64), introduction: '雁'.repeat(512), announcement: '雁'.repeat(1024) };
     const { group } = await owner.ok('hosted_set', { target, set: largest });
     const tooLong = Object.entries(largest).map(([key, text]) => ({ [key]: `${text}x` }));
-    const portraits = ['https://example.com/picture.png', await uploadPicture(backend, 'member')].map((portrait) => ({ portrait }));
-    for (const set of [...tooLong, ...portraits, { owner: 'member' }, { attributes: { shoe: '42' } }, { permissions: { join: 'members' } }]) {
+    const portraits = ['https://example.com/picture.png', await uploadPicture(backend, 'member')].map((portrait) => ({
+      portrait,
+    }));
+    for (const set of [
+      ...tooLong,
+      ...portraits,
+      { owner: 'member' },
+      { attributes: { shoe: '42' } },
+      { permissions: { join: 'members' } },
+    ]) {
       await owner.refused('hosted_set', { target, set: { introduction: 'changed', ...set } }, 'bad_frame');
     }
     assert.deepEqual(await owner.group(target), group);
-    for (const set of [{ nickname: '雁'.repeat(65) }, { extra: '雁'.repeat(129) }]) await owner.refused('hosted_member_set', { target, set }, 'bad_frame');
+    for (const set of [{ nickname: '雁'.repeat(65) }, { extra: '雁'.repeat(129) }])
+      await owner.refused('hosted_member_set', { target, set }, 'bad_frame');
     for (const type of ['hosted_members', 'hosted_pins']) await stranger.refused(type, { target }, 'not_member');
     await backend.call('group/create', { groupId: 'plain', groupName: 'Plain', userId: 'owner' });
     for (const id of ['plain', 'unknown']) await owner.refused('hosted', { target: id }, 'not_found');
@@ -112,24 +152,35 @@ describe('a hosted group', { concurrency: 3 }, () => {
       await one.outcome(type, { target, ...fields });
     }
     await api.call('entrust/group/join', { groupId: target, userIds: 'di' });
-    await api.call('entrust/group/profile/update', { groupId: target, name: 'Go', groupProfile: { announcement: 'Monday' } });
+    await api.call('entrust/group/profile/update', {
+      groupId: target,
+      name: 'Go',
+      groupProfile: { announcement: 'Monday' },
+    });
     assert.equal((await ann.group(target)).announcement_by, '');
     await bo.ok('hosted_dismiss', { target });
 
-    const notice = (from, operation, data = {}) => ({ from, origin: 'server', content: { operation, operatorUserId: from, data } });
-    assert.deepEqual((await ann.notices(target)).map(({ from, origin, content }) => ({ from, origin, content })), [
-      notice('ann', 'Create', { targetGroupName: 'Club' }),
-      notice('ann', 'Add', { targetUserIds: ['bo', 'di'] }),
-      notice('cy', 'Join'),
-      notice('cy', 'Quit'),
-      notice('ann', 'Kicked', { targetUserIds: ['di'] }),
-      notice('ann', 'Rename', { targetGroupName: 'Chess' }),
-      ...['Friday', ''].map((bulletin) => notice('ann', 'Bulletin', { bulletin })),
-      ...['SetManager', 'RemoveManager'].map((operation) => notice('ann', operation, { targetUserIds: ['bo'] })),
-      ...['Pin', 'Unpin'].map((operation) => notice('ann', operation, { messageId: id })),
-      notice('ann', 'Transfer', { targetUserIds: ['bo'] }),
-      notice('bo', 'Dismiss'),
-    ]);
+    const notice = (from, operation, data = {}) => ({
+      from,
+      origin: 'server',
+      content: { operation, operatorUserId: from, data },
+    });
+    assert.deepEqual(
+      (await ann.notices(target)).map(({ from, origin, content }) => ({ from, origin, content })),
+      [
+        notice('ann', 'Create', { targetGroupName: 'Club' }),
+        notice('ann', 'Add', { targetUserIds: ['bo', 'di'] }),
+        notice('cy', 'Join'),
+        notice('cy', 'Quit'),
+        notice('ann', 'Kicked', { targetUserIds: ['di'] }),
+        notice('ann', 'Rename', { targetGroupName: 'Chess' }),
+        ...['Friday', ''].map((bulletin) => notice('ann', 'Bulletin', { bulletin })),
+        ...['SetManager', 'RemoveManager'].map((operation) => notice('ann', operation, { targetUserIds: ['bo'] })),
+        ...['Pin', 'Unpin'].map((operation) => notice('ann', operation, { messageId: id })),
+        notice('ann', 'Transfer', { targetUserIds: ['bo'] }),
+        notice('bo', 'Dismiss'),
+      ],
+    );
     assert.ok((await texts(bo.device, to(target, 3))).includes('hello'));
     assert.deepEqual((await bo.ok('groups')).groups, []);
     await bo.refused('hosted', { target }, 'not_found');
@@ -145,12 +196,20 @@ describe('the permission', { concurrency: 3 }, () => {
         const text = `${edit} ${actor.id}`;
         const outcome = expected(actor, allowed);
         const { id } = await owner.say(target, text);
-        for (const set of [{ name: text }, { introduction: text }, { announcement: text }, { attributes: { topic: text } }]) {
+        for (const set of [
+          { name: text },
+          { introduction: text },
+          { announcement: text },
+          { attributes: { topic: text } },
+        ]) {
           assert.equal(await actor.outcome('hosted_set', { target, set }), outcome, text);
         }
         assert.equal(await actor.outcome('hosted_pin', { target, id, on: true }), outcome, text);
         const { name, introduction, announcement, attributes, pins } = await owner.group(target);
-        const changed = [...[name, introduction, announcement, attributes.topic].map((value) => value === text), ids(pins).includes(id)];
+        const changed = [
+          ...[name, introduction, announcement, attributes.topic].map((value) => value === text),
+          ids(pins).includes(id),
+        ];
         assert.deepEqual(changed, Array(5).fill(outcome === 'ok'), text);
         if (outcome !== 'not_member') assert.equal((await actor.group(target)).can.edit, outcome === 'ok', text);
       }
@@ -164,9 +223,17 @@ describe('the permission', { concurrency: 3 }, () => {
       for (const actor of actors) {
         await api.call('entrust/group/join', { groupId: target, userIds: ['plain', 'deputy'] });
         await api.call('entrust/group/manager/add', { groupId: target, userIds: 'deputy' });
-        for (const [user, roles] of [['plain', allowed], ['deputy', ['owner']], ['owner', []]]) {
+        for (const [user, roles] of [
+          ['plain', allowed],
+          ['deputy', ['owner']],
+          ['owner', []],
+        ]) {
           const outcome = expected(actor, roles);
-          assert.equal(await actor.outcome('hosted_remove', { target, users: [user] }), outcome, `${remove}: ${actor.id} removes ${user}`);
+          assert.equal(
+            await actor.outcome('hosted_remove', { target, users: [user] }),
+            outcome,
+            `${remove}: ${actor.id} removes ${user}`,
+          );
           assert.equal(user in (await api.roles(target)), outcome !== 'ok');
         }
         if (actor.id !== 'stranger') assert.equal((await actor.group(target)).can.remove, allowed.includes(actor.id));
@@ -192,14 +259,23 @@ describe('the permission', { concurrency: 3 }, () => {
 
   test('member_edit decides who changes the nicknames of others', async (t) => {
     const { owner, target, permit, actors } = await scene(t);
-    const nicknameOf = async (user) => (await owner.ok('hosted_members', { target, users: [user] })).members[0].nickname;
+    const nicknameOf = async (user) =>
+      (await owner.ok('hosted_members', { target, users: [user] })).members[0].nickname;
     for (const [value, allowed] of Object.entries({ managers: ['owner', 'manager'], owner: ['owner'], self: [] })) {
       await permit({ member_edit: value });
       for (const actor of actors) {
         const set = { nickname: `${value} ${actor.id}` };
-        assert.equal(await actor.outcome('hosted_member_set', { target, user: 'other', set }), expected(actor, allowed), set.nickname);
+        assert.equal(
+          await actor.outcome('hosted_member_set', { target, user: 'other', set }),
+          expected(actor, allowed),
+          set.nickname,
+        );
         assert.equal((await nicknameOf('other')) === set.nickname, allowed.includes(actor.id), set.nickname);
-        assert.equal(await actor.outcome('hosted_member_set', { target, set }), expected(actor, INCLUDED.members), set.nickname);
+        assert.equal(
+          await actor.outcome('hosted_member_set', { target, set }),
+          expected(actor, INCLUDED.members),
+          set.nickname,
+        );
       }
     }
   });
@@ -214,11 +290,17 @@ describe('the permission', { concurrency: 3 }, () => {
       hosted_dismiss: {},
     };
     for (const [type, fields] of Object.entries(requests)) {
-      for (const actor of [manager, member, stranger]) await actor.refused(type, { target, ...fields }, expected(actor, []));
+      for (const actor of [manager, member, stranger])
+        await actor.refused(type, { target, ...fields }, expected(actor, []));
     }
     const { name, permissions } = await owner.group(target);
     assert.deepEqual([name, permissions], ['Club', shared]);
-    assert.deepEqual(await api.roles(target), { owner: 'owner', manager: 'manager', member: 'member', other: 'member' });
+    assert.deepEqual(await api.roles(target), {
+      owner: 'owner',
+      manager: 'manager',
+      member: 'member',
+      other: 'member',
+    });
   });
 });
 
@@ -251,7 +333,8 @@ describe('a role', { concurrency: 3 }, () => {
 });
 
 describe('pins', { concurrency: 3 }, () => {
-  const pinned = async (one, target) => (await one.ok('hosted_pins', { target })).messages.map(({ content }) => content.content);
+  const pinned = async (one, target) =>
+    (await one.ok('hosted_pins', { target })).messages.map(({ content }) => content.content);
 
   test('show no message that is recalled, deleted by the reader, or older than the membership', async (t) => {
     const { owner, member, stranger, other, target } = await scene(t, { edit: 'members' });
@@ -261,7 +344,8 @@ describe('pins', { concurrency: 3 }, () => {
     const sent = {};
     for (const text of ['recalled', 'deleted', 'edited']) sent[text] = await owner.say(target, text);
     assert.equal(await pin(stranger, early), 'not_found');
-    for (const message of [sent.edited, early, sent.recalled, sent.deleted]) assert.equal(await pin(member, message), 'ok');
+    for (const message of [sent.edited, early, sent.recalled, sent.deleted])
+      assert.equal(await pin(member, message), 'ok');
     assert.deepEqual(await pinned(other, target), ['deleted', 'recalled', 'early', 'edited']);
     assert.deepEqual(timeless((await other.group(target)).pins[0]), { id: sent.deleted.id, by: 'member', at: NOW });
 
@@ -283,7 +367,10 @@ describe('pins', { concurrency: 3 }, () => {
     const sent = [];
     for (const text of numbered('text', 21)) sent.push(await owner.say(target, text));
     for (const message of sent.slice(0, 20)) assert.equal(await pin(message), 'ok');
-    assert.deepEqual([await pin(sent[20]), await pin(sent[0]), await pin(sent[0], false), await pin(sent[20])], ['full', 'ok', 'ok', 'ok']);
+    assert.deepEqual(
+      [await pin(sent[20]), await pin(sent[0]), await pin(sent[0], false), await pin(sent[20])],
+      ['full', 'ok', 'ok', 'ok'],
+    );
     assert.deepEqual(await pinned(owner, target), numbered('text', 21).slice(1).reverse());
   });
 });

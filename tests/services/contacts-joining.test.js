@@ -14,7 +14,8 @@ async function scene(t, options) {
   const [owner, manager, member, guest] = await all.connect('owner manager member guest');
   const club = (permissions) => createClub(owner, manager, [member], permissions);
   const isIn = async (target) => 'guest' in (await all.api.roles(target));
-  const requestAt = async (one, target, fields) => (await one.requests(fields)).find((request) => request.target === target);
+  const requestAt = async (one, target, fields) =>
+    (await one.requests(fields)).find((request) => request.target === target);
   /** The members who can answer the request for this group. */
   const approvers = async (target) => {
     const found = [];
@@ -28,25 +29,47 @@ async function scene(t, options) {
 describe('an application', { concurrency: 3 }, () => {
   test('obeys the permission join', async (t) => {
     const { owner, manager, member, guest, club, isIn, requestAt, approvers, linkOf } = await scene(t);
-    const apply = async (target) => guest.device.ask({ t: 'hosted_join', target, link: await linkOf(target), text: '请通过' });
+    const apply = async (target) =>
+      guest.device.ask({ t: 'hosted_join', target, link: await linkOf(target), text: '请通过' });
     const open = await club({ join: 'open' });
     assert.deepEqual([(await apply(open)).state, await isIn(open)], ['accepted', true]);
     const closed = await club({ join: 'closed' });
-    assert.deepEqual([(await apply(closed)).code, await isIn(closed), await approvers(closed)], ['not_allowed', false, []]);
+    assert.deepEqual(
+      [(await apply(closed)).code, await isIn(closed), await approvers(closed)],
+      ['not_allowed', false, []],
+    );
 
-    for (const [join, approver, others] of [['owner', owner, [manager, member, guest]], ['managers', manager, [member, guest]]]) {
+    for (const [join, approver, others] of [
+      ['owner', owner, [manager, member, guest]],
+      ['managers', manager, [member, guest]],
+    ]) {
       const target = await club({ join });
       assert.equal((await apply(target)).state, 'approval');
       assert.deepEqual(await approvers(target), APPROVERS[join]);
-      for (const one of [owner, manager, member]) assert.equal((await one.group(target)).can.approve, APPROVERS[join].includes(one.id));
+      for (const one of [owner, manager, member])
+        assert.equal((await one.group(target)).can.approve, APPROVERS[join].includes(one.id));
       const { id, ...request } = timeless(await requestAt(approver, target));
-      assert.deepEqual(request, { kind: 'join', from: 'guest', user: 'guest', target, name: 'Club', text: '请通过', state: 'approval', at: NOW, answerable: true });
+      assert.deepEqual(request, {
+        kind: 'join',
+        from: 'guest',
+        user: 'guest',
+        target,
+        name: 'Club',
+        text: '请通过',
+        state: 'approval',
+        at: NOW,
+        answerable: true,
+      });
       for (const one of others) await one.refused('request_answer', { request: id, accept: true }, 'not_found');
       await guest.refused('send', say(to(target, 3), 'early'), 'not_member');
       assert.equal(await approver.answer(true), 'accepted');
       const { state, by } = await requestAt(guest, target, { sent: true });
       assert.deepEqual([state, by, await isIn(target)], ['accepted', approver.id, true]);
-      assert.deepEqual((await owner.notices(target)).at(-1).content, { operation: 'Add', operatorUserId: approver.id, data: { targetUserIds: ['guest'], approved: true } });
+      assert.deepEqual((await owner.notices(target)).at(-1).content, {
+        operation: 'Add',
+        operatorUserId: approver.id,
+        data: { targetUserIds: ['guest'], approved: true },
+      });
     }
   });
 
@@ -72,15 +95,34 @@ describe('an application', { concurrency: 3 }, () => {
 
   test('needs no link if the back end has created the group', async (t) => {
     const { api, guest } = await scene(t);
-    await api.call('entrust/group/create', { groupId: 'club', name: 'Club', owner: 'owner', groupProfile: { introduction: 'Chess', announcement: 'Private' } });
-    assert.deepEqual(await guest.group('club'), { target: 'club', name: 'Club', portrait: '', introduction: 'Chess', total: 1, member: false, join: 'owner' });
+    await api.call('entrust/group/create', {
+      groupId: 'club',
+      name: 'Club',
+      owner: 'owner',
+      groupProfile: { introduction: 'Chess', announcement: 'Private' },
+    });
+    assert.deepEqual(await guest.group('club'), {
+      target: 'club',
+      name: 'Club',
+      portrait: '',
+      introduction: 'Chess',
+      total: 1,
+      member: false,
+      join: 'owner',
+    });
     assert.deepEqual(await guest.ok('hosted_join', { target: 'club' }), { state: 'approval' });
   });
 
   test('cannot be bypassed with groups.client_join', async (t) => {
     const { api, backend, owner, guest, club, isIn } = await scene(t, { settings: { 'groups.client_join': true } });
     const own = (one, target) => ({ users: [one.id], name: 'Mine', ...to(target, 3) });
-    for (const joinPerm of [0, 1, 2, 3]) await api.call('entrust/group/create', { groupId: `join${joinPerm}`, name: 'Club', owner: 'owner', permissions: { joinPerm } });
+    for (const joinPerm of [0, 1, 2, 3])
+      await api.call('entrust/group/create', {
+        groupId: `join${joinPerm}`,
+        name: 'Club',
+        owner: 'owner',
+        permissions: { joinPerm },
+      });
     const needsLink = await club({ join: 'open' });
     for (const target of ['join0', 'join2', 'join3', needsLink]) {
       await guest.refused('group_add', own(guest, target), target === needsLink ? 'not_found' : 'not_allowed');
@@ -93,7 +135,11 @@ describe('an application', { concurrency: 3 }, () => {
     assert.deepEqual(await api.roles('join1'), { owner: 'owner' });
 
     await backend.call('group/quit', { groupId: 'join1', userId: 'owner' });
-    for (const [type, fields] of [['group_add', own(guest, 'join1')], ['hosted_join', { target: 'join1' }]]) assert.notEqual(await guest.outcome(type, fields), 'ok');
+    for (const [type, fields] of [
+      ['group_add', own(guest, 'join1')],
+      ['hosted_join', { target: 'join1' }],
+    ])
+      assert.notEqual(await guest.outcome(type, fields), 'ok');
     assert.deepEqual((await guest.ok('groups')).groups, []);
   });
 });
@@ -131,9 +177,20 @@ describe('an invitation', { concurrency: 3 }, () => {
     await owner.ok('hosted_invite', { target, users: ['guest'] });
     const [{ id, kind, from, user, name, state }] = await guest.requests();
     assert.deepEqual([kind, from, user, name, state], ['invitation', 'owner', 'guest', 'Club', 'consent']);
-    assert.deepEqual(await guest.group(target), { target, name: 'Club', portrait: '', introduction: '', total: 3, member: false, join: 'owner' });
+    assert.deepEqual(await guest.group(target), {
+      target,
+      name: 'Club',
+      portrait: '',
+      introduction: '',
+      total: 3,
+      member: false,
+      join: 'owner',
+    });
     // The answer of an approver is only an approval.
-    assert.deepEqual([await owner.ok('request_answer', { request: id, accept: true }), await isIn(target)], [{ state: 'consent' }, false]);
+    assert.deepEqual(
+      [await owner.ok('request_answer', { request: id, accept: true }), await isIn(target)],
+      [{ state: 'consent' }, false],
+    );
     assert.deepEqual([await guest.answer(false), await isIn(target)], ['declined', false]);
     await guest.refused('hosted', { target }, 'not_found');
   });
@@ -154,7 +211,10 @@ describe('an invitation', { concurrency: 3 }, () => {
       await guest.refused('request_answer', { request: id, accept: true }, 'not_found');
       if (type !== 'hosted_dismiss') assert.equal((await requestAt(guest, target)).state, 'expired', type);
     }
-    assert.deepEqual([(await guest.ok('groups')).groups, (await guest.requests()).filter(({ answerable }) => answerable)], [[], []]);
+    assert.deepEqual(
+      [(await guest.ok('groups')).groups, (await guest.requests()).filter(({ answerable }) => answerable)],
+      [[], []],
+    );
   });
 });
 
@@ -169,9 +229,18 @@ test('a link opens one group, until the owner or a manager resets or removes it'
   const first = await member.ok('hosted_link', { target });
   assert.equal(timeless(first.expires - 7 * DAY), NOW);
   assert.deepEqual(await owner.ok('hosted_link', { target, action: 'get' }), first);
-  for (const link of [undefined, '', first.link.slice(0, -1), await linkOf(await club({ join: 'open' }))]) await refusedWith(link);
+  for (const link of [undefined, '', first.link.slice(0, -1), await linkOf(await club({ join: 'open' }))])
+    await refusedWith(link);
   const { group } = await guest.ok('hosted', { target, link: first.link });
-  assert.deepEqual(group, { target, name: 'Club', portrait: '', introduction: '', total: 3, member: false, join: 'open' });
+  assert.deepEqual(group, {
+    target,
+    name: 'Club',
+    portrait: '',
+    introduction: '',
+    total: 3,
+    member: false,
+    join: 'open',
+  });
 
   for (const action of ['reset', 'remove']) await member.refused('hosted_link', { target, action }, 'not_allowed');
   const second = await manager.ok('hosted_link', { target, action: 'reset' });
@@ -204,7 +273,12 @@ test('the members of a dismissed group keep its history when the owner repeats i
   const { owner, member } = await scene(t);
   const creation = { id: newId(), name: 'Deal', users: ['member'] };
   const { target } = await owner.ok('hosted_create', creation);
-  const { id } = await owner.ok('send', { id: newId(), ...to(target, 3), type: 'RC:TxtMsg', content: { content: 'I owe you 500' } });
+  const { id } = await owner.ok('send', {
+    id: newId(),
+    ...to(target, 3),
+    type: 'RC:TxtMsg',
+    content: { content: 'I owe you 500' },
+  });
   await owner.ok('hosted_dismiss', { target });
   await owner.refused('hosted_create', creation, 'not_found');
   assert.ok((await member.ok('history', to(target, 3))).messages.some((message) => message.id === id));

@@ -30,7 +30,10 @@ describe('leaving', { concurrency: 3 }, () => {
     await guest.refused('hosted_dismiss', { target }, 'not_found');
     await guest.ok('friend_add', { user: 'owner' });
     const count = (name) => receiver.events('contacts').filter(({ event }) => event === name).length;
-    await becomes(() => ['group.left', 'group.transferred', 'group.dismissed', 'friend.requested'].map(count), [2, 1, 1, 1]);
+    await becomes(
+      () => ['group.left', 'group.transferred', 'group.dismissed', 'friend.requested'].map(count),
+      [2, 1, 1, 1],
+    );
   });
 
   test('works with groups.client_join while contacts are off', async (t) => {
@@ -70,10 +73,19 @@ test('owner and managers manage a muted group, and a private mute does not restr
   await backend.call('user/chat/fb/set', { userId: 'member', state: 0, type: 'PERSON' });
 
   await backend.call('group/ban/add', { groupId: target });
-  for (const [one, expected] of [[member, 'muted'], [manager, 'ok'], [owner, 'ok']]) {
+  for (const [one, expected] of [
+    [member, 'muted'],
+    [manager, 'ok'],
+    [owner, 'ok'],
+  ]) {
     await backend.token(`guest-of-${one.id}`);
-    const changes = [['hosted_set', { set: { announcement: newId() } }], ['hosted_pin', { id, on: true }], ['hosted_invite', { users: [`guest-of-${one.id}`] }]];
-    for (const [type, fields] of changes) assert.equal(await one.outcome(type, { target, ...fields }), expected, `${type} by ${one.id}`);
+    const changes = [
+      ['hosted_set', { set: { announcement: newId() } }],
+      ['hosted_pin', { id, on: true }],
+      ['hosted_invite', { users: [`guest-of-${one.id}`] }],
+    ];
+    for (const [type, fields] of changes)
+      assert.equal(await one.outcome(type, { target, ...fields }), expected, `${type} by ${one.id}`);
   }
 });
 
@@ -117,7 +129,10 @@ describe('a user who is gone', { concurrency: 3 }, () => {
     await member.ok('hosted_set', { target, set: { name: 'Club' } });
     await account('restore', 'owner');
     assert.equal((await member.group(target)).owner, 'owner');
-    assert.deepEqual(receiver.events('contacts').filter(({ event }) => event === 'group.transferred'), []);
+    assert.deepEqual(
+      receiver.events('contacts').filter(({ event }) => event === 'group.transferred'),
+      [],
+    );
   });
 });
 
@@ -147,7 +162,10 @@ describe('names and lists', { concurrency: 3 }, () => {
         await owner.ok('hosted_remark', { target, text });
         await owner.ok('friend_set', { user: 'member', set: { remark: text } });
         const { nickname, remark } = await owner.group(target);
-        assert.deepEqual([nickname, remark, (await owner.card('member')).remark], Array(3).fill(text === blank ? '' : text));
+        assert.deepEqual(
+          [nickname, remark, (await owner.card('member')).remark],
+          Array(3).fill(text === blank ? '' : text),
+        );
       }
     }
   });
@@ -155,14 +173,36 @@ describe('names and lists', { concurrency: 3 }, () => {
   test('pinyin knows family names and words, and a search ignores punctuation and emoji', async (t) => {
     const { api, backend, connect } = await start(t);
     const [ann] = await connect('ann');
-    const letters = { '阿卜杜·热合曼': 'A', 重庆火锅: 'C', 'Jean-Luc': 'J', '李❤️明': 'L', 萬俟卨: 'M', 單雄信: 'S', 尉遲恭: 'Y', 曾毅: 'Z' };
+    const letters = {
+      '阿卜杜·热合曼': 'A',
+      重庆火锅: 'C',
+      'Jean-Luc': 'J',
+      '李❤️明': 'L',
+      萬俟卨: 'M',
+      單雄信: 'S',
+      尉遲恭: 'Y',
+      曾毅: 'Z',
+    };
     for (const [n, name] of Object.keys(letters).entries()) {
       await backend.call('user/getToken', { userId: `${n}`, name });
       await api.befriend('ann', `${n}`);
     }
-    assert.deepEqual((await ann.ok('contacts')).users.map(({ name, letter }) => [name, letter]), Object.entries(letters));
-    for (const [text, found] of [['abdrhm', '阿卜杜·热合曼'], ['liming', '李❤️明'], ['jean luc', 'Jean-Luc'], ['zeng’yi', '曾毅']]) {
-      for (const type of ['contacts', 'directory']) assert.deepEqual((await ann.ok(type, { text })).users.map(({ name }) => name), [found], text);
+    assert.deepEqual(
+      (await ann.ok('contacts')).users.map(({ name, letter }) => [name, letter]),
+      Object.entries(letters),
+    );
+    for (const [text, found] of [
+      ['abdrhm', '阿卜杜·热合曼'],
+      ['liming', '李❤️明'],
+      ['jean luc', 'Jean-Luc'],
+      ['zeng’yi', '曾毅'],
+    ]) {
+      for (const type of ['contacts', 'directory'])
+        assert.deepEqual(
+          (await ann.ok(type, { text })).users.map(({ name }) => name),
+          [found],
+          text,
+        );
     }
   });
 
@@ -182,12 +222,24 @@ describe('names and lists', { concurrency: 3 }, () => {
     const [ann, bo] = await connect('ann bo cy di ed');
     for (const user of ['bo', 'cy', 'di']) await api.befriend('ann', user);
     for (const user of ['di', 'bo']) await ann.ok('friend_set', { user, set: { remark: `Dear ${user}` } });
-    await backend.call('user/remarks/set', { userId: 'ann', remarks: JSON.stringify([{ id: 'ed', remark: 'Stranger' }]) });
-    assert.deepEqual((await ann.pages('friend_remarks', 'users', { limit: 1 })).flat(), [{ id: 'bo', remark: 'Dear bo' }, { id: 'di', remark: 'Dear di' }]);
+    await backend.call('user/remarks/set', {
+      userId: 'ann',
+      remarks: JSON.stringify([{ id: 'ed', remark: 'Stranger' }]),
+    });
+    assert.deepEqual((await ann.pages('friend_remarks', 'users', { limit: 1 })).flat(), [
+      { id: 'bo', remark: 'Dear bo' },
+      { id: 'di', remark: 'Dear di' },
+    ]);
     assert.deepEqual(await bo.ok('friend_remarks'), { users: [], more: false });
 
     const portrait = 'http://127.0.0.1/club.png';
-    for (const groupId of ['b', 'a', 'dismissed']) await api.call('entrust/group/create', { groupId, name: 'Club', owner: 'ann', groupProfile: { portraitUrl: portrait } });
+    for (const groupId of ['b', 'a', 'dismissed'])
+      await api.call('entrust/group/create', {
+        groupId,
+        name: 'Club',
+        owner: 'ann',
+        groupProfile: { portraitUrl: portrait },
+      });
     await ann.ok('hosted_dismiss', { target: 'dismissed' });
     await backend.call('group/create', { groupId: 'plain', groupName: 'Plain', userId: 'ann' });
     await ann.ok('hosted_remark', { target: 'b', text: 'Chess' });

@@ -12,7 +12,8 @@ import { newId } from './support/wire.js';
 const CONSENT = { permissions: { consent: true } };
 /** In MiB. */
 const RESERVE = 100;
-const noMounts = (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
+const noMounts =
+  (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
 
 const newest = async (one) => (await one.requests())[0];
 const newestSent = async (one) => (await one.requests({ sent: true }))[0];
@@ -31,13 +32,21 @@ describe('an open request', { concurrency: 3 }, () => {
     const [ann, bo] = await connect('ann bo');
     const target = await ann.create('Club', [], CONSENT);
     await api.call('entrust/group/create', { groupId: 'other', name: 'Other', owner: 'bo' });
-    for (const [type, fields] of [['friend_add', { user: 'bo' }], ['hosted_invite', { target, users: ['bo'] }], ['hosted_join', { target: 'other' }]]) {
+    for (const [type, fields] of [
+      ['friend_add', { user: 'bo' }],
+      ['hosted_invite', { target, users: ['bo'] }],
+      ['hosted_join', { target: 'other' }],
+    ]) {
       await ann.ok(type, fields);
       for (let n = 0; n < 2; n++) assert.deepEqual(await withdraw(ann), { state: 'expired' }, type);
       await expectExpired(bo);
       await ann.ok(type, fields);
       assert.equal(await bo.answer(true), 'accepted', type);
-      assert.notEqual(await ann.outcome('request_answer', { request: (await newestSent(ann)).id, accept: false }), 'ok', type);
+      assert.notEqual(
+        await ann.outcome('request_answer', { request: (await newestSent(ann)).id, accept: false }),
+        'ok',
+        type,
+      );
       assert.equal((await newestSent(ann)).state, 'accepted', type);
     }
   });
@@ -54,7 +63,10 @@ describe('an open request', { concurrency: 3 }, () => {
       for (const one of [owner, manager]) await one.ok('hosted_invite', { target, users: ['guest'] });
       await member.refused('hosted_remove', { target, users: ['guest'] }, 'not_allowed');
       await remove();
-      assert.deepEqual((await guest.requests()).map(({ state }) => state), ['expired', 'expired']);
+      assert.deepEqual(
+        (await guest.requests()).map(({ state }) => state),
+        ['expired', 'expired'],
+      );
       await expectExpired(guest);
       await guest.refused('hosted', { target }, 'not_found');
     }
@@ -64,8 +76,14 @@ describe('an open request', { concurrency: 3 }, () => {
     const { connect } = await start(t);
     const [owner, manager, guest] = await connect('owner manager guest');
     const target = await createClub(owner, manager, [], { consent: true, invite: 'managers' });
-    for (const [type, fields] of [['friend_add', { user: 'guest' }], ['hosted_invite', { target, users: ['guest'] }]]) {
-      for (const [one, user] of [[manager, 'guest'], [guest, 'manager']]) {
+    for (const [type, fields] of [
+      ['friend_add', { user: 'guest' }],
+      ['hosted_invite', { target, users: ['guest'] }],
+    ]) {
+      for (const [one, user] of [
+        [manager, 'guest'],
+        [guest, 'manager'],
+      ]) {
         await manager.ok(type, fields);
         assert.equal((await newest(guest)).state, 'consent');
         await one.ok('block', { user });
@@ -92,7 +110,12 @@ describe('an open request', { concurrency: 3 }, () => {
   test('is accepted once its user has joined in another way, and does not let that user in again', async (t) => {
     const { api, connect } = await start(t);
     const [ann, bo] = await connect('ann bo');
-    await api.call('entrust/group/create', { groupId: 'club', name: 'Club', owner: 'ann', permissions: { invitePerm: 1 } });
+    await api.call('entrust/group/create', {
+      groupId: 'club',
+      name: 'Club',
+      owner: 'ann',
+      permissions: { invitePerm: 1 },
+    });
     await bo.ok('hosted_join', { target: 'club' });
     await ann.ok('hosted_invite', { target: 'club', users: ['bo'] });
     await api.call('entrust/group/join', { groupId: 'club', userIds: 'bo' });
@@ -110,8 +133,12 @@ describe('ten requests that were not accepted', { concurrency: 3 }, () => {
   test('are the limit for friend requests to one user, and for applications to one group', async (t) => {
     const { api, connect } = await start(t);
     const [ann, bo] = await connect('ann bo cy');
-    for (const groupId of ['club', 'other']) await api.call('entrust/group/create', { groupId, name: 'Club', owner: 'bo' });
-    for (const [type, same, other] of [['friend_add', { user: 'bo' }, { user: 'cy' }], ['hosted_join', { target: 'club' }, { target: 'other' }]]) {
+    for (const groupId of ['club', 'other'])
+      await api.call('entrust/group/create', { groupId, name: 'Club', owner: 'bo' });
+    for (const [type, same, other] of [
+      ['friend_add', { user: 'bo' }, { user: 'cy' }],
+      ['hosted_join', { target: 'club' }, { target: 'other' }],
+    ]) {
       for (let n = 0; n < 10; n++) {
         await ann.ok(type, same);
         await (n % 2 === 0 ? bo.answer(false) : withdraw(ann));
@@ -120,7 +147,10 @@ describe('ten requests that were not accepted', { concurrency: 3 }, () => {
       await ann.ok(type, other);
     }
     const pages = await bo.pages('requests', 'requests', { limit: 5 });
-    assert.deepEqual(pages.map((page) => page.map(({ target }) => target ?? 'friend')), [['other', 'club', 'friend']]);
+    assert.deepEqual(
+      pages.map((page) => page.map(({ target }) => target ?? 'friend')),
+      [['other', 'club', 'friend']],
+    );
   });
 
   test('are the limit for invitations to one user, even if the id of the group is used again', async (t) => {
@@ -128,17 +158,22 @@ describe('ten requests that were not accepted', { concurrency: 3 }, () => {
     const [ann, bo, cy] = await connect('ann bo cy');
     await cy.ok('friend_add', { user: 'bo' });
     const creation = { id: newId(), name: 'Club', users: ['bo'], set: CONSENT };
-    for (let n = 0; n < 9; n++) await ann.ok('hosted_dismiss', { target: (await ann.ok('hosted_create', creation)).target });
+    for (let n = 0; n < 9; n++)
+      await ann.ok('hosted_dismiss', { target: (await ann.ok('hosted_create', creation)).target });
     await ann.create('Other', ['bo'], CONSENT);
     for (const id of [creation.id, newId()]) await ann.refused('hosted_create', { ...creation, id }, 'full');
     const pages = await bo.pages('requests', 'requests', { limit: 5 });
-    assert.deepEqual(pages.map((page) => page.map(({ from }) => from)), [['ann', 'ann', 'cy']]);
+    assert.deepEqual(
+      pages.map((page) => page.map(({ from }) => from)),
+      [['ann', 'ann', 'cy']],
+    );
   });
 
   test('do not include invitations whose user has joined in another way', async (t) => {
     const { api, connect } = await start(t);
     const [ann] = await connect('ann bo');
-    for (let n = 0; n < 11; n++) await api.call('entrust/group/join', { groupId: await ann.create('Club', ['bo'], CONSENT), userIds: 'bo' });
+    for (let n = 0; n < 11; n++)
+      await api.call('entrust/group/join', { groupId: await ann.create('Club', ['bo'], CONSENT), userIds: 'bo' });
   });
 });
 
@@ -152,7 +187,12 @@ test('an application fails if all approvers have blocked the user, or the user i
   await manager.ok('unblock', { user: 'guest' });
   assert.deepEqual(await guest.ok('hosted_join', { target, link }), { state: 'approval' });
 
-  await api.call('entrust/group/create', { groupId: 'open', name: 'Open', owner: 'owner', permissions: { joinPerm: 1 } });
+  await api.call('entrust/group/create', {
+    groupId: 'open',
+    name: 'Open',
+    owner: 'owner',
+    permissions: { joinPerm: 1 },
+  });
   for (const where of [{ groupId: 'open' }, {}]) {
     await backend.call('group/user/gag/add', { userId: 'guest', minute: 5, ...where });
     await guest.refused('hosted_join', { target: 'open' }, 'muted');
@@ -177,7 +217,9 @@ describe('a link', { concurrency: 3 }, () => {
     await owner.ok('hosted_remove', { target, users: ['member'] });
     for (const type of ['hosted', 'hosted_join']) await member.refused(type, { target, link }, 'not_found');
     await guest.ok('hosted_join', { target, link });
-    assert.deepEqual(await owner.ok('hosted_invite', { target, users: ['member'] }), { states: { member: 'accepted' } });
+    assert.deepEqual(await owner.ok('hosted_invite', { target, users: ['member'] }), {
+      states: { member: 'accepted' },
+    });
     await owner.ok('hosted_remove', { target, users: ['member'] });
     await member.ok('hosted_join', { target, link: (await owner.ok('hosted_link', { target, action: 'reset' })).link });
   });
@@ -185,7 +227,8 @@ describe('a link', { concurrency: 3 }, () => {
   test('keeps working for others after 500 removals', async (t) => {
     const { api, owner, member, guest, target, link } = await scene(t);
     for (const [n, count] of [100, 100, 100, 100, 99].entries()) {
-      for (const path of ['join', 'member/kick']) await api.call(`entrust/group/${path}`, { groupId: target, userIds: numbered(`user${n}`, count) });
+      for (const path of ['join', 'member/kick'])
+        await api.call(`entrust/group/${path}`, { groupId: target, userIds: numbered(`user${n}`, count) });
     }
     await owner.ok('hosted_remove', { target, users: ['member'] });
     await member.refused('hosted', { target, link }, 'not_found');
@@ -204,7 +247,9 @@ describe('a link', { concurrency: 3 }, () => {
     // Removals may use half of the reserve.
     const { bavail, bsize } = statfsSync(node.data);
     execFileSync('fallocate', ['-l', `${bavail * bsize - 0.8 * RESERVE * 2 ** 20}`, join(node.data, 'other')]);
-    await eventually(async () => (await owner.outcome('hosted_set', { target, set: { announcement: newId() } })) === 'busy');
+    await eventually(
+      async () => (await owner.outcome('hosted_set', { target, set: { announcement: newId() } })) === 'busy',
+    );
     await guest.ok('hosted', { target, link });
     await owner.ok('hosted_remove', { target, users: ['member'] });
     await guest.refused('hosted', { target, link }, 'not_found');

@@ -38,7 +38,10 @@ describe('friends_only', { concurrency: 3 }, () => {
     assert.equal(await vendor.say('bo', 'unwanted'), 405);
     await backend.send('ann', 'bo', 'from the back end');
     await ann.ok('send', say(to('ann'), 'a note to myself'));
-    assert.deepEqual([await texts(bo.device, to('ann')), (await bo.ok('groups')).groups], [['hello', 'from the back end'], []]);
+    assert.deepEqual(
+      [await texts(bo.device, to('ann')), (await bo.ok('groups')).groups],
+      [['hello', 'from the back end'], []],
+    );
     assert.doesNotMatch(await received(bo.device), /unwanted/);
 
     await ann.ok('friend_add', { user: 'bo' });
@@ -56,7 +59,8 @@ describe('friends_only', { concurrency: 3 }, () => {
     const { node, api, connect } = await start(t);
     const [ann] = await connect('ann friend stranger');
     await api.befriend('ann', 'friend');
-    const outcomes = () => Promise.all(['friend', 'stranger'].map((user) => ann.outcome('send', say(to(user), 'hello'))));
+    const outcomes = () =>
+      Promise.all(['friend', 'stranger'].map((user) => ann.outcome('send', say(to(user), 'hello'))));
     assert.deepEqual(await outcomes(), ['ok', 'ok']);
     await setApp(node, 'test', 'contacts.friends_only=true');
     await becomes(outcomes, ['ok', 'not_friends']);
@@ -76,24 +80,40 @@ async function scene(t, options) {
     await all.api.call('entrust/group/create', { groupId, name: 'Other', owner: 'bo' });
     const setting = (type, fields, sets) => sets.map((set) => [type, { ...fields, set }]);
     return {
-      request: [['friend_add', { user, text }], ['hosted_join', { target: groupId, text }]],
-      profile: setting('card_set', {}, [{ location: text }, { birthday: text }, { email: text }, { attributes: { team: text } }]),
-      group_name: [['hosted_create', { id: newId(), name: text, users: ['bo'] }], ['hosted_set', { target, set: { name: text } }]],
+      request: [
+        ['friend_add', { user, text }],
+        ['hosted_join', { target: groupId, text }],
+      ],
+      profile: setting('card_set', {}, [
+        { location: text },
+        { birthday: text },
+        { email: text },
+        { attributes: { team: text } },
+      ]),
+      group_name: [
+        ['hosted_create', { id: newId(), name: text, users: ['bo'] }],
+        ['hosted_set', { target, set: { name: text } }],
+      ],
       group_profile: [
         ['hosted_create', { id: newId(), name: 'Fine', users: ['bo'], set: { announcement: text } }],
-        ...setting('hosted_set', { target }, [{ introduction: text }, { announcement: text }, { attributes: { topic: text } }]),
+        ...setting('hosted_set', { target }, [
+          { introduction: text },
+          { announcement: text },
+          { attributes: { topic: text } },
+        ]),
       ],
       nickname: setting('hosted_member_set', { target }, [{ nickname: text }, { extra: text }]),
     };
   };
   /** Everything that shows these texts. */
-  const shown = async () => JSON.stringify([
-    await ann.card('ann'),
-    await ann.requests({ sent: true }),
-    await bo.ok('hosted_members', { target }),
-    await Promise.all((await bo.ok('groups')).groups.map((group) => bo.group(group.target))),
-    await received(bo.device),
-  ]);
+  const shown = async () =>
+    JSON.stringify([
+      await ann.card('ann'),
+      await ann.requests({ sent: true }),
+      await bo.ok('hosted_members', { target }),
+      await Promise.all((await bo.ok('groups')).groups.map((group) => bo.group(group.target))),
+      await received(bo.device),
+    ]);
   return { ...all, ann, bo, target, requests, shown };
 }
 
@@ -102,11 +122,15 @@ describe('the rules for texts and requests', { concurrency: 3 }, () => {
     const { api, backend, ann, target, requests, shown } = await scene(t);
     await backend.call('sensitiveword/batch/add', { words: [{ word: 'darn', replaceWord: '***' }] });
     await backend.call('sensitiveword/add', { word: 'casino' });
-    for (const [type, fields] of Object.values(await requests('casino')).flat()) await ann.refused(type, fields, 'sensitive_word');
+    for (const [type, fields] of Object.values(await requests('casino')).flat())
+      await ann.refused(type, fields, 'sensitive_word');
     for (const [type, fields] of Object.values(await requests('darn it')).flat()) await ann.ok(type, fields);
     assert.doesNotMatch(await shown(), /casino|darn/);
     const { name, announcement, nickname } = await ann.group(target);
-    assert.deepEqual([name, announcement, nickname, (await ann.requests({ sent: true }))[0].text], Array(4).fill('*** it'));
+    assert.deepEqual(
+      [name, announcement, nickname, (await ann.requests({ sent: true }))[0].text],
+      Array(4).fill('*** it'),
+    );
 
     await api.befriend('ann', 'bo');
     await ann.ok('friend_set', { user: 'bo', set: { remark: 'casino' } });
@@ -122,7 +146,9 @@ describe('the rules for texts and requests', { concurrency: 3 }, () => {
     const answers = { casino: { pass: 0 }, darn: { pass: 1, replaceContent: '{"content":"***"}' } };
     receiver.answer = ({ text }) => answers[text] ?? { pass: 1 };
     node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
-    await eventually(async () => (await ann.ok('card_set', { set: { location: newId() } })) && receiver.requests.length > 0);
+    await eventually(
+      async () => (await ann.ok('card_set', { set: { location: newId() } })) && receiver.requests.length > 0,
+    );
     for (const [name, list] of Object.entries(await requests('casino'))) {
       for (const [type, fields] of list) {
         receiver.requests.length = 0;
@@ -143,14 +169,25 @@ describe('the rules for texts and requests', { concurrency: 3 }, () => {
     await backend.token('cy');
     const invitation = ['hosted_invite', { target, users: ['cy'] }];
     const mutes = [
-      [['user/chat/fb/set', { state: 1, type: 'PERSON' }], ['user/chat/fb/set', { state: 0, type: 'PERSON' }]],
-      [['group/user/gag/add', { minute: 5 }], ['group/user/gag/rollback', {}]],
+      [
+        ['user/chat/fb/set', { state: 1, type: 'PERSON' }],
+        ['user/chat/fb/set', { state: 0, type: 'PERSON' }],
+      ],
+      [
+        ['group/user/gag/add', { minute: 5 }],
+        ['group/user/gag/rollback', {}],
+      ],
     ];
     const call = ([path, fields]) => backend.call(path, { userId: 'ann', ...fields });
     for (const [mute, unmute] of mutes) {
       await call(mute);
-      const { request, profile, group_name: [creation] } = await requests('muted');
-      for (const [type, fields] of [...request, ...profile, creation, invitation]) await ann.refused(type, fields, 'muted');
+      const {
+        request,
+        profile,
+        group_name: [creation],
+      } = await requests('muted');
+      for (const [type, fields] of [...request, ...profile, creation, invitation])
+        await ann.refused(type, fields, 'muted');
       await ann.ok('card_set', { set: { visibility: 'friends' } });
       await call(unmute);
     }
@@ -158,8 +195,15 @@ describe('the rules for texts and requests', { concurrency: 3 }, () => {
     const { id } = await ann.say(target, 'hello');
     await api.call('entrust/group/create', { groupId: 'other', name: 'Other', owner: 'bo' });
     for (const groupId of [target, 'other']) await call(['group/user/gag/add', { groupId, minute: 5 }]);
-    const inGroup = Object.values(await requests('muted')).flat().filter(([, fields]) => fields.target === target);
-    const all = [...inGroup, invitation, ['hosted_pin', { target, id, on: true }], ['hosted_join', { target: 'other' }]];
+    const inGroup = Object.values(await requests('muted'))
+      .flat()
+      .filter(([, fields]) => fields.target === target);
+    const all = [
+      ...inGroup,
+      invitation,
+      ['hosted_pin', { target, id, on: true }],
+      ['hosted_join', { target: 'other' }],
+    ];
     for (const [type, fields] of all) await ann.refused(type, fields, 'muted');
     await ann.ok('friend_add', { user: 'cy' });
     for (const groupId of [target, 'other']) await call(['group/user/gag/rollback', { groupId }]);
@@ -192,16 +236,28 @@ describe('the rules for texts and requests', { concurrency: 3 }, () => {
     await ann.refused('hosted_create', { id: newId(), name: 'Second', users: ['cy', 'bo'] }, 'blocked');
     const third = await ann.create('Third');
     await ann.refused('hosted_invite', { target: third, users: ['cy', 'bo'] }, 'blocked');
-    assert.deepEqual([(await ann.group(third)).total, (await ann.ok('groups')).groups.length, await ann.friends()], [1, 2, []]);
+    assert.deepEqual(
+      [(await ann.group(third)).total, (await ann.ok('groups')).groups.length, await ann.friends()],
+      [1, 2, []],
+    );
   });
 
   test('limit the open invitations from one user to another', async (t) => {
     const { connect } = await start(t);
     const [ann, bo, cy] = await connect('ann bo cy');
-    const invite = (from, user) => from.outcome('hosted_create', { id: newId(), name: 'Club', users: [user], set: { permissions: { consent: true } } });
+    const invite = (from, user) =>
+      from.outcome('hosted_create', {
+        id: newId(),
+        name: 'Club',
+        users: [user],
+        set: { permissions: { consent: true } },
+      });
     for (let n = 0; n < 10; n++) assert.equal(await invite(ann, 'bo'), 'ok');
     assert.deepEqual([await invite(ann, 'bo'), await invite(ann, 'cy'), await invite(cy, 'bo')], ['full', 'ok', 'ok']);
-    assert.deepEqual((await bo.requests()).map(({ from }) => from), ['cy', ...Array(10).fill('ann')]);
+    assert.deepEqual(
+      (await bo.requests()).map(({ from }) => from),
+      ['cy', ...Array(10).fill('ann')],
+    );
   });
 
   test('limit the requests of a sender in a day, on all devices and after a restart', async (t) => {
@@ -209,7 +265,8 @@ describe('the rules for texts and requests', { concurrency: 3 }, () => {
     const users = numbered('user', 500);
     await backend.register(users);
     const [ann, bo] = await connect('ann bo cy');
-    for (let first = 0; first < users.length; first += 10) await Promise.all(users.slice(first, first + 10).map((user) => ann.ok('friend_add', { user })));
+    for (let first = 0; first < users.length; first += 10)
+      await Promise.all(users.slice(first, first + 10).map((user) => ann.ok('friend_add', { user })));
     await ann.refused('friend_add', { user: 'cy' }, 'full');
     await bo.ok('friend_add', { user: 'cy' });
     await node.stop();
@@ -217,7 +274,13 @@ describe('the rules for texts and requests', { concurrency: 3 }, () => {
     const [again] = await connect('ann');
     await again.refused('friend_add', { user: 'cy' }, 'full');
     assert.equal((await again.requests({ sent: true })).length, 50);
-    assert.deepEqual((await again.pages('requests', 'requests', { sent: true, limit: 100 })).flat().map(({ user }) => user).sort(), users);
+    assert.deepEqual(
+      (await again.pages('requests', 'requests', { sent: true, limit: 100 }))
+        .flat()
+        .map(({ user }) => user)
+        .sort(),
+      users,
+    );
   });
 });
 
@@ -255,7 +318,9 @@ describe('a hosted group', { concurrency: 3 }, () => {
     await eventually(() => vendor.texts().includes('hello'));
     assert.ok(vendor.messages.some(({ type, content }) => type === 'RC:GrpNtf' && content.operation === 'SetManager'));
     assert.equal(await vendor.say(target, '你好', 'pgMsgP'), 0);
-    await eventually(() => bo.frames.some(({ m }) => m?.content.content === '你好' && m.from === 'cy' && m.to === target));
+    await eventually(() =>
+      bo.frames.some(({ m }) => m?.content.content === '你好' && m.from === 'cy' && m.to === target),
+    );
     await ann.ok('hosted_remove', { target, users: ['cy'] });
     assert.equal(await vendor.say(target, 'removed', 'pgMsgP'), 22_406);
     assert.deepEqual(ids((await backend.call('group/user/query', { groupId: target })).users).sort(), ['ann', 'bo']);

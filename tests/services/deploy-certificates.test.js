@@ -27,7 +27,12 @@ async function served(machine) {
   const socket = connect({ host: '127.0.0.1', port: machine.port, rejectUnauthorized: false });
   await once(socket, 'secureConnect');
   const names = [];
-  for (let each = socket.getPeerCertificate(true); each && !names.includes(each.subject.CN); each = each.issuerCertificate) names.push(each.subject.CN);
+  for (
+    let each = socket.getPeerCertificate(true);
+    each && !names.includes(each.subject.CN);
+    each = each.issuerCertificate
+  )
+    names.push(each.subject.CN);
   socket.destroy();
   return names;
 }
@@ -42,9 +47,14 @@ test('files in all usual forms pass the check, and clients get the whole chain',
     'indented': both((text) => text.replace(/^/gm, '\u00a0 ')),
     'one line': both((text) => text.replaceAll('\n', ' ')),
     'copied from JSON': both((text) => JSON.stringify(text)),
-    'one file with comments': both(() => Buffer.concat([Buffer.from([0x23, 0xd6, 0xa4, 10]), Buffer.from(`${key}subject=own\n${own}\n${ca}`)])),
+    'one file with comments': both(() =>
+      Buffer.concat([Buffer.from([0x23, 0xd6, 0xa4, 10]), Buffer.from(`${key}subject=own\n${own}\n${ca}`)]),
+    ),
     'the authority first': [ca + own, key],
-    'a key with parameters': [own + ca, machine.openssl('ecparam -name prime256v1') + machine.openssl('ec -in own.key')],
+    'a key with parameters': [
+      own + ca,
+      machine.openssl('ecparam -name prime256v1') + machine.openssl('ec -in own.key'),
+    ],
     'a key in DER': [own + ca, machine.openssl('pkey -in own.key -outform DER')],
   };
   for (const [name, [chain, secret]] of Object.entries(forms)) {
@@ -100,20 +110,28 @@ test('check refuses an expired certificate, and serve logs it', async (t) => {
   assert.match(machine.log, /ERROR.*has expired on/);
 });
 
-test('a renewal that has failed is tried again, although no time has changed', { skip: process.getuid() !== 0 && 'needs root' }, async (t) => {
-  const { machine, own, key } = await withCertificates(t);
-  machine.write('chain', own);
-  chmodSync(machine.write('key', key), 0o640);
-  machine.becomeUser(12345);
-  await machine.start();
-  chmodSync(machine.path('key'), 0o600);
-  for (const [name, from] of [['key', 'other.key'], ['chain', 'other.pem']]) utimesSync(machine.write(name, machine.read(from)), 1, 1);
-  machine.process.kill('SIGHUP');
-  await machine.logged('Permission denied (os error 13) for uid 12345');
-  assert.deepEqual(await served(machine), ['own']);
-  chmodSync(machine.path('key'), 0o640);
-  await until(async () => (await served(machine))[0] === 'other', 'the new certificate is served');
-});
+test(
+  'a renewal that has failed is tried again, although no time has changed',
+  { skip: process.getuid() !== 0 && 'needs root' },
+  async (t) => {
+    const { machine, own, key } = await withCertificates(t);
+    machine.write('chain', own);
+    chmodSync(machine.write('key', key), 0o640);
+    machine.becomeUser(12345);
+    await machine.start();
+    chmodSync(machine.path('key'), 0o600);
+    for (const [name, from] of [
+      ['key', 'other.key'],
+      ['chain', 'other.pem'],
+    ])
+      utimesSync(machine.write(name, machine.read(from)), 1, 1);
+    machine.process.kill('SIGHUP');
+    await machine.logged('Permission denied (os error 13) for uid 12345');
+    assert.deepEqual(await served(machine), ['own']);
+    chmodSync(machine.path('key'), 0o640);
+    await until(async () => (await served(machine))[0] === 'other', 'the new certificate is served');
+  },
+);
 
 test('SIGHUP loads a certificate from a new path, and token registers names over TLS', async (t) => {
   const { machine, own, key } = await withCertificates(t);
@@ -137,7 +155,10 @@ test('a SIGHUP while the node is starting is not lost', async (t) => {
   const started = machine.start();
   // The node listens before it opens its store.
   await until(() => accepts(machine.port), 'the node listens');
-  machine.configure('tls.certificate = "other.pem"\ntls.key = "other.key"', '[[apps]]\nkey = "added"\nsecret = "not-a-secret-but-another-test"');
+  machine.configure(
+    'tls.certificate = "other.pem"\ntls.key = "other.key"',
+    '[[apps]]\nkey = "added"\nsecret = "not-a-secret-but-another-test"',
+  );
   machine.process.kill('SIGHUP');
   await started;
   await machine.logged('TLS certificate loaded');

@@ -9,7 +9,10 @@ import { after, before, describe, it } from 'node:test';
 import { Machine, freePort, until } from './support/machine.js';
 
 const DEBIAN = '/usr/lib/postgresql';
-const directories = [...(existsSync(DEBIAN) ? readdirSync(DEBIAN).map((version) => `${DEBIAN}/${version}/bin`) : []), ...process.env.PATH.split(':')];
+const directories = [
+  ...(existsSync(DEBIAN) ? readdirSync(DEBIAN).map((version) => `${DEBIAN}/${version}/bin`) : []),
+  ...process.env.PATH.split(':'),
+];
 const bin = directories.find((directory) => existsSync(`${directory}/initdb`) && existsSync(`${directory}/psql`));
 /** The server refuses to run as root. */
 const user = process.getuid() === 0 ? { uid: 65534, gid: 65534 } : {};
@@ -25,23 +28,39 @@ host all admin all trust
 describe('store.url', { skip: !bin && 'PostgreSQL is not installed' }, () => {
   let machine, port, server;
 
-  const psql = (url, sql = 'select 1') => new Promise((done) => {
-    const options = { cwd: machine.directory, env: { HOME: machine.directory } };
-    execFile(`${bin}/psql`, ['-XwAtc', sql, url], options, (error, out) => done(error ? null : out.trim()));
-  });
-  const url = (login, query = '', host = 'localhost') => `postgres://${login}@${host}:${port}/postgres${query && `?${query}`}`;
-  const check = (value, ...settings) => machine.run('check', ...[`store.url=${value}`, ...settings].flatMap((setting) => ['--set', setting]));
+  const psql = (url, sql = 'select 1') =>
+    new Promise((done) => {
+      const options = { cwd: machine.directory, env: { HOME: machine.directory } };
+      execFile(`${bin}/psql`, ['-XwAtc', sql, url], options, (error, out) => done(error ? null : out.trim()));
+    });
+  const url = (login, query = '', host = 'localhost') =>
+    `postgres://${login}@${host}:${port}/postgres${query && `?${query}`}`;
+  const check = (value, ...settings) =>
+    machine.run('check', ...[`store.url=${value}`, ...settings].flatMap((setting) => ['--set', setting]));
 
   async function serveWith(name, protocol = 'TLSv1.3') {
     server?.kill('SIGINT');
     await server?.ended;
-    for (const [from, to] of [['pem', 'crt'], ['key', 'key']]) {
+    for (const [from, to] of [
+      ['pem', 'crt'],
+      ['key', 'key'],
+    ]) {
       copyFileSync(machine.path(`${name}.${from}`), machine.path(`db/server.${to}`));
       chownSync(machine.path(`db/server.${to}`), user.uid ?? -1, user.gid ?? -1);
     }
-    const settings = ['fsync=off', 'ssl=on', `port=${port}`, 'listen_addresses=127.0.0.1', `unix_socket_directories=${machine.path('db')}`,
-      `ssl_ca_file=${machine.path('ca.pem')}`, `ssl_max_protocol_version=${protocol}`];
-    server = machine.spawn(`${bin}/postgres`, ['-D', 'db', ...settings.flatMap((setting) => ['-c', setting])], { ...user, stdio: 'ignore' });
+    const settings = [
+      'fsync=off',
+      'ssl=on',
+      `port=${port}`,
+      'listen_addresses=127.0.0.1',
+      `unix_socket_directories=${machine.path('db')}`,
+      `ssl_ca_file=${machine.path('ca.pem')}`,
+      `ssl_max_protocol_version=${protocol}`,
+    ];
+    server = machine.spawn(`${bin}/postgres`, ['-D', 'db', ...settings.flatMap((setting) => ['-c', setting])], {
+      ...user,
+      stdio: 'ignore',
+    });
     server.stopSignal = 'SIGQUIT';
     await until(() => psql(url('admin')), 'the database runs');
   }
@@ -59,21 +78,33 @@ describe('store.url', { skip: !bin && 'PostgreSQL is not installed' }, () => {
     chmodSync(machine.path('hongyan.toml'), 0o600);
     mkdirSync(machine.path('db'), 0o700);
     chownSync(machine.path('db'), user.uid ?? -1, user.gid ?? -1);
-    execFileSync(`${bin}/initdb`, ['--no-sync', '--username=admin', '--wal-segsize=1', 'db'], { cwd: machine.directory, ...user, stdio: 'pipe' });
+    execFileSync(`${bin}/initdb`, ['--no-sync', '--username=admin', '--wal-segsize=1', 'db'], {
+      cwd: machine.directory,
+      ...user,
+      stdio: 'pipe',
+    });
     machine.write('db/pg_hba.conf', ACCESS);
     machine.certificate('ca', '');
     machine.certificate('other', '');
-    machine.certificate('modern', '-CA ca.pem -CAkey ca.key -addext subjectAltName=DNS:localhost -addext basicConstraints=CA:FALSE');
+    machine.certificate(
+      'modern',
+      '-CA ca.pem -CAkey ca.key -addext subjectAltName=DNS:localhost -addext basicConstraints=CA:FALSE',
+    );
     // The two recipes of PostgreSQL's manual.
     machine.certificate('localhost', '');
-    for (const [name, subject] of [['manual', 'localhost'], ['client', 'signed']]) {
+    for (const [name, subject] of [
+      ['manual', 'localhost'],
+      ['client', 'signed'],
+    ]) {
       machine.openssl(`req -new -nodes -newkey rsa:2048 -subj /CN=${subject} -keyout ${name}.key -out ${name}.csr`);
       machine.openssl(`x509 -req -in ${name}.csr -CA ca.pem -CAkey ca.key -out ${name}.pem`);
     }
     // Another authority with the same name.
     machine.openssl('req -x509 -key other.key -subj /CN=ca -out forged.pem');
     await serveWith('modern');
-    const roles = ['secure', 'plain', 'signed', 'known'].map((name) => `create role ${name} login superuser password 'p@ss/w?rd';`);
+    const roles = ['secure', 'plain', 'signed', 'known'].map(
+      (name) => `create role ${name} login superuser password 'p@ss/w?rd';`,
+    );
     assert.ok(await psql(url('admin'), roles.join('')));
   });
 
@@ -96,14 +127,24 @@ describe('store.url', { skip: !bin && 'PostgreSQL is not installed' }, () => {
       [url('signed', 'sslmode=verify-full&sslrootcert=ca.pem&sslcert=client.pem&sslkey=client.key'), true],
       [url('signed', 'sslmode=verify-full&sslrootcert=ca.pem'), false],
       [url('known:p%40ss%2Fw%3Frd', 'sslrootcert=ca.pem&channel_binding=require'), true],
-      [url('admin', 'target_session_attrs=primary&connect_timeout=10&keepalives_count=3&gssencmode=disable&options=-c%20jit%3Doff'), true],
+      [
+        url(
+          'admin',
+          'target_session_attrs=primary&connect_timeout=10&keepalives_count=3&gssencmode=disable&options=-c%20jit%3Doff',
+        ),
+        true,
+      ],
       [`postgresql:///postgres?host=${machine.path('db')}&port=${port}&user=admin&sslmode=require`, true],
       [`postgres://localhost/postgres?port=${port}&user=known&password=p@ss/w%3Frd`, true],
     ]);
   });
 
   it('accepts the certificates of the manual', async () => {
-    for (const [name, authority, protocol] of [['localhost', 'localhost.pem'], ['manual', 'ca.pem'], ['manual', 'ca.pem', 'TLSv1.2']]) {
+    for (const [name, authority, protocol] of [
+      ['localhost', 'localhost.pem'],
+      ['manual', 'ca.pem'],
+      ['manual', 'ca.pem', 'TLSv1.2'],
+    ]) {
       await serveWith(name, protocol);
       await likePsql([
         [url('secure', `sslmode=verify-full&sslrootcert=${authority}`), true],
@@ -120,10 +161,19 @@ describe('store.url', { skip: !bin && 'PostgreSQL is not installed' }, () => {
     assert.match((await check(url('admin'), 'store.ca=other.pem')).err, /certificate/);
     const { code, text } = await check(url('known:p@ss/w?rd'));
     assert.ok(code === 0 && !/p@ss|ss\/w/.test(text), text);
-    machine.environment = { HONGYAN_STORE_URL_FILE: machine.write('url', `${url('admin')}\n`), HONGYAN_STORE_CA: 'ca.pem' };
+    machine.environment = {
+      HONGYAN_STORE_URL_FILE: machine.write('url', `${url('admin')}\n`),
+      HONGYAN_STORE_CA: 'ca.pem',
+    };
     await machine.start();
     machine.environment = {};
-    assert.equal(await psql(url('admin'), "select bool_and(ssl) from pg_stat_ssl join pg_stat_activity using (pid) where application_name = 'hongyan'"), 't');
+    assert.equal(
+      await psql(
+        url('admin'),
+        "select bool_and(ssl) from pg_stat_ssl join pg_stat_activity using (pid) where application_name = 'hongyan'",
+      ),
+      't',
+    );
     await machine.stop();
   });
 
@@ -148,6 +198,11 @@ describe('store.url', { skip: !bin && 'PostgreSQL is not installed' }, () => {
     const first = `127.0.0.1:${hanging.address().port}`;
     assert.equal((await check(url('admin', '', `${first},127.0.0.1`))).code, 0);
     const { err } = await check(url('known:wrong', 'connect_timeout=3', `${first},127.0.0.1`));
-    assert.match(err, new RegExp(`port ${hanging.address().port}: no response for 3 s; 127.0.0.1 port ${port}: password authentication failed`));
+    assert.match(
+      err,
+      new RegExp(
+        `port ${hanging.address().port}: no response for 3 s; 127.0.0.1 port ${port}: password authentication failed`,
+      ),
+    );
   });
 });

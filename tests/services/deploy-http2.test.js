@@ -15,7 +15,10 @@ async function started(t, lines = '') {
   await machine.start();
   machine.tls = { host: '127.0.0.1', port: machine.port, ca: machine.read('own.pem') };
   machine.http2 = (options) => {
-    const session = connect(`https://127.0.0.1:${machine.port}`, { ca: machine.tls.ca, ...options }).on('error', () => {});
+    const session = connect(`https://127.0.0.1:${machine.port}`, { ca: machine.tls.ca, ...options }).on(
+      'error',
+      () => {},
+    );
     t.after(() => session.destroy());
     return session;
   };
@@ -32,13 +35,18 @@ async function request(session, path, body, more = {}) {
 /** Opens a polling session, and reads what it has. Returns the path of a poll that waits. */
 async function polling(machine, session, user) {
   const token = await machine.token(user);
-  let { sid, seq, frames } = (await request(session, '/v1/poll', JSON.stringify({ t: 'hello', v: 1, token, device: 'one' }))).json();
-  while (!frames.some((frame) => frame.t === 'live')) ({ seq, frames } = (await request(session, `/v1/poll/${sid}?seq=${seq}`)).json());
+  let { sid, seq, frames } = (
+    await request(session, '/v1/poll', JSON.stringify({ t: 'hello', v: 1, token, device: 'one' }))
+  ).json();
+  while (!frames.some((frame) => frame.t === 'live'))
+    ({ seq, frames } = (await request(session, `/v1/poll/${sid}?seq=${seq}`)).json());
   return { send: `/v1/poll/${sid}`, poll: `/v1/poll/${sid}?seq=${seq}` };
 }
 
-const waiting = (machine, count) => until(async () => (await machine.metric('hongyan_polls_waiting')) === count, `${count} polls wait`);
-const connections = (machine, count) => until(async () => (await machine.metric('hongyan_connections')) === count, `${count} connections`);
+const waiting = (machine, count) =>
+  until(async () => (await machine.metric('hongyan_polls_waiting')) === count, `${count} polls wait`);
+const connections = (machine, count) =>
+  until(async () => (await machine.metric('hongyan_connections')) === count, `${count} connections`);
 
 test('files and polling share one connection, and a WebSocket uses HTTP/1.1', async (t) => {
   const machine = await started(t, 'origins = ["https://other.example"]');
@@ -48,15 +56,32 @@ test('files and polling share one connection, and a WebSocket uses HTTP/1.1', as
   const files = await Promise.all(Array.from({ length: 150 }, () => request(session, '/sdk/RongIMLib.js')));
   const [old] = await once(get({ ...machine.tls, path: '/sdk/RongIMLib.js', agent: false }), 'response');
   const expected = Buffer.concat(await old.toArray());
-  assert.ok(expected.length > 100_000 && files.every(({ content, headers }) => content.equals(expected) && headers['content-length'] === `${expected.length}`));
+  assert.ok(
+    expected.length > 100_000 &&
+      files.every(
+        ({ content, headers }) => content.equals(expected) && headers['content-length'] === `${expected.length}`,
+      ),
+  );
   const origin = `https://127.0.0.1:${machine.port}`;
-  assert.equal((await request(session, send, '{"t":"unread","r":7}', { origin })).headers['access-control-allow-origin'], origin);
+  assert.equal(
+    (await request(session, send, '{"t":"unread","r":7}', { origin })).headers['access-control-allow-origin'],
+    origin,
+  );
   assert.equal((await answer).json().frames[0].r, 7);
   await connections(machine, 1);
 
   assert.equal(session.remoteSettings.enableConnectProtocol, false);
-  const headers = { origin, connection: 'upgrade', upgrade: 'websocket', 'sec-websocket-version': 13, 'sec-websocket-key': 'AAAAAAAAAAAAAAAAAAAAAA==' };
-  const [upgraded, socket] = await once(get({ ...machine.tls, path: '/v1/ws', headers, ALPNProtocols: ['http/1.1'] }), 'upgrade');
+  const headers = {
+    origin,
+    connection: 'upgrade',
+    upgrade: 'websocket',
+    'sec-websocket-version': 13,
+    'sec-websocket-key': 'AAAAAAAAAAAAAAAAAAAAAA==',
+  };
+  const [upgraded, socket] = await once(
+    get({ ...machine.tls, path: '/v1/ws', headers, ALPNProtocols: ['http/1.1'] }),
+    'upgrade',
+  );
   socket.destroy();
   assert.equal(upgraded.statusCode, 101);
 });
@@ -84,7 +109,11 @@ test('incomplete bodies count towards limits.incoming, and complete ones do not'
   const refusals = () => machine.metric('hongyan_connections_refused_total{limit="incoming"}');
   for (let round = 0; round < 25; round++) await request(session, '/v1/poll', body);
   assert.equal(await refusals(), 0);
-  for (let round = 0; round < 25; round++) session.request({ ':path': '/v1/poll', ':method': 'POST' }).on('error', () => {}).write(body);
+  for (let round = 0; round < 25; round++)
+    session
+      .request({ ':path': '/v1/poll', ':method': 'POST' })
+      .on('error', () => {})
+      .write(body);
   await until(async () => (await refusals()) > 0, 'a body is refused');
   assert.equal((await request(machine.http2(), '/v1/ping')).status, 204);
 });
@@ -93,13 +122,19 @@ test('large bodies pass beside one that pauses and a poll whose body is never re
   const machine = await started(t);
   const session = machine.http2();
   const { poll } = await polling(machine, session, 'ann');
-  session.request({ ':path': poll }, { endStream: false }).on('error', () => {}).write('unread');
+  session
+    .request({ ':path': poll }, { endStream: false })
+    .on('error', () => {})
+    .write('unread');
   await waiting(machine, 1);
   const paused = session.request({ ':path': '/v1/poll', ':method': 'POST' });
   paused.write(' ');
   const body = Buffer.alloc(250_000, ' ');
   const answers = await Promise.all(Array.from({ length: 12 }, () => request(session, '/v1/poll', body)));
-  assert.deepEqual(answers.map(({ status }) => status), Array(12).fill(400));
+  assert.deepEqual(
+    answers.map(({ status }) => status),
+    Array(12).fill(400),
+  );
   assert.equal(await machine.metric('hongyan_polls_waiting'), 1);
   const [headers] = await once(paused.end(), 'response');
   assert.equal(headers[':status'], 400);
@@ -107,12 +142,17 @@ test('large bodies pass beside one that pauses and a poll whose body is never re
 
 test('silent, idle and stalled connections are closed, and a waiting poll is not', async (t) => {
   const machine = await started(t, 'sessions = { hello_timeout = 1, idle_timeout = 2, ping_interval = 1 }');
-  const silent = connectTls({ ...machine.tls, ALPNProtocols: ['h2'] }).on('error', () => {}).resume();
+  const silent = connectTls({ ...machine.tls, ALPNProtocols: ['h2'] })
+    .on('error', () => {})
+    .resume();
   const idle = machine.http2();
   const goaway = once(idle, 'goaway');
   await request(idle, '/v1/ping');
   const stalled = machine.http2({ settings: { initialWindowSize: 0 } });
-  await once(stalled.request({ ':path': '/sdk/RongIMLib.js' }).on('error', () => {}), 'response');
+  await once(
+    stalled.request({ ':path': '/sdk/RongIMLib.js' }).on('error', () => {}),
+    'response',
+  );
   await goaway;
   await connections(machine, 0);
   assert.ok(silent.readableEnded || silent.destroyed);

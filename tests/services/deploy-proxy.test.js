@@ -8,7 +8,11 @@ import { test } from 'node:test';
 import { Machine, nginx, until } from './support/machine.js';
 
 async function send(url, options = {}, body = undefined) {
-  const request = (url.startsWith('https') ? https : http).request(url, { agent: false, method: body ? 'POST' : 'GET', ...options });
+  const request = (url.startsWith('https') ? https : http).request(url, {
+    agent: false,
+    method: body ? 'POST' : 'GET',
+    ...options,
+  });
   const [response] = await once(request.end(body), 'response');
   return { status: response.statusCode, headers: response.headers, text: `${Buffer.concat(await response.toArray())}` };
 }
@@ -17,40 +21,53 @@ async function send(url, options = {}, body = undefined) {
 async function opener(machine, url = machine.url) {
   const token = await machine.token('ann');
   let devices = 0;
-  return async (options) => (await send(`${url}/v1/poll`, options, JSON.stringify({ t: 'hello', v: 1, token, device: `d${devices++}` }))).status;
+  return async (options) =>
+    (await send(`${url}/v1/poll`, options, JSON.stringify({ t: 'hello', v: 1, token, device: `d${devices++}` })))
+      .status;
 }
 
-test('behind nginx, the limits apply to each client, who cannot invent an address', { skip: !nginx && 'nginx is not installed' }, async (t) => {
-  const machine = await Machine.create(t);
-  const url = `https://127.0.0.1:${await machine.nginx()}`;
-  const from = (last, headers) => ({ ca: machine.read('site.pem'), localAddress: `127.0.0.${last}`, headers });
-  machine.configure('limits.sessions_per_address = 1\nsessions.drain_timeout = 0');
-  await machine.start();
-  let open = await opener(machine, url);
-  assert.deepEqual([await open(from(2)), await open(from(3))], [200, 429]);
-  await machine.logged('refused because of limits.sessions_per_address');
-  assert.match(machine.log, /headers of a reverse proxy are ignored.*proxy.trusted/);
-  await machine.stop();
+test(
+  'behind nginx, the limits apply to each client, who cannot invent an address',
+  { skip: !nginx && 'nginx is not installed' },
+  async (t) => {
+    const machine = await Machine.create(t);
+    const url = `https://127.0.0.1:${await machine.nginx()}`;
+    const from = (last, headers) => ({ ca: machine.read('site.pem'), localAddress: `127.0.0.${last}`, headers });
+    machine.configure('limits.sessions_per_address = 1\nsessions.drain_timeout = 0');
+    await machine.start();
+    let open = await opener(machine, url);
+    assert.deepEqual([await open(from(2)), await open(from(3))], [200, 429]);
+    await machine.logged('refused because of limits.sessions_per_address');
+    assert.match(machine.log, /headers of a reverse proxy are ignored.*proxy.trusted/);
+    await machine.stop();
 
-  machine.configure('limits.sessions_per_address = 1\nproxy.trusted = ["127.0.0.1"]');
-  await machine.start();
-  open = await opener(machine, url);
-  assert.deepEqual([await open(from(2)), await open(from(3)), await open(from(2))], [200, 200, 429]);
-  for (const name of ['x-forwarded-for', 'x-real-ip', 'forwarded']) {
-    assert.equal(await open(from(2, { [name]: name === 'forwarded' ? 'for=192.0.2.1' : '192.0.2.1' })), 429, name);
-  }
-  const direct = await opener(machine);
-  assert.equal(await direct(from(2, { 'x-forwarded-for': '192.0.2.1' })), 429);
-});
+    machine.configure('limits.sessions_per_address = 1\nproxy.trusted = ["127.0.0.1"]');
+    await machine.start();
+    open = await opener(machine, url);
+    assert.deepEqual([await open(from(2)), await open(from(3)), await open(from(2))], [200, 200, 429]);
+    for (const name of ['x-forwarded-for', 'x-real-ip', 'forwarded']) {
+      assert.equal(await open(from(2, { [name]: name === 'forwarded' ? 'for=192.0.2.1' : '192.0.2.1' })), 429, name);
+    }
+    const direct = await opener(machine);
+    assert.equal(await direct(from(2, { 'x-forwarded-for': '192.0.2.1' })), 429);
+  },
+);
 
 for (const [header, first, same, other] of [
-  ['x-forwarded-for', '192.0.2.1', ['192.0.2.9, 192.0.2.1:5000, 10.1.1.1', ['192.0.2.9', '::ffff:192.0.2.1'], 'é, 192.0.2.1'], '192.0.2.1, 192.0.2.2'],
+  [
+    'x-forwarded-for',
+    '192.0.2.1',
+    ['192.0.2.9, 192.0.2.1:5000, 10.1.1.1', ['192.0.2.9', '::ffff:192.0.2.1'], 'é, 192.0.2.1'],
+    '192.0.2.1, 192.0.2.2',
+  ],
   ['x-real-ip', '2001:db8::1', ['[2001:db8::2]:443'], '2001:db8:1::1'],
   ['forwarded', 'for="[2001:db8::1]:80"', ['for=192.0.2.9, proto=https;For="[2001:db8::1]"'], 'for=192.0.2.9'],
 ]) {
   test(`the address in ${header} is that of the last untrusted hop`, async (t) => {
     const machine = await Machine.create(t);
-    machine.configure(`limits.sessions_per_address = 1\nproxy = { trusted = ["127.0.0.1", "10.0.0.0/8"], header = "${header}" }`);
+    machine.configure(
+      `limits.sessions_per_address = 1\nproxy = { trusted = ["127.0.0.1", "10.0.0.0/8"], header = "${header}" }`,
+    );
     await machine.start();
     const open = await opener(machine);
     const status = (value) => open({ headers: { [header]: value } });
@@ -66,8 +83,13 @@ test('the connections of a proxy count for its clients', async (t) => {
   await machine.start();
   const agents = [0, 1, 2].map(() => new http.Agent({ keepAlive: true }));
   t.after(() => agents.forEach((agent) => agent.destroy()));
-  const ping = async (agent, last) => (await send(`${machine.url}/v1/ping`, { agent: agents[agent], headers: { 'x-forwarded-for': `192.0.2.${last}` } })).status;
-  assert.deepEqual([await ping(0, 1), await ping(1, 2), await ping(2, 1), await ping(0, 3), await ping(2, 1)], [204, 204, 429, 204, 204]);
+  const ping = async (agent, last) =>
+    (await send(`${machine.url}/v1/ping`, { agent: agents[agent], headers: { 'x-forwarded-for': `192.0.2.${last}` } }))
+      .status;
+  assert.deepEqual(
+    [await ping(0, 1), await ping(1, 2), await ping(2, 1), await ping(0, 3), await ping(2, 1)],
+    [204, 204, 429, 204, 204],
+  );
   agents[1].destroy();
   await until(async () => (await ping(0, 2)) === 204, 'a closed connection frees its place');
 });
@@ -76,7 +98,12 @@ test('the public URL comes from the setting or from a trusted proxy, and its pat
   const machine = await Machine.create(t);
   machine.configure('origins = ["https://other.example"]\nproxy.trusted = ["127.0.0.1"]');
   await machine.start();
-  const headers = { origin: 'https://example.com', 'x-forwarded-proto': 'https', 'x-forwarded-host': 'Example.com:443', 'x-forwarded-prefix': '/im/' };
+  const headers = {
+    origin: 'https://example.com',
+    'x-forwarded-proto': 'https',
+    'x-forwarded-host': 'Example.com:443',
+    'x-forwarded-prefix': '/im/',
+  };
   const ping = async (path, options) => {
     const response = await send(machine.url + path, options);
     return [response.status, response.headers['access-control-allow-origin'] ?? response.headers.location];
@@ -84,11 +111,15 @@ test('the public URL comes from the setting or from a trusted proxy, and its pat
   assert.deepEqual(await ping('/im/v1/ping', { headers }), [204, headers.origin]);
   assert.deepEqual(await ping('/v1/ping', { headers, localAddress: '127.0.0.2' }), [204, undefined]);
   assert.deepEqual(await ping('/im/v1/ping', { headers, localAddress: '127.0.0.2' }), [404, undefined]);
-  assert.deepEqual(await ping('//evil.example', { headers: { 'x-forwarded-prefix': '//evil.example' } }), [404, undefined]);
+  assert.deepEqual(await ping('//evil.example', { headers: { 'x-forwarded-prefix': '//evil.example' } }), [
+    404,
+    undefined,
+  ]);
   await machine.stop();
 
   await machine.start('--set', 'mesh.public_url=https://example.com/a/im/');
-  for (const path of ['/v1/ping', '/a/im/v1/ping']) assert.deepEqual(await ping(path, { headers: { origin: headers.origin } }), [204, headers.origin]);
+  for (const path of ['/v1/ping', '/a/im/v1/ping'])
+    assert.deepEqual(await ping(path, { headers: { origin: headers.origin } }), [204, headers.origin]);
   assert.deepEqual(await ping('/a/im?lang=zh'), [307, '/a/im/?lang=zh']);
   assert.equal(JSON.parse((await send(`${machine.url}/v1/nodes`)).text).nodes[0].url, 'https://example.com/a/im');
 });

@@ -12,7 +12,9 @@ import { client, text } from '../../sdk/js/test/support/clients.js';
 import { callApi } from '../../sdk/js/test/support/real-node.js';
 import { Machine, binary, freePort, root, until } from './support/machine.js';
 
-const namespaces = { skip: spawnSync('unshare', ['--mount', '--net', 'true']).status !== 0 && 'needs root with namespaces' };
+const namespaces = {
+  skip: spawnSync('unshare', ['--mount', '--net', 'true']).status !== 0 && 'needs root with namespaces',
+};
 const app = (key, secret = 'not-a-secret-but-a-test') => `[[apps]]\nkey = "${key}"\nsecret = "${secret}"\n`;
 
 async function connected(t, machine, token) {
@@ -38,7 +40,10 @@ test('values are read as people type them', async (t) => {
     machine.configure(line);
     assert.ok((await machine.succeeds('check')).includes(`${shown}  (`), line);
   }
-  machine.write('hongyan.toml', Buffer.from(`\ufeff${machine.read('hongyan.toml').replaceAll('\n', '\r\n')}`, 'utf16le'));
+  machine.write(
+    'hongyan.toml',
+    Buffer.from(`\ufeff${machine.read('hongyan.toml').replaceAll('\n', '\r\n')}`, 'utf16le'),
+  );
   machine.environment.HONGYAN_LIMITS_QUEUE = '"100"';
   assert.match(await machine.succeeds('check'), /limits.queue = 100[^]*log.filter = "warn"/);
 });
@@ -80,7 +85,10 @@ test('a node says that its log filter is not a level', async (t) => {
 
 test('check tells its own node from another program on the same port', async (t) => {
   const machine = await Machine.create(t);
-  for (const [key, port] of [['listen', machine.port], ['admin_listen', machine.admin]]) {
+  for (const [key, port] of [
+    ['listen', machine.port],
+    ['admin_listen', machine.admin],
+  ]) {
     const other = createServer((socket) => socket.destroy()).listen(port, '127.0.0.1');
     await once(other, 'listening');
     const { code, err } = await machine.run('check');
@@ -91,7 +99,10 @@ test('check tells its own node from another program on the same port', async (t)
   await machine.succeeds('check');
   assert.equal((await machine.run('check', '--set', 'node=second')).code, 1);
   assert.match((await machine.run('check', '--admin-listen', 'off', '--data', 'second')).err, /address already in use/);
-  assert.match((await machine.run('check', '--admin-listen', 'off', '--listen', `127.0.0.1:${await freePort()}`)).err, /in use by another process/);
+  assert.match(
+    (await machine.run('check', '--admin-listen', 'off', '--listen', `127.0.0.1:${await freePort()}`)).err,
+    /in use by another process/,
+  );
   await machine.stop();
   machine.write('data/db/format', '99\n');
   assert.match((await machine.run('check')).err, /format 99/);
@@ -113,10 +124,19 @@ test('the secret of the examples is refused where others can connect', async (t)
 
 test('secrets come from files, and a variable that overrides the file is logged', async (t) => {
   const machine = await Machine.create(t);
-  machine.environment = { HONGYAN_APPS_FILE: machine.write('apps', '\ufeffone:secret-one\r\n\r\ntwo:secret-two\r# a comment\r\n'), HONGYAN_STORE_RESERVE: '17' };
-  assert.match(await machine.succeeds('app', 'list', '--show-secret'), /one +enabled +secret-one\ntwo +enabled +secret-two$/);
+  machine.environment = {
+    HONGYAN_APPS_FILE: machine.write('apps', '\ufeffone:secret-one\r\n\r\ntwo:secret-two\r# a comment\r\n'),
+    HONGYAN_STORE_RESERVE: '17',
+  };
+  assert.match(
+    await machine.succeeds('app', 'list', '--show-secret'),
+    /one +enabled +secret-one\ntwo +enabled +secret-two$/,
+  );
   await machine.start();
-  assert.match(machine.log, /HONGYAN_STORE_RESERVE overrides store.reserve in hongyan.toml:2[^]*HONGYAN_APPS_FILE overrides apps/);
+  assert.match(
+    machine.log,
+    /HONGYAN_STORE_RESERVE overrides store.reserve in hongyan.toml:2[^]*HONGYAN_APPS_FILE overrides apps/,
+  );
   for (const [environment, cause] of [
     [{ HONGYAN_APPS_FILE: 'apps', HONGYAN_APPS: 'a:hunter2-long' }, /HONGYAN_APPS is set, too/],
     [{ HONGYAN_STORE_URL_FILE: 'missing' }, /HONGYAN_STORE_URL_FILE: missing: cannot be read/],
@@ -134,7 +154,10 @@ test('SIGHUP reloads the apps, keeps other sessions, and survives an invalid fil
   machine.configure('', app('test') + app('old'));
   await machine.start();
   const token = (key) => machine.succeeds('token', '--app', key, '--user', 'ann');
-  const [stays, leaves] = [await connected(t, machine, await token('test')), await connected(t, machine, await token('old'))];
+  const [stays, leaves] = [
+    await connected(t, machine, await token('test')),
+    await connected(t, machine, await token('old')),
+  ];
   machine.configure('nonsense');
   machine.process.kill('SIGHUP');
   await machine.logged('cannot reload the configuration');
@@ -149,7 +172,12 @@ test('SIGHUP reloads the apps, keeps other sessions, and survives an invalid fil
 
 test('a node shuts down when its terminal is closed', async (t) => {
   const machine = await Machine.create(t);
-  const terminal = machine.spawn('script', ['--quiet', '--command', `exec '${binary}' --config hongyan.toml`, '/dev/null']);
+  const terminal = machine.spawn('script', [
+    '--quiet',
+    '--command',
+    `exec '${binary}' --config hongyan.toml`,
+    '/dev/null',
+  ]);
   await until(async () => (await machine.run('health')).code === 0, 'the node runs');
   terminal.kill('SIGKILL');
   await until(async () => (await machine.run('health')).code === 1, 'the node has ended');
@@ -163,14 +191,22 @@ test('token registers a new user, and keeps the name of a known one', async (t) 
   await machine.succeeds('token', '--user', 'ann', '--name', 'Ann');
   await machine.token('bo');
   const ann = await connected(t, machine, await machine.token('ann'));
-  assert.deepEqual((await ann.searchUsers('bo')).users.map((user) => user.id), ['bo']);
+  assert.deepEqual(
+    (await ann.searchUsers('bo')).users.map((user) => user.id),
+    ['bo'],
+  );
   assert.equal((await callApi(machine.url, 'user/info', { userId: 'ann' })).userName, 'Ann');
 });
 
 test('counters of refusals exist before the first refusal', async (t) => {
   const machine = await Machine.create(t);
   await machine.start();
-  for (const series of ['connections_refused_total{limit="connections"}', 'requests_refused_total{code="too_many"}', 'sessions_ended_total{reason="timeout"}', 'api_errors_total{code="1004"}']) {
+  for (const series of [
+    'connections_refused_total{limit="connections"}',
+    'requests_refused_total{code="too_many"}',
+    'sessions_ended_total{reason="timeout"}',
+    'api_errors_total{code="1004"}',
+  ]) {
     assert.equal(await machine.metric(`hongyan_${series}`), 0, series);
   }
 });
@@ -179,7 +215,8 @@ test('a user who does not own the data directory can run a node, and errors name
   const machine = await Machine.create(t);
   machine.becomeUser(1000660000);
   mkdirSync(machine.path('data'), 0o750);
-  for (const command of ['check', 'serve']) assert.match((await machine.run(command)).err, /Permission denied.* for uid 1000660000, gid 0/);
+  for (const command of ['check', 'serve'])
+    assert.match((await machine.run(command)).err, /Permission denied.* for uid 1000660000, gid 0/);
   chmodSync(machine.path('data'), 0o770);
   await machine.succeeds('check');
   await machine.succeeds('app', 'create');
@@ -202,14 +239,27 @@ test('a backup to another mount of the same disk can be restored', namespaces, a
   renameSync(machine.path('backups/two'), machine.path('data'));
   await machine.start();
   const bo = await connected(t, machine, await machine.token('bo'));
-  assert.deepEqual((await bo.history(1, 'ann')).messages.map((message) => message.content.content), ['before']);
+  assert.deepEqual(
+    (await bo.history(1, 'ann')).messages.map((message) => message.content.content),
+    ['before'],
+  );
 });
 
 test('local mode takes a free admin port if the default one is in use', namespaces, async (t) => {
   const machine = await Machine.create(t);
   const occupy = `require('net').createServer().listen(9090, '127.0.0.1', () => process.exit(require('child_process').spawnSync(
     process.argv[1], process.argv.slice(2), { stdio: ['pipe', 1, 2], input: '' }).status))`;
-  machine.wrapper = ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', process.execPath, '-e', occupy];
+  machine.wrapper = [
+    'unshare',
+    '--net',
+    'sh',
+    '-c',
+    'ip link set lo up && exec "$@"',
+    'sh',
+    process.execPath,
+    '-e',
+    occupy,
+  ];
   machine.environment = { HONGYAN_CONFIG: '', HONGYAN_STORE_RESERVE: '16' };
   assert.match(await machine.succeeds('serve', '--with-parent'), /Metrics +http:\/\/127.0.0.1:(?!9090)\d+/);
   assert.match((await machine.run('serve', '--admin-listen', '127.0.0.1:9090')).err, /Prometheus/);
@@ -227,15 +277,21 @@ test('a new cluster reports no problems at once, and stops without waiting', asy
     await machine.succeeds('check');
   }
   await Promise.all(machines.map((machine) => machine.start()));
-  assert.deepEqual(JSON.parse(await machines[0].succeeds('status', '--json')).nodes.map((peer) => peer.node), ['n1', 'n2']);
+  assert.deepEqual(
+    JSON.parse(await machines[0].succeeds('status', '--json')).nodes.map((peer) => peer.node),
+    ['n1', 'n2'],
+  );
   await machines[2].succeeds('check');
   await machines[2].token('ann');
   // The cluster has to be idle. New nodes write facts of their own, and rightly wait if no other node has confirmed them.
-  const statuses = () => Promise.all(machines.map(async ({ admin }) => (await fetch(`http://127.0.0.1:${admin}/status`)).json()));
+  const statuses = () =>
+    Promise.all(machines.map(async ({ admin }) => (await fetch(`http://127.0.0.1:${admin}/status`)).json()));
   await until(async () => {
     const [{ items }] = await statuses();
     await sleep(500);
-    return (await statuses()).every((status) => status.items === items && status.backlog.every((lacks) => lacks.items === 0));
+    return (await statuses()).every(
+      (status) => status.items === items && status.backlog.every((lacks) => lacks.items === 0),
+    );
   }, 'all nodes have confirmed all items');
   for (const machine of machines) await machine.stop();
   for (const { log } of machines) assert.doesNotMatch(log, /drain timed out/);

@@ -22,9 +22,11 @@ import { levelReached } from './support/users.js';
 
 const PAGE = 'https://chat.example.com/im/';
 const LAPTOP = 'Mozilla/5.0 (Windows NT 10.0; Win64; x64; rv:140.0) Gecko/20100101 Firefox/140.0';
-const PHONE = 'Mozilla/5.0 (iPhone; CPU iPhone OS 18_5 like Mac OS X) AppleWebKit/605.1.15 Version/18.5 Mobile/15E148 Safari/604.1';
+const PHONE =
+  'Mozilla/5.0 (iPhone; CPU iPhone OS 18_5 like Mac OS X) AppleWebKit/605.1.15 Version/18.5 Mobile/15E148 Safari/604.1';
 const CLIENT_SECRET = randomUUID();
-const noMounts = (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
+const noMounts =
+  (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
 
 async function run(node, ...words) {
   const flags = ['--data', join(node.cluster.directory, node.name), '--listen', new URL(node.url).host];
@@ -32,7 +34,13 @@ async function run(node, ...words) {
 }
 
 async function post(node, path, body, agent = LAPTOP) {
-  return (await fetch(`${node.url}/v1/${path}`, { method: 'POST', headers: { 'user-agent': agent }, body: JSON.stringify(body) })).json();
+  return (
+    await fetch(`${node.url}/v1/${path}`, {
+      method: 'POST',
+      headers: { 'user-agent': agent },
+      body: JSON.stringify(body),
+    })
+  ).json();
 }
 
 const invite = async (node, user) => (await run(node, 'invite', '--user', user, '--app', 'test')).split('#invite=')[1];
@@ -46,7 +54,11 @@ const expiryOf = (token) => Buffer.from(token, 'base64url').readBigUInt64BE(9);
 
 function isSignedWith(secret, token) {
   const bytes = Buffer.from(token, 'base64url');
-  return createHmac('sha256', secret).update('hongyan-token').update(bytes.subarray(0, -32)).digest().equals(bytes.subarray(-32));
+  return createHmac('sha256', secret)
+    .update('hongyan-token')
+    .update(bytes.subarray(0, -32))
+    .digest()
+    .equals(bytes.subarray(-32));
 }
 
 async function hello(node, token) {
@@ -78,9 +90,19 @@ async function startProvider() {
     const claims = JSON.parse(new URLSearchParams(await text(incoming)).get('code'));
     const signed = `${encode({ alg: 'HS256' })}.${encode({ ...claims, iss: issuer, aud: 'chat', exp: 4e9 })}`;
     const body = {
-      '/token': { access_token: 'none', token_type: 'Bearer', id_token: `${signed}.${createHmac('sha256', CLIENT_SECRET).update(signed).digest('base64url')}` },
+      '/token': {
+        access_token: 'none',
+        token_type: 'Bearer',
+        id_token: `${signed}.${createHmac('sha256', CLIENT_SECRET).update(signed).digest('base64url')}`,
+      },
       '/keys': { keys: [] },
-    }[incoming.url] ?? { issuer, authorization_endpoint: `${issuer}/authorize`, token_endpoint: `${issuer}/token`, jwks_uri: `${issuer}/keys`, id_token_signing_alg_values_supported: ['HS256'] };
+    }[incoming.url] ?? {
+      issuer,
+      authorization_endpoint: `${issuer}/authorize`,
+      token_endpoint: `${issuer}/token`,
+      jwks_uri: `${issuer}/keys`,
+      id_token_signing_alg_values_supported: ['HS256'],
+    };
     response.setHeader('content-type', 'application/json').end(JSON.stringify(body));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -91,7 +113,11 @@ async function startProvider() {
 /** Gives an app a provider. */
 async function useProvider(node, app, { issuer }) {
   const file = join(node.cluster.directory, 'app.toml');
-  writeFileSync(file, `[[apps]]\nkey = "${app}"\noidc = { issuer = "${issuer}", client_id = "chat", client_secret = "${CLIENT_SECRET}", allow = ["*"] }\n`, { mode: 0o600 });
+  writeFileSync(
+    file,
+    `[[apps]]\nkey = "${app}"\noidc = { issuer = "${issuer}", client_id = "chat", client_secret = "${CLIENT_SECRET}", allow = ["*"] }\n`,
+    { mode: 0o600 },
+  );
   await run(node, 'app', 'update', app, '--file', file);
 }
 
@@ -166,11 +192,18 @@ describe('two nodes', () => {
 
     await eventually(async () => (await list(west, granted.token)).devices.length === 2, 'the other node lists both');
     const { devices, can_add: canAdd, more } = await list(west, granted.token);
-    assert.deepEqual(devices.map(({ label, via, current }) => [label, via, current]), [['Safari, iPhone', 'device', true], ['Firefox, Windows', 'invitation', false]]);
+    assert.deepEqual(
+      devices.map(({ label, via, current }) => [label, via, current]),
+      [
+        ['Safari, iPhone', 'device', true],
+        ['Firefox, Windows', 'invitation', false],
+      ],
+    );
     assert.ok(devices.every(({ created }) => Math.abs(Date.now() - created) < 60_000));
     assert.deepEqual([canAdd, more, (await list(west, token)).can_add], [false, 0, true]);
     assert.equal((await offer(west, granted.token)).code, 'not_allowed');
-    for (const secret of [code.slice(8), key, token, granted.token]) assert.ok(!(east.output + west.output).includes(secret));
+    for (const secret of [code.slice(8), key, token, granted.token])
+      assert.ok(!(east.output + west.output).includes(secret));
   });
 
   test('only the login that has made an offer sees and decides it, and a refusal is final', async () => {
@@ -178,7 +211,10 @@ describe('two nodes', () => {
     const [asked, unasked, key] = [(await offer(east, token)).code, (await offer(east, token)).code, randomUUID()];
     await request(west, asked, key);
     for (const other of [second, stranger, await backend.token('bo')]) {
-      assert.deepEqual([(await status(west, other, asked)).code, (await confirm(west, other, asked)).code], ['not_allowed', 'not_allowed']);
+      assert.deepEqual(
+        [(await status(west, other, asked)).code, (await confirm(west, other, asked)).code],
+        ['not_allowed', 'not_allowed'],
+      );
     }
     for (const code of [asked, unasked]) {
       assert.deepEqual(await confirm(west, token, code, false), {});
@@ -186,7 +222,10 @@ describe('two nodes', () => {
       assert.equal((await request(west, code, key)).code, 'code_refused');
       assert.equal((await status(east, token, code)).state, 'refused');
     }
-    assert.deepEqual((await list(east, token)).devices.map(({ via }) => via), ['provider', 'provider']);
+    assert.deepEqual(
+      (await list(east, token)).devices.map(({ via }) => via),
+      ['provider', 'provider'],
+    );
   });
 
   test('the token of a back end sees no devices and changes none', async () => {
@@ -195,7 +234,10 @@ describe('two nodes', () => {
     assert.deepEqual(await list(east, token), { devices: [], more: 0, can_add: false });
     assert.equal((await offer(east, token)).code, 'not_allowed');
     assert.equal((await post(east, 'devices/sign-out', { token, id })).code, 'not_allowed');
-    assert.equal((await post(east, 'devices/sign-out', { token: await signIn(east, 'eve'), id })).code, 'device_unknown');
+    assert.equal(
+      (await post(east, 'devices/sign-out', { token: await signIn(east, 'eve'), id })).code,
+      'device_unknown',
+    );
     assert.equal(await hello(east, login), 'welcome');
   });
 
@@ -215,7 +257,10 @@ describe('two nodes', () => {
 
     await post(east, 'sign-out', { token });
     assert.equal(await hello(west, kept), 'welcome');
-    assert.deepEqual((await list(east, kept)).devices.map(({ current }) => current), [true]);
+    assert.deepEqual(
+      (await list(east, kept)).devices.map(({ current }) => current),
+      [true],
+    );
   });
 
   const endings = {
@@ -249,13 +294,22 @@ describe('two nodes', () => {
     assert.equal(await hello(east, added), 'token_expired');
     const next = await signIn(east, 'gus');
     assert.equal(await hello(east, await add(east, next)), 'welcome');
-    assert.deepEqual((await list(east, next)).devices.map(({ via }) => via), ['device', 'provider']);
+    assert.deepEqual(
+      (await list(east, next)).devices.map(({ via }) => via),
+      ['device', 'provider'],
+    );
   });
 
   test('an export has the devices, and an erasure removes them', async () => {
     const added = await add(east, await signIn(east, 'hal'));
-    const exported = async () => JSON.parse((await run(east, 'user', 'export', '--user', 'hal')).split('\n')[0]).settings.logins;
-    assert.deepEqual(Object.values(await exported()).map(({ label }) => label).sort(), ['Firefox, Windows', 'Safari, iPhone']);
+    const exported = async () =>
+      JSON.parse((await run(east, 'user', 'export', '--user', 'hal')).split('\n')[0]).settings.logins;
+    assert.deepEqual(
+      Object.values(await exported())
+        .map(({ label }) => label)
+        .sort(),
+      ['Firefox, Windows', 'Safari, iPhone'],
+    );
     await backend.call('user/erase', { userId: 'hal' });
     assert.equal(await exported(), undefined);
     assert.equal(await hello(east, added), 'token_expired');
@@ -265,14 +319,22 @@ describe('two nodes', () => {
     await run(east, 'app', 'create', '--key', 'blog');
     await useProvider(east, 'blog', provider);
     const token = await signIn(east, 'ivy', 'blog');
-    const [, secret] = /secret\W+([\w-]{16,})/.exec(await run(east, 'app', 'rotate', 'blog', '--overlap', '1h', '--show-secret'));
+    const [, secret] = /secret\W+([\w-]{16,})/.exec(
+      await run(east, 'app', 'rotate', 'blog', '--overlap', '1h', '--show-secret'),
+    );
     const [added, during] = [await add(east, token), await signIn(east, 'ivy', 'blog')];
-    assert.deepEqual([isSignedWith(secret, during), isSignedWith(secret, added), await hello(east, added)], [true, false, 'welcome']);
+    assert.deepEqual(
+      [isSignedWith(secret, during), isSignedWith(secret, added), await hello(east, added)],
+      [true, false, 'welcome'],
+    );
     assert.equal((await list(east, during)).devices.length, 3);
     await run(east, 'app', 'rotate', 'blog', '--overlap', '0');
     assert.equal(await hello(east, added), 'bad_token');
     const next = await signIn(east, 'ivy', 'blog');
-    assert.deepEqual((await list(east, next)).devices.map(({ current }) => current), [true]);
+    assert.deepEqual(
+      (await list(east, next)).devices.map(({ current }) => current),
+      [true],
+    );
   });
 
   test('the limits refuse codes and added devices, but no sign-in', async () => {
@@ -285,7 +347,10 @@ describe('two nodes', () => {
 
     await request(east, codes[1]);
     await Promise.all(Array.from({ length: 49 }, () => signIn(east, 'jo')));
-    assert.deepEqual([(await offer(east, token)).code, (await confirm(west, token, codes[1])).code], ['too_many_devices', 'too_many_devices']);
+    assert.deepEqual(
+      [(await offer(east, token)).code, (await confirm(west, token, codes[1])).code],
+      ['too_many_devices', 'too_many_devices'],
+    );
     const { devices } = await list(east, await signIn(east, 'jo'));
     assert.equal(devices.length, 51);
     for (const { id } of devices.slice(0, 2)) await post(east, 'devices/sign-out', { token, id });
@@ -296,16 +361,32 @@ describe('two nodes', () => {
     const token = await signIn(east, 'k'.repeat(64));
     const { code, link, qr } = await offer(east, token, `${PAGE.padEnd(511, 'x')}/`);
     assert.equal(scan(qr), link);
-    for (const url of ['', 'https://example.com', 'ftp://example.com/', 'https://example.com/#/', `${PAGE.padEnd(512, 'x')}/`]) {
+    for (const url of [
+      '',
+      'https://example.com',
+      'ftp://example.com/',
+      'https://example.com/#/',
+      `${PAGE.padEnd(512, 'x')}/`,
+    ]) {
       assert.equal((await offer(east, token, url)).code, 'bad_request', url);
     }
-    for (const wrong of ['', '雁'.repeat(9), token, code.slice(0, -3), `00000001${code.slice(8)}`, code.slice(0, 8) + token, 'A'.repeat(5000)]) {
+    for (const wrong of [
+      '',
+      '雁'.repeat(9),
+      token,
+      code.slice(0, -3),
+      `00000001${code.slice(8)}`,
+      code.slice(0, 8) + token,
+      'A'.repeat(5000),
+    ]) {
       assert.equal((await request(west, wrong)).code, 'code_invalid');
     }
     assert.equal((await request(east, code, 'short')).code, 'bad_request');
     for (const wrong of ['', code, code.slice(8)]) assert.equal((await list(east, wrong)).code, 'token_invalid');
-    for (const id of ['', 'x'.repeat(5000), '0'.repeat(32)]) assert.equal((await post(east, 'devices/sign-out', { token, id })).code, 'device_unknown');
-    for (const route of ['list', 'sign-out', 'offer', 'request', 'status', 'confirm']) assert.equal((await post(east, `devices/${route}`, {})).code, 'bad_request');
+    for (const id of ['', 'x'.repeat(5000), '0'.repeat(32)])
+      assert.equal((await post(east, 'devices/sign-out', { token, id })).code, 'device_unknown');
+    for (const route of ['list', 'sign-out', 'offer', 'request', 'status', 'confirm'])
+      assert.equal((await post(east, `devices/${route}`, {})).code, 'bad_request');
     assert.equal((await status(east, token, code)).state, 'open');
   });
 
@@ -348,7 +429,10 @@ test('a full disk refuses an added device, but neither a sign-in nor a sign-out'
   await add(node, token);
   const { bavail, bsize } = statfsSync(disk);
   execFileSync('fallocate', ['-l', `${bavail * bsize - 80 * 2 ** 20}`, join(disk, 'other')]);
-  await eventually(async () => /the disk is full/.test(await (await fetch(`${node.admin}/readyz`)).text()), 'the disk is full');
+  await eventually(
+    async () => /the disk is full/.test(await (await fetch(`${node.admin}/readyz`)).text()),
+    'the disk is full',
+  );
 
   for (const unlisted of [(await accept(node, invitation)).token, await signIn(node, 'ann')]) {
     assert.deepEqual(await list(node, unlisted), { devices: [], more: 0, can_add: false });
@@ -358,5 +442,8 @@ test('a full disk refuses an added device, but neither a sign-in nor a sign-out'
   assert.equal((await confirm(node, token, code)).code, 'busy');
   assert.equal((await request(node, code, key)).state, 'waiting');
   assert.deepEqual(await post(node, 'devices/sign-out', { token, id: (await list(node, token)).devices[0].id }), {});
-  assert.deepEqual((await list(node, token)).devices.map(({ current }) => current), [true]);
+  assert.deepEqual(
+    (await list(node, token)).devices.map(({ current }) => current),
+    [true],
+  );
 });

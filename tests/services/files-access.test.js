@@ -11,34 +11,51 @@ import { MIB, apiUpload, assertContent, at, download, eventually, onDisk, reques
 import { decode } from './support/rong-client.js';
 import { KEY } from './support/webhooks.js';
 
-const stored = (node) => onDisk(node).reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
+const stored = (node) =>
+  onDisk(node).reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
 
 describe('access to files', { concurrency: true }, () => {
-  test('large forms need an address that has asked any node for a token', { skip: process.platform !== 'linux' && 'needs 127.0.0.2' }, async (t) => {
-    const { nodes: [east, west] } = await start(t, { count: 2 });
-    const [large, stranger] = [Buffer.alloc(9 * MIB), { from: '127.0.0.2' }];
-    assert.equal((await beginForm(west, large).finish('none')).code, 'too_large');
-    const ann = await vendorClient(east, await east.token('ann'));
-    const token = `${decode((await ann.query('qnTkn', '', { 1: 4 })).body)[2][0]}`;
-    await ann.close();
-    assert.match((await beginForm(west, large, stranger).finish(token)).msg, /more than 8 MiB .* address that has asked for the token/);
-    await eventually(() => stored(west) === 0);
+  test(
+    'large forms need an address that has asked any node for a token',
+    { skip: process.platform !== 'linux' && 'needs 127.0.0.2' },
+    async (t) => {
+      const {
+        nodes: [east, west],
+      } = await start(t, { count: 2 });
+      const [large, stranger] = [Buffer.alloc(9 * MIB), { from: '127.0.0.2' }];
+      assert.equal((await beginForm(west, large).finish('none')).code, 'too_large');
+      const ann = await vendorClient(east, await east.token('ann'));
+      const token = `${decode((await ann.query('qnTkn', '', { 1: 4 })).body)[2][0]}`;
+      await ann.close();
+      assert.match(
+        (await beginForm(west, large, stranger).finish(token)).msg,
+        /more than 8 MiB .* address that has asked for the token/,
+      );
+      await eventually(() => stored(west) === 0);
 
-    const waiting = beginForm(west, Buffer.alloc(6 * MIB), stranger);
-    await eventually(() => stored(west) > 5 * MIB);
-    assert.equal((await beginForm(west, Buffer.alloc(4 * MIB), stranger).finish('none')).code, 'busy');
-    const { url } = await beginForm(west, large).finish(token);
-    await assertContent(url, large);
-    assert.equal((await waiting.finish('none')).code, 'bad_token');
-    assert.equal((await beginForm(west, Buffer.alloc(7 * MIB), stranger).finish(token)).status, 200);
-  });
+      const waiting = beginForm(west, Buffer.alloc(6 * MIB), stranger);
+      await eventually(() => stored(west) > 5 * MIB);
+      assert.equal((await beginForm(west, Buffer.alloc(4 * MIB), stranger).finish('none')).code, 'busy');
+      const { url } = await beginForm(west, large).finish(token);
+      await assertContent(url, large);
+      assert.equal((await waiting.finish('none')).code, 'bad_token');
+      assert.equal((await beginForm(west, Buffer.alloc(7 * MIB), stranger).finish(token)).status, 200);
+    },
+  );
 
   test('an upload that is under way ends with an erasure', async (t) => {
     const { node } = await start(t);
     const token = await node.token('ann');
     const upToken = `UpToken ${(await request(node, token, 'POST', '/v1/uploads/token')).token}`;
-    const uploads = [['/putb64/-1', upToken, 'AAAAAAAA'], ['/mkblk/8', upToken, 'AAAAAAAA'], ['/v1/uploads', `Bearer ${token}`, '{"size":8}']].map(([path, authorization, body]) => {
-      const outgoing = httpRequest(node.url + path, { method: 'POST', headers: { authorization, 'content-length': body.length } });
+    const uploads = [
+      ['/putb64/-1', upToken, 'AAAAAAAA'],
+      ['/mkblk/8', upToken, 'AAAAAAAA'],
+      ['/v1/uploads', `Bearer ${token}`, '{"size":8}'],
+    ].map(([path, authorization, body]) => {
+      const outgoing = httpRequest(node.url + path, {
+        method: 'POST',
+        headers: { authorization, 'content-length': body.length },
+      });
       outgoing.write(body.slice(0, 4));
       return async () => (await once(outgoing.end(body.slice(4)), 'response'))[0].resume().statusCode;
     });
@@ -49,9 +66,14 @@ describe('access to files', { concurrency: true }, () => {
   });
 
   test('two nodes that accept the same key keep both files', async (t) => {
-    const { nodes: [east, west] } = await start(t, { count: 2 });
+    const {
+      nodes: [east, west],
+    } = await start(t, { count: 2 });
     const tokens = { ann: await east.token('ann'), bo: await west.token('bo'), cy: await west.token('cy') };
-    const upload = async (node, name) => beginForm(node, `of ${name}`, { key: 'photo' }).finish((await request(node, tokens[name], 'POST', '/v1/uploads/token')).token);
+    const upload = async (node, name) =>
+      beginForm(node, `of ${name}`, { key: 'photo' }).finish(
+        (await request(node, tokens[name], 'POST', '/v1/uploads/token')).token,
+      );
     await west.stop();
     const first = await upload(east, 'ann');
     await east.stop();
@@ -59,8 +81,15 @@ describe('access to files', { concurrency: true }, () => {
     const second = await upload(west, 'bo');
     await east.start();
     for (const node of [east, west]) {
-      await eventually(async () => (await download(at(node, first.url))).status === 200 && (await download(at(node, second.url))).status === 200);
-      for (const [name, content] of [['ann', 'of ann'], ['bo', 'of bo'], ['cy', 'of ann']]) {
+      await eventually(
+        async () =>
+          (await download(at(node, first.url))).status === 200 && (await download(at(node, second.url))).status === 200,
+      );
+      for (const [name, content] of [
+        ['ann', 'of ann'],
+        ['bo', 'of bo'],
+        ['cy', 'of ann'],
+      ]) {
         await assertContent((await request(node, tokens[name], 'GET', '/v1/uploads?key=photo')).url, content);
       }
       assert.equal((await upload(node, 'cy')).code, 'exists');
@@ -83,12 +112,16 @@ describe('access to files', { concurrency: true }, () => {
   });
 
   test('tokens, parts and keys are valid during the overlap of a secret, and a disabled app has no links', async (t) => {
-    const { nodes: [east, west] } = await start(t, { count: 2 });
+    const {
+      nodes: [east, west],
+    } = await start(t, { count: 2 });
     const token = await east.token('ann');
     const { token: uploadToken } = await request(east, token, 'POST', '/v1/uploads/token');
     const { url } = await beginForm(east, 'early', { key: 'early' }).finish(uploadToken);
     const upload = await request(east, token, 'POST', '/v1/uploads', { name: 'a', size: 4 });
-    const secret = /App secret +(\S+)/.exec(await succeeds(east, 'app', 'rotate', KEY, '--overlap', '1h', '--show-secret'))[1];
+    const secret = /App secret +(\S+)/.exec(
+      await succeeds(east, 'app', 'rotate', KEY, '--overlap', '1h', '--show-secret'),
+    )[1];
     const current = new Backend(west, `${KEY}:${secret}`);
     await eventually(async () => (await current.try('user/query')).code === 200);
 

@@ -5,7 +5,25 @@ import { randomBytes } from 'node:crypto';
 import { basename } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
-import { MIB, PNG, admin, apiUpload, assertContent, at, download, eventually, onDisk, portOf, request, run, startCluster, startNode, startProxy, user, variables } from './support/files.js';
+import {
+  MIB,
+  PNG,
+  admin,
+  apiUpload,
+  assertContent,
+  at,
+  download,
+  eventually,
+  onDisk,
+  portOf,
+  request,
+  run,
+  startCluster,
+  startNode,
+  startProxy,
+  user,
+  variables,
+} from './support/files.js';
 import { largeUpload } from './support/large-upload.js';
 import { S3, noS3 } from './support/s3.js';
 
@@ -23,13 +41,20 @@ describe('a bucket', { skip: noS3 }, () => {
   test('clients upload to it directly, and any node redirects to it', async (t) => {
     const [a, b] = await startCluster(t, ['a', 'b'], settings);
     let throughNode = 0;
-    const proxy = await startProxy(t, () => portOf(a.url), (bytes) => (throughNode += bytes));
+    const proxy = await startProxy(
+      t,
+      () => portOf(a.url),
+      (bytes) => (throughNode += bytes),
+    );
     const [ann, bytes] = [await user(t, a, 'ann', { url: proxy.url }), Buffer.concat([PNG, randomBytes(11 * MIB)])];
     const file = await ann.upload(new File([bytes], '截图 1.png'));
     assert.deepEqual([file.type, throughNode < MIB, onDisk(a), onDisk(b)], ['image/png', true, [], []]);
     await assertContent(at(b, file.url), bytes);
     const part = await download(file.url, { range: 'bytes=2-9' });
-    assert.deepEqual([part.status, part.bytes, part.headers.get('content-type')], [206, bytes.subarray(2, 10), 'image/png']);
+    assert.deepEqual(
+      [part.status, part.bytes, part.headers.get('content-type')],
+      [206, bytes.subarray(2, 10), 'image/png'],
+    );
     assert.match(part.headers.get('content-disposition'), /^inline.*UTF-8''%E6%88%AA%E5%9B%BE%201\.png$/);
     const page = await ann.upload(new File(['<!DOCTYPE html><script>1</script>'], 'a.png', { type: 'image/png' }));
     assert.match((await download(page.url)).headers.get('content-disposition'), /^attachment/);
@@ -46,7 +71,11 @@ describe('a bucket', { skip: noS3 }, () => {
 
   test('an erasure leaves no bytes in a bucket with versions', async (t) => {
     const versioned = await s3.bucket('versioned');
-    await s3.request('PUT', '/versioned?versioning=', '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>');
+    await s3.request(
+      'PUT',
+      '/versioned?versioning=',
+      '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>',
+    );
     const node = await startNode(t, versioned);
     const { url } = await apiUpload(node, { userId: 'ann' }, 'personal');
     const hasVersion = async () => (await s3.request('GET', '/versioned?versions=')).includes(basename(url));
@@ -59,8 +88,12 @@ describe('a bucket', { skip: noS3 }, () => {
     const node = await startNode(t, { ...settings, 'files.upload_timeout': 8, 'files.retention': 8 / 86_400 });
     const ann = await user(t, node, 'ann');
     const { url } = await ann.upload(new Blob(['old']));
-    const { id, parts: [part] } = await request(node, ann.userToken, 'POST', '/v1/uploads', { size: 10 });
-    for (const size of [9, 11]) assert.equal((await fetch(part.url, { method: 'PUT', body: randomBytes(size) })).status, 403);
+    const {
+      id,
+      parts: [part],
+    } = await request(node, ann.userToken, 'POST', '/v1/uploads', { size: 10 });
+    for (const size of [9, 11])
+      assert.equal((await fetch(part.url, { method: 'PUT', body: randomBytes(size) })).status, 403);
     assert.equal((await request(node, ann.userToken, 'POST', `/v1/uploads/${id}/finish`)).code, 'incomplete');
     assert.ok(await isInBucket(id));
     await eventually(async () => !(await isInBucket(url)) && !(await isInBucket(id)));
@@ -68,7 +101,11 @@ describe('a bucket', { skip: noS3 }, () => {
 
   test('while it is down, uploads fail, chat goes on, and deletions wait', async (t) => {
     const proxy = await startProxy(t, () => portOf(s3.url));
-    const [node] = await startCluster(t, ['a'], { ...settings, 'files.s3_url': `${proxy.url}/chat`, 'files.upload_timeout': 20 });
+    const [node] = await startCluster(t, ['a'], {
+      ...settings,
+      'files.s3_url': `${proxy.url}/chat`,
+      'files.upload_timeout': 20,
+    });
     const ann = await user(t, node, 'ann');
     const { url } = await ann.upload(new Blob(['x']));
     Object.assign(proxy, { isDown: true }).cut();
@@ -76,15 +113,22 @@ describe('a bucket', { skip: noS3 }, () => {
     assert.match((await apiUpload(node, {}, 'z')).errorMessage, /bucket/);
     await ann.send(text('chat goes on'));
     await ann.deleteFile(url);
-    assert.deepEqual([(await download(url)).status, await isInBucket(url), await ann.files()], [410, true, { files: [] }]);
+    assert.deepEqual(
+      [(await download(url)).status, await isInBucket(url), await ann.files()],
+      [410, true, { files: [] }],
+    );
     assert.match((await run(['--data', node.data, ...admin(node), 'purge'])).text, /not purged: the bucket/);
     proxy.isDown = false;
     await eventually(async () => !(await isInBucket(url)) && onDisk(node).length === 0);
   });
 
-  test('an upload survives ten broken connections and a kill', { skip: process.platform !== 'linux' && 'needs /proc' }, async (t) => {
-    await largeUpload(t, 96, settings);
-  });
+  test(
+    'an upload survives ten broken connections and a kill',
+    { skip: process.platform !== 'linux' && 'needs /proc' },
+    async (t) => {
+      await largeUpload(t, 96, settings);
+    },
+  );
 
   test('files on the disk stay readable when a bucket is added', async (t) => {
     const node = await startNode(t);
@@ -101,7 +145,11 @@ describe('a bucket', { skip: noS3 }, () => {
     const before = await s3.keys('chat');
     const check = async (changes, code, expected) => {
       const result = await run(['check', '--data', s3.directory], { ...settings, ...changes });
-      assert.deepEqual([result.code, expected.test(result.text), result.text.includes(s3.secret)], [code, true, false], result.text);
+      assert.deepEqual(
+        [result.code, expected.test(result.text), result.text.includes(s3.secret)],
+        [code, true, false],
+        result.text,
+      );
     };
     await check({}, 0, /stored in the bucket, fetched and deleted/);
     await check({ 'files.s3_secret_key': 'wrong' }, 1, /SignatureDoesNotMatch.*files\.s3_secret_key/);
@@ -110,7 +158,8 @@ describe('a bucket', { skip: noS3 }, () => {
     await check({ 'files.s3_public_url': `${closed.url}/chat` }, 1, /files\.s3_public_url/);
     await check({ 'files.s3_url': s3.url }, 1, /must name a bucket/);
     await check({ 'files.s3_secret_key': '' }, 2, /files\.s3_secret_key.*is required/);
-    const rule = '<CORSRule><AllowedOrigin>https://chat.example.com</AllowedOrigin><AllowedMethod>GET</AllowedMethod><AllowedMethod>PUT</AllowedMethod></CORSRule>';
+    const rule =
+      '<CORSRule><AllowedOrigin>https://chat.example.com</AllowedOrigin><AllowedMethod>GET</AllowedMethod><AllowedMethod>PUT</AllowedMethod></CORSRule>';
     await s3.request('PUT', '/chat?cors=', `<CORSConfiguration>${rule}</CORSConfiguration>`);
     await check({}, 1, /CORS rules.*PUT from any origin/);
     await check({ origins: 'https://chat.example.com' }, 0, /CORS rules allow/);

@@ -5,7 +5,22 @@ import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { MIB, admin, apiUpload, assertContent, at, download, eventually, has, onDisk, request, run, startCluster, startNode, user } from './support/files.js';
+import {
+  MIB,
+  admin,
+  apiUpload,
+  assertContent,
+  at,
+  download,
+  eventually,
+  has,
+  onDisk,
+  request,
+  run,
+  startCluster,
+  startNode,
+  user,
+} from './support/files.js';
 
 const holders = (nodes, url) => nodes.filter((node) => node.running && has(node, url));
 
@@ -16,7 +31,10 @@ test('any node takes parts and answers links, and files survive their nodes', as
   const { id, parts } = await request(a, token, 'POST', '/v1/uploads', { size: bytes.length });
   for (const [i, { url, offset, size }] of parts.entries()) {
     assert.equal((await request(b, token, 'GET', `/v1/uploads/${id}`)).received, offset);
-    assert.equal((await fetch(nodes[i].url + url, { method: 'PUT', body: bytes.subarray(offset, offset + size) })).status, 200);
+    assert.equal(
+      (await fetch(nodes[i].url + url, { method: 'PUT', body: bytes.subarray(offset, offset + size) })).status,
+      200,
+    );
   }
   const { url } = await request(c, token, 'POST', `/v1/uploads/${id}/finish`);
   assert.equal(holders(nodes, url).length, 2);
@@ -26,7 +44,10 @@ test('any node takes parts and answers links, and files survive their nodes', as
   }
 
   const doomed = await apiUpload(a, {}, 'deleted while its node is down');
-  await eventually(async () => (await download(at(b, doomed.url))).status === 200 && (await download(at(c, doomed.url))).status === 200);
+  await eventually(
+    async () =>
+      (await download(at(b, doomed.url))).status === 200 && (await download(at(c, doomed.url))).status === 200,
+  );
   await a.kill();
   for (const node of [b, c]) await assertContent(at(node, url), bytes);
   assert.equal((await b.api('file/delete', { url: doomed.url })).code, 200);
@@ -69,14 +90,21 @@ test('a backup has the files of all nodes, import copies them, and a drain leave
   rmSync(join(c.data, 'files'), { recursive: true, force: true });
   assert.equal((await (await fetch(at(b, files[0].url))).json()).code, 'node_unreachable');
   const incomplete = await run(['backup', join(directory, 'incomplete'), ...admin(c)]);
-  assert.deepEqual([incomplete.code, incomplete.text.includes(`lacks ${files.length} of ${files.length} files`)], [1, true], incomplete.text);
+  assert.deepEqual(
+    [incomplete.code, incomplete.text.includes(`lacks ${files.length} of ${files.length} files`)],
+    [1, true],
+    incomplete.text,
+  );
 });
 
 test('an upload begins again elsewhere if its node is lost', async (t) => {
   const [a, b] = await startCluster(t, ['a', 'b']);
   const [ann, bytes] = [await user(t, a, 'ann', { node: 'nearest' }), randomBytes(12 * MIB)];
   const first = ann.node.name === 'a' ? a : b;
-  const file = await ann.upload(new Blob([bytes]), { timeout: 20_000, onProgress: ({ loaded }) => loaded > 4 * MIB && first.kill() });
+  const file = await ann.upload(new Blob([bytes]), {
+    timeout: 20_000,
+    onProgress: ({ loaded }) => loaded > 4 * MIB && first.kill(),
+  });
   assert.equal(first.running, false);
   await assertContent(ann.fileUrl(file.url), bytes);
 });

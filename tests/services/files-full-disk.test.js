@@ -14,7 +14,11 @@ test('a deletion and the retention free the space of a full node', { skip: noMou
   const node = await startNode(t, { 'store.reserve': 100, 'files.retention': 6 / 86_400 }, (node) => {
     const script = join(node.directory, 'small-disk');
     mkdirSync(node.data);
-    writeFileSync(script, `#!/bin/sh\nexec unshare -rm sh -c 'mount -t tmpfs -o size=160m none "${node.data}" && exec "$@"' - "${node.binary}" "$@"\n`, { mode: 0o755 });
+    writeFileSync(
+      script,
+      `#!/bin/sh\nexec unshare -rm sh -c 'mount -t tmpfs -o size=160m none "${node.data}" && exec "$@"' - "${node.binary}" "$@"\n`,
+      { mode: 0o755 },
+    );
     node.binary = script;
   });
   const disk = { data: `/proc/${node.process.pid}/root${node.data}` };

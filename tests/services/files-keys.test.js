@@ -27,7 +27,12 @@ describe('keys and names', { concurrency: true }, () => {
       assert.deepEqual(await ann.upload(bytes), first);
       const changed = Buffer.from(bytes);
       changed[2 * MIB] ^= 1;
-      for (const [user, content] of [[ann, changed], [ann, bytes.subarray(1)], [bo, bytes]]) assert.equal((await user.upload(content)).code, 'exists');
+      for (const [user, content] of [
+        [ann, changed],
+        [ann, bytes.subarray(1)],
+        [bo, bytes],
+      ])
+        assert.equal((await user.upload(content)).code, 'exists');
       await assertContent((await bo.find()).url, bytes);
     });
   }
@@ -36,7 +41,12 @@ describe('keys and names', { concurrency: true }, () => {
     const [a, b] = await startCluster(t, ['a', 'b'], { 'files.key_scope': 'user' });
     const [ann, bo, cy] = [await page(a, 'ann'), await page(a, 'bo'), await page(a, 'cy')];
     const sent = [];
-    for (const [user, content, from, to] of [[ann, 'first', a, b], [bo, 'of bo', b, a], [ann, 'second', b, a], [ann, 'first', a, b]]) {
+    for (const [user, content, from, to] of [
+      [ann, 'first', a, b],
+      [bo, 'of bo', b, a],
+      [ann, 'second', b, a],
+      [ann, 'first', a, b],
+    ]) {
       sent.push([(await user.upload(content, from)).url, content]);
       await assertContent((await user.find(to)).url, content);
     }
@@ -59,8 +69,16 @@ describe('keys and names', { concurrency: true }, () => {
   test('a file keeps its name in the forms of .NET and of Windows', async (t) => {
     const node = await startNode(t);
     const name = '年度报告.txt';
-    const [word, extended] = [`filename="=?utf-8?B?${Buffer.from(name).toString('base64')}?="`, `filename*=utf-8''${encodeURIComponent(name)}`];
-    for (const parameters of [`${word}; ${extended}`, word, extended, Buffer.from('filename="\xc4\xea\xb6\xc8\xb1\xa8\xb8\xe6.txt"', 'latin1')]) {
+    const [word, extended] = [
+      `filename="=?utf-8?B?${Buffer.from(name).toString('base64')}?="`,
+      `filename*=utf-8''${encodeURIComponent(name)}`,
+    ];
+    for (const parameters of [
+      `${word}; ${extended}`,
+      word,
+      extended,
+      Buffer.from('filename="\xc4\xea\xb6\xc8\xb1\xa8\xb8\xe6.txt"', 'latin1'),
+    ]) {
       const parts = ['--b\r\nContent-Disposition: form-data; name=file; ', parameters, '\r\n\r\nhello\r\n--b--\r\n'];
       const file = await apiUpload(node, {}, new Blob(parts, { type: 'multipart/form-data; boundary="b"' }));
       assert.equal(file.name, name, `${parameters}`);

@@ -6,7 +6,23 @@ import { basename, join } from 'node:path';
 import { describe, test } from 'node:test';
 import { until } from '../../sdk/js/test/support/clients.js';
 import {
-  MIB, admin, assertContent, at, download, flip, has, hasBytes, metric, pathOf, randomFile, request, restart, run, startCluster, startNode, statusOf,
+  MIB,
+  admin,
+  assertContent,
+  at,
+  download,
+  flip,
+  has,
+  hasBytes,
+  metric,
+  pathOf,
+  randomFile,
+  request,
+  restart,
+  run,
+  startCluster,
+  startNode,
+  statusOf,
 } from './support/files.js';
 
 const BLOCK = 64 << 10;
@@ -36,12 +52,20 @@ describe('copies of files', { concurrency: 3 }, () => {
     for (const [name, damage] of Object.entries(damages)) {
       const [read, saved] = [await randomFile(a, 2 * MIB + 1), await randomFile(a, 2 * MIB + 1)];
       for (const { url } of [read, saved]) damage(url);
-      assert.ok((await download(read.url, { range: `bytes=${MIB}-${MIB + 9}` })).bytes.equals(read.bytes.subarray(MIB, MIB + 10)), name);
+      assert.ok(
+        (await download(read.url, { range: `bytes=${MIB}-${MIB + 9}` })).bytes.equals(
+          read.bytes.subarray(MIB, MIB + 10),
+        ),
+        name,
+      );
       await assertContent(read.url, read.bytes);
       const backup = await backUp(a, name);
       assert.equal(backup.code, 0, backup.text);
       assert.ok(hasBytes(backup, saved.url, saved.bytes), name);
-      await soon(() => [read, saved].every(({ url, bytes }) => hasBytes(a, url, bytes) && hasBytes(b, url, bytes)), `${name}: the copies are replaced`);
+      await soon(
+        () => [read, saved].every(({ url, bytes }) => hasBytes(a, url, bytes) && hasBytes(b, url, bytes)),
+        `${name}: the copies are replaced`,
+      );
     }
     await soon(() => isSound(a), 'no problem is left');
   });
@@ -54,13 +78,19 @@ describe('copies of files', { concurrency: 3 }, () => {
     const damaged = readFileSync(pathOf(a, url));
     assert.ok((await download(url, { range: `bytes=0-${2 * MIB - 1}` })).bytes.equals(bytes.subarray(0, 2 * MIB)));
     await assert.rejects(download(url), 'the response breaks off');
-    for (const node of [a, b]) assert.equal((await download(at(node, url), { range: `bytes=${2 * MIB}-` })).status, 503);
-    for (const node of [a, b]) await soon(async () => (await metric(node, 'hongyan_files_unavailable')) === 1, 'both nodes know');
+    for (const node of [a, b])
+      assert.equal((await download(at(node, url), { range: `bytes=${2 * MIB}-` })).status, 503);
+    for (const node of [a, b])
+      await soon(async () => (await metric(node, 'hongyan_files_unavailable')) === 1, 'both nodes know');
     const status = await run(['status', ...admin(a)]);
     assert.equal(status.code, 1);
     assert.match(status.text, new RegExp(`no good copy.*${basename(url)}\\n.*a damaged copy on a`));
     const backup = await backUp(a, 'backup');
-    assert.deepEqual([backup.code, /lacks 1 of 1 files/.test(backup.text), has(backup, url)], [1, true, false], backup.text);
+    assert.deepEqual(
+      [backup.code, /lacks 1 of 1 files/.test(backup.text), has(backup, url)],
+      [1, true, false],
+      backup.text,
+    );
     assert.deepEqual([hasBytes(a, url, damaged), has(b, url)], [true, false]);
 
     writeFileSync(pathOf(a, url), bytes);
@@ -73,13 +103,19 @@ describe('copies of files', { concurrency: 3 }, () => {
     flip(b, files[0].url, 0);
     truncateSync(pathOf(b, files[1].url), 0);
     rmSync(pathOf(a, files[2].url));
-    await soon(() => files.every(({ url, bytes }) => hasBytes(a, url, bytes) && hasBytes(b, url, bytes)), 'the copies are replaced');
+    await soon(
+      () => files.every(({ url, bytes }) => hasBytes(a, url, bytes) && hasBytes(b, url, bytes)),
+      'the copies are replaced',
+    );
   });
 
   test('a part that has changed on disk before the end of its upload has to be sent again', async (t) => {
     const node = await startNode(t);
     const token = await node.token('ann');
-    const { id, parts: [part] } = await request(node, token, 'POST', '/v1/uploads', { size: 4 });
+    const {
+      id,
+      parts: [part],
+    } = await request(node, token, 'POST', '/v1/uploads', { size: 4 });
     await fetch(node.url + part.url, { method: 'PUT', body: 'good' });
     writeFileSync(join(node.data, 'files', 'uploads', id, 'data'), 'evil');
     const finish = () => request(node, token, 'POST', `/v1/uploads/${id}/finish`);
@@ -93,7 +129,10 @@ describe('copies of files', { concurrency: 3 }, () => {
     const nodes = await startCluster(t, ['a', 'b', 'c']);
     const [a, b] = nodes;
     const files = await Promise.all(Array.from({ length: 16 }, () => randomFile(a, 2000)));
-    const copies = () => files.flatMap(({ url }) => nodes.filter((node) => has(node, url)).map((node) => `${node.name} ${statSync(pathOf(node, url)).ino}`));
+    const copies = () =>
+      files.flatMap(({ url }) =>
+        nodes.filter((node) => has(node, url)).map((node) => `${node.name} ${statSync(pathOf(node, url)).ino}`),
+      );
     const before = copies();
     await restart(a);
     for (const node of nodes) await soon(() => isSound(node), 'the copies are counted');
@@ -102,7 +141,10 @@ describe('copies of files', { concurrency: 3 }, () => {
     await a.kill();
     rmSync(a.data, { recursive: true });
     await a.start();
-    await soon(() => files.every(({ url, bytes }) => nodes.filter((node) => hasBytes(node, url, bytes)).length >= 2), 'all files have two copies');
+    await soon(
+      () => files.every(({ url, bytes }) => nodes.filter((node) => hasBytes(node, url, bytes)).length >= 2),
+      'all files have two copies',
+    );
     await b.kill();
     for (const { url, bytes } of files) await assertContent(at(a, url), bytes);
   });
@@ -111,12 +153,19 @@ describe('copies of files', { concurrency: 3 }, () => {
     const [a, b, c] = await startCluster(t, ['a', 'b', 'c']);
     await restart(b, FULL);
     const files = await Promise.all(Array.from({ length: 8 }, () => randomFile(a, 2000)));
-    assert.deepEqual(files.map(({ url }) => [has(b, url), has(c, url)]), Array(8).fill([false, true]));
+    assert.deepEqual(
+      files.map(({ url }) => [has(b, url), has(c, url)]),
+      Array(8).fill([false, true]),
+    );
 
     await restart(c, FULL);
     const { url, bytes } = await randomFile(a, 2000);
     assert.equal((await statusOf(a)).replicated, false);
-    await soon(async () => (await metric(a, 'hongyan_files_without_copy')) === 1 && (await metric(b, 'hongyan_files_single')) === 1, 'the metrics count it');
+    await soon(
+      async () =>
+        (await metric(a, 'hongyan_files_without_copy')) === 1 && (await metric(b, 'hongyan_files_single')) === 1,
+      'the metrics count it',
+    );
     const status = await run(['status', ...admin(a)]);
     assert.equal(status.code, 1);
     assert.match(status.text, /Some data of a is on no other node[^]*1 uploaded file has only one good copy/);

@@ -5,7 +5,22 @@ import { readFileSync, rmSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, test } from 'node:test';
 import { beginForm } from './support/features.js';
-import { assertContent, at, binary, download, eventually, flip, has, hasBytes, pathOf, randomFile, request, restart, startCluster, statusOf } from './support/files.js';
+import {
+  assertContent,
+  at,
+  binary,
+  download,
+  eventually,
+  flip,
+  has,
+  hasBytes,
+  pathOf,
+  randomFile,
+  request,
+  restart,
+  startCluster,
+  statusOf,
+} from './support/files.js';
 
 const old = process.env.TEST_WITHOUT_CHECKSUMS;
 
@@ -28,14 +43,20 @@ describe('an upgrade', { concurrency: true, skip: !old && 'TEST_WITHOUT_CHECKSUM
     await assertContent(equal.url, equal.bytes);
 
     await upgrade(b);
-    await eventually(async () => (await filesOf(a)).without_checksum === 1 && (await filesOf(a)).disputed === 1, 'one file has a checksum');
+    await eventually(
+      async () => (await filesOf(a)).without_checksum === 1 && (await filesOf(a)).disputed === 1,
+      'one file has a checksum',
+    );
     assert.match((await statusOf(a)).problems.join(), new RegExp(`copies that differ.*${basename(different.url)}`));
     assert.deepEqual([hasBytes(a, different.url, wrong), hasBytes(b, different.url, different.bytes)], [true, true]);
     flip(a, equal.url, 100_000);
     await assertContent(equal.url, equal.bytes);
 
     rmSync(pathOf(a, different.url));
-    await eventually(async () => hasBytes(a, different.url, different.bytes) && (await filesOf(a)).without_checksum === 0, 'the other copy is used');
+    await eventually(
+      async () => hasBytes(a, different.url, different.bytes) && (await filesOf(a)).without_checksum === 0,
+      'the other copy is used',
+    );
   });
 
   test('old and new nodes exchange, replace and delete files', async (t) => {
@@ -45,7 +66,9 @@ describe('an upgrade', { concurrency: true, skip: !old && 'TEST_WITHOUT_CHECKSUM
     const haveCopies = () => files.every(({ url, bytes }) => hasBytes(a, url, bytes) && hasBytes(b, url, bytes));
     assert.ok(haveCopies());
     const token = await a.token('ann');
-    const keyed = await beginForm(a, 'keyed', { key: 'k' }).finish((await request(a, token, 'POST', '/v1/uploads/token')).token);
+    const keyed = await beginForm(a, 'keyed', { key: 'k' }).finish(
+      (await request(a, token, 'POST', '/v1/uploads/token')).token,
+    );
     assert.equal((await request(b, token, 'GET', '/v1/uploads?key=k')).url, at(b, keyed.url));
     await a.kill();
     rmSync(a.data, { recursive: true });
@@ -55,8 +78,16 @@ describe('an upgrade', { concurrency: true, skip: !old && 'TEST_WITHOUT_CHECKSUM
     const [{ url }] = files;
     flip(a, url, 0);
     rmSync(pathOf(b, url));
-    assert.notEqual((await download(at(b, url)).catch(() => ({}))).status, 200, 'the new node gives the old one no damaged bytes');
+    assert.notEqual(
+      (await download(at(b, url)).catch(() => ({}))).status,
+      200,
+      'the new node gives the old one no damaged bytes',
+    );
     for (const file of files) assert.equal((await b.api('file/delete', { url: file.url })).code, 200);
-    await eventually(async () => !files.some((file) => has(a, file.url) || has(b, file.url)) && (await statusOf(a)).problems.length === 0, 'the files are gone');
+    await eventually(
+      async () =>
+        !files.some((file) => has(a, file.url) || has(b, file.url)) && (await statusOf(a)).problems.length === 0,
+      'the files are gone',
+    );
   });
 });

@@ -2,7 +2,18 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { MIB, PNG, apiUpload, assertContent, download, eventually, randomFile, run, startCluster, startNode } from './support/files.js';
+import {
+  MIB,
+  PNG,
+  apiUpload,
+  assertContent,
+  download,
+  eventually,
+  randomFile,
+  run,
+  startCluster,
+  startNode,
+} from './support/files.js';
 import { startBucket } from './support/s3.js';
 
 const PAGE = '<!DOCTYPE html><script>1</script>';
@@ -15,7 +26,10 @@ async function served(node, bytes) {
 }
 
 describe('buckets of vendors', { concurrency: true }, () => {
-  for (const [vendor, namespace] of [['Tencent COS', ''], ['Aliyun OSS', 'http://doc.oss-cn-hangzhou.aliyuncs.com']]) {
+  for (const [vendor, namespace] of [
+    ['Tencent COS', ''],
+    ['Aliyun OSS', 'http://doc.oss-cn-hangzhou.aliyuncs.com'],
+  ]) {
     test(`the XML of ${vendor} is understood`, async (t) => {
       const node = await startNode(t, await startBucket(t, { namespace }));
       const { url, bytes } = await randomFile(node, 5 * MIB + 1);
@@ -32,12 +46,16 @@ describe('buckets of vendors', { concurrency: true }, () => {
   ]) {
     test(`a bucket that ${behaviour} serves all files as downloads`, async (t) => {
       const node = await startNode(t, await startBucket(t, options));
-      for (const bytes of [PNG, PAGE]) assert.deepEqual(await served(node, bytes), ['application/octet-stream', 'attachment']);
+      for (const bytes of [PNG, PAGE])
+        assert.deepEqual(await served(node, bytes), ['application/octet-stream', 'attachment']);
     });
   }
 
   for (const [kind, options] of [
-    ['AWS', {}], ['Aliyun OSS', { prefix: 'x-oss' }], ['Tencent COS', { prefix: 'x-cos' }], ['a server that names no version', { namesVersion: false }],
+    ['AWS', {}],
+    ['Aliyun OSS', { prefix: 'x-oss' }],
+    ['Tencent COS', { prefix: 'x-cos' }],
+    ['a server that names no version', { namesVersion: false }],
   ]) {
     test(`a deletion leaves no version at ${kind}`, async (t) => {
       const versions = new Map();
@@ -53,9 +71,13 @@ describe('buckets of vendors', { concurrency: true }, () => {
   test('check and the log warn if the key may not delete versions', async (t) => {
     let isAllowed = true;
     const versions = new Map();
-    const settings = await startBucket(t, { versions, refuse: (_, query) => !isAllowed && query.has('versionId') && [403, 'AccessDenied'] });
+    const settings = await startBucket(t, {
+      versions,
+      refuse: (_, query) => !isAllowed && query.has('versionId') && [403, 'AccessDenied'],
+    });
     const [node] = await startCluster(t, ['a'], settings);
-    const check = () => run(['check', '--data', `${node.data}-other`, '--listen', '127.0.0.1:0', '--admin-listen', 'off'], settings);
+    const check = () =>
+      run(['check', '--data', `${node.data}-other`, '--listen', '127.0.0.1:0', '--admin-listen', 'off'], settings);
     assert.doesNotMatch((await check()).text, /versions|hongyan: /);
     isAllowed = false;
     const { code, text } = await check();
@@ -72,7 +94,12 @@ describe('buckets of vendors', { concurrency: true }, () => {
     const node = await startNode(t, await startBucket(t, { refuse: (step) => step === failing && refusals.shift() }));
     const slowDown = [503, 'SlowDown'];
     const once = ['begin', 'part', 'list', 'complete', 'get'].map((step) => [step, slowDown]);
-    for (const [step, refusal] of [...once, ['part', [400, 'RequestTimeout']], ['complete', [200, 'InternalError']], ['complete', [500, 'InternalError', true]]]) {
+    for (const [step, refusal] of [
+      ...once,
+      ['part', [400, 'RequestTimeout']],
+      ['complete', [200, 'InternalError']],
+      ['complete', [500, 'InternalError', true]],
+    ]) {
       [failing, refusals] = [step, [refusal]];
       const { url, bytes } = await randomFile(node, 1000);
       assert.deepEqual(refusals, [], step);

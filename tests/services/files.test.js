@@ -11,7 +11,21 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { environment } from '../../sdk/js/test/support/real-node.js';
-import { MIB, PNG, apiUpload, assertContent, download, eventually, onDisk, portOf, request, run, startNode, startProxy, user } from './support/files.js';
+import {
+  MIB,
+  PNG,
+  apiUpload,
+  assertContent,
+  download,
+  eventually,
+  onDisk,
+  portOf,
+  request,
+  run,
+  startNode,
+  startProxy,
+  user,
+} from './support/files.js';
 import { largeUpload } from './support/large-upload.js';
 
 const code = (wanted) => (error) => (assert.equal(error.code, wanted, error.message), true);
@@ -34,7 +48,13 @@ test('downloads have ranges and validators', async (t) => {
   const bytes = randomBytes(2 * MIB + 10);
   const { url } = await (await user(t, await startNode(t), 'ann')).upload(new Blob([bytes]));
   const size = bytes.length;
-  for (const [range, start, end] of [['0-0', 0, 1], ['5-', 5, size], ['-7', size - 7, size], [`${MIB - 1}-${MIB}`, MIB - 1, MIB + 1], ['9-99999999999999999999', 9, size]]) {
+  for (const [range, start, end] of [
+    ['0-0', 0, 1],
+    ['5-', 5, size],
+    ['-7', size - 7, size],
+    [`${MIB - 1}-${MIB}`, MIB - 1, MIB + 1],
+    ['9-99999999999999999999', 9, size],
+  ]) {
     const got = await download(url, { range: `bytes=${range}` });
     assert.deepEqual([got.status, got.headers.get('content-range')], [206, `bytes ${start}-${end - 1}/${size}`]);
     assert.ok(got.bytes.equals(bytes.subarray(start, end)), range);
@@ -45,22 +65,33 @@ test('downloads have ranges and validators', async (t) => {
   assert.deepEqual([headers.get('content-length'), headers.get('accept-ranges')], [`${size}`, 'bytes']);
   assert.match(headers.get('cache-control'), /private, max-age=\d+, immutable/);
   for (const [sent, status] of [
-    [{ 'if-none-match': `W/${headers.get('etag')}` }, 304], [{ 'if-modified-since': headers.get('last-modified') }, 304], [{ 'if-none-match': '"other"' }, 200],
-    [{ range: 'bytes=0-1', 'if-range': '"other"' }, 200], [{ range: 'bytes=0-1', 'if-range': headers.get('etag') }, 206], [{ range: 'bytes=0-1,5-6' }, 200],
-  ]) assert.equal((await download(url, sent)).status, status, JSON.stringify(sent));
+    [{ 'if-none-match': `W/${headers.get('etag')}` }, 304],
+    [{ 'if-modified-since': headers.get('last-modified') }, 304],
+    [{ 'if-none-match': '"other"' }, 200],
+    [{ range: 'bytes=0-1', 'if-range': '"other"' }, 200],
+    [{ range: 'bytes=0-1', 'if-range': headers.get('etag') }, 206],
+    [{ range: 'bytes=0-1,5-6' }, 200],
+  ])
+    assert.equal((await download(url, sent)).status, status, JSON.stringify(sent));
 });
 
 test('the content decides the type, and only media and PDF are shown', async (t) => {
   const ann = await user(t, await startNode(t), 'ann');
   for (const [content, type, kind] of [
-    [PNG, 'image/png', 'inline'], ['%PDF-1.7\n', 'application/pdf', 'inline'], ['#!AMR\n<', 'audio/amr', 'inline'],
-    ['<!DOCTYPE html><script>1</script>', 'text/html', 'attachment'], ['<script>1</script>', 'text/plain', 'attachment'],
+    [PNG, 'image/png', 'inline'],
+    ['%PDF-1.7\n', 'application/pdf', 'inline'],
+    ['#!AMR\n<', 'audio/amr', 'inline'],
+    ['<!DOCTYPE html><script>1</script>', 'text/html', 'attachment'],
+    ['<script>1</script>', 'text/plain', 'attachment'],
     ['<svg xmlns="http://www.w3.org/2000/svg"><script>1</script></svg>', 'image/svg+xml', 'attachment'],
     ['<?xml version="1.0"?><svg xmlns="http://www.w3.org/2000/svg"/>', 'image/svg+xml', 'attachment'],
   ]) {
     const file = await ann.upload(new File([content], 'photo.jpg', { type: 'image/jpeg' }));
     const { headers } = await download(file.url);
-    assert.deepEqual([file.type, headers.get('content-type'), headers.get('content-disposition').split(';')[0]], [type, type, kind]);
+    assert.deepEqual(
+      [file.type, headers.get('content-type'), headers.get('content-disposition').split(';')[0]],
+      [type, type, kind],
+    );
     assert.equal(headers.get('x-content-type-options'), 'nosniff');
     assert.equal(/sandbox/.test(headers.get('content-security-policy')), kind === 'attachment');
     assert.match((await download(`${file.url}?download`)).headers.get('content-disposition'), /^attachment/);
@@ -72,11 +103,21 @@ test('names stay text and never become paths', async (t) => {
   const ann = await user(t, node, 'ann');
   const long = '雁'.repeat(255);
   for (const [name, saved] of [
-    ['季度 报告 😀.pdf'], ['تقرير.txt'], ['a"; filename="b.exe'], ['100%25.txt'], [long], ['../../etc/x', '.._.._etc_x'], ['C:\\x', 'C:_x'],
-    ['a\r\nSet-Cookie: b', 'a__Set-Cookie: b'], ['..', 'file'], ['a\u202egpj.exe', 'a_gpj.exe'],
+    ['季度 报告 😀.pdf'],
+    ['تقرير.txt'],
+    ['a"; filename="b.exe'],
+    ['100%25.txt'],
+    [long],
+    ['../../etc/x', '.._.._etc_x'],
+    ['C:\\x', 'C:_x'],
+    ['a\r\nSet-Cookie: b', 'a__Set-Cookie: b'],
+    ['..', 'file'],
+    ['a\u202egpj.exe', 'a_gpj.exe'],
   ]) {
     const file = await ann.upload(new Blob(['x']), { name });
-    const [, encoded] = /^attachment; filename="[ !#-:<-~]*"; filename\*=UTF-8''([\w.~%-]+)$/.exec((await download(file.url)).headers.get('content-disposition'));
+    const [, encoded] = /^attachment; filename="[ !#-:<-~]*"; filename\*=UTF-8''([\w.~%-]+)$/.exec(
+      (await download(file.url)).headers.get('content-disposition'),
+    );
     assert.deepEqual([file.name, decodeURIComponent(encoded)], [name, saved ?? name]);
   }
   assert.ok(onDisk(node).every((path) => /\/files\/[0-9a-f]{2}\/[0-9a-f]{32}$/.test(path)));
@@ -107,19 +148,37 @@ test('limits per file, user and app are refused before any bytes, and deleting f
 test('wrong lengths and altered links store nothing', async (t) => {
   const node = await startNode(t);
   const [token, bytes] = [await node.token('ann'), randomBytes(1000)];
-  const { id, parts: [part] } = await request(node, token, 'POST', '/v1/uploads', { size: 1000 });
+  const {
+    id,
+    parts: [part],
+  } = await request(node, token, 'POST', '/v1/uploads', { size: 1000 });
   const put = (url, body) => fetch(node.url + url, { method: 'PUT', body, duplex: 'half' });
   for (const size of [0, 999, 1001]) {
     assert.deepEqual(await refusal(put(part.url, randomBytes(size))), [400, 'wrong_length']);
     assert.deepEqual(await refusal(put(part.url, new Blob([randomBytes(size)]).stream())), [400, 'wrong_length']);
   }
-  for (const url of [part.url.replace('/1?', '/2?'), part.url.replace('expires=', 'expires=1'), part.url.slice(0, -1), part.url.split('?')[0]]) {
+  for (const url of [
+    part.url.replace('/1?', '/2?'),
+    part.url.replace('expires=', 'expires=1'),
+    part.url.slice(0, -1),
+    part.url.split('?')[0],
+  ]) {
     assert.deepEqual(await refusal(put(url, bytes)), [403, 'bad_link']);
   }
   const expires = Math.floor(Date.now() / 1000) - 1;
-  const signature = createHmac('sha256', environment.HONGYAN_APPS.split(':')[1]).update(`hongyan-part\0${id}/1/${expires}`).digest().subarray(0, 16);
-  assert.deepEqual(await refusal(put(`${part.url.split('?')[0]}?expires=${expires}&signature=${signature.toString('base64url')}`, bytes)), [403, 'link_expired']);
-  const cut = connect(portOf(node.url), '127.0.0.1').end(`PUT ${part.url} HTTP/1.1\r\nhost: x\r\ncontent-length: 1000\r\n\r\nonly this`);
+  const signature = createHmac('sha256', environment.HONGYAN_APPS.split(':')[1])
+    .update(`hongyan-part\0${id}/1/${expires}`)
+    .digest()
+    .subarray(0, 16);
+  assert.deepEqual(
+    await refusal(
+      put(`${part.url.split('?')[0]}?expires=${expires}&signature=${signature.toString('base64url')}`, bytes),
+    ),
+    [403, 'link_expired'],
+  );
+  const cut = connect(portOf(node.url), '127.0.0.1').end(
+    `PUT ${part.url} HTTP/1.1\r\nhost: x\r\ncontent-length: 1000\r\n\r\nonly this`,
+  );
   await new Promise((resolve) => cut.resume().on('close', resolve));
   assert.equal((await request(node, token, 'POST', `/v1/uploads/${id}/finish`)).code, 'incomplete');
   assert.deepEqual(await refusal(fetch(`${node.url}/v1/files/${id}`)), [404, 'not_found']);
@@ -131,7 +190,12 @@ test('wrong lengths and altered links store nothing', async (t) => {
   assert.deepEqual(await request(node, token, 'POST', `/v1/uploads/${id}/finish`), file);
   assert.deepEqual(await refusal(put(part.url, randomBytes(1000))), [409, 'exists']);
   await assertContent(file.url, bytes);
-  for (const url of [file.url.slice(0, -1), `${file.url}0`, file.url.replace(/.$/, (c) => (c === '0' ? '1' : '0')), `${node.url}/v1/files/..%2f..%2fapps.toml`]) {
+  for (const url of [
+    file.url.slice(0, -1),
+    `${file.url}0`,
+    file.url.replace(/.$/, (c) => (c === '0' ? '1' : '0')),
+    `${node.url}/v1/files/..%2f..%2fapps.toml`,
+  ]) {
     assert.deepEqual(await refusal(fetch(url)), [404, 'not_found']);
   }
 });
@@ -163,7 +227,11 @@ test('on a small disk, uploads stop before messages do, and go on after a deleti
   const node = await startNode(t, { 'files.reserve': 100 }, (node) => {
     const script = join(node.directory, 'small-disk');
     mkdirSync(node.data);
-    writeFileSync(script, `#!/bin/sh\nexec unshare -rm sh -c 'mount -t tmpfs -o size=160m none "${node.data}" && exec "$@"' - "${node.binary}" "$@"\n`, { mode: 0o755 });
+    writeFileSync(
+      script,
+      `#!/bin/sh\nexec unshare -rm sh -c 'mount -t tmpfs -o size=160m none "${node.data}" && exec "$@"' - "${node.binary}" "$@"\n`,
+      { mode: 0o755 },
+    );
     node.binary = script;
   });
   const [ann, blob] = [await user(t, node, 'ann'), new Blob([randomBytes(8 * MIB)])];
@@ -182,7 +250,11 @@ test('links are right below a sub-path', async (t) => {
   const node = await startNode(t, { 'proxy.trusted': '127.0.0.1' });
   const proxy = createServer((near, response) => {
     const headers = { ...near.headers, 'x-forwarded-prefix': '/im' };
-    near.pipe(forward(node.url + near.url.replace(/^\/im/, ''), { method: near.method, headers }, (far) => far.pipe(response.writeHead(far.statusCode, far.headers))).on('error', () => response.destroy()));
+    near.pipe(
+      forward(node.url + near.url.replace(/^\/im/, ''), { method: near.method, headers }, (far) =>
+        far.pipe(response.writeHead(far.statusCode, far.headers)),
+      ).on('error', () => response.destroy()),
+    );
   });
   await new Promise((resolve) => proxy.listen(0, '127.0.0.1', resolve));
   t.after(() => proxy.close().closeAllConnections());
@@ -198,7 +270,10 @@ test('cancelled and unfinished uploads and old files are deleted', async (t) => 
   const lasting = await startNode(t);
   const controller = new AbortController();
   const cancel = ({ loaded }) => loaded > 0 && controller.abort();
-  const upload = (await user(t, lasting, 'ann')).upload(new Blob([randomBytes(8 * MIB)]), { signal: controller.signal, onProgress: cancel });
+  const upload = (await user(t, lasting, 'ann')).upload(new Blob([randomBytes(8 * MIB)]), {
+    signal: controller.signal,
+    onProgress: cancel,
+  });
   await assert.rejects(upload, { name: 'AbortError' });
   await eventually(() => onDisk(lasting).length === 0);
 
@@ -221,9 +296,13 @@ test('a recall leaves the file', async (t) => {
 test('a failed upload continues with the next call', async (t) => {
   const node = await startNode(t);
   let sent = 0;
-  const proxy = await startProxy(t, () => portOf(node.url), (bytes) => {
-    if (sent < 8 * MIB && (sent += bytes) >= 8 * MIB) Object.assign(proxy, { isDown: true }).cut();
-  });
+  const proxy = await startProxy(
+    t,
+    () => portOf(node.url),
+    (bytes) => {
+      if (sent < 8 * MIB && (sent += bytes) >= 8 * MIB) Object.assign(proxy, { isDown: true }).cut();
+    },
+  );
   const [ann, bytes] = [await user(t, node, 'ann', { url: proxy.url }), randomBytes(12 * MIB)];
   const [blob, progress] = [new Blob([bytes]), []];
   await assert.rejects(ann.upload(blob, { timeout: 500 }), code('network'));
@@ -233,17 +312,27 @@ test('a failed upload continues with the next call', async (t) => {
   await assertContent(file.url, bytes);
 });
 
-test('an upload survives ten broken connections and a kill', { skip: process.platform !== 'linux' && 'needs /proc' }, async (t) => {
-  assert.ok((await largeUpload(t, 96)).sent < 1.6);
-});
+test(
+  'an upload survives ten broken connections and a kill',
+  { skip: process.platform !== 'linux' && 'needs /proc' },
+  async (t) => {
+    assert.ok((await largeUpload(t, 96)).sent < 1.6);
+  },
+);
 
 test('back ends upload, list and delete the files of their app', async (t) => {
   const other = 'other:another-test-secret';
-  const node = await startNode(t, { apps: `${environment.HONGYAN_APPS},${other}`, 'files.public_url': 'https://im.example.com/chat/' });
+  const node = await startNode(t, {
+    apps: `${environment.HONGYAN_APPS},${other}`,
+    'files.public_url': 'https://im.example.com/chat/',
+  });
   const bytes = Buffer.concat([PNG, randomBytes(40 * MIB)]);
   const local = ({ url }) => url.replace('https://im.example.com/chat', node.url);
   const raw = await apiUpload(node, { name: '图.png' }, bytes);
-  assert.deepEqual({ ...raw, url: raw.url.slice(0, -32) }, { code: 200, url: 'https://im.example.com/chat/v1/files/', name: '图.png', size: bytes.length, type: 'image/png' });
+  assert.deepEqual(
+    { ...raw, url: raw.url.slice(0, -32) },
+    { code: 200, url: 'https://im.example.com/chat/v1/files/', name: '图.png', size: bytes.length, type: 'image/png' },
+  );
   await assertContent(local(raw), bytes);
   const form = new FormData();
   form.append('file', new File([bytes], '报告.png'));
@@ -256,7 +345,10 @@ test('back ends upload, list and delete the files of their app', async (t) => {
 
   const first = await node.api('file/query', { userId: 'ann', size: '1' });
   const second = await node.api('file/query', { userId: 'ann', size: '1', after: first.next });
-  assert.deepEqual([[...first.files, ...second.files].map(({ url }) => url), second.next], [[posted.url, streamed.url].sort(), undefined]);
+  assert.deepEqual(
+    [[...first.files, ...second.files].map(({ url }) => url), second.next],
+    [[posted.url, streamed.url].sort(), undefined],
+  );
   assert.equal((await apiUpload(node, { url: posted.url }, undefined, other, 'delete')).code, 1002);
   for (const { url } of [raw, posted, streamed]) assert.equal((await node.api('file/delete', { url })).code, 200);
   await eventually(() => onDisk(node).length === 0);
@@ -264,6 +356,14 @@ test('back ends upload, list and delete the files of their app', async (t) => {
 
 test('check stores and fetches a file', async (t) => {
   const node = await startNode(t);
-  const { code: status, text: output } = await run(['check', '--data', node.data, '--listen', new URL(node.url).host, '--admin-listen', 'off']);
+  const { code: status, text: output } = await run([
+    'check',
+    '--data',
+    node.data,
+    '--listen',
+    new URL(node.url).host,
+    '--admin-listen',
+    'off',
+  ]);
   assert.deepEqual([status, /A file was stored on the disk/.test(output)], [0, true], output);
 });

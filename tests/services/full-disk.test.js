@@ -23,7 +23,8 @@ const SYSTEM = 6;
 const [DISK, RESERVE] = [300, 100];
 /** A node that does not hold back an event repeats it within this time, in milliseconds. */
 const RETRIES = 6_000;
-const noMounts = (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
+const noMounts =
+  (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
 
 const eventually = (condition, what) => until(condition, what, 20_000);
 const readiness = async (node) => (await fetch(`${node.admin}/readyz`)).text();
@@ -33,7 +34,12 @@ const message = { fromUserId: 'cy', toUserId: 'bo', objectName: 'RC:TxtMsg', con
 /** Starts two nodes. `east` has a small disk, and `leave(mib)` fills it except for this much. `receiver` gets the messages. */
 async function start(t, receiver) {
   const cluster = new Cluster(binary, ['east', 'west']);
-  cluster.settings = { ...SETTINGS, HONGYAN_STORE_RESERVE: `${RESERVE}`, HONGYAN_FILES_RESERVE: '16', HONGYAN_PUSH_ALLOW_HOSTS: '127.0.0.1' };
+  cluster.settings = {
+    ...SETTINGS,
+    HONGYAN_STORE_RESERVE: `${RESERVE}`,
+    HONGYAN_FILES_RESERVE: '16',
+    HONGYAN_PUSH_ALLOW_HOSTS: '127.0.0.1',
+  };
   const [disk, backends] = [join(cluster.directory, 'east'), []];
   mkdirSync(disk);
   execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${DISK}m,mode=700`, 'none', disk]);
@@ -45,7 +51,11 @@ async function start(t, receiver) {
   });
   if (receiver) {
     const config = join(cluster.directory, 'hongyan.toml');
-    writeFileSync(config, `[[apps]]\nkey = "${KEY}"\nsecret = "${SECRET}"\nwebhooks.messages = "${receiver.hooks('messages').messages}"\n`, { mode: 0o600 });
+    writeFileSync(
+      config,
+      `[[apps]]\nkey = "${KEY}"\nsecret = "${SECRET}"\nwebhooks.messages = "${receiver.hooks('messages').messages}"\n`,
+      { mode: 0o600 },
+    );
     Object.assign(cluster.settings, { HONGYAN_APPS: undefined, HONGYAN_CONFIG: config });
   }
   await cluster.start();
@@ -70,11 +80,21 @@ describe('full stores', { concurrency: true }, () => {
     assert.match((await east.try('message/private/publish', message)).errorMessage, /busy/);
 
     await west.send('ed', 'bo', 'waits');
-    await eventually(async () => /east refuses messages/.test((await status(west.node)).problems), 'the other node reports it');
+    await eventually(
+      async () => /east refuses messages/.test((await status(west.node)).problems),
+      'the other node reports it',
+    );
     await west.call('user/erase', { userId: 'ann' });
     await east.call('user/erase', { userId: 'di' });
-    await west.call('message/recall', { fromUserId: 'cy', targetId: 'bo', conversationType: PRIVATE, messageUID, sentTime: Date.now() });
-    const histories = () => Promise.all(['ann', 'di', 'cy', 'ed'].map(async (other) => `${await history(bo, PRIVATE, other)}`));
+    await west.call('message/recall', {
+      fromUserId: 'cy',
+      targetId: 'bo',
+      conversationType: PRIVATE,
+      messageUID,
+      sentTime: Date.now(),
+    });
+    const histories = () =>
+      Promise.all(['ann', 'di', 'cy', 'ed'].map(async (other) => `${await history(bo, PRIVATE, other)}`));
     await eventually(async () => `${await histories()}` === ',,(recalled),', 'the full node obeys');
 
     leave(DISK);
@@ -82,20 +102,37 @@ describe('full stores', { concurrency: true }, () => {
     await east.call('message/private/publish', message);
   });
 
-  test('a full node recalls a broadcast that it lacks, and says that its backup is behind', { skip: noMounts }, async (t) => {
-    const { east, west, leave } = await start(t);
-    const bo = await west.connect('bo');
-    leave(RESERVE * 0.8);
-    await eventually(async () => /east refuses messages/.test((await status(west.node)).problems), 'the other node knows');
-    const { messageUID } = await west.call('message/broadcast', { fromUserId: 'news', objectName: 'RC:TxtMsg', content: { content: 'wrong' } });
-    await eventually(() => /broadcast complete/.test(west.node.output), 'the broadcast is complete');
-    await east.call('message/broadcast/recall', { fromUserId: 'news', messageUID });
-    await eventually(async () => `${await history(bo, SYSTEM, 'news')}` === '(recalled)', 'the other node recalls it');
-    // This comes last, because a backup to another disk uses a part of the reserve for a moment.
-    const directory = await mkdtemp(join(tmpdir(), 'hongyan-backup-'));
-    t.after(() => rmSync(directory, { recursive: true }));
-    assert.match(await (await fetch(`${east.node.admin}/backup?directory=${directory}/copy`, { method: 'POST' })).text(), /this node is behind/);
-  });
+  test(
+    'a full node recalls a broadcast that it lacks, and says that its backup is behind',
+    { skip: noMounts },
+    async (t) => {
+      const { east, west, leave } = await start(t);
+      const bo = await west.connect('bo');
+      leave(RESERVE * 0.8);
+      await eventually(
+        async () => /east refuses messages/.test((await status(west.node)).problems),
+        'the other node knows',
+      );
+      const { messageUID } = await west.call('message/broadcast', {
+        fromUserId: 'news',
+        objectName: 'RC:TxtMsg',
+        content: { content: 'wrong' },
+      });
+      await eventually(() => /broadcast complete/.test(west.node.output), 'the broadcast is complete');
+      await east.call('message/broadcast/recall', { fromUserId: 'news', messageUID });
+      await eventually(
+        async () => `${await history(bo, SYSTEM, 'news')}` === '(recalled)',
+        'the other node recalls it',
+      );
+      // This comes last, because a backup to another disk uses a part of the reserve for a moment.
+      const directory = await mkdtemp(join(tmpdir(), 'hongyan-backup-'));
+      t.after(() => rmSync(directory, { recursive: true }));
+      assert.match(
+        await (await fetch(`${east.node.admin}/backup?directory=${directory}/copy`, { method: 'POST' })).text(),
+        /this node is behind/,
+      );
+    },
+  );
 
   test('a full node keeps a push registration that it cannot replace', { skip: noMounts }, async (t) => {
     const { east, leave, disk } = await start(t);
@@ -135,7 +172,10 @@ describe('full stores', { concurrency: true }, () => {
 
     leave(RESERVE * 0.8);
     await eventually(async () => (await banned()).status === 200, 'the node serves again');
-    assert.deepEqual((await banned()).users.map(({ userId }) => userId), ['ann']);
+    assert.deepEqual(
+      (await banned()).users.map(({ userId }) => userId),
+      ['ann'],
+    );
   });
 
   test('a suspended node holds back the events that an erasure may cover', { skip: noMounts }, async (t) => {
@@ -156,19 +196,26 @@ describe('full stores', { concurrency: true }, () => {
     assert.ok(!receiver.texts().includes('from ann'));
   });
 
-  test('a database beyond its size refuses messages and stores bans', { skip: !POSTGRES && 'PostgreSQL is not installed' }, async (t) => {
-    const nodes = new Nodes();
-    t.after(() => nodes.remove());
-    const [node] = await nodes.start(1, {}, { 'store.url': await postgres(t) });
-    await node.stop();
-    nodes.settings['store.max_size'] = 1;
-    // It never becomes ready, so this ends with the process.
-    const starting = node.start().catch(() => {});
-    await eventually(async () => /store\.max_size/.test(await readiness(node).catch(() => '')), 'the node is not ready');
-    const backend = new Backend(node);
-    assert.match((await backend.try('message/private/publish', message)).errorMessage, /busy/);
-    await backend.call('user/block', { userId: 'ann', minute: 60 });
-    await node.stop('SIGTERM');
-    await starting;
-  });
+  test(
+    'a database beyond its size refuses messages and stores bans',
+    { skip: !POSTGRES && 'PostgreSQL is not installed' },
+    async (t) => {
+      const nodes = new Nodes();
+      t.after(() => nodes.remove());
+      const [node] = await nodes.start(1, {}, { 'store.url': await postgres(t) });
+      await node.stop();
+      nodes.settings['store.max_size'] = 1;
+      // It never becomes ready, so this ends with the process.
+      const starting = node.start().catch(() => {});
+      await eventually(
+        async () => /store\.max_size/.test(await readiness(node).catch(() => '')),
+        'the node is not ready',
+      );
+      const backend = new Backend(node);
+      assert.match((await backend.try('message/private/publish', message)).errorMessage, /busy/);
+      await backend.call('user/block', { userId: 'ann', minute: 60 });
+      await node.stop('SIGTERM');
+      await starting;
+    },
+  );
 });

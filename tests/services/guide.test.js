@@ -17,7 +17,8 @@ test('the guide answers the second member of the sample group, until it has give
   });
   await node.token('ann');
   await bo.connect(await node.token('bo'));
-  const say = (content) => bo.send({ kind: 2, target: 'welcome', type: 'RC:TxtMsg', content, mentioned: 'mentionedInfo' in content });
+  const say = (content) =>
+    bo.send({ kind: 2, target: 'welcome', type: 'RC:TxtMsg', content, mentioned: 'mentionedInfo' in content });
   for (let n = 0; n < 7; n++) await say({ content: 'hello' });
   await say({ content: '@Guide', mentionedInfo: { type: 2, userIdList: ['guide'] } });
   await until(() => answers.at(-1)?.includes('here I am'), 'the answer to the mention', 60_000);

@@ -26,7 +26,13 @@ async function serve(t, respond) {
 async function texts(node, userId, targetId) {
   const all = [];
   for (let startTime = 0; ;) {
-    const { data } = await node.backend.call('v3/message/private/query', { userId, targetId, startTime, endTime: NOW + DAY, pageSize: 100 });
+    const { data } = await node.backend.call('v3/message/private/query', {
+      userId,
+      targetId,
+      startTime,
+      endTime: NOW + DAY,
+      pageSize: 100,
+    });
     if (data.length === 0) return all;
     all.push(...data.map(({ content }) => JSON.parse(content).content));
     startTime = data.at(-1).msgTime;
@@ -50,8 +56,11 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
       const answer = (status, json) => response.writeHead(status).end(JSON.stringify(json));
       if (request.headers['app-key'] !== 'old-key') return answer(401, { code: 1001, errorMessage: 'wrong key' });
       if (times.push(performance.now()) === 3) return answer(429, { code: 1008 });
-      if (targetId === 'nobody' || startTime - endTime > 14 * DAY) return answer(400, { code: 1002, errorMessage: 'bad parameter' });
-      const matching = sent.filter(({ msgTime }) => msgTime >= endTime && (includeStart ? msgTime <= startTime : msgTime < startTime));
+      if (targetId === 'nobody' || startTime - endTime > 14 * DAY)
+        return answer(400, { code: 1002, errorMessage: 'bad parameter' });
+      const matching = sent.filter(
+        ({ msgTime }) => msgTime >= endTime && (includeStart ? msgTime <= startTime : msgTime < startTime),
+      );
       answer(200, { code: 200, data: matching.reverse().slice(0, pageSize) });
     });
     const list = file(node, ['type,userId,targetId', '1,ann,nobody', 'private,ann,bo']);
@@ -62,16 +71,27 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     assert.deepEqual(counts, { imported: 700, failed: 1 });
     assert.match(text, /:2: .* code 1002/);
     assert.ok(times.at(-1) - times[0] >= (times.length - 2) * 20);
-    assert.deepEqual(await texts(node, 'bo', 'ann'), sent.map((_, n) => `${n}`));
+    assert.deepEqual(
+      await texts(node, 'bo', 'ann'),
+      sent.map((_, n) => `${n}`),
+    );
   });
 
   test('a recall holds if it comes while the file of its message is copied', async (t) => {
     const { node } = await start(t);
     const host = await serve(t, async (_, response) => {
-      await node.backend.call('message/recall', { fromUserId: 'ann', targetId: 'bo', conversationType: 1, messageUID: 'secret', sentTime: 1 });
+      await node.backend.call('message/recall', {
+        fromUserId: 'ann',
+        targetId: 'bo',
+        conversationType: 1,
+        messageUID: 'secret',
+        sentTime: 1,
+      });
       response.end('bytes');
     });
-    const log = file(node, [line('secret', NOW - DAY, { content: { content: 'secret', imageUri: `http://${host.host}/` } })]);
+    const log = file(node, [
+      line('secret', NOW - DAY, { content: { content: 'secret', imageUri: `http://${host.host}/` } }),
+    ]);
     await migrate(node, 'messages', [log, '--url', node.url, '--private-files-from', host.host]);
     assert.deepEqual(await history(await node.backend.connect('bo'), 1, 'ann'), ['(recalled)']);
   });
@@ -87,28 +107,56 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
       response.writeHead({ '/gone': 404, '/down': isDown ? 403 : 200 }[url] ?? 200).end(`bytes of ${url}`);
     });
     const link = (path) => `http://${host.host}/${path}`;
-    const links = [...['report', 'report', 'moved', 'gone', 'large', 'down', 'away'].map(link), `http://${other.host}/`];
-    const lines = links.map((fileUrl, n) => line(`${n}`, NOW - DAY + n, { classname: 'RC:FileMsg', content: { name: '报告.txt', fileUrl } }));
+    const links = [
+      ...['report', 'report', 'moved', 'gone', 'large', 'down', 'away'].map(link),
+      `http://${other.host}/`,
+    ];
+    const lines = links.map((fileUrl, n) =>
+      line(`${n}`, NOW - DAY + n, { classname: 'RC:FileMsg', content: { name: '报告.txt', fileUrl } }),
+    );
     const input = [file(node, [...lines, line(link('text'), NOW - 1, { msgUID: 'text' })]), '--url', node.url];
 
     const elsewhere = file(node, [line('x', NOW - DAY, { content: { imageUri: 'https://files.invalid/a' } })]);
     assert.match((await migrate(node, 'messages', [elsewhere, '--dry-run'])).text, /1 links to files.invalid are kept/);
-    const guarded = await migrate(node, 'messages', [file(node, [lines[0]]), '--url', node.url, '--files-from', host.host], 1);
+    const guarded = await migrate(
+      node,
+      'messages',
+      [file(node, [lines[0]]), '--url', node.url, '--files-from', host.host],
+      1,
+    );
     assert.match(guarded.text, /does not have a public address/);
     const dry = await migrate(node, 'messages', [...input, '--private-files-from', host.host, '--dry-run']);
     assert.deepEqual([dry.counts, host.paths], [{ 'would be imported': 9, 'files would be copied': 6 }, []]);
     const first = await migrate(node, 'messages', [...input, '--private-files-from', host.host], 1);
     assert.deepEqual(first.counts, { imported: 7, 'files copied': 2, 'imported without their files': 2, failed: 2 });
     isDown = false;
-    const second = await migrate(node, 'messages', [...input, '--private-files-from', host.host, '--files-from', other.host], 1);
+    const second = await migrate(
+      node,
+      'messages',
+      [...input, '--private-files-from', host.host, '--files-from', other.host],
+      1,
+    );
     assert.deepEqual(second.counts, { imported: 1, 'already there': 7, 'files copied': 1, failed: 1 });
     assert.deepEqual([other.paths, host.paths.filter((path) => path === '/report').length], [[], 2]);
 
     const { messages } = await (await users.connect(node, 'bo')).history(1, 'ann');
-    const [report, again, moved, gone, large, down, unlisted, text] = messages.map(({ content }) => content.fileUrl ?? content.content);
-    assert.deepEqual([again, gone, large, unlisted, text], [report, link('gone'), link('large'), links[7], link('text')]);
-    for (const [url, path] of [[report, '/report'], [moved, '/report'], [down, '/down']]) await assertContent(url, Buffer.from(`bytes of ${path}`));
-    assert.deepEqual((await node.backend.call('file/query', { userId: 'ann' })).files.map(({ name }) => name), Array(3).fill('报告.txt'));
+    const [report, again, moved, gone, large, down, unlisted, text] = messages.map(
+      ({ content }) => content.fileUrl ?? content.content,
+    );
+    assert.deepEqual(
+      [again, gone, large, unlisted, text],
+      [report, link('gone'), link('large'), links[7], link('text')],
+    );
+    for (const [url, path] of [
+      [report, '/report'],
+      [moved, '/report'],
+      [down, '/down'],
+    ])
+      await assertContent(url, Buffer.from(`bytes of ${path}`));
+    assert.deepEqual(
+      (await node.backend.call('file/query', { userId: 'ann' })).files.map(({ name }) => name),
+      Array(3).fill('报告.txt'),
+    );
     await node.backend.call('user/erase', { userId: 'ann' });
     assert.equal((await download(report)).status, 410);
   });

@@ -37,14 +37,18 @@ test('a note of any client or of the back end is shown once, and is never unread
   const [writer, reader] = [await rongClient(t, 'ann'), await rongClient(t, 'ann')];
   // Nothing of this may refuse a note.
   await call(node, 'user/whitelist/add', { userId: 'ann', whiteUserId: 'bo' });
-  await phone.ok(say(to('ann'), 'note 1', { mentioned: true, content: { content: 'note 1', mentionedInfo: { type: 1 } } }));
+  await phone.ok(
+    say(to('ann'), 'note 1', { mentioned: true, content: { content: 'note 1', mentionedInfo: { type: 1 } } }),
+  );
   await until(() => writer.texts().length === 1);
   assert.equal(await writer.say('ann', 'note 2'), 0);
   await publish(node, 'ann', 'ann', 'note 3');
   await publish(node, 'ann', 'ann', 'note 4', { isIncludeSender: 1, verifyBlacklist: 1 });
   const all = ['note 1', 'note 2', 'note 3', 'note 4'];
 
-  await until(() => arrived(laptop).includes('note 4') && reader.texts().includes('note 4') && writer.texts().includes('note 4'));
+  await until(
+    () => arrived(laptop).includes('note 4') && reader.texts().includes('note 4') && writer.texts().includes('note 4'),
+  );
   assert.deepEqual(arrived(laptop), all);
   assert.deepEqual(reader.texts(), all);
   assert.deepEqual(writer.texts(), ['note 1', 'note 3', 'note 4']);
@@ -57,7 +61,10 @@ test('a note of any client or of the back end is shown once, and is never unread
     assert.deepEqual(found.messages.map(({ content }) => content.content).sort(), all);
   }
   const { conversations } = await laptop.ok({ t: 'conversations' });
-  assert.deepEqual(conversations.map(({ target, unread, mention }) => [target, unread, mention]), [['ann', 0, undefined]]);
+  assert.deepEqual(
+    conversations.map(({ target, unread, mention }) => [target, unread, mention]),
+    [['ann', 0, undefined]],
+  );
   assert.equal((await laptop.ok({ t: 'unread' })).unread, 0);
 
   laptop.acknowledges = phone.acknowledges = false;
@@ -70,7 +77,10 @@ test('a note of any client or of the back end is shown once, and is never unread
 
 test('a note can be changed and recalled, and has no receipts', async (t) => {
   const hello = { token: await token('cy'), delivered: true, amendments: true };
-  const [phone, laptop] = [await open(node.url, { ...hello, device: 'phone' }), await open(node.url, { ...hello, device: 'laptop' })];
+  const [phone, laptop] = [
+    await open(node.url, { ...hello, device: 'phone' }),
+    await open(node.url, { ...hello, device: 'laptop' }),
+  ];
   t.after(() => [phone, laptop].forEach((one) => one.close()));
   const rong = await rongClient(t, 'cy');
   const [reader, notes, cid] = [await device(t, node, 'cy'), to('cy'), newId()];
@@ -81,18 +91,32 @@ test('a note can be changed and recalled, and has no receipts', async (t) => {
   await reader.ok({ t: 'react', ...notes, id, emoji: '👍' });
   const [note] = await messages(reader, notes);
   assert.deepEqual([note.content, note.reactions], [{ content: 'tea' }, [{ emoji: '👍', users: ['cy'] }]]);
-  await call(node, 'message/private/modify', { fromUserId: 'cy', targetId: 'cy', msgUID: id, content: { content: 'rice' } });
+  await call(node, 'message/private/modify', {
+    fromUserId: 'cy',
+    targetId: 'cy',
+    msgUID: id,
+    content: { content: 'rice' },
+  });
   assert.deepEqual(await texts(reader, notes), ['rice']);
   await reader.ok({ t: 'recall', ...notes, cid });
 
   for (const one of [phone, laptop]) {
     await one.next((frame) => frame.t === 'recall');
-    assert.deepEqual(framesOf(one, 'amend').map(({ what, target }) => `${what} ${target}`), ['edit cy', 'react cy', 'edit cy']);
-    assert.deepEqual(framesOf(one, 'recall').map(({ target }) => target), ['cy']);
+    assert.deepEqual(
+      framesOf(one, 'amend').map(({ what, target }) => `${what} ${target}`),
+      ['edit cy', 'react cy', 'edit cy'],
+    );
+    assert.deepEqual(
+      framesOf(one, 'recall').map(({ target }) => target),
+      ['cy'],
+    );
     assert.deepEqual(framesOf(one, 'receipt'), []);
   }
   await until(() => rong.messages.some(({ type }) => type === 'RC:RcCmd'));
-  assert.deepEqual(rong.messages.filter(({ type }) => type === 'RC:ReadNtf'), []);
+  assert.deepEqual(
+    rong.messages.filter(({ type }) => type === 'RC:ReadNtf'),
+    [],
+  );
   const { conversation } = await reader.ok({ t: 'conversation', ...notes });
   assert.deepEqual([conversation.last.recalled, conversation.peer_read], [true, undefined]);
 });

@@ -5,7 +5,8 @@ import { after, before, describe, test } from 'node:test';
 import { Device, PushService, absent, call, metric, say, startNodes, until } from './support/push.js';
 
 /** The size of a request as Mozilla's bridge passes it to Android. Its limit is 4,096. */
-const bridged = ({ body }) => JSON.stringify({ chid: '0'.repeat(36), con: 'aes128gcm', body: body.toString('base64url') }).length;
+const bridged = ({ body }) =>
+  JSON.stringify({ chid: '0'.repeat(36), con: 'aes128gcm', body: body.toString('base64url') }).length;
 
 async function arrived(subscription) {
   await until(() => subscription.requests.length > 0, 'a request arrives');
@@ -54,12 +55,26 @@ describe('the services of browsers', { concurrency: true }, () => {
 
   test('a recall at any node replaces the notification, and a read mark sends a browser nothing', async () => {
     const ed = await absent(a, service, 'ed', { language: 'zh' });
-    for (const [node, sender] of [[a, 'ann'], [b, 'fay']]) {
-      const { messageUIDs: [{ messageUID }] } = await say(node, sender, 'ed', 'secret');
+    for (const [node, sender] of [
+      [a, 'ann'],
+      [b, 'fay'],
+    ]) {
+      const {
+        messageUIDs: [{ messageUID }],
+      } = await say(node, sender, 'ed', 'secret');
       const shown = await ed.next();
-      await call(node, 'message/recall', { fromUserId: sender, conversationType: 1, targetId: 'ed', messageUID, sentTime: shown.at });
+      await call(node, 'message/recall', {
+        fromUserId: sender,
+        conversationType: 1,
+        targetId: 'ed',
+        messageUID,
+        sentTime: shown.at,
+      });
       const { id, tag, topic, body, withdrawn, badge } = await ed.next();
-      assert.deepEqual([id, tag, topic, body, withdrawn, badge], [messageUID, shown.tag, shown.topic, '一条消息已被撤回', 'recalled', 0]);
+      assert.deepEqual(
+        [id, tag, topic, body, withdrawn, badge],
+        [messageUID, shown.tag, shown.topic, '一条消息已被撤回', 'recalled', 0],
+      );
     }
     const sent = (node) => metric(node, 'hongyan_push_withdrawals_total{outcome="sent"}');
     await until(async () => (await sent(a)) + (await sent(b)) === 2, 'the withdrawals are counted');
@@ -78,12 +93,23 @@ describe('the services of browsers', { concurrency: true }, () => {
 });
 
 test('with push.withdraw = false, a recall changes nothing', async (t) => {
-  const [service, cluster] = [await PushService.start(), await startNodes(['one'], { delay: '0.2', withdraw: 'false' })];
+  const [service, cluster] = [
+    await PushService.start(),
+    await startNodes(['one'], { delay: '0.2', withdraw: 'false' }),
+  ];
   t.after(() => Promise.all([service.stop(), cluster.stop()]));
   const node = cluster.nodes.get('one');
   const bo = await absent(node, service, 'bo');
-  const { messageUIDs: [{ messageUID }] } = await say(node, 'ann', 'bo', 'secret');
-  await call(node, 'message/recall', { fromUserId: 'ann', conversationType: 1, targetId: 'bo', messageUID, sentTime: (await bo.next()).at });
+  const {
+    messageUIDs: [{ messageUID }],
+  } = await say(node, 'ann', 'bo', 'secret');
+  await call(node, 'message/recall', {
+    fromUserId: 'ann',
+    conversationType: 1,
+    targetId: 'bo',
+    messageUID,
+    sentTime: (await bo.next()).at,
+  });
   for (const text of ['one', 'two']) {
     await say(node, 'cy', 'bo', text);
     assert.equal((await bo.next()).body, text);

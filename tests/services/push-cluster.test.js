@@ -34,7 +34,8 @@ test('nodes that create keys at the same time agree on one, and each key works e
   await until(async () => new Set(await keys()).size === 1, 'all nodes name the same key');
   for (const device of devices) device.close();
   for (const [n, subscription] of subscriptions.entries()) {
-    const test = async () => (await (await fetch(`${a.admin}/push/test?app=test&user=key-${n}`, { method: 'POST' })).json()).length;
+    const test = async () =>
+      (await (await fetch(`${a.admin}/push/test?app=test&user=key-${n}`, { method: 'POST' })).json()).length;
     await until(test, 'the registration has reached a');
     assert.equal((await subscription.next()).key, first[n]);
   }

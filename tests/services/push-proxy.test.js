@@ -9,7 +9,8 @@ import { PushService, absent, startNodes } from './support/push.js';
 
 test('HTTP is forwarded, HTTPS is tunnelled, and loopback is reached directly', async (t) => {
   const seen = [];
-  const note = ({ method, url, headers }) => seen.push(`${method} ${url} ${atob(headers['proxy-authorization'].split(' ')[1])}`);
+  const note = ({ method, url, headers }) =>
+    seen.push(`${method} ${url} ${atob(headers['proxy-authorization'].split(' ')[1])}`);
   const proxy = createServer((request, response) => {
     note(request);
     response.writeHead(201).end();
@@ -26,9 +27,15 @@ test('HTTP is forwarded, HTTPS is tunnelled, and loopback is reached directly', 
   t.after(() => Promise.all([cluster.stop(), service.stop(), proxy.close()]));
   const node = cluster.nodes.get('one');
   const answers = [];
-  for (const [user, more] of [['ann', { endpoint: 'http://push.invalid/a' }], ['bo', { endpoint: 'https://push.invalid/b' }], ['cy', {}]]) {
+  for (const [user, more] of [
+    ['ann', { endpoint: 'http://push.invalid/a' }],
+    ['bo', { endpoint: 'https://push.invalid/b' }],
+    ['cy', {}],
+  ]) {
     await absent(node, service, user, more);
-    const [{ accepted }] = await (await fetch(`${node.admin}/push/test?app=test&user=${user}`, { method: 'POST' })).json();
+    const [{ accepted }] = await (
+      await fetch(`${node.admin}/push/test?app=test&user=${user}`, { method: 'POST' })
+    ).json();
     answers.push(accepted);
   }
   assert.deepEqual(answers, [true, false, true]);

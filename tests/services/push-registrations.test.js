@@ -5,7 +5,19 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { environment } from '../../sdk/js/test/support/real-node.js';
-import { Device, PushService, absent, binary, call, expectOutcome, register, say, startNodes, status, until } from './support/push.js';
+import {
+  Device,
+  PushService,
+  absent,
+  binary,
+  call,
+  expectOutcome,
+  register,
+  say,
+  startNodes,
+  status,
+  until,
+} from './support/push.js';
 
 let cluster, node, service;
 
@@ -23,7 +35,9 @@ after(async () => {
 function hongyan(...args) {
   return new Promise((done) => {
     const all = [...args, '--admin-listen', new URL(node.admin).host];
-    execFile(binary, all, { env: environment }, (error, stdout, stderr) => done({ code: error?.code ?? 0, output: stdout + stderr }));
+    execFile(binary, all, { env: environment }, (error, stdout, stderr) =>
+      done({ code: error?.code ?? 0, output: stdout + stderr }),
+    );
   });
 }
 
@@ -55,14 +69,19 @@ test('invalid registrations are refused with the name of their field', async () 
 
 /** A name for loopback other than `localhost`, which is refused without being resolved. */
 const alias = [...readFileSync('/etc/hosts', 'utf8').matchAll(/^(?:127\.0\.0\.1|::1)\s+([^#\n]+)/gm)]
-  .flatMap(([, names]) => names.trim().split(/\s+/)).find((name) => name !== 'localhost');
+  .flatMap(([, names]) => names.trim().split(/\s+/))
+  .find((name) => name !== 'localhost');
 
-test('a name that resolves to loopback is not contacted', { skip: !alias && '/etc/hosts has no other name for loopback' }, async () => {
-  await absent(node, service, 'bo', { endpoint: `https://${alias}:${new URL(service.url).port}/a` });
-  const refused = await hongyan('push', 'test', '--user', 'bo');
-  assert.equal(refused.code, 1);
-  assert.match(refused.output, /does not have a public address/);
-});
+test(
+  'a name that resolves to loopback is not contacted',
+  { skip: !alias && '/etc/hosts has no other name for loopback' },
+  async () => {
+    await absent(node, service, 'bo', { endpoint: `https://${alias}:${new URL(service.url).port}/a` });
+    const refused = await hongyan('push', 'test', '--user', 'bo');
+    assert.equal(refused.code, 1);
+    assert.match(refused.output, /does not have a public address/);
+  },
+);
 
 test('a redirect is not followed', async () => {
   const cy = await absent(node, service, 'cy');
@@ -116,7 +135,10 @@ test('a dead registration is removed, and its device is told', async () => {
   await expectOutcome(node, 'unregistered', () => say(node, 'ann', 'hal', 'two'));
   const device = await Device.connect(node, 'hal');
   await until(() => device.frames.some(({ t }) => t === 'push_ended'));
-  assert.deepEqual(device.frames.find(({ t }) => t === 'push_ended'), { t: 'push_ended', service: 'webpush', endpoint: hal.endpoint });
+  assert.deepEqual(
+    device.frames.find(({ t }) => t === 'push_ended'),
+    { t: 'push_ended', service: 'webpush', endpoint: hal.endpoint },
+  );
   await device.ok({ t: 'push_unregister', endpoint: hal.endpoint });
   device.close();
   const later = await Device.connect(node, 'hal');
@@ -131,7 +153,13 @@ test('a retry is not sent after the message was recalled', async () => {
   await expectOutcome(node, 'recalled', async () => {
     const [{ messageUID, sentTime }] = (await say(node, 'ann', 'max', 'oops')).messageUIDs;
     await max.next();
-    await call(node, 'message/recall', { fromUserId: 'ann', targetId: 'max', conversationType: 1, messageUID, sentTime });
+    await call(node, 'message/recall', {
+      fromUserId: 'ann',
+      targetId: 'max',
+      conversationType: 1,
+      messageUID,
+      sentTime,
+    });
   });
   assert.equal(max.requests.length, 0);
 });
@@ -184,7 +212,10 @@ describe('failures', () => {
 
 test('operators see answers and failures, but no endpoint', async () => {
   const lee = await absent(node, service, 'lee');
-  assert.deepEqual(await hongyan('push', 'test', '--user', 'lee'), { code: 0, output: 'webpush on phone: 201 Created\n' });
+  assert.deepEqual(await hongyan('push', 'test', '--user', 'lee'), {
+    code: 0,
+    output: 'webpush on phone: 201 Created\n',
+  });
   assert.equal((await lee.next()).body, 'This is a test notification.');
   assert.match((await hongyan('push', 'test', '--user', 'nobody')).output, /nobody has no push registration/);
   for (const user of ['x1', 'x2', 'x3']) {

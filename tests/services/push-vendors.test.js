@@ -32,29 +32,69 @@ describe('services of vendors', { skip, concurrency: true }, () => {
     }
     const body = JSON.parse(text);
     const device = devices.get(body.message?.token ?? body.notification?.devices[0].pushkey ?? path.split('/').at(-1));
-    device.requests.push({ path, headers, body, session: stream.session, bytes: Buffer.byteLength(text), at: Date.now() });
+    device.requests.push({
+      path,
+      headers,
+      body,
+      session: stream.session,
+      bytes: Buffer.byteLength(text),
+      at: Date.now(),
+    });
     return device.answers.shift() ?? [200, {}];
   }
 
   before(async () => {
-    const subject = ['-subj', '/CN=mock', '-addext', 'subjectAltName=IP:127.0.0.1', '-addext', 'basicConstraints=CA:FALSE'];
+    const subject = [
+      '-subj',
+      '/CN=mock',
+      '-addext',
+      'subjectAltName=IP:127.0.0.1',
+      '-addext',
+      'basicConstraints=CA:FALSE',
+    ];
     const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', file('tls.key')];
-    assert.equal(spawnSync('openssl', ['req', '-x509', '-days', '2', ...key, ...subject, '-out', file('tls.pem')]).status, 0);
+    assert.equal(
+      spawnSync('openssl', ['req', '-x509', '-days', '2', ...key, ...subject, '-out', file('tls.pem')]).status,
+      0,
+    );
     // Without allowHTTP1, it speaks only HTTP/2.
-    server = createSecureServer({ key: readFileSync(file('tls.key')), cert: readFileSync(file('tls.pem')) }, async (request, response) => {
-      const [code, body, headers] = answer(request, Buffer.concat(await request.toArray()).toString());
-      response.writeHead(code, headers).end(JSON.stringify(body));
-    });
+    server = createSecureServer(
+      { key: readFileSync(file('tls.key')), cert: readFileSync(file('tls.pem')) },
+      async (request, response) => {
+        const [code, body, headers] = answer(request, Buffer.concat(await request.toArray()).toString());
+        response.writeHead(code, headers).end(JSON.stringify(body));
+      },
+    );
     await once(server.listen(0, '127.0.0.1'), 'listening');
     url = `https://127.0.0.1:${server.address().port}`;
     const pem = ({ privateKey }) => privateKey.export({ type: 'pkcs8', format: 'pem' });
     writeFileSync(file('apple.p8'), pem(apple));
-    const account = { project_id: 'chat', client_email: 'push@chat.example', private_key_id: 'k1', private_key: pem(google), token_uri: `${url}/token` };
+    const account = {
+      project_id: 'chat',
+      client_email: 'push@chat.example',
+      private_key_id: 'k1',
+      private_key: pem(google),
+      token_uri: `${url}/token`,
+    };
     writeFileSync(file('google.json'), JSON.stringify(account));
-    const apns = { apns_key: file('apple.p8'), apns_key_id: 'KEY1234567', apns_team_id: 'TEAM123456', apns_topic: 'com.example.chat', apns_url: url };
+    const apns = {
+      apns_key: file('apple.p8'),
+      apns_key_id: 'KEY1234567',
+      apns_team_id: 'TEAM123456',
+      apns_topic: 'com.example.chat',
+      apns_url: url,
+    };
     const own = Object.entries({ ...apns, apns_key_id: 'KEY7654321' }).map(([name, value]) => `${name} = "${value}"\n`);
     writeFileSync(file('own.toml'), `[shop]\n${own.join('')}`);
-    cluster = await startNodes(['one'], { ...apns, per_app: file('own.toml'), fcm_credentials: file('google.json'), fcm_url: url, gateway_url: url, ca: file('tls.pem'), allow_hosts: '' });
+    cluster = await startNodes(['one'], {
+      ...apns,
+      per_app: file('own.toml'),
+      fcm_credentials: file('google.json'),
+      fcm_url: url,
+      gateway_url: url,
+      ca: file('tls.pem'),
+      allow_hosts: '',
+    });
     node = cluster.nodes.get('one');
     await call(node, 'user/getToken', { userId: 'ann', name: 'Ann' });
   });
@@ -80,20 +120,31 @@ describe('services of vendors', { skip, concurrency: true }, () => {
       await new Promise((done) => setTimeout(done, 500));
       await phone.ok({ t: 'unread' });
       phone.close();
-      return phone.frames.some((frame) => frame.t === 'push_ended' && frame.service === service && frame.token === token);
+      return phone.frames.some(
+        (frame) => frame.t === 'push_ended' && frame.service === service && frame.token === token,
+      );
     }, 'the device is told');
   }
 
   test('APNs gets a signed token, which is reused until it has expired', async () => {
-    const bo = await device('bo', 'apns', [[200, {}], [403, { reason: 'ExpiredProviderToken' }]]);
+    const bo = await device('bo', 'apns', [
+      [200, {}],
+      [403, { reason: 'ExpiredProviderToken' }],
+    ]);
     await say(node, 'ann', 'bo', 'hello', { pushData: 'extra' });
     const { path, headers, body } = await bo.next();
     assert.equal(path, `/3/device/${bo.token}`);
     const { header, claims } = verifyToken(headers.authorization.replace(/^bearer /, ''), apple.publicKey);
     assert.deepEqual([header, claims.iss], [{ alg: 'ES256', kid: 'KEY1234567' }, 'TEAM123456']);
     assert.ok(Math.abs(claims.iat - Date.now() / 1000) < 600);
-    assert.deepEqual([headers['apns-topic'], headers['apns-push-type'], headers['apns-priority']], ['com.example.chat', 'alert', '10']);
-    assert.deepEqual([body.aps.alert, body.aps.badge, body.hongyan.target, body.hongyan.data], [{ title: 'Ann', body: 'hello' }, 1, 'ann', 'extra']);
+    assert.deepEqual(
+      [headers['apns-topic'], headers['apns-push-type'], headers['apns-priority']],
+      ['com.example.chat', 'alert', '10'],
+    );
+    assert.deepEqual(
+      [body.aps.alert, body.aps.badge, body.hongyan.target, body.hongyan.data],
+      [{ title: 'Ann', body: 'hello' }, 1, 'ann', 'extra'],
+    );
     await say(node, 'ann', 'bo', '😀'.repeat(5000));
     const [expired, renewed] = [await bo.next(), await bo.next()];
     assert.equal(expired.headers.authorization, headers.authorization);
@@ -102,7 +153,10 @@ describe('services of vendors', { skip, concurrency: true }, () => {
   });
 
   test('APNs ends dead tokens, but not those of a wrong topic', async () => {
-    const cy = await device('cy', 'apns', [[400, { reason: 'DeviceTokenNotForTopic' }], [410, { reason: 'Unregistered', timestamp: Date.now() + 600_000 }]]);
+    const cy = await device('cy', 'apns', [
+      [400, { reason: 'DeviceTokenNotForTopic' }],
+      [410, { reason: 'Unregistered', timestamp: Date.now() + 600_000 }],
+    ]);
     for (const text of ['one', 'two']) {
       await say(node, 'ann', 'cy', text);
       assert.equal((await cy.next()).body.aps.alert.body, text);
@@ -111,7 +165,10 @@ describe('services of vendors', { skip, concurrency: true }, () => {
   });
 
   test('APNs is tried again at once after a shutdown of its connection, and much later after other failures', async () => {
-    const gil = await device('gil', 'apns', [[503, { reason: 'Shutdown' }], [500, { reason: 'InternalServerError' }]]);
+    const gil = await device('gil', 'apns', [
+      [503, { reason: 'Shutdown' }],
+      [500, { reason: 'InternalServerError' }],
+    ]);
     await say(node, 'ann', 'gil', 'hello');
     await until(() => gil.requests.length === 2, 'the second attempt');
     await sleep(3000);
@@ -123,36 +180,73 @@ describe('services of vendors', { skip, concurrency: true }, () => {
     const { stdout } = await promisify(execFile)(binary, ['app', 'create', '--key', 'shop', '--show-secret', ...flags]);
     const shop = new Backend(node, `shop:${/App secret +(\S+)/.exec(stdout)[1]}`);
     await until(async () => (await shop.try('user/query')).code === 200, 'the app exists');
-    const [common, own] = [await device('hal', 'apns'), await device('hal', 'apns', [], {}, { token: await shop.token('hal') })];
+    const [common, own] = [
+      await device('hal', 'apns'),
+      await device('hal', 'apns', [], {}, { token: await shop.token('hal') }),
+    ];
     await say(node, 'ann', 'hal', 'hello');
     const first = await common.next();
     await shop.send('ann', 'hal', 'hello');
     const second = await own.next();
-    assert.equal(verifyToken(second.headers.authorization.replace(/^bearer /, ''), apple.publicKey).header.kid, 'KEY7654321');
+    assert.equal(
+      verifyToken(second.headers.authorization.replace(/^bearer /, ''), apple.publicKey).header.kid,
+      'KEY7654321',
+    );
     assert.ok(first.session !== second.session);
   });
 
   test('an announcement has the fields of its platform', async () => {
     const di = await device('di', 'apns');
-    const ios = { alert: 'for iOS', badge: 7, category: 'news', 'thread-id': 't', 'apns-collapse-id': 'a\r\nb', extras: { id: 1 } };
+    const ios = {
+      alert: 'for iOS',
+      badge: 7,
+      category: 'news',
+      'thread-id': 't',
+      'apns-collapse-id': 'a\r\nb',
+      extras: { id: 1 },
+    };
     await call(node, 'push/user', { userIds: ['di'], notification: { title: 'News', pushContent: 'for all', ios } });
-    const { body: { aps, hongyan }, headers } = await di.next();
-    assert.deepEqual([aps.alert, aps.badge, aps.category, aps['thread-id'], hongyan.data], [{ title: 'News', body: 'for iOS' }, 7, 'news', 't', '{"id":1}']);
+    const {
+      body: { aps, hongyan },
+      headers,
+    } = await di.next();
+    assert.deepEqual(
+      [aps.alert, aps.badge, aps.category, aps['thread-id'], hongyan.data],
+      [{ title: 'News', body: 'for iOS' }, 7, 'news', 't', '{"id":1}'],
+    );
     assert.match(headers['apns-collapse-id'], /^[\w-]{32}$/);
   });
 
   test('FCM gets an access token for a signed assertion, and a new one after a 401', async () => {
     const unregistered = { error: { status: 'NOT_FOUND', details: [{ errorCode: 'UNREGISTERED' }] } };
-    const ed = await device('ed', 'fcm', [[401, { error: { status: 'UNAUTHENTICATED' } }], [503, {}, { 'retry-after': '1' }], [200, {}], [404, {}], [404, unregistered]]);
+    const ed = await device('ed', 'fcm', [
+      [401, { error: { status: 'UNAUTHENTICATED' } }],
+      [503, {}, { 'retry-after': '1' }],
+      [200, {}],
+      [404, {}],
+      [404, unregistered],
+    ]);
     await say(node, 'ann', 'ed', 'hello');
     const requests = [await ed.next(), await ed.next(), await ed.next()];
-    assert.deepEqual(requests.map(({ headers }) => headers.authorization), [0, 1, 1].map((n) => `Bearer ${grants[n].token}`));
+    assert.deepEqual(
+      requests.map(({ headers }) => headers.authorization),
+      [0, 1, 1].map((n) => `Bearer ${grants[n].token}`),
+    );
     assert.equal(grants[0].form.get('grant_type'), 'urn:ietf:params:oauth:grant-type:jwt-bearer');
     const { header, claims } = verifyToken(grants[0].form.get('assertion'), google.publicKey);
-    assert.deepEqual([header.alg, claims.iss, claims.aud, claims.exp - claims.iat], ['RS256', 'push@chat.example', `${url}/token`, 3600]);
+    assert.deepEqual(
+      [header.alg, claims.iss, claims.aud, claims.exp - claims.iat],
+      ['RS256', 'push@chat.example', `${url}/token`, 3600],
+    );
     assert.equal(claims.scope, 'https://www.googleapis.com/auth/firebase.messaging');
-    const { path, body: { message } } = requests[2];
-    assert.deepEqual([path, message.notification, message.android.notification.tag], ['/v1/projects/chat/messages:send', { title: 'Ann', body: 'hello' }, '1:ann']);
+    const {
+      path,
+      body: { message },
+    } = requests[2];
+    assert.deepEqual(
+      [path, message.notification, message.android.notification.tag],
+      ['/v1/projects/chat/messages:send', { title: 'Ann', body: 'hello' }, '1:ann'],
+    );
     assert.ok(message.data.badge === '1' && Object.values(message.data).every((value) => typeof value === 'string'));
     for (const text of ['wrong project', 'dead']) {
       await say(node, 'ann', 'ed', text);
@@ -163,12 +257,23 @@ describe('services of vendors', { skip, concurrency: true }, () => {
 
   test('a gateway gets the form of Matrix, and can reject a key', async () => {
     const fay = await device('fay', 'gateway', [], { app_id: 'com.example.huawei' });
-    fay.answers = [[502, {}], [200, { rejected: [fay.token] }]];
+    fay.answers = [
+      [502, {}],
+      [200, { rejected: [fay.token] }],
+    ];
     await say(node, 'ann', 'fay', 'hello');
     await fay.next();
-    const { path, body: { notification } } = await fay.next();
+    const {
+      path,
+      body: { notification },
+    } = await fay.next();
     assert.equal(path, '/_matrix/push/v1/notify');
-    const { sender_display_name: name, content, counts, devices: [{ app_id: app }] } = notification;
+    const {
+      sender_display_name: name,
+      content,
+      counts,
+      devices: [{ app_id: app }],
+    } = notification;
     assert.deepEqual([name, content.body, counts, app], ['Ann', 'hello', { unread: 1 }, 'com.example.huawei']);
     await told('fay', 'gateway', fay);
   });
@@ -179,17 +284,26 @@ describe('services of vendors', { skip, concurrency: true }, () => {
       await say(node, 'ann', 'ida', 'hello', { pushData });
       const { content } = (await ida.next()).body.notification;
       assert.equal(content.hongyan.data, pushData);
-      return Object.fromEntries(Object.entries(content).filter(([, value]) => typeof value === 'string' && Buffer.byteLength(value) <= 1024));
+      return Object.fromEntries(
+        Object.entries(content).filter(([, value]) => typeof value === 'string' && Buffer.byteLength(value) <= 1024),
+      );
     };
     const small = await passed('order-17');
-    assert.deepEqual([small.hongyan_data, small.hongyan_kind, small.hongyan_target, small.hongyan_data_omitted], ['order-17', '1', 'ann', undefined]);
+    assert.deepEqual(
+      [small.hongyan_data, small.hongyan_kind, small.hongyan_target, small.hongyan_data_omitted],
+      ['order-17', '1', 'ann', undefined],
+    );
     const large = await passed('单'.repeat(342));
     assert.deepEqual([large.hongyan_data, large.hongyan_data_omitted], [undefined, 'true']);
   });
 
   /** A user with a device at each service. */
   async function phones(user) {
-    const all = [await device(user, 'apns'), await device(user, 'fcm'), await device(user, 'gateway', [], { app_id: 'com.example.chat' })];
+    const all = [
+      await device(user, 'apns'),
+      await device(user, 'fcm'),
+      await device(user, 'gateway', [], { app_id: 'com.example.chat' }),
+    ];
     return () => Promise.all(all.map((one) => one.next()));
   }
 
@@ -197,16 +311,39 @@ describe('services of vendors', { skip, concurrency: true }, () => {
     const next = await phones('jo');
     await say(node, 'kim', 'jo', 'other');
     await next();
-    const { messageUIDs: [{ messageUID }] } = await say(node, 'ann', 'jo', 'secret');
+    const {
+      messageUIDs: [{ messageUID }],
+    } = await say(node, 'ann', 'jo', 'secret');
     const [shown] = await next();
-    await call(node, 'message/recall', { fromUserId: 'ann', conversationType: 1, targetId: 'jo', messageUID, sentTime: shown.body.hongyan.at });
+    await call(node, 'message/recall', {
+      fromUserId: 'ann',
+      conversationType: 1,
+      targetId: 'jo',
+      messageUID,
+      sentTime: shown.body.hongyan.at,
+    });
     let [apns, fcm, gateway] = await next();
     const notice = { title: 'Message recalled', body: 'A message was recalled' };
-    assert.deepEqual(apns.body.aps, { alert: notice, badge: 1, 'content-available': 1, 'interruption-level': 'passive', 'thread-id': '1:ann' });
-    assert.deepEqual([apns.headers['apns-collapse-id'], apns.body.hongyan.withdrawn], [shown.headers['apns-collapse-id'], 'recalled']);
-    assert.deepEqual([fcm.body.message.notification, fcm.body.message.android.notification], [notice, { tag: '1:ann', notification_count: 0 }]);
+    assert.deepEqual(apns.body.aps, {
+      alert: notice,
+      badge: 1,
+      'content-available': 1,
+      'interruption-level': 'passive',
+      'thread-id': '1:ann',
+    });
+    assert.deepEqual(
+      [apns.headers['apns-collapse-id'], apns.body.hongyan.withdrawn],
+      [shown.headers['apns-collapse-id'], 'recalled'],
+    );
+    assert.deepEqual(
+      [fcm.body.message.notification, fcm.body.message.android.notification],
+      [notice, { tag: '1:ann', notification_count: 0 }],
+    );
     const { event_id: event, type, counts, prio, content } = gateway.body.notification;
-    assert.deepEqual([event, type, counts, prio, content.body, content.hongyan_id], [undefined, undefined, { unread: 1 }, 'low', undefined, messageUID]);
+    assert.deepEqual(
+      [event, type, counts, prio, content.body, content.hongyan_id],
+      [undefined, undefined, { unread: 1 }, 'low', undefined, messageUID],
+    );
 
     const laptop = await Device.connect(node, 'jo', { device: 'laptop' });
     await laptop.ok({ t: 'read', kind: 1, target: 'kim', upto: laptop.cursor });
@@ -215,7 +352,10 @@ describe('services of vendors', { skip, concurrency: true }, () => {
     assert.deepEqual(apns.body.aps, { badge: 0, 'content-available': 1, 'thread-id': '1:kim' });
     assert.deepEqual([apns.headers['apns-push-type'], apns.headers['apns-priority']], ['alert', '5']);
     const { notification, data, android } = fcm.body.message;
-    assert.deepEqual([notification, data.withdrawn, data.tag, data.badge, android.priority], [undefined, 'read', '1:kim', '0', 'NORMAL']);
+    assert.deepEqual(
+      [notification, data.withdrawn, data.tag, data.badge, android.priority],
+      [undefined, 'read', '1:kim', '0', 'NORMAL'],
+    );
     assert.ok(fcm.body.message.apns.headers['apns-expiration'] > Date.now() / 1000);
     assert.deepEqual(gateway.body.notification.counts, { unread: 0 });
   });

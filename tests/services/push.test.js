@@ -2,7 +2,18 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { Device, PushService, absent, call, callJson, expectOutcome, say, startNodes, status, until } from './support/push.js';
+import {
+  Device,
+  PushService,
+  absent,
+  call,
+  callJson,
+  expectOutcome,
+  say,
+  startNodes,
+  status,
+  until,
+} from './support/push.js';
 
 let cluster, node, service;
 
@@ -28,7 +39,9 @@ test('without a registration, push does nothing', async () => {
 describe('notifications', { concurrency: true }, () => {
   test('an absent user gets one per conversation, with the counts', async () => {
     const bo = await absent(node, service, 'bo', { url: 'https://chat.example/app' });
-    const { messageUIDs: [{ messageUID }] } = await say(node, 'ann', 'bo', 'hello 鸿雁');
+    const {
+      messageUIDs: [{ messageUID }],
+    } = await say(node, 'ann', 'bo', 'hello 鸿雁');
     const { at, received, topic, key, ...first } = await bo.next();
     const fields = { kind: 1, target: 'ann', sender: 'ann', user: 'bo', tag: '1:ann', url: 'https://chat.example/app' };
     assert.deepEqual(first, { ...fields, id: messageUID, title: 'Ann', body: 'hello 鸿雁', unread: 1, badge: 1 });
@@ -47,7 +60,12 @@ describe('notifications', { concurrency: true }, () => {
 
   test('the badge leaves muted conversations out', async () => {
     const uma = await absent(node, service, 'uma');
-    await call(node, 'conversation/notification/set', { conversationType: 1, requestId: 'uma', targetId: 'cy', unpushLevel: 1 });
+    await call(node, 'conversation/notification/set', {
+      conversationType: 1,
+      requestId: 'uma',
+      targetId: 'cy',
+      unpushLevel: 1,
+    });
     await say(node, 'cy', 'uma', 'noise');
     await say(node, 'cy', 'uma', 'look', mention({ type: 1 }));
     const muted = await uma.next();
@@ -55,9 +73,14 @@ describe('notifications', { concurrency: true }, () => {
     await say(node, 'ann', 'uma', 'hello');
     assert.equal((await uma.next()).badge, 1);
     const device = await Device.connect(node, 'uma');
-    const answers = await Promise.all([undefined, true, false, 'no'].map((value) => device.ask({ t: 'unread', muted: value })));
+    const answers = await Promise.all(
+      [undefined, true, false, 'no'].map((value) => device.ask({ t: 'unread', muted: value })),
+    );
     device.close();
-    assert.deepEqual(answers.map(({ unread, code }) => unread ?? code), [3, 3, 1, 'bad_frame']);
+    assert.deepEqual(
+      answers.map(({ unread, code }) => unread ?? code),
+      [3, 3, 1, 'bad_frame'],
+    );
   });
 
   test('the sender can choose text, title and data, or no notification', async () => {
@@ -68,9 +91,22 @@ describe('notifications', { concurrency: true }, () => {
     await say(node, 'di', 'di', 'to myself');
     const sender = await Device.connect(node, 'a4');
     const id = `${(await say(node, 'a4', 'nobody', 'for an id')).messageUIDs[0].messageUID}`;
-    await sender.ok({ t: 'send', id, kind: 1, target: 'di', type: 'RC:TxtMsg', content: { content: 'silent' }, push: { disabled: true } });
+    await sender.ok({
+      t: 'send',
+      id,
+      kind: 1,
+      target: 'di',
+      type: 'RC:TxtMsg',
+      content: { content: 'silent' },
+      push: { disabled: true },
+    });
     sender.close();
-    await say(node, 'a5', 'di', 'x', { objectName: 'app:Order', pushContent: 'Shipped\r\nX: y', pushData: '{"order":7}', pushExt: '{"title":"Shop"}' });
+    await say(node, 'a5', 'di', 'x', {
+      objectName: 'app:Order',
+      pushContent: 'Shipped\r\nX: y',
+      pushData: '{"order":7}',
+      pushExt: '{"title":"Shop"}',
+    });
     const { title, body, data } = await di.next();
     assert.deepEqual([title, body, data, di.requests.length], ['Shop', 'Shipped \nX: y', '{"order":7}', 0]);
   });
@@ -114,12 +150,22 @@ describe('notifications', { concurrency: true }, () => {
     const levels = { all: -1, any: 1, named: 2, everybody: 4, none: 5, byKind: null };
     const users = Object.keys(levels);
     const subscriptions = await Promise.all(users.map((user) => absent(node, service, user)));
-    const messages = { plain: {}, named: mention({ type: 2, userIdList: users }), everybody: mention({ type: 1, mentionedContent: 'All!' }) };
-    for (const user of users) await call(node, 'conversation/type/notification/set', { conversationType: 3, requestId: user, unpushLevel: 2 });
+    const messages = {
+      plain: {},
+      named: mention({ type: 2, userIdList: users }),
+      everybody: mention({ type: 1, mentionedContent: 'All!' }),
+    };
+    for (const user of users)
+      await call(node, 'conversation/type/notification/set', { conversationType: 3, requestId: user, unpushLevel: 2 });
     for (const [group, more] of Object.entries(messages)) {
       await call(node, 'group/create', { groupId: group, groupName: group, userId: users });
       for (const user of users.slice(0, -1)) {
-        await call(node, 'conversation/notification/set', { conversationType: 3, requestId: user, targetId: group, unpushLevel: levels[user] });
+        await call(node, 'conversation/notification/set', {
+          conversationType: 3,
+          requestId: user,
+          targetId: group,
+          unpushLevel: levels[user],
+        });
       }
       await say(node, 'ann', { group }, 'hello', more);
     }
@@ -127,10 +173,18 @@ describe('notifications', { concurrency: true }, () => {
     await until(() => subscriptions.every((one, n) => one.requests.length >= expected[n].length));
     await say(node, 'ann', users, 'end');
     await until(() => subscriptions.every((one) => one.requests.some((request) => one.open(request).body === 'end')));
-    const got = subscriptions.map((one) => one.requests.map((request) => one.open(request)).filter(({ kind }) => kind === 3));
-    assert.deepEqual(got.map((list) => list.map(({ target }) => target).sort()), expected);
+    const got = subscriptions.map((one) =>
+      one.requests.map((request) => one.open(request)).filter(({ kind }) => kind === 3),
+    );
+    assert.deepEqual(
+      got.map((list) => list.map(({ target }) => target).sort()),
+      expected,
+    );
     assert.deepEqual([got[3][0].body, got[3][0].mentioned], ['All!', true]);
-    const { isMuted } = await call(node, 'conversation/type/notification/get', { conversationType: 3, requestId: 'byKind' });
+    const { isMuted } = await call(node, 'conversation/type/notification/get', {
+      conversationType: 3,
+      requestId: 'byKind',
+    });
     assert.equal(isMuted, 2);
   });
 });
@@ -163,13 +217,23 @@ test('recalls, do-not-disturb, quiet hours and bans prevent notifications', asyn
   const kim = await absent(node, service, 'kim');
   const [{ messageUID, sentTime }] = (await say(node, 'ann', 'kim', 'oops')).messageUIDs;
   await call(node, 'message/recall', { fromUserId: 'ann', targetId: 'kim', conversationType: 1, messageUID, sentTime });
-  await call(node, 'conversation/notification/set', { conversationType: 1, requestId: 'kim', targetId: 'loud', isMuted: 1 });
+  await call(node, 'conversation/notification/set', {
+    conversationType: 1,
+    requestId: 'kim',
+    targetId: 'loud',
+    isMuted: 1,
+  });
   await expectOutcome(node, 'muted', () => say(node, 'loud', 'kim', 'muted'));
   // The default time zone is UTC+8.
   const clock = (hours) => new Date(Date.now() + (8 + hours) * 3_600_000).toISOString().slice(11, 19);
   const startTime = clock(-23);
   await call(node, 'user/blockPushPeriod/set', { userId: 'kim', startTime, period: 1439 });
-  assert.deepEqual((await call(node, 'user/blockPushPeriod/get', { userId: 'kim' })).data, { startTime, period: 1439, level: 1, unPushLevel: 1 });
+  assert.deepEqual((await call(node, 'user/blockPushPeriod/get', { userId: 'kim' })).data, {
+    startTime,
+    period: 1439,
+    level: 1,
+    unPushLevel: 1,
+  });
   await expectOutcome(node, 'quiet', () => say(node, 'ann', 'kim', 'quiet'));
   await call(node, 'user/blockPushPeriod/set', { userId: 'kim', startTime: clock(1), period: 60, level: 5 });
   await say(node, 'ann', 'kim', 'awake');
@@ -180,7 +244,9 @@ test('recalls, do-not-disturb, quiet hours and bans prevent notifications', asyn
   await expectOutcome(node, 'banned', () => say(node, 'ann', 'kim', 'banned'));
   const max = await absent(node, service, 'max');
   await call(node, 'user/deactivate', { userId: 'max' });
-  await expectOutcome(node, 'banned', () => call(node, 'push/user', { userIds: ['max'], notification: { pushContent: 'news' } }));
+  await expectOutcome(node, 'banned', () =>
+    call(node, 'push/user', { userIds: ['max'], notification: { pushContent: 'news' } }),
+  );
   assert.equal(kim.requests.length + max.requests.length, 0);
 });
 
@@ -189,21 +255,43 @@ test('a back end notifies users, tags, or everybody', async () => {
   const subscriptions = await Promise.all(users.map((user) => absent(node, service, user)));
   await call(node, 'user/tag/batch/set', { userIds: ['t1', 't2'], tags: ['北京'] });
   await call(node, 'user/tag/set', { userId: 't1', tags: ['北京', 'vip', 'vip'] });
-  assert.deepEqual((await call(node, 'user/tags/get', { userIds: users })).result, { t1: ['北京', 'vip'], t2: ['北京'], t3: [] });
+  assert.deepEqual((await call(node, 'user/tags/get', { userIds: users })).result, {
+    t1: ['北京', 'vip'],
+    t2: ['北京'],
+    t3: [],
+  });
   const platform = ['ios', 'android'];
-  const push = (path, alert, audience, more) => call(node, path, { platform, audience, notification: { title: 'News', alert }, ...more });
+  const push = (path, alert, audience, more) =>
+    call(node, path, { platform, audience, notification: { title: 'News', alert }, ...more });
   await push('push', 'only iOS', { is_to_all: true }, { platform: ['ios'] });
   await push('push', 'both tags', { tag: ['北京', 'vip'], is_to_all: false });
   await push('push', 'any tag', { tag_or: ['北京', 'vip'] });
   await push('push', 'by id', { userid: ['t3'], tag: ['vip'] });
-  await push('push/custom', 'not vip', { tagItems: [{ tags: ['北京'] }, { tags: ['vip'], isNot: true, itemsOperator: 'AND' }] });
-  await call(node, 'push/user', { userIds: ['t2'], notification: { pushContent: 'to user', android: { extras: { a: 1 } }, ios: [] } });
-  await push('push', 'with message', { tag: ['vip'] }, { fromuserid: 'shop', message: { objectName: 'RC:TxtMsg', content: '{"content":"Sale"}' } });
+  await push('push/custom', 'not vip', {
+    tagItems: [{ tags: ['北京'] }, { tags: ['vip'], isNot: true, itemsOperator: 'AND' }],
+  });
+  await call(node, 'push/user', {
+    userIds: ['t2'],
+    notification: { pushContent: 'to user', android: { extras: { a: 1 } }, ios: [] },
+  });
+  await push(
+    'push',
+    'with message',
+    { tag: ['vip'] },
+    { fromuserid: 'shop', message: { objectName: 'RC:TxtMsg', content: '{"content":"Sale"}' } },
+  );
   await push('push', 'to all', { is_to_all: true });
-  const expected = [['any tag', 'both tags', 'to all', 'with message'], ['any tag', 'not vip', 'to all', 'to user'], ['by id', 'to all']];
+  const expected = [
+    ['any tag', 'both tags', 'to all', 'with message'],
+    ['any tag', 'not vip', 'to all', 'to user'],
+    ['by id', 'to all'],
+  ];
   await until(() => subscriptions.every((one, n) => one.requests.length >= expected[n].length));
   const got = subscriptions.map((one) => one.requests.map((request) => one.open(request)));
-  assert.deepEqual(got.map((list) => list.map(({ body }) => body).sort()), expected);
+  assert.deepEqual(
+    got.map((list) => list.map(({ body }) => body).sort()),
+    expected,
+  );
   assert.equal(got[1].find(({ body }) => body === 'to user').data, '{"a":1}');
   const { title, kind, target, unread } = got[0].find(({ body }) => body === 'with message');
   assert.deepEqual([title, kind, target, unread], ['News', 6, 'shop', 1]);
@@ -212,7 +300,10 @@ test('a back end notifies users, tags, or everybody', async () => {
 });
 
 test('remarks are listed in pages', async () => {
-  await call(node, 'user/remarks/set', { userId: 'lee', remarks: JSON.stringify(['a', 'b', 'c', 'd'].map((id) => ({ id, remark: id.toUpperCase() }))) });
+  await call(node, 'user/remarks/set', {
+    userId: 'lee',
+    remarks: JSON.stringify(['a', 'b', 'c', 'd'].map((id) => ({ id, remark: id.toUpperCase() }))),
+  });
   await call(node, 'user/remarks/del', { userId: 'lee', targetId: 'a' });
   const { total, users } = await call(node, 'user/remarks/get', { userId: 'lee', page: 2, size: 2 });
   assert.deepEqual([total, users], [3, [{ id: 'd', remark: 'D' }]]);

@@ -9,13 +9,19 @@ test('a confirmed page counts as seen, and a sender can disable or title the not
   const [service, cluster] = [await PushService.start(), await startNodes(['one'], { delay: '2' })];
   t.after(() => Promise.all([service.stop(), cluster.stop()]));
   const node = cluster.nodes.get('one');
-  const connect = async (userId) => RongClient.connect(node.url, (await call(node, 'user/getToken', { userId, name: userId })).token);
+  const connect = async (userId) =>
+    RongClient.connect(node.url, (await call(node, 'user/getToken', { userId, name: userId })).token);
   const subscription = await absent(node, service, 'bo');
   const [ann, bo] = [await connect('ann'), await connect('bo')];
   await bo.live;
   await expectOutcome(node, 'seen', () => ann.say('bo', 'seen'));
   await bo.close();
-  const message = (flags, content) => ({ 1: flags, 2: 'RC:TxtMsg', 3: JSON.stringify({ content }), 12: encode({ 1: 'Title' }) });
+  const message = (flags, content) => ({
+    1: flags,
+    2: 'RC:TxtMsg',
+    3: JSON.stringify({ content }),
+    12: encode({ 1: 'Title' }),
+  });
   await ann.publish('ppMsgP', 'bo', message(3, 'loud'));
   await ann.publish('ppMsgP', 'bo', message(3 | 32, 'silent'));
   const { title, body } = await subscription.next();

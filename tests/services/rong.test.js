@@ -10,7 +10,11 @@ import { TinyWebSocket } from '../../sdk/js/test/support/ws-client.js';
 import { ulid } from '../../sdk/js/ulid.js';
 import { RongClient, decode, encode, toMessage } from './support/rong-client.js';
 
-const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false', HONGYAN_LIMITS_SENDS_PER_SECOND: '0', HONGYAN_LIMITS_FRAMES_PER_SECOND: '0' });
+const node = new RealNode(binary, {
+  HONGYAN_GROUPS_SAMPLE: 'false',
+  HONGYAN_LIMITS_SENDS_PER_SECOND: '0',
+  HONGYAN_LIMITS_FRAMES_PER_SECOND: '0',
+});
 before(() => node.start());
 after(() => node.remove());
 
@@ -28,16 +32,31 @@ async function connect(user, options, at = node) {
 async function sendAt(from, messages) {
   const [socket, answers] = [new TinyWebSocket(`${node.url}/v1/ws`), []];
   const hello = JSON.stringify({ t: 'hello', v: 1, token: await token(from), device: 'd' });
-  socket.onmessage = ({ data }) => answers.push(...JSON.parse(data).filter(({ t }) => ['welcome', 'ok', 'err'].includes(t)));
+  socket.onmessage = ({ data }) =>
+    answers.push(...JSON.parse(data).filter(({ t }) => ['welcome', 'ok', 'err'].includes(t)));
   await until(() => socket.readyState === 1);
   socket.send(hello);
   await until(() => answers.length === 1);
   for (const [r, { to, time, text }] of messages.entries()) {
     const id = ulid(time, Math.random);
-    socket.send(JSON.stringify({ t: 'send', r: r + 1, id, kind: 1, target: to, type: 'RC:TxtMsg', content: { content: text }, again: true }));
+    socket.send(
+      JSON.stringify({
+        t: 'send',
+        r: r + 1,
+        id,
+        kind: 1,
+        target: to,
+        type: 'RC:TxtMsg',
+        content: { content: text },
+        again: true,
+      }),
+    );
     await until(() => answers.length === r + 2);
   }
-  assert.deepEqual(answers.filter(({ t }) => t === 'err'), []);
+  assert.deepEqual(
+    answers.filter(({ t }) => t === 'err'),
+    [],
+  );
   socket.close();
 }
 
@@ -46,13 +65,19 @@ test('navigation answers any token, allows the headers of 5.x, and refuses a cal
   const script = await (await fetch(`${node.url}/navi.js?appId=a&token=bad&callBack=x`)).text();
   assert.equal(JSON.parse(/^x\((.*)\);$/.exec(script)[1]).server, host);
   assert.doesNotMatch(script, /backupServer/, 'a single node has no backups, not even itself');
-  const uploads = async (version) => JSON.parse(JSON.parse(/\((.*)\)/.exec(await (await fetch(`${node.url}/navi.js?v=${version}`)).text())[1]).ossConfig)[0].qiniu;
+  const uploads = async (version) =>
+    JSON.parse(
+      JSON.parse(/\((.*)\)/.exec(await (await fetch(`${node.url}/navi.js?v=${version}`)).text())[1]).ossConfig,
+    )[0].qiniu;
   assert.deepEqual([await uploads('5.3.4'), await uploads('5.7.3')], [host, node.url]);
   const headers = { Origin: 'https://app.example' };
   const preflight = await fetch(`${node.url}/v2/navi.json?cloud=0`, { method: 'OPTIONS', headers });
   assert.match(preflight.headers.get('access-control-allow-headers'), /rc-appkey, rc-negotiate/);
   const response = await fetch(`${node.url}/v2/navi.json?cloud=0`, { method: 'POST', headers, body: 'token=bad' });
-  assert.deepEqual([(await response.json()).server, response.headers.get('access-control-allow-origin')], [host, headers.Origin]);
+  assert.deepEqual(
+    [(await response.json()).server, response.headers.get('access-control-allow-origin')],
+    [host, headers.Origin],
+  );
   assert.equal((await fetch(`${node.url}/navi.js?callBack=alert(1);x`)).status, 400);
 });
 
@@ -67,7 +92,13 @@ test('connections are refused with the codes of the vendor', async () => {
 
 test('malformed and oversized frames end only their own session', async () => {
   const [ann, bo] = [await connect('ann'), await connect('bo')];
-  for (const [bytes, opcode, code] of [[[], 2, 4400], [[0x32, 0, 9, 1], 2, 4400], [[0xf0], 2, 4400], ['text', 1, 4400], [Buffer.alloc(300_000, 0x32), 2, 1009]]) {
+  for (const [bytes, opcode, code] of [
+    [[], 2, 4400],
+    [[0x32, 0, 9, 1], 2, 4400],
+    [[0xf0], 2, 4400],
+    ['text', 1, 4400],
+    [Buffer.alloc(300_000, 0x32), 2, 1009],
+  ]) {
     const other = await connect('ann');
     other.write(bytes, opcode);
     await until(() => other.closed);
@@ -75,12 +106,17 @@ test('malformed and oversized frames end only their own session', async () => {
     assert.ok(other.closed === code || (code === 1009 && other.closed === 1006), `${other.closed}`);
   }
   const garbage = Buffer.from([0xff, 0xff]);
-  for (const topic of ['pullMsg', 'qryPMsg', 'qryRelationR', 'setSeAtt', 'setKV']) assert.equal((await ann.query(topic, 'bo', garbage)).status, 33003, topic);
+  for (const topic of ['pullMsg', 'qryPMsg', 'qryRelationR', 'setSeAtt', 'setKV'])
+    assert.equal((await ann.query(topic, 'bo', garbage)).status, 33003, topic);
   assert.equal((await ann.publish('ppMsgP', 'bo', garbage)).status, 33003);
   assert.equal((await ann.query('noSuchTopic', '', {})).status, 20606);
-  assert.deepEqual([await ann.say('', 'x'), await ann.say('bo', 'x'.repeat(140_000)), await ann.say('bo', 'x', 'pcMsgP')], [33003, 30016, 20606]);
+  assert.deepEqual(
+    [await ann.say('', 'x'), await ann.say('bo', 'x'.repeat(140_000)), await ann.say('bo', 'x', 'pcMsgP')],
+    [33003, 30016, 20606],
+  );
   for (const time of [-1n, 2n ** 63n - 1n]) {
-    for (const order of [0, 1]) assert.equal((await ann.query('qryPMsg', '', { 1: 'bo', 2: time, 3: -1, 4: order })).status, 0);
+    for (const order of [0, 1])
+      assert.equal((await ann.query('qryPMsg', '', { 1: 'bo', 2: time, 3: -1, 4: order })).status, 0);
     assert.equal((await ann.query('qryRelationR', '', { 2: -1, 3: time })).status, 0);
   }
   // As JSON, this content would make the SDK drop the whole page.
@@ -132,12 +168,18 @@ test('a client that ignores a notice gets it again, and can send before it pulls
 });
 
 test('thousands of messages of a group arrive in order, whether the client was away or slow', async () => {
-  await node.api('group/create', [['groupId', 'crowd'], ['groupName', 'Crowd'], ...['jo', 'away', 'slow'].map((user) => ['userId', user])]);
+  await node.api('group/create', [
+    ['groupId', 'crowd'],
+    ['groupName', 'Crowd'],
+    ...['jo', 'away', 'slow'].map((user) => ['userId', user]),
+  ]);
   const [sender, away, slow] = [await connect('jo'), await connect('away'), await connect('slow')];
   await away.close();
   slow.pulls = false;
   const texts = numbered(2_000);
-  assert.ok((await Promise.all(texts.map((text) => sender.say('crowd', text, 'pgMsgP')))).every((status) => status === 0));
+  assert.ok(
+    (await Promise.all(texts.map((text) => sender.say('crowd', text, 'pgMsgP')))).every((status) => status === 0),
+  );
   assert.deepEqual((await connect('away', { time: away.time })).texts(), texts);
   slow.pulls = true;
   await slow.pull();
@@ -148,7 +190,10 @@ test('thousands of messages of a group arrive in order, whether the client was a
 test('pages of a history do not end within a millisecond', async () => {
   const start = Date.now() - 70_000;
   const texts = numbered(260);
-  await sendAt('kim', texts.map((text, n) => ({ to: 'lu', text, time: start + (n < 5 || n >= 255 ? n : 100) })));
+  await sendAt(
+    'kim',
+    texts.map((text, n) => ({ to: 'lu', text, time: start + (n < 5 || n >= 255 ? n : 100) })),
+  );
   const reader = await connect('lu');
   for (const order of [0, 1]) {
     const found = [];
@@ -157,13 +202,19 @@ test('pages of a history do not end within a millisecond', async () => {
       found.push(...page[1].map(toMessage));
       [time, more] = [found.at(-1).time, page[3][0]];
     }
-    assert.deepEqual(found.map(({ text }) => text).sort((a, b) => a - b), texts);
+    assert.deepEqual(
+      found.map(({ text }) => text).sort((a, b) => a - b),
+      texts,
+    );
   }
 });
 
 test('the conversation list pages by time in both directions, with pinned conversations in their place', async () => {
   const [start, peers] = [Date.now() - 10_000, numbered(60).map((n) => `peer${n}`)];
-  await sendAt('max', peers.map((to, n) => ({ to, text: 'hi', time: start + Math.floor(n / 4) })));
+  await sendAt(
+    'max',
+    peers.map((to, n) => ({ to, text: 'hi', time: start + Math.floor(n / 4) })),
+  );
   const client = await connect('max');
   await node.api('conversation/top/set', { userId: 'max', conversationType: '1', targetId: 'peer9', setTop: 'true' });
   for (const order of [0, 1]) {
@@ -178,7 +229,11 @@ test('the conversation list pages by time in both directions, with pinned conver
 });
 
 test('these sessions have the quotas of native ones', async (t) => {
-  const strict = new RealNode(binary, { HONGYAN_LIMITS_SENDS_PER_SECOND: '1', HONGYAN_LIMITS_SENDS_BURST: '3', HONGYAN_LIMITS_SESSIONS_PER_USER: '1' });
+  const strict = new RealNode(binary, {
+    HONGYAN_LIMITS_SENDS_PER_SECOND: '1',
+    HONGYAN_LIMITS_SENDS_BURST: '3',
+    HONGYAN_LIMITS_SESSIONS_PER_USER: '1',
+  });
   await strict.start();
   t.after(() => strict.remove());
   const client = await connect('ann', {}, strict);
@@ -192,7 +247,8 @@ test('tags are refused beyond their limits, and so are invalid ones', async () =
   const ann = await connect('tagger');
   const status = async (topic, ...payloads) => (await ann.query(topic, '', Buffer.concat(payloads))).status;
   const tag = (id, name = 'name') => encode({ 2: encode({ 1: id, 2: name }) });
-  const tagged = (id, kind = 1) => encode({ 2: encode({ 1: kind, 2: 'bo', 4: encode({ 1: 3, 3: encode({ 1: id }) }) }) });
+  const tagged = (id, kind = 1) =>
+    encode({ 2: encode({ 1: kind, 2: 'bo', 4: encode({ 1: 3, 3: encode({ 1: id }) }) }) });
   const many = (prefix, count) => numbered(count).map((n) => tag(prefix + n));
   assert.equal(await status('addTag', tagged('a0')), 33100);
   assert.equal(await status('addSeTag', tag('two\nlines')), 33003);

@@ -23,7 +23,10 @@ async function apart([one, other], first, second) {
 
 describe('a node that was away', { concurrency: true }, () => {
   test('does not undo a revocation with one that covers fewer tokens', async (t) => {
-    const { nodes, node: { backend } } = await start(t, { count: 2 });
+    const {
+      nodes,
+      node: { backend },
+    } = await start(t, { count: 2 });
     const earlier = Date.now() - 1_000;
     const token = await backend.token('ann');
     await sleep(5);
@@ -32,43 +35,67 @@ describe('a node that was away', { concurrency: true }, () => {
     await nodes[1].backend.send('bo', 'cy', 'follows the second revocation');
     const cy = await device(t, nodes[0], 'cy');
     await eventually(async () => (await texts(cy, to('bo'))).length > 0);
-    for (const node of nodes) await eventually(async () => (await open(node.url, { token })).first.code === 'token_expired', 5_000);
+    for (const node of nodes)
+      await eventually(async () => (await open(node.url, { token })).first.code === 'token_expired', 5_000);
   });
 
   test('does not bring back a deleted file by finishing its upload', async (t) => {
     const { nodes, node } = await start(t, { count: 2 });
     const [token, holder] = [await node.backend.token('ann'), nodes[1]];
-    const { id, parts: [part] } = await request(holder, token, 'POST', '/v1/uploads', { size: 4 });
+    const {
+      id,
+      parts: [part],
+    } = await request(holder, token, 'POST', '/v1/uploads', { size: 4 });
     await fetch(holder.url + part.url, { method: 'PUT', body: 'gone' });
     await eventually(async () => (await request(node, token, 'GET', `/v1/uploads/${id}`)).status === 200);
-    await apart(nodes, ({ backend }) => backend.call('file/delete', { url: id }), async () => {
-      assert.equal((await request(holder, token, 'POST', `/v1/uploads/${id}/finish`)).status, 200);
-    });
+    await apart(
+      nodes,
+      ({ backend }) => backend.call('file/delete', { url: id }),
+      async () => {
+        assert.equal((await request(holder, token, 'POST', `/v1/uploads/${id}/finish`)).status, 200);
+      },
+    );
     for (const one of [holder, node]) await eventually(async () => (await download(at(one, id))).status === 410);
   });
 
   test('does not keep what an erased user has streamed', async (t) => {
     const { nodes } = await start(t, { count: 2 });
     const began = newId();
-    await apart(nodes, ({ backend }) => backend.call('user/erase', { userId: 'ann' }), async (node) => {
-      // A node that shuts down alone stores its open streams.
-      await (await device(t, node, 'ann')).ok({ ...say(to('bo'), ''), t: 'piece', id: began, seq: 1, text: 'streamed' });
-      await node.stop('SIGTERM');
-      await node.start();
-      assert.deepEqual(await texts(await device(t, node, 'bo'), to('ann')), ['streamed']);
-    });
+    await apart(
+      nodes,
+      ({ backend }) => backend.call('user/erase', { userId: 'ann' }),
+      async (node) => {
+        // A node that shuts down alone stores its open streams.
+        await (
+          await device(t, node, 'ann')
+        ).ok({ ...say(to('bo'), ''), t: 'piece', id: began, seq: 1, text: 'streamed' });
+        await node.stop('SIGTERM');
+        await node.start();
+        assert.deepEqual(await texts(await device(t, node, 'bo'), to('ann')), ['streamed']);
+      },
+    );
     const bo = await device(t, nodes[1], 'bo');
     await eventually(async () => (await texts(bo, to('ann'))).length === 0);
   });
 
   test('copies no recalled text from the memory of others after a purge', async (t) => {
-    const { nodes: [node, other], node: { backend } } = await start(t, { count: 2 });
+    const {
+      nodes: [node, other],
+      node: { backend },
+    } = await start(t, { count: 2 });
     // The first page of a copy is read from the disk, and a message that is stored together with its recall leaves no text.
-    const fill = (count) => Promise.all(Array.from({ length: count }, () => backend.send('cy', 'di', 'x'.repeat(100_000))));
+    const fill = (count) =>
+      Promise.all(Array.from({ length: count }, () => backend.send('cy', 'di', 'x'.repeat(100_000))));
     await fill(15);
     const { messageUID } = await backend.send('ann', 'bo', 'MARK-recalled');
     await fill(50);
-    await backend.call('message/recall', { fromUserId: 'ann', conversationType: 1, targetId: 'bo', messageUID, sentTime: Date.now() });
+    await backend.call('message/recall', {
+      fromUserId: 'ann',
+      conversationType: 1,
+      targetId: 'bo',
+      messageUID,
+      sentTime: Date.now(),
+    });
     await backend.send('ann', 'bo', 'MARK-kept');
     await succeeds(node, 'purge');
     await other.stop();
@@ -86,7 +113,12 @@ describe('a node that was away', { concurrency: true }, () => {
     };
     await apart(nodes, join, async ({ backend }) => {
       await backend.call('user/erase', { userId: 'ann' });
-      await backend.call('message/group/publish', { fromUserId: 'bo', toGroupId: 'club', objectName: 'RC:TxtMsg', content: { content: 'after the erasure' } });
+      await backend.call('message/group/publish', {
+        fromUserId: 'bo',
+        toGroupId: 'club',
+        objectName: 'RC:TxtMsg',
+        content: { content: 'after the erasure' },
+      });
     });
     const [heir, bo] = [await device(t, nodes[1], 'ann'), await device(t, nodes[1], 'bo')];
     const names = async (one) => `${(await one.ok({ t: 'groups' })).groups.map(({ name }) => name).sort()}`;
@@ -96,7 +128,9 @@ describe('a node that was away', { concurrency: true }, () => {
 });
 
 test('a node that has lost data in a repair does not count as a copy until the loss is accepted', async (t) => {
-  const { nodes: [node, repaired] } = await start(t, { count: 2 });
+  const {
+    nodes: [node, repaired],
+  } = await start(t, { count: 2 });
   await node.publish('ann', 'bo', 'lost');
   await eventually(async () => (await node.status()).replicated);
   await repaired.stop('SIGTERM');
@@ -109,7 +143,9 @@ test('a node that has lost data in a repair does not count as a copy until the l
   await eventually(() => reports(node));
   assert.equal((await node.status()).replicated, false);
   await succeeds(repaired, 'repair', '--accept-loss');
-  await eventually(async () => !(await reports(repaired)) && !(await reports(node)) && (await node.status()).replicated);
+  await eventually(
+    async () => !(await reports(repaired)) && !(await reports(node)) && (await node.status()).replicated,
+  );
 });
 
 test('a node whose store is a copy begins a new epoch, although no linked node has more of its items', async (t) => {

@@ -19,7 +19,11 @@ async function revoke(backend, userId) {
 
 describe('a token that is revoked or signed out', { concurrency: true }, () => {
   test('gets no notifications, and can neither register nor upload', async (t) => {
-    const { node, node: { backend }, service } = await start(t);
+    const {
+      node,
+      node: { backend },
+      service,
+    } = await start(t);
     for (const user of ['bo', 'cy']) {
       const [token, subscription] = [await backend.token(user), service.subscribe()];
       const one = await device(t, node, user, { token });
@@ -43,12 +47,18 @@ describe('a token that is revoked or signed out', { concurrency: true }, () => {
   });
 
   test('neither ends nor prevents the sessions of a valid one', async (t) => {
-    const { nodes, node: { backend } } = await start(t, { count: 2, settings: () => ({ 'limits.frames_per_second': 100 }) });
+    const {
+      nodes,
+      node: { backend },
+    } = await start(t, { count: 2, settings: () => ({ 'limits.frames_per_second': 100 }) });
     const token = await backend.token('ann');
     await revoke(backend, 'ann');
     const valid = await device(t, nodes[0], 'ann', { device: 'bot' });
-    await eventually(async () => (await succeeds(nodes[1], 'why', '--user', 'ann', '--app', 'test')).includes('are revoked'));
-    for (const node of [nodes[1], ...Array(130).fill(nodes[0])]) assert.equal((await open(node.url, { token, device: 'bot' })).first.code, 'token_expired');
+    await eventually(async () =>
+      (await succeeds(nodes[1], 'why', '--user', 'ann', '--app', 'test')).includes('are revoked'),
+    );
+    for (const node of [nodes[1], ...Array(130).fill(nodes[0])])
+      assert.equal((await open(node.url, { token, device: 'bot' })).first.code, 'token_expired');
     await device(t, nodes[0], 'ann');
     assert.doesNotMatch(await received(valid), /kick/);
   });
@@ -56,7 +66,10 @@ describe('a token that is revoked or signed out', { concurrency: true }, () => {
 
 describe('an erased user', { concurrency: true }, () => {
   test('leaves nothing to a new user with the same id', async (t) => {
-    const { node, node: { backend } } = await start(t);
+    const {
+      node,
+      node: { backend },
+    } = await start(t);
     const [ann, { cursor }] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
     const sent = say(to('bo'), 'old-original');
     const { id } = await ann.ok(sent);
@@ -76,35 +89,64 @@ describe('an erased user', { concurrency: true }, () => {
   });
 
   test('leaves no open stream to a new user with the same id', async (t) => {
-    const { node, node: { backend } } = await start(t);
-    const stream = { fromUserId: 'bot', conversationType: 1, targetId: 'ann', objectName: 'RC:TxtMsg', content: '{"content":"old-answer"}' };
+    const {
+      node,
+      node: { backend },
+    } = await start(t);
+    const stream = {
+      fromUserId: 'bot',
+      conversationType: 1,
+      targetId: 'ann',
+      objectName: 'RC:TxtMsg',
+      content: '{"content":"old-answer"}',
+    };
     const { messageUID } = await backend.call('message/stream/open', stream);
     await backend.call('user/erase', { userId: 'ann' });
     const heir = await device(t, node, 'ann', { streams: true });
-    assert.match((await backend.try('message/stream/finish', { fromUserId: 'bot', messageUID, seq: 0 })).errorMessage, /ended/);
+    assert.match(
+      (await backend.try('message/stream/finish', { fromUserId: 'bot', messageUID, seq: 0 })).errorMessage,
+      /ended/,
+    );
     assert.doesNotMatch(await received(heir), /old-/);
   });
 
   test('leaves no name of a discussion and no key of an attribute on any disk', async (t) => {
-    const { nodes, node, node: { backend } } = await start(t, { count: 2 });
+    const {
+      nodes,
+      node,
+      node: { backend },
+    } = await start(t, { count: 2 });
     const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
     await ann.ok({ t: 'group_create', name: 'MARK-created', users: ['bo'] });
-    const [renamed, kept] = [await bo.ok({ t: 'group_create', name: 'Trip', users: ['ann'] }), await ann.ok({ t: 'group_create', name: 'MARK-first', users: ['bo'] })];
+    const [renamed, kept] = [
+      await bo.ok({ t: 'group_create', name: 'Trip', users: ['ann'] }),
+      await ann.ok({ t: 'group_create', name: 'MARK-first', users: ['bo'] }),
+    ];
     await ann.ok({ t: 'group_set', name: 'MARK-renamed', ...to(renamed.target, 2) });
     await bo.ok({ t: 'group_set', name: 'MARK-kept', ...to(kept.target, 2) });
     for (const one of [ann, bo]) await one.ok({ t: 'room_join', target: 'live' });
-    for (const [key, value] of [['MARK-key', 'x'], ['MARK-removed', 'x'], ['MARK-removed']]) await ann.ok({ t: 'room_set', target: 'live', key, value });
+    for (const [key, value] of [['MARK-key', 'x'], ['MARK-removed', 'x'], ['MARK-removed']])
+      await ann.ok({ t: 'room_set', target: 'live', key, value });
     await bo.ok({ t: 'room_set', target: 'live', key: 'topic', value: 'stays' });
     await backend.call('user/erase', { userId: 'ann' });
-    assert.deepEqual((await bo.ok({ t: 'room_info', target: 'live' })).attributes.map(({ key }) => key), ['topic']);
+    assert.deepEqual(
+      (await bo.ok({ t: 'room_info', target: 'live' })).attributes.map(({ key }) => key),
+      ['topic'],
+    );
     await succeeds(node, 'purge');
     for (const { data } of nodes) assert.deepEqual(marksBelow(data), ['kept']);
     assert.deepEqual((await bo.ok({ t: 'groups' })).groups.map(({ name }) => name).sort(), ['', '', 'MARK-kept']);
-    assert.deepEqual((await bo.ok({ t: 'room_info', target: 'live' })).attributes.map(({ value }) => value), ['stays']);
+    assert.deepEqual(
+      (await bo.ok({ t: 'room_info', target: 'live' })).attributes.map(({ value }) => value),
+      ['stays'],
+    );
   });
 
   test('leaves none of the messages that are written during the erasure, on any node', async (t) => {
-    const { nodes, node: { backend } } = await start(t, { count: 2 });
+    const {
+      nodes,
+      node: { backend },
+    } = await start(t, { count: 2 });
     const names = Array.from({ length: 8 }, (_, n) => `ann${n}`);
     for (const [n, name] of names.entries()) {
       const ann = await device(t, nodes[n % 2], name);
@@ -121,7 +163,10 @@ describe('an erased user', { concurrency: true }, () => {
 });
 
 test('what a user has deleted is in no catch-up and no export', async (t) => {
-  const { node, node: { backend } } = await start(t);
+  const {
+    node,
+    node: { backend },
+  } = await start(t);
   const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
   const { cursor } = bo;
   const { id } = await ann.ok(say(to('bo'), 'gone-original'));
@@ -130,23 +175,37 @@ test('what a user has deleted is in no catch-up and no export', async (t) => {
   const later = await open(node.url, { token: await backend.token('bo'), amendments: true, cursor });
   t.after(later.close);
   await later.next((frame) => frame.t === 'live');
-  assert.doesNotMatch(JSON.stringify(later.frames) + (await succeeds(node, 'user', 'export', '--user', 'bo', '--app', 'test')), /gone-/);
+  assert.doesNotMatch(
+    JSON.stringify(later.frames) + (await succeeds(node, 'user', 'export', '--user', 'bo', '--app', 'test')),
+    /gone-/,
+  );
 });
 
 test('a message that its receiver has deleted causes no notification', async (t) => {
-  const { node, node: { backend }, service } = await start(t, { settings: () => ({ 'push.delay': 2 }) });
+  const {
+    node,
+    node: { backend },
+    service,
+  } = await start(t, { settings: () => ({ 'push.delay': 2 }) });
   const [bo, subscription] = [await device(t, node, 'bo'), service.subscribe()];
   await bo.ok(subscription.frame());
   bo.close();
   await expectOutcome(node, 'read', async () => {
     await backend.send('ann', 'bo', 'unwanted');
-    await backend.call('conversation/message/history/clean', { conversationType: 1, fromUserId: 'bo', targetId: 'ann' });
+    await backend.call('conversation/message/history/clean', {
+      conversationType: 1,
+      fromUserId: 'bo',
+      targetId: 'ann',
+    });
   });
   assert.deepEqual(subscription.requests, []);
 });
 
 test('a notification level is the same for every writer and reader', async (t) => {
-  const { node, node: { backend } } = await start(t);
+  const {
+    node,
+    node: { backend },
+  } = await start(t);
   const [of, ann] = [{ requestId: 'ann', conversationType: 1, targetId: 'bo' }, await device(t, node, 'ann')];
   const read = async () => {
     const { isMuted, unpushLevel } = await backend.call('conversation/notification/get', of);
@@ -156,7 +215,10 @@ test('a notification level is the same for every writer and reader', async (t) =
     await backend.call('conversation/notification/set', { ...of, unpushLevel });
     assert.deepEqual(await read(), [Number(unpushLevel > 0), unpushLevel]);
   }
-  for (const [dnd, expected] of [[true, [1, 5]], [false, [0, 0]]]) {
+  for (const [dnd, expected] of [
+    [true, [1, 5]],
+    [false, [0, 0]],
+  ]) {
     await ann.ok({ t: 'setting', dnd, ...to('bo') });
     assert.deepEqual(await read(), expected);
   }

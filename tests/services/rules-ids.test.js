@@ -11,11 +11,13 @@ import { device, messages, newId, received, refused, say, texts, to } from './su
 /** The hourly logs of the last minute. */
 async function hourlyLog(backend) {
   const hour = (ago) => new Date(Date.now() + 8 * 3_600_000 - ago).toISOString().replace(/\D/g, '').slice(0, 10);
-  const unzip = 'import io,sys,zipfile; z=zipfile.ZipFile(io.BytesIO(sys.stdin.buffer.read())); sys.stdout.buffer.write(z.read(z.namelist()[0]))';
+  const unzip =
+    'import io,sys,zipfile; z=zipfile.ZipFile(io.BytesIO(sys.stdin.buffer.read())); sys.stdout.buffer.write(z.read(z.namelist()[0]))';
   let log = '';
   for (const date of new Set([hour(60_000), hour(0)])) {
     const { url } = await backend.call('message/history', { date });
-    if (url) log += execFileSync('python3', ['-c', unzip], { input: Buffer.from(await (await fetch(url)).arrayBuffer()) });
+    if (url)
+      log += execFileSync('python3', ['-c', unzip], { input: Buffer.from(await (await fetch(url)).arrayBuffer()) });
   }
   return log;
 }
@@ -29,13 +31,18 @@ describe('a repeated id', { concurrency: true }, () => {
     await ann.ok(first);
     assert.equal((await ann.ask(say(to('bo'), 'casino', { id: first.id, again: true }))).dup, true);
     await refused(ann, say(to('cy'), 'casino', { id: first.id, again: true }), 'not_allowed');
-    assert.deepEqual((await messages(bo, to('ann'))).map(({ content }) => content), [first.content]);
+    assert.deepEqual(
+      (await messages(bo, to('ann'))).map(({ content }) => content),
+      [first.content],
+    );
     assert.doesNotMatch(await received(bo), /casino/);
     assert.equal(new Set(receiver.requests.map(({ headers }) => headers['webhook-id'])).size, 3);
   });
 
   test('is a duplicate in the same conversation, on any node and without again', async (t) => {
-    const { nodes: [east, west] } = await start(t, { count: 2 });
+    const {
+      nodes: [east, west],
+    } = await start(t, { count: 2 });
     const [here, there, bo] = [await device(t, east, 'ann'), await device(t, west, 'ann'), await device(t, east, 'bo')];
     const id = newId();
     await there.ok(say(to('bo'), 'first', { id }));
@@ -47,7 +54,11 @@ describe('a repeated id', { concurrency: true }, () => {
   });
 
   test('is another message in another conversation, for logs, webhooks, catch-up and why', async (t) => {
-    const { node, node: { backend }, receiver } = await start(t, { hooks: ['messages'] });
+    const {
+      node,
+      node: { backend },
+      receiver,
+    } = await start(t, { hooks: ['messages'] });
     await backend.call('group/create', { userId: ['ann', 'bo'], groupId: 'club', groupName: 'Club' });
     const [ann, cid] = [await device(t, node, 'ann'), newId()];
     const { id } = await ann.ok(say(to('ann'), 'a-note', { id: cid }));
@@ -56,8 +67,14 @@ describe('a repeated id', { concurrency: true }, () => {
     await eventually(() => receiver.accepted.length === 3);
     assert.equal(new Set(receiver.accepted.map(({ headers }) => headers['webhook-id'])).size, 3);
     assert.deepEqual((await hourlyLog(backend)).match(/an?-[a-z]+(?=")/g), ['a-note', 'a-threat', 'an-insult']);
-    assert.deepEqual((await received(await device(t, node, 'bo'))).match(/an?-[a-z]+(?=")/g), ['a-threat', 'an-insult']);
-    assert.match(await succeeds(node, 'why', id), /3 conversations.*to the user ann.*to the user bo.*to the group club/s);
+    assert.deepEqual((await received(await device(t, node, 'bo'))).match(/an?-[a-z]+(?=")/g), [
+      'a-threat',
+      'an-insult',
+    ]);
+    assert.match(
+      await succeeds(node, 'why', id),
+      /3 conversations.*to the user ann.*to the user bo.*to the group club/s,
+    );
   });
 
   test('has an event for each conversation when the events are set aside', async (t) => {
@@ -67,14 +84,25 @@ describe('a repeated id', { concurrency: true }, () => {
     for (const user of ['bo', 'cy']) await ann.ok(say(to(user), `for-${user}`, { id }));
     await eventually(async () => (await node.metric('hongyan_webhook_events_set_aside')) === 2, 60_000);
     receiver.answer = () => 200;
-    for (const header of new Set(receiver.requests.map(({ headers }) => headers['webhook-id']))) await succeeds(node, 'webhooks', 'retry', header);
+    for (const header of new Set(receiver.requests.map(({ headers }) => headers['webhook-id'])))
+      await succeeds(node, 'webhooks', 'retry', header);
     assert.deepEqual(receiver.texts().sort(), ['for-bo', 'for-cy']);
   });
 
   test("does not let a client write into the back end's stream", async (t) => {
-    const { node, node: { backend } } = await start(t);
+    const {
+      node,
+      node: { backend },
+    } = await start(t);
     const [ann, bo] = [await device(t, node, 'ann', { streams: true }), await device(t, node, 'bo')];
-    const stream = { fromUserId: 'ann', conversationType: 1, targetId: 'bo', objectName: 'RC:TxtMsg', content: '{"content":"You owe 5"}', isIncludeSender: 1 };
+    const stream = {
+      fromUserId: 'ann',
+      conversationType: 1,
+      targetId: 'bo',
+      objectName: 'RC:TxtMsg',
+      content: '{"content":"You owe 5"}',
+      isIncludeSender: 1,
+    };
     const { messageUID } = await backend.call('message/stream/open', stream);
     await eventually(() => ann.frames.some(({ t }) => t === 'piece'));
     const forged = say(to('bo'), '', { id: ann.frames.find(({ t }) => t === 'piece').m.cid });
@@ -85,26 +113,42 @@ describe('a repeated id', { concurrency: true }, () => {
   });
 
   test('does not change the class, the receivers or the lock of a stream', async (t) => {
-    const { node, node: { backend } } = await start(t);
+    const {
+      node,
+      node: { backend },
+    } = await start(t);
     await backend.call('group/create', { userId: ['ann', 'bo'], groupId: 'club', groupName: 'Club' });
     const [open, locked] = [say(to('club', 3), 'whole'), say(to('club', 3), 'whole')];
-    const changed = [{ ...open, to: ['ann'] }, { ...open, type: 'my:other' }];
+    const changed = [
+      { ...open, to: ['ann'] },
+      { ...open, type: 'my:other' },
+    ];
     const writer = await device(t, node, 'ann');
-    for (const stream of [open, locked]) await writer.ok({ ...stream, content: { content: '' }, t: 'piece', seq: 1, text: 'fragment' });
+    for (const stream of [open, locked])
+      await writer.ok({ ...stream, content: { content: '' }, t: 'piece', seq: 1, text: 'fragment' });
     for (const frame of changed) await refused(writer, frame, 'not_allowed');
     writer.close();
     await node.stop('SIGTERM');
     await node.start();
     const ann = await device(t, node, 'ann');
     const { id } = (await messages(ann, to('club', 3))).find(({ cid }) => cid === locked.id);
-    await backend.call('message/group/modify', { fromUserId: 'ann', groupId: 'club', msgUID: id, content: { content: 'removed' }, locked: 1 });
+    await backend.call('message/group/modify', {
+      fromUserId: 'ann',
+      groupId: 'club',
+      msgUID: id,
+      content: { content: 'removed' },
+      locked: 1,
+    });
     for (const frame of [...changed, locked]) assert.equal((await ann.ok({ ...frame, again: true })).dup, true);
     assert.deepEqual((await texts(ann, to('club', 3))).sort(), ['fragment', 'removed']);
     assert.equal((await ann.ok({ ...open, again: true })).dup, undefined);
   });
 
   test('of a directed stream is recalled only for its receivers', async (t) => {
-    const { node, node: { backend } } = await start(t);
+    const {
+      node,
+      node: { backend },
+    } = await start(t);
     await backend.call('group/create', { userId: ['ann', 'bo', 'cy'], groupId: 'club', groupName: 'Club' });
     const [ann, bo, cy] = await Promise.all(['ann', 'bo', 'cy'].map((user) => device(t, node, user)));
     const stream = say(to('club', 3), '', { t: 'piece', seq: 1, text: 'for bo', to: ['bo'] });
@@ -115,17 +159,28 @@ describe('a repeated id', { concurrency: true }, () => {
   });
 
   test('has an expansion in each conversation, which the back end can name', async (t) => {
-    const { node, node: { backend } } = await start(t);
+    const {
+      node,
+      node: { backend },
+    } = await start(t);
     const [ann, cid] = [await device(t, node, 'ann'), newId()];
     const { id } = await ann.ok(say(to('ann'), 'twin', { id: cid }));
     await ann.ok(say(to('shop'), 'order', { id: cid }));
     await ann.ok({ t: 'expand', id, expansion: { state: 'paid' }, ...to('ann') });
-    const keys = async (targetId) => Object.keys((await backend.call('message/expansion/query', { msgUID: id, userId: 'ann', conversationType: 1, targetId })).extraContent);
+    const keys = async (targetId) =>
+      Object.keys(
+        (await backend.call('message/expansion/query', { msgUID: id, userId: 'ann', conversationType: 1, targetId }))
+          .extraContent,
+      );
     assert.deepEqual([await keys('ann'), await keys('shop')], [['state'], []]);
   });
 
   test('gives the complete text of an interrupted stream an event and a line of its own', async (t) => {
-    const { node, node: { backend }, receiver } = await start(t, { hooks: ['messages'] });
+    const {
+      node,
+      node: { backend },
+      receiver,
+    } = await start(t, { hooks: ['messages'] });
     const [stream, writer] = [say(to('bo'), ''), await device(t, node, 'ann')];
     await writer.ok({ ...stream, t: 'piece', seq: 1, text: 'a-fragment' });
     writer.close();
@@ -141,15 +196,26 @@ describe('a repeated id', { concurrency: true }, () => {
 
 describe('the id of a dismissed group', () => {
   test('gives a new group none of the open streams', async (t) => {
-    const { node: { backend } } = await start(t);
+    const {
+      node: { backend },
+    } = await start(t);
     const club = { groupId: 'club', groupName: 'Club' };
     await backend.call('group/create', { userId: ['ann', 'bo'], ...club });
-    const head = { fromUserId: 'ann', conversationType: 3, targetId: 'club', objectName: 'RC:TxtMsg', content: '{"content":""}' };
+    const head = {
+      fromUserId: 'ann',
+      conversationType: 3,
+      targetId: 'club',
+      objectName: 'RC:TxtMsg',
+      content: '{"content":""}',
+    };
     const { messageUID } = await backend.call('message/stream/open', head);
     await backend.call('message/stream/append', { fromUserId: 'ann', messageUID, seq: 1, text: 'for the old members' });
     await backend.call('group/dismiss', { userId: 'ann', groupId: 'club' });
     await backend.call('group/create', { userId: ['cy'], ...club });
-    assert.match((await backend.try('message/stream/finish', { fromUserId: 'ann', messageUID, seq: 1 })).errorMessage, /has ended/);
+    assert.match(
+      (await backend.try('message/stream/finish', { fromUserId: 'ann', messageUID, seq: 1 })).errorMessage,
+      /has ended/,
+    );
   });
 });
 
@@ -160,7 +226,9 @@ describe('an id in a chatroom', { concurrency: true }, () => {
     await ann.ok({ t: 'room_join', target: 'live' });
     const sent = say(room, 'oops');
     await ann.ok(sent);
-    const answers = await Promise.all(Array.from({ length: 50 }, () => ann.ask({ t: 'recall', cid: newId(), ...room })));
+    const answers = await Promise.all(
+      Array.from({ length: 50 }, () => ann.ask({ t: 'recall', cid: newId(), ...room })),
+    );
     assert.ok(answers.filter(({ code }) => code === 'busy').length > 25);
     await ann.ok({ t: 'recall', cid: sent.id, ...room });
   });
@@ -190,7 +258,10 @@ describe('the time in an id', { concurrency: true }, () => {
     assert.deepEqual(await texts(bo, to('ann')), ['delayed', 'later']);
     const { conversation } = await bo.ok({ t: 'conversation', ...to('ann') });
     assert.deepEqual([conversation.unread, conversation.last.content.content], [2, 'later']);
-    assert.deepEqual((await received(await device(t, node, 'bo'))).match(/old|future|delayed|later/g), ['delayed', 'later']);
+    assert.deepEqual((await received(await device(t, node, 'bo'))).match(/old|future|delayed|later/g), [
+      'delayed',
+      'later',
+    ]);
     await bo.ok({ t: 'clear', ...to('ann') });
     assert.deepEqual(await texts(bo, to('ann')), []);
   });

@@ -30,7 +30,10 @@ async function scene(t, node) {
 
 describe('the rules for texts', { concurrency: true }, () => {
   test('apply sensitive words to every text, and show the sender what was delivered', async (t) => {
-    const { node, node: { backend } } = await start(t);
+    const {
+      node,
+      node: { backend },
+    } = await start(t);
     await backend.call('sensitiveword/batch/add', { words: [{ word: 'darn', replaceWord: '***' }] });
     for (const word of ['casino', '13800138000']) await backend.call('sensitiveword/add', { word });
     const { ann, bo, id, target, requests } = await scene(t, node);
@@ -39,12 +42,19 @@ describe('the rules for texts', { concurrency: true }, () => {
       { t: 'react', id, emoji: 'casino', on: false, ...to('bo') },
       { t: 'room_set', target: 'live', key: 'casino', value: 'x' },
       { t: 'group_add', users: ['my-casino'], ...to(target, 2) },
-      say(to('bo'), '', { type: 'my:order', mentioned: true, content: { mentionedInfo: { type: 1, mentionedContent: 'casino' } } }),
+      say(to('bo'), '', {
+        type: 'my:order',
+        mentioned: true,
+        content: { mentionedInfo: { type: 1, mentionedContent: 'casino' } },
+      }),
       ...['\u0000', '\u007f', '\u0085', '\ufff9'].map((invisible) => say(to('bo'), `cas${invisible}ino`)),
       say(to('bo'), '', { content: '{"content":"c\\u0061sino \\ud83d"}' }),
       say(to('bo'), 13_800_138_000),
       say(to('bo'), '', { type: 'RC:GrpNtf', content: { operation: 'Bulletin', data: { bulletin: 'casino' } } }),
-      say(to('bo'), '', { type: 'RC:GrpNtf', content: { operation: 'Rename', data: '{"targetGroupName":"cas\\u0069no"}' } }),
+      say(to('bo'), '', {
+        type: 'RC:GrpNtf',
+        content: { operation: 'Rename', data: '{"targetGroupName":"cas\\u0069no"}' },
+      }),
       say(to('bo'), '', { type: 'RC:ProfileNtf', content: { data: 'casino' } }),
       say(to('bo'), '', { type: 'RC:ContactNtf', content: { data: 'casino' } }),
       say(to('bo'), '', { type: 'RC:CmdNtf', content: { name: 'casino' } }),
@@ -61,7 +71,9 @@ describe('the rules for texts', { concurrency: true }, () => {
     await refused(ann, { ...piece, seq: 2, text: 'ino' }, 'sensitive_word');
     for (const frame of await requests('darn')) await ann.ok(frame);
     assert.deepEqual((await ann.ok(say(to('bo'), 'darn it'))).content, { content: '*** it' });
-    await ann.ok(say(to('bo'), '', { type: 'RC:GrpNtf', content: { operation: 'Add', data: { timestamp: 13_800_138_000 } } }));
+    await ann.ok(
+      say(to('bo'), '', { type: 'RC:GrpNtf', content: { operation: 'Add', data: { timestamp: 13_800_138_000 } } }),
+    );
     assert.equal((await ann.ok(say(to('bo'), 'fine'))).content, undefined);
     assert.doesNotMatch(await received(bo), /casino|darn/);
   });
@@ -71,29 +83,48 @@ describe('the rules for texts', { concurrency: true }, () => {
     const answers = { casino: { pass: 0 }, darn: { pass: 1, replaceContent: '{"content":"***"}' } };
     receiver.answer = ({ text }) => answers[text] ?? { pass: 1 };
     const { ann, bo, id, target, requests } = await scene(t, node);
-    const titled = () => ann.ok(say(to('bo'), 'hi', { push: { text: 'Text', title: 'Title' } })).then(() => receiver.events('before_send').at(-1).pushTitle);
+    const titled = () =>
+      ann
+        .ok(say(to('bo'), 'hi', { push: { text: 'Text', title: 'Title' } }))
+        .then(() => receiver.events('before_send').at(-1).pushTitle);
     const classes = () => [...new Set(receiver.events('before_send').map(({ msgType }) => msgType))].sort();
     for (const frame of await requests('plain')) await ann.ok(frame);
     assert.deepEqual([classes(), await titled()], [['RC:TxtMsg'], undefined]);
     assert.deepEqual((await ann.ok(say(to('bo'), 'darn'))).content, { content: '***' });
 
     node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
-    await eventually(async () => (await ann.ok({ t: 'group_create', name: 'probe', users: [] })) && classes().length > 1);
-    const keys = (text) => [{ t: 'expand', id, expansion: { [text]: 'x' }, ...to('bo') }, { t: 'group_add', users: [text], ...to(target, 2) }];
-    for (const frame of [...(await requests('casino')), ...keys('casino'), ...keys('darn')]) await refused(ann, frame, 'not_allowed');
+    await eventually(
+      async () => (await ann.ok({ t: 'group_create', name: 'probe', users: [] })) && classes().length > 1,
+    );
+    const keys = (text) => [
+      { t: 'expand', id, expansion: { [text]: 'x' }, ...to('bo') },
+      { t: 'group_add', users: [text], ...to(target, 2) },
+    ];
+    for (const frame of [...(await requests('casino')), ...keys('casino'), ...keys('darn')])
+      await refused(ann, frame, 'not_allowed');
     assert.equal(await titled(), 'Title');
     for (const frame of await requests('darn')) await ann.ok(frame);
-    assert.deepEqual(classes(), ['RC:TxtMsg', ...['attribute', 'expansion', 'group_name', 'keys', 'reaction', 'recall'].map((name) => `hongyan:${name}`)]);
+    assert.deepEqual(classes(), [
+      'RC:TxtMsg',
+      ...['attribute', 'expansion', 'group_name', 'keys', 'reaction', 'recall'].map((name) => `hongyan:${name}`),
+    ]);
     assert.doesNotMatch(await received(bo), /casino|darn/);
   });
 
   test('drop a text whose writer is banned or erased while before_send checks it', async (t) => {
-    const { node, node: { backend }, receiver } = await start(t, { hooks: ['before_send'] });
+    const {
+      node,
+      node: { backend },
+      receiver,
+    } = await start(t, { hooks: ['before_send'] });
     receiver.answer = () => ({ pass: 1 });
     node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
     const bo = await device(t, node, 'bo');
     await bo.ok({ t: 'room_join', target: 'live' });
-    await eventually(async () => (await bo.ok({ t: 'room_set', target: 'live', key: 'probe', value: 'probe' })) && receiver.requests.length > 0);
+    await eventually(
+      async () =>
+        (await bo.ok({ t: 'room_set', target: 'live', key: 'probe', value: 'probe' })) && receiver.requests.length > 0,
+    );
     const endings = { banned: ['block'], erased: ['erase'], robbed: ['token/expire', 'block', 'unblock'] };
     for (const [userId, paths] of Object.entries(endings)) {
       let resolve;
@@ -118,7 +149,9 @@ describe('the rules for texts', { concurrency: true }, () => {
     receiver.answer = () => ({ pass: 1 });
     node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
     const ann = await device(t, node, 'ann');
-    await eventually(async () => (await ann.ok({ t: 'group_create', name: 'probe', users: [] })) && receiver.requests.length > 0);
+    await eventually(
+      async () => (await ann.ok({ t: 'group_create', name: 'probe', users: [] })) && receiver.requests.length > 0,
+    );
     const { id } = await ann.ok(say(to('bo'), 'hi'));
     receiver.answer = async () => {
       ann.close();
@@ -135,29 +168,46 @@ describe('the rules for texts', { concurrency: true }, () => {
     const { node, receiver } = await start(t, { hooks: ['before_send'] });
     const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
     const discussion = to((await bo.ok({ t: 'group_create', name: 'Trip', users: ['ann'] })).target, 2);
-    receiver.answer = async ({ text }) => (text === 'stranger' && (await bo.ok({ t: 'group_remove', users: ['ann'], ...discussion })), { pass: 1 });
+    receiver.answer = async ({ text }) => (
+      text === 'stranger' && (await bo.ok({ t: 'group_remove', users: ['ann'], ...discussion })),
+      { pass: 1 }
+    );
     node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
-    await eventually(async () => (await bo.ok({ t: 'group_set', name: 'probe', ...discussion })) && receiver.requests.length > 0);
+    await eventually(
+      async () => (await bo.ok({ t: 'group_set', name: 'probe', ...discussion })) && receiver.requests.length > 0,
+    );
     await refused(ann, { t: 'group_add', users: ['stranger'], ...discussion }, 'not_member');
   });
 
   test('leave no name of a user who renames a discussion during the erasure', async (t) => {
-    const { node, node: { backend } } = await start(t);
+    const {
+      node,
+      node: { backend },
+    } = await start(t);
     const bo = await device(t, node, 'bo');
     for (const userId of ['u1', 'u2', 'u3', 'u4', 'u5', 'u6']) {
       const writer = await device(t, node, userId);
       const discussion = to((await bo.ok({ t: 'group_create', name: 'Trip', users: [userId] })).target, 2);
       await writer.ok({ t: 'group_set', name: 'private', ...discussion });
       let count = 100;
-      const timer = setInterval(() => writer.send({ t: 'group_set', r: ++count, name: `private ${count}`, ...discussion }), 2);
+      const timer = setInterval(
+        () => writer.send({ t: 'group_set', r: ++count, name: `private ${count}`, ...discussion }),
+        2,
+      );
       await sleep(20);
       await backend.call('user/erase', { userId }).finally(() => clearInterval(timer));
     }
-    assert.deepEqual((await bo.ok({ t: 'groups' })).groups.map(({ name }) => name), Array(6).fill(''));
+    assert.deepEqual(
+      (await bo.ok({ t: 'groups' })).groups.map(({ name }) => name),
+      Array(6).fill(''),
+    );
   });
 
   test('apply blocks, white lists and mutes to invitations', async (t) => {
-    const { node, node: { backend } } = await start(t);
+    const {
+      node,
+      node: { backend },
+    } = await start(t);
     const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
     const { target } = await ann.ok({ t: 'group_create', name: 'Alone', users: [] });
     const cannotInvite = async (user, code) => {
@@ -177,11 +227,15 @@ describe('the rules for texts', { concurrency: true }, () => {
   });
 
   test('apply a mute in all groups to discussions', async (t) => {
-    const { node, node: { backend } } = await start(t);
+    const {
+      node,
+      node: { backend },
+    } = await start(t);
     const { ann, target } = await scene(t, node);
     await ann.ok(say(to(target, 2), 'before'));
     await backend.call('group/user/gag/add', { userId: 'ann', minute: 5 });
-    for (const frame of [say(to(target, 2), 'muted'), { t: 'group_set', name: 'Muted', ...to(target, 2) }]) await refused(ann, frame, 'muted');
+    for (const frame of [say(to(target, 2), 'muted'), { t: 'group_set', name: 'Muted', ...to(target, 2) }])
+      await refused(ann, frame, 'muted');
     await backend.call('group/user/gag/rollback', { userId: 'ann' });
     await ann.ok(say(to(target, 2), 'after'));
   });
@@ -194,41 +248,72 @@ describe('the rules for texts', { concurrency: true }, () => {
   });
 
   test('tell notices of the server from those of clients, which can neither edit nor recall them', async (t) => {
-    const { node, node: { backend } } = await start(t);
+    const {
+      node,
+      node: { backend },
+    } = await start(t);
     const { ann, bo, target } = await scene(t, node);
     const [discussion, content] = [to(target, 2), { operation: 'Bulletin', operatorUserId: 'boss' }];
     await ann.ok(say(discussion, '', { type: 'RC:GrpNtf', content }));
-    await backend.call('message/discussion/publish', { fromUserId: 'ann', toDiscussionId: target, objectName: 'RC:GrpNtf', content, isIncludeSender: 1 });
+    await backend.call('message/discussion/publish', {
+      fromUserId: 'ann',
+      toDiscussionId: target,
+      objectName: 'RC:GrpNtf',
+      content,
+      isIncludeSender: 1,
+    });
     const notices = await messages(bo, discussion);
-    assert.deepEqual(notices.map(({ type, origin }) => `${type} ${origin}`).sort(), ['RC:DizNtf server', 'RC:GrpNtf client', 'RC:GrpNtf server']);
-    for (const { id } of notices.filter(({ origin }) => origin === 'server')) await refused(ann, { t: 'edit', id, content, ...discussion }, 'not_allowed');
+    assert.deepEqual(notices.map(({ type, origin }) => `${type} ${origin}`).sort(), [
+      'RC:DizNtf server',
+      'RC:GrpNtf client',
+      'RC:GrpNtf server',
+    ]);
+    for (const { id } of notices.filter(({ origin }) => origin === 'server'))
+      await refused(ann, { t: 'edit', id, content, ...discussion }, 'not_allowed');
     for (const { cid, origin } of await messages(ann, discussion)) {
-      assert.equal((await ann.ask({ t: 'recall', cid, ...discussion })).code, origin === 'server' ? 'not_allowed' : undefined);
+      assert.equal(
+        (await ann.ask({ t: 'recall', cid, ...discussion })).code,
+        origin === 'server' ? 'not_allowed' : undefined,
+      );
     }
   });
 
   test('let the back end lock a message that it sends or edits', async (t) => {
-    const { node, node: { backend } } = await start(t);
+    const {
+      node,
+      node: { backend },
+    } = await start(t);
     const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
     const paid = await backend.send('ann', 'bo', 'paid 5', { isIncludeSender: 1, locked: 1, pushContent: 'Paid' });
     const free = await backend.send('ann', 'bo', 'free', { isIncludeSender: 1 });
     const { id: rude } = await ann.ok(say(to('bo'), 'rude'));
-    const modify = (msgUID, content, more) => backend.call('message/private/modify', { fromUserId: 'ann', targetId: 'bo', msgUID, content: { content }, ...more });
+    const modify = (msgUID, content, more) =>
+      backend.call('message/private/modify', {
+        fromUserId: 'ann',
+        targetId: 'bo',
+        msgUID,
+        content: { content },
+        ...more,
+      });
     await modify(rude, 'removed', { locked: 1 });
     for (const id of [paid.messageUID, rude]) {
       await refused(ann, { t: 'edit', id, content: { content: 'mine' }, ...to('bo') }, 'not_allowed');
       await refused(bo, { t: 'expand', id, expansion: { amount: '500' }, ...to('ann') }, 'not_allowed');
       await bo.ok({ t: 'react', id, emoji: '👍', ...to('ann') });
     }
-    for (const { cid } of await messages(ann, to('bo'))) assert.equal((await ann.ok(say(to('bo'), 'mine', { id: cid }))).dup, true);
-    for (const { cid } of (await messages(ann, to('bo'))).filter(({ locked }) => locked)) await refused(ann, { t: 'recall', cid, ...to('bo') }, 'not_allowed');
+    for (const { cid } of await messages(ann, to('bo')))
+      assert.equal((await ann.ok(say(to('bo'), 'mine', { id: cid }))).dup, true);
+    for (const { cid } of (await messages(ann, to('bo'))).filter(({ locked }) => locked))
+      await refused(ann, { t: 'recall', cid, ...to('bo') }, 'not_allowed');
     await ann.ok({ t: 'edit', id: free.messageUID, content: { content: 'edited' }, ...to('bo') });
     await modify(paid.messageUID, 'refunded');
     await node.stop();
     await node.start();
     const later = await device(t, node, 'bo');
     assert.deepEqual((await texts(later, to('ann'))).sort(), ['edited', 'refunded', 'removed']);
-    const marks = Object.fromEntries((await messages(later, to('ann'))).map(({ content, locked, origin }) => [content.content, [locked, origin]]));
+    const marks = Object.fromEntries(
+      (await messages(later, to('ann'))).map(({ content, locked, origin }) => [content.content, [locked, origin]]),
+    );
     assert.deepEqual(marks, { refunded: [true, 'server'], edited: [undefined, undefined], removed: [true, undefined] });
   });
 });

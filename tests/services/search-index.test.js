@@ -2,7 +2,19 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { chmodSync, chownSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { text } from '../../sdk/js/test/support/clients.js';
@@ -10,7 +22,10 @@ import { Machine, accepts, freePort, until } from './support/machine.js';
 import { SearchNode } from './support/search.js';
 
 const DEBIAN = '/usr/lib/postgresql';
-const directories = [...(existsSync(DEBIAN) ? readdirSync(DEBIAN).map((version) => `${DEBIAN}/${version}/bin`) : []), ...process.env.PATH.split(':')];
+const directories = [
+  ...(existsSync(DEBIAN) ? readdirSync(DEBIAN).map((version) => `${DEBIAN}/${version}/bin`) : []),
+  ...process.env.PATH.split(':'),
+];
 const postgres = directories.find((directory) => existsSync(`${directory}/initdb`));
 const SECOND = 1 / 86_400;
 /** Rare characters, whose terms can be recognised in a file. */
@@ -22,9 +37,17 @@ async function database(machine) {
   chmodSync(machine.directory, 0o711);
   mkdirSync(machine.path('db'), 0o700);
   chownSync(machine.path('db'), user.uid ?? -1, user.gid ?? -1);
-  execFileSync(`${postgres}/initdb`, ['--no-sync', '--username=admin', '--wal-segsize=1', 'db'], { cwd: machine.directory, ...user, stdio: 'pipe' });
+  execFileSync(`${postgres}/initdb`, ['--no-sync', '--username=admin', '--wal-segsize=1', 'db'], {
+    cwd: machine.directory,
+    ...user,
+    stdio: 'pipe',
+  });
   const settings = ['fsync=off', `port=${port}`, 'listen_addresses=127.0.0.1', 'unix_socket_directories='];
-  const server = machine.spawn(`${postgres}/postgres`, ['-D', 'db', ...settings.flatMap((setting) => ['-c', setting])], { ...user, stdio: ['ignore', 'ignore', 'pipe'] });
+  const server = machine.spawn(
+    `${postgres}/postgres`,
+    ['-D', 'db', ...settings.flatMap((setting) => ['-c', setting])],
+    { ...user, stdio: ['ignore', 'ignore', 'pipe'] },
+  );
   server.stopSignal = 'SIGQUIT';
   let log = '';
   server.stderr.on('data', (chunk) => (log += chunk));
@@ -84,7 +107,11 @@ describe('the search index', { concurrency: 3 }, () => {
     const node = await SearchNode.start(context);
     await (await node.user('ann')).send(text('first needle'));
     await node.index();
-    const flip = (path, at) => writeFileSync(path, readFileSync(path).map((byte, i, all) => (i === (at + all.length) % all.length ? ~byte : byte)));
+    const flip = (path, at) =>
+      writeFileSync(
+        path,
+        readFileSync(path).map((byte, i, all) => (i === (at + all.length) % all.length ? ~byte : byte)),
+      );
     for (const damage of [(path) => flip(path, 20), (path) => flip(path, -300), (path) => truncateSync(path, 100)]) {
       await node.stop();
       damage(node.parts()[0]);
@@ -136,36 +163,43 @@ describe('the search index', { concurrency: 3 }, () => {
     assert.deepEqual(await (await node.user('ann')).find(KEPT), []);
   });
 
-  it('works on each node of a database, also without a data directory', { skip: !postgres && 'PostgreSQL is not installed' }, async (context) => {
-    const server = await Machine.create();
-    const shared = `store.url = "${await database(server)}"\nretention.purge = ${2 * SECOND}`;
-    try {
-      const east = await SearchNode.start(context, `${shared}\nnode = "east"`);
-      const ann = await east.user('ann');
-      await ann.send(text(`${KEPT} 北京`));
-      const recalled = await ann.send(text(RECALLED));
-      await east.index();
-      assert.equal(east.hasTerm(RECALLED), true);
-      await east.stop();
+  it(
+    'works on each node of a database, also without a data directory',
+    { skip: !postgres && 'PostgreSQL is not installed' },
+    async (context) => {
+      const server = await Machine.create();
+      const shared = `store.url = "${await database(server)}"\nretention.purge = ${2 * SECOND}`;
+      try {
+        const east = await SearchNode.start(context, `${shared}\nnode = "east"`);
+        const ann = await east.user('ann');
+        await ann.send(text(`${KEPT} 北京`));
+        const recalled = await ann.send(text(RECALLED));
+        await east.index();
+        assert.equal(east.hasTerm(RECALLED), true);
+        await east.stop();
 
-      const west = await SearchNode.create(context);
-      mkdirSync(west.machine.path('locked'), 0o500);
-      if (process.getuid() === 0) west.machine.wrapper = ['setpriv', '--bounding-set=-dac_override'];
-      await west.start(`${shared}\nnode = "west"\ndata = "locked/data"`);
-      await until(async () => (await west.machine.metric('hongyan_search_index_bytes')) > 0, 'the index is in memory');
-      assert.deepEqual(readdirSync(west.machine.path('locked')), []);
-      const again = await west.user('ann');
-      assert.deepEqual(await again.find('京'), [`${KEPT} 北京`]);
-      await again.recall(recalled);
-      assert.deepEqual(await again.find(RECALLED), []);
-      await west.stop();
+        const west = await SearchNode.create(context);
+        mkdirSync(west.machine.path('locked'), 0o500);
+        if (process.getuid() === 0) west.machine.wrapper = ['setpriv', '--bounding-set=-dac_override'];
+        await west.start(`${shared}\nnode = "west"\ndata = "locked/data"`);
+        await until(
+          async () => (await west.machine.metric('hongyan_search_index_bytes')) > 0,
+          'the index is in memory',
+        );
+        assert.deepEqual(readdirSync(west.machine.path('locked')), []);
+        const again = await west.user('ann');
+        assert.deepEqual(await again.find('京'), [`${KEPT} 北京`]);
+        await again.recall(recalled);
+        assert.deepEqual(await again.find(RECALLED), []);
+        await west.stop();
 
-      await east.start(`${shared}\nnode = "east"`);
-      await until(() => !east.hasTerm(RECALLED), 'the term is gone');
-      assert.equal(east.hasTerm(KEPT), true);
-      await east.stop();
-    } finally {
-      await server.remove();
-    }
-  });
+        await east.start(`${shared}\nnode = "east"`);
+        await until(() => !east.hasTerm(RECALLED), 'the term is gone');
+        assert.equal(east.hasTerm(KEPT), true);
+        await east.stop();
+      } finally {
+        await server.remove();
+      }
+    },
+  );
 });

@@ -36,9 +36,27 @@ describe('search', { concurrency: 2 }, () => {
     await ann.send(text('京北 abba'));
     await twice(node, async () => {
       for (const [content, queries] of Object.entries(cases)) {
-        for (const query of queries) assert.deepEqual((await ann.find(query)).filter((found) => query !== '京' || found !== '京北 abba'), [content], query);
+        for (const query of queries)
+          assert.deepEqual(
+            (await ann.find(query)).filter((found) => query !== '京' || found !== '京北 abba'),
+            [content],
+            query,
+          );
       }
-      for (const query of ['北京北', '天开', 'abbab', 'bab', '明天 report', 'quart*', 'text:report', 'content', 'TxtMsg', '하', 'linebreak']) assert.deepEqual(await ann.find(query), [], query);
+      for (const query of [
+        '北京北',
+        '天开',
+        'abbab',
+        'bab',
+        '明天 report',
+        'quart*',
+        'text:report',
+        'content',
+        'TxtMsg',
+        '하',
+        'linebreak',
+      ])
+        assert.deepEqual(await ann.find(query), [], query);
     });
   });
 
@@ -51,38 +69,70 @@ describe('search', { concurrency: 2 }, () => {
     const word = (length) => Array.from({ length }, () => letters[random(letters.length)]).join('');
     const sent = [];
     for (let round = 0; round < 5; round++) {
-      sent.push(...(await Promise.all(Array.from({ length: 60 }, () => ann.send(text(word(1 + random(12)), `user${random(3)}`))))));
+      sent.push(
+        ...(await Promise.all(
+          Array.from({ length: 60 }, () => ann.send(text(word(1 + random(12)), `user${random(3)}`))),
+        )),
+      );
       if (round < 4) await node.index();
     }
     await until(() => node.parts().length === 1, 'the parts are merged');
     sent.sort((a, b) => (a.id < b.id ? 1 : -1));
     for (let n = 0; n < 60; n++) {
       const query = `${word(1 + random(4))} ${letters[random(2)]}`;
-      const expected = sent.filter((m) => query.toLowerCase().split(' ').every((one) => m.content.content.toLowerCase().includes(one)));
-      assert.deepEqual((await ann.all({ text: query, limit: 1 + random(100) })).map((m) => m.id), expected.map((m) => m.id), query);
+      const expected = sent.filter((m) =>
+        query
+          .toLowerCase()
+          .split(' ')
+          .every((one) => m.content.content.toLowerCase().includes(one)),
+      );
+      assert.deepEqual(
+        (await ann.all({ text: query, limit: 1 + random(100) })).map((m) => m.id),
+        expected.map((m) => m.id),
+        query,
+      );
     }
   });
 
   it('filters by sender, conversation, time and class', async (context) => {
     const node = await SearchNode.start(context);
-    await node.api('group/create', [['groupId', 'g'], ['groupName', 'g'], ['userId', 'ann'], ['userId', 'bo']]);
+    await node.api('group/create', [
+      ['groupId', 'g'],
+      ['groupName', 'g'],
+      ['userId', 'ann'],
+      ['userId', 'bo'],
+    ]);
     const [ann, bo] = [await node.user('ann'), await node.user('bo')];
     await ann.send(text('plan 1'));
     const second = await bo.send(text('plan 2', 'ann'));
     const third = await bo.send(group('plan 3'));
-    await ann.send({ ...text(''), type: 'RC:FileMsg', content: { name: 'plan 4.pdf', fileUrl: 'https://example.com/hidden' } });
+    await ann.send({
+      ...text(''),
+      type: 'RC:FileMsg',
+      content: { name: 'plan 4.pdf', fileUrl: 'https://example.com/hidden' },
+    });
     await ann.send({ ...text(''), type: 'app:note', content: { content: 'plan 5', key: 'hidden' } });
     await ann.send({ ...text(''), content: 'plan 6' });
     await ann.send({ ...text(''), type: 'RC:ImgMsg', content: { content: 'hiddenAAplan' } });
     await ann.send({ ...text('plan hidden'), stored: false });
-    await ann.send({ ...text(''), type: 'RC:ReferenceMsg', content: { content: 'yes', referMsg: { content: 'plan hidden' } } });
+    await ann.send({
+      ...text(''),
+      type: 'RC:ReferenceMsg',
+      content: { content: 'yes', referMsg: { content: 'plan hidden' } },
+    });
     await ann.joinRoom('room');
     await ann.send(text('plan 7', 'room', { kind: 4 }));
     // One id in several conversations.
     const { cid } = await ann.send(text('same', 'cy'));
     for (const target of ['di', 'ed']) await ann.send(text('same', target, { id: cid }));
-    const same = (await Promise.all(['cy', 'di', 'ed'].map((user) => ann.history(1, user)))).flatMap((page) => page.messages).length;
-    const numbers = async (query) => (await ann.find(query)).map((found) => found[5]).sort().join('');
+    const same = (await Promise.all(['cy', 'di', 'ed'].map((user) => ann.history(1, user)))).flatMap(
+      (page) => page.messages,
+    ).length;
+    const numbers = async (query) =>
+      (await ann.find(query))
+        .map((found) => found[5])
+        .sort()
+        .join('');
     await twice(node, async () => {
       assert.equal(await numbers('plan'), '123456');
       assert.equal(await numbers('hidden'), '');
@@ -100,7 +150,12 @@ describe('search', { concurrency: 2 }, () => {
 
   it('shows only what the history shows', async (context) => {
     const node = await SearchNode.start(context);
-    await node.api('group/create', [['groupId', 'g'], ['groupName', 'g'], ['userId', 'ann'], ['userId', 'bo']]);
+    await node.api('group/create', [
+      ['groupId', 'g'],
+      ['groupName', 'g'],
+      ['userId', 'ann'],
+      ['userId', 'bo'],
+    ]);
     const [ann, bo, cy] = [await node.user('ann'), await node.user('bo'), await node.user('cy')];
     const member = (what) => node.api(`group/${what}`, { groupId: 'g', groupName: 'g', userId: 'cy' });
     await ann.send(text('x cleared'));
@@ -121,10 +176,19 @@ describe('search', { concurrency: 2 }, () => {
     await ann.send(group('x directed', 'g', { to: ['bo'] }));
     await member('quit');
     await ann.send(group('x after'));
-    const content = (words) => ({ fromUserId: 'ann', toUserId: 'bo', objectName: 'RC:TxtMsg', content: JSON.stringify({ content: words }) });
+    const content = (words) => ({
+      fromUserId: 'ann',
+      toUserId: 'bo',
+      objectName: 'RC:TxtMsg',
+      content: JSON.stringify({ content: words }),
+    });
     await node.api('message/private/publish', content('x uncopied'));
     await node.api('message/system/publish', content('x system'));
-    const found = async (user, query = 'x') => (await user.find(query)).map((one) => one.slice(2)).sort().join();
+    const found = async (user, query = 'x') =>
+      (await user.find(query))
+        .map((one) => one.slice(2))
+        .sort()
+        .join();
     await twice(node, async () => {
       assert.equal(await found(ann), 'after,before,cleared,deleted,directed,during,edited');
       assert.equal(await found(bo), 'after,before,directed,during,system,uncopied');
@@ -144,7 +208,13 @@ describe('search', { concurrency: 2 }, () => {
   it('covers all groups of a user who is in many', async (context) => {
     const node = await SearchNode.start(context);
     const names = Array.from({ length: 120 }, (_, n) => `g${n}`);
-    const create = (groupId, n) => node.api('group/create', [['groupId', groupId], ['groupName', groupId], ['userId', 'bo'], ['userId', n % 6 ? 'ann' : 'cy']]);
+    const create = (groupId, n) =>
+      node.api('group/create', [
+        ['groupId', groupId],
+        ['groupName', groupId],
+        ['userId', 'bo'],
+        ['userId', n % 6 ? 'ann' : 'cy'],
+      ]);
     await Promise.all(names.map(create));
     const [ann, bo] = [await node.user('ann'), await node.user('bo')];
     await Promise.all(names.map((name, n) => bo.send(group(n < 3 ? `rare ${n}` : 'common', name))));
@@ -162,12 +232,22 @@ describe('search', { concurrency: 2 }, () => {
       await cluster.stop();
     });
     await cluster.start();
-    const [east, west] = await Promise.all([...cluster.nodes.values()].map((node) => users.connect(node, 'ann', node.name)));
+    const [east, west] = await Promise.all(
+      [...cluster.nodes.values()].map((node) => users.connect(node, 'ann', node.name)),
+    );
     const sent = await Promise.all(Array.from({ length: 12 }, (_, n) => (n % 2 ? east : west).send(text(`雁 ${n}`))));
-    for (const one of [east, west]) await until(async () => (await one.searchMessages('雁')).messages.length === 12, 'the node has all messages');
+    for (const one of [east, west])
+      await until(async () => (await one.searchMessages('雁')).messages.length === 12, 'the node has all messages');
     const found = [];
-    for (let n = 0, page = { more: true }; page.more; n++, found.push(...page.messages)) page = await (n % 2 ? east : west).searchMessages({ text: '雁', limit: 5, before: page.next });
-    assert.deepEqual(found.map((m) => m.id), sent.map((m) => m.id).sort().reverse());
+    for (let n = 0, page = { more: true }; page.more; n++, found.push(...page.messages))
+      page = await (n % 2 ? east : west).searchMessages({ text: '雁', limit: 5, before: page.next });
+    assert.deepEqual(
+      found.map((m) => m.id),
+      sent
+        .map((m) => m.id)
+        .sort()
+        .reverse(),
+    );
   });
 
   it('refuses invalid requests, and other frames ignore its fields', async (context) => {
@@ -176,11 +256,17 @@ describe('search', { concurrency: 2 }, () => {
     context.after(close);
     const invalid = {
       text: [{}, { text: ' \u200b' }, { text: 'a'.repeat(1025) }],
-      limit: [{ text: 'a', limit: 0 }, { text: 'a', limit: 101 }],
+      limit: [
+        { text: 'a', limit: 0 },
+        { text: 'a', limit: 101 },
+      ],
       from: [{ from: 5 }, { from: '' }],
       since: [{ since: -1 }, { since: '2026-01-01' }],
       types: [{ types: 'RC:TxtMsg' }, { types: Array(17).fill('a') }],
-      before: [{ text: 'a', before: 'x' }, { text: 'a', before: 7 }],
+      before: [
+        { text: 'a', before: 'x' },
+        { text: 'a', before: 7 },
+      ],
       kind: [{ target: 'bo' }],
       target: [{ kind: 1 }],
     };
@@ -190,7 +276,12 @@ describe('search', { concurrency: 2 }, () => {
         assert.deepEqual([code, msg.split(' ')[0]], ['bad_frame', field], JSON.stringify(frame));
       }
     }
-    for (const frame of [{ text: '雁'.repeat(341) }, { until: 2 ** 63 }, { text: 'a', before: '7'.padEnd(26, 'Z') }, { text: 'a', before: '0'.repeat(26) }]) {
+    for (const frame of [
+      { text: '雁'.repeat(341) },
+      { until: 2 ** 63 },
+      { text: 'a', before: '7'.padEnd(26, 'Z') },
+      { text: 'a', before: '0'.repeat(26) },
+    ]) {
       assert.deepEqual((await ask({ t: 'search', ...frame })).messages, []);
     }
     assert.equal((await ask({ t: 'unread', from: 5, since: 'x', types: {} })).t, 'ok');

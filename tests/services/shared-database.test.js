@@ -16,26 +16,41 @@ import { eventually } from './support/users.js';
 import { POSTGRES, postgres } from './support/webhooks.js';
 
 /** Runs a client of PostgreSQL. `POSTGRES` can be a directory with links to the server's programs. */
-const run = async (program, ...words) => (await promisify(execFile)(join(dirname(realpathSync(join(POSTGRES, 'initdb'))), program), words, { maxBuffer: 1 << 28 })).stdout;
+const run = async (program, ...words) =>
+  (
+    await promisify(execFile)(join(dirname(realpathSync(join(POSTGRES, 'initdb'))), program), words, {
+      maxBuffer: 1 << 28,
+    })
+  ).stdout;
 
 async function marksInDump(database) {
-  const dump = (await run('pg_dump', database)).replace(/\\\\x([0-9a-f]+)/g, (_, hex) => Buffer.from(hex, 'hex').toString('latin1'));
+  const dump = (await run('pg_dump', database)).replace(/\\\\x([0-9a-f]+)/g, (_, hex) =>
+    Buffer.from(hex, 'hex').toString('latin1'),
+  );
   return marksIn(Buffer.from(dump, 'latin1'));
 }
 
 test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not installed' }, async (t) => {
   let database;
-  const { nodes: [east, west], service, users } = await start(t, { count: 2, settings: async () => ({ 'store.url': (database = await postgres(t)) }) });
+  const {
+    nodes: [east, west],
+    service,
+    users,
+  } = await start(t, { count: 2, settings: async () => ({ 'store.url': (database = await postgres(t)) }) });
   const [one, other] = [east.backend, west.backend];
   const [ann, bo] = [await users.connect(east, 'ann'), await users.connect(west, 'bo')];
   const sql = (command) => run('psql', '-XAtc', command, database);
   const dumped = () => marksInDump(database);
   /** Waits until a call at the other node has this field. */
-  const sees = (path, fields, name, value) => eventually(async () => JSON.stringify((await other.call(path, fields))[name]) === JSON.stringify(value));
+  const sees = (path, fields, name, value) =>
+    eventually(async () => JSON.stringify((await other.call(path, fields))[name]) === JSON.stringify(value));
 
   await t.test('a file survives the node that has taken it', async () => {
     const bytes = randomBytes(2 * MIB + 1);
-    const [file, own] = [await ann.upload(new Blob([bytes])), await apiUpload(east, { name: 'own' }, 'of the back end')];
+    const [file, own] = [
+      await ann.upload(new Blob([bytes])),
+      await apiUpload(east, { name: 'own' }, 'of the back end'),
+    ];
     await east.stop();
     await assertContent(at(west, file.url), bytes);
     await other.call('file/delete', { url: own.url });
@@ -58,86 +73,130 @@ test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not insta
     await eventually(async () => /webpush/.test(await succeeds(west, 'why', '--user', 'di', '--app', 'test')));
     await other.call('push', { platform: ['web'], audience: { tag: ['vip'] }, notification: { alert: 'for some' } });
     assert.equal((await subscription.next()).body, 'for some');
-    await one.call('message/broadcast', { fromUserId: 'shop', objectName: 'RC:TxtMsg', content: { content: 'for all' } });
+    await one.call('message/broadcast', {
+      fromUserId: 'shop',
+      objectName: 'RC:TxtMsg',
+      content: { content: 'for all' },
+    });
     assert.equal((await subscription.next()).body, 'for all');
     await eventually(() => bo.texts().includes('for all'));
   });
 
   await t.test('a message is streamed, changed, queried and cleared through both', async () => {
     const stream = { fromUserId: 'bot', conversationType: 1, targetId: 'bo' };
-    const { messageUID } = await one.call('message/stream/open', { ...stream, objectName: 'RC:TxtMsg', content: { content: 'a' } });
+    const { messageUID } = await one.call('message/stream/open', {
+      ...stream,
+      objectName: 'RC:TxtMsg',
+      content: { content: 'a' },
+    });
     await other.call('message/stream/append', { ...stream, messageUID, seq: 1, text: 'b' });
     await one.call('message/stream/finish', { ...stream, messageUID, seq: 1 });
     await eventually(() => bo.texts().includes('ab'));
     await other.call('message/private/modify', { ...stream, msgUID: messageUID, content: { content: 'edited' } });
     await one.send('bot', 'bo', 'expanded', { expansion: 1, extraContent: { key: 'value' } });
     const period = { userId: 'bo', targetId: 'bot', startTime: 0, endTime: Date.now() + 60_000 };
-    const found = await eventually(async () => (await other.call('v3/message/private/query', period).then(({ data }) => data[1]?.expansion && data)));
-    assert.deepEqual(found.map(({ content }) => JSON.parse(content).content), ['edited', 'expanded']);
+    const found = await eventually(
+      async () => await other.call('v3/message/private/query', period).then(({ data }) => data[1]?.expansion && data),
+    );
+    assert.deepEqual(
+      found.map(({ content }) => JSON.parse(content).content),
+      ['edited', 'expanded'],
+    );
     const date = new Date(found[1].msgTime + 8 * 3_600_000).toISOString().slice(0, 13).replace(/\D/g, '');
-    assert.equal((await download((await other.call('message/history', { date })).url)).bytes.toString('latin1', 0, 2), 'PK');
+    assert.equal(
+      (await download((await other.call('message/history', { date })).url)).bytes.toString('latin1', 0, 2),
+      'PK',
+    );
     await one.call('conversation/message/history/clean', { conversationType: 1, fromUserId: 'bo', targetId: 'bot' });
     await eventually(async () => (await history(bo, 1, 'bot')).length === 0);
   });
 
   await t.test('an erasure removes the messages from the database', async () => {
-    await ann.edit(await ann.send(text('MARK-private', 'bo', { push: { text: 'MARK-push' } })), { content: 'MARK-edit' });
+    await ann.edit(await ann.send(text('MARK-private', 'bo', { push: { text: 'MARK-push' } })), {
+      content: 'MARK-edit',
+    });
     const { url } = await ann.upload(new Blob(['MARK-file']), { name: 'MARK-filename' });
     await one.call('user/refresh', { userId: 'ann', name: 'MARK-name' });
     await one.call('user/tag/set', { userId: 'ann', tags: ['MARK-tag'] });
     await bo.recall(await bo.send(text('MARK-recalled', 'eve')));
     await bo.send(text('MARK-kept', 'ann'));
     await sees('user/tags/get', { userIds: 'ann' }, 'result', { ann: ['MARK-tag'] });
-    assert.match(await succeeds(west, 'user', 'export', '--user', 'ann', '--app', 'test'), /MARK-name[^]*MARK-filename[^]*MARK-private/);
+    assert.match(
+      await succeeds(west, 'user', 'export', '--user', 'ann', '--app', 'test'),
+      /MARK-name[^]*MARK-filename[^]*MARK-private/,
+    );
     await succeeds(west, 'user', 'erase', '--user', 'ann', '--app', 'test', '--yes');
     await eventually(async () => (await download(url)).status === 410);
     await eventually(async () => (await dumped()).every((mark) => ['kept', 'name', 'filename', 'tag'].includes(mark)));
     assert.ok((await dumped()).includes('kept'));
   });
 
-  await t.test('a purge leaves nothing of that user in a dump, nor in the tables after VACUUM FULL', { skip: !process.env.TEST_LONG && 'it takes a minute: set TEST_LONG=1' }, async () => {
+  await t.test(
+    'a purge leaves nothing of that user in a dump, nor in the tables after VACUUM FULL',
+    { skip: !process.env.TEST_LONG && 'it takes a minute: set TEST_LONG=1' },
+    async () => {
+      await succeeds(east, 'purge');
+      assert.deepEqual(await dumped(), ['kept']);
+      for (const command of ['vacuum full', 'checkpoint']) await sql(command);
+      // PostgreSQL compresses rows, which can put a byte into a mark.
+      const inTables = marksBelow(join((await sql('show data_directory')).trim(), 'base'));
+      assert.deepEqual(
+        inTables.filter((mark) => /private|push|edit|file|name|tag|recalled/.test(mark)),
+        [],
+      );
+      assert.deepEqual([inTables.includes('kept'), marksBelow(east.data), marksBelow(west.data)], [true, [], []]);
+      await one.send('bot', 'bo', 'both go on');
+      await eventually(() => bo.texts().includes('both go on'));
+      assert.deepEqual(
+        [await history(bo, 1, 'ann'), east.process.exitCode, west.process.exitCode],
+        [['***', 'MARK-kept'], null, null],
+      );
+    },
+  );
+});
+
+test(
+  'a purge that begins at a node without the database removes erased names from it',
+  { skip: !process.env.TEST_LONG && 'it takes a minute: set TEST_LONG=1' },
+  async (t) => {
+    const {
+      nodes: [east, west],
+    } = await start(t, { count: 2 });
+    const database = await postgres(t);
+    await west.stop();
+    west.group = { ...west.group, settings: { ...west.group.settings, 'store.url': database } };
+    await west.start();
+    await east.backend.call('user/getToken', { userId: 'ann', name: 'MARK-name' });
+    await eventually(async () => (await marksInDump(database)).includes('name'));
+    await east.backend.call('user/erase', { userId: 'ann' });
     await succeeds(east, 'purge');
-    assert.deepEqual(await dumped(), ['kept']);
-    for (const command of ['vacuum full', 'checkpoint']) await sql(command);
-    // PostgreSQL compresses rows, which can put a byte into a mark.
-    const inTables = marksBelow(join((await sql('show data_directory')).trim(), 'base'));
-    assert.deepEqual(inTables.filter((mark) => /private|push|edit|file|name|tag|recalled/.test(mark)), []);
-    assert.deepEqual([inTables.includes('kept'), marksBelow(east.data), marksBelow(west.data)], [true, [], []]);
-    await one.send('bot', 'bo', 'both go on');
-    await eventually(() => bo.texts().includes('both go on'));
-    assert.deepEqual([await history(bo, 1, 'ann'), east.process.exitCode, west.process.exitCode], [['***', 'MARK-kept'], null, null]);
-  });
-});
+    assert.deepEqual(await marksInDump(database), []);
+  },
+);
 
-test('a purge that begins at a node without the database removes erased names from it', { skip: !process.env.TEST_LONG && 'it takes a minute: set TEST_LONG=1' }, async (t) => {
-  const { nodes: [east, west] } = await start(t, { count: 2 });
-  const database = await postgres(t);
-  await west.stop();
-  west.group = { ...west.group, settings: { ...west.group.settings, 'store.url': database } };
-  await west.start();
-  await east.backend.call('user/getToken', { userId: 'ann', name: 'MARK-name' });
-  await eventually(async () => (await marksInDump(database)).includes('name'));
-  await east.backend.call('user/erase', { userId: 'ann' });
-  await succeeds(east, 'purge');
-  assert.deepEqual(await marksInDump(database), []);
-});
-
-test('a node whose database was restored begins a new epoch, although no linked node has its lost items', { skip: !POSTGRES && 'PostgreSQL is not installed' }, async (t) => {
-  let database;
-  const { nodes, node } = await start(t, { count: 2, settings: async () => ({ 'store.url': (database = await postgres(t)) }) });
-  /** Each epoch of the node makes this file longer. */
-  const written = () => readFileSync(join(node.data, 'written'), 'utf8');
-  const startAll = () => Promise.all(nodes.map((one) => one.start()));
-  await node.publish('ann', 'bo', 'kept');
-  await Promise.all(nodes.map((one) => one.stop()));
-  await run('psql', '-Xc', 'create database copy template postgres', database);
-  await startAll();
-  await node.publish('ann', 'bo', 'lost');
-  await node.stop('SIGTERM');
-  await nodes[1].stop();
-  const before = written();
-  node.group.settings['store.url'] = database.replace(/postgres$/, 'copy');
-  await startAll();
-  await node.publish('ann', 'bo', 'new');
-  await eventually(() => written().length > before.length);
-});
+test(
+  'a node whose database was restored begins a new epoch, although no linked node has its lost items',
+  { skip: !POSTGRES && 'PostgreSQL is not installed' },
+  async (t) => {
+    let database;
+    const { nodes, node } = await start(t, {
+      count: 2,
+      settings: async () => ({ 'store.url': (database = await postgres(t)) }),
+    });
+    /** Each epoch of the node makes this file longer. */
+    const written = () => readFileSync(join(node.data, 'written'), 'utf8');
+    const startAll = () => Promise.all(nodes.map((one) => one.start()));
+    await node.publish('ann', 'bo', 'kept');
+    await Promise.all(nodes.map((one) => one.stop()));
+    await run('psql', '-Xc', 'create database copy template postgres', database);
+    await startAll();
+    await node.publish('ann', 'bo', 'lost');
+    await node.stop('SIGTERM');
+    await nodes[1].stop();
+    const before = written();
+    node.group.settings['store.url'] = database.replace(/postgres$/, 'copy');
+    await startAll();
+    await node.publish('ann', 'bo', 'new');
+    await eventually(() => written().length > before.length);
+  },
+);

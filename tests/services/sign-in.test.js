@@ -21,7 +21,8 @@ before(async () => {
   await cluster.start();
   [east, west] = cluster.nodes.values();
   backend = new Backend(east);
-  for (const node of [east, west]) await eventually(async () => (await (await fetch(`${node.admin}/status`)).json()).level >= 2, 'feature level 2');
+  for (const node of [east, west])
+    await eventually(async () => (await (await fetch(`${node.admin}/status`)).json()).level >= 2, 'feature level 2');
 });
 
 after(async () => {
@@ -32,7 +33,9 @@ after(async () => {
 function run(...words) {
   const flags = ['--data', join(cluster.directory, 'east'), '--listen', new URL(east.url).host];
   return new Promise((done) => {
-    execFile(binary, [...words, ...flags], { env: environment }, (error, out, err) => done({ code: error?.code ?? 0, out: out.trim(), err }));
+    execFile(binary, [...words, ...flags], { env: environment }, (error, out, err) =>
+      done({ code: error?.code ?? 0, out: out.trim(), err }),
+    );
   });
 }
 
@@ -57,7 +60,11 @@ async function hello(node, token) {
 test('an invitation is read any number of times, and used once among all nodes', async () => {
   const { out } = await run('invite', '--user', 'ann', '--name', '安 & Ann', '--url', 'https://Example.com/im/');
   const [, invitation] = /^https:\/\/example.com\/im\/#invite=([\w-]+)$/.exec(out);
-  for (const node of [east, west]) await eventually(async () => (await post(node, 'sign-in/invitation', { invitation })).name === '安 & Ann', 'the name');
+  for (const node of [east, west])
+    await eventually(
+      async () => (await post(node, 'sign-in/invitation', { invitation })).name === '安 & Ann',
+      'the name',
+    );
   assert.equal((await hello(east, invitation)).code, 'bad_token');
 
   const keys = Array.from({ length: 20 }, () => randomUUID());
@@ -66,7 +73,8 @@ test('an invitation is read any number of times, and used once among all nodes',
   const winner = answers.findIndex(({ token }) => token);
   const { token } = answers[winner];
   assert.equal((await hello(west, token)).name, '安 & Ann');
-  for (const node of [east, west]) assert.equal((await accept(node, invitation, keys[winner])).token, token, 'a lost response is repeated');
+  for (const node of [east, west])
+    assert.equal((await accept(node, invitation, keys[winner])).token, token, 'a lost response is repeated');
   assert.equal((await accept(east, token)).code, 'invitation_invalid');
   for (const secret of [invitation, token]) assert.ok(!(east.output + west.output).includes(secret));
 });
@@ -74,8 +82,12 @@ test('an invitation is read any number of times, and used once among all nodes',
 test('a sign-out ends the sessions of one token on all nodes, also after a restart', async () => {
   const [invitation, key] = [await invite('bo'), randomUUID()];
   const [{ token }, other] = [await accept(east, invitation, key), await accept(west, await invite('bo'))];
-  const [session, second] = [await open(west.url, { token }), await open(west.url, { token: other.token, device: 'other' })];
-  const files = async (one) => (await fetch(`${west.url}/v1/files`, { headers: { authorization: `Bearer ${one}` } })).status;
+  const [session, second] = [
+    await open(west.url, { token }),
+    await open(west.url, { token: other.token, device: 'other' }),
+  ];
+  const files = async (one) =>
+    (await fetch(`${west.url}/v1/files`, { headers: { authorization: `Bearer ${one}` } })).status;
   assert.equal(await files(token), 200);
   assert.deepEqual(await post(east, 'sign-out', { token }), {});
   assert.equal((await session.next(({ t }) => t === 'kick')).code, 'token_expired');
@@ -85,13 +97,20 @@ test('a sign-out ends the sessions of one token on all nodes, also after a resta
   assert.equal((await accept(east, invitation, key)).code, 'invitation_used');
   await west.kill();
   await west.start();
-  for (const node of [east, west]) assert.deepEqual([(await hello(node, token)).code, (await hello(node, other.token)).t], ['token_expired', 'welcome']);
+  for (const node of [east, west])
+    assert.deepEqual(
+      [(await hello(node, token)).code, (await hello(node, other.token)).t],
+      ['token_expired', 'welcome'],
+    );
   await cluster.settled();
 });
 
 test('invitations expire, and end with a ban, a deactivation or an erasure', async () => {
   const brief = await invite('cy', '--expires', '1s');
-  await eventually(async () => (await post(east, 'sign-in/invitation', { invitation: brief })).code === 'invitation_expired', 'the expiry');
+  await eventually(
+    async () => (await post(east, 'sign-in/invitation', { invitation: brief })).code === 'invitation_expired',
+    'the expiry',
+  );
   assert.equal((await accept(west, brief)).code, 'invitation_expired');
   const invitation = await invite('cy');
   await backend.call('user/block', { userId: 'cy', minute: 5 });
@@ -102,19 +121,31 @@ test('invitations expire, and end with a ban, a deactivation or an erasure', asy
   const [di, ed] = [await invite('di'), await invite('ed')];
   await backend.call('user/deactivate', { userId: 'di' });
   await backend.call('user/delusers', { userId: 'ed' });
-  assert.deepEqual([(await accept(east, di)).code, (await accept(east, ed)).code], ['deactivated', 'invitation_invalid']);
+  assert.deepEqual(
+    [(await accept(east, di)).code, (await accept(east, ed)).code],
+    ['deactivated', 'invitation_invalid'],
+  );
   assert.match((await run('invite', '--user', 'di')).err, /is deactivated/);
   assert.equal((await accept(east, await invite('ed'))).userId, 'ed');
 });
 
 test('bad arguments and requests are explained', async () => {
-  for (const [flag, value] of [['--expires', '91d'], ['--expires', '0'], ['--url', 'example.com'], ['--name', '雁'.repeat(43)], ['--name', ' '], ['--app', 'none']]) {
+  for (const [flag, value] of [
+    ['--expires', '91d'],
+    ['--expires', '0'],
+    ['--url', 'example.com'],
+    ['--name', '雁'.repeat(43)],
+    ['--name', ' '],
+    ['--app', 'none'],
+  ]) {
     const { code, out, err } = await run('invite', '--user', 'fay', flag, value);
     assert.deepEqual([code, out, err.includes(flag)], [2, '', true], err);
   }
   const invitation = await invite('fay');
-  for (const text of ['', '雁', invitation.slice(0, -3), 'A'.repeat(5000)]) assert.equal((await accept(east, text)).code, 'invitation_invalid');
-  for (const body of [null, { invitation: 1 }, { invitation }]) assert.equal((await post(east, 'sign-in/accept', body)).code, 'bad_request');
+  for (const text of ['', '雁', invitation.slice(0, -3), 'A'.repeat(5000)])
+    assert.equal((await accept(east, text)).code, 'invitation_invalid');
+  for (const body of [null, { invitation: 1 }, { invitation }])
+    assert.equal((await post(east, 'sign-in/accept', body)).code, 'bad_request');
   assert.equal((await post(east, 'sign-in/begin', { app: 'test', redirect_uri: east.url })).code, 'not_configured');
   assert.equal((await post(east, 'sign-in/finish', { flow: 'x', state: 'y', code: 'z' })).code, 'sign_in_expired');
   assert.deepEqual(await post(east, 'sign-out', { token: 'x' }), {});
@@ -123,20 +154,28 @@ test('bad arguments and requests are explained', async () => {
 test('users change name and picture where the app allows it, and the picture does not expire', async () => {
   const [gus, hal] = [await backend.connect('gus'), await backend.connect('hal')];
   assert.deepEqual(await gus.profile(), { name: 'gus', portrait: '', editable: [] });
-  for (const change of [{ name: 'Gus' }, { portrait: '' }]) await assert.rejects(gus.setProfile(change), { code: 'not_allowed' });
+  for (const change of [{ name: 'Gus' }, { portrait: '' }])
+    await assert.rejects(gus.setProfile(change), { code: 'not_allowed' });
   const file = join(cluster.directory, 'app.toml');
   writeFileSync(file, '[[apps]]\nkey = "test"\nprofile = { name = true, portrait = true }\n');
   assert.equal((await run('app', 'update', 'test', '--file', file)).code, 0);
 
   const upload = async (one, bytes = PNG) => (await one.upload(new Blob([bytes]), { name: 'face.png' })).url;
   const portrait = await upload(gus);
-  const changed = await gus.setProfile({ name: ' 古斯 ', portrait: portrait.replace(east.url, 'https://elsewhere.example') });
+  const changed = await gus.setProfile({
+    name: ' 古斯 ',
+    portrait: portrait.replace(east.url, 'https://elsewhere.example'),
+  });
   assert.deepEqual(changed, { name: '古斯', portrait, editable: ['name', 'portrait'] });
   assert.deepEqual((await hal.users(['gus'])).get('gus'), { id: 'gus', name: '古斯', portrait });
   const later = await upload(hal);
-  for (const link of [later, 'https://elsewhere.example/face.png', await upload(gus, '<svg/>')]) await assert.rejects(gus.setProfile({ portrait: link }), { code: 'bad_frame' });
-  await assert.rejects(gus.setProfile({ portrait: await upload(gus, Buffer.concat([PNG, Buffer.alloc(2 << 20)])) }), { code: 'too_large' });
-  for (const name of ['', 'a\nb', '雁'.repeat(43)]) await assert.rejects(gus.setProfile({ name }), { code: 'bad_frame' });
+  for (const link of [later, 'https://elsewhere.example/face.png', await upload(gus, '<svg/>')])
+    await assert.rejects(gus.setProfile({ portrait: link }), { code: 'bad_frame' });
+  await assert.rejects(gus.setProfile({ portrait: await upload(gus, Buffer.concat([PNG, Buffer.alloc(2 << 20)])) }), {
+    code: 'too_large',
+  });
+  for (const name of ['', 'a\nb', '雁'.repeat(43)])
+    await assert.rejects(gus.setProfile({ name }), { code: 'bad_frame' });
   await backend.call('sensitiveword/add', { word: 'admin' });
   await assert.rejects(gus.setProfile({ name: 'The admin' }), { code: 'sensitive_word' });
 
@@ -151,7 +190,10 @@ test('while the link is cut, an invitation works once on each side', async () =>
   const invitation = await invite('ivy');
   cluster.isCut = true;
   const answers = await Promise.all([east, west].map((node) => accept(node, invitation)));
-  assert.deepEqual(answers.map(({ userId }) => userId), ['ivy', 'ivy']);
+  assert.deepEqual(
+    answers.map(({ userId }) => userId),
+    ['ivy', 'ivy'],
+  );
   for (const node of [east, west]) assert.equal((await accept(node, invitation)).code, 'invitation_used');
 });
 
@@ -169,7 +211,9 @@ test('check names the wrong settings of a provider, and never the secret', async
     [{ scopes: '"profile email"' }, /apps.oidc.scopes.*must be a list of single words/],
     [{}, /sign-in of the app test: .*cannot connect/],
   ]) {
-    const lines = Object.entries({ ...valid, ...change }).map(([key, value]) => `${key} = ${value}`).join('\n');
+    const lines = Object.entries({ ...valid, ...change })
+      .map(([key, value]) => `${key} = ${value}`)
+      .join('\n');
     machine.configure('', `[[apps]]\nkey = "test"\nsecret = "not-a-secret-but-a-test"\n[apps.oidc]\n${lines}`);
     const { code, text } = await machine.run('check');
     assert.match(text, expected);

@@ -26,17 +26,40 @@ after(async () => {
 const shown = (client) => client.events('stream').at(-1)?.content.content;
 
 async function open(node, targetId, conversationType = '1') {
-  const fields = { fromUserId: 'bot', conversationType, targetId, objectName: 'RC:TxtMsg', content: '{"content":"","extra":"x"}' };
+  const fields = {
+    fromUserId: 'bot',
+    conversationType,
+    targetId,
+    objectName: 'RC:TxtMsg',
+    content: '{"content":"","extra":"x"}',
+  };
   const { messageUID } = await node.api('message/stream/open', fields);
-  const call = (what) => (to, seq, text = '') => to.api(`message/stream/${what}`, { fromUserId: 'bot', messageUID, seq: `${seq}`, text });
+  const call =
+    (what) =>
+    (to, seq, text = '') =>
+      to.api(`message/stream/${what}`, { fromUserId: 'bot', messageUID, seq: `${seq}`, text });
   return { id: messageUID, append: call('append'), finish: call('finish') };
 }
 
 test('a back end streams through any node; readers see the text grow, and others get one message', async () => {
-  await east.api('group/create', [['groupId', 'g1'], ['groupName', 'g1'], ...['bo1', 'cy1', 'di1'].map((user) => ['userId', user])]);
-  const [bo, outsider, old] = [await users.connect(west, 'bo1'), await users.connect(west, 'eve1'), await oldClient(east, 'di1')];
+  await east.api('group/create', [
+    ['groupId', 'g1'],
+    ['groupName', 'g1'],
+    ...['bo1', 'cy1', 'di1'].map((user) => ['userId', user]),
+  ]);
+  const [bo, outsider, old] = [
+    await users.connect(west, 'bo1'),
+    await users.connect(west, 'eve1'),
+    await oldClient(east, 'di1'),
+  ];
   const stream = await open(east, 'g1', '3');
-  for (const [node, seq, text] of [[west, 1, '你好'], [east, 2, ' '], [east, 2, 'again'], [west, 3, '"a"\n']]) assert.equal((await stream.append(node, seq, text)).code, 200);
+  for (const [node, seq, text] of [
+    [west, 1, '你好'],
+    [east, 2, ' '],
+    [east, 2, 'again'],
+    [west, 3, '"a"\n'],
+  ])
+    assert.equal((await stream.append(node, seq, text)).code, 200);
   await eventually(() => shown(bo) === '你好 "a"\n');
   const cy = await users.connect(east, 'cy1');
   await eventually(() => shown(cy) === '你好 "a"\n');
@@ -47,9 +70,15 @@ test('a back end streams through any node; readers see the text grow, and others
   for (const node of [east, east]) assert.equal((await stream.finish(node, 4)).code, 200);
   const content = { content: '你好 "a"\n!', extra: 'x' };
   const message = await eventually(() => bo.events('message')[0]);
-  assert.deepEqual([message.id, message.content, bo.events('stream')[0].id, await bo.unread()], [stream.id, content, stream.id, 1]);
+  assert.deepEqual(
+    [message.id, message.content, bo.events('stream')[0].id, await bo.unread()],
+    [stream.id, content, stream.id, 1],
+  );
   await eventually(() => old.frames.some(({ t }) => t === 'msg'));
-  assert.deepEqual(old.frames.filter(({ t }) => t === 'msg' || t === 'piece').map(({ m }) => m.content), [content]);
+  assert.deepEqual(
+    old.frames.filter(({ t }) => t === 'msg' || t === 'piece').map(({ m }) => m.content),
+    [content],
+  );
   assert.deepEqual(outsider.events('stream'), []);
   assert.match((await stream.append(west, 5, 'late')).errorMessage, /has ended/);
   old.close();
@@ -66,7 +95,12 @@ test('a client streams; one who may not write shows nothing', async () => {
   const sent = await stream.finish();
   assert.deepEqual([(await eventually(() => bo.events('message')[0])).id, bo.texts()], [sent.id, ['a😀b']]);
   await bo.block('ann2');
-  await eventually(() => ann.send({ kind: 1, target: 'bo2', type: 'RC:TypSts', content: {} }).then(() => false, () => true));
+  await eventually(() =>
+    ann.send({ kind: 1, target: 'bo2', type: 'RC:TypSts', content: {} }).then(
+      () => false,
+      () => true,
+    ),
+  );
   const refused = ann.stream({ kind: 1, target: 'bo2' });
   refused.append('spam');
   await assert.rejects(refused.finish(), { code: 'blocked' });
@@ -108,7 +142,10 @@ test('a stream survives the restart of all nodes, one after the other', async ()
   assert.equal((await stream.append(west, 2, 'two')).code, 200);
   assert.equal((await stream.finish(east, 2)).code, 200);
   const bo = await users.connect(east, 'bo5');
-  assert.deepEqual((await bo.history(1, 'bot')).messages.map(({ content }) => content.content), ['one two']);
+  assert.deepEqual(
+    (await bo.history(1, 'bot')).messages.map(({ content }) => content.content),
+    ['one two'],
+  );
 });
 
 describe('writers that stop', { concurrency: true }, () => {
@@ -136,8 +173,14 @@ describe('writers that stop', { concurrency: true }, () => {
     stream.append(' and the rest');
     await stream.finish();
     assert.equal((await eventually(() => bo.events('amended')[0])).content.content, 'half and the rest');
-    assert.deepEqual((await bo.history(1, 'ann4')).messages.map(({ content }) => content), [{ content: 'half and the rest' }]);
-    assert.deepEqual([await bo.unread(), (await bo.conversation(1, 'ann4')).last.content], [1, { content: 'half and the rest' }]);
+    assert.deepEqual(
+      (await bo.history(1, 'ann4')).messages.map(({ content }) => content),
+      [{ content: 'half and the rest' }],
+    );
+    assert.deepEqual(
+      [await bo.unread(), (await bo.conversation(1, 'ann4')).last.content],
+      [1, { content: 'half and the rest' }],
+    );
     assert.equal((await messages(await device(t, west, 'bo4'), to('ann4')))[0].streamed, true);
   });
 });

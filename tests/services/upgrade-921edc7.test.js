@@ -14,7 +14,9 @@ import { open, view } from './support/frames.js';
 
 const fixture = join(import.meta.dirname, 'fixtures/921edc7');
 const { time, tokens, late, peers, views } = JSON.parse(readFileSync(join(fixture, 'views.json'), 'utf8'));
-const faketime = readdirSync('/usr/lib').map((name) => `/usr/lib/${name}/faketime/libfaketimeMT.so.1`).find(existsSync);
+const faketime = readdirSync('/usr/lib')
+  .map((name) => `/usr/lib/${name}/faketime/libfaketimeMT.so.1`)
+  .find(existsSync);
 
 /** A directory with the old data directories `a` and `b`. */
 function unpack(t, env = {}) {
@@ -25,11 +27,19 @@ function unpack(t, env = {}) {
   execFileSync('tar', ['--no-same-owner', '-xzf', join(fixture, 'data.tar.gz')], { cwd });
   const run = (...list) => spawnSync(binary, list, { cwd, env, encoding: 'utf8', timeout: 120_000 });
   const serve = async (data) => {
-    const node = new NodeProcess().launch(binary, ['--data', data, '--listen', '127.0.0.1:0', '--admin-listen', 'off', '--set', 'groups.sample=false'], { cwd, env });
+    const node = new NodeProcess().launch(
+      binary,
+      ['--data', data, '--listen', '127.0.0.1:0', '--admin-listen', 'off', '--set', 'groups.sample=false'],
+      { cwd, env },
+    );
     nodes.push(node);
     return node.listening();
   };
-  const sums = (directory) => execFileSync('sh', ['-c', 'find . -type f -exec cksum {} + | sort'], { cwd: join(cwd, directory), encoding: 'utf8' });
+  const sums = (directory) =>
+    execFileSync('sh', ['-c', 'find . -type f -exec cksum {} + | sort'], {
+      cwd: join(cwd, directory),
+      encoding: 'utf8',
+    });
   return { cwd, run, serve, stop, sums };
 }
 
@@ -50,8 +60,12 @@ describe('commit 921edc7', () => {
     assert.match(succeeds(run('--data', 'new', 'import', 'a', 'b')), /Imported 53 messages and 7 users/);
     assert.equal(sums('b'), before);
     let url = await serve('new');
-    for (const user of ['ann', 'bo', '雁', 'dee', 'revoked']) assert.deepEqual(await view(url, tokens[user], peers), views[user], user);
-    assert.deepEqual((await view(url, late, peers)).histories[0][1].map(({ content }) => content), [{ content: 'in the outbox' }]);
+    for (const user of ['ann', 'bo', '雁', 'dee', 'revoked'])
+      assert.deepEqual(await view(url, tokens[user], peers), views[user], user);
+    assert.deepEqual(
+      (await view(url, late, peers)).histories[0][1].map(({ content }) => content),
+      [{ content: 'in the outbox' }],
+    );
 
     const [ann, dee] = [client({ url }), client({ url })];
     t.after(() => [ann, dee].forEach((one) => one.disconnect()));
@@ -69,11 +83,19 @@ describe('commit 921edc7', () => {
     // One hour after the recording.
     const offset = Math.round((time - Date.now()) / 1000) + 3600;
     const FAKETIME = offset < 0 ? `${offset}` : `+${offset}`;
-    const { run, serve } = unpack(t, { LD_PRELOAD: faketime, FAKETIME, FAKETIME_DONT_FAKE_MONOTONIC: '1', FAKETIME_FORCE_MONOTONIC_FIX: '0' });
+    const { run, serve } = unpack(t, {
+      LD_PRELOAD: faketime,
+      FAKETIME,
+      FAKETIME_DONT_FAKE_MONOTONIC: '1',
+      FAKETIME_FORCE_MONOTONIC_FIX: '0',
+    });
     succeeds(run('--data', 'new', 'import', 'a', 'b'));
     const url = await serve('new');
     assert.deepEqual(await view(url, tokens.banned, peers), { refused: 'banned' });
-    assert.deepEqual((await callApi(url, 'user/block/query', {})).users.map(({ userId }) => userId), ['banned']);
+    assert.deepEqual(
+      (await callApi(url, 'user/block/query', {})).users.map(({ userId }) => userId),
+      ['banned'],
+    );
   });
 
   test('a node names the command, which also works in place', async (t) => {
@@ -91,7 +113,14 @@ describe('commit 921edc7', () => {
   test('a damaged store or another directory is refused, and nothing is written', (t) => {
     const { cwd, run } = unpack(t);
     fails(run('--data', 'new', 'import', '.'), /not a data directory of commit 921edc7/);
-    truncateSync(join(cwd, 'b/store', readdirSync(join(cwd, 'b/store')).find((name) => name.endsWith('.jnl'))), 3000);
+    truncateSync(
+      join(
+        cwd,
+        'b/store',
+        readdirSync(join(cwd, 'b/store')).find((name) => name.endsWith('.jnl')),
+      ),
+      3000,
+    );
     fails(run('--data', 'new', 'import', 'a', 'b'), /cannot import b\/store: .*damaged/);
     assert.deepEqual(readdirSync(join(cwd, 'new')), []);
   });
@@ -100,8 +129,19 @@ describe('commit 921edc7', () => {
     const check = (env, ...list) => unpack(t, env).run('check', ...list);
     const set = (...settings) => settings.flatMap((setting) => ['--set', setting]);
     assert.match(succeeds(check({}, '--config', join(fixture, 'local.toml'))), /limits.mailboxes has no effect/);
-    const output = succeeds(check({ HONGYAN_STORE_CACHE: '16', HONGYAN_SESSIONS_PING: '5' }, ...set('sessions.ping=7', 'sessions.poll_wait_max=9', 'store.journals=128')));
-    for (const line of ['store.cache_size = 16', 'sessions.ping_interval = 7', 'sessions.poll_timeout = 9', 'store.journal_size = 128']) assert.ok(output.includes(line), output);
+    const output = succeeds(
+      check(
+        { HONGYAN_STORE_CACHE: '16', HONGYAN_SESSIONS_PING: '5' },
+        ...set('sessions.ping=7', 'sessions.poll_wait_max=9', 'store.journals=128'),
+      ),
+    );
+    for (const line of [
+      'store.cache_size = 16',
+      'sessions.ping_interval = 7',
+      'sessions.poll_timeout = 9',
+      'store.journal_size = 128',
+    ])
+      assert.ok(output.includes(line), output);
     assert.match(succeeds(check({}, ...set('retention.private=30', 'retention.system=90'))), /retention.messages = 90/);
     assert.match(succeeds(check({}, ...set('retention.private=30'))), /Its value is 0 /);
     assert.match(succeeds(check({}, ...set('retention.private=30', 'retention.messages=7'))), /retention.messages = 7/);
@@ -123,17 +163,28 @@ describe('commit 921edc7', () => {
     assert.deepEqual([(await event)[0].detail.node, ann.relay.node], ['local', 'local']);
 
     const sent = await Promise.all([0, 1, 2, 3].map((number) => ann.send(text(number))));
-    const texts = async (options) => (await ann.history(1, 'bo', options)).messages.map(({ content }) => content.content);
+    const texts = async (options) =>
+      (await ann.history(1, 'bo', options)).messages.map(({ content }) => content.content);
     assert.deepEqual(await texts({ before: sent[2].at }), [0, 1]);
     assert.deepEqual(await texts({ after: sent[2].at }), [3]);
-    assert.deepEqual([await texts({ before: 5 }), await texts({ after: 5 }), await texts({ before: 2 ** 53 - 1 })], [[], [0, 1, 2, 3], [0, 1, 2, 3]]);
+    assert.deepEqual(
+      [await texts({ before: 5 }), await texts({ after: 5 }), await texts({ before: 2 ** 53 - 1 })],
+      [[], [0, 1, 2, 3], [0, 1, 2, 3]],
+    );
 
     const old = await open(node.url, { token, cursor: 1764000000000000 });
     assert.equal(old.first.code, 'unsupported_version');
     assert.match(old.first.msg, /load the current SDK/);
     const fresh = await open(node.url, { token });
     t.after(fresh.close);
-    for (const frame of [{ t: 'ack', pos: 5 }, { t: 'read' }, { t: 'read', upto: 5 }, { t: 'remove' }, { t: 'recall', id: sent[0].id, at: 5 }, { t: 'conversations', before: 5 }]) {
+    for (const frame of [
+      { t: 'ack', pos: 5 },
+      { t: 'read' },
+      { t: 'read', upto: 5 },
+      { t: 'remove' },
+      { t: 'recall', id: sent[0].id, at: 5 },
+      { t: 'conversations', before: 5 },
+    ]) {
       assert.match((await fresh.ask({ kind: 1, target: 'bo', ...frame })).msg, /load the current SDK/, frame.t);
     }
   });

@@ -22,11 +22,16 @@ async function tryFeatures(node) {
   const backend = new Backend(node);
   const [ann, device] = [await backend.connect('ann'), await Device.connect(node, 'ann')];
   const [sent, { messageUID: msgUID }] = [await ann.send(text('old', 'cy')), await backend.send('bot', 'cy', 'old')];
-  const command = (...words) => new Promise((resolve) => {
-    const flags = ['--data', join(node.cluster.directory, node.name), '--admin-listen', new URL(node.admin).host];
-    execFile(binary, [...words, ...flags], { env: environment }, (error, _, output) => resolve(error && output));
-  });
-  const client = (promise) => promise.then(() => null, ({ message }) => message);
+  const command = (...words) =>
+    new Promise((resolve) => {
+      const flags = ['--data', join(node.cluster.directory, node.name), '--admin-listen', new URL(node.admin).host];
+      execFile(binary, [...words, ...flags], { env: environment }, (error, _, output) => resolve(error && output));
+    });
+  const client = (promise) =>
+    promise.then(
+      () => null,
+      ({ message }) => message,
+    );
   const calls = {
     'sensitiveword/add': { word: 'casino' },
     'message/broadcast': MESSAGE,
@@ -59,11 +64,17 @@ async function tryFeatures(node) {
 describe('a rolling upgrade', { skip: !older && 'scripts/test-upgrade.sh runs this', concurrency: true }, () => {
   for (const store of ['files', 'PostgreSQL']) {
     const skip = store === 'PostgreSQL' && !POSTGRES && 'PostgreSQL is not installed';
-    const behaviour = olderHasFeatures ? 'features keep working' : 'new features name the old node until it is upgraded';
+    const behaviour = olderHasFeatures
+      ? 'features keep working'
+      : 'new features name the old node until it is upgraded';
     test(`with ${store}, ${behaviour}`, { skip }, async (t) => {
       const cluster = new Cluster(older, ['east', 'west']);
       t.after(() => cluster.stop());
-      cluster.settings = { ...SETTINGS, HONGYAN_STORE_RESERVE: '16', ...(store === 'PostgreSQL' && { HONGYAN_STORE_URL: await postgres(t) }) };
+      cluster.settings = {
+        ...SETTINGS,
+        HONGYAN_STORE_RESERVE: '16',
+        ...(store === 'PostgreSQL' && { HONGYAN_STORE_URL: await postgres(t) }),
+      };
       await cluster.start();
       const [east, west] = cluster.nodes.values();
       const [one, other] = [new Backend(east), new Backend(west)];
@@ -79,9 +90,15 @@ describe('a rolling upgrade', { skip: !older && 'scripts/test-upgrade.sh runs th
       await upgrade(east);
 
       if (olderHasFeatures) await eventually(async () => (await status(east)).level >= 2);
-      for (const line of await tryFeatures(east)) assert.match(line, olderHasFeatures ? /: works$/ : /node \S+ runs an older version/);
+      for (const line of await tryFeatures(east))
+        assert.match(line, olderHasFeatures ? /: works$/ : /node \S+ runs an older version/);
       const [bo, vendor] = [await other.connect('bo', token), await vendorClient(east, await one.token('ann'))];
-      await one.send('ann', 'bo', 'with options', { expansion: 1, extraContent: { a: 'b' }, disablePush: 1, pushExt: { title: 'a' } });
+      await one.send('ann', 'bo', 'with options', {
+        expansion: 1,
+        extraContent: { a: 'b' },
+        disablePush: 1,
+        pushExt: { title: 'a' },
+      });
       assert.equal(await vendor.say('bo', 'of the vendor'), 0);
       await bo.send(text('of the old node', 'ann'));
       await eventually(() => bo.texts().includes('of the vendor') && vendor.texts().includes('of the old node'));
@@ -90,7 +107,12 @@ describe('a rolling upgrade', { skip: !older && 'scripts/test-upgrade.sh runs th
       await upgrade(west);
       for (const node of [east, west]) await eventually(async () => (await status(node)).level >= 2);
       for (const line of await tryFeatures(west)) assert.match(line, /: works$/);
-      assert.deepEqual((await history(await one.connect('bo', token), 1, 'ann')).sort(), ['before', 'of the old node', 'of the vendor', 'with options']);
+      assert.deepEqual((await history(await one.connect('bo', token), 1, 'ann')).sort(), [
+        'before',
+        'of the old node',
+        'of the vendor',
+        'with options',
+      ]);
     });
   }
 });

@@ -30,7 +30,9 @@ after(async () => {
 function hongyan(node, ...words) {
   const flags = ['--data', join(cluster.directory, node.name), '--admin-listen', `127.0.0.1:${node.adminPort}`];
   return new Promise((resolve) => {
-    execFile(binary, [...words, ...flags], { env: environment }, (error, out, err) => resolve({ code: error?.code ?? 0, out, err }));
+    execFile(binary, [...words, ...flags], { env: environment }, (error, out, err) =>
+      resolve({ code: error?.code ?? 0, out, err }),
+    );
   });
 }
 
@@ -38,12 +40,24 @@ const history = async (client, kind, target) => (await client.history(kind, targ
 const texts = async (...values) => (await history(...values)).map((message) => message.content.content);
 
 test('a user is exported, then erased from three nodes, one of which was down', async () => {
-  await east.api('group/create', [['groupId', 'g'], ['groupName', 'g'], ['userId', 'ann'], ['userId', 'bo']]);
+  await east.api('group/create', [
+    ['groupId', 'g'],
+    ['groupName', 'g'],
+    ['userId', 'ann'],
+    ['userId', 'bo'],
+  ]);
   const [ann, bo] = [await users.connect(east, 'ann'), await users.connect(west, 'bo')];
   const token = await east.token('ann');
   await east.api('group/remarks/set', { userId: 'ann', groupId: 'g', remark: 'MARK-remark.' });
-  await east.api('message/system/publish', { fromUserId: 'shop', toUserId: 'ann', objectName: 'RC:TxtMsg', content: '{"content":"MARK-system."}' });
-  await ann.edit(await ann.send(text('MARK-private.', 'bo', { push: { text: 'MARK-push.' } })), { content: 'MARK-edit.' });
+  await east.api('message/system/publish', {
+    fromUserId: 'shop',
+    toUserId: 'ann',
+    objectName: 'RC:TxtMsg',
+    content: '{"content":"MARK-system."}',
+  });
+  await ann.edit(await ann.send(text('MARK-private.', 'bo', { push: { text: 'MARK-push.' } })), {
+    content: 'MARK-edit.',
+  });
   await ann.send({ ...text('MARK-group.', 'g'), kind: 3 });
   await ann.joinRoom('room');
   await ann.send({ ...text('MARK-room.', 'room'), kind: 4 });
@@ -55,8 +69,15 @@ test('a user is exported, then erased from three nodes, one of which was down', 
 
   const phone = await users.connect(south, 'ann', 'phone');
   await eventually(async () => (await history(phone, 1, 'bo')).at(-1)?.reactions);
-  await east.api('user/refresh', { userId: 'ann', name: 'MARK-name.', portraitUri: 'https://example.com/MARK-portrait.png' });
-  const exported = (await hongyan(east, 'user', 'export', '--user', 'ann')).out.trim().split('\n').map((line) => JSON.parse(line));
+  await east.api('user/refresh', {
+    userId: 'ann',
+    name: 'MARK-name.',
+    portraitUri: 'https://example.com/MARK-portrait.png',
+  });
+  const exported = (await hongyan(east, 'user', 'export', '--user', 'ann')).out
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
   await Promise.all([east.drain(), west.drain()]);
   // Only south has this message.
   await phone.send(text('MARK-unreplicated.', 'bo'));
@@ -64,8 +85,14 @@ test('a user is exported, then erased from three nodes, one of which was down', 
   await south.kill();
   await Promise.all([east.start(), west.start()]);
 
-  assert.deepEqual(exported.map(({ type }) => type), ['account', 'file', 'message', 'message', 'edit', 'message', 'message', 'message', 'reaction']);
-  assert.deepEqual([exported[0].name, exported[0].groups.length, exported[1].name], ['MARK-name.', 1, 'MARK-filename.txt']);
+  assert.deepEqual(
+    exported.map(({ type }) => type),
+    ['account', 'file', 'message', 'message', 'edit', 'message', 'message', 'message', 'reaction'],
+  );
+  assert.deepEqual(
+    [exported[0].name, exported[0].groups.length, exported[1].name],
+    ['MARK-name.', 1, 'MARK-filename.txt'],
+  );
   assert.equal(await (await fetch(url)).text(), 'MARK-file.');
   const paged = [];
   for (let pageToken = ''; pageToken !== undefined;) {
@@ -82,7 +109,10 @@ test('a user is exported, then erased from three nodes, one of which was down', 
   await eventually(() => ann.state === 'closed');
   await assert.rejects(ann.connect(token), { code: 'token_expired' });
   await eventually(async () => (await texts(bo, 3, 'g')).length === 0);
-  assert.deepEqual((await history(bo, 1, 'ann')).map(({ content, reactions }) => [content.content, reactions]), [['MARK-kept.', undefined]]);
+  assert.deepEqual(
+    (await history(bo, 1, 'ann')).map(({ content, reactions }) => [content.content, reactions]),
+    [['MARK-kept.', undefined]],
+  );
   await eventually(async () => (await bo.members(3, 'g')).total === 1);
   assert.equal((await fetch(url)).status, 410);
   const partial = await hongyan(east, 'purge');
@@ -97,26 +127,36 @@ test('a user is exported, then erased from three nodes, one of which was down', 
   const purged = await hongyan(west, 'purge');
   assert.equal(purged.code, 0, purged.err);
   assert.equal((await hongyan(south, 'backup', join(cluster.directory, 'backup'))).code, 0);
-  for (const name of ['east', 'west', 'south', 'backup']) assert.deepEqual(marks(join(cluster.directory, name)), ['kept'], name);
+  for (const name of ['east', 'west', 'south', 'backup'])
+    assert.deepEqual(marks(join(cluster.directory, name)), ['kept'], name);
 
   await south.kill();
   await south.start();
   const again = await users.connect(south, 'ann', 'new');
-  assert.deepEqual([again.texts(), await texts(again, 1, 'bo'), (await again.conversations()).conversations], [[], [], []]);
+  assert.deepEqual(
+    [again.texts(), await texts(again, 1, 'bo'), (await again.conversations()).conversations],
+    [[], [], []],
+  );
   await again.send(text('a new user', 'bo'));
   await eventually(async () => (await texts(bo, 1, 'ann')).join() === 'MARK-kept.,a new user');
 });
 
 test('expired messages leave the files by themselves', async () => {
   const second = 1 / 86_400;
-  const node = new RealNode(binary, { HONGYAN_RETENTION_MESSAGES: `${2 * second}`, HONGYAN_RETENTION_PURGE: `${4 * second}` });
+  const node = new RealNode(binary, {
+    HONGYAN_RETENTION_MESSAGES: `${2 * second}`,
+    HONGYAN_RETENTION_PURGE: `${4 * second}`,
+  });
   await node.start();
   try {
     const ann = await users.connect(node, 'ann');
     await ann.send(text('MARK-expired.'));
     await ann.disconnect();
     assert.deepEqual(marks(node.directory), ['expired']);
-    await eventually(() => new Promise((resolve) => setTimeout(() => resolve(marks(node.directory).length === 0), 2000)), 90_000);
+    await eventually(
+      () => new Promise((resolve) => setTimeout(() => resolve(marks(node.directory).length === 0), 2000)),
+      90_000,
+    );
     await node.kill();
     await node.start();
     await (await users.connect(node, 'ann')).send(text('the store opens'));
@@ -126,19 +166,34 @@ test('expired messages leave the files by themselves', async () => {
 });
 
 test('why names nodes, devices, read state and refusals, but no content', async () => {
-  await east.api('group/create', [['groupId', 'w'], ['groupName', 'w'], ['userId', 'eve'], ['userId', 'fay']]);
+  await east.api('group/create', [
+    ['groupId', 'w'],
+    ['groupName', 'w'],
+    ['userId', 'eve'],
+    ['userId', 'fay'],
+  ]);
   const [eve, fay] = [await users.connect(east, 'eve', 'laptop'), await users.connect(west, 'fay', 'tablet')];
   const sent = await eve.send(text('secret words', 'fay'));
   await eventually(() => fay.texts().length === 1);
   const why = async (...words) => (await hongyan(south, 'why', ...words)).out;
   const report = await eventually(async () => /south has it/.test(await why(sent.id)) && why(sent.id));
-  for (const line of [/from eve to the user fay/, /accepted by east at/, /west has it/, /fay has not read it/, /owner: west/, /device on west: tablet/, /webhook: /]) assert.match(report, line);
+  for (const line of [
+    /from eve to the user fay/,
+    /accepted by east at/,
+    /west has it/,
+    /fay has not read it/,
+    /owner: west/,
+    /device on west: tablet/,
+    /webhook: /,
+  ])
+    assert.match(report, line);
   assert.doesNotMatch(report, /secret/);
   await fay.read(1, 'eve', sent.id);
   await eventually(async () => /fay has read it/.test(await why(sent.id)));
   const inGroup = await eve.send({ ...text('hi', 'w'), kind: 3 });
   await eventually(async () => /gil does not get it: was not a member/.test(await why(inGroup.id, '--user', 'gil')));
-  for (let n = 0; n < 3; n += 1) await assert.rejects(eve.send({ ...text('secret', 'other'), kind: 3 }), { code: 'not_member' });
+  for (let n = 0; n < 3; n += 1)
+    await assert.rejects(eve.send({ ...text('secret', 'other'), kind: 3 }), { code: 'not_member' });
   assert.match(await why('--user', 'eve'), /refused on east: .* 3×: not_member: the user is not a member of other/);
   assert.match(await why('01KBK3YZP8W2Q5T7M9RXA4C6EH'), /east does not have it/);
   assert.match((await hongyan(south, 'why', 'nonsense')).err, /is not a ULID/);

@@ -10,15 +10,34 @@ import { eventually } from './support/users.js';
 
 describe('an erasure', { concurrency: true }, () => {
   test('ends open streams and sessions, and removes registrations, tags and what waits for a receiver', async (t) => {
-    const { node, node: { backend }, receiver, service, users } = await start(t, { hooks: ['messages'] });
-    const [own, other] = [await absent(node, service, 'ann', { url: 'https://chat.example/MARK-url' }), await absent(node, service, 'bo')];
+    const {
+      node,
+      node: { backend },
+      receiver,
+      service,
+      users,
+    } = await start(t, { hooks: ['messages'] });
+    const [own, other] = [
+      await absent(node, service, 'ann', { url: 'https://chat.example/MARK-url' }),
+      await absent(node, service, 'bo'),
+    ];
     await backend.call('user/tag/set', { userId: 'ann', tags: ['MARK-tag'] });
     await backend.call('user/remarks/set', { userId: 'ann', remarks: [{ id: 'bo', remark: 'MARK-remark' }] });
     await backend.call('user/conversation/tag/set', { userId: 'ann', tags: [{ tagId: 'a', tagName: 'MARK-label' }] });
     const [ann, vendor] = [await users.connect(node, 'ann'), await vendorClient(node, await node.token('ann'))];
-    const streams = [{ fromUserId: 'ann', conversationType: 1, targetId: 'cy' }, { fromUserId: 'bot', conversationType: 6, targetId: 'ann' }];
+    const streams = [
+      { fromUserId: 'ann', conversationType: 1, targetId: 'cy' },
+      { fromUserId: 'bot', conversationType: 6, targetId: 'ann' },
+    ];
     for (const stream of streams) {
-      Object.assign(stream, await backend.call('message/stream/open', { ...stream, objectName: 'RC:TxtMsg', content: { content: 'MARK-stream' } }));
+      Object.assign(
+        stream,
+        await backend.call('message/stream/open', {
+          ...stream,
+          objectName: 'RC:TxtMsg',
+          content: { content: 'MARK-stream' },
+        }),
+      );
     }
     receiver.answer = () => 503;
     other.answers.push(...Array(9).fill([503, { 'retry-after': '2' }]));
@@ -28,12 +47,19 @@ describe('an erasure', { concurrency: true }, () => {
     await expectOutcome(node, 'recalled', () => backend.call('user/erase', { userId: 'ann' }));
     await eventually(() => vendor.closed);
     receiver.answer = () => 200;
-    for (const stream of streams) await backend.refused('message/stream/finish', { ...stream, seq: 0 }, /the stream has ended/);
+    for (const stream of streams)
+      await backend.refused('message/stream/finish', { ...stream, seq: 0 }, /the stream has ended/);
     assert.deepEqual((await users.connect(node, 'cy')).events('stream'), []);
     await eventually(() => receiver.accepted.length === 1);
-    assert.deepEqual(receiver.events('messages').map(({ content, recalled }) => [content, recalled]), [['{}', 'true']]);
+    assert.deepEqual(
+      receiver.events('messages').map(({ content, recalled }) => [content, recalled]),
+      [['{}', 'true']],
+    );
     assert.match(await succeeds(node, 'why', '--user', 'ann', '--app', 'test'), /push registrations: none/);
-    assert.deepEqual([(await backend.call('user/tags/get', { userIds: 'ann' })).result, own.requests], [{ ann: [] }, []]);
+    assert.deepEqual(
+      [(await backend.call('user/tags/get', { userIds: 'ann' })).result, own.requests],
+      [{ ann: [] }, []],
+    );
     await succeeds(node, 'purge');
     assert.deepEqual(marksBelow(node.data), []);
   });
@@ -50,7 +76,10 @@ describe('an erasure', { concurrency: true }, () => {
     await eventually(async () => (await count()) === 1);
     receiver.answer = ({ event }) => (event.userid ? 200 : 422);
     await node.command('webhooks', 'retry');
-    assert.deepEqual(receiver.events('presence').map(({ userid }) => userid), ['MARK-kept']);
+    assert.deepEqual(
+      receiver.events('presence').map(({ userid }) => userid),
+      ['MARK-kept'],
+    );
   });
 
   test('holds for a retry that follows it at once', async (t) => {
@@ -62,11 +91,17 @@ describe('an erasure', { concurrency: true }, () => {
     receiver.answer = () => 200;
     await node.backend.call('user/erase', { userId: 'gone' });
     await succeeds(node, 'webhooks', 'retry');
-    assert.deepEqual(receiver.events('presence').map(({ userid }) => userid), ['kept']);
+    assert.deepEqual(
+      receiver.events('presence').map(({ userid }) => userid),
+      ['kept'],
+    );
   });
 
   test('covers a file that only an absent node has known', async (t) => {
-    const { nodes: [east, west], users } = await start(t, { count: 2 });
+    const {
+      nodes: [east, west],
+      users,
+    } = await start(t, { count: 2 });
     const ann = await users.connect(west, 'ann');
     await east.stop('SIGTERM');
     const { url } = await ann.upload(new Blob(['MARK-file']), { name: 'MARK-name' });
@@ -75,7 +110,9 @@ describe('an erasure', { concurrency: true }, () => {
     await east.start();
     await east.backend.call('user/erase', { userId: 'ann' });
     await west.start();
-    await eventually(async () => (await download(url)).status === 410 && (await download(at(east, url))).status === 410);
+    await eventually(
+      async () => (await download(url)).status === 410 && (await download(at(east, url))).status === 410,
+    );
     await eventually(() => onDisk(east).length + onDisk(west).length === 0);
     const again = await (await users.connect(west, 'ann')).upload(new Blob(['of the new user']));
     await eventually(async () => (await west.command('purge')).code === 0 && (await east.command('purge')).code === 0);

@@ -20,12 +20,17 @@ async function setUp(t, names, settings) {
 /** Sends messages through each node until the result is called. It returns the acknowledged ids. */
 function load(nodes) {
   const [ids, state] = [[], { running: true }];
-  const senders = nodes.flatMap((node) => [0, 1].map(async (sender) => {
-    for (let n = 0; state.running; n++) {
-      await node.publish(`${node.name}-${sender}`, `user${n % 5}`, `${n}`).then((id) => ids.push(id), () => sleep(100));
-      await sleep(25);
-    }
-  }));
+  const senders = nodes.flatMap((node) =>
+    [0, 1].map(async (sender) => {
+      for (let n = 0; state.running; n++) {
+        await node.publish(`${node.name}-${sender}`, `user${n % 5}`, `${n}`).then(
+          (id) => ids.push(id),
+          () => sleep(100),
+        );
+        await sleep(25);
+      }
+    }),
+  );
   return async () => {
     state.running = false;
     await Promise.all(senders);
@@ -59,7 +64,8 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
       const { receiver, nodes } = await setUp(t, ['messages'], settings);
       const [east, west, north] = nodes;
       const delivered = () => receiver.events('messages').map(({ msgUID }) => msgUID);
-      const hasAll = (ids) => sleep(100).then(() => new Set([...delivered(), ...ids]).size === new Set(delivered()).size);
+      const hasAll = (ids) =>
+        sleep(100).then(() => new Set([...delivered(), ...ids]).size === new Set(delivered()).size);
 
       let stop = load(nodes);
       await eventually(() => receiver.accepted.length > 200);
@@ -96,7 +102,9 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
       for (const node of [west, north]) assert.match((await node.command('webhooks')).text, /No event is set aside/);
 
       const last = new Map();
-      for (const { event, text } of receiver.accepted.filter(({ event: { msgUID } }) => calm.includes(msgUID)).slice(0, calm.length)) {
+      for (const { event, text } of receiver.accepted
+        .filter(({ event: { msgUID } }) => calm.includes(msgUID))
+        .slice(0, calm.length)) {
         const conversation = `${event.fromUserId} ${event.toUserId}`;
         assert.ok(Number(text) > (last.get(conversation) ?? -1), conversation);
         last.set(conversation, Number(text));
@@ -108,7 +116,10 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     const { receiver, nodes } = await setUp(t, [], () => ({ 'replication.acks': 1 }));
     const [east, west] = nodes;
     const file = join(east.group.directory, 'app.toml');
-    writeFileSync(file, `[[apps]]\nkey = "${KEY}"\nwebhooks = { messages = "${receiver.hooks('messages').messages}" }\n`);
+    writeFileSync(
+      file,
+      `[[apps]]\nkey = "${KEY}"\nwebhooks = { messages = "${receiver.hooks('messages').messages}" }\n`,
+    );
     const updated = await west.command('app', 'update', KEY, '--file', file);
     assert.equal(updated.code, 0, updated.text);
     await eventually(async () => (await east.status()).webhooks);
@@ -127,14 +138,23 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     const [east, west, north] = nodes;
     const users = new Users();
     t.after(() => users.disconnect());
-    const statuses = (user) => receiver.events('presence').filter(({ userid }) => userid === user).map(({ status }) => status).join('');
+    const statuses = (user) =>
+      receiver
+        .events('presence')
+        .filter(({ userid }) => userid === user)
+        .map(({ status }) => status)
+        .join('');
     const requests = (node) => node.metric('hongyan_webhook_requests_total{webhook="presence"}');
 
     const older = await oldClient(east, 'ann');
     await eventually(() => statuses('ann') === '0');
     const ann = await users.connect(west, 'ann');
     await ann.joinRoom('live');
-    await eventually(async () => statuses('ann') === '00' && (await east.api('chatroom/user/exist', { chatroomId: 'live', userId: 'ann' })).isInChrm);
+    await eventually(
+      async () =>
+        statuses('ann') === '00' &&
+        (await east.api('chatroom/user/exist', { chatroomId: 'live', userId: 'ann' })).isInChrm,
+    );
     older.close();
     await eventually(async () => statuses('ann') === '001' && (await requests(west)) === 2);
     assert.deepEqual([await requests(east), await requests(north)], [1, 0]);
@@ -142,7 +162,11 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     const bo = await users.connect(north, 'bo');
     await bo.joinRoom('live');
     await oldClient(east, 'cy');
-    await eventually(async () => statuses('cy') === '0' && (await west.api('chatroom/user/exist', { chatroomId: 'live', userId: 'bo' })).isInChrm);
+    await eventually(
+      async () =>
+        statuses('cy') === '0' &&
+        (await west.api('chatroom/user/exist', { chatroomId: 'live', userId: 'bo' })).isInChrm,
+    );
     await sleep(1500);
     await east.stop();
     await east.start();
@@ -151,7 +175,10 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     await eventually(() => statuses('bo') === '01' && receiver.events('rooms').length === 4, 60_000);
     await sleep(1500);
     assert.deepEqual(['ann', 'bo', 'cy'].map(statuses), ['001', '01', '01']);
-    assert.deepEqual(receiver.events('rooms').map(({ type, status, userIds }) => [type, status, ...userIds].join(' ')), ['0 0', '1 0 ann', '1 0 bo', '2 1 bo']);
+    assert.deepEqual(
+      receiver.events('rooms').map(({ type, status, userIds }) => [type, status, ...userIds].join(' ')),
+      ['0 0', '1 0 ann', '1 0 bo', '2 1 bo'],
+    );
 
     // A node that only pauses still has its sessions afterwards.
     await oldClient(east, 'di');
@@ -161,6 +188,14 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     await eventually(() => statuses('di') === '01', 60_000);
     east.process.kill('SIGCONT');
     await eventually(() => statuses('di') === '010', 60_000);
-    assert.equal(new Set(receiver.events('presence').filter(({ userid }) => userid === 'di').map(({ sessionId }) => sessionId)).size, 1);
+    assert.equal(
+      new Set(
+        receiver
+          .events('presence')
+          .filter(({ userid }) => userid === 'di')
+          .map(({ sessionId }) => sessionId),
+      ).size,
+      1,
+    );
   });
 });

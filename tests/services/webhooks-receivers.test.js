@@ -30,7 +30,8 @@ describe('receivers', { concurrency: true }, () => {
     await ann.send(text('hello'));
     await ann.joinRoom('live');
     await eventually(() => new Set(receiver.accepted.map(({ hook }) => hook)).size === 4);
-    for (const request of receiver.requests) assert.deepEqual([request.headers.authorization, request.headers['x-api-key']], ['Bearer s3cret', '7']);
+    for (const request of receiver.requests)
+      assert.deepEqual([request.headers.authorization, request.headers['x-api-key']], ['Bearer s3cret', '7']);
     assert.match(node.output, /401/);
     assert.doesNotMatch(node.output + JSON.stringify(await node.status()), /s3cret/);
   });
@@ -40,22 +41,38 @@ describe('receivers', { concurrency: true }, () => {
     receiver.answer = (request) => (request.text === 'slow' ? sleep(5500) : undefined);
     for (const content of ['slow', 'next']) await node.publish('ann', 'bo', content);
     await eventually(() => receiver.texts().includes('next'));
-    assert.deepEqual(receiver.requests.map((request) => request.text), ['slow', 'next']);
+    assert.deepEqual(
+      receiver.requests.map((request) => request.text),
+      ['slow', 'next'],
+    );
   });
 
   test('with lists = brackets, the receivers of a directed message are one field', async (t) => {
     const { receiver, node, connect } = await setUp(t, ['messages', 'before_send'], { lists: 'brackets' });
     receiver.answer = () => ({ pass: 1 });
-    await node.api('group/create', [['userId', 'ann'], ['userId', '543'], ['userId', '567'], ['groupId', 'club'], ['groupName', 'Club']]);
+    await node.api('group/create', [
+      ['userId', 'ann'],
+      ['userId', '543'],
+      ['userId', '567'],
+      ['groupId', 'club'],
+      ['groupName', 'Club'],
+    ]);
     const ann = await connect('ann');
     await ann.send(text('directed', 'club', { kind: 3, to: ['543', '567'] }));
     await ann.send(text('for all', 'club', { kind: 3 }));
     await eventually(() => receiver.accepted.length === 4);
     for (const request of receiver.accepted) {
-      assert.deepEqual(new URLSearchParams(request.body).getAll('groupUserIds'), request.text === 'directed' ? ['[543,567]'] : []);
+      assert.deepEqual(
+        new URLSearchParams(request.body).getAll('groupUserIds'),
+        request.text === 'directed' ? ['[543,567]'] : [],
+      );
     }
     await t.test('PHP reads all of them', { skip: noPhp }, () => {
-      const { stdout } = spawnSync('php', ['-r', 'parse_str($argv[1], $form); echo $form["groupUserIds"];', receiver.accepted[0].body], { encoding: 'utf8' });
+      const { stdout } = spawnSync(
+        'php',
+        ['-r', 'parse_str($argv[1], $form); echo $form["groupUserIds"];', receiver.accepted[0].body],
+        { encoding: 'utf8' },
+      );
       assert.equal(stdout, '[543,567]');
     });
   });

@@ -26,7 +26,11 @@ async function setUp(t, names, more = {}, settings = {}) {
 }
 
 const numbers = (count) => Array.from({ length: count }, (_, n) => `${n}`);
-const outcome = (sent) => sent.then(() => 'sent', (error) => `${error.code}: ${error.message}`);
+const outcome = (sent) =>
+  sent.then(
+    () => 'sent',
+    (error) => `${error.code}: ${error.message}`,
+  );
 
 /** Waits until the node has written nothing for longer than it delays a position. */
 function idle(node) {
@@ -52,20 +56,34 @@ describe('webhooks', { concurrency: 4 }, () => {
       verifier.verify(body, headers, { jsonParse: false });
       assert.throws(() => verifier.verify(`${body}x`, headers, { jsonParse: false }));
       const { appKey, nonce, timestamp, signTimestamp, signature } = Object.fromEntries(url.searchParams);
-      assert.equal(signature, createHash('sha1').update(SECRET + nonce + timestamp).digest('hex'));
+      assert.equal(
+        signature,
+        createHash('sha1')
+          .update(SECRET + nonce + timestamp)
+          .digest('hex'),
+      );
       assert.deepEqual([appKey, signTimestamp, nonce.length], [KEY, timestamp, 18]);
-      assert.deepEqual(['app-key', 'nonce', 'timestamp', 'signature'].map((name) => headers[`rc-${name}`]), [KEY, nonce, timestamp, signature]);
+      assert.deepEqual(
+        ['app-key', 'nonce', 'timestamp', 'signature'].map((name) => headers[`rc-${name}`]),
+        [KEY, nonce, timestamp, signature],
+      );
     }
     const { nonce, timestamp, signature } = Object.fromEntries(receiver.accepted[0].url.searchParams);
     const joined = nonce + timestamp;
     for (let at = 1; at < joined.length; at++) {
       const headers = { 'App-Key': KEY, Nonce: joined.slice(0, at), Timestamp: joined.slice(at), Signature: signature };
-      const response = await fetch(`${node.url}/user/getToken.json`, { method: 'POST', headers, body: new URLSearchParams({ userId: 'eve', name: 'Eve' }) });
+      const response = await fetch(`${node.url}/user/getToken.json`, {
+        method: 'POST',
+        headers,
+        body: new URLSearchParams({ userId: 'eve', name: 'Eve' }),
+      });
       assert.equal(response.status, 401, `split at ${at}`);
     }
     await eventually(async () => {
       await node.api('chatroom/create', { [`chatroom[r${Date.now()}]`]: 'Room' });
-      return receiver.accepted.some(({ url }) => url.searchParams.get('tenant') === '7' && url.searchParams.has('signature'));
+      return receiver.accepted.some(
+        ({ url }) => url.searchParams.get('tenant') === '7' && url.searchParams.has('signature'),
+      );
     });
   });
 
@@ -74,23 +92,43 @@ describe('webhooks', { concurrency: 4 }, () => {
     const [, newest] = /App secret +(\S+)/.exec((await node.command('app', 'rotate', KEY, '--show-secret')).text);
     await node.publish('ann', 'bo', 'hello');
     const { body, headers } = await eventually(() => receiver.accepted[0]);
-    for (const secret of [SECRET, newest]) new Webhook(secret, { format: 'raw' }).verify(body, headers, { jsonParse: false });
+    for (const secret of [SECRET, newest])
+      new Webhook(secret, { format: 'raw' }).verify(body, headers, { jsonParse: false });
   });
 
   test("messages have RongCloud's fields, and an idle node writes nothing", async (t) => {
     const { receiver, node, connect } = await setUp(t, ['messages']);
-    await node.api('group/create', [['userId', 'ann'], ['userId', 'bo'], ['userId', 'cy'], ['groupId', 'club'], ['groupName', 'Club']]);
+    await node.api('group/create', [
+      ['userId', 'ann'],
+      ['userId', 'bo'],
+      ['userId', 'cy'],
+      ['groupId', 'club'],
+      ['groupName', 'Club'],
+    ]);
     const ann = await connect('ann');
     const { id } = await ann.send(text('雁 & a=b'));
     await ann.send({ kind: 1, target: 'bo', type: 'RC:TypSts', content: {} });
     await ann.send(text('two of you', 'club', { kind: 3, to: ['bo', 'cy'] }));
-    await node.api('message/system/publish', { fromUserId: 'shop', toUserId: 'bo', objectName: 'App:Plain', content: 'no JSON' });
+    await node.api('message/system/publish', {
+      fromUserId: 'shop',
+      toUserId: 'bo',
+      objectName: 'App:Plain',
+      content: 'no JSON',
+    });
     await eventually(() => receiver.accepted.length === 3);
     const by = (channel) => receiver.accepted.find(({ event }) => event.channelType === channel);
     const { msgTimestamp, ...fields } = by('PERSON').event;
     assert.deepEqual(fields, {
-      fromUserId: 'ann', toUserId: 'bo', objectName: 'RC:TxtMsg', content: '{"content":"雁 & a=b"}', channelType: 'PERSON',
-      msgUID: id, originalMsgUID: id, sensitiveType: '0', source: 'Websocket', busChannel: '',
+      fromUserId: 'ann',
+      toUserId: 'bo',
+      objectName: 'RC:TxtMsg',
+      content: '{"content":"雁 & a=b"}',
+      channelType: 'PERSON',
+      msgUID: id,
+      originalMsgUID: id,
+      sensitiveType: '0',
+      source: 'Websocket',
+      busChannel: '',
     });
     assert.ok(Math.abs(msgTimestamp - Date.now()) < 60_000);
     assert.match(by('PERSON').headers['webhook-id'], new RegExp(`^msg_${id}_[0-9a-f]{16}$`));
@@ -125,8 +163,13 @@ describe('webhooks', { concurrency: 4 }, () => {
     await idle(node);
     receiver.answer = () => 503;
     for (const n of numbers(20)) await node.publish('ann', 'bo', n);
-    await eventually(async () => /the webhook messages of app test has failed for \d+ s: HTTP 503/.test((await node.status()).problems));
-    assert.match((await node.command('status')).text, /Webhook messages of app test: 20 waiting, \d+ s behind\. Last request: HTTP 503/);
+    await eventually(async () =>
+      /the webhook messages of app test has failed for \d+ s: HTTP 503/.test((await node.status()).problems),
+    );
+    assert.match(
+      (await node.command('status')).text,
+      /Webhook messages of app test: 20 waiting, \d+ s behind\. Last request: HTTP 503/,
+    );
     assert.ok((await node.metric('hongyan_webhook_lag_seconds')) >= 4);
     assert.ok((await node.metric('hongyan_webhook_failures_total{webhook="messages"}')) >= 5);
     await node.stop();
@@ -147,7 +190,10 @@ describe('webhooks', { concurrency: 4 }, () => {
     receiver.answer = (request) => ({ poison: 500, invalid: 422 })[request.text];
     const [poison, invalid] = [await node.publish('ann', 'bo', 'poison'), await node.publish('cy', 'di', 'invalid')];
     for (const n of numbers(5)) await node.publish('ann', 'bo', n);
-    await eventually(async () => receiver.accepted.length === 5 && (await node.metric('hongyan_webhook_events_set_aside')) === 2, 60_000);
+    await eventually(
+      async () => receiver.accepted.length === 5 && (await node.metric('hongyan_webhook_events_set_aside')) === 2,
+      60_000,
+    );
     assert.deepEqual(receiver.texts(), numbers(5));
     assert.match(`${(await node.status()).problems}`, /set aside \(2\)/);
     await node.stop('SIGTERM');
@@ -157,17 +203,36 @@ describe('webhooks', { concurrency: 4 }, () => {
     assert.deepEqual([refused.code, /2 of 2 events are still set aside/.test(refused.text)], [1, true]);
     assert.equal((await node.command('webhooks', 'retry', 'nonsense')).code, 2);
     assert.equal((await node.command('webhooks', 'discard')).code, 2);
-    assert.equal((await fetch(`${node.admin}/webhooks/discard?app=test&id=${poison}`, { method: 'POST', headers: { origin: 'null' } })).status, 403);
+    assert.equal(
+      (
+        await fetch(`${node.admin}/webhooks/discard?app=test&id=${poison}`, {
+          method: 'POST',
+          headers: { origin: 'null' },
+        })
+      ).status,
+      403,
+    );
     receiver.answer = () => 200;
     assert.equal((await node.command('webhooks', 'discard', invalid)).code, 0);
-    assert.deepEqual(await node.command('webhooks', 'retry', `msg_${poison}`), { code: 0, text: `${poison}  delivered\n` });
-    assert.deepEqual([receiver.texts().slice(5), receiver.accepted[5].headers['webhook-id']], [['poison'], `msg_${poison}`]);
+    assert.deepEqual(await node.command('webhooks', 'retry', `msg_${poison}`), {
+      code: 0,
+      text: `${poison}  delivered\n`,
+    });
+    assert.deepEqual(
+      [receiver.texts().slice(5), receiver.accepted[5].headers['webhook-id']],
+      [['poison'], `msg_${poison}`],
+    );
     assert.match((await node.command('webhooks')).text, /No event is set aside/);
   });
 
   test('retention waits for unsent events up to a limit, then reports the gap', async (t) => {
     const days = (seconds) => (seconds / 86_400).toFixed(8);
-    const { receiver, node, connect } = await setUp(t, ['messages'], {}, { 'retention.messages': days(1), 'retention.unsent': days(12) });
+    const { receiver, node, connect } = await setUp(
+      t,
+      ['messages'],
+      {},
+      { 'retention.messages': days(1), 'retention.unsent': days(12) },
+    );
     const bo = await connect('bo');
     const stored = async () => (await bo.history(1, 'ann')).messages.length;
     await node.publish('ann', 'bo', 'delivered');
@@ -193,18 +258,40 @@ describe('webhooks', { concurrency: 4 }, () => {
     const events = receiver.events('presence');
     const [first, second] = events.map(({ sessionId }) => sessionId);
     assert.notEqual(first, second);
-    assert.deepEqual(events.map(({ status, sessionId }) => [status, sessionId]), [['0', first], ['0', second], ['1', second], ['2', first]]);
-    assert.deepEqual({ ...events[0], time: typeof events[0].time }, { userid: 'ann', status: '0', os: 'Websocket', time: 'number', clientIp: '127.0.0.1:0', sessionId: first });
+    assert.deepEqual(
+      events.map(({ status, sessionId }) => [status, sessionId]),
+      [
+        ['0', first],
+        ['0', second],
+        ['1', second],
+        ['2', first],
+      ],
+    );
+    assert.deepEqual(
+      { ...events[0], time: typeof events[0].time },
+      { userid: 'ann', status: '0', os: 'Websocket', time: 'number', clientIp: '127.0.0.1:0', sessionId: first },
+    );
     const vendor = await RongClient.connect(node.url, await node.token('bo'));
     await eventually(() => receiver.accepted.length === 5);
     await node.stop('SIGTERM');
     await vendor.close();
-    assert.deepEqual(receiver.events('presence').slice(4).map(({ userid, status }) => userid + status), ['bo0', 'bo1']);
+    assert.deepEqual(
+      receiver
+        .events('presence')
+        .slice(4)
+        .map(({ userid, status }) => userid + status),
+      ['bo0', 'bo1'],
+    );
   });
 
   test('rooms reports the life of a chatroom', async (t) => {
     const { receiver, node, connect } = await setUp(t, ['rooms']);
-    const [ann, phone, bo, cy] = [await connect('ann'), await connect('ann', 'phone'), await connect('bo'), await connect('cy')];
+    const [ann, phone, bo, cy] = [
+      await connect('ann'),
+      await connect('ann', 'phone'),
+      await connect('bo'),
+      await connect('cy'),
+    ];
     await node.api('chatroom/destroy', { chatroomId: 'live' });
     for (const one of [ann, phone, bo, cy]) await one.joinRoom('live');
     for (const one of [ann, phone]) await one.leaveRoom('live');
@@ -212,28 +299,55 @@ describe('webhooks', { concurrency: 4 }, () => {
     await eventually(() => receiver.accepted.length === 6);
     await node.api('chatroom/destroy', { chatroomId: 'live' });
     await eventually(() => receiver.accepted.length === 7);
-    assert.deepEqual(receiver.events('rooms').map(({ chatRoomId, type, status, userIds }) => [chatRoomId, type, status, ...userIds].join(' ')), [
-      'live 0 0', 'live 1 0 ann', 'live 1 0 bo', 'live 1 0 cy', 'live 2 0 ann', 'live 2 2 bo', 'live 3 0',
-    ]);
+    assert.deepEqual(
+      receiver
+        .events('rooms')
+        .map(({ chatRoomId, type, status, userIds }) => [chatRoomId, type, status, ...userIds].join(' ')),
+      ['live 0 0', 'live 1 0 ann', 'live 1 0 bo', 'live 1 0 cy', 'live 2 0 ann', 'live 2 2 bo', 'live 3 0'],
+    );
   });
 
   test('before_send passes, refuses and replaces messages, and keeps their order', async (t) => {
     const { receiver, node, connect } = await setUp(t, ['before_send', 'messages'], { before_send_timeout: 10 });
     const [ann, bo] = [await connect('ann'), await connect('bo')];
-    const verdicts = [{ pass: 0, extra: 'no ads' }, { pass: '1', replaceContent: '{"content":"***"}' }, { pass: 1 }, { pass: 2, replaceContent: '' }];
+    const verdicts = [
+      { pass: 0, extra: 'no ads' },
+      { pass: '1', replaceContent: '{"content":"***"}' },
+      { pass: 1 },
+      { pass: 2, replaceContent: '' },
+    ];
     receiver.answer = async ({ hook, text: n }) => (hook === 'messages' ? 200 : sleep((n * 37) % 60, verdicts[n % 4]));
     const sent = await Promise.all(numbers(200).map((n) => outcome(ann.send(text(n)))));
-    assert.deepEqual(sent, numbers(200).map((n) => (n % 4 === 0 ? 'not_allowed: no ads' : 'sent')));
-    const expected = numbers(200).filter((n) => n % 4 > 0).map((n) => (n % 4 === 1 ? '***' : n));
+    assert.deepEqual(
+      sent,
+      numbers(200).map((n) => (n % 4 === 0 ? 'not_allowed: no ads' : 'sent')),
+    );
+    const expected = numbers(200)
+      .filter((n) => n % 4 > 0)
+      .map((n) => (n % 4 === 1 ? '***' : n));
     await eventually(() => bo.texts().length === 150 && receiver.texts().length === 150);
     assert.deepEqual([bo.texts(), receiver.texts()], [expected, expected]);
     assert.equal(receiver.texts('before_send').length, 200, 'each message is checked once');
-    const { msgTimeStamp, messageId, ...fields } = receiver.events('before_send').find(({ content }) => content === '{"content":"2"}');
-    assert.deepEqual(fields, { appKey: KEY, fromUserId: 'ann', targetId: 'bo', msgType: 'RC:TxtMsg', content: '{"content":"2"}', channelType: 'PERSON', os: 'Websocket', clientIp: '127.0.0.1:0' });
+    const { msgTimeStamp, messageId, ...fields } = receiver
+      .events('before_send')
+      .find(({ content }) => content === '{"content":"2"}');
+    assert.deepEqual(fields, {
+      appKey: KEY,
+      fromUserId: 'ann',
+      targetId: 'bo',
+      msgType: 'RC:TxtMsg',
+      content: '{"content":"2"}',
+      channelType: 'PERSON',
+      os: 'Websocket',
+      clientIp: '127.0.0.1:0',
+    });
     assert.deepEqual([messageId, /^\d{13}$/.test(msgTimeStamp)], [receiver.events('messages')[1].msgUID, true]);
     assert.equal(await outcome(ann.send(text('0', 'bo', { status: true }))), 'not_allowed: no ads');
     const vendor = await RongClient.connect(node.url, await node.token('cy'));
-    assert.deepEqual((await Promise.all(['4', '5', '6'].map((n) => vendor.say('bo', n)))).map((status) => status === 0), [false, true, true]);
+    assert.deepEqual(
+      (await Promise.all(['4', '5', '6'].map((n) => vendor.say('bo', n)))).map((status) => status === 0),
+      [false, true, true],
+    );
     await vendor.close();
     await node.publish('shop', 'bo', '0');
     await eventually(() => bo.texts().length === 153);
@@ -244,9 +358,20 @@ describe('webhooks', { concurrency: 4 }, () => {
 
   for (const failure of ['pass', 'refuse']) {
     test(`without a valid answer, before_send_failure = "${failure}" decides`, async (t) => {
-      const { receiver, connect } = await setUp(t, ['before_send'], { before_send_timeout: 0.3, before_send_failure: failure });
+      const { receiver, connect } = await setUp(t, ['before_send'], {
+        before_send_timeout: 0.3,
+        before_send_failure: failure,
+      });
       const [ann, expected] = [await connect('ann'), failure === 'pass' ? /^sent$/ : /^not_allowed: .* cannot check/];
-      for (const answer of [never, () => 500, () => 302, () => 'OK', () => [], () => ({ pass: 7 }), () => 'x'.repeat(2_000_000)]) {
+      for (const answer of [
+        never,
+        () => 500,
+        () => 302,
+        () => 'OK',
+        () => [],
+        () => ({ pass: 7 }),
+        () => 'x'.repeat(2_000_000),
+      ]) {
         receiver.answer = answer;
         assert.match(await outcome(ann.send(text('hello'))), expected, `${answer}`);
       }
@@ -277,7 +402,10 @@ describe('webhooks', { concurrency: 4 }, () => {
     const [file, port] = [fileURLToPath(new URL('../../examples/bot.mjs', import.meta.url)), await freePort()];
     assert.ok(readFileSync(file, 'utf8').split('\n').length < 50);
     const { node, connect } = await setUp(t, [], { messages: `http://127.0.0.1:${port}/` });
-    const bot = spawn(process.execPath, [file], { env: { APP_KEY: KEY, APP_SECRET: SECRET, HONGYAN: node.url, PORT: `${port}` }, stdio: 'ignore' });
+    const bot = spawn(process.execPath, [file], {
+      env: { APP_KEY: KEY, APP_SECRET: SECRET, HONGYAN: node.url, PORT: `${port}` },
+      stdio: 'ignore',
+    });
     t.after(() => bot.kill());
     const ann = await connect('ann');
     await ann.send(text('not for the bot'));

@@ -21,7 +21,10 @@ function withWord(shape) {
 
 function showsWord(message) {
   const what = describe({ ...message, from: 'ann', origin: 'client' });
-  return JSON.stringify({ ...what, ...NOT_TEXT }).includes(WORD) || Boolean(what.quote && showsWord(quoted(message, what.quote)));
+  return (
+    JSON.stringify({ ...what, ...NOT_TEXT }).includes(WORD) ||
+    Boolean(what.quote && showsWord(quoted(message, what.quote)))
+  );
 }
 
 test('a blocking word is refused in each field that the page shows, also in a quote', async (t) => {
@@ -29,8 +32,13 @@ test('a blocking word is refused in each field that the page shows, also in a qu
   await node.backend.call('sensitiveword/add', { word: WORD });
   const ann = await users.connect(node, 'ann');
   const messages = Object.entries(CLASSES).flatMap(([type, read]) => {
-    const contents = withWord({ ...read({}), ...readCommon({}) }).flatMap((fields) => VARIANTS.map((variant) => ({ ...variant, ...fields })));
-    return [WORD, ...contents].flatMap((content) => [{ type, content }, { type: 'RC:ReferenceMsg', content: { objName: type, referMsg: content } }]);
+    const contents = withWord({ ...read({}), ...readCommon({}) }).flatMap((fields) =>
+      VARIANTS.map((variant) => ({ ...variant, ...fields })),
+    );
+    return [WORD, ...contents].flatMap((content) => [
+      { type, content },
+      { type: 'RC:ReferenceMsg', content: { objName: type, referMsg: content } },
+    ]);
   });
   const shown = messages.filter(showsWord);
   assert.ok(shown.length > 200, `${shown.length}`);

@@ -6,7 +6,11 @@ import { RealNode, environment } from '../../sdk/js/test/support/real-node.js';
 import { Backend, SETTINGS, binary, eventually } from './support/backend.js';
 
 const OTHER = 'other:another-test-secret';
-const node = new RealNode(binary, { ...SETTINGS, HONGYAN_API_MAX_WORDS: '2600', HONGYAN_APPS: `${environment.HONGYAN_APPS},${OTHER}` });
+const node = new RealNode(binary, {
+  ...SETTINGS,
+  HONGYAN_API_MAX_WORDS: '2600',
+  HONGYAN_APPS: `${environment.HONGYAN_APPS},${OTHER}`,
+});
 const backend = new Backend(node);
 let ann;
 
@@ -38,7 +42,12 @@ const said = async (words, sender) => {
 test('words block or are replaced, whatever their case and width', async () => {
   await backend.call('sensitiveword/add', { word: 'Casino' });
   await backend.call('wordfilter/add', { word: ' 赌博\r\n' });
-  const words = [{ word: 'ｄａｒｎ', replaceWord: '"*"' }, { word: 'darn it', replaceWord: 'oh' }, { word: '笨蛋', replaceWord: '**' }, { word: '시', replaceWord: '?' }];
+  const words = [
+    { word: 'ｄａｒｎ', replaceWord: '"*"' },
+    { word: 'darn it', replaceWord: 'oh' },
+    { word: '笨蛋', replaceWord: '**' },
+    { word: '시', replaceWord: '?' },
+  ];
   await backend.call('sensitiveword/batch/add', { words });
   for (const blocked of ['casino', 'a CASINO!', 'ＣａＳｉＮｏ', 'cas\u200bino', '𝐜𝐚𝐬𝐢𝐧𝐨', '来赌博吧', 'darn casino']) {
     assert.equal(await said(blocked), 'sensitive_word', blocked);
@@ -62,20 +71,31 @@ test('all displayed texts of a message are checked, and no encoded data', async 
     message('RC:ImgMsg', { content: 'AAAA', user: { id: 'ann', name: 'casino' } }),
     message('RC:TxtMsg', { content: 'hi', mentionedInfo: { userIdList: ['bo'], mentionedContent: 'casino' } }),
     message('RC:FileMsg', { name: 'casino.pdf' }),
-  ]) assert.equal(await outcome(blocked), 'sensitive_word', JSON.stringify(blocked));
+  ])
+    assert.equal(await outcome(blocked), 'sensitive_word', JSON.stringify(blocked));
   for (const passes of [
     message('RC:TxtMsg', { content: 'hi', extra: 'casino' }),
     message('RC:ImgMsg', { content: 'AAcasinoAA' }),
     message('RC:ReferenceMsg', { content: 'hi', referMsg: { content: `${'A'.repeat(300)}casino` } }),
     message('app:order', { content: 'casino' }),
-  ]) assert.deepEqual(await outcome(passes), passes.content);
-  assert.deepEqual(await outcome(message('RC:TxtMsg', { n: 1, content: 'darn', extra: 'darn' })), { n: 1, content: '"*"', extra: 'darn' });
+  ])
+    assert.deepEqual(await outcome(passes), passes.content);
+  assert.deepEqual(await outcome(message('RC:TxtMsg', { n: 1, content: 'darn', extra: 'darn' })), {
+    n: 1,
+    content: '"*"',
+    extra: 'darn',
+  });
 });
 
 test('a blocked message does not stop those that follow it', async () => {
   const cy = await backend.connect('cy');
-  const results = await Promise.allSettled(['1', 'casino', '2', 'casino', '3'].map((words) => ann.send(text(words, 'cy'))));
-  assert.deepEqual(results.map(({ reason }) => reason?.code), [undefined, 'sensitive_word', undefined, 'sensitive_word', undefined]);
+  const results = await Promise.allSettled(
+    ['1', 'casino', '2', 'casino', '3'].map((words) => ann.send(text(words, 'cy'))),
+  );
+  assert.deepEqual(
+    results.map(({ reason }) => reason?.code),
+    [undefined, 'sensitive_word', undefined, 'sensitive_word', undefined],
+  );
   await backend.send('ann', 'cy', 'casino');
   await eventually(() => cy.texts().length === 4);
   assert.deepEqual(cy.texts(), ['1', '2', '3', 'casino']);
@@ -87,7 +107,10 @@ test('words belong to their app, and are listed by type', async () => {
   assert.deepEqual((await other.call('sensitiveword/list', { type: 2 })).words, []);
   await other.close();
   const listed = async (fields) => (await backend.call('sensitiveword/list', fields)).words;
-  assert.deepEqual(await listed({}), [{ type: '1', word: 'Casino', replaceWord: '' }, { type: '1', word: '赌博', replaceWord: '' }]);
+  assert.deepEqual(await listed({}), [
+    { type: '1', word: 'Casino', replaceWord: '' },
+    { type: '1', word: '赌博', replaceWord: '' },
+  ]);
   assert.deepEqual((await listed({ type: 0 }))[0], { type: '0', word: 'ｄａｒｎ', replaceWord: '"*"' });
   assert.equal((await listed({ type: 2 })).length, 6);
 });
@@ -98,7 +121,11 @@ test('a word can be changed and removed in any spelling', async () => {
   await backend.call('sensitiveword/delete', new URLSearchParams({ word: "['ｃasino']" }));
   await backend.call('sensitiveword/batch/delete', { words: ['DARN IT', 'never added'] });
   assert.equal(await said('casino, darn it'), 'casino, "*" it');
-  await backend.refused('sensitiveword/batch/add', { words: [{ word: 'fine' }, { word: '-' }] }, /^words\[1\]\.word must contain/);
+  await backend.refused(
+    'sensitiveword/batch/add',
+    { words: [{ word: 'fine' }, { word: '-' }] },
+    /^words\[1\]\.word must contain/,
+  );
   assert.equal(await said('fine'), 'fine');
 });
 
@@ -106,18 +133,29 @@ test('many words are in effect at once, have a limit, and survive a crash', asyn
   const batch = (n) => ({ words: Array.from({ length: 50 }, (_, i) => ({ word: `w${n}x${i}y` })) });
   for (let n = 0; n < 51; n++) {
     await backend.call('sensitiveword/batch/add', batch(n));
-    if (n % 10 === 0) assert.deepEqual([await said(`w${n}x49y`), await said('W0X0Y')], ['sensitive_word', 'sensitive_word']);
+    if (n % 10 === 0)
+      assert.deepEqual([await said(`w${n}x49y`), await said('W0X0Y')], ['sensitive_word', 'sensitive_word']);
   }
   assert.equal((await backend.refused('sensitiveword/batch/add', batch(51), /api\.max_words/)).code, 1019);
   assert.equal((await backend.call('sensitiveword/batch/add', batch(50))).remainQuota, 46);
   await node.kill();
   await node.start();
-  assert.deepEqual([await said('w50x7y'), await said('w51x7y'), await said('darn')], ['sensitive_word', 'w51x7y', '"*"']);
+  assert.deepEqual(
+    [await said('w50x7y'), await said('w51x7y'), await said('darn')],
+    ['sensitive_word', 'w51x7y', '"*"'],
+  );
 });
 
 test('a word applies on all nodes', async (t) => {
   const cluster = new Cluster(binary, ['east', 'west']);
-  const [east, west] = ['east', 'west'].map((name) => new Backend({ get url() { return cluster.nodes.get(name).url; } }));
+  const [east, west] = ['east', 'west'].map(
+    (name) =>
+      new Backend({
+        get url() {
+          return cluster.nodes.get(name).url;
+        },
+      }),
+  );
   t.after(() => west.close().then(() => cluster.stop()));
   await cluster.start();
   const di = await west.connect('di');

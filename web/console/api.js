@@ -62,7 +62,12 @@ async function post(name, request, token, timeout) {
   const headers = new Headers({ 'content-type': 'application/json' });
   if (token) headers.set('hongyan-console-token', token);
   try {
-    return await fetch(`api/${name}`, { method: 'POST', headers, body: JSON.stringify(request), signal: AbortSignal.timeout(timeout) });
+    return await fetch(`api/${name}`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(request),
+      signal: AbortSignal.timeout(timeout),
+    });
   } catch {
     throw new Failure('network');
   }

@@ -14,7 +14,11 @@ const FOR_EVER = Date.UTC(9000, 0);
 export const HOUR = 3600;
 export const DAY = 24 * HOUR;
 /** @type {[string, number][]} */
-const TIME_UNITS = [['day', DAY], ['hour', HOUR], ['minute', 60]];
+const TIME_UNITS = [
+  ['day', DAY],
+  ['hour', HOUR],
+  ['minute', 60],
+];
 const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
 
 const tables = { en, zh };

@@ -63,7 +63,8 @@ function takeLink() {
 
 /** @param {AbortSignal} signal */
 async function build(signal) {
-  if (link || !hasToken()) return { name: 'sign-in', content: entrance(show, await signInView(link, reason, endSignIn)) };
+  if (link || !hasToken())
+    return { name: 'sign-in', content: entrance(show, await signInView(link, reason, endSignIn)) };
   try {
     const view = createView(await call('session'), signal);
     const content = await draw(view).catch((error) => [heading(t('error.title')), ...failed(error)]);
@@ -129,7 +130,10 @@ async function draw(view) {
   const route = routes.get(view.name);
   if (!route || !view.may(route.needs)) throw new Failure('forbidden');
   if (route.isOfApp && !view.app) {
-    return [heading(t(`nav.${route.parent ?? view.name}`)), note('plain', t('app.none'), ' ', h('a', { href: view.href('start'), class: 'underlined' }, t('nav.start')))];
+    return [
+      heading(t(`nav.${route.parent ?? view.name}`)),
+      note('plain', t('app.none'), ' ', h('a', { href: view.href('start'), class: 'underlined' }, t('nav.start'))),
+    ];
   }
   return route.draw(view);
 }

@@ -28,23 +28,25 @@ import { wordsView } from './view/words.js';
  */
 
 /** @type {Map<string, Route>} */
-export const routes = new Map(Object.entries({
-  overview: { draw: overviewView, needs: 'overview', icon: 'place' },
-  users: { draw: usersView, needs: 'users.list', isOfApp: true, icon: 'person' },
-  user: { draw: userView, needs: 'users.show', isOfApp: true, parent: 'users' },
-  invite: { draw: inviteView, needs: 'users.invite', isOfApp: true, parent: 'users' },
-  groups: { draw: groupsView, needs: 'groups.list', isOfApp: true, icon: 'people' },
-  group: { draw: groupView, needs: 'groups.show', isOfApp: true, parent: 'groups' },
-  messages: { draw: messagesView, needs: 'messages.find', isOfApp: true, icon: 'send' },
-  message: { draw: messageView, needs: 'messages.why', isOfApp: true, parent: 'messages' },
-  app: { draw: appView, needs: 'apps.show', isOfApp: true, icon: 'settings' },
-  words: { draw: wordsView, needs: 'words.list', isOfApp: true, parent: 'app' },
-  webhooks: { draw: webhooksView, needs: 'apps.show', isOfApp: true, parent: 'app' },
-  api: { draw: apiView, needs: 'api.call', isOfApp: true, parent: 'app' },
-  audit: { draw: auditView, needs: 'audit.list', icon: 'list' },
-  access: { draw: accessView, needs: 'logins.list', icon: 'link' },
-  start: { draw: startView, needs: 'session', icon: 'check' },
-}));
+export const routes = new Map(
+  Object.entries({
+    overview: { draw: overviewView, needs: 'overview', icon: 'place' },
+    users: { draw: usersView, needs: 'users.list', isOfApp: true, icon: 'person' },
+    user: { draw: userView, needs: 'users.show', isOfApp: true, parent: 'users' },
+    invite: { draw: inviteView, needs: 'users.invite', isOfApp: true, parent: 'users' },
+    groups: { draw: groupsView, needs: 'groups.list', isOfApp: true, icon: 'people' },
+    group: { draw: groupView, needs: 'groups.show', isOfApp: true, parent: 'groups' },
+    messages: { draw: messagesView, needs: 'messages.find', isOfApp: true, icon: 'send' },
+    message: { draw: messageView, needs: 'messages.why', isOfApp: true, parent: 'messages' },
+    app: { draw: appView, needs: 'apps.show', isOfApp: true, icon: 'settings' },
+    words: { draw: wordsView, needs: 'words.list', isOfApp: true, parent: 'app' },
+    webhooks: { draw: webhooksView, needs: 'apps.show', isOfApp: true, parent: 'app' },
+    api: { draw: apiView, needs: 'api.call', isOfApp: true, parent: 'app' },
+    audit: { draw: auditView, needs: 'audit.list', icon: 'list' },
+    access: { draw: accessView, needs: 'logins.list', icon: 'link' },
+    start: { draw: startView, needs: 'session', icon: 'check' },
+  }),
+);
 
 /** The route that opens first. @param {import('./types.js').Session} session */
 export function firstRoute(session) {

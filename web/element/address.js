@@ -6,7 +6,13 @@ import { keyOf, KIND, parseKey } from '../model/conversation.js';
 
 /** @typedef {import('./types.js').Address} Address */
 
-const KINDS = new Map([['with', KIND.private], ['group', KIND.group], ['discussion', KIND.discussion], ['room', KIND.room], ['system', KIND.system]]);
+const KINDS = new Map([
+  ['with', KIND.private],
+  ['group', KIND.group],
+  ['discussion', KIND.discussion],
+  ['room', KIND.room],
+  ['system', KIND.system],
+]);
 
 export const ADDRESS_NAMES = [...KINDS.keys()];
 

@@ -103,10 +103,13 @@ export class HongyanChat extends Base {
       Reflect.deleteProperty(this, name);
       Reflect.set(this, name, value);
     }
-    new IntersectionObserver((entries) => {
-      this.#isOnScreen = (entries.at(-1)?.intersectionRatio ?? 0) >= SEEN;
-      this.#run?.chat?.page.reading.read();
-    }, { threshold: SEEN }).observe(this.#shell.place);
+    new IntersectionObserver(
+      (entries) => {
+        this.#isOnScreen = (entries.at(-1)?.intersectionRatio ?? 0) >= SEEN;
+        this.#run?.chat?.page.reading.read();
+      },
+      { threshold: SEEN },
+    ).observe(this.#shell.place);
   }
 
   // ---- properties ----
@@ -219,7 +222,9 @@ export class HongyanChat extends Base {
     const key = named || chat.page.store.open;
     if (key === this.#only && key === this.#run?.entered) this.#throwFault();
     if (!key) throw new TypeError('no conversation is open. Name one, such as { with: "bo" }');
-    return /** @type {Promise<any>} */ (chat.send(key, typeof message === 'string' ? { type: 'RC:TxtMsg', content: { content: message } } : message));
+    return /** @type {Promise<any>} */ (
+      chat.send(key, typeof message === 'string' ? { type: 'RC:TxtMsg', content: { content: message } } : message)
+    );
   }
 
   /** Shows the preview of a hosted group, from which the user can join it, and opens a floating chat. @param {string} link a text with the link */
@@ -244,7 +249,10 @@ export class HongyanChat extends Base {
   /** @param {Address} address */
   #keyOf(address) {
     const key = keyFrom((name) => Reflect.get(Object(address), name));
-    if (!key) throw new TypeError(`a conversation is an object with one of ${ADDRESS_NAMES.join(', ')}, such as { with: "bo" }`);
+    if (!key)
+      throw new TypeError(
+        `a conversation is an object with one of ${ADDRESS_NAMES.join(', ')}, such as { with: "bo" }`,
+      );
     return key;
   }
 
@@ -252,7 +260,11 @@ export class HongyanChat extends Base {
   async #chat() {
     for (let first = this.#run; ; first ??= this.#run) {
       if (first && first !== this.#run) throw errorOf('closed', 'the session has ended');
-      if (!this.#isQueued && (this.#state === 'failed' || !this.#run)) throw errorOf(this.#failure?.code ?? (this.isConnected ? 'no_token' : 'closed'), this.#failure?.message ?? 'the element has no session');
+      if (!this.#isQueued && (this.#state === 'failed' || !this.#run))
+        throw errorOf(
+          this.#failure?.code ?? (this.isConnected ? 'no_token' : 'closed'),
+          this.#failure?.message ?? 'the element has no session',
+        );
       if (this.#run?.chat) return this.#run.chat;
       if (this.#run?.who) await this.#load(this.#run);
       else await new Promise((resolve) => this.#waiting.push(() => resolve(null)));
@@ -290,7 +302,8 @@ export class HongyanChat extends Base {
     // A variable of a template was empty. The whole list could show what the page should not.
     const lacksId = !this.#only && ADDRESS_NAMES.some((name) => this.hasAttribute(name));
     if (!this.isConnected || (lacksId && this.#run)) this.#end();
-    if (this.isConnected && lacksId) this.#changed('failed', { code: 'no_conversation', message: 'the id of the conversation is empty' });
+    if (this.isConnected && lacksId)
+      this.#changed('failed', { code: 'no_conversation', message: 'the id of the conversation is empty' });
     else if (this.isConnected && !this.#run) this.#begin(this.#token ?? '');
     const run = this.#run;
     const isWanted = !this.#isFloating || this.#isExpanded;
@@ -307,7 +320,10 @@ export class HongyanChat extends Base {
   /** @param {string} token '': asks the application @param {boolean} [isFresh] see `Session.connect` */
   #begin(token, isFresh) {
     if (!isSupported()) return this.#changed('failed', { code: 'old_browser', message: 'this browser is too old' });
-    if (!token && !this.#getToken) return this.#token === null ? this.#end() : this.#changed('failed', { code: 'no_token', message: 'the token is empty' });
+    if (!token && !this.#getToken)
+      return this.#token === null
+        ? this.#end()
+        : this.#changed('failed', { code: 'no_token', message: 'the token is empty' });
     try {
       const session = new Session(this.getAttribute('url') || undefined, {
         getToken: () => this.#getToken,
@@ -327,7 +343,10 @@ export class HongyanChat extends Base {
       session.link.addEventListener('unsent', () => this.#chat().catch(() => {}));
       session.connect(token, isFresh);
     } catch (e) {
-      this.#changed('failed', { code: 'no_url', message: `The attribute url needs the address of a node: ${e instanceof Error ? e.message : e}` });
+      this.#changed('failed', {
+        code: 'no_url',
+        message: `The attribute url needs the address of a node: ${e instanceof Error ? e.message : e}`,
+      });
     }
   }
 
@@ -348,7 +367,13 @@ export class HongyanChat extends Base {
     if (wasEnded) run.chat?.page.chat.reload(); // the user may have been erased
     if (run.who) return this.#enterRooms(run);
     run.who = who;
-    if (this.#isFloating && !this.#isExpanded) run.recount = countUnread(run.session.link, () => this.#only, (total) => this.#count(total), run.counting.signal);
+    if (this.#isFloating && !this.#isExpanded)
+      run.recount = countUnread(
+        run.session.link,
+        () => this.#only,
+        (total) => this.#count(total),
+        run.counting.signal,
+      );
     this.#later();
     this.#emit('ready', { user: who.user });
   }
@@ -359,7 +384,7 @@ export class HongyanChat extends Base {
     const old = this.#state;
     this.#state = state;
     if (state === 'failed') this.#run?.chat?.hide();
-    this.#failure = state === 'connected' ? null : failure ?? this.#failure;
+    this.#failure = state === 'connected' ? null : (failure ?? this.#failure);
     this.#draw();
     if (state !== old) this.#emit('state', { state });
     if (isNew) this.#report(failure);
@@ -388,19 +413,35 @@ export class HongyanChat extends Base {
   /** @param {Run} run */
   async #mount(run) {
     const { Interface, style } = await parts.element();
-    const { who, session, ended: { signal } } = run;
+    const {
+      who,
+      session,
+      ended: { signal },
+    } = run;
     if (!who || signal.aborted) return;
     if (!this.#hasStyle) addStyle(this.#shell.root, style);
     this.#hasStyle = true;
-    const chat = new Interface({ element: this, parent: this.#shell.place, link: session.link, owner: ownerOf(session.token) || who.user, who, signal, host: {
-      isVisible: () => this.#isOnScreen && this.#shell.place.checkVisibility?.({ opacityProperty: true, visibilityProperty: true }) !== false && !this.#shell.panel.hidden,
-      reveal: () => this.#expand(true),
-      drawn: (unread, open) => this.#drawn(run, unread, open),
-      roomEnded: (reason) => this.#reportFault(run, 'room_failed', errorOf(reason, 'the user is no longer in the chatroom')),
-      renew: () => session.renew(),
-      joinPage: () => this.#joinPage,
-      supply: (ids) => this.#getUsers?.(ids) ?? [],
-    } });
+    const chat = new Interface({
+      element: this,
+      parent: this.#shell.place,
+      link: session.link,
+      owner: ownerOf(session.token) || who.user,
+      who,
+      signal,
+      host: {
+        isVisible: () =>
+          this.#isOnScreen &&
+          this.#shell.place.checkVisibility?.({ opacityProperty: true, visibilityProperty: true }) !== false &&
+          !this.#shell.panel.hidden,
+        reveal: () => this.#expand(true),
+        drawn: (unread, open) => this.#drawn(run, unread, open),
+        roomEnded: (reason) =>
+          this.#reportFault(run, 'room_failed', errorOf(reason, 'the user is no longer in the chatroom')),
+        renew: () => session.renew(),
+        joinPage: () => this.#joinPage,
+        supply: (ids) => this.#getUsers?.(ids) ?? [],
+      },
+    });
     chat.configure(this.#settings);
     await chat.start();
     if (signal.aborted) return;
@@ -479,7 +520,15 @@ export class HongyanChat extends Base {
     const failure = this.#fault ?? (run?.chat && this.#failure?.code === 'network' ? null : this.#failure);
     const notice = failure?.code ?? (!run ? 'no_token' : run.chat ? '' : 'connecting');
     const canRetry = Boolean(run && failure) && failure?.code !== 'network' && notice !== 'no_url';
-    this.#shell.draw({ lang, theme, isFloating: this.#isFloating, isExpanded: this.#isExpanded, unread: this.unread, notice, canRetry });
+    this.#shell.draw({
+      lang,
+      theme,
+      isFloating: this.#isFloating,
+      isExpanded: this.#isExpanded,
+      unread: this.unread,
+      notice,
+      canRetry,
+    });
     run?.chat?.ui.measure();
     for (const resume of this.#waiting.splice(0)) resume();
   }
@@ -507,4 +556,5 @@ export class HongyanChat extends Base {
   }
 }
 
-if (globalThis.customElements && !customElements.get('hongyan-chat')) customElements.define('hongyan-chat', HongyanChat);
+if (globalThis.customElements && !customElements.get('hongyan-chat'))
+  customElements.define('hongyan-chat', HongyanChat);

@@ -128,9 +128,15 @@ export class Interface {
     if (addressed.kind === KIND.room) await this.#enter(key);
     const result = client.send(addressed);
     const isStored = !('status' in message && message.status) && !('stored' in message && message.stored === false);
-    if (isStored && typeof message.type === 'string' && message.content !== undefined) chat.follow({ ...addressed, result });
+    if (isStored && typeof message.type === 'string' && message.content !== undefined)
+      chat.follow({ ...addressed, result });
     return new Promise((resolve, reject) => {
-      const ended = () => reject(Object.assign(new Error("the session has ended. A message that was not sent waits for the user's next one"), { code: 'closed' }));
+      const ended = () =>
+        reject(
+          Object.assign(new Error("the session has ended. A message that was not sent waits for the user's next one"), {
+            code: 'closed',
+          }),
+        );
       signal.addEventListener('abort', ended);
       result.then(resolve, reject).finally(() => signal.removeEventListener('abort', ended));
     });

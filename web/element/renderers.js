@@ -25,7 +25,9 @@ export class Renderers {
     observer.observe(frame, { childList: true, subtree: true });
     // A copy of an element has the children of the original. Libraries that update a page from new HTML remove them.
     for (const child of element.querySelectorAll(`:scope > [slot^="${SLOT}"]`)) child.remove();
-    const keeper = new MutationObserver(() => element.append(...[...this.#children.values()].filter((child) => child.parentNode !== element)));
+    const keeper = new MutationObserver(() =>
+      element.append(...[...this.#children.values()].filter((child) => child.parentNode !== element)),
+    );
     keeper.observe(element, { childList: true });
     signal.addEventListener('abort', () => {
       observer.disconnect();

@@ -109,7 +109,9 @@ export class Session {
       if (typeof token !== 'string' || !token.trim()) throw new Error('it has to return the token as a string');
       return token.trim();
     } catch (e) {
-      throw Object.assign(new Error(`getToken has failed: ${e instanceof Error ? e.message : e}`), { code: 'token_failed' });
+      throw Object.assign(new Error(`getToken has failed: ${e instanceof Error ? e.message : e}`), {
+        code: 'token_failed',
+      });
     }
   }
 
@@ -128,10 +130,15 @@ export class Session {
     const turn = this.#turn;
     // One lost connection is no outage yet.
     if (++this.#misses < 2 && driver.session.user !== null) return this.owner.changed('waiting', null);
-    const response = await fetch(`${url}/v1/nodes`, { cache: 'no-store', credentials: 'omit', signal: AbortSignal.timeout(TIMEOUT) }).catch(() => null);
+    const response = await fetch(`${url}/v1/nodes`, {
+      cache: 'no-store',
+      credentials: 'omit',
+      signal: AbortSignal.timeout(TIMEOUT),
+    }).catch(() => null);
     const refusal = response?.status === 403 && (await response.json().catch(() => null));
     if (turn !== this.#turn || driver.state === 'connected' || driver.state === 'closed') return;
-    if (refusal?.code === 'origin_not_allowed') this.#fail(Object.assign(new Error(refusal.msg), { code: refusal.code }));
+    if (refusal?.code === 'origin_not_allowed')
+      this.#fail(Object.assign(new Error(refusal.msg), { code: refusal.code }));
     else this.owner.changed('waiting', { code: 'network', message: `cannot connect to ${url}` });
   }
 }

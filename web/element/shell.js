@@ -17,7 +17,8 @@ import { text } from './texts.js';
  * @property {boolean} canRetry
  */
 
-const BUBBLE = 'M12 4c-4.7 0-8.5 3.2-8.5 7.2 0 2.1 1 3.9 2.7 5.2L5.5 20l3.9-1.9c.8.2 1.7.3 2.6.3 4.7 0 8.5-3.2 8.5-7.2S16.7 4 12 4z';
+const BUBBLE =
+  'M12 4c-4.7 0-8.5 3.2-8.5 7.2 0 2.1 1 3.9 2.7 5.2L5.5 20l3.9-1.9c.8.2 1.7.3 2.6.3 4.7 0 8.5-3.2 8.5-7.2S16.7 4 12 4z';
 const CLOSE = 'M6 6l12 12M18 6L6 18';
 const SVG = 'http://www.w3.org/2000/svg';
 /** With Ctrl or ⌘, these keys edit a text. */
@@ -43,7 +44,9 @@ function isOwnKey(e) {
   const isTyping = target instanceof Element && target.matches('input, textarea, select');
   const isCommand = (e.ctrlKey || e.metaKey) && !e.altKey && !EDITING.test(e.key);
   const isPress = (e.key === 'Enter' || e.key === ' ') && target instanceof Element && target.matches('button, a');
-  return e.defaultPrevented || e.isComposing || isPress || (isTyping && !isCommand && !/^(?:Escape|Tab|F\d+)$/u.test(e.key));
+  return (
+    e.defaultPrevented || e.isComposing || isPress || (isTyping && !isCommand && !/^(?:Escape|Tab|F\d+)$/u.test(e.key))
+  );
 }
 
 export class Shell {
@@ -74,12 +77,19 @@ export class Shell {
     this.root = root;
     this.toggle = actions.toggle;
     // On the element, because the chat's own listeners on the root have to come first.
-    for (const name of ['keydown', 'keypress', 'keyup']) root.host.addEventListener(name, (e) => this.#key(/** @type {KeyboardEvent} */ (e)));
+    for (const name of ['keydown', 'keypress', 'keyup'])
+      root.host.addEventListener(name, (e) => this.#key(/** @type {KeyboardEvent} */ (e)));
   }
 
   /** @param {KeyboardEvent} e */
   #key(e) {
-    if (e.type === 'keydown' && e.key === 'Escape' && !e.defaultPrevented && !e.isComposing && this.#button.ariaExpanded === 'true') {
+    if (
+      e.type === 'keydown' &&
+      e.key === 'Escape' &&
+      !e.defaultPrevented &&
+      !e.isComposing &&
+      this.#button.ariaExpanded === 'true'
+    ) {
       e.preventDefault();
       this.toggle();
     }

@@ -24,4 +24,5 @@ const TEXTS = {
 };
 
 /** @param {'en' | 'zh'} lang @param {string} key an unknown one is shown as the code of an error @param {string} [value] */
-export const text = (lang, key, value = key) => (TEXTS[key] ?? TEXTS.unknown)[lang === 'zh' ? 1 : 0].replace('{n}', value);
+export const text = (lang, key, value = key) =>
+  (TEXTS[key] ?? TEXTS.unknown)[lang === 'zh' ? 1 : 0].replace('{n}', value);

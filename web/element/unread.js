@@ -22,7 +22,9 @@ export function countUnread(link, only, counted, signal) {
     const key = only();
     const { kind, target } = parseKey(key);
     if (signal.aborted || kind === KIND.room) return;
-    const answer = await link.driver.request(key ? { t: 'conversation', kind, target, preview: true } : { t: 'unread', muted: false });
+    const answer = await link.driver.request(
+      key ? { t: 'conversation', kind, target, preview: true } : { t: 'unread', muted: false },
+    );
     if (!signal.aborted && key === only()) counted((answer.conversation ?? answer).unread ?? 0);
   }
   function later() {

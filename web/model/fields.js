@@ -55,7 +55,8 @@ const labels = (value) => (Array.isArray(value) ? value.map(label).filter(Boolea
  */
 function record(readers) {
   const fields = Object.entries(readers);
-  return (value) => /** @type {any} */ (Object.fromEntries(fields.map(([name, read]) => [name, read(objectOf(value)[name])])));
+  return (value) =>
+    /** @type {any} */ (Object.fromEntries(fields.map(([name, read]) => [name, read(objectOf(value)[name])])));
 }
 
 /** @template T @param {Reader<T>} read @param {unknown} value @returns {T | null} null: the value is malformed */
@@ -72,7 +73,12 @@ const optional = (value) => attempt(label, value) ?? '';
 
 const mentionedInfo = record({ type: number, userIdList: labels });
 const groupData = record({
-  operatorNickname: label, targetUserIds: labels, targetUserDisplayNames: labels, targetGroupName: label, bulletin: label, approved: (value) => value === true,
+  operatorNickname: label,
+  targetUserIds: labels,
+  targetUserDisplayNames: labels,
+  targetGroupName: label,
+  bulletin: label,
+  approved: (value) => value === true,
 });
 
 /** Applications send it as an object or as JSON text, and choose their own fields. @param {unknown} value */
@@ -85,7 +91,14 @@ const notice = record({ message: label, data: optional });
 
 export const CLASSES = {
   'RC:TxtMsg': (/** @type {unknown} */ value) => textMessage(typeof value === 'string' ? { content: value } : value),
-  'RC:ReferenceMsg': record({ content: text, mentionedInfo, format: optional, referMsgUserId: label, referMsgUid: label, objName: label }),
+  'RC:ReferenceMsg': record({
+    content: text,
+    mentionedInfo,
+    format: optional,
+    referMsgUserId: label,
+    referMsgUid: label,
+    objName: label,
+  }),
   'RC:StreamMsg': record({ content: text, mentionedInfo, format: optional, type: optional }),
   'RC:ImgMsg': record({ content: text, imageUri: address }),
   'RC:GIFMsg': record({ content: text, remoteUrl: address }),
@@ -117,7 +130,9 @@ export const CLASSES = {
  * @returns {{[C in Class]: {type: C, fields: Fields<C>}}[Class] | null} null: the class is unknown, or the content is malformed
  */
 export function readContent(type, content) {
-  const fields = Object.hasOwn(CLASSES, type) && attempt(/** @type {Reader<object>} */ (CLASSES[/** @type {Class} */ (type)]), content);
+  const fields =
+    Object.hasOwn(CLASSES, type) &&
+    attempt(/** @type {Reader<object>} */ (CLASSES[/** @type {Class} */ (type)]), content);
   return fields ? /** @type {any} */ ({ type, fields }) : null;
 }
 
@@ -147,12 +162,14 @@ export function beginning(value, length) {
  */
 export function abridged(content, size) {
   let left = size;
-  return Object.fromEntries(Object.entries(content).filter((field) => {
-    const [, value] = field;
-    if (isStructure(value) && Object.values(value).some(isStructure)) return false;
-    const { length } = JSON.stringify(field);
-    if (length > left) return false;
-    left -= length;
-    return true;
-  }));
+  return Object.fromEntries(
+    Object.entries(content).filter((field) => {
+      const [, value] = field;
+      if (isStructure(value) && Object.values(value).some(isStructure)) return false;
+      const { length } = JSON.stringify(field);
+      if (length > left) return false;
+      left -= length;
+      return true;
+    }),
+  );
 }

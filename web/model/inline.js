@@ -19,12 +19,15 @@ import { linkAt, linkParts } from './link-finder.js';
 const BACKTICK = '\x60';
 const MAX_OPEN = 12;
 /** TeX, whose stars, underscores and backslashes are not Markdown. Amounts such as `$5 or $10` are not formulas. */
-const FORMULA = /\$\$[^$]{1,500}\$\$|\$(?!\s)[^$\n\x60]{1,200}(?<!\s)\$(?!\d)|\\\(.{1,200}?\\\)|\\\[(?![\p{L}\p{N} ,.]{0,200}\\\]).{1,500}?\\\]/suy;
+const FORMULA =
+  /\$\$[^$]{1,500}\$\$|\$(?!\s)[^$\n\x60]{1,200}(?<!\s)\$(?!\d)|\\\(.{1,200}?\\\)|\\\[(?![\p{L}\p{N} ,.]{0,200}\\\]).{1,500}?\\\]/suy;
 /** @type {Record<string, string>} */
 const ENTITIES = { '&lt;': '<', '&gt;': '>', '&amp;': '&', '&quot;': '"', '&#39;': "'", '&nbsp;': '\u00a0' };
-const TOKEN = /\$\$?|&(?:lt|gt|amp|quot|#39|nbsp);|\\[!-/:-@[-\x60{-~]|\x60+|\*+|_+|~+|!?\[|\]|<br ?\/?>|<(?=http)|https?:|www\./giu;
+const TOKEN =
+  /\$\$?|&(?:lt|gt|amp|quot|#39|nbsp);|\\[!-/:-@[-\x60{-~]|\x60+|\*+|_+|~+|!?\[|\]|<br ?\/?>|<(?=http)|https?:|www\./giu;
 /** The target of a link, with two levels of brackets, and a title. */
-const TARGET = /\( ?(?:<([^<>\n]{0,4000})>|((?:[^\s()<>]|\((?:[^\s()<>]|\([^\s()<>]*\))*\)){0,4000}))(?: "[^"\n]{0,500}")? ?\)/uy;
+const TARGET =
+  /\( ?(?:<([^<>\n]{0,4000})>|((?:[^\s()<>]|\((?:[^\s()<>]|\([^\s()<>]*\))*\)){0,4000}))(?: "[^"\n]{0,500}")? ?\)/uy;
 const UNFINISHED_TARGET = /(?:\([^\s)]{0,4000})?$/uy;
 const WORD = /[\p{L}\p{N}]/u;
 
@@ -197,7 +200,10 @@ class InlineParser {
     const { children } = /** @type {Opening} */ (this.#open.pop());
     this.#at += (target ?? unfinished)?.[0].length ?? 0;
     if (isPending) for (const part of children) this.#add(part);
-    else this.#add(children.length ? { tag: 'a', href, children: children.map(withoutLinks) } : bareLink({ text: href, href }));
+    else
+      this.#add(
+        children.length ? { tag: 'a', href, children: children.map(withoutLinks) } : bareLink({ text: href, href }),
+      );
   }
 
   /** Unlike in CommonMark, punctuation beside a mark does not matter, because Chinese has no spaces to add. @param {string} run @param {number} from */
@@ -212,7 +218,8 @@ class InlineParser {
     let left = run.length;
     while (canClose && left > 0) {
       // In `**a*b*c**`, the inner marks belong together.
-      const fits = (/** @type {Opening} */ { mark, isAmbiguous }) => mark[0] === run[0] && !((canOpen || isAmbiguous) && mark.length + run.length === 3);
+      const fits = (/** @type {Opening} */ { mark, isAmbiguous }) =>
+        mark[0] === run[0] && !((canOpen || isAmbiguous) && mark.length + run.length === 3);
       const depth = this.#open.findLastIndex(fits);
       if (depth < 0) break;
       while (this.#open.length > depth + 1) this.#abandon();

@@ -18,7 +18,11 @@ const SYNTAX = /\w{0,16}(?:[/=&#_]|\.[a-z\d]{1,5}\b(?!\.\w)|-\w)/iuy;
 const SENTENCE = /[这這那的了吗嗎呢吧啊呀是请請看你您我他她很不在就也都还還谢謝\p{Script=Hiragana}\p{Script=Hangul}]/u;
 /** The longest name that follows Latin letters in a path. */
 const NAME_LENGTH = 8;
-const CLOSING = new Map([[')', '('], [']', '['], ['}', '{']]);
+const CLOSING = new Map([
+  [')', '('],
+  [']', '['],
+  ['}', '{'],
+]);
 const TRAILING = ".,;:!?'";
 
 /** @param {RegExp} sticky @param {string} text @param {number} at */

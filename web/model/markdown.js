@@ -14,7 +14,10 @@ const MAX_DEPTH = 8;
 
 const FENCE = /^([ \t]*)(\x60{3,}(?!.*\x60)|~{3,})/u;
 /** The lines around a formula in TeX. */
-const FORMULA_ENDS = new Map([['$$', '$$'], ['\\[', '\\]']]);
+const FORMULA_ENDS = new Map([
+  ['$$', '$$'],
+  ['\\[', '\\]'],
+]);
 const HEADING = /^ {0,3}(#{1,6})(?: +|$)/u;
 const RULE = /^ {0,3}([-*_])(?: *\1){2,} *$/u;
 const QUOTE = /^ {0,3}> ?/u;
@@ -34,7 +37,12 @@ function unindent(line, columns) {
 }
 
 /** @param {string} line */
-const cellsOf = (line) => line.trim().replace(/^\||(?<!\\)\|$/gu, '').split(/(?<!\\)\|/u).map((cell) => cell.trim().replaceAll('\\|', '|'));
+const cellsOf = (line) =>
+  line
+    .trim()
+    .replace(/^\||(?<!\\)\|$/gu, '')
+    .split(/(?<!\\)\|/u)
+    .map((cell) => cell.trim().replaceAll('\\|', '|'));
 
 /**
  * @param {string} text
@@ -97,7 +105,9 @@ class BlockParser {
 
   /** @returns {Part} */
   #paragraph() {
-    const lines = this.#take((line) => line.trim() && (!this.#reader() || (ITEM.test(line) && LARGE_NUMBER.test(line))));
+    const lines = this.#take(
+      (line) => line.trim() && (!this.#reader() || (ITEM.test(line) && LARGE_NUMBER.test(line))),
+    );
     return { tag: 'p', children: parseInline(lines.map((line) => line.trim()).join('\n'), this.#isOpen) };
   }
 
@@ -105,7 +115,11 @@ class BlockParser {
   #heading() {
     const line = this.lines[this.#at++];
     const [marks, hashes] = HEADING.exec(line) ?? ['', ''];
-    return { tag: 'heading', level: hashes.length, children: parseInline(line.slice(marks.length).trim().replace(/ #+$/u, ''), this.#isOpen) };
+    return {
+      tag: 'heading',
+      level: hashes.length,
+      children: parseInline(line.slice(marks.length).trim().replace(/ #+$/u, ''), this.#isOpen),
+    };
   }
 
   /** @returns {Part} */
@@ -132,7 +146,10 @@ class BlockParser {
 
   /** @returns {Part} */
   #quote() {
-    return { tag: 'blockquote', children: this.#nested(this.#take((line) => QUOTE.test(line)).map((line) => line.replace(QUOTE, ''))) };
+    return {
+      tag: 'blockquote',
+      children: this.#nested(this.#take((line) => QUOTE.test(line)).map((line) => line.replace(QUOTE, ''))),
+    };
   }
 
   /** @returns {Part} */
@@ -147,7 +164,13 @@ class BlockParser {
       this.#at++;
       const rest = this.#take((line) => !line.trim() || indentOf(line) >= indentOf(indent) + 2);
       const text = first.slice(marker.length).replace(/^\[([ x])\] /iu, (_, tick) => (tick === ' ' ? '☐ ' : '☑ '));
-      children.push({ tag: 'li', children: this.#nested([text, ...rest.map((line) => unindent(line, indentOf(indent) + marker.length - indent.length))]) });
+      children.push({
+        tag: 'li',
+        children: this.#nested([
+          text,
+          ...rest.map((line) => unindent(line, indentOf(indent) + marker.length - indent.length)),
+        ]),
+      });
     }
     return start === undefined ? { tag: 'ul', children } : { tag: 'ol', start: Number(start), children };
   }
@@ -156,21 +179,28 @@ class BlockParser {
   #isTable() {
     const [titles, dashes = ''] = this.lines.slice(this.#at, this.#at + 2);
     if (!titles.includes('|')) return false;
-    if (this.isGrowing && this.#at + 2 >= this.lines.length && titles.startsWith('|') && /^[|: -]*$/u.test(dashes)) return true;
+    if (this.isGrowing && this.#at + 2 >= this.lines.length && titles.startsWith('|') && /^[|: -]*$/u.test(dashes))
+      return true;
     return dashes.includes('|') && cellsOf(dashes).every((cell) => ALIGNMENT.test(cell));
   }
 
   /** @returns {Part} */
   #table() {
     const [titles, dashes = ''] = this.lines.slice(this.#at, (this.#at += 2));
-    const aligns = cellsOf(dashes).map((cell) => (!cell.endsWith(':') ? 'start' : cell.startsWith(':') ? 'center' : 'end'));
+    const aligns = cellsOf(dashes).map((cell) =>
+      !cell.endsWith(':') ? 'start' : cell.startsWith(':') ? 'center' : 'end',
+    );
     const rows = [titles, ...this.#take((line) => line.includes('|'))].map(cellsOf);
     /** @type {(cells: string[], i: number) => Part} */
     const row = (cells, i) => ({
       tag: 'tr',
       children: cells.map((cell, column) => {
         const isLast = i === rows.length - 1 && column === cells.length - 1;
-        return { tag: i === 0 ? 'th' : 'td', align: aligns[column], children: parseInline(cell, isLast && this.#isOpen) };
+        return {
+          tag: i === 0 ? 'th' : 'td',
+          align: aligns[column],
+          children: parseInline(cell, isLast && this.#isOpen),
+        };
       }),
     });
     return { tag: 'table', children: rows.map(row) };

@@ -12,7 +12,16 @@ const QUOTED = 200;
 /** Size of the other fields of the original in a reply, characters of JSON. */
 const QUOTED_FIELDS = 8000;
 /** Fields that concern the first sender and conversation. */
-const PERSONAL = ['mentionedInfo', 'user', 'extra', 'forwardedFrom', 'referMsg', 'referMsgUid', 'referMsgUserId', 'objName'];
+const PERSONAL = [
+  'mentionedInfo',
+  'user',
+  'extra',
+  'forwardedFrom',
+  'referMsg',
+  'referMsgUid',
+  'referMsgUserId',
+  'objName',
+];
 
 /** @param {string} text */
 const shortened = (text) => [...text.slice(0, 2 * QUOTED)].slice(0, QUOTED).join('');
@@ -26,8 +35,12 @@ export function textOf(m) {
 /** Class and content with which another conversation gets the message. @param {Message} m @returns {{type: string, content: any}} */
 export function copyOf(m) {
   const what = describe(m);
-  if (what.as === 'text') return { type: 'RC:TxtMsg', content: { content: textOf(m), ...(what.markdown && { format: 'markdown' }) } };
-  return { type: m.type, content: Object.fromEntries(Object.entries(objectOf(m.content)).filter(([name]) => !PERSONAL.includes(name))) };
+  if (what.as === 'text')
+    return { type: 'RC:TxtMsg', content: { content: textOf(m), ...(what.markdown && { format: 'markdown' }) } };
+  return {
+    type: m.type,
+    content: Object.fromEntries(Object.entries(objectOf(m.content)).filter(([name]) => !PERSONAL.includes(name))),
+  };
 }
 
 /** A copy that names the user who has written the message first. @param {Message} m @param {string} me */
@@ -44,7 +57,12 @@ export function referenceTo(m) {
   const words = 'text' in what ? shortened(wordsOf(what.text, what.as === 'text' ? what : {}).trimEnd()) : '';
   const fields = { ...content, content: '', ...(what.caption && { caption: shortened(what.caption) }) };
   delete fields.format;
-  return { referMsgUid: m.id, referMsgUserId: m.from, objName: type, referMsg: { ...abridged(fields, QUOTED_FIELDS), content: words } };
+  return {
+    referMsgUid: m.id,
+    referMsgUserId: m.from,
+    objName: type,
+    referMsg: { ...abridged(fields, QUOTED_FIELDS), content: words },
+  };
 }
 
 /** The options with which a reply reaches only those who see the original. @param {Message} m @param {string} me @returns {{to?: string[]}} */

@@ -20,7 +20,9 @@ export function canRemove(group, other) {
 export function canRename(group, other) {
   const rule = group.permissions.member_edit;
   if (rule === 'self') return false;
-  return group.role === 'owner' || (rule === 'managers' && group.role === 'manager' && roleOf(group, other) === 'member');
+  return (
+    group.role === 'owner' || (rule === 'managers' && group.role === 'manager' && roleOf(group, other) === 'member')
+  );
 }
 
 /** Whether the chat shows the announcement as a new one. @param {HostedGroup} group @param {string} me @param {number} seen time of the last one that the user has closed */

@@ -23,18 +23,34 @@ const LAST_SIZE = 1000;
 /** Characters of all names and addresses of pictures. */
 const PEOPLE_SIZE = 200_000;
 /** Fields of a message that the page does not show. Others choose their size. */
-const UNUSED = { expansion: undefined, push: undefined, options: undefined, local: undefined, again: undefined, readers: undefined };
+const UNUSED = {
+  expansion: undefined,
+  push: undefined,
+  options: undefined,
+  local: undefined,
+  again: undefined,
+  readers: undefined,
+};
 
 /** @param {Store} store */
 export function takeSnapshot(store) {
   const { people } = store;
-  const listed = store.list().filter((c) => c.last && c.kind !== KIND.room).slice(0, CONVERSATIONS);
-  const users = new Set([...listed.filter((c) => !hasMembers(c)).map((c) => c.target), ...listed.flatMap((c) => (c.last ? usersIn(c.last) : []))]);
+  const listed = store
+    .list()
+    .filter((c) => c.last && c.kind !== KIND.room)
+    .slice(0, CONVERSATIONS);
+  const users = new Set([
+    ...listed.filter((c) => !hasMembers(c)).map((c) => c.target),
+    ...listed.flatMap((c) => (c.last ? usersIn(c.last) : [])),
+  ]);
   let left = THREADS_SIZE;
   const conversations = listed.map((c) => {
     const messages = [];
     const thread = store.threads.get(c.key);
-    for (const item of (thread && !thread.detached ? thread.items : []).filter((i) => i.state === 'sent' && !i.unfinished).slice(-MESSAGES).reverse()) {
+    for (const item of (thread && !thread.detached ? thread.items : [])
+      .filter((i) => i.state === 'sent' && !i.unfinished)
+      .slice(-MESSAGES)
+      .reverse()) {
       const message = { ...item, ...UNUSED };
       const size = sizeOf(message);
       if (size > left) break;
@@ -45,7 +61,9 @@ export function takeSnapshot(store) {
     const { name, portrait, remark } = people.group(c.key) ?? {};
     return { ...c, draft: '', last: c.last && shortened(c.last), messages, name, portrait, remark };
   });
-  const remarks = [...users].filter((id) => people.remark(id)).map((id) => /** @type {[string, string]} */ ([id, people.remark(id)]));
+  const remarks = [...users]
+    .filter((id) => people.remark(id))
+    .map((id) => /** @type {[string, string]} */ ([id, people.remark(id)]));
   return { format: FORMAT, hasAudiences: true, me: people.me, people: named(users, people), remarks, conversations };
 }
 
@@ -69,8 +87,15 @@ function named(users, people) {
 function shortened(m) {
   const last = { ...m, ...UNUSED, reactions: undefined, to_users: undefined };
   if (sizeOf(m.content ?? null) <= LAST_SIZE) return last;
-  const { content, name, title, duration, format, caption } = typeof m.content === 'string' ? objectOf({ content: m.content }) : objectOf(m.content);
-  return { ...last, content: abridged({ content: typeof content === 'string' ? beginning(content, 200) : '', name, title, duration, format, caption }, LAST_SIZE) };
+  const { content, name, title, duration, format, caption } =
+    typeof m.content === 'string' ? objectOf({ content: m.content }) : objectOf(m.content);
+  return {
+    ...last,
+    content: abridged(
+      { content: typeof content === 'string' ? beginning(content, 200) : '', name, title, duration, format, caption },
+      LAST_SIZE,
+    ),
+  };
 }
 
 /**

@@ -12,7 +12,10 @@ const PAUSE = 1500;
 /** How long the user waits for Web Push, ms. */
 const PUSH_PATIENCE = 5000;
 /** The notes of the sound: Hz, and start in seconds. */
-const NOTES = [[880, 0], [1175, 0.09]];
+const NOTES = [
+  [880, 0],
+  [1175, 0.09],
+];
 
 /**
  * @typedef {object} Notifying
@@ -46,7 +49,12 @@ export class Alerts {
 
   /** Browsers play nothing before the user has used the page. */
   sound() {
-    if (this.muted || navigator.userActivation?.hasBeenActive === false || Math.abs(Date.now() - Number(this.storage.getItem(SOUNDED))) < PAUSE) return;
+    if (
+      this.muted ||
+      navigator.userActivation?.hasBeenActive === false ||
+      Math.abs(Date.now() - Number(this.storage.getItem(SOUNDED))) < PAUSE
+    )
+      return;
     this.storage.setItem(SOUNDED, String(Date.now()));
     const audio = (this.#audio ??= new AudioContext());
     for (const [frequency, delay] of NOTES) {
@@ -69,12 +77,20 @@ export class Alerts {
 
   /** Whether the user wants notifications, and the browser allows them. */
   get enabled() {
-    return this.client.pushEnabled || (this.canNotify && Notification.permission === 'granted' && this.storage.getItem(this.#answerKey) === 'yes');
+    return (
+      this.client.pushEnabled ||
+      (this.canNotify && Notification.permission === 'granted' && this.storage.getItem(this.#answerKey) === 'yes')
+    );
   }
 
   /** Whether the page should offer notifications. It does so until the user has answered. */
   get shouldAsk() {
-    return this.canNotify && Notification.permission !== 'denied' && !this.enabled && this.storage.getItem(this.#answerKey) === null;
+    return (
+      this.canNotify &&
+      Notification.permission !== 'denied' &&
+      !this.enabled &&
+      this.storage.getItem(this.#answerKey) === null
+    );
   }
 
   get #answerKey() {
@@ -106,7 +122,10 @@ export class Alerts {
   }
 
   async #register() {
-    return this.#canPush && this.client.enablePush({ serviceWorker: this.notifying.worker, language: this.texts.locale }).catch(() => false);
+    return (
+      this.#canPush &&
+      this.client.enablePush({ serviceWorker: this.notifying.worker, language: this.texts.locale }).catch(() => false)
+    );
   }
 
   /**
@@ -132,12 +151,16 @@ export class Alerts {
     } catch {
       // Phones allow it only to service workers. push-worker.js handles the click.
       const data = { hongyan: { user: this.client.user, kind, target } };
-      if (worker) navigator.serviceWorker?.ready.then((registration) => registration.showNotification(title, { ...options, data })).catch(() => {});
+      if (worker)
+        navigator.serviceWorker?.ready
+          .then((registration) => registration.showNotification(title, { ...options, data }))
+          .catch(() => {});
     }
   }
 
   /** Removes notifications. @param {(key: string, id: string) => boolean} isOver gets the conversation and the message of each */
   withdraw(isOver) {
-    for (const [key, { notification, id }] of this.#shown) if (isOver(key, id) && this.#shown.delete(key)) notification.close();
+    for (const [key, { notification, id }] of this.#shown)
+      if (isOver(key, id) && this.#shown.delete(key)) notification.close();
   }
 }

@@ -24,7 +24,8 @@ export class Changes {
       store.amend(keyOf(amendment.kind, amendment.target), (m) => /** @type {any} */ (applyAmendment)(m, amendment));
     });
     client.addEventListener('stream', (e) => this.#grown(/** @type {CustomEvent} */ (e).detail));
-    for (const name of ['message', 'recall']) client.addEventListener(name, (e) => this.#end(/** @type {CustomEvent} */ (e).detail.id));
+    for (const name of ['message', 'recall'])
+      client.addEventListener(name, (e) => this.#end(/** @type {CustomEvent} */ (e).detail.id));
     store.addEventListener('change', (e) => this.#showIn(/** @type {CustomEvent} */ (e).detail.key));
   }
 

@@ -73,7 +73,9 @@ export class Friends extends EventTarget {
   /** Whether a friend request to this user waits, among the newest requests. @param {string} user */
   async hasAsked(user) {
     const { requests } = await this.api.requests({ sent: true, limit: REQUESTS_PAGE });
-    return requests.some((request) => request.kind === 'friend' && request.user === user && request.state === 'consent');
+    return requests.some(
+      (request) => request.kind === 'friend' && request.user === user && request.state === 'consent',
+    );
   }
 
   async #loadIds() {

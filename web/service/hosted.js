@@ -40,10 +40,13 @@ export class HostedGroups {
   #changed = new Set();
   /** The groups that dialogs show. @type {Set<{key: string}>} */
   #watched = new Set();
-  #hinted = throttled((key) => this.outdate(parseKey(key).target), (key) => {
-    const pause = pauseFor(this.store.people.group(key)?.hosted?.total);
-    return this.#openKeys().includes(key) ? pause : Math.max(pause, BACKGROUND);
-  });
+  #hinted = throttled(
+    (key) => this.outdate(parseKey(key).target),
+    (key) => {
+      const pause = pauseFor(this.store.people.group(key)?.hosted?.total);
+      return this.#openKeys().includes(key) ? pause : Math.max(pause, BACKGROUND);
+    },
+  );
   #isRunning = false;
   #isStopped = false;
 
@@ -140,7 +143,8 @@ export class HostedGroups {
     if (this.#isRunning) return;
     this.#isRunning = true;
     await null; // the changes of one task lead to one search for work
-    for (let step = this.#next(); step; step = this.#next()) await step.catch(() => new Promise((resolve) => setTimeout(resolve, RETRY)));
+    for (let step = this.#next(); step; step = this.#next())
+      await step.catch(() => new Promise((resolve) => setTimeout(resolve, RETRY)));
     this.#isRunning = false;
   }
 
@@ -155,7 +159,13 @@ export class HostedGroups {
       if (store.people.group(key)?.hosted && !state.pins) return this.#loadPins(key, state);
     }
     if (this.#changed.size) return this.#loadList();
-    for (const key of [...open, ...store.list().slice(0, LISTED).map((c) => c.key)]) {
+    for (const key of [
+      ...open,
+      ...store
+        .list()
+        .slice(0, LISTED)
+        .map((c) => c.key),
+    ]) {
       if (!store.people.group(key)?.isHosted) continue;
       const state = this.#state(key);
       const users = this.#inView(key).filter((id) => !state.nicknames.has(id));
@@ -166,7 +176,9 @@ export class HostedGroups {
 
   /** The groups that are open, as a conversation or in a dialog. */
   #openKeys() {
-    return [this.store.open, ...[...this.#watched].map(({ key }) => key)].filter((key) => parseKey(key).kind === KIND.group);
+    return [this.store.open, ...[...this.#watched].map(({ key }) => key)].filter(
+      (key) => parseKey(key).kind === KIND.group,
+    );
   }
 
   async #loadList() {
@@ -214,7 +226,11 @@ export class HostedGroups {
     const users = last ? usersIn(last) : [];
     if (key === open) {
       const { users: members = [], pinned = [] } = people.group(key) ?? {};
-      users.push(people.me.id, ...[...(threads.get(key)?.items ?? []), ...pinned].flatMap(usersIn), ...members.slice(0, BATCH));
+      users.push(
+        people.me.id,
+        ...[...(threads.get(key)?.items ?? []), ...pinned].flatMap(usersIn),
+        ...members.slice(0, BATCH),
+      );
     }
     return [...new Set(users)].filter(isId);
   }
@@ -223,11 +239,21 @@ export class HostedGroups {
   async #loadSettings(key) {
     const { people } = this.store;
     this.#changed.delete(key);
-    const found = await this.api.get(parseKey(key).target).catch((e) => (UNAVAILABLE.has(code(e)) ? null : Promise.reject(e)));
+    const found = await this.api
+      .get(parseKey(key).target)
+      .catch((e) => (UNAVAILABLE.has(code(e)) ? null : Promise.reject(e)));
     const old = people.group(key);
     if (found?.member) {
       const { name, portrait, remark, total } = found;
-      people.setGroup(key, { isHosted: true, hosted: found, name, portrait, remark, member: true, ...(old?.total && { total }) });
+      people.setGroup(key, {
+        isHosted: true,
+        hosted: found,
+        name,
+        portrait,
+        remark,
+        member: true,
+        ...(old?.total && { total }),
+      });
       return found;
     }
     this.#drop(key);
@@ -253,10 +279,14 @@ export class HostedGroups {
 
   /** @param {string} key @param {Loaded} state @param {string[]} users */
   async #loadNicknames(key, state, users) {
-    const { members } = await this.api.members(parseKey(key).target, { users, limit: BATCH })
+    const { members } = await this.api
+      .members(parseKey(key).target, { users, limit: BATCH })
       .catch((e) => (UNAVAILABLE.has(code(e)) || code(e) === 'bad_frame' ? { members: [] } : Promise.reject(e)));
     for (const id of users) state.nicknames.add(id);
     const found = new Map(members.map(({ id, nickname }) => [id, nickname]));
-    this.store.people.setNicknames(key, users.map((id) => ({ id, nickname: found.get(id) ?? '' })));
+    this.store.people.setNicknames(
+      key,
+      users.map((id) => ({ id, nickname: found.get(id) ?? '' })),
+    );
   }
 }

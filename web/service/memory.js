@@ -51,7 +51,9 @@ export class Memory {
   /** The texts of a conversation that the SDK does not keep: refused ones, and those to a chatroom. @param {string} key */
   #unsent(key) {
     const items = this.store.threads.get(key)?.items ?? [];
-    return items.filter(({ state, kind }) => state === 'failed' || (state === 'sending' && kind === KIND.room)).flatMap((item) => textOf(item) ?? []);
+    return items
+      .filter(({ state, kind }) => state === 'failed' || (state === 'sending' && kind === KIND.room))
+      .flatMap((item) => textOf(item) ?? []);
   }
 
   /** Stores these texts as drafts, because their threads are about to end. */
@@ -112,7 +114,11 @@ export class Memory {
   /** Tabs share the drafts, so only that of one conversation is replaced. @param {string} name @param {string} key @param {unknown} value */
   #set(name, key, value) {
     const drafts = this.#drafts(name);
-    if (this.keeping.isValid() && drafts[key] !== value) this.storage.setItem(name, JSON.stringify({ user: this.store.people.me.id, drafts: { ...drafts, [key]: value } }));
+    if (this.keeping.isValid() && drafts[key] !== value)
+      this.storage.setItem(
+        name,
+        JSON.stringify({ user: this.store.people.me.id, drafts: { ...drafts, [key]: value } }),
+      );
   }
 
   /** @returns {Record<string, any>} by conversation */
@@ -124,12 +130,15 @@ export class Memory {
   /** A conversation without messages is not in the server's list. Chatrooms exist only while the user is in them. @param {string} key */
   #create(key) {
     const { kind, target } = parseKey(key);
-    return this.store.conversations.get(key) ?? (kind > 0 && kind !== KIND.room && this.store.conversation(kind, target));
+    return (
+      this.store.conversations.get(key) ?? (kind > 0 && kind !== KIND.room && this.store.conversation(kind, target))
+    );
   }
 
   #save() {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (this.#keepsSnapshot && this.keeping.isValid()) this.storage.setItem(SNAPSHOT, JSON.stringify(takeSnapshot(this.store)));
+    if (this.#keepsSnapshot && this.keeping.isValid())
+      this.storage.setItem(SNAPSHOT, JSON.stringify(takeSnapshot(this.store)));
   }
 }

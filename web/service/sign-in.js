@@ -23,7 +23,8 @@ const MAX_FAILURES = 10;
 /** @typedef {{userId: string, token: string}} Admission */
 
 /** Programs that turn an address into a link include the punctuation after it, which no secret has. @param {string} name */
-const secretInAddress = (name) => /^[\w-]*/u.exec(new URLSearchParams(location.hash.slice(1)).get(name) ?? '')?.[0] ?? '';
+const secretInAddress = (name) =>
+  /^[\w-]*/u.exec(new URLSearchParams(location.hash.slice(1)).get(name) ?? '')?.[0] ?? '';
 
 /** The invitation in the address, or ''. */
 export const invitationInAddress = () => secretInAddress('invite');
@@ -58,7 +59,8 @@ export function takeJoinLink() {
 }
 
 /** Changes nothing. @param {string} invitation @returns {Promise<{userId: string, name: string}>} */
-export const readInvitation = (invitation) => post('/v1/sign-in/invitation', { invitation, key: local.getItem(scoped(KEY)) ?? '' });
+export const readInvitation = (invitation) =>
+  post('/v1/sign-in/invitation', { invitation, key: local.getItem(scoped(KEY)) ?? '' });
 
 function browserKey() {
   const key = local.getItem(scoped(KEY)) ?? crypto.getRandomValues(new Uint32Array(8)).join('-');
@@ -83,7 +85,9 @@ export async function acceptInvitation(invitation) {
 export async function joinDevices(code, waiting) {
   const key = browserKey();
   for (let failures = 0; ; await new Promise((resolve) => setTimeout(resolve, POLL))) {
-    const answer = await post('/v1/devices/request', { code, key }).catch((e) => (isPassing(e) && ++failures < MAX_FAILURES ? null : Promise.reject(e)));
+    const answer = await post('/v1/devices/request', { code, key }).catch((e) =>
+      isPassing(e) && ++failures < MAX_FAILURES ? null : Promise.reject(e),
+    );
     if (answer?.token) {
       local.removeItem(scoped(KEY));
       return answer;
@@ -100,7 +104,11 @@ function flows() {
 
 /** Leaves the page for the provider of an app. @param {string} app */
 export async function beginSignIn(app) {
-  const { url, flow } = await post('/v1/sign-in/begin', { app, redirect_uri: `${home()}/`, again: local.getItem(scoped(AGAIN)) !== null });
+  const { url, flow } = await post('/v1/sign-in/begin', {
+    app,
+    redirect_uri: `${home()}/`,
+    again: local.getItem(scoped(AGAIN)) !== null,
+  });
   const state = new URL(url).searchParams.get('state');
   local.setItem(scoped(FLOWS), JSON.stringify([...flows(), { state, flow }].slice(-MAX_FLOWS)));
   location.assign(url);

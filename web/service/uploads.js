@@ -76,13 +76,19 @@ export class Uploads {
   /** @param {string} key of the conversation @param {Attachment} attachment @param {object} [fields] of its content, such as a caption or a quote @param {SendOptions} [options] */
   send(key, attachment, fields = {}, options = {}) {
     const item = this.chat.addPending(key, attachment.type, { ...fields, ...attachment.content }, options);
-    this.#add(item, attachment.blob.size, async (transfer) => ({ ...fields, ...(await this.#upload(attachment, sizeOf(fields), transfer)) }));
+    this.#add(item, attachment.blob.size, async (transfer) => ({
+      ...fields,
+      ...(await this.#upload(attachment, sizeOf(fields), transfer)),
+    }));
   }
 
   /** @param {string} key of the conversation @param {Recording} recording @param {object} [fields] of its content @param {SendOptions} [options] */
   sendRecording(key, { duration, convert }, fields = {}, options = {}) {
     const item = this.chat.addPending(key, 'RC:VcMsg', { ...fields, content: '', duration }, options);
-    this.#add(item, 0, async ({ signal }) => ({ ...fields, ...(await this.#convert(() => convert(signal, sizeOf(fields)), signal)) }));
+    this.#add(item, 0, async ({ signal }) => ({
+      ...fields,
+      ...(await this.#convert(() => convert(signal, sizeOf(fields)), signal)),
+    }));
   }
 
   /**
@@ -94,7 +100,9 @@ export class Uploads {
    */
   async put(blob, options) {
     const upload = () => this.client.upload(blob, options);
-    return (await upload().catch(async (e) => (needsNewToken(e) && (await this.renew?.()) ? upload() : Promise.reject(e)))).url;
+    return (
+      await upload().catch(async (e) => (needsNewToken(e) && (await this.renew?.()) ? upload() : Promise.reject(e)))
+    ).url;
   }
 
   /** Ends all uploads. */
@@ -129,8 +137,13 @@ export class Uploads {
     const job = this.#jobs.get(local);
     if (!job) return;
     const key = keyOf(kind, target);
-    const { size, run, abort: { signal } } = job;
-    const onProgress = (/** @type {{loaded: number, total: number}} */ upload) => this.store.setUpload(key, local, upload);
+    const {
+      size,
+      run,
+      abort: { signal },
+    } = job;
+    const onProgress = (/** @type {{loaded: number, total: number}} */ upload) =>
+      this.store.setUpload(key, local, upload);
     this.store.setSending(key, local, 'sending');
     onProgress({ loaded: 0, total: size });
     this.#queue = this.#queue.then(async () => {
@@ -142,7 +155,13 @@ export class Uploads {
         this.store.setUpload(key, local, undefined, content);
         this.chat.retry({ ...item, content });
       } catch (e) {
-        if (!signal.aborted) this.store.setSending(key, local, 'failed', UNAVAILABLE.has(code(e)) ? 'no_files' : code(e) === 'too_large' ? 'file_too_large' : code(e));
+        if (!signal.aborted)
+          this.store.setSending(
+            key,
+            local,
+            'failed',
+            UNAVAILABLE.has(code(e)) ? 'no_files' : code(e) === 'too_large' ? 'file_too_large' : code(e),
+          );
       }
     });
   }

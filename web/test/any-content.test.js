@@ -18,7 +18,8 @@ import { signature, stateOf } from '../view/message.js';
 import { annsStore, error, FakeClient, message, settle, ui } from './support/client.js';
 
 const t = (key, params) => translate('en', key, params);
-const depthOf = (value) => (value && typeof value === 'object' ? 1 + Math.max(0, ...Object.values(value).map(depthOf)) : 0);
+const depthOf = (value) =>
+  value && typeof value === 'object' ? 1 + Math.max(0, ...Object.values(value).map(depthOf)) : 0;
 
 /** Like the server, it refuses a request with an invalid id. */
 function strictClient() {
@@ -46,29 +47,47 @@ function draw(store) {
   return store.list().map((c) => preview(c.last, t, people));
 }
 
-test('any JSON in a message, an edit or a reaction leaves the other chats, the names and the snapshot intact', () => forSeeds(40, async (random) => {
-  const any = anyJson(random);
-  const [store, client] = [annsStore(), strictClient()];
-  new Names(client, store);
-  new Changes(client, store);
-  store.addMessage(message(999, { from: 'cy', target: 'cy' }), false);
-  store.setOpen(store.conversation(1, 'bo').key);
-  store.addHistory('1:bo', [], false, true);
-  for (let n = 1; n <= 30; n++) {
-    const origin = any.pick(['client', 'server', undefined]);
-    store.addMessage(message(n, { type: any.pick(CLASSES), content: any.content(), mentioned: true, streamed: n % 2 === 0, origin, expansion: any.texts() }), false);
-  }
-  for (const fields of [{ what: 'edit', content: any.content() }, { what: 'react', emoji: any.text(), on: true }, { what: 'expand', expansion: any.texts() }]) {
-    client.emit('amended', { kind: 1, target: 'bo', id: 'm030', by: 'bo', at: 99, ...fields });
-  }
-  await settle();
-  assert.equal(draw(store)[0], 'text 999');
-  assert.deepEqual(['bo', 'cy'].map((id) => store.people.name(id)), ['BO', 'CY']);
+test('any JSON in a message, an edit or a reaction leaves the other chats, the names and the snapshot intact', () =>
+  forSeeds(40, async (random) => {
+    const any = anyJson(random);
+    const [store, client] = [annsStore(), strictClient()];
+    new Names(client, store);
+    new Changes(client, store);
+    store.addMessage(message(999, { from: 'cy', target: 'cy' }), false);
+    store.setOpen(store.conversation(1, 'bo').key);
+    store.addHistory('1:bo', [], false, true);
+    for (let n = 1; n <= 30; n++) {
+      const origin = any.pick(['client', 'server', undefined]);
+      store.addMessage(
+        message(n, {
+          type: any.pick(CLASSES),
+          content: any.content(),
+          mentioned: true,
+          streamed: n % 2 === 0,
+          origin,
+          expansion: any.texts(),
+        }),
+        false,
+      );
+    }
+    for (const fields of [
+      { what: 'edit', content: any.content() },
+      { what: 'react', emoji: any.text(), on: true },
+      { what: 'expand', expansion: any.texts() },
+    ]) {
+      client.emit('amended', { kind: 1, target: 'bo', id: 'm030', by: 'bo', at: 99, ...fields });
+    }
+    await settle();
+    assert.equal(draw(store)[0], 'text 999');
+    assert.deepEqual(
+      ['bo', 'cy'].map((id) => store.people.name(id)),
+      ['BO', 'CY'],
+    );
 
-  const restored = new Store();
-  assert.ok(restoreSnapshot(restored, JSON.parse(JSON.stringify(takeSnapshot(store)))));
-  assert.equal(draw(restored)[0], 'text 999');
-}));
+    const restored = new Store();
+    assert.ok(restoreSnapshot(restored, JSON.parse(JSON.stringify(takeSnapshot(store)))));
+    assert.equal(draw(restored)[0], 'text 999');
+  }));
 
 test('a message with an object in place of a text or a number is unsupported', () => {
   const line = (type, content) => preview(message(1, { type, content }), t, annsStore().people);
@@ -80,13 +99,21 @@ test('a message with an object in place of a text or a number is unsupported', (
 
 test('empty values of PHP, numbers as texts and fields that the page does not show are accepted', () => {
   const content = { name: 2027, size: '12', fileUrl: [], mentionedInfo: [], extra: { toString: 0 } };
-  assert.deepEqual(describe(message(1, { type: 'RC:FileMsg', content })), { as: 'file', name: '2027', size: 12, url: '' });
+  assert.deepEqual(describe(message(1, { type: 'RC:FileMsg', content })), {
+    as: 'file',
+    name: '2027',
+    size: 12,
+    url: '',
+  });
 });
 
 test('a mention of an id that cannot exist does not prevent the names of others', async () => {
   const [store, client] = [annsStore(), strictClient()];
   new Names(client, store);
-  store.addMessage(message(1, { content: { content: 'hi', mentionedInfo: { type: 2, userIdList: ['x'.repeat(65), 'a\nb', 'cy'] } } }), false);
+  store.addMessage(
+    message(1, { content: { content: 'hi', mentionedInfo: { type: 2, userIdList: ['x'.repeat(65), 'a\nb', 'cy'] } } }),
+    false,
+  );
   await settle();
   assert.deepEqual(client.requests('users'), [[['bo', 'cy']]]);
 });
@@ -97,7 +124,16 @@ test('large fields of the newest messages do not enlarge the snapshot', () => {
   const userIdList = Array.from({ length: 5000 }, (_, i) => `u${i}`);
   for (let n = 0; n < 100; n++) {
     const content = { content: 'hi', name: large, title: large, mentionedInfo: { type: 2, userIdList } };
-    store.addMessage(message(1, { target: `u${n}`, content, expansion: { key: large }, push: { data: large }, reactions: [{ emoji: '👍', users: userIdList }] }), false);
+    store.addMessage(
+      message(1, {
+        target: `u${n}`,
+        content,
+        expansion: { key: large },
+        push: { data: large },
+        reactions: [{ emoji: '👍', users: userIdList }],
+      }),
+      false,
+    );
   }
   const { length } = JSON.stringify(takeSnapshot(store));
   assert.ok(length < 100_000, `${length} characters`);
@@ -114,9 +150,14 @@ test('a value that is too deep for JSON.stringify harms neither the thread nor t
 
 test('the time for the links and mentions of a text grows with its length alone', () => {
   const userIdList = Array.from({ length: 15_000 }, (_, i) => `u${i}`);
-  const { text, mentioned } = describe(message(1, { content: { content: '@'.repeat(20_000), mentionedInfo: { type: 2, userIdList } } }));
+  const { text, mentioned } = describe(
+    message(1, { content: { content: '@'.repeat(20_000), mentionedInfo: { type: 2, userIdList } } }),
+  );
   const before = process.cpuUsage();
-  findMentions(text, mentioned.map((id) => ({ id, name: id })));
+  findMentions(
+    text,
+    mentioned.map((id) => ({ id, name: id })),
+  );
   for (let i = 0; i < 10; i++) linkParts(`http://a${'.'.repeat(19_000)}a`);
   const seconds = process.cpuUsage(before).user / 1e6;
   assert.ok(seconds < 1, `${seconds} s`);

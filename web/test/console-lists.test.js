@@ -21,17 +21,28 @@ function picker(seed) {
 test('a line has an id and perhaps a name', () => {
   const text = '\ufeffann\r\n bo , Bo Li \n\ncy\tLee, Cy\tSales\nzhang，张三\nli 李四\nDi Wu\ned;"Ng, ""Ed"""';
   assert.deepEqual(people(text), ['ann|', 'bo|Bo Li', 'cy|Lee, Cy', 'zhang|张三', 'li|李四', 'Di Wu|', 'ed|Ng, "Ed"']);
-  assert.deepEqual(parsePeople(text).map(({ line }) => line), [1, 2, 4, 5, 6, 7, 8]);
+  assert.deepEqual(
+    parsePeople(text).map(({ line }) => line),
+    [1, 2, 4, 5, 6, 7, 8],
+  );
   assert.deepEqual(people(' \n,,\n'), []);
 });
 
 test('mail addresses are ids', () => {
-  assert.deepEqual(people('"Lee, Ann" <ann@x.org>; Bo <bo@x.org>, cy@x.org;'), ['ann@x.org|Lee, Ann', 'bo@x.org|Bo', 'cy@x.org|']);
+  assert.deepEqual(people('"Lee, Ann" <ann@x.org>; Bo <bo@x.org>, cy@x.org;'), [
+    'ann@x.org|Lee, Ann',
+    'bo@x.org|Bo',
+    'cy@x.org|',
+  ]);
   assert.deepEqual(people('ann@x.org, Ann\nBo Li\tbo@x.org'), ['ann@x.org|Ann', 'bo@x.org|Bo Li']);
 });
 
 test('a title row names the columns', () => {
-  assert.deepEqual(people('部门\t姓名\t邮箱\t工号\n销售\t张三\tz@x.org\t007\n\t李四\t\t008'), ['title', '007|张三', '008|李四']);
+  assert.deepEqual(people('部门\t姓名\t邮箱\t工号\n销售\t张三\tz@x.org\t007\n\t李四\t\t008'), [
+    'title',
+    '007|张三',
+    '008|李四',
+  ]);
   assert.deepEqual(people('Name,E-mail\nAnn,ann@x.org\nBo'), ['title', 'ann@x.org|Ann', 'invalid']);
   assert.deepEqual(people('user, Ulla\nid, name'), ['user|Ulla', 'id|name']);
 });
@@ -39,22 +50,40 @@ test('a title row names the columns', () => {
 test('the titles of a staff list are known, and first and last names are joined', () => {
   assert.deepEqual(people('Employee ID\tFull name\n7\tAnn Lee'), ['title', '7|Ann Lee']);
   assert.deepEqual(people('员工编号\t员工姓名\n7\t张三'), ['title', '7|张三']);
-  assert.deepEqual(people('ID\tFirst name\tLast name\n7\tAnn\tLee\n8\t三\t张\n9\tBo'), ['title', '7|Ann Lee', '8|张三', '9|Bo']);
+  assert.deepEqual(people('ID\tFirst name\tLast name\n7\tAnn\tLee\n8\t三\t张\n9\tBo'), [
+    'title',
+    '7|Ann Lee',
+    '8|张三',
+    '9|Bo',
+  ]);
   assert.deepEqual(people('First name\tLast name\tEmail\nAnn\tLee\tann@x.org'), ['title', 'ann@x.org|Ann Lee']);
 });
 
 test('duplicates and invalid ids are marked', () => {
-  assert.deepEqual(people(`ann\nAnn\nann, Again\n\tNameless\n${'张'.repeat(22)}\na\u0007b`), ['ann|', 'Ann|', 'duplicate', 'invalid', 'invalid', 'invalid']);
+  assert.deepEqual(people(`ann\nAnn\nann, Again\n\tNameless\n${'张'.repeat(22)}\na\u0007b`), [
+    'ann|',
+    'Ann|',
+    'duplicate',
+    'invalid',
+    'invalid',
+    'invalid',
+  ]);
 });
 
 test('any list that a spreadsheet writes is read back', () => {
   for (let seed = 1; seed <= RUNS; seed++) {
     const pick = picker(seed);
     const separator = pick(['\t', ',', '，', ';', ', ']);
-    const name = () => `${pick(['A', '张', '=', '😀'])}${pick([' ', ',', '，', '"', ';', '<b>', '\u202e'])}${pick(['z', '三', '"'])}`;
-    const rows = Array.from({ length: pick([1, 5, 40]) }, () => [`${pick(['u', '工', 'a.b-'])}${pick([1, 2, 3, 4, 5])}${pick(['', '@x.org'])}`, name()]);
+    const name = () =>
+      `${pick(['A', '张', '=', '😀'])}${pick([' ', ',', '，', '"', ';', '<b>', '\u202e'])}${pick(['z', '三', '"'])}`;
+    const rows = Array.from({ length: pick([1, 5, 40]) }, () => [
+      `${pick(['u', '工', 'a.b-'])}${pick([1, 2, 3, 4, 5])}${pick(['', '@x.org'])}`,
+      name(),
+    ]);
     const lines = rows.map(([id, text]) => `${id}${separator}"${text.replaceAll('"', '""')}"`);
-    const expected = rows.map(([id, text], n) => (rows.findIndex(([other]) => other === id) < n ? 'duplicate' : `${id}|${text}`));
+    const expected = rows.map(([id, text], n) =>
+      rows.findIndex(([other]) => other === id) < n ? 'duplicate' : `${id}|${text}`,
+    );
     assert.deepEqual(people(lines.join(pick(['\n', '\r\n', '\n\n']))), expected, `seed ${seed}`);
   }
 });
@@ -62,10 +91,18 @@ test('any list that a spreadsheet writes is read back', () => {
 test('any text gives only valid ids, each once', () => {
   for (let seed = 1; seed <= RUNS; seed++) {
     const pick = picker(seed);
-    const text = Array.from({ length: 80 }, () => pick([...'ab张 \t\n\r,，;"<>@\0', 'id', 'name', 'x'.repeat(40)])).join('');
-    const ids = parsePeople(text).filter(({ skip }) => !skip).map(({ id }) => id);
+    const text = Array.from({ length: 80 }, () =>
+      pick([...'ab张 \t\n\r,，;"<>@\0', 'id', 'name', 'x'.repeat(40)]),
+    ).join('');
+    const ids = parsePeople(text)
+      .filter(({ skip }) => !skip)
+      .map(({ id }) => id);
     assert.equal(new Set(ids).size, ids.length, `seed ${seed}`);
-    assert.deepEqual(ids.filter((id) => !/^\P{Cc}+$/u.test(id) || Buffer.byteLength(id) > 64 || id !== id.trim()), [], `seed ${seed}`);
+    assert.deepEqual(
+      ids.filter((id) => !/^\P{Cc}+$/u.test(id) || Buffer.byteLength(id) > 64 || id !== id.trim()),
+      [],
+      `seed ${seed}`,
+    );
   }
 });
 
@@ -75,10 +112,17 @@ test('a long list is sent in parts', () => {
 });
 
 test('CSV has a byte order mark, and quotes each cell', () => {
-  assert.equal(toCsv([['a,b', 'say "hi"'], ['张\n三', '']]), '\ufeff"a,b","say ""hi"""\r\n"张\n三",""\r\n');
+  assert.equal(
+    toCsv([
+      ['a,b', 'say "hi"'],
+      ['张\n三', ''],
+    ]),
+    '\ufeff"a,b","say ""hi"""\r\n"张\n三",""\r\n',
+  );
 });
 
 test('no cell of a CSV file is a formula', () => {
-  for (const text of ['=1+1', '+1', '-1', '@SUM(A1)', '\tx', '\rx', '  =1', '＝1']) assert.equal(toCsv([[text]]), `\ufeff"'${text}"\r\n`);
+  for (const text of ['=1+1', '+1', '-1', '@SUM(A1)', '\tx', '\rx', '  =1', '＝1'])
+    assert.equal(toCsv([[text]]), `\ufeff"'${text}"\r\n`);
   assert.equal(toCsv([['a=1']]), '\ufeff"a=1"\r\n');
 });

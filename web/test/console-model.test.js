@@ -24,18 +24,38 @@ test('a value axis has round steps, and covers the largest value', () => {
 });
 
 test('a time axis has round local times', () => {
-  assert.deepEqual(timeTicks(MINUTE, 61 * MINUTE, 0).map((at) => at / MINUTE), [15, 30, 45, 60]);
-  assert.deepEqual(timeTicks(0, 24 * HOUR, -8 * 60).map((at) => at / HOUR), [4, 10, 16, 22]);
+  assert.deepEqual(
+    timeTicks(MINUTE, 61 * MINUTE, 0).map((at) => at / MINUTE),
+    [15, 30, 45, 60],
+  );
+  assert.deepEqual(
+    timeTicks(0, 24 * HOUR, -8 * 60).map((at) => at / HOUR),
+    [4, 10, 16, 22],
+  );
 });
 
 test('a chart begins at the first sample, but shows some minutes at least', () => {
-  const start = (...times) => periodOf({ from: 0, to: HOUR, step: 15_000, nodes: [{ samples: times.map((at) => ({ at })) }] }).from / MINUTE;
+  const start = (...times) =>
+    periodOf({ from: 0, to: HOUR, step: 15_000, nodes: [{ samples: times.map((at) => ({ at })) }] }).from / MINUTE;
   assert.deepEqual([start(0), start(20 * MINUTE), start(HOUR), start()], [0, 20, 56, 56]);
 });
 
 test('a line ends at a gap and at a missing value', () => {
-  const samples = [[0, 1], [10, 0], [40, 3], [50, null], [60, 5]].map(([at, latency]) => ({ at, latency }));
-  assert.deepEqual(segmentsOf(samples, 'latency', 10), [[[0, 1], [10, 0]], [[40, 3]], [[60, 5]]]);
+  const samples = [
+    [0, 1],
+    [10, 0],
+    [40, 3],
+    [50, null],
+    [60, 5],
+  ].map(([at, latency]) => ({ at, latency }));
+  assert.deepEqual(segmentsOf(samples, 'latency', 10), [
+    [
+      [0, 1],
+      [10, 0],
+    ],
+    [[40, 3]],
+    [[60, 5]],
+  ]);
 });
 
 test('the reports of two nodes show that a third is cut off', () => {
@@ -43,26 +63,54 @@ test('the reports of two nodes show that a third is cut off', () => {
   const problems = [{ kind: 'no_link', text: 'no link to us-1' }];
   const report = (name, peer, items) => {
     const backlog = [{ node: 'us-1', items, more: false, seconds: items }];
-    return { name, problems, status: { region: name.slice(0, 2), state: 'ready', nodes: [{ link: 'up', ...peer }, lost], backlog } };
+    return {
+      name,
+      problems,
+      status: { region: name.slice(0, 2), state: 'ready', nodes: [{ link: 'up', ...peer }, lost], backlog },
+    };
   };
-  const overview = { nodes: [report('eu-1', { node: 'ap-1', rtt_ms: 80, loss: 0.2 }, 7), report('ap-1', { node: 'eu-1', rtt_ms: 82, loss: 0 }, 0)] };
-  assert.deepEqual(nodesOf(overview).map(({ name, region, state }) => `${name} ${region} ${state}`), ['ap-1 ap ready', 'eu-1 eu ready', 'us-1 us unreachable']);
-  assert.deepEqual(linksOf(overview).map((link) => [link.from, link.to, linkTone(link), link.rtt, link.items]), [
-    ['ap-1', 'eu-1', 'warn', 82, 0], ['ap-1', 'us-1', 'bad', undefined, 0], ['eu-1', 'us-1', 'bad', undefined, 7],
+  const overview = {
+    nodes: [
+      report('eu-1', { node: 'ap-1', rtt_ms: 80, loss: 0.2 }, 7),
+      report('ap-1', { node: 'eu-1', rtt_ms: 82, loss: 0 }, 0),
+    ],
+  };
+  assert.deepEqual(
+    nodesOf(overview).map(({ name, region, state }) => `${name} ${region} ${state}`),
+    ['ap-1 ap ready', 'eu-1 eu ready', 'us-1 us unreachable'],
+  );
+  assert.deepEqual(
+    linksOf(overview).map((link) => [link.from, link.to, linkTone(link), link.rtt, link.items]),
+    [
+      ['ap-1', 'eu-1', 'warn', 82, 0],
+      ['ap-1', 'us-1', 'bad', undefined, 0],
+      ['eu-1', 'us-1', 'bad', undefined, 7],
+    ],
+  );
+  assert.deepEqual(problemsOf(overview), [
+    { kind: 'no_link', concerned: ['us-1'], details: [{ text: 'no link to us-1', nodes: ['eu-1', 'ap-1'] }] },
   ]);
-  assert.deepEqual(problemsOf(overview), [{ kind: 'no_link', concerned: ['us-1'], details: [{ text: 'no link to us-1', nodes: ['eu-1', 'ap-1'] }] }]);
 });
 
 test('a node that has just died has a problem and no round trip', () => {
-  const status = { region: 'eu', state: 'ready', nodes: [{ node: 'us-1', link: 'up', rtt_ms: 80, loss: 0 }], backlog: [] };
+  const status = {
+    region: 'eu',
+    state: 'ready',
+    nodes: [{ node: 'us-1', link: 'up', rtt_ms: 80, loss: 0 }],
+    backlog: [],
+  };
   const overview = { nodes: [{ name: 'eu-1', problems: [], status }] };
   assert.deepEqual(problemsOf(overview), [{ kind: 'silent_peer', concerned: ['us-1'], details: [] }]);
-  assert.deepEqual(linksOf(overview).map(({ state, rtt }) => [state, rtt]), [['silent', undefined]]);
+  assert.deepEqual(
+    linksOf(overview).map(({ state, rtt }) => [state, rtt]),
+    [['silent', undefined]],
+  );
 });
 
 test('a problem names the node that it concerns', () => {
   const status = { region: 'eu', state: 'ready', nodes: [], backlog: [] };
-  const concerned = (kind, text) => problemsOf({ nodes: [{ name: 'eu-1', status, problems: [{ kind, text }] }] })[0].concerned;
+  const concerned = (kind, text) =>
+    problemsOf({ nodes: [{ name: 'eu-1', status, problems: [{ kind, text }] }] })[0].concerned;
   assert.deepEqual(concerned('no_link', 'no link to 10.0.0.2:7000: no answer'), ['10.0.0.2:7000']);
   assert.deepEqual(concerned('behind', 'us-1 lacks 5 items and is 12 s behind'), ['us-1']);
   assert.deepEqual(concerned('overloaded', 'it is overloaded'), ['eu-1']);
@@ -71,7 +119,11 @@ test('a problem names the node that it concerns', () => {
 
 test('the verdict names the first thing that holds a message back', () => {
   const reason = ({ user, nodes = [{ name: 'eu', has: true }], isRecalled, ...receiver }) => {
-    const why = { message: { isRecalled }, nodes, receiver: { state: 'unread', sessions: [], push: [], user: { registered: 1, ...user }, ...receiver } };
+    const why = {
+      message: { isRecalled },
+      nodes,
+      receiver: { state: 'unread', sessions: [], push: [], user: { registered: 1, ...user }, ...receiver },
+    };
     return verdictOf(why, 100).reason;
   };
   assert.equal(reason({}), 'offline');
@@ -98,9 +150,17 @@ test('only changed settings are sent, with their types', () => {
     { name: 'claim', type: 'text', value: 'name', default: 'name' },
     { name: 'fixed', type: 'text', value: 'x', isEditable: false },
   ].map((setting) => ({ isEditable: true, ...setting }));
-  assert.deepEqual(changedSettings(settings, Object.fromEntries(settings.map((one) => [one.name, settingText(one)]))), {});
+  assert.deepEqual(
+    changedSettings(settings, Object.fromEntries(settings.map((one) => [one.name, settingText(one)]))),
+    {},
+  );
   assert.deepEqual(changedSettings(settings, { number: '', list: 'a\n\n c', table: 'Key: a:b', url: '', claim: '' }), {
-    flag: false, number: null, list: ['a', 'c'], table: { Key: 'a:b' }, url: null, claim: '',
+    flag: false,
+    number: null,
+    list: ['a', 'c'],
+    table: { Key: 'a:b' },
+    url: null,
+    claim: '',
   });
 });
 

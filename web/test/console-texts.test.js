@@ -8,7 +8,9 @@ import { en } from '../console/texts/en.js';
 import { zh } from '../console/texts/zh.js';
 
 const root = join(import.meta.dirname, '../console');
-const files = readdirSync(root, { recursive: true }).filter((name) => name.endsWith('.js') && !name.startsWith('texts'));
+const files = readdirSync(root, { recursive: true }).filter(
+  (name) => name.endsWith('.js') && !name.startsWith('texts'),
+);
 const source = files.map((name) => readFileSync(join(root, name), 'utf8')).join('\n');
 const found = (pattern) => [...source.matchAll(pattern)].map((match) => match[1]);
 const missing = (keys) => keys.filter((key) => !(key in en));
@@ -31,11 +33,17 @@ test('each question has a label and an explanation, and names its target', () =>
   const keys = found(/operation\((?:view|\{.*?\}), (?:'[^']+', \{ key: )?'([^']+)'/gu);
   assert.ok(keys.length > 15);
   assert.deepEqual(missing(keys.flatMap((key) => [key, `${key}.title`, `${key}.text`])), []);
-  assert.deepEqual(keys.filter((key) => !en[`${key}.title`].includes('{name}')), []);
+  assert.deepEqual(
+    keys.filter((key) => !en[`${key}.title`].includes('{name}')),
+    [],
+  );
 });
 
 test('each verdict has an explanation, and each problem has advice', () => {
-  const verdicts = [...found(/reason: '(\w+)'/gu).map((reason) => `verdict.${reason}`), ...Object.keys(en).filter((key) => /^verdict\.\w+$/u.test(key))];
+  const verdicts = [
+    ...found(/reason: '(\w+)'/gu).map((reason) => `verdict.${reason}`),
+    ...Object.keys(en).filter((key) => /^verdict\.\w+$/u.test(key)),
+  ];
   assert.deepEqual(missing(verdicts.map((key) => `${key}.text`)), []);
   const problems = Object.keys(en).filter((key) => /^problem\.(?!by$|advice$)\w+$/u.test(key));
   assert.deepEqual(missing(problems.map((key) => `${key}.advice`)), []);
@@ -44,5 +52,8 @@ test('each verdict has an explanation, and each problem has advice', () => {
 test('each text is used', () => {
   const prefixes = [...found(/`([\w.]+)\.\$\{/gu), ...found(/term\('([\w.]+)'/gu)];
   const isUsed = (key) => source.includes(`'${key.replace(/\.(?:title|text)$/u, '')}'`) || source.includes(`'${key}'`);
-  assert.deepEqual(Object.keys(en).filter((key) => !isUsed(key) && !prefixes.some((prefix) => key.startsWith(`${prefix}.`))), []);
+  assert.deepEqual(
+    Object.keys(en).filter((key) => !isUsed(key) && !prefixes.some((prefix) => key.startsWith(`${prefix}.`))),
+    [],
+  );
 });

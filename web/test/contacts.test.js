@@ -22,8 +22,20 @@ import { annsStore, error, FakeClient, groupMessage, message, settle, ui } from 
 
 const CLUB = '3:club';
 const club = (more = {}) => ({
-  target: 'club', name: 'Club', portrait: '', remark: '', total: 3, member: true, owner: 'ann', managers: ['bo', 'di'], role: 'owner', pins: [],
-  announcement: '', permissions: { member_edit: 'managers' }, can: { remove: true }, ...more,
+  target: 'club',
+  name: 'Club',
+  portrait: '',
+  remark: '',
+  total: 3,
+  member: true,
+  owner: 'ann',
+  managers: ['bo', 'di'],
+  role: 'owner',
+  pins: [],
+  announcement: '',
+  permissions: { member_edit: 'managers' },
+  can: { remove: true },
+  ...more,
 });
 
 function storeWithBo() {
@@ -49,7 +61,10 @@ test('mentions never use a remark, but a remark finds the member', () => {
   const { people } = storeWithBo();
   people.setRemarks(new Map([['bo', 'Plumber']]));
   assert.deepEqual([people.publicName('bo', CLUB), people.publicName('bo', '3:other')], ['Captain', 'Bo']);
-  assert.deepEqual(mentionable(ui, ['bo'], people).map(({ name }) => name), ['Bo', 'Captain']);
+  assert.deepEqual(
+    mentionable(ui, ['bo'], people).map(({ name }) => name),
+    ['Bo', 'Captain'],
+  );
   assert.equal(matching([{ id: 'bo', name: 'Bo', alias: 'Plumber' }], 'plu').length, 1);
 });
 
@@ -62,7 +77,10 @@ test('a snapshot keeps remarks apart from names, and the picture of a group', ()
   const restored = new Store();
   restoreSnapshot(restored, JSON.parse(JSON.stringify(takeSnapshot(store))));
   const { name, portrait } = restored.people.peer({ kind: 3, target: 'club' });
-  assert.deepEqual([restored.people.name('bo'), restored.people.own('bo').name, name, portrait], ['Plumber', 'Bo', 'Tuesdays', 'https://im.example.com/a']);
+  assert.deepEqual(
+    [restored.people.name('bo'), restored.people.own('bo').name, name, portrait],
+    ['Plumber', 'Bo', 'Tuesdays', 'https://im.example.com/a'],
+  );
 });
 
 // ---- notices and texts ----
@@ -70,7 +88,11 @@ test('a snapshot keeps remarks apart from names, and the picture of a group', ()
 test('the notices of hosted groups are described in words, with nicknames', () => {
   const { people } = storeWithBo();
   const notice = (lang, operation, data, origin = 'server') =>
-    preview(groupMessage(1, { type: 'RC:GrpNtf', origin, content: { operation, operatorUserId: 'bo', data } }), (key, params) => translate(lang, key, params), people);
+    preview(
+      groupMessage(1, { type: 'RC:GrpNtf', origin, content: { operation, operatorUserId: 'bo', data } }),
+      (key, params) => translate(lang, key, params),
+      people,
+    );
   const ann = { targetUserIds: ['ann'] };
   assert.equal(notice('en', 'Transfer', ann), 'Captain made you the owner');
   assert.equal(notice('zh', 'Transfer', ann), 'Captain 已将群主转让给你');
@@ -90,7 +112,10 @@ test('both languages have the same further texts, which replace none of the chat
   const params = (text) => [...new Set(text.match(/\{\w+/gu) ?? [])].sort();
   assert.deepEqual(Object.keys(zh), Object.keys(en));
   for (const [key, text] of Object.entries(en)) assert.deepEqual(params(zh[key]), params(text), key);
-  assert.deepEqual(Object.keys(en).filter((key) => key in tables.en), []);
+  assert.deepEqual(
+    Object.keys(en).filter((key) => key in tables.en),
+    [],
+  );
   const texts = new Texts('zh');
   texts.add({ en, zh });
   assert.deepEqual([texts.t('book.total', { n: 2 }), texts.t('save')], ['2 个朋友', '保存']);
@@ -101,8 +126,14 @@ test('the views name only texts that exist, and the first part needs none of the
   const keys = (file) => [...readFileSync(join(web, file), 'utf8').matchAll(/\bt\('([\w.]+)'/gu)].map(([, key]) => key);
   const dialogs = readdirSync(join(web, 'view/contacts')).flatMap((name) => keys(`view/contacts/${name}`));
   assert.ok(dialogs.length > 100);
-  assert.deepEqual(dialogs.filter((key) => !(key in en) && !(key in tables.en)), []);
-  assert.deepEqual(['contacts.js', 'view/tabs.js', 'view/group-bars.js'].flatMap(keys).filter((key) => !(key in tables.en)), []);
+  assert.deepEqual(
+    dialogs.filter((key) => !(key in en) && !(key in tables.en)),
+    [],
+  );
+  assert.deepEqual(
+    ['contacts.js', 'view/tabs.js', 'view/group-bars.js'].flatMap(keys).filter((key) => !(key in tables.en)),
+    [],
+  );
 });
 
 // ---- links and roles ----
@@ -120,10 +151,19 @@ test('a link to a group is found in a text, with any id', () => {
 test('nobody removes the owner, and only the owner removes or renames managers', () => {
   const others = ['ann', 'di', 'cy'];
   const manager = club({ role: 'manager' });
-  assert.deepEqual(others.map((id) => canRemove(club(), id)), [false, true, true]);
-  assert.deepEqual(others.map((id) => canRemove(manager, id)), [false, false, true]);
+  assert.deepEqual(
+    others.map((id) => canRemove(club(), id)),
+    [false, true, true],
+  );
+  assert.deepEqual(
+    others.map((id) => canRemove(manager, id)),
+    [false, false, true],
+  );
   assert.equal(canRemove(club({ role: 'member', can: { remove: false } }), 'cy'), false);
-  assert.deepEqual(others.map((id) => canRename(manager, id)), [false, false, true]);
+  assert.deepEqual(
+    others.map((id) => canRename(manager, id)),
+    [false, false, true],
+  );
   assert.equal(canRename(club({ permissions: { member_edit: 'self' } }), 'cy'), false);
 });
 
@@ -148,12 +188,21 @@ test('remarks come from all pages, and hints during a request lead to one more',
   const friends = new Friends({ remarks }, people);
   await Promise.all([friends.friendsChanged(), friends.friendsChanged(), friends.friendsChanged()]);
   assert.deepEqual(asked, [undefined, 'n', undefined, 'n']);
-  assert.deepEqual(['bo', 'cy', 'di'].map((id) => people.name(id)), ['B', 'C', 'di']);
+  assert.deepEqual(
+    ['bo', 'cy', 'di'].map((id) => people.name(id)),
+    ['B', 'C', 'di'],
+  );
 });
 
 test('only requests that the user can answer are counted, and an error keeps the number', async () => {
-  const pages = [{ requests: [{ answerable: true }, { answerable: false }], next: 'n' }, { requests: [{ answerable: true }] }];
-  const friends = new Friends({ requests: async () => pages.shift() ?? Promise.reject(error('busy')) }, annsStore().people);
+  const pages = [
+    { requests: [{ answerable: true }, { answerable: false }], next: 'n' },
+    { requests: [{ answerable: true }] },
+  ];
+  const friends = new Friends(
+    { requests: async () => pages.shift() ?? Promise.reject(error('busy')) },
+    annsStore().people,
+  );
   await friends.requestsChanged();
   assert.equal(friends.waiting, 2);
   await friends.requestsChanged();
@@ -176,7 +225,9 @@ function hostedGroups(groups) {
       asked.push('list');
       return { groups: Object.values(groups) };
     },
-    members: answer('members', (target, { users }) => ({ members: users.map((id) => ({ id, nickname: `${id} of ${target}` })) })),
+    members: answer('members', (target, { users }) => ({
+      members: users.map((id) => ({ id, nickname: `${id} of ${target}` })),
+    })),
     pins: answer('pins', () => [groupMessage(1)]),
   };
   const names = { load() {}, loadGroups: () => asked.push('groups') };
@@ -212,13 +263,22 @@ test('only the open group is requested, once, and again after a hint', async () 
 });
 
 test('the other groups come from one list, and their settings only when they are needed', async () => {
-  const groups = { club: club({ remark: 'Tuesdays', followed: ['bo'] }), choir: club({ target: 'choir', name: 'Choir' }) };
+  const groups = {
+    club: club({ remark: 'Tuesdays', followed: ['bo'] }),
+    choir: club({ target: 'choir', name: 'Choir' }),
+  };
   const { store, asked, hosted } = hostedGroups(groups);
   hosted.outdate();
   await settle();
   assert.deepEqual(asked.splice(0), ['list']);
-  assert.deepEqual(store.people.groups().map(({ name }) => name), ['Choir', 'Tuesdays']);
-  assert.deepEqual([await hosted.follows(CLUB, 'bo'), await hosted.follows(CLUB, 'cy'), await hosted.follows('3:plain', 'bo')], [true, false, false]);
+  assert.deepEqual(
+    store.people.groups().map(({ name }) => name),
+    ['Choir', 'Tuesdays'],
+  );
+  assert.deepEqual(
+    [await hosted.follows(CLUB, 'bo'), await hosted.follows(CLUB, 'cy'), await hosted.follows('3:plain', 'bo')],
+    [true, false, false],
+  );
   assert.deepEqual(asked.splice(0), ['get club']);
 
   delete groups.choir;
@@ -251,7 +311,12 @@ test('a former group has the last name that the server has announced, and never 
   const store = annsStore();
   const target = 'g01MB0000000000000000000000';
   const notice = (n, operation, targetGroupName, origin = 'server') =>
-    groupMessage(n, { target, type: 'RC:GrpNtf', origin, content: { operation, operatorUserId: 'bo', data: { targetGroupName } } });
+    groupMessage(n, {
+      target,
+      type: 'RC:GrpNtf',
+      origin,
+      content: { operation, operatorUserId: 'bo', data: { targetGroupName } },
+    });
   const name = () => store.people.peer({ kind: 3, target }).name;
   Object.assign(store.people, { unnamed: 'Group', former: 'Former group' });
   new Names(new FakeClient(), store);
@@ -259,7 +324,12 @@ test('a former group has the last name that the server has announced, and never 
   assert.equal(name(), 'Group');
   await settle();
   assert.equal(name(), 'Former group');
-  store.addHistory(`3:${target}`, [notice(1, 'Create', 'Club'), notice(2, 'Rename', 'Choir'), notice(3, 'Rename', 'Forged', 'client')], false, true);
+  store.addHistory(
+    `3:${target}`,
+    [notice(1, 'Create', 'Club'), notice(2, 'Rename', 'Choir'), notice(3, 'Rename', 'Forged', 'client')],
+    false,
+    true,
+  );
   await settle();
   assert.equal(name(), 'Choir');
 });

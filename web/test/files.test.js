@@ -18,13 +18,35 @@ const TURNED = Buffer.from('4d4d002a00000008' + '0001' + '0112000300000001000600
 
 const SCAN = bytes(jpegSegment(0xda, 'head'), 'ab\xff\x00cd\xff\xd3ef');
 const PROFILE = jpegSegment(0xe2, 'ICC_PROFILE\0colours');
-const jpeg = (...metadata) => bytes('\xff\xd8', ...metadata, PROFILE, jpegSegment(0xc2, 'frame'), SCAN, jpegSegment(0xc4, 'table'), SCAN, '\xff\xd9');
-const png = (...metadata) => bytes('\x89PNG\r\n\x1a\n', pngChunk('IHDR', 'head'), ...metadata, pngChunk('IDAT', 'pixels'), pngChunk('IEND', ''));
-const webp = (flags, ...metadata) => riffChunk('RIFF', bytes('WEBP', riffChunk('VP8X', bytes([flags], '123456789')), riffChunk('VP8 ', 'pixel'), ...metadata));
+const jpeg = (...metadata) =>
+  bytes(
+    '\xff\xd8',
+    ...metadata,
+    PROFILE,
+    jpegSegment(0xc2, 'frame'),
+    SCAN,
+    jpegSegment(0xc4, 'table'),
+    SCAN,
+    '\xff\xd9',
+  );
+const png = (...metadata) =>
+  bytes('\x89PNG\r\n\x1a\n', pngChunk('IHDR', 'head'), ...metadata, pngChunk('IDAT', 'pixels'), pngChunk('IEND', ''));
+const webp = (flags, ...metadata) =>
+  riffChunk(
+    'RIFF',
+    bytes('WEBP', riffChunk('VP8X', bytes([flags], '123456789')), riffChunk('VP8 ', 'pixel'), ...metadata),
+  );
 
 const PHOTOS = [
   [
-    bytes(jpeg(jpegSegment(0xe1, bytes('Exif\0\0', exif(6))), jpegSegment(0xe1, 'http://ns.adobe.com/xap/1.0/\0GPS'), jpegSegment(0xfe, 'GPS')), 'a video with GPS'),
+    bytes(
+      jpeg(
+        jpegSegment(0xe1, bytes('Exif\0\0', exif(6))),
+        jpegSegment(0xe1, 'http://ns.adobe.com/xap/1.0/\0GPS'),
+        jpegSegment(0xfe, 'GPS'),
+      ),
+      'a video with GPS',
+    ),
     jpeg(jpegSegment(0xe1, bytes('Exif\0\0', TURNED))),
   ],
   [jpeg(jpegSegment(0xe1, bytes('Exif\0\0', exif(1)))), jpeg()],
@@ -52,17 +74,36 @@ test('a damaged photo is refused or cleaned, but causes no exception', () => {
 
 function uploading() {
   const [client, store, started] = [new FakeClient(), annsStore(), []];
-  client.upload = (blob, options) => new Promise((resolve, reject) => {
-    started.push({ ...options, resolve, reject });
-    options.signal.onabort = () => reject(options.signal.reason);
-  });
+  client.upload = (blob, options) =>
+    new Promise((resolve, reject) => {
+      started.push({ ...options, resolve, reject });
+      options.signal.onabort = () => reject(options.signal.reason);
+    });
   const connection = new Connection(client, async () => {});
   const uploads = new Uploads(client, store, new Chat(client, store, () => 'away'), connection);
   const { key } = store.conversation(1, 'bo');
-  const send = (name, more) => uploads.send(key, { blob: new Blob(['1234']), name, type: 'RC:FileMsg', content: { name }, field: 'fileUrl', ...more });
-  const record = () => uploads.sendRecording(key, { duration: 1, convert: (signal) => client.upload(null, { signal }) });
+  const send = (name, more) =>
+    uploads.send(key, {
+      blob: new Blob(['1234']),
+      name,
+      type: 'RC:FileMsg',
+      content: { name },
+      field: 'fileUrl',
+      ...more,
+    });
+  const record = () =>
+    uploads.sendRecording(key, { duration: 1, convert: (signal) => client.upload(null, { signal }) });
   const setLost = (lost) => Object.assign(connection, { lost }).dispatchEvent(new Event('change'));
-  return { uploads, key, started, send, record, setLost, items: () => store.thread(key).items, sent: () => client.requests('send').map(([m]) => m.content) };
+  return {
+    uploads,
+    key,
+    started,
+    send,
+    record,
+    setLost,
+    items: () => store.thread(key).items,
+    sent: () => client.requests('send').map(([m]) => m.content),
+  };
 }
 
 test('files are sent in their order, and a cancelled one is left out', async () => {
@@ -70,7 +111,10 @@ test('files are sent in their order, and a cancelled one is left out', async () 
   for (const name of ['a', 'b', 'c', 'd']) send(name);
   await settle();
   started[0].onProgress({ loaded: 2, total: 4 });
-  assert.deepEqual(items().map((item) => item.upload.loaded), [2, 0, 0, 0]);
+  assert.deepEqual(
+    items().map((item) => item.upload.loaded),
+    [2, 0, 0, 0],
+  );
   uploads.drop(items()[2]);
   uploads.drop(items()[0]);
   for (const n of [1, 2]) {
@@ -78,7 +122,10 @@ test('files are sent in their order, and a cancelled one is left out', async () 
     started[n].resolve({ url: `link${n}` });
   }
   await settle();
-  assert.deepEqual(sent(), [{ name: 'b', fileUrl: 'link1' }, { name: 'd', fileUrl: 'link2' }]);
+  assert.deepEqual(sent(), [
+    { name: 'b', fileUrl: 'link1' },
+    { name: 'd', fileUrl: 'link2' },
+  ]);
   assert.deepEqual([items().map((item) => item.state), uploads.busy], [['sent', 'sent'], false]);
 });
 
@@ -131,7 +178,10 @@ test('a cancelled recording does not hold up the next one, whether it waits or i
     uploads.drop(uploads.unsent(key)[0]);
     setLost(false);
     await settle();
-    assert.deepEqual(started.map(({ signal }) => signal.aborted), isLost ? [false] : [true, false]);
+    assert.deepEqual(
+      started.map(({ signal }) => signal.aborted),
+      isLost ? [false] : [true, false],
+    );
     started.at(-1).resolve({ content: 'second' });
     await settle();
     assert.deepEqual([sent(), uploads.unsent(key)], [[{ content: 'second' }], []]);
@@ -150,7 +200,12 @@ test('a photo that cannot be decoded is sent as a file without its metadata', as
 test('a photo whose metadata cannot be removed needs the consent of the user', async () => {
   const cutOff = PHOTOS[0][0].subarray(0, 120);
   const raw = exif(1);
-  for (const file of [new File([cutOff], 'photo.jpg'), new File([raw], 'IMG_1.HEIC'), new File([raw], 'IMG_1.NEF'), new File([raw], 'scan', { type: 'image/tiff' })]) {
+  for (const file of [
+    new File([cutOff], 'photo.jpg'),
+    new File([raw], 'IMG_1.HEIC'),
+    new File([raw], 'IMG_1.NEF'),
+    new File([raw], 'scan', { type: 'image/tiff' }),
+  ]) {
     assert.equal((await prepare(file)).needsConsent, true, file.name);
   }
   assert.equal((await prepare(new File(['text'], 'notes.txt'))).needsConsent, undefined);

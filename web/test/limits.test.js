@@ -21,7 +21,9 @@ async function withHistory(t, conversation) {
   const chat = new Chat(client, store, () => 'away');
   client.conversationsOnServer = [{ kind: 1, target: 'bo', last: message(500), ...conversation }];
   client.answers.history = (_kind, _target, { before = 'z' }) => {
-    const older = range(1, 500).map((n) => message(n)).filter(({ id }) => id < before);
+    const older = range(1, 500)
+      .map((n) => message(n))
+      .filter(({ id }) => id < before);
     return { messages: older.slice(-70), more: older.length > 70 };
   };
   await chat.start('token');
@@ -52,7 +54,8 @@ test('an administrator can recall a message, or delete it', async (t) => {
   const { client, store } = await withHistory(t, { unread: 0 });
   client.emit('recall', { kind: 1, target: 'bo', id: 'm499', admin: true });
   client.emit('recall', { kind: 1, target: 'bo', id: 'm500', delete: true });
-  for (const { id, recalled, admin } of [store.thread(BO).items.at(-1), store.conversations.get(BO).last]) assert.deepEqual([id, recalled, admin], ['m499', true, true]);
+  for (const { id, recalled, admin } of [store.thread(BO).items.at(-1), store.conversations.get(BO).last])
+    assert.deepEqual([id, recalled, admin], ['m499', true, true]);
 });
 
 test('a chatroom is loaded again after missed messages', async (t) => {
@@ -76,9 +79,16 @@ test('a message in a chat that is not loaded gets its count from the server', as
 
 test('the search passes empty pages, and says if there can be more', async () => {
   const client = new FakeClient();
-  client.answers.searchUsers = (_, { after = 0 }) => ({ users: after === 5 ? [{ id: 'jimbo', name: 'Jimbo' }] : [], more: true, next: after + 1 });
+  client.answers.searchUsers = (_, { after = 0 }) => ({
+    users: after === 5 ? [{ id: 'jimbo', name: 'Jimbo' }] : [],
+    more: true,
+    next: after + 1,
+  });
   const search = new Search(client, annsStore());
-  assert.deepEqual((await search.find('bo')).map(({ id }) => id), ['jimbo']);
+  assert.deepEqual(
+    (await search.find('bo')).map(({ id }) => id),
+    ['jimbo'],
+  );
   assert.equal(search.incomplete, true);
 });
 
@@ -95,7 +105,11 @@ test('the open chat has an online status, even if 200 others are newer', async (
 
 test('mentions and readers have the members beyond the first page', async () => {
   const [client, store] = [new FakeClient(), annsStore()];
-  client.answers.members = (_kind, _target, { after = '0' }) => ({ users: range(1, 300).map((n) => `${n + Number(after)}`), more: after < 600, total: 900 });
+  client.answers.members = (_kind, _target, { after = '0' }) => ({
+    users: range(1, 300).map((n) => `${n + Number(after)}`),
+    more: after < 600,
+    total: 900,
+  });
   const groups = new Groups(client, store, new Names(client, store));
   client.answers.groups = [{ kind: 3, target: 'club', name: 'Club' }];
   const { key } = store.conversation(3, 'club');

@@ -15,7 +15,10 @@ const names = { me: { id: 'ann' }, name: (id) => ({ bo: 'Bo', boss: 'The Boss' }
 /** The text of a message, by default from Bo. */
 const line = (notice, fields) => content.preview(groupMessage(1, { ...notice, ...fields }), t, names);
 
-const bulletin = (operatorUserId, data) => ({ type: 'RC:GrpNtf', content: { operation: 'Bulletin', operatorUserId, data: { bulletin: 'Pay', ...data } } });
+const bulletin = (operatorUserId, data) => ({
+  type: 'RC:GrpNtf',
+  content: { operation: 'Bulletin', operatorUserId, data: { bulletin: 'Pay', ...data } },
+});
 const INFO = { type: 'RC:InfoNtf', content: { message: 'Pay' } };
 const REMOVAL = { type: 'RC:DizNtf', content: { type: 4, extension: 'ann', operator: 'boss' } };
 
@@ -48,18 +51,33 @@ test('a notice without an origin is believed about its own sender, or if no clie
 });
 
 test("neither an edit nor a quote makes a user's text a notice of the server", () => {
-  assert.equal(line(bulletin('boss'), { origin: 'server', edited: 5 }), 'Bo sent a notice: Bo changed the announcement: Pay');
-  const reply = groupMessage(1, { type: 'RC:ReferenceMsg', kind: 6, content: { content: 'yes', objName: 'RC:GrpNtf', referMsg: bulletin('boss').content } });
-  assert.equal(content.preview(content.quoted(reply, content.describe(reply).quote), t, names), 'Bo sent a notice: Bo changed the announcement: Pay');
+  assert.equal(
+    line(bulletin('boss'), { origin: 'server', edited: 5 }),
+    'Bo sent a notice: Bo changed the announcement: Pay',
+  );
+  const reply = groupMessage(1, {
+    type: 'RC:ReferenceMsg',
+    kind: 6,
+    content: { content: 'yes', objName: 'RC:GrpNtf', referMsg: bulletin('boss').content },
+  });
+  assert.equal(
+    content.preview(content.quoted(reply, content.describe(reply).quote), t, names),
+    'Bo sent a notice: Bo changed the announcement: Pay',
+  );
 });
 
 test('a locked message has no edit in its menu', () => {
   const labels = (fields) => {
     const [, row] = rowsOf({ items: [{ ...message(1, { mine: true, ...fields }), state: 'sent' }] });
-    return actionsOf(ui, row, { canWrite: () => true, canForward: () => true, pinning: () => '' }).map(({ label }) => label);
+    return actionsOf(ui, row, { canWrite: () => true, canForward: () => true, pinning: () => '' }).map(
+      ({ label }) => label,
+    );
   };
   assert.ok(labels({}).includes('Edit'));
-  assert.deepEqual(labels({ locked: true }), labels({}).filter((label) => label !== 'Edit'));
+  assert.deepEqual(
+    labels({ locked: true }),
+    labels({}).filter((label) => label !== 'Edit'),
+  );
 });
 
 test('a sent message is drawn again if the server has delivered another content, also one of the same length', async () => {

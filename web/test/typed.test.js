@@ -15,14 +15,35 @@ import { excerpt } from '../view/search.js';
 import { annsStore, FakeClient, message, ui } from './support/client.js';
 
 test('texts are folded as by the server', () => {
-  for (const [text, folded] of JSON.parse(readFileSync(new URL('../../tests/fixtures/folding.json', import.meta.url), 'utf8'))) assert.equal(fold(text), folded, text);
-  assert.deepEqual(matching([{ id: 'u1', name: 'Łukasz' }, { id: 'u2', name: 'Bo' }], 'luk').map(({ id }) => id), ['u1']);
-  assert.deepEqual(excerpt('to Đà Nẵng', 'da nang').filter(({ marked }) => marked).map(({ text }) => text), ['Đà', 'Nẵng']);
+  for (const [text, folded] of JSON.parse(
+    readFileSync(new URL('../../tests/fixtures/folding.json', import.meta.url), 'utf8'),
+  ))
+    assert.equal(fold(text), folded, text);
+  assert.deepEqual(
+    matching(
+      [
+        { id: 'u1', name: 'Łukasz' },
+        { id: 'u2', name: 'Bo' },
+      ],
+      'luk',
+    ).map(({ id }) => id),
+    ['u1'],
+  );
+  assert.deepEqual(
+    excerpt('to Đà Nẵng', 'da nang')
+      .filter(({ marked }) => marked)
+      .map(({ text }) => text),
+    ['Đà', 'Nẵng'],
+  );
 });
 
 test('a chosen mention moves with its text, and ends when its name is changed', () => {
-  const chosen = [{ from: 0, to: 3, id: 'wang1' }, { from: 4, to: 7, id: 'wang2' }];
-  const after = (text, caret) => afterChange(chosen, '@王伟 @王伟 ', text, caret).map(({ id, from }) => `${id} ${from}`);
+  const chosen = [
+    { from: 0, to: 3, id: 'wang1' },
+    { from: 4, to: 7, id: 'wang2' },
+  ];
+  const after = (text, caret) =>
+    afterChange(chosen, '@王伟 @王伟 ', text, caret).map(({ id, from }) => `${id} ${from}`);
   assert.deepEqual(after('hi @王伟 @王伟 ', 3), ['wang1 3', 'wang2 7']);
   assert.deepEqual(after('@王伟 @王伟 ok', 10), ['wang1 0', 'wang2 4']);
   assert.deepEqual(after('@王伟 ', 0), ['wang2 0']);
@@ -30,7 +51,13 @@ test('a chosen mention moves with its text, and ends when its name is changed', 
   assert.deepEqual(after('@王 @王伟 ', 2), ['wang2 3']);
   assert.deepEqual(after('', 0), []);
   assert.deepEqual(afterChange([{ from: 0, to: 3, id: 'bo' }], '@Bo hi', '@Boris hi', 6), []);
-  assert.deepEqual(findMentions('@王伟 @王伟', [{ id: 'wang2', name: '王伟' }, { id: 'wang1', name: '王伟' }]).map(({ id }) => id), ['wang2', 'wang1']);
+  assert.deepEqual(
+    findMentions('@王伟 @王伟', [
+      { id: 'wang2', name: '王伟' },
+      { id: 'wang1', name: '王伟' },
+    ]).map(({ id }) => id),
+    ['wang2', 'wang1'],
+  );
   assert.deepEqual(mentionQuery('你好＠田', 4), { from: 2, query: '田' });
 });
 
@@ -60,7 +87,11 @@ test('a refused text, and one that waits for a chatroom, come back as drafts', (
   const storage = new SafeStorage(() => null); // blocked, so it keeps the values in memory
   const open = () => new Memory(annsStore(), { login: storage, tab: storage, isValid: () => true, snapshot: false });
   const [first, next] = [open(), open()];
-  for (const [kind, local] of [[1, 'refused'], [1, 'kept by the SDK'], [4, 'to the room']]) {
+  for (const [kind, local] of [
+    [1, 'refused'],
+    [1, 'kept by the SDK'],
+    [4, 'to the room'],
+  ]) {
     first.store.addPending({ kind, target: 'x', type: 'RC:TxtMsg', content: { content: local }, local, time: 1 });
   }
   first.store.setSending('1:x', 'refused', 'failed', 'muted');
@@ -69,7 +100,10 @@ test('a refused text, and one that waits for a chatroom, come back as drafts', (
   first.keepUnsent();
   next.store.conversation(4, 'x');
   next.restoreDrafts();
-  assert.deepEqual(['1:x', '4:x'].map((key) => next.store.conversations.get(key).draft), ['refused\ntyped', 'to the room']);
+  assert.deepEqual(
+    ['1:x', '4:x'].map((key) => next.store.conversations.get(key).draft),
+    ['refused\ntyped', 'to the room'],
+  );
 });
 
 test('a draft survives when a text of an earlier page is refused before the drafts are restored', () => {
@@ -93,19 +127,43 @@ test('a draft survives when a text of an earlier page is refused before the draf
 
 test('an emoji with and without its variation selector is one reaction, and an edit decides who is mentioned', () => {
   const amend = (m, fields) => applyAmendment(m, { kind: 1, target: 'bo', id: m.id, at: 9, ...fields });
-  const liked = amend(amend(message(1), { what: 'react', emoji: '👍', by: 'bo', on: true }), { what: 'react', emoji: '👍\ufe0f', by: 'cy', on: true });
-  assert.deepEqual(liked.reactions.map(({ users }) => users), [['bo', 'cy']]);
-  assert.deepEqual(amend(liked, { what: 'react', emoji: '👍', by: 'cy', on: false }).reactions.map(({ users }) => users), [['bo']]);
-  assert.equal(amend(message(1, { mentioned: true }), { what: 'edit', content: { content: 'nobody' } }).mentioned, undefined);
-  assert.equal(amend(message(1), { what: 'edit', content: { content: '@Ann', mentionedInfo: { type: 2, userIdList: ['ann'] } } }).mentioned, true);
+  const liked = amend(amend(message(1), { what: 'react', emoji: '👍', by: 'bo', on: true }), {
+    what: 'react',
+    emoji: '👍\ufe0f',
+    by: 'cy',
+    on: true,
+  });
+  assert.deepEqual(
+    liked.reactions.map(({ users }) => users),
+    [['bo', 'cy']],
+  );
+  assert.deepEqual(
+    amend(liked, { what: 'react', emoji: '👍', by: 'cy', on: false }).reactions.map(({ users }) => users),
+    [['bo']],
+  );
+  assert.equal(
+    amend(message(1, { mentioned: true }), { what: 'edit', content: { content: 'nobody' } }).mentioned,
+    undefined,
+  );
+  assert.equal(
+    amend(message(1), { what: 'edit', content: { content: '@Ann', mentionedInfo: { type: 2, userIdList: ['ann'] } } })
+      .mentioned,
+    true,
+  );
 });
 
 test('a forwarded message names its first author, and keeps caption and format, but not its quote', () => {
-  const photo = message(2, { type: 'RC:ImgMsg', content: { content: 'thumbnail', caption: 'Our logo', ...referenceTo(message(1)) } });
+  const photo = message(2, {
+    type: 'RC:ImgMsg',
+    content: { content: 'thumbnail', caption: 'Our logo', ...referenceTo(message(1)) },
+  });
   assert.equal(describe(photo).quote.id, 'm001');
   assert.equal(preview(photo, ui.t, annsStore().people), '[Photo] Our logo');
   const copy = forwarded(photo, 'ann');
   assert.deepEqual(copy.content, { content: 'thumbnail', caption: 'Our logo', forwardedFrom: 'bo' });
   assert.equal(forwarded(message(3, { ...copy, from: 'cy' }), 'ann').content.forwardedFrom, 'bo');
-  assert.deepEqual(forwarded(message(4, { mine: true, streamed: true }), 'ann').content, { content: 'text 4', format: 'markdown' });
+  assert.deepEqual(forwarded(message(4, { mine: true, streamed: true }), 'ann').content, {
+    content: 'text 4',
+    format: 'markdown',
+  });
 });

@@ -59,7 +59,8 @@ export const en = {
   'friend.closed': 'This person does not accept friend requests.',
   'friend.full': 'One of you has too many friends, or you have sent too many requests today.',
   'friend.remove': 'Remove friend',
-  'friend.remove.confirm': 'Remove {name} from your friends? You also disappear from their friends. Your messages stay.',
+  'friend.remove.confirm':
+    'Remove {name} from your friends? You also disappear from their friends. Your messages stay.',
 
   'requests.title': 'Requests',
   'requests.received': 'Received',

@@ -23,14 +23,16 @@ export const en = {
   'login.name.empty': 'Please enter a name.',
   'login.start': 'Start chatting',
   'login.token': 'Access token',
-  'login.token.hint': 'You get it from your application or its administrator. You can also paste the link of an invitation.',
+  'login.token.hint':
+    'You get it from your application or its administrator. You can also paste the link of an invitation.',
   'login.token.empty': 'Please paste a token.',
   'login.connect': 'Log in',
   'login.busy': 'Connecting…',
   'login.unreachable': 'Cannot reach the server. Check your network and try again.',
   'login.waiting': 'Cannot reach the server. Trying again in {n} s…',
   'login.local': 'Local mode needs no password. Open another tab to log in as another person.',
-  'login.proxy': 'This server is in local mode: you can log in by name only on the machine where it runs. To let others in, its administrator has to configure an app.',
+  'login.proxy':
+    'This server is in local mode: you can log in by name only on the machine where it runs. To let others in, its administrator has to configure an app.',
   'login.provider': 'Log in with {name}',
   'login.provider.unnamed': 'Log in with your account',
   'login.other': 'Use an access token',
@@ -110,7 +112,8 @@ export const en = {
   'error.code_expired.here': 'The code has expired.',
   'error.code_used': 'This code has already been used. Show a new one on your other device.',
   'error.code_refused': 'The login was cancelled on the other device.',
-  'error.sign_in_expired': 'The login has expired, or was started in another browser. Try again, and allow this site to store data.',
+  'error.sign_in_expired':
+    'The login has expired, or was started in another browser. Try again, and allow this site to store data.',
   'error.sign_in_denied': 'The login was cancelled, or the login service has refused it.',
   'error.provider_unreachable': 'The login service cannot be reached. Please try again later.',
   'error.provider_failed': 'The login service does not work with this server. Please tell your administrator.',

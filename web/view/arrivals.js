@@ -14,7 +14,8 @@ const READ_WAIT = 800;
 export function announceArrivals(page) {
   page.chat.addEventListener('arrived', (e) => {
     const { message, key } = /** @type {CustomEvent} */ (e).detail;
-    if (!page.only || key === page.only) setTimeout(() => announce(page, message, key), page.store.people.knows(message.from) ? 0 : NAME_WAIT);
+    if (!page.only || key === page.only)
+      setTimeout(() => announce(page, message, key), page.store.people.knows(message.from) ? 0 : NAME_WAIT);
   });
 }
 
@@ -26,13 +27,22 @@ async function announce(page, m, key) {
   if (!c || isMuted || ui.signal.aborted) return;
   if (ui.has('sound') && (key !== store.open || page.reading.attention() !== 'reading')) alerts.sound();
   const group = m.kind === KIND.private || m.kind === KIND.system ? '' : store.people.peer(c).name;
-  ui.announce(ui.t(group ? 'arrived.group' : 'arrived', { name: store.people.name(m.from, key), group, text: previewIn(ui, m, store.people) }));
+  ui.announce(
+    ui.t(group ? 'arrived.group' : 'arrived', {
+      name: store.people.name(m.from, key),
+      group,
+      text: previewIn(ui, m, store.people),
+    }),
+  );
   if (ui.has('notifications') && !document.hasFocus()) setTimeout(() => notify(page, c), READ_WAIT);
 }
 
 /** Shows the newest message of a conversation, unless that was read meanwhile. @param {import('../page.js').Page} page @param {import('../model/types.js').Conversation} c */
 function notify(page, c) {
-  const { ui, store: { people } } = page;
+  const {
+    ui,
+    store: { people },
+  } = page;
   const m = c.last;
   if (!m || m.mine || m.recalled || !c.unread || document.hasFocus() || ui.signal.aborted) return;
   const text = previewIn(ui, m, people);

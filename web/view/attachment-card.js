@@ -17,6 +17,11 @@ export function attachment(symbol, title, facts, href) {
 export function attachmentParts(symbol, title, facts) {
   return [
     h('span', { class: 'attachment-icon' }, icon(symbol)),
-    h('span', { class: 'attachment-text' }, h('span', { class: 'attachment-name' }, title), h('span', { class: 'attachment-facts' }, facts.filter(Boolean).join(' · '))),
+    h(
+      'span',
+      { class: 'attachment-text' },
+      h('span', { class: 'attachment-name' }, title),
+      h('span', { class: 'attachment-facts' }, facts.filter(Boolean).join(' · ')),
+    ),
   ];
 }

@@ -28,7 +28,10 @@ export async function prepare(file) {
   if (ICON.test(file.type) || (!type && /\.(?:ico|cur)$/iu.test(file.name))) return plainFile(file, file.name);
   const isPicture = type !== '' || /^image\/(?!svg)/u.test(file.type) || PHOTO_NAME.test(file.name);
   if (isPicture) {
-    const converted = file.size <= PICTURE_LIMIT ? await (type === 'image/gif' ? animation : photo)(file, type).catch(() => null) : null;
+    const converted =
+      file.size <= PICTURE_LIMIT
+        ? await (type === 'image/gif' ? animation : photo)(file, type).catch(() => null)
+        : null;
     return converted ?? { ...plainFile(file, file.name), needsConsent: true };
   }
   if (!file.type.startsWith('video/')) return plainFile(file, file.name);
@@ -48,10 +51,16 @@ async function photo(file, type) {
   const blob = parts
     ? new Blob([await new Blob(parts).arrayBuffer()], { type })
     : await redrawn(file, type === 'image/bmp' || type === 'image/png');
-  const name = blob.type === type ? file.name : `${file.name.replace(/\.[^.]*$/u, '')}.${blob.type === 'image/png' ? 'png' : 'jpg'}`;
+  const name =
+    blob.type === type
+      ? file.name
+      : `${file.name.replace(/\.[^.]*$/u, '')}.${blob.type === 'image/png' ? 'png' : 'jpg'}`;
   const thumbnail = await shrinkPicture(blob, THUMBNAIL).catch(() => null);
   if (!thumbnail) return plainFile(blob, name);
-  const inline = async (/** @type {number} */ taken) => ({ content: (await shrinkPicture(blob, { side: INLINE_SIDE, limit: FILE_LIMIT - taken })).base64, imageUri: '' });
+  const inline = async (/** @type {number} */ taken) => ({
+    content: (await shrinkPicture(blob, { side: INLINE_SIDE, limit: FILE_LIMIT - taken })).base64,
+    imageUri: '',
+  });
   return { blob, name, type: 'RC:ImgMsg', content: { content: thumbnail.base64 }, field: 'imageUri', inline };
 }
 
@@ -76,12 +85,18 @@ async function animation(file) {
 
 /** @param {File} file @returns {Promise<Attachment>} */
 async function video(file) {
-  const element = Object.assign(document.createElement('video'), { muted: true, playsInline: true, preload: 'auto', src: URL.createObjectURL(file) });
-  const timeout = AbortSignal.timeout(VIDEO_TIMEOUT);
-  const event = (/** @type {string} */ name) => new Promise((resolve, reject) => {
-    element.addEventListener(name, resolve);
-    element.onerror = timeout.onabort = reject;
+  const element = Object.assign(document.createElement('video'), {
+    muted: true,
+    playsInline: true,
+    preload: 'auto',
+    src: URL.createObjectURL(file),
   });
+  const timeout = AbortSignal.timeout(VIDEO_TIMEOUT);
+  const event = (/** @type {string} */ name) =>
+    new Promise((resolve, reject) => {
+      element.addEventListener(name, resolve);
+      element.onerror = timeout.onabort = reject;
+    });
   try {
     await event('loadedmetadata');
     const seconds = Number.isFinite(element.duration) ? element.duration : 0;

@@ -12,7 +12,11 @@ import { audioType } from './sniff.js';
 export const AMR_RATE = 8000;
 const AMR_FRAME = 160;
 /** Bit rates in bit/s, and the bytes of a frame. The last one fits 70 s into a message. */
-const AMR_MODES = [[12_200, 32], [10_200, 27], [7950, 21]];
+const AMR_MODES = [
+  [12_200, 32],
+  [10_200, 27],
+  [7950, 21],
+];
 
 /** The bars of a waveform. Nodes measure as many. */
 export const BARS = 36;
@@ -44,7 +48,10 @@ export async function loudness(ui, file, needed) {
   }
   const samples = await samplesOf(file);
   return Array.from({ length: BARS }, (_, i) => {
-    const part = samples.subarray(Math.floor((i * samples.length) / BARS), Math.floor(((i + 1) * samples.length) / BARS));
+    const part = samples.subarray(
+      Math.floor((i * samples.length) / BARS),
+      Math.floor(((i + 1) * samples.length) / BARS),
+    );
     return Math.sqrt(part.reduce((sum, sample) => sum + sample * sample, 0) / (part.length || 1));
   });
 }

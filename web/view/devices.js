@@ -29,7 +29,17 @@ export function showDevices(ui, { token }) {
   const list = h('ul', { class: 'people' });
   const error = h('p', { class: 'error', role: 'alert' });
   const hint = h('p', { class: 'hint' }, t('thread.loading'));
-  const add = h('button', { type: 'button', class: 'start', hidden: true, onclick: () => addDevice(ui, ask).addEventListener('close', () => load()) }, icon('plus'), t('devices.add'));
+  const add = h(
+    'button',
+    {
+      type: 'button',
+      class: 'start',
+      hidden: true,
+      onclick: () => addDevice(ui, ask).addEventListener('close', () => load()),
+    },
+    icon('plus'),
+    t('devices.add'),
+  );
   dialog(ui, 'info-dialog', t('devices.title'), h('div', { class: 'info' }, error, add, list, hint));
 
   /** @param {Promise<unknown>} [change] */
@@ -39,7 +49,11 @@ export function showDevices(ui, { token }) {
       const { devices, more, can_add: canAdd } = await ask('list');
       fill(error);
       fill(list, devices.map(row));
-      fill(hint, more > 0 && `${t('devices.more', { n: more })} `, !canAdd && t(devices.length ? 'devices.cannot' : 'devices.unlisted'));
+      fill(
+        hint,
+        more > 0 && `${t('devices.more', { n: more })} `,
+        !canAdd && t(devices.length ? 'devices.cannot' : 'devices.unlisted'),
+      );
       add.hidden = !canAdd;
     } catch (e) {
       fill(hint);
@@ -56,10 +70,24 @@ export function showDevices(ui, { token }) {
       await load(ask('sign-out', { id }));
       ui.dialogs.at(-1)?.element.querySelector('button')?.focus();
     };
-    return h('li', { class: 'person' }, icon('device'),
-      h('span', { class: 'person-text' }, h('span', { class: 'person-name' }, name), h('span', { class: 'person-id' }, `${t(`devices.via.${via}`)} · ${since}`)),
-      current ? h('span', { class: 'tag' }, t('devices.current'))
-        : h('button', { type: 'button', class: 'link', 'aria-label': t('devices.logout', { name }), onclick: signOut }, t('logout')));
+    return h(
+      'li',
+      { class: 'person' },
+      icon('device'),
+      h(
+        'span',
+        { class: 'person-text' },
+        h('span', { class: 'person-name' }, name),
+        h('span', { class: 'person-id' }, `${t(`devices.via.${via}`)} · ${since}`),
+      ),
+      current
+        ? h('span', { class: 'tag' }, t('devices.current'))
+        : h(
+            'button',
+            { type: 'button', class: 'link', 'aria-label': t('devices.logout', { name }), onclick: signOut },
+            t('logout'),
+          ),
+    );
   }
 
   load();
@@ -68,7 +96,16 @@ export function showDevices(ui, { token }) {
 /** @param {Ui} ui @param {Offer['qr']} qr */
 function qrCode(ui, { size, path }) {
   const side = size + 2 * QUIET_ZONE;
-  return svg('svg', { class: 'qr', role: 'img', 'aria-label': ui.t('devices.qr'), viewBox: `${-QUIET_ZONE} ${-QUIET_ZONE} ${side} ${side}` }, svg('path', { d: path }));
+  return svg(
+    'svg',
+    {
+      class: 'qr',
+      role: 'img',
+      'aria-label': ui.t('devices.qr'),
+      viewBox: `${-QUIET_ZONE} ${-QUIET_ZONE} ${side} ${side}`,
+    },
+    svg('path', { d: path }),
+  );
 }
 
 /** Shows a code, and then the request of the device that has opened it. Closing the dialog cancels the code. @param {Ui} ui @param {Ask} ask */
@@ -78,7 +115,8 @@ function addDevice(ui, ask) {
   const opened = dialog(ui, 'device-dialog', t('devices.add'), body);
   /** The code that can still be used. */
   let code = '';
-  const button = (/** @type {string} */ key, /** @type {() => void} */ onclick, kind = '') => h('button', { type: 'button', class: `button ${kind}`, onclick }, t(key));
+  const button = (/** @type {string} */ key, /** @type {() => void} */ onclick, kind = '') =>
+    h('button', { type: 'button', class: `button ${kind}`, onclick }, t(key));
 
   /** The focus goes to no button, because a key that was meant for the last step must not confirm the next. @param {...import('./dom.js').Child} children */
   function show(...children) {
@@ -99,8 +137,13 @@ function addDevice(ui, ask) {
       const offer = await ask('offer', { url: `${home()}/` });
       code = offer.code;
       if (!opened.open) return cancel();
-      show(qrCode(ui, offer.qr), h('p', {}, t('devices.scan')), h('p', { class: 'hint' }, t('devices.valid')),
-        h('input', { readonly: true, value: offer.link, 'aria-label': t('devices.link') }), button('devices.copy', () => copyText(ui, offer.link)));
+      show(
+        qrCode(ui, offer.qr),
+        h('p', {}, t('devices.scan')),
+        h('p', { class: 'hint' }, t('devices.valid')),
+        h('input', { readonly: true, value: offer.link, 'aria-label': t('devices.link') }),
+        button('devices.copy', () => copyText(ui, offer.link)),
+      );
       await watch(offer.code);
     } catch (e) {
       end(ui.explain(e));
@@ -111,13 +154,24 @@ function addDevice(ui, ask) {
   async function watch(own) {
     for (let shown = 'open'; ;) {
       await new Promise((resolve) => setTimeout(resolve, POLL));
-      const status = code === own && (await ask('status', { code }).catch((e) => (isPassing(e) ? { state: shown } : Promise.reject(e))));
+      const status =
+        code === own &&
+        (await ask('status', { code }).catch((e) => (isPassing(e) ? { state: shown } : Promise.reject(e))));
       if (code !== own || status.state === 'granted') return;
       if (status.state === 'expired' || status.state === 'refused') return end(t('error.code_expired.here'));
       if (status.state === shown || status.state !== 'requested') continue;
       shown = status.state;
-      show(h('p', {}, t('devices.request', { name: status.label || t('devices.unknown') })), h('p', { class: 'check' }, status.check), h('p', { class: 'hint' }, t('devices.compare')),
-        h('div', { class: 'dialog-actions' }, button('devices.refuse', () => opened.close()), button('devices.allow', allow, 'primary')));
+      show(
+        h('p', {}, t('devices.request', { name: status.label || t('devices.unknown') })),
+        h('p', { class: 'check' }, status.check),
+        h('p', { class: 'hint' }, t('devices.compare')),
+        h(
+          'div',
+          { class: 'dialog-actions' },
+          button('devices.refuse', () => opened.close()),
+          button('devices.allow', allow, 'primary'),
+        ),
+      );
     }
   }
 
@@ -127,7 +181,10 @@ function addDevice(ui, ask) {
     show(h('span', { class: 'spinner', 'aria-hidden': 'true' }));
     try {
       await ask('confirm', { code: own, allow: true });
-      show(h('p', {}, t('devices.added')), button('devices.done', () => opened.close(), 'primary'));
+      show(
+        h('p', {}, t('devices.added')),
+        button('devices.done', () => opened.close(), 'primary'),
+      );
     } catch (e) {
       end(ui.explain(e));
     }

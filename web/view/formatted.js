@@ -23,7 +23,11 @@ import { outLink } from './links.js';
 export function formatted(ui, text, { markdown, growing, mentioned }, people) {
   const parts = markdown ? parseMarkdown(text, growing) : parsePlain(text);
   const drawText = withMentions(mentionable(ui, mentioned, people), people);
-  return h('div', { class: markdown ? 'text markdown' : 'text', dir: 'auto' }, parts.flatMap((part) => draw(part, drawText)));
+  return h(
+    'div',
+    { class: markdown ? 'text markdown' : 'text', dir: 'auto' },
+    parts.flatMap((part) => draw(part, drawText)),
+  );
 }
 
 /** @param {Part} part @param {DrawText} drawText @returns {import('./dom.js').Simple[]} */
@@ -33,15 +37,21 @@ function draw(part, drawText) {
   const isLiteral = tag === 'code' || tag === 'pre' || tag === 'a';
   const children = part.children.flatMap((child) => draw(child, isLiteral ? (text) => [text] : drawText));
   switch (tag) {
-    case 'a': return [outLink(href, {}, children), hostOf(part)];
+    case 'a':
+      return [outLink(href, {}, children), hostOf(part)];
     // The headings of a message are not those of the page.
-    case 'heading': return [h('p', { class: `heading heading-${level}` }, h('strong', {}, children))];
+    case 'heading':
+      return [h('p', { class: `heading heading-${level}` }, h('strong', {}, children))];
     // What scrolls takes the focus, so that it can be scrolled with the keyboard.
-    case 'pre': return [h('pre', { tabindex: 0, dir: 'ltr' }, h('code', {}, children))];
-    case 'table': return [h('div', { class: 'table', tabindex: 0 }, h('table', {}, children))];
+    case 'pre':
+      return [h('pre', { tabindex: 0, dir: 'ltr' }, h('code', {}, children))];
+    case 'table':
+      return [h('div', { class: 'table', tabindex: 0 }, h('table', {}, children))];
     case 'th':
-    case 'td': return [h(children.length ? tag : 'td', { class: `align-${align ?? 'start'}` }, children)];
-    default: return [h(tag, { start }, children)];
+    case 'td':
+      return [h(children.length ? tag : 'td', { class: `align-${align ?? 'start'}` }, children)];
+    default:
+      return [h(tag, { start }, children)];
   }
 }
 
@@ -54,7 +64,9 @@ function hostOf(link) {
 
 /** The names that a text can have for these users. @param {Ui} ui @param {string[]} users @param {import('../model/people.js').People} people */
 export function mentionable(ui, users, people) {
-  return users.flatMap((id) => (id === EVERYBODY ? ui.texts.inAll('mention.all') : people.publicNames(id)).map((name) => ({ id, name })));
+  return users.flatMap((id) =>
+    (id === EVERYBODY ? ui.texts.inAll('mention.all') : people.publicNames(id)).map((name) => ({ id, name })),
+  );
 }
 
 /** Returns a function that highlights the mentions in a text. @param {{id: string, name: string}[]} named @param {import('../model/people.js').People} people @returns {DrawText} */
@@ -65,7 +77,10 @@ function withMentions(named, people) {
     let end = 0;
     for (const { from, to, id } of findMentions(text, named)) {
       const mine = id === people.me.id || id === EVERYBODY;
-      parts.push(text.slice(end, from), h('span', { class: mine ? 'mention mention-me' : 'mention' }, text.slice(from, to)));
+      parts.push(
+        text.slice(end, from),
+        h('span', { class: mine ? 'mention mention-me' : 'mention' }, text.slice(from, to)),
+      );
       end = to;
     }
     return [...parts, text.slice(end)];

@@ -48,14 +48,32 @@ export class Gallery {
     this.find = find;
     this.people = people;
     this.#tabs = [
-      { title: t('gallery.pictures'), types: ['RC:ImgMsg', 'RC:GIFMsg', 'RC:SightMsg'], list: h('ul', { class: 'gallery' }), state: 'new' },
+      {
+        title: t('gallery.pictures'),
+        types: ['RC:ImgMsg', 'RC:GIFMsg', 'RC:SightMsg'],
+        list: h('ul', { class: 'gallery' }),
+        state: 'new',
+      },
       { title: t('gallery.files'), types: ['RC:FileMsg'], list: h('ul', { class: 'gallery-files' }), state: 'new' },
     ];
     this.#tab = this.#tabs[0];
-    this.#buttons = this.#tabs.map((tab) => h('button', { type: 'button', onclick: () => this.#choose(tab) }, tab.title));
-    this.#more = h('button', { type: 'button', class: 'link', onclick: () => this.#load(this.#tab) }, t('gallery.more'));
-    this.dialog = dialog(ui, 'info-dialog gallery-dialog', t('gallery.title'), h('div', { class: 'tabs' }, this.#buttons),
-      this.#tabs.map((tab) => tab.list), this.#status, this.#more);
+    this.#buttons = this.#tabs.map((tab) =>
+      h('button', { type: 'button', onclick: () => this.#choose(tab) }, tab.title),
+    );
+    this.#more = h(
+      'button',
+      { type: 'button', class: 'link', onclick: () => this.#load(this.#tab) },
+      t('gallery.more'),
+    );
+    this.dialog = dialog(
+      ui,
+      'info-dialog gallery-dialog',
+      t('gallery.title'),
+      h('div', { class: 'tabs' }, this.#buttons),
+      this.#tabs.map((tab) => tab.list),
+      this.#status,
+      this.#more,
+    );
     this.#choose(this.#tab);
   }
 
@@ -88,7 +106,8 @@ export class Gallery {
   #drawStatus() {
     const { t } = this.ui;
     const { list, state, error } = this.#tab;
-    if (state === 'complete' && this.ui.focused === this.#more) this.#buttons[this.#tabs.indexOf(this.#tab)].focus({ preventScroll: true });
+    if (state === 'complete' && this.ui.focused === this.#more)
+      this.#buttons[this.#tabs.indexOf(this.#tab)].focus({ preventScroll: true });
     this.#more.hidden = state === 'complete' || (state === 'loading' && !this.#tab.next);
     const empty = !list.childElementCount && t(state === 'complete' ? 'gallery.none' : 'gallery.none.yet');
     fill(this.#status, state === 'loading' ? t('thread.loading') : error || empty);
@@ -99,12 +118,36 @@ export class Gallery {
     const { t, texts, links } = this.ui;
     const what = describe(m);
     const origin = `${this.people.name(m.from)} · ${listTime(m.time, Date.now(), texts.locale, { yesterday: t('yesterday') })}`;
-    if (what.as === 'file') return h('li', {}, attachment('file', what.name || t('file.name'), [bytes(what.size), origin], links.downloadUrl(what.url, what.name)));
+    if (what.as === 'file')
+      return h(
+        'li',
+        {},
+        attachment(
+          'file',
+          what.name || t('file.name'),
+          [bytes(what.size), origin],
+          links.downloadUrl(what.url, what.name),
+        ),
+      );
     if ((what.as !== 'image' && what.as !== 'video') || !(what.url || pictureSource(what.data))) return null;
     const index = this.#pictures.push(what) - 1;
-    const src = pictureSource(what.data) || (what.as === 'image' && links.isOwnFile(what.url) ? links.fileUrl(what.url) : '');
+    const src =
+      pictureSource(what.data) || (what.as === 'image' && links.isOwnFile(what.url) ? links.fileUrl(what.url) : '');
     const label = `${t(what.as === 'video' ? 'video.open' : 'image.open')}: ${origin}`;
-    return h('li', {}, h('button', { type: 'button', 'aria-label': label, title: origin, onclick: () => new Viewer(this.ui, this.#pictures, index) },
-      src ? h('img', { src, alt: '', loading: 'lazy' }) : icon('image'), what.as === 'video' && h('span', { class: 'photo-play' }, icon('play'))));
+    return h(
+      'li',
+      {},
+      h(
+        'button',
+        {
+          type: 'button',
+          'aria-label': label,
+          title: origin,
+          onclick: () => new Viewer(this.ui, this.#pictures, index),
+        },
+        src ? h('img', { src, alt: '', loading: 'lazy' }) : icon('image'),
+        what.as === 'video' && h('span', { class: 'photo-play' }, icon('play')),
+      ),
+    );
   }
 }

@@ -8,7 +8,8 @@ const ENOUGH = 56;
 
 /** @param {HTMLElement} rows the list of messages @param {(row: HTMLElement) => void} reply */
 export function replyGestures(rows, reply) {
-  const rowOf = (/** @type {Event} */ e) => /** @type {HTMLElement | null} */ (/** @type {Element} */ (e.target).closest('.message'));
+  const rowOf = (/** @type {Event} */ e) =>
+    /** @type {HTMLElement | null} */ (/** @type {Element} */ (e.target).closest('.message'));
   /** @type {{row: HTMLElement, x: number, y: number, distance: number} | null} */
   let swipe = null;
   const end = () => {
@@ -22,7 +23,8 @@ export function replyGestures(rows, reply) {
   rows.addEventListener('pointerdown', (e) => {
     end();
     const row = rowOf(e);
-    if (row && e.pointerType === 'touch' && e.isPrimary && !(/** @type {Element} */ (e.target).closest('pre, .table'))) swipe = { row, x: e.clientX, y: e.clientY, distance: 0 };
+    if (row && e.pointerType === 'touch' && e.isPrimary && !(/** @type {Element} */ (e.target).closest('pre, .table')))
+      swipe = { row, x: e.clientX, y: e.clientY, distance: 0 };
   });
   rows.addEventListener('pointermove', (e) => {
     if (!swipe) return;

@@ -35,12 +35,18 @@ export class GroupBars {
   }
 
   draw() {
-    const { ui, store: { people, open } } = this;
+    const {
+      ui,
+      store: { people, open },
+    } = this;
     const { hosted, pinned = [], unseenPins = [] } = people.group(open) ?? {};
-    const announcement = hosted && hasNewAnnouncement(hosted, people.me.id, this.#seen[open]) ? beginning(hosted.announcement, 200) : '';
+    const announcement =
+      hosted && hasNewAnnouncement(hosted, people.me.id, this.#seen[open]) ? beginning(hosted.announcement, 200) : '';
     const pin = hosted ? pinned[0] : undefined;
     const count = hosted ? pinned.length + unseenPins.length : 0;
-    const text = pin ? ui.t('list.from', { name: people.name(pin.from, open), text: previewIn(ui, pin, people) }) : ui.t('pins.unseen');
+    const text = pin
+      ? ui.t('list.from', { name: people.name(pin.from, open), text: previewIn(ui, pin, people) })
+      : ui.t('pins.unseen');
     const sign = JSON.stringify([open, announcement, pin?.id, text, count, ui.texts.lang]);
     if (sign === this.#drawn) return;
     this.#drawn = sign;
@@ -55,24 +61,48 @@ export class GroupBars {
       this.#markSeen();
       this.actions.announcement();
     };
-    return h('div', { class: 'bar bar-announcement' },
-      h('button', { type: 'button', class: 'bar-text', onclick: read }, icon('announce'), h('strong', {}, t('announcement')), ' ', h('span', { dir: 'auto' }, text)),
-      iconButton('close', t('announcement.hide'), () => this.#markSeen()));
+    return h(
+      'div',
+      { class: 'bar bar-announcement' },
+      h(
+        'button',
+        { type: 'button', class: 'bar-text', onclick: read },
+        icon('announce'),
+        h('strong', {}, t('announcement')),
+        ' ',
+        h('span', { dir: 'auto' }, text),
+      ),
+      iconButton('close', t('announcement.hide'), () => this.#markSeen()),
+    );
   }
 
   /** @param {string | undefined} id none if the user sees no pinned message @param {string} text @param {number} n all pinned messages */
   #pin(id, text, n) {
     const { t } = this.ui;
-    return h('div', { class: 'bar bar-pin' },
-      h('button', { type: 'button', class: 'bar-text', onclick: () => (id ? this.actions.jump(id) : this.actions.pins()) },
-        icon('pushpin'), h('strong', {}, t('pins.one')), ' ', h('span', { dir: 'auto' }, text)),
-      h('button', { type: 'button', class: 'link', onclick: this.actions.pins }, t('pins.all', { n })));
+    return h(
+      'div',
+      { class: 'bar bar-pin' },
+      h(
+        'button',
+        { type: 'button', class: 'bar-text', onclick: () => (id ? this.actions.jump(id) : this.actions.pins()) },
+        icon('pushpin'),
+        h('strong', {}, t('pins.one')),
+        ' ',
+        h('span', { dir: 'auto' }, text),
+      ),
+      h('button', { type: 'button', class: 'link', onclick: this.actions.pins }, t('pins.all', { n })),
+    );
   }
 
   #markSeen() {
     const { people, open } = this.store;
-    const others = Object.entries(this.#seen).filter(([key]) => key !== open).slice(1 - REMEMBERED);
-    this.storage.setItem(ANNOUNCEMENTS, JSON.stringify(Object.fromEntries([...others, [open, people.group(open)?.hosted?.announcement_at]])));
+    const others = Object.entries(this.#seen)
+      .filter(([key]) => key !== open)
+      .slice(1 - REMEMBERED);
+    this.storage.setItem(
+      ANNOUNCEMENTS,
+      JSON.stringify(Object.fromEntries([...others, [open, people.group(open)?.hosted?.announcement_at]])),
+    );
     this.draw();
   }
 }

@@ -5,7 +5,8 @@
 import { h, icon } from './dom.js';
 
 /** @param {string} id @param {Parameters<typeof icon>[0]} symbol @param {string} label its key @param {import('./dom.js').Props} [props] */
-const button = (id, symbol, label, props) => h('button', { type: 'button', id, class: 'icon-button', 'data-t-label': label, ...props }, icon(symbol));
+const button = (id, symbol, label, props) =>
+  h('button', { type: 'button', id, class: 'icon-button', 'data-t-label': label, ...props }, icon(symbol));
 
 /** @param {string} src '': there is no logo @param {number} size px */
 const logo = (src, size) => src && h('img', { src, alt: '', width: size, height: size });
@@ -17,76 +18,166 @@ const logo = (src, size) => src && h('img', { src, alt: '', width: size, height:
  * @param {string} logoUrl
  */
 export function layout(isPage, logoUrl) {
-  return h('div', { id: 'chat', class: 'chat', 'data-screen': 'list' },
-    h('div', { id: 'banner', class: 'banner', role: isPage ? 'region' : 'group', 'data-t-label': 'state.label', hidden: true },
-      h('span', { class: 'spinner', 'aria-hidden': 'true' }), h('span', { id: 'banner-text' })),
+  return h(
+    'div',
+    { id: 'chat', class: 'chat', 'data-screen': 'list' },
+    h(
+      'div',
+      { id: 'banner', class: 'banner', role: isPage ? 'region' : 'group', 'data-t-label': 'state.label', hidden: true },
+      h('span', { class: 'spinner', 'aria-hidden': 'true' }),
+      h('span', { id: 'banner-text' }),
+    ),
     side(isPage, logoUrl),
-    h(isPage ? 'main' : 'div', { id: 'thread', class: 'thread' },
-      h('div', { id: 'nothing', class: 'nothing' },
-        logo(logoUrl, 88), isPage && h('h2', { 'data-t': 'thread.none.title' }), h('p', { id: 'nothing-text' })),
-      conversation(isPage)));
+    h(
+      isPage ? 'main' : 'div',
+      { id: 'thread', class: 'thread' },
+      h(
+        'div',
+        { id: 'nothing', class: 'nothing' },
+        logo(logoUrl, 88),
+        isPage && h('h2', { 'data-t': 'thread.none.title' }),
+        h('p', { id: 'nothing-text' }),
+      ),
+      conversation(isPage),
+    ),
+  );
 }
 
 /** @param {boolean} isPage @param {string} logoUrl */
 function side(isPage, logoUrl) {
-  return h('div', { id: 'side', class: 'side', role: isPage ? 'navigation' : 'group', 'data-t-label': 'list.label' },
-    h('div', { class: 'side-head' },
+  return h(
+    'div',
+    { id: 'side', class: 'side', role: isPage ? 'navigation' : 'group', 'data-t-label': 'list.label' },
+    h(
+      'div',
+      { class: 'side-head' },
       logo(logoUrl, 34),
       h(isPage ? 'h1' : 'h2', { 'data-t': 'list.title' }),
-      button('new', 'compose', 'list.new', { class: 'icon-button accent', 'data-feature': 'new-chat' })),
-    h('div', { class: 'search', 'data-feature': 'search' },
+      button('new', 'compose', 'list.new', { class: 'icon-button accent', 'data-feature': 'new-chat' }),
+    ),
+    h(
+      'div',
+      { class: 'search', 'data-feature': 'search' },
       h('span', { class: 'search-icon' }, icon('search')),
-      h('input', { id: 'search', type: 'search', autocomplete: 'off', 'data-t-label': 'list.search', 'data-t-placeholder': 'list.search' })),
-    h('div', { id: 'ask', class: 'ask', hidden: true },
+      h('input', {
+        id: 'search',
+        type: 'search',
+        autocomplete: 'off',
+        'data-t-label': 'list.search',
+        'data-t-placeholder': 'list.search',
+      }),
+    ),
+    h(
+      'div',
+      { id: 'ask', class: 'ask', hidden: true },
       h('p', { 'data-t': 'push.ask' }),
       h('button', { type: 'button', id: 'ask-yes', class: 'link', 'data-t': 'push.yes' }),
-      button('ask-no', 'close', 'push.no')),
+      button('ask-no', 'close', 'push.no'),
+    ),
     h('ul', { id: 'list', class: 'chat-list' }),
-    h('div', { class: 'side-foot', 'data-feature': 'settings' },
+    h(
+      'div',
+      { class: 'side-foot', 'data-feature': 'settings' },
       h('span', { id: 'me-avatar' }),
-      h('span', { class: 'me' }, h('span', { id: 'me-name', class: 'me-name' }), h('span', { id: 'me-id', class: 'me-id' })),
-      isPage && h('button', { type: 'button', class: 'link', 'data-language': true, 'data-t': 'language', 'data-t-label': 'language.label' }),
+      h(
+        'span',
+        { class: 'me' },
+        h('span', { id: 'me-name', class: 'me-name' }),
+        h('span', { id: 'me-id', class: 'me-id' }),
+      ),
+      isPage &&
+        h('button', {
+          type: 'button',
+          class: 'link',
+          'data-language': true,
+          'data-t': 'language',
+          'data-t-label': 'language.label',
+        }),
       button('settings', 'settings', 'settings', { 'aria-haspopup': 'menu' }),
-      isPage && button('logout', 'logout', 'logout')));
+      isPage && button('logout', 'logout', 'logout'),
+    ),
+  );
 }
 
 /** @param {boolean} isPage */
 function conversation(isPage) {
-  return h('section', { id: 'conversation', class: 'conversation', role: !isPage && 'group', 'aria-labelledby': 'peer-name', hidden: true },
-    h('div', { class: 'thread-head', 'data-feature': 'header' },
+  return h(
+    'section',
+    {
+      id: 'conversation',
+      class: 'conversation',
+      role: !isPage && 'group',
+      'aria-labelledby': 'peer-name',
+      hidden: true,
+    },
+    h(
+      'div',
+      { class: 'thread-head', 'data-feature': 'header' },
       button('back', 'back', 'thread.back', { class: 'icon-button back' }),
-      h('div', { class: 'peer' },
+      h(
+        'div',
+        { class: 'peer' },
         h('span', { id: 'peer-avatar' }),
-        h('div', { class: 'peer-text' }, h('h2', { id: 'peer-name' }), h('p', { id: 'peer-status', class: 'peer-status' }))),
-      button('options', 'more', 'thread.options', { 'aria-haspopup': 'menu', 'data-feature': 'options' })),
-    h('div', { class: 'log-place' },
-      h('div', { id: 'log', class: 'log', role: 'log', 'aria-live': 'off', tabindex: 0 },
+        h(
+          'div',
+          { class: 'peer-text' },
+          h('h2', { id: 'peer-name' }),
+          h('p', { id: 'peer-status', class: 'peer-status' }),
+        ),
+      ),
+      button('options', 'more', 'thread.options', { 'aria-haspopup': 'menu', 'data-feature': 'options' }),
+    ),
+    h(
+      'div',
+      { class: 'log-place' },
+      h(
+        'div',
+        { id: 'log', class: 'log', role: 'log', 'aria-live': 'off', tabindex: 0 },
         h('div', { id: 'log-head', class: 'log-head' }),
-        h('ol', { id: 'rows', class: 'rows' })),
-      h('button', { type: 'button', id: 'pill', class: 'pill', hidden: true })),
+        h('ol', { id: 'rows', class: 'rows' }),
+      ),
+      h('button', { type: 'button', id: 'pill', class: 'pill', hidden: true }),
+    ),
     h('p', { id: 'notice', class: 'notice', hidden: true }),
-    composer());
+    composer(),
+  );
 }
 
 function composer() {
-  return h('form', { id: 'composer', class: 'composer', autocomplete: 'off' },
+  return h(
+    'form',
+    { id: 'composer', class: 'composer', autocomplete: 'off' },
     h('div', { id: 'emoji-place', class: 'emoji-place' }),
-    h('div', { id: 'subject', class: 'subject', hidden: true },
+    h(
+      'div',
+      { id: 'subject', class: 'subject', hidden: true },
       h('p', { class: 'quote' }, h('cite', { id: 'subject-title' }), h('span', { id: 'subject-text' })),
-      button('subject-close', 'close', 'cancel')),
-    h('div', { class: 'compose-row' },
-      button('emoji', 'smile', 'compose.emoji', { 'aria-haspopup': 'dialog', 'aria-expanded': 'false', 'data-feature': 'emoji' }),
+      button('subject-close', 'close', 'cancel'),
+    ),
+    h(
+      'div',
+      { class: 'compose-row' },
+      button('emoji', 'smile', 'compose.emoji', {
+        'aria-haspopup': 'dialog',
+        'aria-expanded': 'false',
+        'data-feature': 'emoji',
+      }),
       button('photo', 'image', 'compose.photo', { 'data-feature': 'files' }),
       h('input', { id: 'file', type: 'file', multiple: true, hidden: true }),
       h('textarea', { id: 'input', rows: 1, dir: 'auto', enterkeyhint: 'send', 'data-t-placeholder': 'compose.hint' }),
       button('attach', 'clip', 'compose.file', { 'data-feature': 'files' }),
       button('record', 'mic', 'compose.voice'),
-      button('send', 'send', 'compose.send', { type: 'submit', class: 'icon-button send', hidden: true })),
-    h('div', { id: 'recording', class: 'recording', role: 'group', 'data-t-label': 'record.title', hidden: true },
+      button('send', 'send', 'compose.send', { type: 'submit', class: 'icon-button send', hidden: true }),
+    ),
+    h(
+      'div',
+      { id: 'recording', class: 'recording', role: 'group', 'data-t-label': 'record.title', hidden: true },
       button('record-discard', 'trash', 'record.discard'),
       h('span', { class: 'record-dot', 'aria-hidden': 'true' }),
       h('span', { id: 'record-time', class: 'record-time' }),
       h('progress', { id: 'record-bar', class: 'record-bar', max: 1, value: 0, 'aria-hidden': 'true' }),
       h('span', { id: 'record-note', class: 'record-note', role: 'status' }),
-      button('record-send', 'send', 'record.send', { class: 'icon-button send' })));
+      button('record-send', 'send', 'record.send', { class: 'icon-button send' }),
+    ),
+  );
 }

@@ -56,7 +56,22 @@ function onlyOrientation(exif) {
     const value = view.getUint16(entry + 8, little);
     if (view.getUint16(entry, little) !== ORIENTATION_TAG || value < 2 || value > 8) continue;
     // A big-endian TIFF header, and a directory with one entry of the type SHORT.
-    return Uint8Array.of(...ascii('MM\0*'), ...uint32(8), 0, 1, 0x01, 0x12, 0, 3, ...uint32(1), 0, value, 0, 0, ...uint32(0));
+    return Uint8Array.of(
+      ...ascii('MM\0*'),
+      ...uint32(8),
+      0,
+      1,
+      0x01,
+      0x12,
+      0,
+      3,
+      ...uint32(1),
+      0,
+      value,
+      0,
+      0,
+      ...uint32(0),
+    );
   }
   return null;
 }
@@ -72,7 +87,8 @@ function jpeg(bytes) {
     if (marker === 0xd9) return [...parts, part(bytes, at, at + 2)];
     let end = at + 2 + view.getUint16(at + 2);
     // The data of a scan ends at the next marker that is not a restart marker.
-    if (marker === 0xda) while (view.getUint8(end) !== 0xff || bytes[end + 1] === 0 || (bytes[end + 1] & 0xf8) === 0xd0) end++;
+    if (marker === 0xda)
+      while (view.getUint8(end) !== 0xff || bytes[end + 1] === 0 || (bytes[end + 1] & 0xf8) === 0xd0) end++;
     const segment = part(bytes, at, end);
     const isMetadata = marker >= 0xe0 && !['JFIF\0', 'ICC_PROFILE\0', 'Adobe'].some((name) => has(segment, 4, name));
     const exif = marker === 0xe1 && has(segment, 4, 'Exif\0\0') && onlyOrientation(segment.subarray(4));
@@ -124,6 +140,15 @@ function webp(bytes) {
     at += chunk.length;
   }
   if (!chunks.length) return null;
-  if (has(chunks[0], 0, 'VP8X')) chunks[0] = chunks[0].map((byte, i) => (i === 8 ? (byte & ~(WEBP_EXIF | WEBP_XMP)) | flags : byte));
-  return [ascii('RIFF'), uint32(chunks.reduce((sum, chunk) => sum + chunk.length, 4), true), ascii('WEBP'), ...chunks];
+  if (has(chunks[0], 0, 'VP8X'))
+    chunks[0] = chunks[0].map((byte, i) => (i === 8 ? (byte & ~(WEBP_EXIF | WEBP_XMP)) | flags : byte));
+  return [
+    ascii('RIFF'),
+    uint32(
+      chunks.reduce((sum, chunk) => sum + chunk.length, 4),
+      true,
+    ),
+    ascii('WEBP'),
+    ...chunks,
+  ];
 }

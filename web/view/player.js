@@ -18,7 +18,8 @@ export async function clipBytes(ui, { data, url }) {
   const { links } = ui;
   if (data || !links.isOwnFile(url)) return fromBase64(data);
   const response = await fetch(links.fileUrl(url), { credentials: 'omit' });
-  if (response.ok && Number(response.headers.get('content-length') ?? Infinity) <= FETCH_LIMIT) return new Uint8Array(await response.arrayBuffer());
+  if (response.ok && Number(response.headers.get('content-length') ?? Infinity) <= FETCH_LIMIT)
+    return new Uint8Array(await response.arrayBuffer());
   await response.body?.cancel();
   return null;
 }
@@ -86,10 +87,12 @@ class Player extends EventTarget {
     this.#loading = true;
     this.dispatchEvent(new Event('change'));
     let isTemporary = false;
-    const file = await clipBytes(this.ui, clip).then((bytes) => bytes && playable(this.ui, bytes)).catch((e) => {
-      isTemporary = e?.temporary === true;
-      return null;
-    });
+    const file = await clipBytes(this.ui, clip)
+      .then((bytes) => bytes && playable(this.ui, bytes))
+      .catch((e) => {
+        isTemporary = e?.temporary === true;
+        return null;
+      });
     if (turn !== this.#turn) return false;
     if (isTemporary || (!file && !clip.url)) {
       this.#end(isTemporary ? 'unreachable' : 'broken');

@@ -17,7 +17,13 @@ const MAX_NAME = 128;
 export async function square(file) {
   const whole = await createImageBitmap(file).catch(() => Promise.reject(new PictureError('unreadable')));
   const side = Math.min(whole.width, whole.height);
-  const middle = await createImageBitmap(whole, Math.floor((whole.width - side) / 2), Math.floor((whole.height - side) / 2), side, side);
+  const middle = await createImageBitmap(
+    whole,
+    Math.floor((whole.width - side) / 2),
+    Math.floor((whole.height - side) / 2),
+    side,
+    side,
+  );
   const canvas = draw(middle, Math.min(side, SIDE), Math.min(side, SIDE));
   for (const bitmap of [whole, middle]) bitmap.close();
   return toBlob(canvas, 'image/jpeg', 0.88);
@@ -38,13 +44,42 @@ export function editProfile(ui, profile) {
   const name = h('input', { value: me.name, autocomplete: 'name', 'aria-describedby': 'profile-error' });
   const file = h('input', { type: 'file', accept: 'image/*', hidden: true, onchange: choose });
   const change = h('button', { type: 'button', class: 'link', onclick: () => file.click() }, t('profile.choose'));
-  const remove = h('button', { type: 'button', class: 'link', onclick: () => { show(null); change.focus(); } }, t('profile.remove'));
+  const remove = h(
+    'button',
+    {
+      type: 'button',
+      class: 'link',
+      onclick: () => {
+        show(null);
+        change.focus();
+      },
+    },
+    t('profile.remove'),
+  );
   const submit = h('button', { class: 'button primary' }, t('save'));
-  const el = dialog(ui, 'profile', t('profile'), h('form', { onsubmit: save },
-    h('div', { class: 'info-head' }, face, profile.may('portrait') && h('div', { class: 'profile-picture' }, change, remove, file)),
-    profile.may('name') && h('label', { class: 'field' }, t('login.name'), name),
-    error,
-    h('div', { class: 'dialog-actions' }, h('button', { type: 'button', class: 'button', onclick: () => el.close() }, t('cancel')), submit)));
+  const el = dialog(
+    ui,
+    'profile',
+    t('profile'),
+    h(
+      'form',
+      { onsubmit: save },
+      h(
+        'div',
+        { class: 'info-head' },
+        face,
+        profile.may('portrait') && h('div', { class: 'profile-picture' }, change, remove, file),
+      ),
+      profile.may('name') && h('label', { class: 'field' }, t('login.name'), name),
+      error,
+      h(
+        'div',
+        { class: 'dialog-actions' },
+        h('button', { type: 'button', class: 'button', onclick: () => el.close() }, t('cancel')),
+        submit,
+      ),
+    ),
+  );
   show(undefined);
   (profile.may('name') ? name : change).focus();
   name.select();
@@ -72,7 +107,11 @@ export function editProfile(ui, profile) {
   async function save(e) {
     e.preventDefault();
     const text = name.value.trim();
-    const problem = !text ? t('login.name.empty') : new TextEncoder().encode(text).length > MAX_NAME ? t('profile.long') : '';
+    const problem = !text
+      ? t('login.name.empty')
+      : new TextEncoder().encode(text).length > MAX_NAME
+        ? t('profile.long')
+        : '';
     setText(error, problem);
     if (problem || isSaving) return;
     isSaving = true;
@@ -81,7 +120,10 @@ export function editProfile(ui, profile) {
       await profile.save(text === me.name ? undefined : text, picture);
       el.close();
     } catch (why) {
-      setText(error, /** @type {{code?: string}} */ (why).code === 'sensitive_word' ? t('profile.word') : ui.explain(why));
+      setText(
+        error,
+        /** @type {{code?: string}} */ (why).code === 'sensitive_word' ? t('profile.word') : ui.explain(why),
+      );
     } finally {
       isSaving = false;
       setText(submit, t('save'));

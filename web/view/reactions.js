@@ -20,10 +20,24 @@ export const OFFERED = ['👍', '❤️', '😂', '😮', '😢', '🙏'];
 export function drawReactions(ui, place, { reactions = [] }, people, toggle) {
   const { t } = ui;
   const focused = place.contains(ui.focused) && ui.focused?.getAttribute('data-emoji');
-  const buttons = reactions.map(({ emoji, users }) => h('button', {
-    type: 'button', class: 'reaction', 'data-emoji': emoji, 'aria-pressed': String(users.includes(people.me.id)),
-    title: joinNames(users.map((id, i) => (i < NAMED_REACTORS ? people.name(id) : '')), t), onclick: () => toggle(emoji),
-  }, `${emoji} ${users.length}`));
+  const buttons = reactions.map(({ emoji, users }) =>
+    h(
+      'button',
+      {
+        type: 'button',
+        class: 'reaction',
+        'data-emoji': emoji,
+        'aria-pressed': String(users.includes(people.me.id)),
+        title: joinNames(
+          users.map((id, i) => (i < NAMED_REACTORS ? people.name(id) : '')),
+          t,
+        ),
+        onclick: () => toggle(emoji),
+      },
+      `${emoji} ${users.length}`,
+    ),
+  );
   fill(place, buttons);
-  if (focused) (buttons.find((button) => button.dataset.emoji === focused) ?? place.closest('li'))?.focus({ preventScroll: true });
+  if (focused)
+    (buttons.find((button) => button.dataset.emoji === focused) ?? place.closest('li'))?.focus({ preventScroll: true });
 }

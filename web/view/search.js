@@ -39,7 +39,11 @@ export function excerpt(text, query) {
   const marked = new Uint8Array(characters.length);
   for (const word of fold(query).split(/\s+/u).filter(Boolean)) {
     for (let at = folded.indexOf(word); at >= 0; at = folded.indexOf(word, at + word.length)) {
-      marked.fill(1, origins[at], Math.max(origins[at + word.length - 1] + 1, origins[at + word.length] ?? characters.length));
+      marked.fill(
+        1,
+        origins[at],
+        Math.max(origins[at + word.length - 1] + 1, origins[at + word.length] ?? characters.length),
+      );
     }
   }
   const first = marked.indexOf(1);
@@ -75,7 +79,9 @@ export class SearchView {
   /** A page of results, after the names in it are loaded. @param {import('../model/types.js').MessageQuery} query */
   async #find(query) {
     const found = await this.page.search.messages(query);
-    await this.page.names.load(found.messages.flatMap((m) => (this.page.store.people.peer(m).symbol ? [m.from] : [m.from, m.target])));
+    await this.page.names.load(
+      found.messages.flatMap((m) => (this.page.store.people.peer(m).symbol ? [m.from] : [m.from, m.target])),
+    );
     return found;
   }
 
@@ -103,16 +109,33 @@ export class SearchView {
     const { avatar, t, texts } = this.ui;
     const { people } = this.page.store;
     const peer = people.peer(m);
-    const sender = m.from !== m.target && t('list.from', { name: m.mine ? t('search.me') : people.name(m.from), text: '' });
+    const sender =
+      m.from !== m.target && t('list.from', { name: m.mine ? t('search.me') : people.name(m.from), text: '' });
     const parts = excerpt(this.#textOf(m), query).map(({ text, marked }) => (marked ? h('mark', {}, text) : text));
-    return h('li', { class: 'hit', 'data-key': `${m.id} ${keyOf(m.kind, m.target)}` },
-      h('button', { type: 'button', class: 'chat-open', tabindex: -1, onclick },
+    return h(
+      'li',
+      { class: 'hit', 'data-key': `${m.id} ${keyOf(m.kind, m.target)}` },
+      h(
+        'button',
+        { type: 'button', class: 'chat-open', tabindex: -1, onclick },
         avatar(peer),
-        h('span', { class: 'chat-text' },
-          h('span', { class: 'chat-top' },
+        h(
+          'span',
+          { class: 'chat-text' },
+          h(
+            'span',
+            { class: 'chat-top' },
             h('span', { class: 'chat-name' }, peer.name),
-            h('time', { class: 'chat-time', title: fullTime(m.time, texts.locale) }, listTime(m.time, Date.now(), texts.locale, { yesterday: t('yesterday') }))),
-          h('span', { class: 'hit-text' }, sender, h('bdi', {}, parts)))));
+            h(
+              'time',
+              { class: 'chat-time', title: fullTime(m.time, texts.locale) },
+              listTime(m.time, Date.now(), texts.locale, { yesterday: t('yesterday') }),
+            ),
+          ),
+          h('span', { class: 'hit-text' }, sender, h('bdi', {}, parts)),
+        ),
+      ),
+    );
   }
 
   /** Opens the dialog. With the same text or chat as the last time, it has the same filters. @param {{text?: string, key?: string}} start */
@@ -121,9 +144,17 @@ export class SearchView {
     const { page } = this;
     const isSame = key ? key === this.#last.key : text === this.#last.text;
     const values = isSame ? this.#last : { text: text ?? '', key: key ?? '', from: '', since: '', until: '' };
-    const input = h('input', { type: 'search', autocomplete: 'off', value: values.text, 'aria-label': t('search.title'), placeholder: t('list.search') });
+    const input = h('input', {
+      type: 'search',
+      autocomplete: 'off',
+      value: values.text,
+      'aria-label': t('search.title'),
+      placeholder: t('list.search'),
+    });
     const [chat, from] = [h('select'), h('select')];
-    const [since, until] = [values.since, values.until].map((value) => h('input', { type: 'date', value, max: '9999-12-31' }));
+    const [since, until] = [values.since, values.until].map((value) =>
+      h('input', { type: 'date', value, max: '9999-12-31' }),
+    );
     const status = h('p', { class: 'people-status', role: 'status' });
     const list = h('ul', { class: 'hits', 'aria-label': t('search.messages') });
     const more = h('button', { type: 'button', class: 'link', hidden: true, onclick: () => search(next) }, t('more'));
@@ -138,8 +169,19 @@ export class SearchView {
     const search = async (/** @type {string | undefined} */ before = undefined) => {
       clearTimeout(timer);
       const own = ++turn;
-      const asked = (this.#last = { text: input.value.trim(), key: chat.value, from: from.value, since: since.value, until: until.value });
-      const query = { text: asked.text, from: asked.from || undefined, since: startOfDay(asked.since), until: startOfDay(asked.until, 1) };
+      const asked = (this.#last = {
+        text: input.value.trim(),
+        key: chat.value,
+        from: from.value,
+        since: since.value,
+        until: until.value,
+      });
+      const query = {
+        text: asked.text,
+        from: asked.from || undefined,
+        since: startOfDay(asked.since),
+        until: startOfDay(asked.until, 1),
+      };
       const isEmpty = !fold(query.text).trim() && !query.from && query.since === undefined && query.until === undefined;
       fill(status, t(isEmpty ? 'search.hint' : 'search.busy'));
       if (!before) more.hidden = true;
@@ -147,10 +189,12 @@ export class SearchView {
       try {
         const found = await this.#find({ ...query, ...(asked.key ? parseKey(asked.key) : {}), before, limit: PAGE });
         if (own !== turn) return;
-        const rows = found.messages.map((m) => this.#row(m, asked.text, () => {
-          el.close();
-          page.openAt(m);
-        }));
+        const rows = found.messages.map((m) =>
+          this.#row(m, asked.text, () => {
+            el.close();
+            page.openAt(m);
+          }),
+        );
         if (!before) fill(list);
         list.append(...rows);
         if (before) (rows[0] ?? list.lastElementChild)?.querySelector('button')?.focus();
@@ -158,11 +202,20 @@ export class SearchView {
         next = found.next;
         more.hidden = !found.more;
         const n = list.childElementCount;
-        fill(status, n ? t(found.more ? 'search.found.more' : 'search.found', { n }) : t('list.nothing'), found.indexing && ` · ${t('search.indexing')}`);
+        fill(
+          status,
+          n ? t(found.more ? 'search.found.more' : 'search.found', { n }) : t('list.nothing'),
+          found.indexing && ` · ${t('search.indexing')}`,
+        );
       } catch (e) {
         if (own !== turn) return;
         if (!before) fill(list);
-        fill(status, explain(e), ' ', h('button', { type: 'button', class: 'link', onclick: () => search(before) }, t('retry')));
+        fill(
+          status,
+          explain(e),
+          ' ',
+          h('button', { type: 'button', class: 'link', onclick: () => search(before) }, t('retry')),
+        );
       }
     };
 
@@ -184,11 +237,13 @@ export class SearchView {
       const at = all.indexOf(/** @type {any} */ (this.ui.focused));
       const to = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: all.length - 1 }[e.key];
       if (to === undefined) return;
-      (to < 0 ? input : all[to] ?? more).focus();
+      (to < 0 ? input : (all[to] ?? more)).focus();
       e.preventDefault();
     });
     // The Tab key stops at one result.
-    list.addEventListener('focusin', (e) => buttons().forEach((button) => (button.tabIndex = button === e.target ? 0 : -1)));
+    list.addEventListener('focusin', (e) =>
+      buttons().forEach((button) => (button.tabIndex = button === e.target ? 0 : -1)),
+    );
     for (const filter of [chat, from, since, until]) filter.addEventListener('change', typed);
     chat.addEventListener('change', () => this.#listSenders(from, chat, from.value));
     this.#listChats(chat, values.key);
@@ -198,11 +253,26 @@ export class SearchView {
       control.id = `search-${name}`;
       return h('div', { class: 'field' }, h('label', { for: control.id }, t(`search.${name}`)), control);
     };
-    const el = dialog(this.ui, 'picker-dialog search-dialog', t('search.title'),
-      h('div', { class: 'picker' },
+    const el = dialog(
+      this.ui,
+      'picker-dialog search-dialog',
+      t('search.title'),
+      h(
+        'div',
+        { class: 'picker' },
         h('div', { class: 'search' }, h('span', { class: 'search-icon' }, icon('search')), input),
-        h('div', { class: 'filters' }, !page.only && field('chat', chat), field('from', from), field('since', since), field('until', until)),
-        status, h('div', { class: 'people' }, list, h('p', { class: 'list-more' }, more))));
+        h(
+          'div',
+          { class: 'filters' },
+          !page.only && field('chat', chat),
+          field('from', from),
+          field('since', since),
+          field('until', until),
+        ),
+        status,
+        h('div', { class: 'people' }, list, h('p', { class: 'list-more' }, more)),
+      ),
+    );
     const unwatch = page.search.watch((id) => (!id || list.querySelector(`[data-key^="${id}"]`)) && search());
     el.addEventListener('close', () => {
       turn++;
@@ -215,7 +285,10 @@ export class SearchView {
 
   /** @param {HTMLSelectElement} select @param {string} first label of the empty value @param {[string, string][]} options @param {string} value */
   #options(select, first, options, value) {
-    fill(select, [['', first], ...options].map(([id, name]) => h('option', { value: id }, name)));
+    fill(
+      select,
+      [['', first], ...options].map(([id, name]) => h('option', { value: id }, name)),
+    );
     select.value = value;
   }
 
@@ -224,7 +297,12 @@ export class SearchView {
     const { t } = this.ui;
     const { store } = this.page;
     const keys = new Set([...[...store.list(), ...store.people.groups()].map((c) => c.key), chosen].filter(Boolean));
-    this.#options(select, t('search.chat.all'), [...keys].map((key) => [key, store.people.peer(parseKey(key)).name]), chosen);
+    this.#options(
+      select,
+      t('search.chat.all'),
+      [...keys].map((key) => [key, store.people.peer(parseKey(key)).name]),
+      chosen,
+    );
   }
 
   /** The users of the chosen chat, or all that the page knows. @param {HTMLSelectElement} select @param {HTMLSelectElement} chat @param {string} chosen */
@@ -234,15 +312,25 @@ export class SearchView {
     const { people } = store;
     const key = chat.value;
     const draw = (/** @type {string[]} */ ids, /** @type {string} */ value) => {
-      const others = [...new Set([...ids, value])].filter((id) => id && id !== people.me.id).map((id) => people.person(id));
+      const others = [...new Set([...ids, value])]
+        .filter((id) => id && id !== people.me.id)
+        .map((id) => people.person(id));
       others.sort((a, b) => a.name.localeCompare(b.name, texts.locale));
-      this.#options(select, t('search.from.all'), [{ id: people.me.id, name: t('search.me') }, ...others].map(({ id, name }) => [id, name]), value);
+      this.#options(
+        select,
+        t('search.from.all'),
+        [{ id: people.me.id, name: t('search.me') }, ...others].map(({ id, name }) => [id, name]),
+        value,
+      );
     };
     const c = key ? parseKey(key) : null;
     const isBetweenTwo = c && (people.isNotes(c) || !people.peer(c).symbol);
     draw(isBetweenTwo ? [c.target] : people.others().map((person) => person.id), chosen);
     if (!c || !hasMembers(c)) return;
-    await groups.loadMembers(key).then(() => groups.loadManyMembers(key)).catch(() => {});
+    await groups
+      .loadMembers(key)
+      .then(() => groups.loadManyMembers(key))
+      .catch(() => {});
     const members = people.group(key)?.users ?? [];
     const ids = [...members, ...(store.threads.get(key)?.items ?? []).map((item) => item.from)];
     await names.load(ids);

@@ -28,7 +28,8 @@ export function askFiles(ui, files) {
   const list = h('ul', { class: files.length === 1 ? 'chosen single' : 'chosen' });
   const status = h('p', { class: 'hint', role: 'status' }, t('files.busy'));
   const send = h('button', { class: 'button primary', disabled: true }, t('compose.send'));
-  const title = files.length > 1 ? t('files.title.many') : files[0].type.startsWith('image/') ? t('photo.title') : t('files.title');
+  const title =
+    files.length > 1 ? t('files.title.many') : files[0].type.startsWith('image/') ? t('photo.title') : t('files.title');
   /** Whether all files are prepared, and whether the user has pressed Enter before that. */
   let [isReady, isWanted] = [false, false];
   const submit = (/** @type {Event} */ e) => {
@@ -37,17 +38,29 @@ export function askFiles(ui, files) {
     if (!send.disabled) el.close('send');
   };
   const caption = h('input', {
-    type: 'text', class: 'caption', dir: 'auto', autofocus: true, autocomplete: 'off', 'aria-label': t('files.caption'), placeholder: t('files.caption'),
+    type: 'text',
+    class: 'caption',
+    dir: 'auto',
+    autofocus: true,
+    autocomplete: 'off',
+    'aria-label': t('files.caption'),
+    placeholder: t('files.caption'),
     onkeydown: (/** @type {KeyboardEvent} */ e) => e.key === 'Enter' && !isComposing(e) && submit(e),
     oninput: () => update(),
   });
   const cancel = h('button', { type: 'button', class: 'button', onclick: () => el.close() }, t('cancel'));
-  const el = dialog(ui, 'photo-dialog', title, h('form', { onsubmit: submit }, list, status, caption, h('div', { class: 'dialog-actions' }, cancel, send)));
+  const el = dialog(
+    ui,
+    'photo-dialog',
+    title,
+    h('form', { onsubmit: submit }, list, status, caption, h('div', { class: 'dialog-actions' }, cancel, send)),
+  );
 
   const isTooLong = () => caption.value.length > MAX_CAPTION;
   const hasPlace = () => [...chosen].some((one) => one.mayHavePlace);
   const update = () => {
-    if (isReady) fill(status, isTooLong() ? t('files.caption.long', { n: MAX_CAPTION }) : hasPlace() && t('files.place'));
+    if (isReady)
+      fill(status, isTooLong() ? t('files.caption.long', { n: MAX_CAPTION }) : hasPlace() && t('files.place'));
     send.disabled = !isReady || !chosen.size || isTooLong();
   };
 
@@ -61,21 +74,35 @@ export function askFiles(ui, files) {
       if (!isReady || chosen.size || list.querySelector('.consent')) update();
       else el.close();
     };
-    const box = h('input', { type: 'checkbox', onchange: () => {
-      if (box.checked) chosen.add(one);
-      else chosen.delete(one);
-      update();
-    } });
-    const consent = one.needsConsent && [h('span', { class: 'hint', role: 'alert' }, t('files.metadata')), h('label', { class: 'consent' }, box, t('files.metadata.send'))];
-    const li = h('li', {}, still ? h('img', { src: still, alt: '' }) : h('span', { class: 'attachment-icon' }, icon(one.type === 'RC:GIFMsg' ? 'image' : 'file')),
+    const box = h('input', {
+      type: 'checkbox',
+      onchange: () => {
+        if (box.checked) chosen.add(one);
+        else chosen.delete(one);
+        update();
+      },
+    });
+    const consent = one.needsConsent && [
+      h('span', { class: 'hint', role: 'alert' }, t('files.metadata')),
+      h('label', { class: 'consent' }, box, t('files.metadata.send')),
+    ];
+    const li = h(
+      'li',
+      {},
+      still
+        ? h('img', { src: still, alt: '' })
+        : h('span', { class: 'attachment-icon' }, icon(one.type === 'RC:GIFMsg' ? 'image' : 'file')),
       words(one.name, h('span', { class: 'attachment-facts' }, bytes(one.blob.size)), consent),
-      files.length > 1 && iconButton('close', t('group.unchoose', { name: one.name }), remove));
+      files.length > 1 && iconButton('close', t('group.unchoose', { name: one.name }), remove),
+    );
     return li;
   };
 
   /** @param {File} file @returns {Promise<Attachment | string>} or why it cannot be sent */
   const read = async (file) => {
-    const one = await parts.attachments().then(({ prepare }) => prepare(file).catch(() => t('files.unreadable')), ui.explain); // a folder cannot be read
+    const one = await parts
+      .attachments()
+      .then(({ prepare }) => prepare(file).catch(() => t('files.unreadable')), ui.explain); // a folder cannot be read
     return typeof one === 'string' || one.blob.size ? one : errorText('empty_file');
   };
 
@@ -97,10 +124,16 @@ export function askFiles(ui, files) {
     if (isWanted && !send.disabled && chosen.size === files.length && !hasPlace()) el.close('send');
   })();
 
-  return new Promise((resolve) => el.addEventListener('close', () => {
-    resolve({ files: el.returnValue === 'send' ? prepared.filter((one) => chosen.has(one)) : [], caption: caption.value.trim() });
-  }));
+  return new Promise((resolve) =>
+    el.addEventListener('close', () => {
+      resolve({
+        files: el.returnValue === 'send' ? prepared.filter((one) => chosen.has(one)) : [],
+        caption: caption.value.trim(),
+      });
+    }),
+  );
 }
 
 /** @param {string} name @param {...import('./dom.js').Child} notes */
-const words = (name, ...notes) => h('span', { class: 'attachment-text' }, h('span', { class: 'attachment-name' }, name), ...notes);
+const words = (name, ...notes) =>
+  h('span', { class: 'attachment-text' }, h('span', { class: 'attachment-name' }, name), ...notes);

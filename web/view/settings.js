@@ -41,7 +41,11 @@ export class SettingsView {
     /** @type {import('./menu.js').Action[]} */
     const actions = [];
     if (profile.may('name') || profile.may('portrait')) {
-      actions.push({ label: t('profile'), icon: 'person', run: () => ui.attempt(parts.dialogs().then(({ editProfile }) => editProfile(ui, profile))) });
+      actions.push({
+        label: t('profile'),
+        icon: 'person',
+        run: () => ui.attempt(parts.dialogs().then(({ editProfile }) => editProfile(ui, profile))),
+      });
     }
     actions.push(...this.more());
     if (showDevices) actions.push({ label: t('devices.title'), icon: 'device', run: showDevices });
@@ -56,12 +60,21 @@ export class SettingsView {
     /** @type {import('./menu.js').Action[]} */
     const actions = [];
     if (ui.has('sound')) {
-      actions.push({ label: t(muted ? 'sound.on' : 'sound.off'), icon: muted ? 'sound' : 'silent', run: () => {
-        alerts.muted = !muted;
-        alerts.sound();
-      } });
+      actions.push({
+        label: t(muted ? 'sound.on' : 'sound.off'),
+        icon: muted ? 'sound' : 'silent',
+        run: () => {
+          alerts.muted = !muted;
+          alerts.sound();
+        },
+      });
     }
-    if (ui.has('notifications')) actions.push({ label: t(enabled ? 'push.off' : 'push.on'), icon: enabled ? 'mute' : 'bell', run: () => this.#answer(!enabled) });
+    if (ui.has('notifications'))
+      actions.push({
+        label: t(enabled ? 'push.off' : 'push.on'),
+        icon: enabled ? 'mute' : 'bell',
+        run: () => this.#answer(!enabled),
+      });
     return actions;
   }
 

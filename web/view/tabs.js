@@ -10,7 +10,15 @@ import { fill, h, icon, setText } from './dom.js';
 
 /** A number, with a text for screen readers. @param {number} n @param {string} text */
 export function badge(n, text) {
-  return n > 0 && h('span', { class: 'badge' }, h('span', { 'aria-hidden': 'true' }, countText(n)), h('span', { class: 'sr-only' }, `, ${text}`));
+  return (
+    n > 0 &&
+    h(
+      'span',
+      { class: 'badge' },
+      h('span', { 'aria-hidden': 'true' }, countText(n)),
+      h('span', { class: 'sr-only' }, `, ${text}`),
+    )
+  );
 }
 
 export class Tabs {
@@ -31,8 +39,20 @@ export class Tabs {
    */
   constructor(ui, { contacts, prepare }) {
     this.ui = ui;
-    this.#chats = h('button', { type: 'button', id: 'tab-chats', class: 'side-tab', onclick: () => this.select('chats') });
-    this.#contacts = h('button', { type: 'button', id: 'tab-contacts', class: 'side-tab', onclick: contacts, onpointerenter: prepare, onfocus: prepare });
+    this.#chats = h('button', {
+      type: 'button',
+      id: 'tab-chats',
+      class: 'side-tab',
+      onclick: () => this.select('chats'),
+    });
+    this.#contacts = h('button', {
+      type: 'button',
+      id: 'tab-contacts',
+      class: 'side-tab',
+      onclick: contacts,
+      onpointerenter: prepare,
+      onfocus: prepare,
+    });
     this.#bar = h('div', { class: 'side-tabs', hidden: true }, this.#chats, this.#contacts);
     ui.byId('list', HTMLElement).after(this.pane, this.#bar);
   }
@@ -64,6 +84,11 @@ export class Tabs {
     this.#chats.setAttribute('aria-pressed', String(isChats));
     this.#contacts.setAttribute('aria-pressed', String(!isChats));
     fill(this.#chats, icon('chat'), t('list.title'), badge(unread, t('unread', { n: countText(unread) })));
-    fill(this.#contacts, icon('people'), t('contacts.title'), badge(model.waiting, t('contacts.waiting', { n: model.waiting })));
+    fill(
+      this.#contacts,
+      icon('people'),
+      t('contacts.title'),
+      badge(model.waiting, t('contacts.waiting', { n: model.waiting })),
+    );
   }
 }

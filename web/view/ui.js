@@ -66,7 +66,9 @@ export class Ui extends EventTarget {
     observer.observe(frame);
     signal.addEventListener('abort', () => observer.disconnect());
     this.measure();
-    this.root.addEventListener('keydown', (e) => this.dialogs.at(-1)?.keydown(/** @type {KeyboardEvent} */ (e)), { signal });
+    this.root.addEventListener('keydown', (e) => this.dialogs.at(-1)?.keydown(/** @type {KeyboardEvent} */ (e)), {
+      signal,
+    });
   }
 
   /** Updates `narrow`. A hidden chat keeps its layout. */
@@ -124,7 +126,8 @@ export class Ui extends EventTarget {
       el.setAttribute('aria-label', text);
       if (el.matches('button')) el.setAttribute('title', text);
     }
-    for (const el of frame.querySelectorAll('[data-t-placeholder]')) el.setAttribute('placeholder', t(el.getAttribute('data-t-placeholder') ?? ''));
+    for (const el of frame.querySelectorAll('[data-t-placeholder]'))
+      el.setAttribute('placeholder', t(el.getAttribute('data-t-placeholder') ?? ''));
   }
 
   explain = (/** @type {unknown} */ e) => this.errorText(code(e), e instanceof Error ? e.message : '');
@@ -146,10 +149,13 @@ export class Ui extends EventTarget {
     setText(el, text);
     el.classList.add('shown');
     clearTimeout(this.#toastTimer);
-    this.#toastTimer = setTimeout(() => {
-      el.classList.remove('shown');
-      el.textContent = '';
-    }, 2500 + text.length * 60);
+    this.#toastTimer = setTimeout(
+      () => {
+        el.classList.remove('shown');
+        el.textContent = '';
+      },
+      2500 + text.length * 60,
+    );
   };
 
   /**
@@ -159,11 +165,20 @@ export class Ui extends EventTarget {
    */
   avatar = (person, { online = false, size } = {}) => {
     const face = person.symbol ? icon(person.symbol) : initials(person.name);
-    const el = h('span', { class: `avatar hue-${hue(person.id)}${size ? ` avatar-${size}` : ''}`, 'aria-hidden': 'true' },
-      h('span', { class: 'avatar-letters' }, face), online && h('span', { class: 'dot' }));
+    const el = h(
+      'span',
+      { class: `avatar hue-${hue(person.id)}${size ? ` avatar-${size}` : ''}`, 'aria-hidden': 'true' },
+      h('span', { class: 'avatar-letters' }, face),
+      online && h('span', { class: 'dot' }),
+    );
     const src = webAddress(person.portrait);
     if (src) {
-      const img = h('img', { src: this.links.fileUrl(src), alt: '', referrerpolicy: 'no-referrer', onerror: () => img.remove() });
+      const img = h('img', {
+        src: this.links.fileUrl(src),
+        alt: '',
+        referrerpolicy: 'no-referrer',
+        onerror: () => img.remove(),
+      });
       el.prepend(img);
     }
     return el;

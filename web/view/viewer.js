@@ -36,13 +36,36 @@ export class Viewer {
     this.ui = ui;
     this.list = list;
     this.index = index;
-    this.#save = outLink('', { class: 'icon-button', 'aria-label': t('viewer.save'), title: t('viewer.save') }, icon('save'));
-    this.#zoomButtons = [iconButton('minus', t('viewer.out'), () => this.#zoom(1 / ZOOM_STEP)), iconButton('plus', t('viewer.in'), () => this.#zoom(ZOOM_STEP))];
-    this.#previous = iconButton('back', t('viewer.previous'), () => this.#step(-1), { class: 'icon-button viewer-previous' });
+    this.#save = outLink(
+      '',
+      { class: 'icon-button', 'aria-label': t('viewer.save'), title: t('viewer.save') },
+      icon('save'),
+    );
+    this.#zoomButtons = [
+      iconButton('minus', t('viewer.out'), () => this.#zoom(1 / ZOOM_STEP)),
+      iconButton('plus', t('viewer.in'), () => this.#zoom(ZOOM_STEP)),
+    ];
+    this.#previous = iconButton('back', t('viewer.previous'), () => this.#step(-1), {
+      class: 'icon-button viewer-previous',
+    });
     this.#next = iconButton('next', t('viewer.next'), () => this.#step(1), { class: 'icon-button viewer-next' });
     this.close = iconButton('close', t('close'), () => this.dialog.close(), { autofocus: true });
-    this.dialog = new Dialog(ui, h('dialog', { class: 'viewer', tabindex: -1, 'aria-label': t('viewer.title'), onkeydown: (/** @type {KeyboardEvent} */ e) => this.#key(e) },
-      this.#stage, this.#previous, this.#next, h('div', { class: 'viewer-bar' }, this.#count, this.#zoomButtons, this.#save, this.close)));
+    this.dialog = new Dialog(
+      ui,
+      h(
+        'dialog',
+        {
+          class: 'viewer',
+          tabindex: -1,
+          'aria-label': t('viewer.title'),
+          onkeydown: (/** @type {KeyboardEvent} */ e) => this.#key(e),
+        },
+        this.#stage,
+        this.#previous,
+        this.#next,
+        h('div', { class: 'viewer-bar' }, this.#count, this.#zoomButtons, this.#save, this.close),
+      ),
+    );
     this.#listen();
     this.#show();
   }
@@ -56,7 +79,10 @@ export class Viewer {
     fill(this.#stage, what.as === 'video' ? this.#video(what.url, still) : this.#photo(what.url, still));
     if (what.caption) this.#stage.append(h('p', { class: 'viewer-caption', dir: 'auto' }, what.caption));
     fill(this.#count, this.list.length > 1 && `${this.index + 1} / ${this.list.length}`);
-    Object.assign(this.#save, { href: what.url ? links.downloadUrl(what.url, 'name' in what ? what.name : '') : still, download: what.url ? '' : 'photo' });
+    Object.assign(this.#save, {
+      href: what.url ? links.downloadUrl(what.url, 'name' in what ? what.name : '') : still,
+      download: what.url ? '' : 'photo',
+    });
     for (const button of this.#zoomButtons) button.hidden = what.as === 'video';
     this.#previous.hidden = this.index === 0;
     this.#next.hidden = this.index === this.list.length - 1;
@@ -66,7 +92,12 @@ export class Viewer {
   /** The thumbnail is the background of the original until that is loaded. @param {string} url @param {string} still */
   #photo(url, still) {
     const { t, links } = this.ui;
-    const img = h('img', { src: url ? links.fileUrl(url) : still, alt: t('image.alt'), referrerpolicy: 'no-referrer', draggable: 'false' });
+    const img = h('img', {
+      src: url ? links.fileUrl(url) : still,
+      alt: t('image.alt'),
+      referrerpolicy: 'no-referrer',
+      draggable: 'false',
+    });
     if (url && still) this.#stage.style.backgroundImage = `url("${still}")`;
     else this.#stage.style.removeProperty('background-image');
     img.onload = () => img.isConnected && this.#stage.style.removeProperty('background-image');
@@ -83,7 +114,14 @@ export class Viewer {
     const { t, links } = this.ui;
     this.#stage.style.removeProperty('background-image');
     const onerror = () => video.after(h('p', { class: 'viewer-note', role: 'alert' }, t('viewer.unplayable')));
-    const video = h('video', { src: links.fileUrl(url), poster: still || null, controls: true, autoplay: true, playsinline: true, onerror });
+    const video = h('video', {
+      src: links.fileUrl(url),
+      poster: still || null,
+      controls: true,
+      autoplay: true,
+      playsinline: true,
+      onerror,
+    });
     return video;
   }
 
@@ -113,7 +151,8 @@ export class Viewer {
     const img = this.#stage.querySelector('img');
     if (!img) return;
     const view = this.#view;
-    const within = (/** @type {number} */ value, /** @type {number} */ excess) => Math.sign(value) * Math.min(Math.abs(value), Math.max(0, excess / 2));
+    const within = (/** @type {number} */ value, /** @type {number} */ excess) =>
+      Math.sign(value) * Math.min(Math.abs(value), Math.max(0, excess / 2));
     view.x = within(view.x + dx, img.offsetWidth * view.scale - this.#stage.clientWidth);
     view.y = within(view.y + dy, img.offsetHeight * view.scale - this.#stage.clientHeight);
     img.style.transform = `translate(${view.x}px, ${view.y}px) scale(${view.scale})`;
@@ -122,10 +161,14 @@ export class Viewer {
 
   #listen() {
     const stage = this.#stage;
-    stage.addEventListener('wheel', (e) => {
-      e.preventDefault();
-      this.#zoom(ZOOM_STEP ** Math.max(-1, Math.min(1, -e.deltaY / 100)), e);
-    }, { passive: false });
+    stage.addEventListener(
+      'wheel',
+      (e) => {
+        e.preventDefault();
+        this.#zoom(ZOOM_STEP ** Math.max(-1, Math.min(1, -e.deltaY / 100)), e);
+      },
+      { passive: false },
+    );
     stage.addEventListener('dblclick', (e) => this.#zoom(this.#view.scale > 1 ? 0 : ZOOM_STEP ** 2, e));
     stage.addEventListener('pointerdown', (e) => {
       if (!this.#pointers.size) this.#moved = { x: 0, all: 0 };
@@ -153,7 +196,10 @@ export class Viewer {
     const other = [...this.#pointers].find(([id]) => id !== pointerId)?.[1];
     if (other) {
       this.#moved.x = NaN; // a pinch is not a swipe
-      this.#zoom(Math.hypot(x - other.x, y - other.y) / (Math.hypot(before.x - other.x, before.y - other.y) || 1), other);
+      this.#zoom(
+        Math.hypot(x - other.x, y - other.y) / (Math.hypot(before.x - other.x, before.y - other.y) || 1),
+        other,
+      );
     } else {
       this.#moved.x += x - before.x;
       this.#pan(x - before.x, y - before.y);

@@ -33,30 +33,60 @@ async function measure(ui, key, clip, bubble) {
   if (!bytes) return;
   const levels = await loudness(ui, bytes, () => inView(bubble));
   const loudest = Math.max(...levels, 0.01); // silence stays flat
-  waveforms.set(key, levels.map((level) => level / loudest));
+  waveforms.set(
+    key,
+    levels.map((level) => level / loudest),
+  );
   for (const old of [...waveforms.keys()].slice(0, -KEPT)) waveforms.delete(old);
 }
 
 /** @param {number[]} levels */
 function path(levels) {
-  return levels.map((level, i) => {
-    const length = 1 + Math.round(level * (HEIGHT - 4));
-    return `M${(i + 0.5) * STEP} ${(HEIGHT - length) / 2}v${length}`;
-  }).join('');
+  return levels
+    .map((level, i) => {
+      const length = 1 + Math.round(level * (HEIGHT - 4));
+      return `M${(i + 0.5) * STEP} ${(HEIGHT - length) / 2}v${length}`;
+    })
+    .join('');
 }
 
 /** @param {Ui} ui @param {Extract<import('../model/content.js').Description, {as: 'voice'}>} what @param {string} key identifies the message in the player */
 export function voice(ui, what, key) {
   const { t } = ui;
   if (!canPlay(what)) {
-    return { kind: 'broken', body: h('div', { class: 'broken' }, icon('mic'), h('span', {}, h('strong', {}, duration(what.seconds)), ' ', t('voice.broken'))) };
+    return {
+      kind: 'broken',
+      body: h(
+        'div',
+        { class: 'broken' },
+        icon('mic'),
+        h('span', {}, h('strong', {}, duration(what.seconds)), ' ', t('voice.broken')),
+      ),
+    };
   }
   const p = player(ui);
   const total = Math.max(1, Math.round(what.seconds));
   const play = h('button', { type: 'button', class: 'voice-play', onclick: () => p.toggle(key, what) });
   const [all, played] = [svg('path', {}), svg('path', { class: 'wave-played' })];
-  const seek = h('input', { type: 'range', min: 0, max: total, step: 0.5, 'aria-label': t('voice.position'), oninput: () => p.play(key, what, seek.valueAsNumber) });
-  const wave = h('span', { class: 'wave' }, svg('svg', { viewBox: `0 0 ${BARS * STEP} ${HEIGHT}`, preserveAspectRatio: 'none', 'aria-hidden': 'true' }, all, played), seek);
+  const seek = h('input', {
+    type: 'range',
+    min: 0,
+    max: total,
+    step: 0.5,
+    'aria-label': t('voice.position'),
+    oninput: () => p.play(key, what, seek.valueAsNumber),
+  });
+  const wave = h(
+    'span',
+    { class: 'wave' },
+    svg(
+      'svg',
+      { viewBox: `0 0 ${BARS * STEP} ${HEIGHT}`, preserveAspectRatio: 'none', 'aria-hidden': 'true' },
+      all,
+      played,
+    ),
+    seek,
+  );
   const time = h('span', { class: 'voice-time' });
   const note = h('span', { class: 'voice-note', role: 'status' });
   const body = h('div', { class: `voice voice-${Math.min(4, Math.floor(total / 8))}` }, play, wave, time, note);

@@ -99,7 +99,8 @@ export class Client {
     this.#wakeAt = deadline;
     this.#timers.at(deadline, () => {
       if (this.#wakeAt !== deadline) return;
-      if (this.session.phase === 'waiting' && this.session.deadline() <= now()) this.#observer.due(this, () => this.#wake());
+      if (this.session.phase === 'waiting' && this.session.deadline() <= now())
+        this.#observer.due(this, () => this.#wake());
       else this.#wake();
     });
   }
@@ -119,10 +120,22 @@ export class Client {
       case 'close':
         this.#transports.get(effect.conn)?.close();
         return void this.#transports.delete(effect.conn);
-      case 'transmit': return this.#transports.get(effect.conn)?.send(JSON.stringify(effect.frames.length === 1 ? effect.frames[0] : effect.frames));
-      case 'restore': return this.run({ type: 'restored', cursor: null, sends: [] });
-      case 'measure': return this.run({ type: 'measured', nodes: effect.list?.map((/** @type {object} */ node) => ({ ...node, rtt: RTT })) ?? null });
-      case 'state': case 'event': case 'settleSend': case 'settleRequest': return this.#observer.effect(this, effect);
+      case 'transmit':
+        return this.#transports
+          .get(effect.conn)
+          ?.send(JSON.stringify(effect.frames.length === 1 ? effect.frames[0] : effect.frames));
+      case 'restore':
+        return this.run({ type: 'restored', cursor: null, sends: [] });
+      case 'measure':
+        return this.run({
+          type: 'measured',
+          nodes: effect.list?.map((/** @type {object} */ node) => ({ ...node, rtt: RTT })) ?? null,
+        });
+      case 'state':
+      case 'event':
+      case 'settleSend':
+      case 'settleRequest':
+        return this.#observer.effect(this, effect);
       default:
     }
   }

@@ -13,7 +13,11 @@ import { NODES, groupId, userId } from './population.js';
 const CONNECTIONS = 64;
 
 /** The defaults of the limits that the nodes of tests turn off. */
-const LIMITS = { 'limits.sends_per_second': 100, 'limits.frames_per_second': 500, 'limits.bytes_per_second': 1_048_576 };
+const LIMITS = {
+  'limits.sends_per_second': 100,
+  'limits.frames_per_second': 500,
+  'limits.bytes_per_second': 1_048_576,
+};
 /** All clients have one address. */
 const ONE_ADDRESS = { 'limits.sessions_per_address': 0, 'limits.connections_per_address': 0 };
 
@@ -32,7 +36,14 @@ export function startNodes(group, receiver, more) {
   const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost'.split(' ');
   execFileSync('openssl', [...request, '-keyout', key, '-out', certificate], { stdio: 'pipe' });
   const webhooks = { messages: `${receiver}/messages`, presence: `${receiver}/presence` };
-  const settings = { ...LIMITS, ...ONE_ADDRESS, 'tls.certificate': certificate, 'tls.key': key, 'push.gateway_url': receiver, ...more };
+  const settings = {
+    ...LIMITS,
+    ...ONE_ADDRESS,
+    'tls.certificate': certificate,
+    'tls.key': key,
+    'push.gateway_url': receiver,
+    ...more,
+  };
   return group.start(NODES, webhooks, settings, () => {
     for (const node of group.nodes) {
       node.url = node.url.replace('http:', 'https:');
@@ -49,7 +60,12 @@ export function startNodes(group, receiver, more) {
  * @returns {Promise<string[]>} the token of each user
  */
 export async function populate(url, population) {
-  const users = await callMany(url, 'user/getToken', population.users, (user) => `userId=${userId(user)}&name=User+${user}`);
+  const users = await callMany(
+    url,
+    'user/getToken',
+    population.users,
+    (user) => `userId=${userId(user)}&name=User+${user}`,
+  );
   await callMany(url, 'group/create', population.groups, (group) => {
     const members = population.members(group).map((user) => `&userId=${userId(user)}`);
     return `groupId=${groupId(group)}&groupName=Group+${group}${members.join('')}`;
@@ -70,19 +86,21 @@ async function callMany(url, path, count, body) {
   const head = `POST /${path}.json HTTP/1.1\r\nHost: ${host}\r\nApp-Key: ${KEY}\r\nNonce: 1\r\nTimestamp: 1\r\nSignature: ${signature}`;
   const responses = new Array(count);
   const numbers = responses.keys();
-  await Promise.all(Array.from({ length: CONNECTIONS }, async () => {
-    const socket = connect({ host: hostname, port: Number(port), rejectUnauthorized: false }).setEncoding('utf8');
-    const chunks = socket[Symbol.asyncIterator]();
-    for (const number of numbers) {
-      const form = body(number);
-      socket.write(`${head}\r\nContent-Length: ${form.length}\r\n\r\n${form}`);
-      let response = '';
-      while (!response.endsWith('}')) response += (await chunks.next()).value ?? '}';
-      if (!response.includes('{"code":200')) throw new Error(`${path} has failed: ${response}`);
-      responses[number] = JSON.parse(response.slice(response.indexOf('{')));
-    }
-    socket.destroy();
-  }));
+  await Promise.all(
+    Array.from({ length: CONNECTIONS }, async () => {
+      const socket = connect({ host: hostname, port: Number(port), rejectUnauthorized: false }).setEncoding('utf8');
+      const chunks = socket[Symbol.asyncIterator]();
+      for (const number of numbers) {
+        const form = body(number);
+        socket.write(`${head}\r\nContent-Length: ${form.length}\r\n\r\n${form}`);
+        let response = '';
+        while (!response.endsWith('}')) response += (await chunks.next()).value ?? '}';
+        if (!response.includes('{"code":200')) throw new Error(`${path} has failed: ${response}`);
+        responses[number] = JSON.parse(response.slice(response.indexOf('{')));
+      }
+      socket.destroy();
+    }),
+  );
   return responses;
 }
 
@@ -98,7 +116,11 @@ export function usage(pid) {
   try {
     const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ');
     const [, resident, shared] = readFileSync(`/proc/${pid}/statm`, 'utf8').split(' ').map(Number);
-    return { cpu: (Number(fields[11]) + Number(fields[12])) * 10, memory: (resident - shared) * 4, threads: Number(fields[17]) };
+    return {
+      cpu: (Number(fields[11]) + Number(fields[12])) * 10,
+      memory: (resident - shared) * 4,
+      threads: Number(fields[17]),
+    };
   } catch {
     return null;
   }

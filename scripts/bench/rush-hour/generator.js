@@ -47,7 +47,17 @@ const CONCURRENCY = 32;
  */
 
 /** @returns {Records} */
-const noRecords = () => ({ sent: [], received: [], transmitted: 0, lost: [], live: [], attempts: [], reconnects: [], delays: [], counts: {} });
+const noRecords = () => ({
+  sent: [],
+  received: [],
+  transmitted: 0,
+  lost: [],
+  live: [],
+  attempts: [],
+  reconnects: [],
+  delays: [],
+  counts: {},
+});
 
 export class Generator {
   #plan;
@@ -76,7 +86,8 @@ export class Generator {
     effect: (client, effect) => this.#effect(client, effect),
     due: (client, retry) => void this.#queued.set(client, retry),
     frames: (_, frames) => {
-      for (const frame of frames) if (frame.t === 'msg' && !frame.m.status && frame.m.cid === undefined) this.#records.transmitted += 1;
+      for (const frame of frames)
+        if (frame.t === 'msg' && !frame.m.status && frame.m.cid === undefined) this.#records.transmitted += 1;
     },
   };
 
@@ -105,7 +116,9 @@ export class Generator {
   async register() {
     await each(this.#clients, async (client) => {
       await this.#register(client);
-      await this.#step(client, () => this.#request(client, { t: 'watch', users: [userId(this.#population.contact(client.user))] }));
+      await this.#step(client, () =>
+        this.#request(client, { t: 'watch', users: [userId(this.#population.contact(client.user))] }),
+      );
     });
     this.#records = noRecords();
   }
@@ -134,7 +147,9 @@ export class Generator {
 
   /** @param {Client} client */
   #register(client) {
-    return this.#step(client, () => this.#request(client, { t: 'push_register', service: 'gateway', app_id: 'bench', token: userId(client.user) }));
+    return this.#step(client, () =>
+      this.#request(client, { t: 'push_register', service: 'gateway', app_id: 'bench', token: userId(client.user) }),
+    );
   }
 
   /** @param {Client} client @param {() => void} begin @returns {Promise<void>} */
@@ -195,7 +210,17 @@ export class Generator {
     this.#records.sent.push(sent);
     this.#unanswered.set(key, sent);
     const content = { content: text(), extra: number };
-    client.run({ type: 'send', key, frame: { t: 'send', kind, target: kind === PRIVATE ? userId(target) : groupId(target), type: 'RC:TxtMsg', content } });
+    client.run({
+      type: 'send',
+      key,
+      frame: {
+        t: 'send',
+        kind,
+        target: kind === PRIVATE ? userId(target) : groupId(target),
+        type: 'RC:TxtMsg',
+        content,
+      },
+    });
   }
 
   /** @param {Client} client */
@@ -277,11 +302,15 @@ export class Generator {
 /** Does `work` for all items, `CONCURRENCY` at a time. @template T @param {T[]} items @param {(item: T) => Promise<void>} work */
 async function each(items, work) {
   const rest = items.values();
-  await Promise.all(Array.from({ length: CONCURRENCY }, async () => {
-    for (const item of rest) await work(item);
-  }));
+  await Promise.all(
+    Array.from({ length: CONCURRENCY }, async () => {
+      for (const item of rest) await work(item);
+    }),
+  );
 }
 
 const generator = /** @type {any} */ (new Generator(JSON.parse(process.argv[2])));
-process.on('message', async (/** @type {[string, any]} */ [method, argument]) => process.send?.({ result: await generator[method](argument) }));
+process.on('message', async (/** @type {[string, any]} */ [method, argument]) =>
+  process.send?.({ result: await generator[method](argument) }),
+);
 process.on('disconnect', () => process.exit());

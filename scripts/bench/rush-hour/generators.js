@@ -5,7 +5,12 @@ import { fork } from 'node:child_process';
 import { NODES } from './population.js';
 
 /** With a large young generation, few objects outlive it. Further threads of the garbage collector would only take the cores of the nodes. */
-const FLAGS = ['--min-semi-space-size=32', '--max-semi-space-size=32', '--initial-old-space-size=1024', '--no-parallel-scavenge'];
+const FLAGS = [
+  '--min-semi-space-size=32',
+  '--max-semi-space-size=32',
+  '--initial-old-space-size=1024',
+  '--no-parallel-scavenge',
+];
 
 /** A process with the clients `first` to `end` − 1, which begin at the node `home`. */
 export class GeneratorProcess {
@@ -18,7 +23,10 @@ export class GeneratorProcess {
     this.home = home;
     this.first = Math.ceil((plan.index * plan.sessions) / plan.generators);
     this.end = Math.ceil(((plan.index + 1) * plan.sessions) / plan.generators);
-    this.#child = fork(new URL('generator.js', import.meta.url), [JSON.stringify(plan)], { serialization: 'advanced', execArgv: FLAGS });
+    this.#child = fork(new URL('generator.js', import.meta.url), [JSON.stringify(plan)], {
+      serialization: 'advanced',
+      execArgv: FLAGS,
+    });
     this.pid = this.#child.pid ?? 0;
     this.#child.on('message', (/** @type {{result: any}} */ { result }) => this.#call?.resolve(result));
     this.#child.on('exit', (code) => this.#call?.reject(new Error(`a generator has exited with code ${code}`)));

@@ -31,7 +31,8 @@ export function checkDeliveries(population, sent, deliveries) {
   /** How often each expected delivery has happened. @type {Map<string, number>} */
   const counts = new Map();
   for (const message of sent) {
-    for (const user of population.receivers(message)) if (!population.isAbsent(user)) counts.set(`${message.number} ${user}`, 0);
+    for (const user of population.receivers(message))
+      if (!population.isAbsent(user)) counts.set(`${message.number} ${user}`, 0);
   }
   const result = { expected: counts.size, lost: 0, repeated: 0, stray: 0 };
   for (const { number, user } of deliveries) {
@@ -80,7 +81,11 @@ export function checkPresence(sessions, events) {
   const distinct = new Map(events.map((event) => [`${event.session} ${event.begins}`, event]));
   const open = [...distinct.values()].filter(({ session, begins }) => begins && !distinct.has(`${session} false`));
   const online = new Set(open.map(({ user }) => user).filter((user) => user < sessions));
-  return { missingBegins: sessions - online.size, missingEnds: open.length - online.size, repeated: events.length - distinct.size };
+  return {
+    missingBegins: sessions - online.size,
+    missingEnds: open.length - online.size,
+    repeated: events.length - distinct.size,
+  };
 }
 
 /**
@@ -92,7 +97,8 @@ export function checkPresence(sessions, events) {
  */
 export function checkPushes(population, sent, pushes) {
   const byId = new Map(sent.map((message) => [message.id, message]));
-  const key = (/** @type {number} */ user, /** @type {Sent} */ { kind, from, target }) => `${user} ${kind} ${kind === PRIVATE ? from : target}`;
+  const key = (/** @type {number} */ user, /** @type {Sent} */ { kind, from, target }) =>
+    `${user} ${kind} ${kind === PRIVATE ? from : target}`;
   /** For each user and conversation, when the latest notified message was acknowledged. @type {Map<string, number>} */
   const notified = new Map();
   const distinct = new Map(pushes.map((push) => [`${push.user} ${push.id}`, push]));
@@ -100,7 +106,8 @@ export function checkPushes(population, sent, pushes) {
   for (const { user, id } of distinct.values()) {
     const message = byId.get(id);
     if (!population.isAbsent(user)) result.toConnected += 1;
-    else if (message) notified.set(key(user, message), Math.max(message.answeredAt, notified.get(key(user, message)) ?? 0));
+    else if (message)
+      notified.set(key(user, message), Math.max(message.answeredAt, notified.get(key(user, message)) ?? 0));
   }
   for (const message of sent) {
     for (const user of population.receivers(message).filter((user) => population.isAbsent(user))) {

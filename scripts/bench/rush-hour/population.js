@@ -16,7 +16,24 @@ const GROUP_SHARES = [0.06, 0.035, 0.005];
 /** A user's contacts are this far away in both directions, as a share of all users. */
 const CONTACTS = [0.07, 0.19, 0.31, 0.43];
 
-const SYLLABLES = ['ba', 'ken', 'di', 'lor', 'mu', 'sha', 'te', 'vin', 'go', 'ra', 'pel', 'no', 'wi', 'zu', 'fa', 'ost'];
+const SYLLABLES = [
+  'ba',
+  'ken',
+  'di',
+  'lor',
+  'mu',
+  'sha',
+  'te',
+  'vin',
+  'go',
+  'ra',
+  'pel',
+  'no',
+  'wi',
+  'zu',
+  'fa',
+  'ost',
+];
 const FIRST_HAN = 0x4e00;
 const VOCABULARY = 4096;
 /** Every other word is Chinese. */

@@ -54,10 +54,12 @@ export class Receivers {
 
   /** @param {string} path */
   #to(path) {
-    return this.#requests.filter(({ text }) => text.startsWith(`POST ${path}`)).map(({ text, at }) => {
-      const end = text.indexOf('\r\n\r\n');
-      return { head: text.slice(0, end), body: text.slice(end + 4), at };
-    });
+    return this.#requests
+      .filter(({ text }) => text.startsWith(`POST ${path}`))
+      .map(({ text, at }) => {
+        const end = text.indexOf('\r\n\r\n');
+        return { head: text.slice(0, end), body: text.slice(end + 4), at };
+      });
   }
 
   /** A node sends one request at a time on each connection. @param {import('node:net').Socket} socket */

@@ -29,7 +29,9 @@ export function row(label, ...cells) {
 /** @param {number[]} values @param {number[]} shares from 0 to 1 @param {number} [digits] */
 function percentiles(values, shares, digits = 0) {
   const sorted = Float64Array.from(values).sort();
-  return shares.map((share) => sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)]?.toFixed(digits) ?? '-').join(' / ');
+  return shares
+    .map((share) => sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)]?.toFixed(digits) ?? '-')
+    .join(' / ');
 }
 
 /** @param {Period} period @param {number} time */
@@ -48,7 +50,12 @@ export class Report {
     const byNumber = new Map(this.#sent.map((message) => [message.number, message]));
     for (const { received } of run.records) {
       for (let i = 0; i < received.length; i += 3) {
-        this.#deliveries.push({ number: received[i], user: received[i + 1], at: received[i + 2], message: byNumber.get(received[i]) });
+        this.#deliveries.push({
+          number: received[i],
+          user: received[i + 1],
+          at: received[i + 2],
+          message: byNumber.get(received[i]),
+        });
       }
     }
   }
@@ -66,26 +73,61 @@ export class Report {
     const survivors = urls.filter((_, node) => node !== victim);
     const attempts = records.flatMap((one) => one.attempts).filter(({ url }) => survivors.includes(url));
     row(`until 50 / 99 / 100 % of ${users.length} clients are live again, s`, percentiles(seconds, [0.5, 0.99, 1], 1));
-    row('  without the wait in the generator, p50 / p99 / maximum, s', percentiles(records.flatMap(({ reconnects }) => reconnects.map((ms) => ms / 1000)), [0.5, 0.99, 1], 2));
-    row('  at each node', urls.map((url) => [...returned.values()].filter((live) => live.url === url).length).join(' / '));
+    row(
+      '  without the wait in the generator, p50 / p99 / maximum, s',
+      percentiles(
+        records.flatMap(({ reconnects }) => reconnects.map((ms) => ms / 1000)),
+        [0.5, 0.99, 1],
+        2,
+      ),
+    );
+    row(
+      '  at each node',
+      urls.map((url) => [...returned.values()].filter((live) => live.url === url).length).join(' / '),
+    );
     row('  connections that each has opened to the other nodes', (attempts.length / users.length).toFixed(2));
-    row('other clients that have lost their connection', records.flatMap(({ lost }) => lost).filter(({ user }) => this.#isOther(user)).length);
+    row(
+      'other clients that have lost their connection',
+      records.flatMap(({ lost }) => lost).filter(({ user }) => this.#isOther(user)).length,
+    );
   }
 
   /** Latency and CPU time in each period. */
   periods() {
     const { periods, urls, homes, victim } = this.#run;
-    const line = (/** @type {string} */ label, /** @type {(period: Period) => string | number} */ cell) => row(label, ...periods.map(cell));
+    const line = (/** @type {string} */ label, /** @type {(period: Period) => string | number} */ cell) =>
+      row(label, ...periods.map(cell));
     const others = this.#sent.filter(({ from }) => this.#isOther(from));
     line('', ({ name }) => name);
-    line('other clients: send to receive, p50 / p99, ms', (period) => percentiles(this.#latencies(period), [0.5, 0.99]));
-    line('  p99 of the worst second', (period) => Math.max(...seconds(period).map((second) => Number(percentiles(this.#latencies(second), [0.99])) || 0)));
-    line('  send to ok, p50 / p99', (period) => percentiles(others.filter(({ at }) => contains(period, at)).map(({ at, answeredAt }) => answeredAt - at), [0.5, 0.99]));
-    urls.forEach((_, node) => line(`CPU of node ${node + 1}${node === victim ? ', which is killed' : ''}, % of a core`, (period) => this.#cpu(period, ({ nodes }) => [nodes[node]])));
-    for (const [whose, isOther] of /** @type {const} */ ([['the other', true], ["the killed node's", false]])) {
-      const isSelected = (/** @type {unknown} */ _, /** @type {number} */ index) => (homes[index] !== victim) === isOther;
-      line(`CPU of the generators of ${whose} clients (${homes.filter(isSelected).length})`, (period) => this.#cpu(period, ({ generators }) => generators.filter(isSelected)));
-      line('  delay of their event loops, p50 / p99, ms', (period) => percentiles(this.#delays(period, isOther), [0.5, 0.99]));
+    line('other clients: send to receive, p50 / p99, ms', (period) =>
+      percentiles(this.#latencies(period), [0.5, 0.99]),
+    );
+    line('  p99 of the worst second', (period) =>
+      Math.max(...seconds(period).map((second) => Number(percentiles(this.#latencies(second), [0.99])) || 0)),
+    );
+    line('  send to ok, p50 / p99', (period) =>
+      percentiles(
+        others.filter(({ at }) => contains(period, at)).map(({ at, answeredAt }) => answeredAt - at),
+        [0.5, 0.99],
+      ),
+    );
+    urls.forEach((_, node) =>
+      line(`CPU of node ${node + 1}${node === victim ? ', which is killed' : ''}, % of a core`, (period) =>
+        this.#cpu(period, ({ nodes }) => [nodes[node]]),
+      ),
+    );
+    for (const [whose, isOther] of /** @type {const} */ ([
+      ['the other', true],
+      ["the killed node's", false],
+    ])) {
+      const isSelected = (/** @type {unknown} */ _, /** @type {number} */ index) =>
+        (homes[index] !== victim) === isOther;
+      line(`CPU of the generators of ${whose} clients (${homes.filter(isSelected).length})`, (period) =>
+        this.#cpu(period, ({ generators }) => generators.filter(isSelected)),
+      );
+      line('  delay of their event loops, p50 / p99, ms', (period) =>
+        percentiles(this.#delays(period, isOther), [0.5, 0.99]),
+      );
     }
     line('CPU of the receivers of webhooks and pushes', (period) => this.#cpu(period, ({ receivers }) => [receivers]));
     line('largest memory of a node, MiB', (period) => (this.#peak(period, 'memory') / 1024).toFixed(0));
@@ -99,8 +141,15 @@ export class Report {
     row('second', 'live again', 'p50 / p99, ms', 'delay, ms', 'CPU of nodes', 'of generators');
     for (const second of periods.flatMap(seconds)) {
       const nodes = [0, 1, 2].map((node) => this.#cpu(second, (sample) => [sample.nodes[node]]));
-      const generators = [true, false].map((isOther) => this.#cpu(second, (sample) => sample.generators.filter((_, index) => (homes[index] !== victim) === isOther)));
-      const cells = [percentiles(this.#latencies(second), [0.5, 0.99]), percentiles(this.#delays(second, true), [0.5, 0.99]), nodes.join(' / '), generators.join(' / ')];
+      const generators = [true, false].map((isOther) =>
+        this.#cpu(second, (sample) => sample.generators.filter((_, index) => (homes[index] !== victim) === isOther)),
+      );
+      const cells = [
+        percentiles(this.#latencies(second), [0.5, 0.99]),
+        percentiles(this.#delays(second, true), [0.5, 0.99]),
+        nodes.join(' / '),
+        generators.join(' / '),
+      ];
       row(((second.from - killedAt) / 1000).toFixed(0), live.filter(({ at }) => contains(second, at)).length, ...cells);
     }
   }
@@ -113,23 +162,46 @@ export class Report {
     const transmitted = records.reduce((sum, one) => sum + one.transmitted, 0);
     // The other clients were connected all the time, so they would have got these earlier if a running node had had them.
     const late = this.#deliveries.filter(({ message, user, at }) => {
-      return message && message.at < killedAt && message.answeredAt < restartedAt && at > restartedAt && this.#isOther(user);
+      return (
+        message && message.at < killedAt && message.answeredAt < restartedAt && at > restartedAt && this.#isOther(user)
+      );
     });
     const hooks = checkHooks(this.#sent, receivers.messages());
     const presence = checkPresence(population.sessions, receivers.presence());
     const pushes = checkPushes(population, this.#sent, receivers.pushes());
     row(`${this.#sent.length} messages: not acknowledged`, unanswered);
     row('  acknowledged, but delivered only after the restart', new Set(late.map(({ number }) => number)).size);
-    row(`${deliveries.expected} deliveries: lost / repeated / to a wrong user`, `${deliveries.lost} / ${deliveries.repeated} / ${deliveries.stray}`);
+    row(
+      `${deliveries.expected} deliveries: lost / repeated / to a wrong user`,
+      `${deliveries.lost} / ${deliveries.repeated} / ${deliveries.stray}`,
+    );
     row('  duplicates that the SDK has dropped', transmitted - this.#deliveries.length);
-    row('events of messages: missing / repeated / with another id', `${hooks.missing} / ${hooks.repeated} / ${hooks.withOtherId}`);
+    row(
+      'events of messages: missing / repeated / with another id',
+      `${hooks.missing} / ${hooks.repeated} / ${hooks.withOtherId}`,
+    );
     row('  their delay, p50 / p99 / maximum, ms', percentiles(hooks.delays, [0.5, 0.99, 1]));
-    row('events of presence: missing begins / missing ends / repeated', `${presence.missingBegins} / ${presence.missingEnds} / ${presence.repeated}`);
+    row(
+      'events of presence: missing begins / missing ends / repeated',
+      `${presence.missingBegins} / ${presence.missingEnds} / ${presence.repeated}`,
+    );
     row(`${pushes.expected} pushes to absent users: missing / repeated`, `${pushes.missing} / ${pushes.repeated}`);
     row('  pushes to users who were or are connected', pushes.toConnected);
     const names = [...new Set(records.flatMap(({ counts }) => Object.keys(counts)))].sort();
-    for (const name of names) row(name, records.reduce((sum, { counts }) => sum + (counts[name] ?? 0), 0));
-    return [unanswered, deliveries.lost, deliveries.repeated, deliveries.stray, hooks.missing, hooks.withOtherId, pushes.missing].every((count) => count === 0);
+    for (const name of names)
+      row(
+        name,
+        records.reduce((sum, { counts }) => sum + (counts[name] ?? 0), 0),
+      );
+    return [
+      unanswered,
+      deliveries.lost,
+      deliveries.repeated,
+      deliveries.stray,
+      hooks.missing,
+      hooks.withOtherId,
+      pushes.missing,
+    ].every((count) => count === 0);
   }
 
   /** Whether the user has begun at a node that is not killed. @param {number} user */
@@ -141,7 +213,8 @@ export class Report {
   #latencies(period) {
     const latencies = [];
     for (const { message, user, at } of this.#deliveries) {
-      if (message && contains(period, message.at) && this.#isOther(message.from) && this.#isOther(user)) latencies.push(at - message.at);
+      if (message && contains(period, message.at) && this.#isOther(message.from) && this.#isOther(user))
+        latencies.push(at - message.at);
     }
     return latencies;
   }
@@ -155,7 +228,8 @@ export class Report {
 
   /** @param {Period} period @param {(sample: Sample) => (Usage | null)[]} select @returns {string} % of a core */
   #cpu({ from, to }, select) {
-    const nearest = (/** @type {number} */ time) => this.#run.samples.reduce((a, b) => (Math.abs(b.at - time) < Math.abs(a.at - time) ? b : a));
+    const nearest = (/** @type {number} */ time) =>
+      this.#run.samples.reduce((a, b) => (Math.abs(b.at - time) < Math.abs(a.at - time) ? b : a));
     const total = (/** @type {Sample} */ sample) => select(sample).reduce((sum, one) => sum + (one?.cpu ?? 0), 0);
     const first = nearest(from);
     const last = nearest(to);
@@ -171,5 +245,9 @@ export class Report {
 
 /** @param {Period} period @returns {Period[]} */
 function seconds({ from, to }) {
-  return Array.from({ length: Math.round((to - from) / 1000) }, (_, n) => ({ name: '', from: from + n * 1000, to: from + (n + 1) * 1000 }));
+  return Array.from({ length: Math.round((to - from) / 1000) }, (_, n) => ({
+    name: '',
+    from: from + n * 1000,
+    to: from + (n + 1) * 1000,
+  }));
 }

@@ -23,7 +23,11 @@ const OPEN = 1;
 const CLOSED = 3;
 
 /** What browsers prefer. The system's configuration of OpenSSL can prefer curves that take ten times as long. */
-const secureContext = createSecureContext({ ecdhCurve: 'X25519', ciphers: 'TLS_AES_128_GCM_SHA256', minVersion: 'TLSv1.3' });
+const secureContext = createSecureContext({
+  ecdhCurve: 'X25519',
+  ciphers: 'TLS_AES_128_GCM_SHA256',
+  minVersion: 'TLSv1.3',
+});
 /** All sockets read into this buffer. */
 const shared = Buffer.allocUnsafe(65_536);
 
@@ -42,10 +46,14 @@ export class Socket {
   /** @param {string} url */
   constructor(url) {
     const { host, hostname, port, pathname } = new URL(url);
-    const onread = { buffer: shared, callback: (/** @type {number} */ length) => this.#read(shared.subarray(0, length)) };
+    const onread = {
+      buffer: shared,
+      callback: (/** @type {number} */ length) => this.#read(shared.subarray(0, length)),
+    };
     const options = { host: hostname, port: Number(port), secureContext, rejectUnauthorized: false, onread };
     this.#stream = connect(options, () => {
-      const upgrade = 'Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==';
+      const upgrade =
+        'Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==';
       this.#stream.setNoDelay(true);
       this.#stream.write(`GET ${pathname} HTTP/1.1\r\nHost: ${host}\r\n${upgrade}\r\n\r\n`);
     });
@@ -123,7 +131,8 @@ export class Socket {
     const opcode = bytes[at] & ~FINAL;
     if (opcode === TEXT) this.onmessage({ data: bytes.toString('utf8', start, end) });
     if (opcode === PING) this.#write(PONG, bytes.subarray(start, end));
-    if (opcode === CLOSE) this.#closed(length > 0 ? bytes.readUInt16BE(start) : ABNORMAL_CLOSURE, bytes.toString('utf8', start + 2, end));
+    if (opcode === CLOSE)
+      this.#closed(length > 0 ? bytes.readUInt16BE(start) : ABNORMAL_CLOSURE, bytes.toString('utf8', start + 2, end));
     return end;
   }
 }

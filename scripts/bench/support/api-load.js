@@ -24,7 +24,9 @@ export async function startNode(pin = false, program = process.env.TEST_HONGYAN 
   const node = new RealNode(program, settings);
   await node.start();
   if (pin) {
-    const [core] = /(?<=: )\d+/.exec(execFileSync('taskset', ['-cp', `${node.process.pid}`], { encoding: 'utf8' })) ?? ['0'];
+    const [core] = /(?<=: )\d+/.exec(execFileSync('taskset', ['-cp', `${node.process.pid}`], { encoding: 'utf8' })) ?? [
+      '0',
+    ];
     execFileSync('taskset', ['-acp', core, `${node.process.pid}`]);
   }
   return node;
@@ -49,26 +51,31 @@ export function cpuTime(node) {
 export async function callMany(node, app, path, body, connections = 128) {
   const { hostname, port } = new URL(node.url);
   let count = 0;
-  const one = () => new Promise((resolve, reject) => {
-    const socket = connect({ host: hostname, port: Number(port), noDelay: true }).setEncoding('utf8').on('error', reject);
-    const next = () => {
-      const text = body(count);
-      if (text === undefined) return socket.end(() => resolve(undefined));
-      const [nonce, time] = [count++, Date.now()];
-      const signature = createHash('sha1').update(`${SECRET}${nonce}${time}`).digest('hex');
-      const signed = `App-Key: ${app}\r\nNonce: ${nonce}\r\nTimestamp: ${time}\r\nSignature: ${signature}`;
-      return socket.write(`POST /${path}.json HTTP/1.1\r\nHost: ${hostname}\r\n${signed}\r\nContent-Length: ${Buffer.byteLength(text)}\r\n\r\n${text}`);
-    };
-    let response = '';
-    socket.on('data', (data) => {
-      response += data;
-      if (!response.endsWith('}')) return;
-      if (!response.includes('{"code":200')) return reject(new Error(response));
-      response = '';
+  const one = () =>
+    new Promise((resolve, reject) => {
+      const socket = connect({ host: hostname, port: Number(port), noDelay: true })
+        .setEncoding('utf8')
+        .on('error', reject);
+      const next = () => {
+        const text = body(count);
+        if (text === undefined) return socket.end(() => resolve(undefined));
+        const [nonce, time] = [count++, Date.now()];
+        const signature = createHash('sha1').update(`${SECRET}${nonce}${time}`).digest('hex');
+        const signed = `App-Key: ${app}\r\nNonce: ${nonce}\r\nTimestamp: ${time}\r\nSignature: ${signature}`;
+        return socket.write(
+          `POST /${path}.json HTTP/1.1\r\nHost: ${hostname}\r\n${signed}\r\nContent-Length: ${Buffer.byteLength(text)}\r\n\r\n${text}`,
+        );
+      };
+      let response = '';
+      socket.on('data', (data) => {
+        response += data;
+        if (!response.endsWith('}')) return;
+        if (!response.includes('{"code":200')) return reject(new Error(response));
+        response = '';
+        next();
+      });
       next();
     });
-    next();
-  });
   await Promise.all(Array.from({ length: connections }, one));
   return count;
 }
@@ -85,12 +92,22 @@ export async function callMany(node, app, path, body, connections = 128) {
 export async function openSession(node, app, user, hello = {}) {
   const signature = createHash('sha1').update(`${SECRET}11`).digest('hex');
   const headers = { 'App-Key': app, Nonce: '1', Timestamp: '1', Signature: signature };
-  const response = await fetch(`${node.url}/user/getToken.json`, { method: 'POST', headers, body: `userId=${user}&name=${user}` });
+  const response = await fetch(`${node.url}/user/getToken.json`, {
+    method: 'POST',
+    headers,
+    body: `userId=${user}&name=${user}`,
+  });
   const { token } = await response.json();
   const socket = new TinyWebSocket(`${node.url}/v1/ws`);
   const send = (/** @type {object[]} */ frames) => socket.send(JSON.stringify(frames));
-  const session = { send, close: () => socket.close(), events: new EventTarget(), onFrame: (/** @type {any} */ frame) => void frame };
-  socket.onopen = () => socket.send(JSON.stringify({ t: 'hello', v: 1, token, device: 'bench', window: 1024, ...hello }));
+  const session = {
+    send,
+    close: () => socket.close(),
+    events: new EventTarget(),
+    onFrame: (/** @type {any} */ frame) => void frame,
+  };
+  socket.onopen = () =>
+    socket.send(JSON.stringify({ t: 'hello', v: 1, token, device: 'bench', window: 1024, ...hello }));
   socket.onmessage = (/** @type {{data: string}} */ { data }) => {
     for (const frame of [JSON.parse(data)].flat()) {
       if (frame.t === 'err' || frame.t === 'kick') throw new Error(JSON.stringify(frame));
@@ -109,7 +126,15 @@ let requests = 0;
 export function sendFrame(target, text) {
   const time = [...Date.now().toString(32).padStart(10, '0')].map((digit) => CROCKFORD[parseInt(digit, 32)]).join('');
   requests += 1;
-  return { t: 'send', r: requests, id: time + `${requests}`.padStart(16, '0'), kind: 1, target, type: 'RC:TxtMsg', content: { content: text } };
+  return {
+    t: 'send',
+    r: requests,
+    id: time + `${requests}`.padStart(16, '0'),
+    kind: 1,
+    target,
+    type: 'RC:TxtMsg',
+    content: { content: text },
+  };
 }
 
 /** @param {number[]} values @param {number} share from 0 to 1 @returns {number} */
@@ -119,5 +144,7 @@ export function percentile(values, share) {
 
 /** Prints minimum, median and maximum. @param {string} label @param {number[]} values @param {number} [digits] */
 export function report(label, values, digits = 2) {
-  console.log(`${label.padEnd(58)} ${[0, 0.5, 1].map((share) => percentile(values, share).toFixed(digits)).join(' / ')}`);
+  console.log(
+    `${label.padEnd(58)} ${[0, 0.5, 1].map((share) => percentile(values, share).toFixed(digits)).join(' / ')}`,
+  );
 }

@@ -54,7 +54,10 @@ async function load(backend) {
 /** @template T @param {Promise<T>} loading @returns {Promise<T>} */
 function withTimeout(loading) {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error(`the storage has not responded within ${LOAD_TIMEOUT} ms`)), LOAD_TIMEOUT);
+    const timer = setTimeout(
+      () => reject(new Error(`the storage has not responded within ${LOAD_TIMEOUT} ms`)),
+      LOAD_TIMEOUT,
+    );
     loading.then(resolve, reject).then(() => clearTimeout(timer));
   });
 }
@@ -120,7 +123,8 @@ class CopiedStorage {
       await (value === null ? this.#backend.removeItem(key) : this.#backend.setItem(key, value));
       this.#failed.delete(key);
     } catch (error) {
-      if (this.#failed.size === 0) console.warn('Hongyan cannot write to the storage, and keeps its state in memory.', error);
+      if (this.#failed.size === 0)
+        console.warn('Hongyan cannot write to the storage, and keeps its state in memory.', error);
       this.#failed.add(key);
     }
   }

@@ -25,7 +25,8 @@ export function encodeBase64(bytes) {
   for (let at = 0; at < bytes.length; at += 3) {
     // Beyond the end, `charCodeAt` returns NaN, which counts as 0.
     const group = (bytes.charCodeAt(at) << 16) | (bytes.charCodeAt(at + 1) << 8) | bytes.charCodeAt(at + 2);
-    for (let digit = 0; digit < 4; digit += 1) text += digit > bytes.length - at ? '=' : ALPHABET[(group >> (18 - 6 * digit)) & 63];
+    for (let digit = 0; digit < 4; digit += 1)
+      text += digit > bytes.length - at ? '=' : ALPHABET[(group >> (18 - 6 * digit)) & 63];
   }
   return text;
 }

@@ -37,7 +37,9 @@ const DEVICE_KEY = 'hongyan:app-device';
  * }} Listeners
  */
 
-const Base = /** @type {Pick<typeof Client, 'pushSupported'> & (new (link: Link) => Listeners & Client)} */ (/** @type {unknown} */ (Client));
+const Base = /** @type {Pick<typeof Client, 'pushSupported'> & (new (link: Link) => Listeners & Client)} */ (
+  /** @type {unknown} */ (Client)
+);
 
 export class AppClient extends Base {
   #adapters;

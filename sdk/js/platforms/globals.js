@@ -13,7 +13,8 @@ import { SimpleQuery, SimpleUrl } from './url.js';
 export const realm = typeof globalThis === 'object' && globalThis ? globalThis : {};
 
 /** Frameworks for apps and mini programs can have a `document` of their own. */
-export const isBrowser = typeof document !== 'undefined' && realm.document === document && typeof realm.CustomEvent === 'function';
+export const isBrowser =
+  typeof document !== 'undefined' && realm.document === document && typeof realm.CustomEvent === 'function';
 
 /** Follows the system's clock, but does not go back when it is set. */
 function steadyClock() {
@@ -43,5 +44,15 @@ const replacements = {
   queueMicrotask: (/** @type {() => void} */ task) => void Promise.resolve().then(task),
 };
 
-export const { AbortController, CustomEvent, EventTarget, URL, URLSearchParams, atob, btoa, crypto, performance, queueMicrotask } =
-  /** @type {typeof replacements} */ (isBrowser ? realm : replacements);
+export const {
+  AbortController,
+  CustomEvent,
+  EventTarget,
+  URL,
+  URLSearchParams,
+  atob,
+  btoa,
+  crypto,
+  performance,
+  queueMicrotask,
+} = /** @type {typeof replacements} */ (isBrowser ? realm : replacements);

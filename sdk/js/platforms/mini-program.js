@@ -94,7 +94,8 @@ class TaskSocket {
 /** The options `success` and `fail` of a request. `success` is called with any status. @param {import('./requests.js').Outcome} outcome */
 export function callbacks({ done, failed }) {
   return {
-    success: (/** @type {{statusCode: number, data: string}} */ { statusCode, data }) => done({ status: statusCode, text: data }),
+    success: (/** @type {{statusCode: number, data: string}} */ { statusCode, data }) =>
+      done({ status: statusCode, text: data }),
     fail: (/** @type {Failure} */ { errMsg = 'unknown reason' }) => failed(errMsg),
   };
 }
@@ -115,7 +116,15 @@ export function miniProgramAdapters(api) {
   return {
     WebSocket: TaskSocket.bind(null, api),
     request({ method, url, headers, body }, outcome) {
-      return api.request({ method, url, header: headers, data: body, dataType: 'text', timeout: REQUEST_TIMEOUT, ...callbacks(outcome) });
+      return api.request({
+        method,
+        url,
+        header: headers,
+        data: body,
+        dataType: 'text',
+        timeout: REQUEST_TIMEOUT,
+        ...callbacks(outcome),
+      });
     },
     storage: {
       getItem: (key) => /** @type {string} */ (api.getStorageSync(key)) || null, // a missing key has the value ''

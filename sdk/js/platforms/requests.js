@@ -51,6 +51,12 @@ export function toFetch(send) {
     const type = typeof body === 'object' ? 'application/octet-stream' : 'text/plain;charset=UTF-8';
     const request = { method, url, headers: { 'content-type': type, ...headers }, body };
     const { status, text } = await awaitReply(url, (outcome) => send(request, outcome), signal);
-    return { status, ok: isSuccess(status), redirected: false, text: async () => text, json: async () => JSON.parse(text) };
+    return {
+      status,
+      ok: isSuccess(status),
+      redirected: false,
+      text: async () => text,
+      json: async () => JSON.parse(text),
+    };
   };
 }

@@ -32,7 +32,16 @@ export class Hongyan extends AppClient {
 
 /** Apps and web pages have no `getFileSystemManager`. @type {import('./uploads.js').SendForm} */
 function sendForm({ url, token, path, progress }, outcome) {
-  const task = uni.uploadFile({ url, filePath: path, name: 'file', formData: { token }, timeout: REQUEST_TIMEOUT, ...callbacks(outcome) });
-  task.onProgressUpdate(({ totalBytesSent, totalBytesExpectedToSend }) => progress(totalBytesSent, totalBytesExpectedToSend));
+  const task = uni.uploadFile({
+    url,
+    filePath: path,
+    name: 'file',
+    formData: { token },
+    timeout: REQUEST_TIMEOUT,
+    ...callbacks(outcome),
+  });
+  task.onProgressUpdate(({ totalBytesSent, totalBytesExpectedToSend }) =>
+    progress(totalBytesSent, totalBytesExpectedToSend),
+  );
   return task;
 }

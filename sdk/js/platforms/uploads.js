@@ -74,19 +74,23 @@ export async function withController(signal, upload) {
  * @returns {Promise<UploadedFile>}
  */
 export async function uploadAsForm(client, send, path, { name, onProgress, timeout = TIMEOUT }, controller) {
-  if (Array.from(name).length > MAX_NAME) throw new HongyanError('bad_request', `the name has more than ${MAX_NAME} characters`);
+  if (Array.from(name).length > MAX_NAME)
+    throw new HongyanError('bad_request', `the name has more than ${MAX_NAME} characters`);
   const query = String(new URLSearchParams({ name }));
   const signal = /** @type {any} */ (controller.signal);
   const { token } = await abortable(client.uploadToken(), signal);
   const url = `${client.node?.url || client.url}/`;
-  const stalled = () => controller.abort(new HongyanError('network', `the upload has made no progress for ${timeout} ms`));
+  const stalled = () =>
+    controller.abort(new HongyanError('network', `the upload has made no progress for ${timeout} ms`));
   let timer = setTimeout(stalled, timeout);
   const progress = (/** @type {number} */ loaded, /** @type {number} */ total) => {
     clearTimeout(timer);
     timer = setTimeout(stalled, timeout);
     onProgress?.({ loaded, total });
   };
-  const reply = await awaitReply(url, (outcome) => send({ url, token, path, name, progress }, outcome), signal).finally(() => clearTimeout(timer));
+  const reply = await awaitReply(url, (outcome) => send({ url, token, path, name, progress }, outcome), signal).finally(
+    () => clearTimeout(timer),
+  );
   const file = await client.fileWithKey(keyIn(reply));
   // No platform can put every name into a form, so the link carries it.
   return file.name === name ? file : { ...file, name, url: `${file.url}?${query}` };

@@ -1,7 +1,8 @@
 /** Replaces the parts of `URL` and `URLSearchParams` that the SDK uses. */
 
 /** Scheme, user and password, host name, port, path, query, fragment. */
-const HTTP_URL = /^(https?:)\/\/(?:([^\s/\\?#:]*)(?::([^\s/\\?#]*))?@)?([^\s/\\?#:@[\]%<>^|]+|\[[\da-f:.]+\])(?::(\d*))?(\/[^\s\\?#]*)?(\?[^#]*)?(#.*)?$/i;
+const HTTP_URL =
+  /^(https?:)\/\/(?:([^\s/\\?#:]*)(?::([^\s/\\?#]*))?@)?([^\s/\\?#:@[\]%<>^|]+|\[[\da-f:.]+\])(?::(\d*))?(\/[^\s\\?#]*)?(\?[^#]*)?(#.*)?$/i;
 
 /** @type {Record<string, number>} */
 const DEFAULT_PORTS = { 'http:': 80, 'https:': 443 };
@@ -11,8 +12,10 @@ const MAX_PORT = 65_535;
 export class SimpleUrl {
   /** @param {string} text */
   constructor(text) {
-    const [, scheme, username = '', password = '', name, digits, path = '/', query = '', fragment = ''] = HTTP_URL.exec(text) ?? [];
-    if (!scheme || Number(digits) > MAX_PORT) throw new TypeError(`${JSON.stringify(text)} is not a valid http or https URL`);
+    const [, scheme, username = '', password = '', name, digits, path = '/', query = '', fragment = ''] =
+      HTTP_URL.exec(text) ?? [];
+    if (!scheme || Number(digits) > MAX_PORT)
+      throw new TypeError(`${JSON.stringify(text)} is not a valid http or https URL`);
     this.protocol = scheme.toLowerCase();
     this.username = username;
     this.password = password;
@@ -35,6 +38,8 @@ export class SimpleQuery {
   }
 
   toString() {
-    return Object.entries(this.#fields).map((pair) => pair.map(encodeURIComponent).join('=')).join('&');
+    return Object.entries(this.#fields)
+      .map((pair) => pair.map(encodeURIComponent).join('='))
+      .join('&');
   }
 }

@@ -31,7 +31,8 @@ async function open(path) {
 /** @param {'stat' | 'readFile'} method @param {object} options @returns {Promise<any>} */
 function callFileSystem(method, options) {
   return new Promise((success, reject) => {
-    const fail = (/** @type {{errMsg: string}} */ { errMsg }) => reject(new Error(`the file cannot be read: ${errMsg}`));
+    const fail = (/** @type {{errMsg: string}} */ { errMsg }) =>
+      reject(new Error(`the file cannot be read: ${errMsg}`));
     wx.getFileSystemManager()[method]({ ...options, success, fail });
   });
 }

@@ -8,8 +8,15 @@ const PING_TIMEOUT = 5000;
  * @returns {string[]} empty: the options name no node
  */
 export function nodeUrls({ navi, navigaters, engine }) {
-  const texts = (/** @type {any} */ value) => [value].flat().filter((one) => typeof one === 'string').flatMap((one) => one.split(';')).filter((one) => one.trim());
-  const named = [texts(navi), texts(navigaters), texts(engine).filter((one) => /^(https?:)?\/\//.test(one))].find((list) => list.length > 0);
+  const texts = (/** @type {any} */ value) =>
+    [value]
+      .flat()
+      .filter((one) => typeof one === 'string')
+      .flatMap((one) => one.split(';'))
+      .filter((one) => one.trim());
+  const named = [texts(navi), texts(navigaters), texts(engine).filter((one) => /^(https?:)?\/\//.test(one))].find(
+    (list) => list.length > 0,
+  );
   return (named ?? []).map(nodeUrl);
 }
 
@@ -23,7 +30,10 @@ function nodeUrl(text) {
   const address = text.trim();
   try {
     const hasHost = !/^\/([^/]|$)/.test(address);
-    const url = new URL(hasHost && !/^https?:\/\//i.test(address) ? `${scheme}//${address.replace(/^\/\//, '')}` : address, page?.href);
+    const url = new URL(
+      hasHost && !/^https?:\/\//i.test(address) ? `${scheme}//${address.replace(/^\/\//, '')}` : address,
+      page?.href,
+    );
     return url.origin + url.pathname.replace(/(\/sdk)?\/[^/]*\.(js|json|xml)$/, '').replace(/\/+$/, '');
   } catch {
     return ''; // the engine refuses it, and `connect` reports that
@@ -39,6 +49,10 @@ function nodeUrl(text) {
 export async function originInstead(url) {
   if (!url || new URL(url).origin === url) return null;
   const { origin } = new URL(url);
-  const responds = (/** @type {string} */ base) => fetch(`${base}/v1/ping`, { signal: AbortSignal.timeout(PING_TIMEOUT) }).then(({ status }) => status === 204, () => false);
+  const responds = (/** @type {string} */ base) =>
+    fetch(`${base}/v1/ping`, { signal: AbortSignal.timeout(PING_TIMEOUT) }).then(
+      ({ status }) => status === 204,
+      () => false,
+    );
   return !(await responds(url)) && (await responds(origin)) ? origin : null;
 }

@@ -38,7 +38,9 @@ export function toCount(value) {
 
 /** @param {any} types a list of ConversationTypes, or one; missing or empty: all @returns {(kind: number) => boolean} */
 export function typeFilter(types) {
-  const kinds = toList(types).map(Number).filter((kind) => kind > 0);
+  const kinds = toList(types)
+    .map(Number)
+    .filter((kind) => kind > 0);
   return (kind) => kinds.length === 0 || kinds.includes(kind);
 }
 

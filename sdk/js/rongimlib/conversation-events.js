@@ -32,7 +32,10 @@ export function listChanged() {
   phase = 'waiting';
   setTimeout(async () => {
     phase = 'loading';
-    const list = await connection.session().then((engine) => listConversations(engine)).catch(() => null); // `live` loads it again
+    const list = await connection
+      .session()
+      .then((engine) => listConversations(engine))
+      .catch(() => null); // `live` loads it again
     if (list) for (const watcher of watchers) call(watcher, 'onChanged', list);
     const again = /** @type {string} */ (phase) === 'outdated';
     phase = 'idle';
@@ -49,9 +52,18 @@ for (const name of ['message', 'sent', 'read', 'recall', 'amended', 'setting', '
 connection.on('setting', async ({ kind, target, ...changed }) => {
   if (!listeners.onConversationStatus) return;
   // The event lacks the setting that has not changed.
-  const known = await connection.session().then((engine) => engine.conversation(kind, target)).catch(() => null);
+  const known = await connection
+    .session()
+    .then((engine) => engine.conversation(kind, target))
+    .catch(() => null);
   const { dnd, pinned } = { ...known, ...changed };
   const { OPEN, CLOSE } = enumerations.NotificationStatus;
-  const status = { conversationType: kind, targetId: target, isTop: pinned === true, notificationStatus: dnd ? OPEN : CLOSE, updatedTime: connection.serverTime() };
+  const status = {
+    conversationType: kind,
+    targetId: target,
+    isTop: pinned === true,
+    notificationStatus: dnd ? OPEN : CLOSE,
+    updatedTime: connection.serverTime(),
+  };
   call(listeners.onConversationStatus, 'onChanged', [status]);
 });

@@ -65,7 +65,9 @@ export async function listConversations(engine, types, count) {
   await connection.changesDone();
   /** By key, because a conversation can move to another page meanwhile. @type {Map<string, any>} */
   const found = new Map();
-  for await (const page of conversationPages(engine, { limit: Math.min(CONVERSATION_PAGE, Math.max(wanted, FEW_NAMES)) })) {
+  for await (const page of conversationPages(engine, {
+    limit: Math.min(CONVERSATION_PAGE, Math.max(wanted, FEW_NAMES)),
+  })) {
     for (const one of page.conversations) if (fits(one.kind)) found.set(toAddress(one.kind, one.target).key, one);
     if (found.size >= wanted) break;
   }
@@ -79,7 +81,8 @@ export async function toConversations(engine, conversations) {
   if (performance.now() - namesSince > NAMES_TIME) forgetNames();
   const mentioning = conversations.filter((one) => one.mention);
   // The list is useful without names, too.
-  const warn = (/** @type {any} */ error) => error?.code === 'closed' || console.warn(`RongIMLib: conversations lack names: ${error?.message ?? error?.code}`);
+  const warn = (/** @type {any} */ error) =>
+    error?.code === 'closed' || console.warn(`RongIMLib: conversations lack names: ${error?.message ?? error?.code}`);
   const [mentions] = await Promise.all([
     mapInTurns(mentioning, (one) => findMention(engine, one)),
     loadUsers(engine, conversations).catch(warn),

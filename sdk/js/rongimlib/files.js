@@ -11,14 +11,18 @@ const FILE_TYPE = /^[1-6]$/;
 
 /** @param {unknown} fileType @param {Callbacks | undefined} callbacks @param {(engine: any) => Promise<object>} operation */
 function run(fileType, callbacks, operation) {
-  if (!FILE_TYPE.test(String(fileType))) return queueMicrotask(() => call(callbacks, 'onError', ErrorCode.QNTKN_FILETYPE_ERROR));
-  connection.run({
-    onSuccess: (/** @type {object | null} */ result) => {
-      if (result) call(callbacks, 'onSuccess', result);
-      else call(callbacks, 'onError', ErrorCode.QNTKN_GET_ERROR);
+  if (!FILE_TYPE.test(String(fileType)))
+    return queueMicrotask(() => call(callbacks, 'onError', ErrorCode.QNTKN_FILETYPE_ERROR));
+  connection.run(
+    {
+      onSuccess: (/** @type {object | null} */ result) => {
+        if (result) call(callbacks, 'onSuccess', result);
+        else call(callbacks, 'onError', ErrorCode.QNTKN_GET_ERROR);
+      },
+      onError: (/** @type {number} */ code) => call(callbacks, 'onError', code),
     },
-    onError: (/** @type {number} */ code) => call(callbacks, 'onError', code),
-  }, async (engine) => [await operation(engine).catch(() => null)]);
+    async (engine) => [await operation(engine).catch(() => null)],
+  );
 }
 
 export const fileMethods = {

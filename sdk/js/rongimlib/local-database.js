@@ -8,8 +8,22 @@ import { Message } from './objects.js';
 
 /** Methods, and what they return and pass to `onSuccess`. @type {[string[], (...values: any[]) => any][]} */
 const RESULTS = [
-  [['deleteLocalMessages', 'deleteLocalMessagesByTimestamp', 'setMessageExtra', 'setMessageStatus', 'setMessageSentStatus', 'setMessageReceivedStatus', 'clearData'], () => true],
-  [['setMessageContent', 'setMessageSearchField', 'setConversationHidden', 'setDeviceInfo', 'clearListeners'], () => undefined],
+  [
+    [
+      'deleteLocalMessages',
+      'deleteLocalMessagesByTimestamp',
+      'setMessageExtra',
+      'setMessageStatus',
+      'setMessageSentStatus',
+      'setMessageReceivedStatus',
+      'clearData',
+    ],
+    () => true,
+  ],
+  [
+    ['setMessageContent', 'setMessageSearchField', 'setConversationHidden', 'setDeviceInfo', 'clearListeners'],
+    () => undefined,
+  ],
   [['searchConversationByContent', 'searchMessageByContent'], () => []],
   [['getUnreadMentionedMessages'], () => null],
   [['getMessage'], () => new Message()],

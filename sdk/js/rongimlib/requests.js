@@ -89,6 +89,7 @@ export async function mapInTurns(items, operation) {
   /** @type {R[]} */
   const results = [];
   const size = MAX_RUNNING / 2;
-  for (let at = 0; at < items.length; at += size) results.push(...(await Promise.all(items.slice(at, at + size).map(operation))));
+  for (let at = 0; at < items.length; at += size)
+    results.push(...(await Promise.all(items.slice(at, at + size).map(operation))));
   return results;
 }

@@ -197,6 +197,9 @@ connection.on('message', (m) => unreadCounts.arrived(m));
 connection.on('live', () => unreadCounts.caughtUp());
 connection.on('read', (read) => unreadCounts.read(read));
 connection.on('recall', ({ kind, target }) => unreadCounts.forget(kind, target));
-connection.on('amended', ({ what, kind, target }) => (what === 'hide' || what === 'clear') && unreadCounts.forget(kind, target));
+connection.on(
+  'amended',
+  ({ what, kind, target }) => (what === 'hide' || what === 'clear') && unreadCounts.forget(kind, target),
+);
 connection.on('gap', ({ kind, target }) => unreadCounts.forget(kind, target));
 connection.on('reset', ({ why }) => why === 'trimmed' && unreadCounts.reloadSoon());

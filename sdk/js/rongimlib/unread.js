@@ -15,7 +15,12 @@ export const unreadMethods = {
   /** @param {number} conversationType @param {string} targetId @param {Callbacks} [callbacks] */
   getUnreadCount(conversationType, targetId, callbacks) {
     const { kind, target, key } = toAddress(conversationType, targetId);
-    return answer(callbacks, unreadCounts.count(key), addedUnread.get(key) ?? 0, async (engine) => (await engine.conversation(kind, target))?.unread ?? 0);
+    return answer(
+      callbacks,
+      unreadCounts.count(key),
+      addedUnread.get(key) ?? 0,
+      async (engine) => (await engine.conversation(kind, target))?.unread ?? 0,
+    );
   },
 
   /** @param {Callbacks} [callbacks] @param {number[] | null} [types] default: all */
@@ -57,17 +62,25 @@ export const unreadMethods = {
   clearUnreadCountByTimestamp(conversationType, targetId, timestamp, callbacks) {
     const { kind, target } = toAddress(conversationType, targetId);
     unreadCounts.forget(kind, target);
-    connection.change(callbacks, async (engine) => {
-      const last = (await engine.conversation(kind, target))?.last;
-      if (last && sentTimeOf(last) <= (toTime(timestamp) ?? 0)) await engine.read(kind, target);
-      return true;
-    }, kind);
+    connection.change(
+      callbacks,
+      async (engine) => {
+        const last = (await engine.conversation(kind, target))?.last;
+        if (last && sentTimeOf(last) <= (toTime(timestamp) ?? 0)) await engine.read(kind, target);
+        return true;
+      },
+      kind,
+    );
     listChanged();
   },
 
   /** @param {Callbacks} [callbacks] */
   clearTotalUnreadCount(callbacks) {
-    markAllAsRead(() => true, callbacks, (engine, { kind, target, unread }) => unread > 0 && engine.read(kind, target));
+    markAllAsRead(
+      () => true,
+      callbacks,
+      (engine, { kind, target, unread }) => unread > 0 && engine.read(kind, target),
+    );
   },
 
   /** A count other than 0 applies to this page only. @param {number} conversationType @param {string} targetId @param {number} count */
@@ -115,11 +128,17 @@ export function markAsRead({ kind, target, key }, callbacks, operation) {
   unreadCounts.clear(kind, target);
   addedUnread.delete(key);
   if (!connection.live) unreadCounts.reloadSoon(); // it also covers messages that the page has not received yet
-  connection.change(callbacks, async (engine) => {
-    await operation(engine);
-    if (unreadCounts.count(key) > 0) unreadCounts.reloadSoon(); // it may cover what has arrived meanwhile
-    return true;
-  }, kind).catch(() => unreadCounts.forget(kind, target));
+  connection
+    .change(
+      callbacks,
+      async (engine) => {
+        await operation(engine);
+        if (unreadCounts.count(key) > 0) unreadCounts.reloadSoon(); // it may cover what has arrived meanwhile
+        return true;
+      },
+      kind,
+    )
+    .catch(() => unreadCounts.forget(kind, target));
   listChanged();
 }
 
@@ -136,7 +155,10 @@ export function markAllAsRead(fits, callbacks, operation) {
   unreadCounts.reloadSoon();
   connection.change(callbacks, async (engine) => {
     for await (const { conversations } of conversationPages(engine, { preview: true })) {
-      await mapInTurns(conversations.filter(({ kind }) => fits(kind)), (one) => operation(engine, one));
+      await mapInTurns(
+        conversations.filter(({ kind }) => fits(kind)),
+        (one) => operation(engine, one),
+      );
     }
     return true;
   });

@@ -44,27 +44,88 @@ const CALLS = [
   [() => ann.contacts.card('bo'), { t: 'card', user: 'bo' }, { card }, card],
   [() => ann.contacts.cardByHandle('Bo_1'), { t: 'card', handle: 'Bo_1' }, { card }, card],
   [() => ann.contacts.setCard({ email: '', gender: undefined }), { t: 'card_set', set: { email: '' } }, { card }, card],
-  [() => ann.contacts.list({ text: '' }), { t: 'contacts' }, { users: [], total: 0, more: false }, { users: [], total: 0, more: false }],
-  [() => ann.contacts.directory({ text: 'zs', limit: 1 }), { t: 'directory', text: 'zs', limit: 1 }, { users: [card], total: 9, more: true, next: 'n' },
-    { users: [card], total: 9, more: true, next: 'n' }],
-  [() => ann.contacts.add('bo', { text: 'hi' }), { t: 'friend_add', user: 'bo', text: 'hi' }, { state: 'pending' }, 'pending'],
+  [
+    () => ann.contacts.list({ text: '' }),
+    { t: 'contacts' },
+    { users: [], total: 0, more: false },
+    { users: [], total: 0, more: false },
+  ],
+  [
+    () => ann.contacts.directory({ text: 'zs', limit: 1 }),
+    { t: 'directory', text: 'zs', limit: 1 },
+    { users: [card], total: 9, more: true, next: 'n' },
+    { users: [card], total: 9, more: true, next: 'n' },
+  ],
+  [
+    () => ann.contacts.add('bo', { text: 'hi' }),
+    { t: 'friend_add', user: 'bo', text: 'hi' },
+    { state: 'pending' },
+    'pending',
+  ],
   [() => ann.contacts.remove(['bo']), { t: 'friend_remove', users: ['bo'] }],
   [() => ann.contacts.setFriend('bo', { remark: 'B' }), { t: 'friend_set', user: 'bo', set: { remark: 'B' } }],
-  [() => ann.contacts.requests({ sent: true }), { t: 'requests', sent: true }, { requests: [], more: false }, { requests: [], more: false }],
-  [() => ann.contacts.answer('r1', false), { t: 'request_answer', request: 'r1', accept: false }, { state: 'declined' }, 'declined'],
-  [() => ann.contacts.withdraw('r1'), { t: 'request_answer', request: 'r1', accept: false }, { state: 'expired' }, 'expired'],
-  [() => ann.contacts.remarks({ limit: 5 }), { t: 'friend_remarks', limit: 5 }, { users: [card], more: false }, { users: [card], more: false }],
-  [() => ann.hosted.list({ after: 'a' }), { t: 'hosted_groups', after: 'a' }, { groups: [group], more: false }, { groups: [group], more: false }],
+  [
+    () => ann.contacts.requests({ sent: true }),
+    { t: 'requests', sent: true },
+    { requests: [], more: false },
+    { requests: [], more: false },
+  ],
+  [
+    () => ann.contacts.answer('r1', false),
+    { t: 'request_answer', request: 'r1', accept: false },
+    { state: 'declined' },
+    'declined',
+  ],
+  [
+    () => ann.contacts.withdraw('r1'),
+    { t: 'request_answer', request: 'r1', accept: false },
+    { state: 'expired' },
+    'expired',
+  ],
+  [
+    () => ann.contacts.remarks({ limit: 5 }),
+    { t: 'friend_remarks', limit: 5 },
+    { users: [card], more: false },
+    { users: [card], more: false },
+  ],
+  [
+    () => ann.hosted.list({ after: 'a' }),
+    { t: 'hosted_groups', after: 'a' },
+    { groups: [group], more: false },
+    { groups: [group], more: false },
+  ],
   [() => ann.hosted.get('g', { link: 'code' }), { t: 'hosted', target: 'g', link: 'code' }, { group }, group],
-  [() => ann.hosted.set('g', { permissions: { join: 'open' } }), { t: 'hosted_set', target: 'g', set: { permissions: { join: 'open' } } }, { group }, group],
-  [() => ann.hosted.members('g', { users: ['bo'] }), { t: 'hosted_members', target: 'g', users: ['bo'] }, { members: [card], total: 2, more: false },
-    { members: [card], total: 2, more: false }],
-  [() => ann.hosted.join('g', { link: 'code', text: 'hi' }), { t: 'hosted_join', target: 'g', link: 'code', text: 'hi' }, { state: 'approval' }, 'approval'],
-  [() => ann.hosted.invite('g', ['bo']), { t: 'hosted_invite', target: 'g', users: ['bo'] }, { states: { bo: 'consent' } }, { bo: 'consent' }],
+  [
+    () => ann.hosted.set('g', { permissions: { join: 'open' } }),
+    { t: 'hosted_set', target: 'g', set: { permissions: { join: 'open' } } },
+    { group },
+    group,
+  ],
+  [
+    () => ann.hosted.members('g', { users: ['bo'] }),
+    { t: 'hosted_members', target: 'g', users: ['bo'] },
+    { members: [card], total: 2, more: false },
+    { members: [card], total: 2, more: false },
+  ],
+  [
+    () => ann.hosted.join('g', { link: 'code', text: 'hi' }),
+    { t: 'hosted_join', target: 'g', link: 'code', text: 'hi' },
+    { state: 'approval' },
+    'approval',
+  ],
+  [
+    () => ann.hosted.invite('g', ['bo']),
+    { t: 'hosted_invite', target: 'g', users: ['bo'] },
+    { states: { bo: 'consent' } },
+    { bo: 'consent' },
+  ],
   [() => ann.hosted.remove('g', ['bo']), { t: 'hosted_remove', target: 'g', users: ['bo'] }],
   [() => ann.hosted.leave('g'), { t: 'hosted_leave', target: 'g' }],
   [() => ann.hosted.dismiss('g'), { t: 'hosted_dismiss', target: 'g' }],
-  [() => ann.hosted.transfer('g', 'bo', { leave: true }), { t: 'hosted_transfer', target: 'g', user: 'bo', leave: true }],
+  [
+    () => ann.hosted.transfer('g', 'bo', { leave: true }),
+    { t: 'hosted_transfer', target: 'g', user: 'bo', leave: true },
+  ],
   [() => ann.hosted.setManagers('g', ['bo']), { t: 'hosted_managers', target: 'g', users: ['bo'], on: true }],
   [() => ann.hosted.setMember('g', { nickname: 'A' }), { t: 'hosted_member_set', target: 'g', set: { nickname: 'A' } }],
   [() => ann.hosted.setRemark('g', ''), { t: 'hosted_remark', target: 'g', text: '' }],
@@ -95,17 +156,50 @@ test('an invalid argument is named, and nothing is sent', async () => {
 });
 
 test('a list skips empty pages, within the rate limit', async () => {
-  const requests = await answering('contacts', { users: [], total: 1, more: true, next: 'a' }, { code: 'rate_limited' }, { users: [card], total: 1, more: false });
+  const requests = await answering(
+    'contacts',
+    { users: [], total: 1, more: true, next: 'a' },
+    { code: 'rate_limited' },
+    { users: [card], total: 1, more: false },
+  );
   assert.deepEqual(await ann.contacts.list({ text: 'b' }), { users: [card], total: 1, more: false });
-  assert.deepEqual(requests.map(({ text: query, after }) => [query, after]), [['b', undefined], ['b', 'a'], ['b', 'a']]);
+  assert.deepEqual(
+    requests.map(({ text: query, after }) => [query, after]),
+    [
+      ['b', undefined],
+      ['b', 'a'],
+      ['b', 'a'],
+    ],
+  );
 });
 
 test('`pins` returns the messages of all pages, like those of the history', async () => {
-  const pinned = (id, from) => ({ id, kind: 3, from, to: 'g', type: 'RC:TxtMsg', content: { content: 'hi' }, at: 2000 });
-  const requests = await answering('hosted_pins', { messages: [pinned('M2', 'ann')], more: true, next: 'a' }, { messages: [pinned('M1', 'bo')], more: false });
+  const pinned = (id, from) => ({
+    id,
+    kind: 3,
+    from,
+    to: 'g',
+    type: 'RC:TxtMsg',
+    content: { content: 'hi' },
+    at: 2000,
+  });
+  const requests = await answering(
+    'hosted_pins',
+    { messages: [pinned('M2', 'ann')], more: true, next: 'a' },
+    { messages: [pinned('M1', 'bo')], more: false },
+  );
   const pins = await ann.hosted.pins('g');
-  assert.deepEqual(pins.map(({ id, target, mine, time }) => [id, target, mine, time]), [['M2', 'g', true, 2], ['M1', 'g', false, 2]]);
-  assert.deepEqual(requests.map(({ after }) => after), [undefined, 'a']);
+  assert.deepEqual(
+    pins.map(({ id, target, mine, time }) => [id, target, mine, time]),
+    [
+      ['M2', 'g', true, 2],
+      ['M1', 'g', false, 2],
+    ],
+  );
+  assert.deepEqual(
+    requests.map(({ after }) => after),
+    [undefined, 'a'],
+  );
 });
 
 test('`create` is repeated with the same id after a lost connection', async () => {
@@ -115,14 +209,18 @@ test('`create` is repeated with the same id after a lost connection', async () =
     if (frame.t !== 'hosted_create') return null;
     frames.push(frame);
     const session = [...server.service.sessions].at(-1);
-    session.on_hosted_create = () => (frames.length === 1 ? server.cut() : session.answer(frame, { target: 'g', states: { bo: 'accepted' } }));
+    session.on_hosted_create = () =>
+      frames.length === 1 ? server.cut() : session.answer(frame, { target: 'g', states: { bo: 'accepted' } });
     return null;
   };
   const created = await ann.hosted.create('Team', { users: ['bo'], permissions: { join: 'open' } });
   assert.deepEqual(created, { kind: 3, target: 'g', states: { bo: 'accepted' } });
   assert.match(frames[0].id, /^[0-9A-Z]{26}$/);
   const wanted = [frames[0].id, 'Team', ['bo'], { permissions: { join: 'open' } }];
-  assert.deepEqual(frames.map(({ id, name, users, set }) => [id, name, users, set]), [wanted, wanted]);
+  assert.deepEqual(
+    frames.map(({ id, name, users, set }) => [id, name, users, set]),
+    [wanted, wanted],
+  );
 });
 
 test('`settings` follow the `welcome` of each session', async () => {
@@ -140,7 +238,11 @@ test('hints of the server are `changed` events', async () => {
   await ann.connect('token-ann');
   const events = [];
   ann.addEventListener('changed', ({ detail }) => events.push(detail));
-  for (const session of server.service.sessions) session.push([{ t: 'changed', what: 'requests' }, { t: 'changed', what: 'group', target: 'g' }]);
+  for (const session of server.service.sessions)
+    session.push([
+      { t: 'changed', what: 'requests' },
+      { t: 'changed', what: 'group', target: 'g' },
+    ]);
   await until(() => events.length === 2);
   assert.deepEqual(events, [{ what: 'requests' }, { what: 'group', target: 'g' }]);
 });

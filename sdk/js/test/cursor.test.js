@@ -10,23 +10,36 @@ import { SessionHarness, entry, transmitted } from './support/session-harness.js
 const EMPTY = Buffer.alloc(22).toString('base64url');
 
 /** A cursor of 100 nodes. `changed`: node → number of its newest message. */
-const large = (changed = {}) => cursorText({ ...Object.fromEntries(Array.from({ length: 100 }, (_, i) => [i + 1, 5])), ...changed });
+const large = (changed = {}) =>
+  cursorText({ ...Object.fromEntries(Array.from({ length: 100 }, (_, i) => [i + 1, 5])), ...changed });
 
 test('a delta replaces and inserts records, and `changesSince` finds them again', async () => {
   await forSeeds(50, (random) => {
-    const some = () => Object.fromEntries(Array.from({ length: random() * 6 }, () => [1 + Math.floor(random() * 8) * 0x1fff_ffff, 1 + Math.floor(random() * 2 ** 50)]));
+    const some = () =>
+      Object.fromEntries(
+        Array.from({ length: random() * 6 }, () => [
+          1 + Math.floor(random() * 8) * 0x1fff_ffff,
+          1 + Math.floor(random() * 2 ** 50),
+        ]),
+      );
     const [before, changes] = [some(), some()];
     const after = cursorText({ ...before, ...changes });
     assert.equal(applyDelta(cursorText(before), cursorText(changes)), after);
     assert.equal(changesSince(cursorText(before), after), cursorText(changes));
-    const larger = Object.fromEntries(Object.keys({ ...before, ...changes }).map((node) => [node, Math.max(before[node] ?? 0, changes[node] ?? 0)]));
+    const larger = Object.fromEntries(
+      Object.keys({ ...before, ...changes }).map((node) => [node, Math.max(before[node] ?? 0, changes[node] ?? 0)]),
+    );
     assert.equal(mergeCursors(cursorText(before), cursorText(changes)), cursorText(larger));
   });
 });
 
 test('texts that are not cursors are recognised', () => {
   for (const text of ['C1', 'a', 'ann~3', `${EMPTY}AAAA`, `${EMPTY}==`, '鸿雁']) {
-    assert.deepEqual([applyDelta(EMPTY, text), mergeCursors(text, EMPTY), changesSince(EMPTY, text)], [null, null, null], text);
+    assert.deepEqual(
+      [applyDelta(EMPTY, text), mergeCursors(text, EMPTY), changesSince(EMPTY, text)],
+      [null, null, null],
+      text,
+    );
   }
 });
 

@@ -11,17 +11,39 @@ test('messages have the origin and the lock of their frames', () => {
   const harness = new SessionHarness();
   harness.connect();
   harness.push('C1', entry(1, { origin: 'server', locked: true }), entry(2, { origin: 'client' }), entry(3));
-  assert.deepEqual(harness.events('message').map(({ origin, locked }) => [origin, locked]), [['server', true], ['client', undefined], [undefined, undefined]]);
+  assert.deepEqual(
+    harness.events('message').map(({ origin, locked }) => [origin, locked]),
+    [
+      ['server', true],
+      ['client', undefined],
+      [undefined, undefined],
+    ],
+  );
 });
 
 test('an id that is used in two conversations is two messages, each with its own amendments', () => {
   const harness = new SessionHarness();
   harness.connect();
   const inGroup = entry(1, { kind: 3, to: 'club' });
-  const edit = (kind, target, at) => ({ t: 'amend', what: 'edit', kind, target, id: 'M1', by: 'bo', at, content: { content: `edit ${at}` } });
+  const edit = (kind, target, at) => ({
+    t: 'amend',
+    what: 'edit',
+    kind,
+    target,
+    id: 'M1',
+    by: 'bo',
+    at,
+    content: { content: `edit ${at}` },
+  });
   harness.push('C1', entry(1), inGroup, entry(1), inGroup, edit(1, 'bo', 9), edit(3, 'club', 8));
-  assert.deepEqual(harness.events('message').map(({ target }) => target), ['bo', 'club']);
-  assert.deepEqual(harness.events('amended').map(({ target }) => target), ['bo', 'club']);
+  assert.deepEqual(
+    harness.events('message').map(({ target }) => target),
+    ['bo', 'club'],
+  );
+  assert.deepEqual(
+    harness.events('amended').map(({ target }) => target),
+    ['bo', 'club'],
+  );
 });
 
 test('the result of a send has the content that the server has delivered', () => {
@@ -46,7 +68,9 @@ describe('RongIMLib', () => {
     const [kept, changed] = ['hello', 'darn it'].map((text) => page.run('RongIMLib').TextMessage.obtain(text));
     assert.equal((await ask(page, 'sendMessage', 1, 'bo', kept, '$cb')).ok[0].content, kept);
     rong.server.service.rewrite = (content) => ({ ...content, content: '**** it' });
-    const { ok: [{ content }] } = await ask(page, 'sendMessage', 1, 'bo', changed, '$cb');
+    const {
+      ok: [{ content }],
+    } = await ask(page, 'sendMessage', 1, 'bo', changed, '$cb');
     assert.deepEqual(plain(content), { content: '**** it', extra: '', messageName: 'TextMessage' });
     assert.ok(content instanceof page.run('RongIMLib.TextMessage'));
     assert.equal(changed.content, 'darn it');
@@ -54,8 +78,15 @@ describe('RongIMLib', () => {
 
   test("does not take a client's message for a recall", async () => {
     const page = await rong.connected('ann');
-    for (const origin of ['client', 'server']) rong.server.service.deliver('bo', 'ann', { messageUId: 'M1' }, { type: 'RC:RcCmd', origin });
+    for (const origin of ['client', 'server'])
+      rong.server.service.deliver('bo', 'ann', { messageUId: 'M1' }, { type: 'RC:RcCmd', origin });
     await until(() => page.window.received.length === 2);
-    assert.deepEqual(page.window.received.map((m) => [m.origin, m.messageType]), [['client', 'UnknownMessage'], ['server', 'RecallCommandMessage']]);
+    assert.deepEqual(
+      page.window.received.map((m) => [m.origin, m.messageType]),
+      [
+        ['client', 'UnknownMessage'],
+        ['server', 'RecallCommandMessage'],
+      ],
+    );
   });
 });

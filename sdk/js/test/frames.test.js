@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 const root = join(import.meta.dirname, '../../..');
-const read = (...paths) => paths.map((path) => readFileSync(join(root, path), 'utf8').split('#[cfg(test)]')[0]).join('\n');
+const read = (...paths) =>
+  paths.map((path) => readFileSync(join(root, path), 'utf8').split('#[cfg(test)]')[0]).join('\n');
 const server = (...names) => read(...names.map((name) => `crates/edge/src/protocol/${name}.rs`));
 
 /** The first group of each match, sorted, each once. */
@@ -19,7 +20,11 @@ function all(text, ...patterns) {
 const without = (list, others) => list.filter((name) => !others.includes(name));
 
 const manual = read('docs/protocol.md', 'docs/push.md');
-const sdk = read(...readdirSync(join(root, 'sdk/js')).filter((name) => name.endsWith('.js')).map((name) => `sdk/js/${name}`));
+const sdk = read(
+  ...readdirSync(join(root, 'sdk/js'))
+    .filter((name) => name.endsWith('.js'))
+    .map((name) => `sdk/js/${name}`),
+);
 const encoder = server('codec/json/encode', 'codec/json/amendments');
 const decoded = all(server('codec/json/requests', 'contacts'), /"(\w+)"(?= =>| \| ")/g);
 const encoded = all(encoder, /Object::frame\(out, "(\w+)"/g);
@@ -27,7 +32,17 @@ const encoded = all(encoder, /Object::frame\(out, "(\w+)"/g);
 /** The names in the first column of the manual's tables that match. */
 function firstColumn(pattern) {
   const tables = manual.split('\n\n').filter((block) => block.startsWith('|') && pattern.test(block));
-  return all(tables.flatMap((table) => table.split('\n').slice(2).map((row) => row.split('|')[1])).join(), /`(\w+)`/g);
+  return all(
+    tables
+      .flatMap((table) =>
+        table
+          .split('\n')
+          .slice(2)
+          .map((row) => row.split('|')[1]),
+      )
+      .join(),
+    /`(\w+)`/g,
+  );
 }
 
 test('the manual has exactly the frames of the server', () => {
@@ -45,7 +60,11 @@ test('the SDK sends exactly the frames that the server decodes', () => {
 
 test('a message has the same fields in the server, the manual and the types of the SDK', () => {
   const documented = firstColumn(/`to_users` \|/);
-  const functions = all(encoder, /fn (?:stored|origin|message|fields(?=.{0,40}amended))\b(.*?)\n\}/gs, /last(\.flag.*)/g).join();
+  const functions = all(
+    encoder,
+    /fn (?:stored|origin|message|fields(?=.{0,40}amended))\b(.*?)\n\}/gs,
+    /last(\.flag.*)/g,
+  ).join();
   const written = all(functions, /(?:\.\w+\(|Flags::\w+, )"(\w+)"/g);
   const nested = ['text', 'data', 'emoji', 'users'];
   assert.deepEqual(without(written, nested), documented);

@@ -32,24 +32,52 @@ async function answering(type, ...pages) {
   return requests;
 }
 
-const chat = (target, id, more) => ({ kind: 1, target, unread: 0, last: { id, kind: 1, from: target, at: 1 }, ...more });
+const chat = (target, id, more) => ({
+  kind: 1,
+  target,
+  unread: 0,
+  last: { id, kind: 1, from: target, at: 1 },
+  ...more,
+});
 
 describe('pages', () => {
   test('`groups` returns those of all pages, within the rate limit', async () => {
-    const requests = await answering('groups', { groups: [1], more: true, next: 'a' }, { code: 'rate_limited' }, { groups: [], more: true, next: 'b' }, { groups: [2], more: false });
+    const requests = await answering(
+      'groups',
+      { groups: [1], more: true, next: 'a' },
+      { code: 'rate_limited' },
+      { groups: [], more: true, next: 'b' },
+      { groups: [2], more: false },
+    );
     assert.deepEqual(await ann.groups(), [1, 2]);
-    assert.deepEqual(requests.map(({ after }) => after), [undefined, 'a', 'a', 'b']);
+    assert.deepEqual(
+      requests.map(({ after }) => after),
+      [undefined, 'a', 'a', 'b'],
+    );
   });
 
   test('`conversations` skips empty pages and returns where to continue', async () => {
-    const requests = await answering('conversations', { conversations: [], more: true, next: 'M9' }, { conversations: [chat('bo', 'M8')], more: true, next: 'M5' });
+    const requests = await answering(
+      'conversations',
+      { conversations: [], more: true, next: 'M9' },
+      { conversations: [chat('bo', 'M8')], more: true, next: 'M5' },
+    );
     const { conversations, more, next } = await ann.conversations({ preview: true });
     assert.deepEqual([conversations.map(({ target }) => target), more, next], [['bo'], true, 'M5']);
-    assert.deepEqual(requests.map(({ before, preview }) => [before, preview]), [[undefined, true], ['M9', true]]);
+    assert.deepEqual(
+      requests.map(({ before, preview }) => [before, preview]),
+      [
+        [undefined, true],
+        ['M9', true],
+      ],
+    );
   });
 
   test('`conversations` finds the next page of a server that does not name it', async () => {
-    await answering('conversations', { conversations: [chat('al', 'M1', { pinned: true }), chat('bo', 'M8'), chat('cy', 'M7', { last: null })], more: true });
+    await answering('conversations', {
+      conversations: [chat('al', 'M1', { pinned: true }), chat('bo', 'M8'), chat('cy', 'M7', { last: null })],
+      more: true,
+    });
     assert.equal((await ann.conversations()).next, 'M8');
   });
 

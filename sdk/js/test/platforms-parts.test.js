@@ -22,23 +22,41 @@ import { startReactNative, startUniApp, startWeChat } from './support/platform-a
 const root = fileURLToPath(new URL('..', import.meta.url));
 
 describe('the bundles', () => {
-  const hermesc = { 'linux x64': 'linux64-bin/hermesc', 'darwin x64': 'osx-bin/hermesc', 'darwin arm64': 'osx-bin/hermesc' }[`${process.platform} ${process.arch}`];
+  const hermesc = {
+    'linux x64': 'linux64-bin/hermesc',
+    'darwin x64': 'osx-bin/hermesc',
+    'darwin arm64': 'osx-bin/hermesc',
+  }[`${process.platform} ${process.arch}`];
 
-  test('Hermes compiles that of React Native', { skip: !hermesc && 'hermes-compiler has no program for this system' }, async (t) => {
-    const directory = mkdtempSync(join(tmpdir(), 'hongyan-hermes-'));
-    t.after(() => rmSync(directory, { recursive: true }));
-    const [source, bytecode] = [join(directory, 'sdk.js'), join(directory, 'sdk.hbc')];
-    writeFileSync(source, await bundlePlatform('dist/react-native.cjs'));
-    const flags = ['-emit-binary', '-O', '-Wno-undefined-variable', '-Werror', '-out', bytecode];
-    const { status, stderr } = spawnSync(join(root, 'node_modules/hermes-compiler/hermesc', hermesc), [...flags, source], { encoding: 'utf8' });
-    assert.equal(status, 0, stderr?.slice(0, 500));
-    assert.ok(statSync(bytecode).size > 50_000);
-  });
+  test(
+    'Hermes compiles that of React Native',
+    { skip: !hermesc && 'hermes-compiler has no program for this system' },
+    async (t) => {
+      const directory = mkdtempSync(join(tmpdir(), 'hongyan-hermes-'));
+      t.after(() => rmSync(directory, { recursive: true }));
+      const [source, bytecode] = [join(directory, 'sdk.js'), join(directory, 'sdk.hbc')];
+      writeFileSync(source, await bundlePlatform('dist/react-native.cjs'));
+      const flags = ['-emit-binary', '-O', '-Wno-undefined-variable', '-Werror', '-out', bytecode];
+      const { status, stderr } = spawnSync(
+        join(root, 'node_modules/hermes-compiler/hermesc', hermesc),
+        [...flags, source],
+        { encoding: 'utf8' },
+      );
+      assert.equal(status, 0, stderr?.slice(0, 500));
+      assert.ok(statSync(bytecode).size > 50_000);
+    },
+  );
 
   test('are those that package.json names, and have less than 150 kB', async () => {
     const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-    const named = [`./${manifest.miniprogram}/wechat.js`, ...['./wechat', './uni-app', './react-native'].map((name) => manifest.exports[name].default)];
-    assert.deepEqual(named, Object.keys(BUNDLES).map((name) => `./${name}`));
+    const named = [
+      `./${manifest.miniprogram}/wechat.js`,
+      ...['./wechat', './uni-app', './react-native'].map((name) => manifest.exports[name].default),
+    ];
+    assert.deepEqual(
+      named,
+      Object.keys(BUNDLES).map((name) => `./${name}`),
+    );
     assert.equal(manifest['react-native'], named[3]);
     assert.deepEqual(manifest.exports['.']['react-native'], manifest.exports['./react-native']);
     for (const name of Object.keys(BUNDLES)) assert.ok((await bundlePlatform(name)).length < 150_000, name);
@@ -48,9 +66,16 @@ describe('the bundles', () => {
     const globalsOf = (app) => app.run('Object.getOwnPropertyNames(this)');
     const language = globalsOf(new App(new Phone()));
     const ofReactNative = ['WebSocket', 'XMLHttpRequest', 'FormData', 'URL', 'navigator', 'performance'];
-    for (const [start, expected] of [[startWeChat, ['wx']], [startUniApp, ['uni']], [startReactNative, ofReactNative]]) {
+    for (const [start, expected] of [
+      [startWeChat, ['wx']],
+      [startUniApp, ['uni']],
+      [startReactNative, ofReactNative],
+    ]) {
       const { app, sdk } = await start(new Phone());
-      assert.deepEqual(Object.keys(browserSdk).filter((name) => !(name in sdk)), []);
+      assert.deepEqual(
+        Object.keys(browserSdk).filter((name) => !(name in sdk)),
+        [],
+      );
       assert.throws(() => new sdk.Hongyan(), /url is missing/);
       assert.equal(new sdk.Hongyan({ url: 'https://im.example.com' }).state, 'idle');
       assert.equal(sdk.Hongyan.pushSupported, false);
@@ -59,9 +84,19 @@ describe('the bundles', () => {
   });
 
   test('browsers load no adapter', async () => {
-    const { metafile } = await build({ absWorkingDir: root, entryPoints: ['hongyan.js'], bundle: true, format: 'esm', metafile: true, write: false });
+    const { metafile } = await build({
+      absWorkingDir: root,
+      entryPoints: ['hongyan.js'],
+      bundle: true,
+      format: 'esm',
+      metafile: true,
+      write: false,
+    });
     assert.ok('driver.js' in metafile.inputs);
-    assert.deepEqual(Object.keys(metafile.inputs).filter((name) => name.startsWith('platforms/')), []);
+    assert.deepEqual(
+      Object.keys(metafile.inputs).filter((name) => name.startsWith('platforms/')),
+      [],
+    );
   });
 });
 
@@ -80,13 +115,45 @@ describe('the replacements', () => {
   });
 
   test('addresses have the parts that `URL` finds', () => {
-    const parts = ({ protocol, username, password, host, origin, pathname, search, hash }) => ({ protocol, username, password, host, origin, pathname, search, hash });
+    const parts = ({ protocol, username, password, host, origin, pathname, search, hash }) => ({
+      protocol,
+      username,
+      password,
+      host,
+      origin,
+      pathname,
+      search,
+      hash,
+    });
     const valid = [
-      'http://a', 'HTTPS://Im.Example.com:443/Chat/', 'http://a:80', 'https://a:80', 'http://a:/', 'http://127.0.0.1:08080/x', 'http://[::1]:8080',
-      'https://ann@a', 'https://ann:secret@a/b', 'https://:secret@a', 'https://a?b@c', 'https://a#b@c', 'https://a/b@c', 'https://a/?#', 'https://a/b?c=d#e',
+      'http://a',
+      'HTTPS://Im.Example.com:443/Chat/',
+      'http://a:80',
+      'https://a:80',
+      'http://a:/',
+      'http://127.0.0.1:08080/x',
+      'http://[::1]:8080',
+      'https://ann@a',
+      'https://ann:secret@a/b',
+      'https://:secret@a',
+      'https://a?b@c',
+      'https://a#b@c',
+      'https://a/b@c',
+      'https://a/?#',
+      'https://a/b?c=d#e',
     ];
     for (const url of valid) assert.deepEqual(parts(new SimpleUrl(url)), parts(new URL(url)), url);
-    for (const url of ['', 'a', 'http://', 'ftp://a', 'http://a:65536', 'http://a:b', 'http://a b', 'http://a\\@b', 'http://[::1']) {
+    for (const url of [
+      '',
+      'a',
+      'http://',
+      'ftp://a',
+      'http://a:65536',
+      'http://a:b',
+      'http://a b',
+      'http://a\\@b',
+      'http://[::1',
+    ]) {
       assert.throws(() => new SimpleUrl(url), TypeError, url);
     }
     const fields = { key: 'a b&c=d+鸿/?#', limit: '1' };
@@ -115,7 +182,10 @@ describe('the replacements', () => {
       target.dispatchEvent(new Event('a', { detail: 2 }));
       return [...log, controller.signal.reason.name];
     };
-    assert.deepEqual(calls(SimpleEventTarget, SimpleEvent, SimpleAbortController), calls(EventTarget, CustomEvent, AbortController));
+    assert.deepEqual(
+      calls(SimpleEventTarget, SimpleEvent, SimpleAbortController),
+      calls(EventTarget, CustomEvent, AbortController),
+    );
   });
 
   test('the error of a listener is logged, and the next listener is called', (t) => {
@@ -164,7 +234,10 @@ describe('loadStorage', () => {
     storage.setItem('hongyan:unsent:a', 'answer');
     storage.setItem('hongyan:cursor:a', '3');
     await until(() => backend.writes.length === 3);
-    assert.deepEqual(backend.writes.map(([, value]) => value), ['1', 'answer', '3']);
+    assert.deepEqual(
+      backend.writes.map(([, value]) => value),
+      ['1', 'answer', '3'],
+    );
   });
 
   test('warns once while writes fail, and repeats them with the next change', async (t) => {
@@ -178,7 +251,10 @@ describe('loadStorage', () => {
     backend.full = false;
     storage.setItem('hongyan:c', '3');
     await until(() => backend.writes.length === 3);
-    assert.deepEqual(backend.writes.map(([, value]) => value), ['1', '2', '3']);
+    assert.deepEqual(
+      backend.writes.map(([, value]) => value),
+      ['1', '2', '3'],
+    );
   });
 
   test('rejects if the storage does not respond, and can be called again', async (t) => {

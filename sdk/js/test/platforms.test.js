@@ -13,7 +13,10 @@ const binary = process.env.TEST_HONGYAN;
 const PLATFORMS = { WeChat: startWeChat, 'uni-app': startUniApp, 'React Native': startReactNative };
 
 /** The client does not try again by itself during a test. */
-const PATIENT = { times: { ...QUICK, retryDelay: 600_000, maxRetryDelay: 600_000 }, random: () => 0.5 + Math.random() / 2 };
+const PATIENT = {
+  times: { ...QUICK, retryDelay: 600_000, maxRetryDelay: 600_000 },
+  random: () => 0.5 + Math.random() / 2,
+};
 
 describe('on other platforms', { skip: !binary && 'TEST_HONGYAN is not set' }, () => {
   // Apps need no entry in `origins`.
@@ -48,14 +51,25 @@ describe('on other platforms', { skip: !binary && 'TEST_HONGYAN is not set' }, (
       await until(() => running.log.live.length > 0);
       return running;
     };
-    return { phone, peer, user, token, connected, toPeer: (content) => text(content, peerName), toUser: (content) => text(content, user) };
+    return {
+      phone,
+      peer,
+      user,
+      token,
+      connected,
+      toPeer: (content) => text(content, peerName),
+      toUser: (content) => text(content, user),
+    };
   }
 
   const visibility = (phone) => phone.frames.filter(({ t }) => t === 'visibility').map(({ visible }) => visible);
 
   async function download(url) {
     const response = await fetch(url);
-    return { bytes: Buffer.from(await response.arrayBuffer()), disposition: decodeURIComponent(response.headers.get('content-disposition')) };
+    return {
+      bytes: Buffer.from(await response.arrayBuffer()),
+      disposition: decodeURIComponent(response.headers.get('content-disposition')),
+    };
   }
 
   for (const [platform, start] of Object.entries(PLATFORMS)) {
@@ -111,7 +125,10 @@ describe('on other platforms', { skip: !binary && 'TEST_HONGYAN is not set' }, (
         setVisible(true);
         await until(() => phone.frames.some((frame) => frame.t === 'ping'));
         assert.deepEqual(visibility(phone), [false, true]);
-        assert.deepEqual(log.state.map(({ state }) => state), ['connecting', 'connected']);
+        assert.deepEqual(
+          log.state.map(({ state }) => state),
+          ['connecting', 'connected'],
+        );
       });
 
       test('connects as soon as the network returns', async (t) => {
@@ -163,7 +180,10 @@ describe('on other platforms', { skip: !binary && 'TEST_HONGYAN is not set' }, (
         await other.connect(token);
         await until(() => log.kick.length > 0);
         assert.equal(log.kick[0].code, 'replaced');
-        await assert.rejects(one.connect('not a token'), (error) => error instanceof sdk.HongyanError && error.code === 'bad_token');
+        await assert.rejects(
+          one.connect('not a token'),
+          (error) => error instanceof sdk.HongyanError && error.code === 'bad_token',
+        );
         // This socket is closed before it is open.
         const abandoned = one.connect(token);
         assert.ok(phone.sockets.size > 0);
@@ -207,7 +227,10 @@ describe('on other platforms', { skip: !binary && 'TEST_HONGYAN is not set' }, (
         // Like that of React Native, this signal has neither `reason` nor `throwIfAborted`.
         const incomplete = Object.assign(new EventTarget(), { aborted: false });
         const own = new sdk.AbortController();
-        for (const [signal, abort] of [[own.signal, () => own.abort()], [incomplete, () => incomplete.dispatchEvent(new Event('abort'))]]) {
+        for (const [signal, abort] of [
+          [own.signal, () => own.abort()],
+          [incomplete, () => incomplete.dispatchEvent(new Event('abort'))],
+        ]) {
           phone.fault = ({ size }) => (size >= 5000 ? (setImmediate(abort), 'hang') : undefined);
           await assert.rejects(one.upload('/tmp/a', { signal }), { name: 'AbortError' });
         }

@@ -40,10 +40,12 @@ async function receives({ server, ann }, ...texts) {
 const ANSWERS = {
   'an empty body': () => new Response(''),
   'a page': () => new Response('<html>Log in to this network</html>'),
-  'a page without end': () => new Response(new ReadableStream({ start: (body) => body.enqueue(Buffer.from('<html>')) })),
+  'a page without end': () =>
+    new Response(new ReadableStream({ start: (body) => body.enqueue(Buffer.from('<html>')) })),
   'other JSON': () => Response.json({ ok: true }),
   'no frames, at once': ({ url }) => Response.json({ seq: Number(url.searchParams.get('seq')), frames: [] }),
-  'no frames with the next number': ({ url }) => Response.json({ seq: Number(url.searchParams.get('seq')) + 1, frames: [] }),
+  'no frames with the next number': ({ url }) =>
+    Response.json({ seq: Number(url.searchParams.get('seq')) + 1, frames: [] }),
   'earlier frames': ({ url }) => Response.json({ seq: Number(url.searchParams.get('seq')), frames: [{ t: 'live' }] }),
   'half of a response': () => new Response('{"seq":2,"frames":[{"t":"m'),
   'status 204': () => new Response(null, { status: 204 }),
@@ -64,14 +66,21 @@ describe('a proxy', { concurrency: true }, () => {
     });
   }
 
-  for (const [name, keyOf] of [['address', (url) => url.href], ['path', (url) => url.pathname]]) {
+  for (const [name, keyOf] of [
+    ['address', (url) => url.href],
+    ['path', (url) => url.pathname],
+  ]) {
     test(`that caches each GET by its ${name} delivers all messages in one session`, async (t) => {
       const cache = new Map();
-      const scene = await behind(t, async ({ url, method, forward }) => {
-        if (method !== 'GET') return null;
-        if (!cache.has(keyOf(url))) cache.set(keyOf(url), await (await forward()).text());
-        return new Response(cache.get(keyOf(url)));
-      }, { ...QUICK, pollWait: 1000 });
+      const scene = await behind(
+        t,
+        async ({ url, method, forward }) => {
+          if (method !== 'GET') return null;
+          if (!cache.has(keyOf(url))) cache.set(keyOf(url), await (await forward()).text());
+          return new Response(cache.get(keyOf(url)));
+        },
+        { ...QUICK, pollWait: 1000 },
+      );
       await sleep(1200); // an empty response is in the cache
       await receives(scene, 'one', 'two', 'three');
       assert.deepEqual(scene.ann.states(), ['connecting', 'connected']);
@@ -81,17 +90,23 @@ describe('a proxy', { concurrency: true }, () => {
 
   test('that answers a send from its cache does not lose the message', async (t) => {
     let cached = 1;
-    const { ann } = await behind(t, ({ body }) => (body?.includes('"send"') && cached-- > 0 ? Response.json({ nonce: 1, frames: [] }) : null));
+    const { ann } = await behind(t, ({ body }) =>
+      body?.includes('"send"') && cached-- > 0 ? Response.json({ nonce: 1, frames: [] }) : null,
+    );
     await ann.send(text('hi'));
     assert.deepEqual(ann.states(), ['connecting', 'connected']);
   });
 
   test('that cuts long requests gets shorter polls', async (t) => {
-    const scene = await behind(t, async ({ url }) => {
-      if (!(url.searchParams.get('wait') > 2)) return null;
-      await sleep(2100);
-      return new Response('Gateway Timeout', { status: 504 });
-    }, { ...QUICK, pollWait: 4000 });
+    const scene = await behind(
+      t,
+      async ({ url }) => {
+        if (!(url.searchParams.get('wait') > 2)) return null;
+        await sleep(2100);
+        return new Response('Gateway Timeout', { status: 504 });
+      },
+      { ...QUICK, pollWait: 4000 },
+    );
     await receives(scene, 'one');
     assert.deepEqual(scene.ann.states(), ['connecting', 'connected']);
   });
@@ -99,7 +114,8 @@ describe('a proxy', { concurrency: true }, () => {
   for (const [name, refuse] of Object.entries({
     'refuses exchanges, like an older node,': () => new Response('', { status: 405 }),
     'drops exchanges': () => Promise.reject(new TypeError('connection reset')),
-    'drops the responses to exchanges': ({ forward }) => forward().then(() => Promise.reject(new TypeError('connection reset'))),
+    'drops the responses to exchanges': ({ forward }) =>
+      forward().then(() => Promise.reject(new TypeError('connection reset'))),
     'invents the responses to exchanges': ANSWERS['no frames, at once'],
   })) {
     test(`that ${name} gets only one, and nothing is lost or repeated`, async (t) => {
@@ -108,16 +124,24 @@ describe('a proxy', { concurrency: true }, () => {
       for (const content of ['a', 'b', 'c']) await scene.ann.send(text(content));
       await receives(scene, 'one', 'two');
       const { messages } = await scene.ann.history(1, 'bo');
-      assert.deepEqual(messages.filter(({ mine }) => mine).map(({ content }) => content.content), ['a', 'b', 'c']);
+      assert.deepEqual(
+        messages.filter(({ mine }) => mine).map(({ content }) => content.content),
+        ['a', 'b', 'c'],
+      );
       assert.equal(scene.requests.filter(isExchange).length, 1);
       assert.deepEqual(scene.ann.states(), ['connecting', 'connected']);
     });
   }
 
   test('that refuses large requests fails only the large message', async (t) => {
-    const { ann } = await behind(t, ({ body }) => (body?.length > 10_000 ? new Response('<html>', { status: 413 }) : null));
+    const { ann } = await behind(t, ({ body }) =>
+      body?.length > 10_000 ? new Response('<html>', { status: 413 }) : null,
+    );
     const results = await Promise.allSettled(['a', 'x'.repeat(20_000), 'b'].map((content) => ann.send(text(content))));
-    assert.deepEqual(results.map(({ value, reason }) => value?.content.content ?? reason.code), ['a', 'too_large', 'b']);
+    assert.deepEqual(
+      results.map(({ value, reason }) => value?.content.content ?? reason.code),
+      ['a', 'too_large', 'b'],
+    );
   });
 });
 
@@ -127,12 +151,17 @@ describe('messages that are sent during a request', { concurrency: true }, () =>
     const bodies = [];
     let open;
     const gate = new Promise((resolve) => (open = resolve));
-    const { ann } = await behind(t, async ({ body }) => {
-      if (!body?.includes('"send"')) return null;
-      bodies.push(body);
-      await gate;
-      return Buffer.byteLength(body) > refusesAbove ? new Response('<html>', { status: 413 }) : null;
-    }, undefined, { frame });
+    const { ann } = await behind(
+      t,
+      async ({ body }) => {
+        if (!body?.includes('"send"')) return null;
+        bodies.push(body);
+        await gate;
+        return Buffer.byteLength(body) > refusesAbove ? new Response('<html>', { status: 413 }) : null;
+      },
+      undefined,
+      { frame },
+    );
     const sends = [];
     for (const content of ['first', ...texts]) {
       sends.push(ann.send(text(content)));
@@ -142,7 +171,10 @@ describe('messages that are sent during a request', { concurrency: true }, () =>
     open();
     await Promise.all(sends);
     const { messages } = await ann.history(1, 'bo', { limit: 100 });
-    assert.deepEqual(messages.map(({ content }) => content.content), ['first', ...texts]);
+    assert.deepEqual(
+      messages.map(({ content }) => content.content),
+      ['first', ...texts],
+    );
     assert.deepEqual(ann.states(), ['connecting', 'connected']);
     return bodies.map((body) => Buffer.byteLength(body));
   }
@@ -153,7 +185,10 @@ describe('messages that are sent during a request', { concurrency: true }, () =>
     assert.equal((await sendBehindOne(t, numbered(50))).length, 2);
   });
 
-  for (const [frame, limit] of [[262_144, 16_384], [4096, 4096]]) {
+  for (const [frame, limit] of [
+    [262_144, 16_384],
+    [4096, 4096],
+  ]) {
     test(`are joined up to ${limit} bytes if the server accepts ${frame}`, async (t) => {
       const sizes = await sendBehindOne(t, numbered(40, '鸿'.repeat(300)), { frame });
       assert.ok(Math.max(...sizes) <= limit && Math.max(...sizes) > limit / 2, `${sizes}`);

@@ -23,7 +23,8 @@ const logs = async (page, ...expected) => {
 };
 
 const CONNECT = "RongIMClient.connect('token-ann', { onSuccess: function (id) { log.push(id); } });";
-const LISTEN = 'RongIMClient.setOnReceiveMessageListener({ onReceived: function (m) { log.push(m.content.content); } });';
+const LISTEN =
+  'RongIMClient.setOnReceiveMessageListener({ onReceived: function (m) { log.push(m.content.content); } });';
 
 describe('starting', () => {
   test('listeners can be set after connect', async () => {
@@ -43,30 +44,53 @@ describe('starting', () => {
 
   test('a class that is registered in onSuccess applies to the missed messages', async () => {
     rong.server.service.deliver('bo', 'ann', { content: 'card' }, { type: 'app:card' });
-    await logs(open(`RongIMClient.init('k', null, { navi: navi }); ${LISTEN}
+    await logs(
+      open(`RongIMClient.init('k', null, { navi: navi }); ${LISTEN}
       RongIMClient.connect('token-ann', { onSuccess: function () {
         RongIMClient.getInstance().registerMessageTypes({ Card: { name: 'app:card', proto: { content: '' } } });
-      } });`), 'card');
+      } });`),
+      'card',
+    );
   });
 
   test('a second init without options keeps the node', async () => {
-    await logs(open(`RongIMClient.init('k', new RongIMLib.WebSQLDataProvider(), { navi: navi }); RongIMClient.init('k'); ${CONNECT}`), 'ann');
+    await logs(
+      open(
+        `RongIMClient.init('k', new RongIMLib.WebSQLDataProvider(), { navi: navi }); RongIMClient.init('k'); ${CONNECT}`,
+      ),
+      'ann',
+    );
   });
 
   test('the node can be named in every form', async () => {
     const { url } = rong.server;
     const { host } = new URL(url);
     rong.server.distance = 0; // it answers pings
-    for (const options of [{ navigaters: [host] }, { navi: `//${host}/` }, { navi: `${url}/navi.js` }, { navi: `${url}/other/path` }, { engine: `${url}/sdk/hongyan.js` }]) {
+    for (const options of [
+      { navigaters: [host] },
+      { navi: `//${host}/` },
+      { navi: `${url}/navi.js` },
+      { navi: `${url}/other/path` },
+      { engine: `${url}/sdk/hongyan.js` },
+    ]) {
       await logs(open(`RongIMClient.init('k', null, options); ${CONNECT}`, { options }), 'ann');
     }
-    await logs(open(`RongIMClient.init('k', null, { navi: '', protobuf: 'unused.js' }); ${CONNECT}`, { src: `${url}/sdk/RongIMLib.js?v=2` }), 'ann');
+    await logs(
+      open(`RongIMClient.init('k', null, { navi: '', protobuf: 'unused.js' }); ${CONNECT}`, {
+        src: `${url}/sdk/RongIMLib.js?v=2`,
+      }),
+      'ann',
+    );
   });
 
   test('connect is told of a wrong token, although reconnect follows at once', async () => {
-    await logs(open(`RongIMClient.init('k', null, { navi: navi });
+    await logs(
+      open(`RongIMClient.init('k', null, { navi: navi });
       RongIMClient.connect('forged', { onTokenIncorrect: function () { log.push('connect'); } });
-      RongIMClient.reconnect({ onTokenIncorrect: function () { log.push('reconnect'); } }, { auto: true, rate: [100] });`), 'connect', 'reconnect');
+      RongIMClient.reconnect({ onTokenIncorrect: function () { log.push('reconnect'); } }, { auto: true, rate: [100] });`),
+      'connect',
+      'reconnect',
+    );
   });
 
   test('a page that reconnects when it is disconnected can change the user', async () => {
@@ -79,8 +103,16 @@ describe('starting', () => {
   test('connect and disconnect return promises, as in 2.9.2', async () => {
     const page = load();
     await page.run("RongIMClient.connect('token-ann', {})");
-    assert.equal(page.run('new Proxy(RongIMClient.getInstance(), {}).getAppInfo().appKey + RongIMLib.Bridge._client.userId'), 'app-keyann');
-    assert.equal(await page.run('RongIMClient.getInstance().disconnect().then(function () { return RongIMClient.getInstance().getCurrentConnectionStatus(); })'), 2);
+    assert.equal(
+      page.run('new Proxy(RongIMClient.getInstance(), {}).getAppInfo().appKey + RongIMLib.Bridge._client.userId'),
+      'app-keyann',
+    );
+    assert.equal(
+      await page.run(
+        'RongIMClient.getInstance().disconnect().then(function () { return RongIMClient.getInstance().getCurrentConnectionStatus(); })',
+      ),
+      2,
+    );
   });
 
   test('hasRemoteUnreadMessages needs no connection, and takes no message away', async () => {
@@ -108,7 +140,10 @@ test('after logout, the page has no user and no drafts', async () => {
   page.stored.set('rongimlib:draft:cy:1:bo', 'of another user');
   page.run("var im = RongIMClient.getInstance(); im.saveTextMessageDraft(1, 'bo', 'secret'); im.logout();");
   assert.deepEqual(plain(page.run("[im.getCurrentUserId(), im.getTextMessageDraft(1, 'bo')]")), ['', '']);
-  assert.deepEqual([...page.stored].filter(([key]) => key.startsWith('rongimlib:')).map(([, value]) => value), ['of another user']);
+  assert.deepEqual(
+    [...page.stored].filter(([key]) => key.startsWith('rongimlib:')).map(([, value]) => value),
+    ['of another user'],
+  );
 });
 
 describe('arguments', () => {
@@ -117,7 +152,8 @@ describe('arguments', () => {
     service.group('7', 'Seven', '1', '89');
     service.deliver('89', '1', { content: 'hi' });
     const page = await connected('1');
-    const ok = async (...call) => (await ask(page, ...call)).ok?.[0] ?? assert.ok(page.warnings.length === 0, `${call}: ${page.warnings}`);
+    const ok = async (...call) =>
+      (await ask(page, ...call)).ok?.[0] ?? assert.ok(page.warnings.length === 0, `${call}: ${page.warnings}`);
     assert.equal((await ok('getHistoryMessages', '1', 89, '0', '10', '$cb')).length, 1);
     assert.equal((await ok('getRemoteHistoryMessages', 1, 89, '1', 10, '$cb', { order: '1' })).length, 1);
     assert.equal(await ok('getUnreadCount', '1', 89, '$cb'), 1);
@@ -129,7 +165,10 @@ describe('arguments', () => {
     const sent = await ok('sendTextMessage', '3', 7, 'all', '$cb');
     assert.deepEqual([sent.conversationType, sent.targetId], [3, '7']);
     assert.equal((await ok('getMessageReader', sent.messageUId, 7, '$cb')).totalMemberCount, 1);
-    assert.equal((await ok('sendRecallMessage', { ...sent, targetId: 7, senderUserId: 1 }, '$cb')).objectName, 'RC:RcCmd');
+    assert.equal(
+      (await ok('sendRecallMessage', { ...sent, targetId: 7, senderUserId: 1 }, '$cb')).objectName,
+      'RC:RcCmd',
+    );
     assert.equal(await ok('joinGroup', 7, 7, '$cb'), true);
     const id = await ok('createDiscussion', '', [89], '$cb');
     await ok('addMemberToDiscussion', id, [90, 91], '$cb');
@@ -154,10 +193,20 @@ describe('arguments', () => {
     const page = await connected('1');
     const frames = [];
     rong.server.service.refuse = (frame) => void frames.push(frame);
-    const content = page.run("new RongIMLib.TextMessage({ content: '@', mentionedInfo: new RongIMLib.MentionedInfo('2', [89]) })");
+    const content = page.run(
+      "new RongIMLib.TextMessage({ content: '@', mentionedInfo: new RongIMLib.MentionedInfo('2', [89]) })",
+    );
     await ask(page, 'sendMessage', 3, 7, content, '$cb', 1, 42, { a: 1 }, null, { userIds: [89] });
-    const { to, mentioned, push, content: { mentionedInfo } } = frames.find(({ t }) => t === 'send');
-    assert.deepEqual([to, mentioned, push, mentionedInfo], [['89'], true, { text: '42', data: '{"a":1}' }, { type: 2, userIdList: ['89'] }]);
+    const {
+      to,
+      mentioned,
+      push,
+      content: { mentionedInfo },
+    } = frames.find(({ t }) => t === 'send');
+    assert.deepEqual(
+      [to, mentioned, push, mentionedInfo],
+      [['89'], true, { text: '42', data: '{"a":1}' }, { type: 2, userIdList: ['89'] }],
+    );
   });
 
   test('callbacks can be missing', async () => {
@@ -181,7 +230,8 @@ describe('arguments', () => {
 });
 
 describe('conversations', () => {
-  const targets = async (page) => [...(await ask(page, 'getConversationList', '$cb', null)).ok[0]].map((c) => c.targetId);
+  const targets = async (page) =>
+    [...(await ask(page, 'getConversationList', '$cb', null)).ok[0]].map((c) => c.targetId);
 
   test('clearConversations takes the callbacks first', async () => {
     const { service } = rong.server;
@@ -201,17 +251,23 @@ describe('conversations', () => {
 
   test('sortConversationList sorts in place', () => {
     const page = load();
-    page.run('var list = [{ sentTime: 2 }, { sentTime: 1, isTop: true }, { sentTime: 3 }], result = RongIMClient.getInstance().sortConversationList(list);');
-    for (const list of [page.window.list, page.window.result]) assert.deepEqual(plain(list.map((c) => c.sentTime)), [1, 3, 2]);
+    page.run(
+      'var list = [{ sentTime: 2 }, { sentTime: 1, isTop: true }, { sentTime: 3 }], result = RongIMClient.getInstance().sortConversationList(list);',
+    );
+    for (const list of [page.window.list, page.window.result])
+      assert.deepEqual(plain(list.map((c) => c.sentTime)), [1, 3, 2]);
   });
 
   test('updateConversation applies until clearCache, but hides no later message', async () => {
     rong.server.service.deliver('bo', 'ann', { content: 'one' });
     const page = await connected('ann');
     const get = async () => (await ask(page, 'getConversation', 1, 'bo', '$cb')).ok[0];
-    const brief = async () => get().then((c) => [c.conversationTitle, c.senderPortraitUri, c.latestMessage.content.content]);
+    const brief = async () =>
+      get().then((c) => [c.conversationTitle, c.senderPortraitUri, c.latestMessage.content.content]);
     page.window.changed = { ...(await get()), conversationTitle: 'Boss', senderPortraitUri: 'bo.png' };
-    page.run("changed.latestMessage.content.content = 'edited'; RongIMClient.getInstance().updateConversation(changed)");
+    page.run(
+      "changed.latestMessage.content.content = 'edited'; RongIMClient.getInstance().updateConversation(changed)",
+    );
     assert.deepEqual(await brief(), ['Boss', 'bo.png', 'edited']);
     rong.server.service.now = () => Date.now() + 10;
     rong.server.service.deliver('bo', 'ann', { content: 'two' });
@@ -236,7 +292,9 @@ describe('conversations', () => {
 
   test('Conversation.watch receives the list after each change', async () => {
     const page = await connected('ann');
-    page.run('var counts; RongIMClient.Conversation.watch(function (list) { counts = list.map(function (c) { return c.unreadMessageCount; }).join(); });');
+    page.run(
+      'var counts; RongIMClient.Conversation.watch(function (list) { counts = list.map(function (c) { return c.unreadMessageCount; }).join(); });',
+    );
     await until(() => page.window.counts === '');
     rong.server.service.deliver('bo', 'ann', { content: 'one' });
     await until(() => page.window.counts === '1');
@@ -284,5 +342,7 @@ test('methods for the database of the desktop SDK answer as in the original', as
   assert.deepEqual(await ask(page, 'setMessageReceivedStatus', 'id', 1, '$cb'), { ok: [true] });
   assert.deepEqual(plain(await ask(page, 'searchConversationByContent', 'x', '$cb')), { ok: [[]] });
   assert.deepEqual(await ask(page, 'insertMessage', 1, 'bo', { n: 1 }, '$cb'), { ok: [{ n: 1 }] });
-  assert.deepEqual(plain(await ask(page, 'getCurrentUserInfo', '$cb')), { ok: [{ id: 'ann', name: 'Ann', portraitUri: '' }] });
+  assert.deepEqual(plain(await ask(page, 'getCurrentUserInfo', '$cb')), {
+    ok: [{ id: 'ann', name: 'Ann', portraitUri: '' }],
+  });
 });

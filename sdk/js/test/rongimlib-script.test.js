@@ -30,15 +30,22 @@ test('the package offers the same members to import and require', async () => {
   assert.equal(imported.RongIMClient, named.RongIMClient);
   const require = createRequire(import.meta.url);
   assert.deepEqual(Object.keys(require('hongyan/RongIMLib.js')).sort(), members);
-  for (const emoji of [require('hongyan/RongEmoji.js'), (await import('hongyan/RongEmoji.js')).default]) assert.equal(emoji.symbolToEmoji('[赞]'), '👍');
+  for (const emoji of [require('hongyan/RongEmoji.js'), (await import('hongyan/RongEmoji.js')).default])
+    assert.equal(emoji.symbolToEmoji('[赞]'), '👍');
 });
 
 test('the bundle sets only the two globals, with all members', async () => {
   const page = new FakePage();
   const before = Object.keys(page.window);
   page.run(await bundleRongIMLib());
-  assert.deepEqual(Object.keys(page.window).filter((name) => !before.includes(name)), ['RongIMLib', 'RongIMClient']);
-  assert.deepEqual(Object.keys(page.window.RongIMLib).sort(), Object.keys(new FakePage().load('RongIMLib.js').window.RongIMLib).sort());
+  assert.deepEqual(
+    Object.keys(page.window).filter((name) => !before.includes(name)),
+    ['RongIMLib', 'RongIMClient'],
+  );
+  assert.deepEqual(
+    Object.keys(page.window.RongIMLib).sort(),
+    Object.keys(new FakePage().load('RongIMLib.js').window.RongIMLib).sort(),
+  );
 });
 
 test('the bundle connects to the node from which it was loaded', async (t) => {

@@ -18,7 +18,8 @@ const AT_ONCE = `var im = RongIMClient.getInstance();
     return one + ' of ' + total;
   }`;
 
-const deliver = (from, count = 1, more = {}) => Array.from({ length: count }, () => rong.server.service.deliver(from, 'ann', { content: 'hi' }, more));
+const deliver = (from, count = 1, more = {}) =>
+  Array.from({ length: count }, () => rong.server.service.deliver(from, 'ann', { content: 'hi' }, more));
 
 test('counts are known when connect succeeds, and in the message listener', async () => {
   deliver('bo', 2);
@@ -39,7 +40,9 @@ test('what a page reads right after clearUnreadCount is cleared', async () => {
   deliver('cy');
   const page = await connected('ann');
   assert.equal(page.run(`${AT_ONCE} im.clearUnreadCount(1, 'bo'); counts('bo')`), '0 of 1');
-  const { ok: [list] } = await ask(page, 'getConversationList', '$cb');
+  const {
+    ok: [list],
+  } = await ask(page, 'getConversationList', '$cb');
   assert.deepEqual(plain(list.map((c) => c.unreadMessageCount)), [1, 0]);
 });
 
@@ -57,7 +60,10 @@ test('counts follow recalls and other devices', async () => {
   const sent = await Promise.all([1, 2].map(() => bo.send({ kind: 1, target: 'ann', type: 'RC:TxtMsg', content: {} })));
   await bo.recall(sent[0]);
   await until(() => page.window.received.length === 3 && phone.texts().length === 2);
-  assert.deepEqual([await ask(page, 'getUnreadCount', 1, 'bo', '$cb'), await ask(page, 'getTotalUnreadCount', '$cb')], [{ ok: [1] }, { ok: [1] }]);
+  assert.deepEqual(
+    [await ask(page, 'getUnreadCount', 1, 'bo', '$cb'), await ask(page, 'getTotalUnreadCount', '$cb')],
+    [{ ok: [1] }, { ok: [1] }],
+  );
   await phone.read(1, 'bo');
   await until(() => page.run("counts('bo')") === '0 of 0');
 });
@@ -76,7 +82,10 @@ test('setUnreadCount and clearUnreadCountByTimestamp change a count', async () =
   const page = await connected('ann');
   assert.equal(page.run(`${AT_ONCE} im.setUnreadCount(1, 'bo', 5); counts('bo')`), '5 of 5');
   page.run("im.setUnreadCount(1, 'bo', 1)");
-  for (const [time, left] of [[1, 1], [Date.now(), 0]]) {
+  for (const [time, left] of [
+    [1, 1],
+    [Date.now(), 0],
+  ]) {
     await ask(page, 'clearUnreadCountByTimestamp', 1, 'bo', time, '$cb');
     assert.deepEqual(await ask(page, 'getUnreadCount', 1, 'bo', '$cb'), { ok: [left] });
   }

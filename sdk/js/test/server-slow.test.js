@@ -35,7 +35,12 @@ describe('on a slow line', { skip: !binary && 'TEST_HONGYAN is not set', concurr
     const lossy = async (url, options) => {
       const response = await fetch(url, options);
       if (!options.body?.includes('"send"')) return response;
-      batches.push([JSON.parse(options.body)].flat().filter((frame) => frame.t === 'send').map((frame) => frame.content.content));
+      batches.push(
+        [JSON.parse(options.body)]
+          .flat()
+          .filter((frame) => frame.t === 'send')
+          .map((frame) => frame.content.content),
+      );
       if (batches.length > 1) return response;
       await lost;
       throw new TypeError('connection reset');
@@ -68,7 +73,10 @@ describe('on a slow line', { skip: !binary && 'TEST_HONGYAN is not set', concurr
       for (let i = 0; i < 3; i += 1) await one.send(text(content));
       line.rate = 400;
       const { messages } = await one.history(1, 'bo');
-      assert.deepEqual(messages.map((message) => message.content.content), [content, content, content]);
+      assert.deepEqual(
+        messages.map((message) => message.content.content),
+        [content, content, content],
+      );
       assert.deepEqual(one.states(), ['connecting', 'connected']);
       line.die();
       await until(() => one.state !== 'connected', 'the SDK notices it', 20_000);

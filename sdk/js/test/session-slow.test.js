@@ -13,10 +13,15 @@ const connected = (welcome) => {
   return harness;
 };
 
-const request = (harness, key = 1, more = {}) => harness.input('request', { key, frame: { t: 'history', kind: 1, target: 'bo', ...more } });
+const request = (harness, key = 1, more = {}) =>
+  harness.input('request', { key, frame: { t: 'history', kind: 1, target: 'bo', ...more } });
 
 /** Reports progress every 5 s. */
-const advance = (harness, seconds) => Array.from({ length: seconds / 5 }, () => [...harness.pass(5000), ...harness.input('progress', { conn: harness.conn })]).flat();
+const advance = (harness, seconds) =>
+  Array.from({ length: seconds / 5 }, () => [
+    ...harness.pass(5000),
+    ...harness.input('progress', { conn: harness.conn }),
+  ]).flat();
 
 /** Seconds until the session gives up a silent connection. */
 function secondsUntilLost(harness) {
@@ -54,7 +59,10 @@ describe('a slow transfer', () => {
   test('is not followed by more than 256 kB, and its id may be old when it arrives', () => {
     const harness = connected();
     const sent = transmitted(Array.from({ length: 10 }, (_, i) => harness.send(`photo ${i}`, PHOTO)).flat(), 'send');
-    assert.deepEqual(sent.map(({ again }) => again), [true, true, true]);
+    assert.deepEqual(
+      sent.map(({ again }) => again),
+      [true, true, true],
+    );
     assert.equal(transmitted(harness.frames({ t: 'ok', r: sent[0].r, id: 'S1', at: 1 }), 'send').length, 1);
   });
 });
@@ -104,11 +112,19 @@ test('requests beyond eight wait for an answer, and those that exceed a frame ar
 test('a chatroom reports that the page has missed messages', () => {
   const harness = connected();
   const m = (n) => ({ id: `M${1000 + n}`, kind: 4, from: 'bo', to: 'live', at: n, content: {} });
-  const answer = (effects, messages) => harness.frames({ t: 'ok', r: transmitted(effects, 'room_join')[0].r, messages, attributes: [] });
+  const answer = (effects, messages) =>
+    harness.frames({ t: 'ok', r: transmitted(effects, 'room_join')[0].r, messages, attributes: [] });
   answer(harness.input('request', { key: 1, frame: { t: 'room_join', target: 'live' } }), [m(0)]);
-  for (const [first, missed] of [[0, 0], [49, 0], [100, 1]]) {
+  for (const [first, missed] of [
+    [0, 0],
+    [49, 0],
+    [100, 1],
+  ]) {
     harness.lose();
-    answer(harness.reconnect(), Array.from({ length: 50 }, (_, i) => m(first + i)));
+    answer(
+      harness.reconnect(),
+      Array.from({ length: 50 }, (_, i) => m(first + i)),
+    );
     assert.equal(harness.events('room').length, missed);
   }
   harness.frames({ t: 'room', target: 'live', missed: true });

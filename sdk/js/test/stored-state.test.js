@@ -141,7 +141,9 @@ describe('unsent messages', () => {
 
   test('of an earlier page are reported if the server refuses them', async () => {
     const storage = limitedStorage();
-    new Tab({ url: server.url, storage }, () => {}).store.setUnsent('ann', 'web-1', [{ key: 'k', frame: { t: 'send', ...text('hi') } }]);
+    new Tab({ url: server.url, storage }, () => {}).store.setUnsent('ann', 'web-1', [
+      { key: 'k', frame: { t: 'send', ...text('hi') } },
+    ]);
     server.service.user('bo').blocks.push('ann');
     const ann = start({ storage });
     await ann.connect('token-ann');
@@ -155,13 +157,19 @@ describe('tabs', () => {
   test('one that inherits a name skips what the others have received', async () => {
     const storage = limitedStorage();
     const tabs = [1, 2, 3].map(() => new Tab({ url: server.url, storage }, () => {}));
-    for (const [i, numbers] of [{ 1: 5, 2: 9 }, { 1: 8, 2: 3, 3: 1 }].entries()) {
+    for (const [i, numbers] of [
+      { 1: 5, 2: 9 },
+      { 1: 8, 2: 3, 3: 1 },
+    ].entries()) {
       await tabs[i].claim();
       tabs[i].store.setCursor('ann', tabs[i].device, cursorText(numbers));
     }
     tabs[0].release();
     await tabs[2].claim();
-    assert.deepEqual([tabs[2].device, tabs[2].cursor('ann'), tabs[2].cursor('bo')], [tabs[0].device, cursorText({ 1: 8, 2: 9, 3: 1 }), null]);
+    assert.deepEqual(
+      [tabs[2].device, tabs[2].cursor('ann'), tabs[2].cursor('bo')],
+      [tabs[0].device, cursorText({ 1: 8, 2: 9, 3: 1 }), null],
+    );
   });
 
   test('one that returns from the back/forward cache ignores that another has ended its session meanwhile', async (t) => {
@@ -187,12 +195,17 @@ describe('tabs', () => {
     await until(() => first.device !== name && server.service.sessions.size === 2);
     server.service.deliver('bo', 'ann', { content: 'hi' });
     await until(() => first.texts().length + second.texts().length === 2);
-    assert.deepEqual([second.device, first.state, second.state, events(first, 'kick')], [name, 'connected', 'connected', []]);
+    assert.deepEqual(
+      [second.device, first.state, second.state, events(first, 'kick')],
+      [name, 'connected', 'connected', []],
+    );
   });
 });
 
 test('the storage of the released version opens: device, cursor, received ids, unsent messages and nodes', async (t) => {
-  const { token, time, device, cursor, received, values } = JSON.parse(readFileSync(new URL('fixtures/storage-463ddd3.json', import.meta.url), 'utf8'));
+  const { token, time, device, cursor, received, values } = JSON.parse(
+    readFileSync(new URL('fixtures/storage-463ddd3.json', import.meta.url), 'utf8'),
+  );
   t.mock.timers.enable({ apis: ['Date'], now: time + 3_600_000 });
   const [urls, frames] = [[], []];
   class Socket {
@@ -207,12 +220,18 @@ test('the storage of the released version opens: device, cursor, received ids, u
       frames.push(...[JSON.parse(data)].flat());
       if (frames.length > 1) return;
       const messages = [received, { ...received, id: 'NEW' }].map((m) => ({ t: 'msg', m }));
-      this.onmessage({ data: JSON.stringify([{ t: 'welcome', user: 'ann', time: Date.now(), resumed: true }, ...messages]) });
+      this.onmessage({
+        data: JSON.stringify([{ t: 'welcome', user: 'ann', time: Date.now(), resumed: true }, ...messages]),
+      });
     }
 
     close() {}
   }
-  const ann = new Hongyan({ url: 'http://127.0.0.1:18463', storage: limitedStorage(Infinity, new Map(Object.entries(values))), WebSocket: Socket });
+  const ann = new Hongyan({
+    url: 'http://127.0.0.1:18463',
+    storage: limitedStorage(Infinity, new Map(Object.entries(values))),
+    WebSocket: Socket,
+  });
   open.push(ann);
   const ids = [];
   ann.addEventListener('message', ({ detail }) => ids.push(detail.id));
@@ -220,7 +239,13 @@ test('the storage of the released version opens: device, cursor, received ids, u
   await new Promise(setImmediate);
   assert.deepEqual(urls, ['ws://127.0.0.1:18463/v1/ws']);
   assert.deepEqual([frames[0].device, frames[0].cursor, ids], [device, cursor, ['NEW']]);
-  assert.deepEqual(frames.filter((frame) => frame.t === 'send').map(({ content, again }) => [content.content, again]), [['in flight', true], ['queued 鸿雁', undefined]]);
+  assert.deepEqual(
+    frames.filter((frame) => frame.t === 'send').map(({ content, again }) => [content.content, again]),
+    [
+      ['in flight', true],
+      ['queued 鸿雁', undefined],
+    ],
+  );
 });
 
 test('a session that ends with keepUnsent leaves its messages, and the next page lists them before it has a connection', async () => {
@@ -234,15 +259,28 @@ test('a session that ends with keepUnsent leaves its messages, and the next page
   const next = start({ storage: afterReload(storage) });
   next.connect('token-ann');
   const pending = await next.pending();
-  assert.deepEqual(pending.map(({ target, content }) => `${target}: ${content.content}`), ['bo: one', 'bo: two']);
+  assert.deepEqual(
+    pending.map(({ target, content }) => `${target}: ${content.content}`),
+    ['bo: one', 'bo: two'],
+  );
   assert.deepEqual(await next.pending(), [], 'each has one promise');
   server.fault = () => false;
-  assert.deepEqual((await Promise.all(pending.map(({ result }) => result))).map(({ content }) => content.content), ['one', 'two']);
+  assert.deepEqual(
+    (await Promise.all(pending.map(({ result }) => result))).map(({ content }) => content.content),
+    ['one', 'two'],
+  );
   assert.deepEqual([delivered(), events(next, 'sent')], [['one', 'two'], []]);
 });
 
 test('users of two apps who have the same id have their own state, and the first app keeps the keys of earlier versions', () => {
-  const tokenOf = (app) => Buffer.concat([Buffer.of(1, 0), Buffer.alloc(15, 0xfb), Buffer.of(app.length), Buffer.from(`${app}ann`), Buffer.alloc(32, 0xff)]).toString('base64url');
+  const tokenOf = (app) =>
+    Buffer.concat([
+      Buffer.of(1, 0),
+      Buffer.alloc(15, 0xfb),
+      Buffer.of(app.length),
+      Buffer.from(`${app}ann`),
+      Buffer.alloc(32, 0xff),
+    ]).toString('base64url');
   const storage = limitedStorage();
   const storeOf = (token) => {
     const { store } = new Tab({ url: 'https://im.example.com', storage }, () => {});
@@ -252,5 +290,8 @@ test('users of two apps who have the same id have their own state, and the first
   const records = [{ key: 'k', frame: { t: 'send' } }];
   storeOf(btoa(`\x01${'random bytes'.repeat(6)}`));
   storeOf('of another format').setUnsent('ann', 'phone', records);
-  assert.deepEqual(['one', 'two', 'one'].map((app) => storeOf(tokenOf(app)).unsentRecords('ann', 'phone')), [records, [], records]);
+  assert.deepEqual(
+    ['one', 'two', 'one'].map((app) => storeOf(tokenOf(app)).unsentRecords('ann', 'phone')),
+    [records, [], records],
+  );
 });

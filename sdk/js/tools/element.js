@@ -14,7 +14,12 @@ const styles = {
   name: 'styles',
   setup(bundler) {
     bundler.onLoad({ filter: /\.css$/ }, async (file) => {
-      const { outputFiles } = await build({ entryPoints: [file.path], bundle: true, minifyWhitespace: true, write: false });
+      const { outputFiles } = await build({
+        entryPoints: [file.path],
+        bundle: true,
+        minifyWhitespace: true,
+        write: false,
+      });
       return { contents: outputFiles[0].text, loader: 'text' };
     });
   },
@@ -45,6 +50,17 @@ await build({
   logLevel: 'warning',
 });
 
-const emit = ['--noEmit', 'false', '--declaration', '--emitDeclarationOnly', '--rootDir', path('../..'), '--outDir', path('types/chat')];
-execFileSync(execPath, [path('node_modules/typescript/bin/tsc'), '-p', path('../../web/test/tsconfig.json'), ...emit], { stdio: 'inherit' });
+const emit = [
+  '--noEmit',
+  'false',
+  '--declaration',
+  '--emitDeclarationOnly',
+  '--rootDir',
+  path('../..'),
+  '--outDir',
+  path('types/chat'),
+];
+execFileSync(execPath, [path('node_modules/typescript/bin/tsc'), '-p', path('../../web/test/tsconfig.json'), ...emit], {
+  stdio: 'inherit',
+});
 writeFileSync(path('types/chat/index.d.ts'), DECLARATIONS);

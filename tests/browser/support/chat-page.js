@@ -22,13 +22,24 @@ export function useChatPage(flags = []) {
 
 /** Sends a private message through the server API. */
 export function publish(fromUserId, toUserId, objectName, content) {
-  return Person.server.api('message/private/publish', { fromUserId, toUserId, objectName, content: JSON.stringify(content) });
+  return Person.server.api('message/private/publish', {
+    fromUserId,
+    toUserId,
+    objectName,
+    content: JSON.stringify(content),
+  });
 }
 
 /** The login that a browser has after its restart, without the name of its device, so that both can be connected. */
 export async function storageAfterRestart(context) {
   const { cookies, origins } = await context.storageState();
-  return { cookies, origins: origins.map((one) => ({ ...one, localStorage: one.localStorage.filter(({ name }) => name.startsWith('hongyan.login')) })) };
+  return {
+    cookies,
+    origins: origins.map((one) => ({
+      ...one,
+      localStorage: one.localStorage.filter(({ name }) => name.startsWith('hongyan.login')),
+    })),
+  };
 }
 
 /** Waits until an expression is true. The policy of the page refuses the `eval` of `waitForFunction`. */
@@ -45,6 +56,10 @@ export async function inspect(person, name) {
   await person.shot(name);
   if (!(await person.page.evaluate('Boolean(window.axe)'))) await person.page.evaluate(axe.source);
   const { violations } = await person.page.evaluate("axe.run({ resultTypes: ['violations'], preload: false })");
-  assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id} ${node.target} ${node.failureSummary}`)), [], name);
+  assert.deepEqual(
+    violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id} ${node.target} ${node.failureSummary}`)),
+    [],
+    name,
+  );
   await person.fits();
 }

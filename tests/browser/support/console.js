@@ -31,7 +31,9 @@ export class Demo extends NodeProcess {
   }
 
   async #start(flags) {
-    await this.launch(binary, ['demo', '--port', '0', ...flags], { env }).started(() => this.output.includes('Commands to type here'));
+    await this.launch(binary, ['demo', '--port', '0', ...flags], { env }).started(() =>
+      this.output.includes('Commands to type here'),
+    );
     const { output } = this;
     this.origins = [...output.matchAll(/^ +\w+ +\w+-1 +(http:\S+)\//gm)].map(([, origin]) => origin);
     this.#data = dirname(/App secret +in (.+)/.exec(output)[1]);
@@ -63,7 +65,12 @@ export class Admin extends Person {
   static async arrive(link, device = DESK) {
     const admin = new Admin();
     admin.name = 'the administrator';
-    admin.page = await newPage(Person.browser, { locale: 'en-GB', timezoneId: 'Europe/Berlin', colorScheme: 'light', ...device });
+    admin.page = await newPage(Person.browser, {
+      locale: 'en-GB',
+      timezoneId: 'Europe/Berlin',
+      colorScheme: 'light',
+      ...device,
+    });
     admin.context = admin.page.context();
     // The console explains refused operations itself.
     admin.faults = collectErrors(admin.page, [...CONNECTION_ERRORS, /\b4\d\d\b.*\/console\/api\//]);
@@ -88,7 +95,10 @@ export class Admin extends Person {
   /** Presses a button or follows a link of the view. @param {string} name */
   press(name) {
     const view = this.page.locator('main:not([inert])');
-    return view.getByRole('button', { name, exact: true }).or(view.getByRole('link', { name, exact: true })).click();
+    return view
+      .getByRole('button', { name, exact: true })
+      .or(view.getByRole('link', { name, exact: true }))
+      .click();
   }
 
   /** Answers the dialog with this title. @param {string} title @param {string} name of the button */
@@ -120,8 +130,14 @@ export class Admin extends Person {
     await this.shot(name);
     if (!(await this.page.evaluate('Boolean(window.axe)'))) await this.page.evaluate(axe.source);
     const { violations } = await this.page.evaluate("axe.run({ resultTypes: ['violations'], preload: false })");
-    assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id} ${node.target} ${node.failureSummary}`)), [], name);
-    const excess = await this.page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+    assert.deepEqual(
+      violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id} ${node.target} ${node.failureSummary}`)),
+      [],
+      name,
+    );
+    const excess = await this.page.evaluate(
+      () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
+    );
     assert.equal(excess, 0, `${name}: the page is wider than the window`);
   }
 }

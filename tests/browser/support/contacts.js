@@ -31,14 +31,17 @@ export const befriend = (userId, targetId) => Person.server.api('friend/add', { 
 export function configure(t, ...settings) {
   const { server } = Person;
   server.command('app', 'set', server.key, ...settings);
-  t.after(() => server.command('app', 'set', server.key, ...settings.flatMap((setting) => ['--reset', setting.split('=')[0]])));
+  t.after(() =>
+    server.command('app', 'set', server.key, ...settings.flatMap((setting) => ['--reset', setting.split('=')[0]])),
+  );
 }
 
 /** The topmost dialog with this title. @param {Person} person @param {string} name */
 export const dialog = ({ page }, name) => page.getByRole('dialog', { name, exact: true }).last();
 
 /** Clicks the button whose name begins with this text. @param {import('playwright-core').Locator} scope @param {string} name */
-export const press = (scope, name) => scope.getByRole('button', { name: new RegExp(`^${name.replace(/[()]/gu, '\\$&')}`, 'u') }).click();
+export const press = (scope, name) =>
+  scope.getByRole('button', { name: new RegExp(`^${name.replace(/[()]/gu, '\\$&')}`, 'u') }).click();
 
 /** Answers the question that is open with its second button. @param {Person} person */
 export const agree = ({ page }) => page.locator('.question .danger').click();
@@ -54,7 +57,11 @@ export async function write({ page }, text) {
 /** Waits until the elements have these texts. @param {import('playwright-core').Locator} locator @param {string[]} texts */
 export async function shows(locator, texts) {
   let found;
-  await until('the texts', async () => JSON.stringify((found = await locator.allTextContents())) === JSON.stringify(texts), 15_000).catch(() => {
+  await until(
+    'the texts',
+    async () => JSON.stringify((found = await locator.allTextContents())) === JSON.stringify(texts),
+    15_000,
+  ).catch(() => {
     throw new Error(`expected ${JSON.stringify(texts)}, found ${JSON.stringify(found)}`);
   });
 }

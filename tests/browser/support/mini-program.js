@@ -29,12 +29,14 @@ export class MiniProgram {
   /** @param {string} version of imlib-next @param {string} host `address:port` of the node */
   constructor(version, host) {
     this.#host = host;
-    const timer = (set, clear) => (...values) => {
-      if (this.#isClosed) return 0;
-      const id = set(...values);
-      this.#cleanups.push(() => clear(id));
-      return id;
-    };
+    const timer =
+      (set, clear) =>
+      (...values) => {
+        if (this.#isClosed) return 0;
+        const id = set(...values);
+        this.#cleanups.push(() => clear(id));
+        return id;
+      };
     this.#context = vm.createContext({
       wx: this.#wx(),
       window: undefined,
@@ -60,7 +62,11 @@ export class MiniProgram {
 
   #load(name, imports) {
     const module = { exports: {} };
-    vm.compileFunction(source(name), ['module', 'exports', 'require'], { parsingContext: this.#context })(module, module.exports, (id) => imports[id]);
+    vm.compileFunction(source(name), ['module', 'exports', 'require'], { parsingContext: this.#context })(
+      module,
+      module.exports,
+      (id) => imports[id],
+    );
     return module.exports;
   }
 
@@ -116,7 +122,14 @@ export class MiniProgram {
         listeners.onClose?.({ code: 1006, reason: '' });
       });
     }
-    const subscriptions = ['onOpen', 'onMessage', 'onError', 'onClose'].map((name) => [name, (listener) => (listeners[name] = listener)]);
-    return { ...Object.fromEntries(subscriptions), send: ({ data }) => socket?.send(data), close: () => socket?.close() };
+    const subscriptions = ['onOpen', 'onMessage', 'onError', 'onClose'].map((name) => [
+      name,
+      (listener) => (listeners[name] = listener),
+    ]);
+    return {
+      ...Object.fromEntries(subscriptions),
+      send: ({ data }) => socket?.send(data),
+      close: () => socket?.close(),
+    };
   }
 }

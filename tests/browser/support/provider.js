@@ -7,7 +7,8 @@ import { text } from 'node:stream/consumers';
 import Provider from 'oidc-provider';
 import { freePort } from './server.js';
 
-const FORM = '<!doctype html><link rel="icon" href="data:,"><form method="post"><input name="account" aria-label="Account"><button>Continue</button><button name="deny">Deny</button></form>';
+const FORM =
+  '<!doctype html><link rel="icon" href="data:,"><form method="post"><input name="account" aria-label="Account"><button>Continue</button><button name="deny">Deny</button></form>';
 
 export class IdentityProvider {
   /** With characters that have to be encoded. */
@@ -36,7 +37,10 @@ export class IdentityProvider {
       cookies: { keys: [randomUUID()] },
       pkce: { required: () => true },
       features: { devInteractions: { enabled: false } },
-      claims: { email: ['email', 'email_verified'], profile: ['name', 'picture', 'preferred_username', 'groups', 'realm_access'] },
+      claims: {
+        email: ['email', 'email_verified'],
+        profile: ['name', 'picture', 'preferred_username', 'groups', 'realm_access'],
+      },
       ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
       findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, ...this.accounts[sub] }) }),
     });
@@ -51,7 +55,10 @@ export class IdentityProvider {
     const accountId = form.get('account');
     const grant = new provider.Grant({ accountId, clientId: 'chat' });
     grant.addOIDCScope('openid profile email');
-    return provider.interactionFinished(request, response, { login: { accountId }, consent: { grantId: await grant.save() } });
+    return provider.interactionFinished(request, response, {
+      login: { accountId },
+      consent: { grantId: await grant.save() },
+    });
   }
 
   /** Signs in without a browser. @returns the parameters with which the provider sends the browser back */
@@ -59,8 +66,15 @@ export class IdentityProvider {
     const cookies = new Map();
     let url = new URL(start);
     while (url.origin === this.issuer) {
-      const form = url.pathname.startsWith('/interaction/') && { method: 'POST', body: new URLSearchParams({ account }) };
-      const response = await fetch(url, { redirect: 'manual', headers: { cookie: [...cookies.values()].join('; ') }, ...form });
+      const form = url.pathname.startsWith('/interaction/') && {
+        method: 'POST',
+        body: new URLSearchParams({ account }),
+      };
+      const response = await fetch(url, {
+        redirect: 'manual',
+        headers: { cookie: [...cookies.values()].join('; ') },
+        ...form,
+      });
       for (const line of response.headers.getSetCookie()) cookies.set(line.split('=')[0], line.split(';')[0]);
       if (!response.headers.has('location')) throw new Error(await response.text());
       url = new URL(response.headers.get('location'), url);

@@ -15,17 +15,24 @@ export class Regions extends Cluster {
     const add = this.nodes.set.bind(this.nodes);
     this.nodes.set = (name, node) => {
       const start = node.start.bind(node);
-      node.start = () => start('--set', `mesh.advertise=${this.relays[name]}`, '--set', `mesh.seeds=${this.relays[name === 'east' ? 'west' : 'east']}`);
+      node.start = () =>
+        start(
+          '--set',
+          `mesh.advertise=${this.relays[name]}`,
+          '--set',
+          `mesh.seeds=${this.relays[name === 'east' ? 'west' : 'east']}`,
+        );
       return add(name, node);
     };
   }
 
   async start() {
-    const [east, west] = this.#sockets = [createSocket('udp4'), createSocket('udp4')];
+    const [east, west] = (this.#sockets = [createSocket('udp4'), createSocket('udp4')]);
     await Promise.all(this.#sockets.map((socket) => once(socket.bind(0, '127.0.0.1'), 'listening')));
     this.relays = { east: `127.0.0.1:${east.address().port}`, west: `127.0.0.1:${west.address().port}` };
     // A packet for one node seems to come from the relay of the other.
-    const forward = (name, from) => (packet) => this.isCut || from.send(packet, this.nodes.get(name).meshPort, '127.0.0.1');
+    const forward = (name, from) => (packet) =>
+      this.isCut || from.send(packet, this.nodes.get(name).meshPort, '127.0.0.1');
     east.on('message', forward('east', west));
     west.on('message', forward('west', east));
     await super.start();

@@ -18,7 +18,10 @@ const RECORDER = `window.events = [];
 
 const FILES = {
   '/recorder.js': ['text/javascript', () => RECORDER],
-  '/bootstrap.css': ['text/css', () => readFile(fileURLToPath(import.meta.resolve('bootstrap/dist/css/bootstrap.min.css')))],
+  '/bootstrap.css': [
+    'text/css',
+    () => readFile(fileURLToPath(import.meta.resolve('bootstrap/dist/css/bootstrap.min.css'))),
+  ],
   '/favicon.ico': ['image/x-icon', () => ''],
 };
 
@@ -35,7 +38,9 @@ export class Visitor extends Person {
       <script src="/recorder.js"></script>${head}<main><h1>Shop</h1>${body}</main><script type="module" src="${node}/sdk/chat.js"></script></html>`;
     const site = createServer(async ({ url }, response) => {
       const [type, read] = FILES[url] ?? ['text/html', () => html];
-      response.writeHead(200, { 'content-type': type, ...(policy && { 'content-security-policy': policy }) }).end(await read());
+      response
+        .writeHead(200, { 'content-type': type, ...(policy && { 'content-security-policy': policy }) })
+        .end(await read());
     });
     await once(site.listen(0, '127.0.0.1'), 'listening');
     t.after(() => site.close().closeAllConnections());
@@ -61,7 +66,10 @@ export class Visitor extends Person {
 
   /** The details of the events with this name so far. */
   events(name) {
-    return this.page.evaluate((wanted) => window.events.filter(([one]) => one === wanted).map(([, detail]) => detail), name);
+    return this.page.evaluate(
+      (wanted) => window.events.filter(([one]) => one === wanted).map(([, detail]) => detail),
+      name,
+    );
   }
 
   /** Waits until the last event with this name has these fields. */
@@ -75,12 +83,18 @@ export class Visitor extends Person {
     await this.shot(name);
     if (!(await this.page.evaluate('Boolean(window.axe)'))) await this.page.evaluate(axe.source);
     const { violations } = await this.page.evaluate("axe.run({ resultTypes: ['violations'], preload: false })");
-    assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id} ${node.target} ${node.failureSummary}`)), [], name);
+    assert.deepEqual(
+      violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id} ${node.target} ${node.failureSummary}`)),
+      [],
+      name,
+    );
     const outside = await this.run(({ shadowRoot }) => {
       const box = shadowRoot.querySelector('.shell-panel').getBoundingClientRect();
-      const isOutside = ({ left, right, top, bottom }) => left < box.left - 1 || right > box.right + 1 || top < box.top - 1 || bottom > box.bottom + 1;
+      const isOutside = ({ left, right, top, bottom }) =>
+        left < box.left - 1 || right > box.right + 1 || top < box.top - 1 || bottom > box.bottom + 1;
       return [...shadowRoot.querySelectorAll('.side, .thread-head, .compose-row, dialog, .menu, .emoji')]
-        .filter((el) => el.checkVisibility() && isOutside(el.getBoundingClientRect())).map((el) => el.className);
+        .filter((el) => el.checkVisibility() && isOutside(el.getBoundingClientRect()))
+        .map((el) => el.className);
     });
     assert.deepEqual(outside, [], name);
   }

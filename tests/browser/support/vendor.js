@@ -20,13 +20,15 @@ import { launch } from './browser.js';
 import { until } from './wait.js';
 
 const root = join(import.meta.dirname, '..');
-const POLICY = "connect-src http://127.0.0.1:* ws://127.0.0.1:*";
+const POLICY = 'connect-src http://127.0.0.1:* ws://127.0.0.1:*';
 
-export const SDKS = (process.env.TEST_RONG_VERSIONS ?? '5.38.0,5.7.3,4.6.4,2.9.2,4.6.4/polling,2.9.2/polling').split(',').map((name) => {
-  const [version, polling] = name.split('/');
-  const [major, minor] = version.split('.').map(Number);
-  return { name, version, major, minor, polling: Boolean(polling) };
-});
+export const SDKS = (process.env.TEST_RONG_VERSIONS ?? '5.38.0,5.7.3,4.6.4,2.9.2,4.6.4/polling,2.9.2/polling')
+  .split(',')
+  .map((name) => {
+    const [version, polling] = name.split('/');
+    const [major, minor] = version.split('.').map(Number);
+    return { name, version, major, minor, polling: Boolean(polling) };
+  });
 
 /** The newest of them. */
 export const [NEWEST] = SDKS;
@@ -52,11 +54,20 @@ async function serve(request, response) {
     const version = searchParams.get('version');
     const imlib = `/package/imlib-${version}`;
     const kits = Object.fromEntries(Object.entries(KITS).map(([name, file]) => [name, `/kit/${name}/${file}`]));
-    const imports = { imlib, '@rongcloud/imlib-next': imlib, '@rongcloud/engine': `/package/engine-for-${version}`, ...kits };
+    const imports = {
+      imlib,
+      '@rongcloud/imlib-next': imlib,
+      '@rongcloud/engine': `/package/engine-for-${version}`,
+      ...kits,
+    };
     response.writeHead(200, { 'Content-Type': 'text/html; charset=utf-8', 'Content-Security-Policy': POLICY });
-    return response.end(`<link rel="icon" href="data:,"><script type="importmap">${JSON.stringify({ imports })}</script>`);
+    return response.end(
+      `<link rel="icon" href="data:,"><script type="importmap">${JSON.stringify({ imports })}</script>`,
+    );
   }
-  const body = await Promise.resolve().then(() => readFile(source(pathname))).catch(() => null);
+  const body = await Promise.resolve()
+    .then(() => readFile(source(pathname)))
+    .catch(() => null);
   response.writeHead(body ? 200 : 404, { 'Content-Type': 'text/javascript; charset=utf-8' }).end(body);
 }
 
@@ -80,10 +91,13 @@ export class VendorSite {
   /** An empty page in a browser with its own storage. */
   async newPage() {
     const context = await this.browser.newContext();
-    await context.route((url) => url.hostname !== '127.0.0.1', (route) => {
-      this.escaped.push(route.request().url());
-      return route.abort();
-    });
+    await context.route(
+      (url) => url.hostname !== '127.0.0.1',
+      (route) => {
+        this.escaped.push(route.request().url());
+        return route.abort();
+      },
+    );
     return context.newPage();
   }
 
@@ -115,16 +129,22 @@ class App {
   /** Loads or reloads the page. */
   async load() {
     await this.page.goto(this.url);
-    await this.page.evaluate(async ([{ major, kit, polling }, navigator]) => {
-      const { start } = await import(`/app/${kit ?? `v${major}`}.js`);
-      window.seen = { messages: [], typing: [], rooms: [], states: [], expansions: [] };
-      window.app = start({ appkey: 'test', navigator, polling }, window.seen);
-    }, [this.sdk, this.navigator]);
+    await this.page.evaluate(
+      async ([{ major, kit, polling }, navigator]) => {
+        const { start } = await import(`/app/${kit ?? `v${major}`}.js`);
+        window.seen = { messages: [], typing: [], rooms: [], states: [], expansions: [] };
+        window.app = start({ appkey: 'test', navigator, polling }, window.seen);
+      },
+      [this.sdk, this.navigator],
+    );
   }
 
   /** Calls a function of the application. Resolves with `{ code, data }`. */
   try(name, ...values) {
-    return this.page.evaluate(async ([name, values]) => JSON.parse(JSON.stringify(await window.app[name](...values))), [name, values]);
+    return this.page.evaluate(
+      async ([name, values]) => JSON.parse(JSON.stringify(await window.app[name](...values))),
+      [name, values],
+    );
   }
 
   /** The same for a call that has to succeed. Resolves with the data. */
@@ -139,7 +159,9 @@ class App {
     let actual;
     const isEqual = async () => isDeepStrictEqual((actual = await this.try(name, ...values)).data, expected);
     await until(`${name} is as expected`, isEqual).catch((error) => {
-      throw new Error(`${error.message}\nexpected: ${JSON.stringify(expected)}\nlast result: ${JSON.stringify(actual)}`);
+      throw new Error(
+        `${error.message}\nexpected: ${JSON.stringify(expected)}\nlast result: ${JSON.stringify(actual)}`,
+      );
     });
   }
 
@@ -154,7 +176,8 @@ class App {
 
   /** Waits for a message with this text or class. */
   receives(wanted, ms) {
-    const find = async () => (await this.seen()).find(({ type, content }) => type === wanted || content.content === wanted);
+    const find = async () =>
+      (await this.seen()).find(({ type, content }) => type === wanted || content.content === wanted);
     return until(`${this.sdk.name} receives ${wanted}`, find, ms);
   }
 

@@ -29,7 +29,9 @@ export class Device {
   /** Ends its session, and begins another one. */
   async connect(node, transport, model) {
     this.session?.close();
-    this.sessions.push(await Session.open(node, transport, { token: this.token, device: this.name, cursor: this.session?.cursor }));
+    this.sessions.push(
+      await Session.open(node, transport, { token: this.token, device: this.name, cursor: this.session?.cursor }),
+    );
     if (!this.isOnline) return;
     this.since = Math.min(this.since, model.texts.size);
     this.account.user.first ??= { cursor: this.session.cursor, since: this.since };

@@ -5,7 +5,12 @@ import { request } from 'node:http';
 import { Outcome } from './outcome.js';
 
 export const APP = { key: 'test', secret: 'not-a-secret-but-a-test' };
-export const SIGNED = { 'App-Key': APP.key, Nonce: '7', Timestamp: '1', Signature: createHash('sha1').update(`${APP.secret}71`).digest('hex') };
+export const SIGNED = {
+  'App-Key': APP.key,
+  Nonce: '7',
+  Timestamp: '1',
+  Signature: createHash('sha1').update(`${APP.secret}71`).digest('hex'),
+};
 
 /**
  * `target` is a path at the node's address for clients, or a URL of the node.

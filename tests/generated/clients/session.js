@@ -71,7 +71,12 @@ export class Session {
     const session = Object.assign(new Session(), { node, transport, cursor });
     const hello = { t: 'hello', v: 1, token: token.value, device, cursor, amendments: true, streams: true };
     const started = new Promise((resolve) => (session.#started = resolve));
-    session.#transport = TRANSPORTS[transport](node, hello, (frames) => session.#receive(frames), (why) => session.close(why));
+    session.#transport = TRANSPORTS[transport](
+      node,
+      hello,
+      (frames) => session.#receive(frames),
+      (why) => session.close(why),
+    );
     session.#pings = setInterval(() => session.isWelcome && session.#transport.send({ t: 'ping' }), PING_MS).unref();
     if (!(await within(node.patience, started, false))) session.close('silent');
     return session;

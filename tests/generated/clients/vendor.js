@@ -7,7 +7,13 @@ import { Outcome } from './outcome.js';
 
 /** The statuses that name a rule or a limit. Nothing is stored after them. */
 const REFUSALS = new Map([
-  [405, 'blocked'], [20106, 'muted'], [20604, 'busy'], [20605, 'not_allowed'], [21501, 'sensitive_word'], [22406, 'not_member'], [22408, 'muted'],
+  [405, 'blocked'],
+  [20106, 'muted'],
+  [20604, 'busy'],
+  [20605, 'not_allowed'],
+  [21501, 'sensitive_word'],
+  [22406, 'not_member'],
+  [22408, 'muted'],
   [30016, 'too_large'],
 ]);
 
@@ -17,12 +23,17 @@ export class Vendor {
 
   /** Calls `work` with a connected client, and returns its result. Returns `undefined` if the node does not admit the token. */
   static async use(node, token, work) {
-    const client = await within(node.patience, RongClient.connect(node.url, token.value, { pulls: false }).catch(() => undefined));
+    const client = await within(
+      node.patience,
+      RongClient.connect(node.url, token.value, { pulls: false }).catch(() => undefined),
+    );
     try {
       if (client?.status !== 0) return undefined;
       const vendor = Object.assign(new Vendor(), { node });
       vendor.#client = client;
-      vendor.#closed = once(client.socket, 'close').catch(() => {}).then(() => undefined);
+      vendor.#closed = once(client.socket, 'close')
+        .catch(() => {})
+        .then(() => undefined);
       return await work(vendor);
     } finally {
       client?.socket.destroy();
@@ -31,7 +42,9 @@ export class Vendor {
 
   /** The outcome has the message's `id`. */
   publish(topic, target, fields) {
-    return this.#outcome(this.#client.publish(topic, target, fields), (body) => ({ id: /[0-9A-Z]{26}$/.exec(body.toString('latin1'))?.[0] }));
+    return this.#outcome(this.#client.publish(topic, target, fields), (body) => ({
+      id: /[0-9A-Z]{26}$/.exec(body.toString('latin1'))?.[0],
+    }));
   }
 
   /** The outcome has the `bytes` of the answer. */
@@ -43,6 +56,8 @@ export class Vendor {
     const answer = await within(this.node.patience, Promise.race([pending, this.#closed]), 'silent');
     if (answer === undefined || answer === 'silent') return Outcome.unknown(answer ?? 'lost');
     if (answer.status === 0) return Outcome.ok(read(answer.body));
-    return REFUSALS.has(answer.status) ? Outcome.refused(REFUSALS.get(answer.status)) : Outcome.unknown(`status ${answer.status}`);
+    return REFUSALS.has(answer.status)
+      ? Outcome.refused(REFUSALS.get(answer.status))
+      : Outcome.unknown(`status ${answer.status}`);
   }
 }

@@ -33,7 +33,8 @@ export class Cluster {
   /** Starts the processes. `hooks` says which webhooks the app has. */
   async start(hooks) {
     const certs = join(this.directory, 'certs');
-    const certify = (...words) => execFileSync(this.options.program, ['certs', ...words, '--dir', certs], { env: {}, stdio: 'pipe' });
+    const certify = (...words) =>
+      execFileSync(this.options.program, ['certs', ...words, '--dir', certs], { env: {}, stdio: 'pipe' });
     certify('init');
     for (const name of NAMES) {
       certify('issue', '--node', name);
@@ -44,7 +45,12 @@ export class Cluster {
     if (this.options.postgres) this.database = await postgres({ after: (stop) => (this.#stopDatabase = stop) });
     for (const node of this.nodes) {
       const seeds = this.nodes.filter((other) => other !== node).map((other) => `127.0.0.1:${other.ports.advertised}`);
-      const settings = { 'mesh.seeds': seeds, 'mesh.certs': certs, 'push.gateway_url': this.receivers.url, 'store.url': this.database ?? '' };
+      const settings = {
+        'mesh.seeds': seeds,
+        'mesh.certs': certs,
+        'push.gateway_url': this.receivers.url,
+        'store.url': this.database ?? '',
+      };
       node.configure(settings, this.receivers.webhooks(hooks));
       node.start();
     }
@@ -64,9 +70,10 @@ export class Cluster {
 
   /** Waits until all nodes are ready and linked. Returns a node that is not. */
   async awaitReady() {
-    const isReady = async (node) => (await node.readiness()) === 200
-      && (await node.linked()) === NAMES.length - 1
-      && (await node.status())?.level >= LEVEL;
+    const isReady = async (node) =>
+      (await node.readiness()) === 200 &&
+      (await node.linked()) === NAMES.length - 1 &&
+      (await node.status())?.level >= LEVEL;
     for (const node of this.nodes) {
       await repeat(this.options.recovery, async () => !node.running || isReady(node));
       if (!(await repeat(node.running ? this.options.patience : 0, () => isReady(node)))) return node;
@@ -84,9 +91,13 @@ export class Cluster {
     const message = { fromUserId: 'barrier', toUserId: reader, objectName: 'Test:Barrier', content };
     const query = { userId: reader, targetId: 'barrier', startTime: Date.now() + 60_000, endTime: 0 };
     const { recovery } = this.options;
-    if (!(await repeat(recovery, async () => (await call(author, 'message/private/publish', message)).isOk))) return author;
+    if (!(await repeat(recovery, async () => (await call(author, 'message/private/publish', message)).isOk)))
+      return author;
     for (const node of this.healthy.filter((other) => other !== author)) {
-      if (!(await repeat(recovery, async () => (await call(node, 'v3/message/private/query', query)).body?.data?.length))) return node;
+      if (
+        !(await repeat(recovery, async () => (await call(node, 'v3/message/private/query', query)).body?.data?.length))
+      )
+        return node;
     }
     return undefined;
   }

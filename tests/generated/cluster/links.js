@@ -19,7 +19,9 @@ export class Links {
   async start(nodes) {
     this.#nodes = nodes;
     this.#cut = new Uint8Array(new SharedArrayBuffer(nodes.length));
-    this.#worker = new Worker(import.meta.filename, { workerData: { ports: nodes.map((node) => node.ports), cut: this.#cut } });
+    this.#worker = new Worker(import.meta.filename, {
+      workerData: { ports: nodes.map((node) => node.ports), cut: this.#cut },
+    });
     await once(this.#worker, 'message');
   }
 
@@ -33,15 +35,18 @@ export class Links {
 }
 
 async function relay({ ports, cut }) {
-  const open = ({ advertised }) => createSocket({ type: 'udp4', recvBufferSize: BUFFER_BYTES }).bind(advertised, '127.0.0.1');
+  const open = ({ advertised }) =>
+    createSocket({ type: 'udp4', recvBufferSize: BUFFER_BYTES }).bind(advertised, '127.0.0.1');
   const sockets = ports.map(open);
   await Promise.all(sockets.map((socket) => once(socket, 'listening')));
-  sockets.forEach((socket, to) => socket.on('message', (packet, sender) => {
-    const from = ports.findIndex(({ mesh }) => mesh === sender.port);
-    if (from < 0 || Atomics.load(cut, from) || Atomics.load(cut, to)) return;
-    // A packet that cannot be sent is lost, as in a network.
-    sockets[from].send(packet, ports[to].mesh, '127.0.0.1', () => {});
-  }));
+  sockets.forEach((socket, to) =>
+    socket.on('message', (packet, sender) => {
+      const from = ports.findIndex(({ mesh }) => mesh === sender.port);
+      if (from < 0 || Atomics.load(cut, from) || Atomics.load(cut, to)) return;
+      // A packet that cannot be sent is lost, as in a network.
+      sockets[from].send(packet, ports[to].mesh, '127.0.0.1', () => {});
+    }),
+  );
   parentPort.postMessage('listening');
 }
 

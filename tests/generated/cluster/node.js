@@ -35,7 +35,14 @@ const SETTINGS = {
 };
 
 /** The app's setting `contacts`. */
-export const CONTACTS = { enabled: 'on', directory: 'on', visibility: 'friends', profile_keys: ['motto'], friend_keys: ['note'], group_keys: ['topic'] };
+export const CONTACTS = {
+  enabled: 'on',
+  directory: 'on',
+  visibility: 'friends',
+  profile_keys: ['motto'],
+  friend_keys: ['note'],
+  group_keys: ['topic'],
+};
 
 const toml = (settings) => Object.entries(settings).map(([key, value]) => `${key} = ${JSON.stringify(value)}`);
 
@@ -43,7 +50,12 @@ const toml = (settings) => Object.entries(settings).map(([key, value]) => `${key
 export function appTable(webhooks, friendsOnly = false) {
   const app = toml({ key: APP.key, secret: APP.secret });
   const tables = { webhooks, profile: { name: true }, contacts: { ...CONTACTS, friends_only: friendsOnly } };
-  return ['[[apps]]', ...app, ...Object.entries(tables).map(([name, table]) => `${name} = { ${toml(table).join(', ')} }`), ''].join('\n');
+  return [
+    '[[apps]]',
+    ...app,
+    ...Object.entries(tables).map(([name, table]) => `${name} = { ${toml(table).join(', ')} }`),
+    '',
+  ].join('\n');
 }
 
 export class Node extends NodeProcess {
@@ -53,7 +65,12 @@ export class Node extends NodeProcess {
   starts = 0;
 
   static async create(name, directory, { program, patience }) {
-    const ports = { clients: await freePort(), admin: await freePort(), mesh: await freePort(), advertised: await freePort() };
+    const ports = {
+      clients: await freePort(),
+      admin: await freePort(),
+      mesh: await freePort(),
+      advertised: await freePort(),
+    };
     return Object.assign(new Node(), {
       name,
       program,
@@ -75,7 +92,9 @@ export class Node extends NodeProcess {
       'mesh.listen': `127.0.0.1:${this.ports.mesh}`,
       'mesh.advertise': `127.0.0.1:${this.ports.advertised}`,
     };
-    writeFileSync(this.configuration, [...toml({ ...own, ...SETTINGS, ...settings }), appTable(webhooks)].join('\n'), { mode: 0o600 });
+    writeFileSync(this.configuration, [...toml({ ...own, ...SETTINGS, ...settings }), appTable(webhooks)].join('\n'), {
+      mode: 0o600,
+    });
   }
 
   start() {
@@ -93,7 +112,7 @@ export class Node extends NodeProcess {
     const options = { env: {}, timeout: COMMAND_MS, maxBuffer: 1 << 30 };
     return new Promise((resolve) => {
       execFile(this.program, ['--config', this.configuration, ...words], options, (error, out, err) => {
-        resolve({ code: error ? error.code ?? error.signal : 0, text: out + err });
+        resolve({ code: error ? (error.code ?? error.signal) : 0, text: out + err });
       });
     });
   }

@@ -32,11 +32,13 @@ export class Receivers {
 
   #server = createServer((request, response) => {
     const chunks = [];
-    request.on('data', (chunk) => chunks.push(chunk)).on('end', () => {
-      const route = this.#routes[request.url.split('?')[0]];
-      if (!route) return response.writeHead(404).end();
-      response.end(JSON.stringify(route(`${Buffer.concat(chunks)}`, request.headers)));
-    });
+    request
+      .on('data', (chunk) => chunks.push(chunk))
+      .on('end', () => {
+        const route = this.#routes[request.url.split('?')[0]];
+        if (!route) return response.writeHead(404).end();
+        response.end(JSON.stringify(route(`${Buffer.concat(chunks)}`, request.headers)));
+      });
   });
 
   async start() {
@@ -51,7 +53,11 @@ export class Receivers {
     return {
       contacts: `${this.url}/contacts`,
       ...(messages && { messages: `${this.url}/messages` }),
-      ...(beforeSend && { before_send: `${this.url}/before_send`, before_send_timeout: 10, before_send_failure: 'refuse' }),
+      ...(beforeSend && {
+        before_send: `${this.url}/before_send`,
+        before_send_timeout: 10,
+        before_send_failure: 'refuse',
+      }),
     };
   }
 

@@ -11,7 +11,10 @@ export const FRIEND_FIELDS = { remark: 64, note: 256 };
 const REQUEST_LIMIT = 128;
 
 /** The values of a user's choices, in the order of their numbers in the server API. */
-export const CHOICES = { visibility: ['default', 'nobody', 'everybody', 'friends'], adding: ['default', 'anybody', 'consent', 'nobody'] };
+export const CHOICES = {
+  visibility: ['default', 'nobody', 'everybody', 'friends'],
+  adding: ['default', 'anybody', 'consent', 'nobody'],
+};
 const DEFAULTS = { visibility: CONTACTS.visibility, adding: 'consent' };
 
 /** The choice of an account that is in effect: at `node` now, or without a node in the end. */
@@ -21,25 +24,40 @@ export function choiceOf(model, account, name, node) {
 }
 
 /** Whether clients find the account. */
-export const isPresent = (model, account) => and(model.fact('registered', account).value, not(model.fact('removed', account).value));
+export const isPresent = (model, account) =>
+  and(model.fact('registered', account).value, not(model.fact('removed', account).value));
 
 export function seesProfile(model, viewer, account) {
   if (!viewer || viewer === account) return YES;
   const visibility = choiceOf(model, account, 'visibility');
-  const isVisible = or(is(visibility, 'everybody'), and(is(visibility, 'friends'), model.friendship(viewer, account).value));
+  const isVisible = or(
+    is(visibility, 'everybody'),
+    and(is(visibility, 'friends'), model.friendship(viewer, account).value),
+  );
   return and(isVisible, isPresent(model, account), not(model.fact('blocks', account, viewer).value));
 }
 
 export function profileField(model, account, name) {
   const isShownTo = (viewer) => seesProfile(model, viewer, account);
-  return new Field(model, ['profile', account], name, { role: `${name} of a profile`, limit: PROFILE_FIELDS[name], isShownTo });
+  return new Field(model, ['profile', account], name, {
+    role: `${name} of a profile`,
+    limit: PROFILE_FIELDS[name],
+    isShownTo,
+  });
 }
 
 /** What `account` has noted about `friend`. */
 export function friendField(model, account, friend, name) {
   // A remark can also be set without a friendship, so one that is concurrent with the removal can stay.
-  const isShownTo = (viewer) => and(truth(!viewer || viewer === account), or(model.friendship(account, friend).value, MAYBE));
-  const properties = { role: `${name} of a friend`, limit: FRIEND_FIELDS[name], isShownTo, audience: [account], isPrivate: true };
+  const isShownTo = (viewer) =>
+    and(truth(!viewer || viewer === account), or(model.friendship(account, friend).value, MAYBE));
+  const properties = {
+    role: `${name} of a friend`,
+    limit: FRIEND_FIELDS[name],
+    isShownTo,
+    audience: [account],
+    isPrivate: true,
+  };
   return new Field(model, ['friend', account, friend], name, properties);
 }
 
@@ -50,7 +68,9 @@ export const openRequest = (model, from, user, group) => model.fact('open reques
 export function blocking(model, account, id, isOn) {
   const block = model.fact('blocks', account, id);
   const ends = isOn ? YES : block.value;
-  const open = [...model.facts('open request', account, id), ...model.facts('open request', id, account)].filter(({ value }) => value !== NO);
+  const open = [...model.facts('open request', account, id), ...model.facts('open request', id, account)].filter(
+    ({ value }) => value !== NO,
+  );
   return [[block, truth(isOn)], ...(ends === NO ? [] : open.map((fact) => [fact, ends === YES ? NO : MAYBE]))];
 }
 
@@ -61,7 +81,12 @@ export function requestField(model, from, user, group) {
     if (!viewer || viewer === from) return or(roles?.exists ?? YES, MAYBE);
     return and(roles ? roles.approves(viewer) : truth(viewer === user), not(model.fact('blocks', viewer, from).value));
   };
-  return new Field(model, ['request', from, user], group ?? 'friend', { role: 'text of a request', limit: REQUEST_LIMIT, isShownTo, audience: [user] });
+  return new Field(model, ['request', from, user], group ?? 'friend', {
+    role: 'text of a request',
+    limit: REQUEST_LIMIT,
+    isShownTo,
+    audience: [user],
+  });
 }
 
 const notesBetween = (model, a, b) => [...model.facts('friend', a, b), ...model.facts('friend', b, a)];
@@ -82,7 +107,12 @@ export function erasingContacts(model, account) {
   const others = model.accounts.filter((other) => other !== account);
   const own = ['profile', 'choice', 'friend', 'request', 'open request'].flatMap((name) => model.facts(name, account));
   const received = others.flatMap((other) => model.facts('open request', other, account));
-  const ofOthers = others.flatMap((other) => ['friend', 'request'].flatMap((name) => model.facts(name, other, account)));
+  const ofOthers = others.flatMap((other) =>
+    ['friend', 'request'].flatMap((name) => model.facts(name, other, account)),
+  );
   const friendships = others.map((other) => model.friendship(account, other));
-  return [...clearing([...own, ...received, ...friendships]), ...forgetting([...ofOthers, ...model.facts('barred', account)])];
+  return [
+    ...clearing([...own, ...received, ...friendships]),
+    ...forgetting([...ofOthers, ...model.facts('barred', account)]),
+  ];
 }

@@ -56,7 +56,9 @@ export class Roles {
     if (stays === YES) return truth(account === holder);
     if (stays === MAYBE) return and(this.member(account), MAYBE);
     const hasManager = or(...this.model.accounts.map((other) => and(this.#isPresent(other), this.#isAppointed(other))));
-    const hasRegistered = or(...this.model.accounts.map((other) => and(this.#isPresent(other), this.#value('registered', other))));
+    const hasRegistered = or(
+      ...this.model.accounts.map((other) => and(this.#isPresent(other), this.#value('registered', other))),
+    );
     const isInLine = and(not(hasManager), or(this.#value('registered', account), not(hasRegistered)));
     return and(this.member(account), MAYBE, or(this.#isAppointed(account), isInLine));
   }
@@ -82,14 +84,18 @@ export class Roles {
 
   /** The documentation does not say whether managers decide about the requests that remain when a group becomes open. */
   approves(account) {
-    return or(this.owner(account), and(this.ownerOrManager(account), or(this.has('join', 'managers'), and(MAYBE, this.has('join', 'open')))));
+    return or(
+      this.owner(account),
+      and(this.ownerOrManager(account), or(this.has('join', 'managers'), and(MAYBE, this.has('join', 'open')))),
+    );
   }
 
   /** The change that any change of the group causes: if the named owner is gone, the successor can become the named owner. */
   get succession() {
     const fact = this.model.fact('owner', this.group);
     const holder = this.model.account(fact.value);
-    const stays = holder && this.model.membership(holder, this.group).value === YES && this.#value('removed', holder) === NO;
+    const stays =
+      holder && this.model.membership(holder, this.group).value === YES && this.#value('removed', holder) === NO;
     return stays ? [] : [[fact, MAYBE]];
   }
 }
@@ -99,19 +105,36 @@ export function groupField(model, group, name) {
   // The reader `hosted` checks who gets the short form of a group.
   const forOthers = ['name', 'introduction'].includes(name) ? MAYBE : NO;
   const isShownTo = (viewer) => (viewer ? or(roles.member(viewer), forOthers) : roles.exists);
-  return new Field(model, ['group', group], name, { role: `${name} of a group`, limit: GROUP_FIELDS[name], isShownTo, group });
+  return new Field(model, ['group', group], name, {
+    role: `${name} of a group`,
+    limit: GROUP_FIELDS[name],
+    isShownTo,
+    group,
+  });
 }
 
 export function memberField(model, group, account, name) {
   const roles = new Roles(model, group);
   const isShownTo = (viewer) => and(roles.member(account), viewer ? roles.member(viewer) : YES);
-  return new Field(model, ['group member', group, account], name, { role: `${name} of a member`, limit: MEMBER_FIELDS[name], isShownTo, group });
+  return new Field(model, ['group member', group, account], name, {
+    role: `${name} of a member`,
+    limit: MEMBER_FIELDS[name],
+    isShownTo,
+    group,
+  });
 }
 
 /** The account's own name for the group. */
 export function remarkField(model, group, account) {
-  const isShownTo = (viewer) => and(truth(!viewer || viewer === account), or(new Roles(model, group).member(account), MAYBE));
-  const properties = { role: 'remark of a group', limit: REMARK_LIMIT, isShownTo, audience: [account], isPrivate: true };
+  const isShownTo = (viewer) =>
+    and(truth(!viewer || viewer === account), or(new Roles(model, group).member(account), MAYBE));
+  const properties = {
+    role: 'remark of a group',
+    limit: REMARK_LIMIT,
+    isShownTo,
+    audience: [account],
+    isPrivate: true,
+  };
   return new Field(model, ['group remark', group, account], 'remark', properties);
 }
 
@@ -121,7 +144,9 @@ export function endingRoles(model, account, group, ends = YES) {
   const manager = model.fact('manager', group, account);
   const owner = model.fact('owner', group);
   // A node that lacks an appointment, or passes over a removed manager, can name an ordinary member.
-  const knowsManagers = model.facts('manager', group).every((fact) => fact.isShared && model.fact('removed', fact.key[2]).at() === NO);
+  const knowsManagers = model
+    .facts('manager', group)
+    .every((fact) => fact.isShared && model.fact('removed', fact.key[2]).at() === NO);
   return [
     [manager, and(manager.value, not(ends))],
     ...(owner.value === account.id ? [[owner, ends === YES && knowsManagers ? NO : MAYBE]] : []),
@@ -132,7 +157,9 @@ export function endingRoles(model, account, group, ends = YES) {
 
 /** The facts of the applications and invitations of `account` that may be open. */
 export function openRequestsFor(model, account, group) {
-  return model.accounts.flatMap((from) => model.facts('open request', from, account, group)).filter(({ value }) => value !== NO);
+  return model.accounts
+    .flatMap((from) => model.facts('open request', from, account, group))
+    .filter(({ value }) => value !== NO);
 }
 
 /** A join ends the open requests of its user for good. `fulfilled` says that one then shows as accepted, until `open request` changes again. */
@@ -150,7 +177,10 @@ export function barring(model, node, account, group) {
   const was = new Roles(model, group, node).member(account);
   if (was === NO) return [];
   const link = model.fact('link', group);
-  const bars = group.links.map(({ code }) => [model.fact('barred', account, group, code), and(was, is(link.at(node), code))]);
+  const bars = group.links.map(({ code }) => [
+    model.fact('barred', account, group, code),
+    and(was, is(link.at(node), code)),
+  ]);
   // A node notices a full disk a little later than the test.
   const ending = node.state === 'full' ? forgetting([link]) : [];
   return [...bars.filter(([fact, value]) => value > fact.value), ...ending];
@@ -178,7 +208,11 @@ export function joining(model, account, conversation, joins = YES) {
   const membership = model.membership(account, conversation);
   const isNew = membership.isShared ? not(membership.value) : MAYBE;
   if (model.fact('dismissed', conversation).value !== NO) doubtHistory(model, account, conversation);
-  return [[membership, or(membership.value, joins)], ...endingRoles(model, account, conversation, isNew), ...fulfilling(model, account, conversation, joins)];
+  return [
+    [membership, or(membership.value, joins)],
+    ...endingRoles(model, account, conversation, isNew),
+    ...fulfilling(model, account, conversation, joins),
+  ];
 }
 
 export function leaving(model, account, conversation) {

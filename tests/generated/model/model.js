@@ -279,7 +279,9 @@ export class Model {
 /** The audience of a request, from those before and after it. */
 export function audienceBetween(before, after) {
   const accounts = new Set([...before.keys(), ...after.keys()]);
-  return new Map([...accounts].map((account) => [account, agreed(before.get(account) ?? NO, after.get(account) ?? NO)]));
+  return new Map(
+    [...accounts].map((account) => [account, agreed(before.get(account) ?? NO, after.get(account) ?? NO)]),
+  );
 }
 
 /** Those who are in both audiences. */

@@ -18,12 +18,21 @@ export const doubt = (applies) => rule('', and(MAYBE, applies));
 
 /** A doubt about accounts that are removed, or not registered. */
 export function absence(model, node, accounts) {
-  return doubt(or(...accounts.flatMap((account) => [model.fact('removed', account).at(node), not(model.fact('registered', account).at(node))])));
+  return doubt(
+    or(
+      ...accounts.flatMap((account) => [
+        model.fact('removed', account).at(node),
+        not(model.fact('registered', account).at(node)),
+      ]),
+    ),
+  );
 }
 
 /** The back end cannot make a removed user an owner or a friend. */
 export function removalRules(model, node, accounts) {
-  return accounts.map((account) => model.fact('removed', account)).map((fact) => rule('is for a removed user', fact.at(node), fact));
+  return accounts
+    .map((account) => model.fact('removed', account))
+    .map((fact) => rule('is for a removed user', fact.at(node), fact));
 }
 
 /** The rules for a private message or an invitation. */
@@ -50,7 +59,10 @@ export function writingRules(model, node, from, conversation) {
   if (!conversation.hasMembers) return [];
   const member = model.membership(from, conversation);
   const muted = model.fact('muted in', from, conversation);
-  return [rule('a non-member has written', not(member.at(node)), member), rule('a muted user has written', muted.at(node), muted)];
+  return [
+    rule('a non-member has written', not(member.at(node)), member),
+    rule('a muted user has written', muted.at(node), muted),
+  ];
 }
 
 /** The rules for the words of a text. `before_send` sees only messages and edits. */

@@ -27,12 +27,14 @@ function isErased(text) {
 
 function isHidden({ message }, viewer) {
   if (!message || !viewer) return NO;
-  const cleared = viewer.clears.filter(({ conversation }) => conversation === message.conversation).map(({ id, done, step }) => {
-    if (message.id === undefined) return and(done, MAYBE);
-    // A message can be stored after a `clear`, and still have an older id. That of a stream is from its first piece.
-    const wasStored = !message.isPending && message.body?.steps[0].number < step.number;
-    return message.id > id ? NO : and(done, wasStored ? YES : MAYBE);
-  });
+  const cleared = viewer.clears
+    .filter(({ conversation }) => conversation === message.conversation)
+    .map(({ id, done, step }) => {
+      if (message.id === undefined) return and(done, MAYBE);
+      // A message can be stored after a `clear`, and still have an older id. That of a stream is from its first piece.
+      const wasStored = !message.isPending && message.body?.steps[0].number < step.number;
+      return message.id > id ? NO : and(done, wasStored ? YES : MAYBE);
+    });
   const predatesViewer = viewer.previous && !(ulidTime(message.id) > viewer.born + ID_AHEAD_MS);
   return or(message.hidden.get(viewer) ?? NO, ...cleared, predatesViewer ? MAYBE : NO);
 }
@@ -53,7 +55,9 @@ export const CONDITIONS = {
     holds: isFor,
     otherwise: (text, viewer) => {
       if (text.conversation?.barred.has(viewer)) return 'follows an invitation that a rule forbids';
-      return viewer.previous && !text.audience.has(viewer) ? 'is older than the account of its reader' : 'is for others';
+      return viewer.previous && !text.audience.has(viewer)
+        ? 'is older than the account of its reader'
+        : 'is for others';
     },
     isPermanent: true,
   },
@@ -62,10 +66,20 @@ export const CONDITIONS = {
   recall: { holds: (text) => not(text.message?.recalled ?? NO), otherwise: () => 'is recalled' },
   deletion: { holds: (text, viewer) => not(isHidden(text, viewer)), otherwise: () => 'its reader has deleted' },
   edit: { holds: (text, viewer) => not(isEdited(text, viewer)), otherwise: () => 'an edit has replaced' },
-  novelty: { holds: (text) => truth(text.role !== 'message' || !text.message.isImported), otherwise: () => 'was imported', isPermanent: true },
+  novelty: {
+    holds: (text) => truth(text.role !== 'message' || !text.message.isImported),
+    otherwise: () => 'was imported',
+    isPermanent: true,
+  },
   message: { holds: (text) => not(text.message?.from.erased ?? NO), otherwise: () => 'belongs to an erased message' },
-  replacement: { holds: ({ field, marker }) => (field ? is(field.fact.value, marker) : YES), otherwise: () => 'is replaced or removed' },
-  access: { holds: (text, viewer) => (text.field ? text.field.isShownTo(viewer) : isFor(text, viewer)), otherwise: () => 'its reader may not see now' },
+  replacement: {
+    holds: ({ field, marker }) => (field ? is(field.fact.value, marker) : YES),
+    otherwise: () => 'is replaced or removed',
+  },
+  access: {
+    holds: (text, viewer) => (text.field ? text.field.isShownTo(viewer) : isFor(text, viewer)),
+    otherwise: () => 'its reader may not see now',
+  },
 };
 
 /**
@@ -92,10 +106,18 @@ export function forbidding(names, text, viewer) {
 /** The steps that decide whether `viewer` sees the text. */
 export function stepsOf(model, text, viewer) {
   const { conversation } = text;
-  const ofViewer = viewer && conversation
-    ? [viewer.previous?.erasure, model.membership(viewer, conversation).step, ...(conversation.barred.get(viewer) ?? []), ...viewer.clears.map(({ step }) => step)]
-    : [];
+  const ofViewer =
+    viewer && conversation
+      ? [
+          viewer.previous?.erasure,
+          model.membership(viewer, conversation).step,
+          ...(conversation.barred.get(viewer) ?? []),
+          ...viewer.clears.map(({ step }) => step),
+        ]
+      : [];
   const sameId = model.messages.filter(({ id }) => id && id === text.message?.id).flatMap(({ steps }) => steps);
-  const ofField = text.field ? [...(text.field.group?.steps ?? []), ...model.facts(...text.field.record).map(({ step }) => step)] : [];
+  const ofField = text.field
+    ? [...(text.field.group?.steps ?? []), ...model.facts(...text.field.record).map(({ step }) => step)]
+    : [];
   return [...ofField, ...sameId, ...(text.message?.steps ?? []), ...ofViewer, text.author.erasure, ...text.steps];
 }

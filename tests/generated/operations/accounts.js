@@ -25,8 +25,15 @@ export async function issueToken(step, account) {
   if (model.fact('removed', account).value !== NO) return;
   const node = random.pick(cluster.healthy);
   await nextMillisecond();
-  const request = () => repeat(step.options.patience, () => call(node, 'user/getToken', { userId: account.id, name: account.id }), (last) => !last.isBusy);
-  const outcome = await step.change(node, [[model.fact('registered', account), YES]], async () => step.did(`${node} issues a token for ${account}`, await request()));
+  const request = () =>
+    repeat(
+      step.options.patience,
+      () => call(node, 'user/getToken', { userId: account.id, name: account.id }),
+      (last) => !last.isBusy,
+    );
+  const outcome = await step.change(node, [[model.fact('registered', account), YES]], async () =>
+    step.did(`${node} issues a token for ${account}`, await request()),
+  );
   if (!outcome.isOk) return step.violation('a healthy node issues no token', `${outcome}`);
   account.tokens.push({ value: outcome.body.token, account, step, revoked: model.fact('revoked', outcome.body.token) });
   await nextMillisecond();
@@ -37,7 +44,8 @@ const revoking = (tokens) => tokens.filter(({ revoked }) => revoked.value !== YE
 /** Calls an operation that revokes all tokens of an account, and ends its sessions. `changes` are its other effects. */
 async function endAccess(step, node, name, account, changes = []) {
   const tokens = [...account.tokens];
-  const request = () => step.insist(`${node} calls ${name} for ${account}`, () => operate(node, name, { user: account.id }));
+  const request = () =>
+    step.insist(`${node} calls ${name} for ${account}`, () => operate(node, name, { user: account.id }));
   await nextMillisecond();
   const outcome = await step.change(node, [...revoking(tokens), ...changes], request);
   if (outcome.isOk) for (const token of tokens) token.isSignedOut ||= token.revoked.step === step;
@@ -54,7 +62,8 @@ async function restore(step, account) {
 
 function requestErasure(step, node, account) {
   const entry = step.random.pick(['user/erase', 'user/delusers', 'the command']);
-  if (entry !== 'the command') return step.insist(`${node} erases ${account} with ${entry}`, () => call(node, entry, { userId: account.id }));
+  if (entry !== 'the command')
+    return step.insist(`${node} erases ${account} with ${entry}`, () => call(node, entry, { userId: account.id }));
   return step.insist(`${node} erases ${account} with ${entry}`, async () => {
     const { code, text } = await node.command('user', 'erase', '--user', account.id, '--yes');
     return code === 0 ? Outcome.ok() : Outcome.unknown(`exit code ${code}`, { msg: text });
@@ -68,7 +77,12 @@ export async function erase(step) {
   const personal = PERSONAL.flatMap((name) => model.facts(name, account));
   const files = model.files.filter((file) => file.owner === account).map((file) => file.exists);
   const roles = model.hosted.flatMap((group) => endingRoles(model, account, group));
-  const changes = [...revoking(account.tokens), ...[...personal, ...files].map((fact) => [fact, NO]), ...erasingContacts(model, account), ...roles];
+  const changes = [
+    ...revoking(account.tokens),
+    ...[...personal, ...files].map((fact) => [fact, NO]),
+    ...erasingContacts(model, account),
+    ...roles,
+  ];
   account.erasure = step;
   model.streams = model.streams.filter(({ message }) => message.from !== account);
   // Streams to the user end. Their writers go on, but may be refused.
@@ -120,8 +134,11 @@ export const ACCOUNTS = [
       const node = step.node();
       const token = step.random.pick(step.subject.validTokens);
       if (!token) return;
-      const request = async () => outcomeOf(await http(node, 'POST', '/v1/sign-out', { body: JSON.stringify({ token: token.value }) }));
-      const outcome = await step.change(node, revoking([token]), () => step.insist(`${node} signs out the token of step ${token.step.number}`, request));
+      const request = async () =>
+        outcomeOf(await http(node, 'POST', '/v1/sign-out', { body: JSON.stringify({ token: token.value }) }));
+      const outcome = await step.change(node, revoking([token]), () =>
+        step.insist(`${node} signs out the token of step ${token.step.number}`, request),
+      );
       token.isSignedOut = outcome.isOk;
       await issueToken(step, step.subject);
     },
@@ -134,7 +151,9 @@ export const ACCOUNTS = [
       const { subject } = step;
       const node = step.node();
       const request = () => call(node, 'user/token/expire', { userId: subject.id, time: Date.now() });
-      await step.change(node, revoking(subject.tokens), () => step.insist(`${node} revokes the tokens of ${subject}`, request));
+      await step.change(node, revoking(subject.tokens), () =>
+        step.insist(`${node} revokes the tokens of ${subject}`, request),
+      );
       await issueToken(step, subject);
     },
   },
@@ -164,7 +183,10 @@ export const ACCOUNTS = [
     weight: 3,
     async run(step, device) {
       const key = `key-${step.number}`;
-      const outcome = step.did(`${device} registers ${key}`, await device.ask({ t: 'push_register', service: 'gateway', token: key, app_id: 'test' }));
+      const outcome = step.did(
+        `${device} registers ${key}`,
+        await device.ask({ t: 'push_register', service: 'gateway', token: key, app_id: 'test' }),
+      );
       const earlier = step.model.registrations.filter((registration) => registration.device === device);
       for (const registration of earlier) registration.replaced = or(registration.replaced, outcome.done);
       step.model.registrations.push({ key, device, step, done: outcome.done, replaced: NO });
@@ -175,8 +197,14 @@ export const ACCOUNTS = [
     name: 'change the name',
     weight: 0.7,
     run(step, device) {
-      const text = step.model.write(step, { role: 'name of a user', author: step.subject, isPublic: true, word: anyWord(step.random) });
-      const request = async () => step.did(`${device} is called ${text.phrase}`, await device.ask({ t: 'profile_set', name: text.phrase }));
+      const text = step.model.write(step, {
+        role: 'name of a user',
+        author: step.subject,
+        isPublic: true,
+        word: anyWord(step.random),
+      });
+      const request = async () =>
+        step.did(`${device} is called ${text.phrase}`, await device.ask({ t: 'profile_set', name: text.phrase }));
       return write(step, text, { node: device.node }, request);
     },
   }),

@@ -12,7 +12,8 @@ import { anyFiller, anyWord, withCharacters } from './inputs.js';
 import { write } from './writing.js';
 
 /** Whether no rule restricts the account. Operations prefer those, because a seed would otherwise consist of refusals. */
-const isFree = (model, account) => ['banned', 'removed', 'muted'].every((name) => model.fact(name, account).value === NO);
+const isFree = (model, account) =>
+  ['banned', 'removed', 'muted'].every((name) => model.fact(name, account).value === NO);
 
 /** Usually makes an account the subject that is free and `fits`. */
 export function preferSubject(step, fits = () => YES) {
@@ -42,7 +43,10 @@ export function forCallers({ name, weights, choose = preferSubject, run, ...rest
     const device = await step.device();
     return device && { node: device.node, device };
   };
-  return [row('', weights[0], client), row(' through the server API', weights[1], (step) => ({ node: step.node() }))].filter(({ weight }) => weight > 0);
+  return [
+    row('', weights[0], client),
+    row(' through the server API', weights[1], (step) => ({ node: step.node() })),
+  ].filter(({ weight }) => weight > 0);
 }
 
 /** A `choose` that returns a hosted group. The subject usually is an account that `fits`, and otherwise anybody. */
@@ -50,9 +54,12 @@ export function inHostedGroup(fits) {
   return (step) => {
     const { model, random } = step;
     const mayExist = (group) => model.fact('dismissed', group).at() !== YES;
-    const isSuitable = (group) => model.accounts.some((account) => isFree(model, account) && fits(new Roles(model, group), account) !== NO);
+    const isSuitable = (group) =>
+      model.accounts.some((account) => isFree(model, account) && fits(new Roles(model, group), account) !== NO);
     const existing = model.hosted.filter(mayExist);
-    const group = (random.chance(0.8) && random.pick(existing.filter(isSuitable))) || random.pick(random.chance(0.9) ? existing : model.hosted);
+    const group =
+      (random.chance(0.8) && random.pick(existing.filter(isSuitable))) ||
+      random.pick(random.chance(0.9) ? existing : model.hosted);
     if (group) preferSubject(step, (account) => fits(new Roles(model, group), account));
     return group;
   };
@@ -60,7 +67,9 @@ export function inHostedGroup(fits) {
 
 /** Usually an account other than the subject that `fits`. */
 export function otherWho(step, fits) {
-  const fitting = step.model.accounts.filter((account) => account !== step.subject && step.model.fact('removed', account).value === NO && fits(account) !== NO);
+  const fitting = step.model.accounts.filter(
+    (account) => account !== step.subject && step.model.fact('removed', account).value === NO && fits(account) !== NO,
+  );
   return (step.random.chance(0.85) && step.random.pick(fitting)) || step.other();
 }
 
@@ -84,7 +93,12 @@ export function anyValue(step, { device }, field, author, { canClear = true, isP
     'of a wrong type': random.pick([[text.phrase], { [text.phrase]: 1 }]),
   }[form];
   const hasControls = form === 'at the limit' && filler < ' ';
-  return { field, text, value, rules: [rule(`is ${form}`, truth(['too long', 'of a wrong type'].includes(form))), doubt(truth(hasControls))] };
+  return {
+    field,
+    text,
+    value,
+    rules: [rule(`is ${form}`, truth(['too long', 'of a wrong type'].includes(form))), doubt(truth(hasControls))],
+  };
 }
 
 /** The change that gives a field its new value. */
@@ -136,7 +150,9 @@ export async function act(step, caller, plan) {
   const description = device ? `${device} ${brief(frame)}` : `${node} ${api[0]} ${brief(api[1])}`;
   const send = async () => step.did(description, await (device ? device.ask(frame) : call(node, ...api)));
   const audience = () => new Map(input.field.audience.map((account) => [account, MAYBE]));
-  const request = input?.text ? async () => (await write(step, input.text, { node, rules: () => [against], audience }, send)).outcome : send;
+  const request = input?.text
+    ? async () => (await write(step, input.text, { node, rules: () => [against], audience }, send)).outcome
+    : send;
   const changes = isForbidden ? [] : withSuccession(model, node, group, plan.changes?.() ?? []).map(unlessContested);
   group?.steps.push(step);
   const outcome = await step.change(node, changes, request);
@@ -146,18 +162,27 @@ export async function act(step, caller, plan) {
   }
   const done = and(outcome.done, not(truth(isForbidden)));
   for (const [event, accounts] of events.filter(([, , isDue]) => done === YES && isDue(outcome) === YES)) {
-    const parties = { operatorId: device?.account.id ?? null, userIds: accounts.map(String), groupId: group?.target ?? null };
+    const parties = {
+      operatorId: device?.account.id ?? null,
+      userIds: accounts.map(String),
+      groupId: group?.target ?? null,
+    };
     model.events.push({ event, ...parties, since, node, starts: node.starts, step });
   }
   if (plan.isRepeatable && device && done === YES && step.cluster.isHealthy) {
     const again = await send();
-    if (again.done === NO && !again.isBusy) step.violation(`${step.name}: a repeated request is refused`, `${again}`, ...(group?.steps ?? []));
+    if (again.done === NO && !again.isBusy)
+      step.violation(`${step.name}: a repeated request is refused`, `${again}`, ...(group?.steps ?? []));
   }
   return { outcome, done };
 }
 
 /** A request in JSON, without the fillers of its texts. */
-const brief = (request) => JSON.stringify(request).replace(/(.{1,7}?)\1{8,}/gu, '$1…').replaceAll('\\"', "'").slice(0, 260);
+const brief = (request) =>
+  JSON.stringify(request)
+    .replace(/(.{1,7}?)\1{8,}/gu, '$1…')
+    .replaceAll('\\"', "'")
+    .slice(0, 260);
 
 function withSuccession(model, node, group, changes) {
   const succession = group ? new Roles(model, group, node).succession : [];
@@ -180,18 +205,25 @@ export class States {
   /** A function that says of an outcome whether the request has rightly reached one of the states. */
   reach(...states) {
     const allowed = states.filter((state) => (this.possible[state] ?? NO) !== NO);
-    return (outcome) => (outcome.isOk ? truth(allowed.includes(this.stateOf(outcome.body))) : and(MAYBE, truth(allowed.length > 0)));
+    return (outcome) =>
+      outcome.isOk ? truth(allowed.includes(this.stateOf(outcome.body))) : and(MAYBE, truth(allowed.length > 0));
   }
 
   /** The result of `changes`, each of which then happens only if the request reaches the state. */
   upon(state, changes) {
-    return (this.possible[state] ?? NO) === NO ? [] : changes().map(([fact, value]) => [fact, value, this.reach(state)]);
+    return (this.possible[state] ?? NO) === NO
+      ? []
+      : changes().map(([fact, value]) => [fact, value, this.reach(state)]);
   }
 
   /** Checks the result of `act`. */
   check(step, { outcome, done }, steps = []) {
     if (done !== YES || this.reach(...Object.keys(this.possible))(outcome) === YES) return;
     const expected = Object.keys(this.possible).filter((state) => this.possible[state] !== NO);
-    step.violation(`${step.name}: a request ends in the wrong state`, `${this.stateOf(outcome.body)} instead of ${expected.join(' or ')}`, ...steps);
+    step.violation(
+      `${step.name}: a request ends in the wrong state`,
+      `${this.stateOf(outcome.body)} instead of ${expected.join(' or ')}`,
+      ...steps,
+    );
   }
 }

@@ -13,7 +13,8 @@ const KEYS_PER_FRAME = 10;
 
 /** A recent message that the subject has received or sent. If all nodes are healthy, all of them have it afterwards. */
 async function anyMessage(step, isWanted = () => true) {
-  const isCertain = ({ id, body }) => id && body?.accepted === YES && body.repeats === NO && body.audience.get(step.subject) === YES;
+  const isCertain = ({ id, body }) =>
+    id && body?.accepted === YES && body.repeats === NO && body.audience.get(step.subject) === YES;
   const isAmendable = ({ conversation }) => conversation.kind === KIND.private || conversation.hasMembers;
   const mayBeRecalled = step.random.chance(0.15);
   const fitting = step.model.messages.filter((one) => isCertain(one) && isAmendable(one) && isWanted(one));
@@ -22,13 +23,18 @@ async function anyMessage(step, isWanted = () => true) {
   return message;
 }
 
-const ownMessage = (step, isWanted = () => true) => anyMessage(step, (message) => message.from === step.subject && isWanted(message));
+const ownMessage = (step, isWanted = () => true) =>
+  anyMessage(step, (message) => message.from === step.subject && isWanted(message));
 
 /** Writes a text that amends `message`. `request` takes the text's phrase. */
 async function amend(step, node, message, fields, request) {
   const { model, subject } = step;
   const text = model.write(step, { author: subject, message, ...fields });
-  const lock = { reason: 'changes a locked message', applies: truth(message.isLocked && text.role !== 'reaction'), steps: [] };
+  const lock = {
+    reason: 'changes a locked message',
+    applies: truth(message.isLocked && text.role !== 'reaction'),
+    steps: [],
+  };
   const rules = () => (fields.device ? [lock, ...writingRules(model, node, subject, message.conversation)] : []);
   const audience = () => audienceOfBoth(message.body.audience, model.audience(message.conversation));
   const description = `${fields.device ?? node} adds the ${text.role} ${text.phrase} to ${message.body.marker}`;
@@ -36,7 +42,9 @@ async function amend(step, node, message, fields, request) {
     message.edits.push(text);
     message.steps.push(step);
   }
-  const { outcome } = await write(step, text, { node, rules, audience }, async () => step.did(description, await request(text.phrase)));
+  const { outcome } = await write(step, text, { node, rules, audience }, async () =>
+    step.did(description, await request(text.phrase)),
+  );
   text.isLate = !fields.device && outcome.done === MAYBE;
   return outcome;
 }
@@ -44,7 +52,9 @@ async function amend(step, node, message, fields, request) {
 /** The same through a device. `frame` takes the phrase. */
 function amendAsClient(step, device, message, fields, frame) {
   const address = { ...message.conversation.address(step.subject), id: message.id };
-  return amend(step, device.node, message, { device, ...fields }, (phrase) => device.ask({ ...address, ...frame(phrase) }));
+  return amend(step, device.node, message, { device, ...fields }, (phrase) =>
+    device.ask({ ...address, ...frame(phrase) }),
+  );
 }
 
 function noteRecall(step, message, done) {
@@ -65,7 +75,8 @@ export const CHANGES = [
     async run(step, device) {
       const message = await ownMessage(step, ({ body }) => body.isSearchable);
       const fields = { role: 'edit', word: anyWord(step.random), isSearchable: true };
-      if (message) await amendAsClient(step, device, message, fields, (phrase) => ({ t: 'edit', content: { content: phrase } }));
+      if (message)
+        await amendAsClient(step, device, message, fields, (phrase) => ({ t: 'edit', content: { content: phrase } }));
     },
   }),
   {
@@ -74,7 +85,12 @@ export const CHANGES = [
     async run(step) {
       const message = await ownMessage(step, ({ conversation }) => conversation.kind === KIND.private);
       const node = step.node();
-      const request = (phrase) => call(node, 'message/private/modify', { ...named(message), msgUID: message.id, content: JSON.stringify({ content: phrase }) });
+      const request = (phrase) =>
+        call(node, 'message/private/modify', {
+          ...named(message),
+          msgUID: message.id,
+          content: JSON.stringify({ content: phrase }),
+        });
       if (message) await amend(step, node, message, { role: 'edit' }, request);
     },
   },
@@ -93,7 +109,10 @@ export const CHANGES = [
     async run(step, device) {
       const message = await anyMessage(step);
       const fields = { role: 'expansion', isKey: step.random.chance(0.5), word: anyWord(step.random) };
-      const frame = (phrase) => ({ t: 'expand', expansion: fields.isKey ? { [phrase]: 'value' } : { [`key${step.number}`]: phrase } });
+      const frame = (phrase) => ({
+        t: 'expand',
+        expansion: fields.isKey ? { [phrase]: 'value' } : { [`key${step.number}`]: phrase },
+      });
       if (message) await amendAsClient(step, device, message, fields, frame);
     },
   }),
@@ -106,8 +125,12 @@ export const CHANGES = [
       const filler = anyFiller(step.random);
       for (let first = 0; message && first < LIMITS.keys; first += KEYS_PER_FRAME) {
         const keys = Array.from({ length: KEYS_PER_FRAME }, (_, index) => `key${step.number}-${first + index}`);
-        const expansion = (phrase) => Object.fromEntries(keys.map((key) => [key, withCharacters(phrase, LIMITS.value, filler)]));
-        const outcome = await amendAsClient(step, device, message, { role: 'expansion' }, (phrase) => ({ t: 'expand', expansion: expansion(phrase) }));
+        const expansion = (phrase) =>
+          Object.fromEntries(keys.map((key) => [key, withCharacters(phrase, LIMITS.value, filler)]));
+        const outcome = await amendAsClient(step, device, message, { role: 'expansion' }, (phrase) => ({
+          t: 'expand',
+          expansion: expansion(phrase),
+        }));
         if (!outcome.isOk) break;
       }
     },
@@ -120,12 +143,21 @@ export const CHANGES = [
       const message = await ownMessage(step, ({ cid }) => cid);
       if (!message) return;
       const { conversation } = message;
-      const text = model.write(step, { role: 'explanation of a recall', author: subject, sentTo: conversation, word: anyWord(random, 0.5) });
+      const text = model.write(step, {
+        role: 'explanation of a recall',
+        author: subject,
+        sentTo: conversation,
+        word: anyWord(random, 0.5),
+      });
       const extra = random.chance(0.2) ? withBytes(text.phrase, LIMITS.extra, anyFiller(random)) : text.phrase;
       const frame = { t: 'recall', ...conversation.address(subject), cid: message.cid, extra };
       const { node } = device;
       const lock = { reason: 'recalls a locked message', applies: truth(message.isLocked), steps: [] };
-      const context = { node, rules: () => [lock, ...writingRules(model, node, subject, conversation)], audience: () => model.audience(conversation) };
+      const context = {
+        node,
+        rules: () => [lock, ...writingRules(model, node, subject, conversation)],
+        audience: () => model.audience(conversation),
+      };
       const description = `${device} recalls ${message.body.marker} with ${text.phrase}`;
       const { outcome } = await write(step, text, context, async () => step.did(description, await device.ask(frame)));
       noteRecall(step, message, outcome.done);
@@ -153,7 +185,10 @@ export const CHANGES = [
       const node = step.node();
       const isKnown = step.cluster.isHealthy;
       await step.share(message.node);
-      const outcome = await call(node, 'message/broadcast/recall', { fromUserId: message.from.id, messageUID: message.broadcastId });
+      const outcome = await call(node, 'message/broadcast/recall', {
+        fromUserId: message.from.id,
+        messageUID: message.broadcastId,
+      });
       step.did(`${node} recalls ${message.body.marker}`, outcome);
       noteRecall(step, message, and(outcome.done, isKnown ? YES : MAYBE));
     },
@@ -189,7 +224,12 @@ export const CHANGES = [
     async run(step, device) {
       const message = await anyMessage(step);
       if (!message) return;
-      const frame = { t: 'read', ...message.conversation.address(step.subject), upto: device.session.cursor, id: message.id };
+      const frame = {
+        t: 'read',
+        ...message.conversation.address(step.subject),
+        upto: device.session.cursor,
+        id: message.id,
+      };
       step.did(`${device} reads ${message.conversation}`, await device.ask(frame));
     },
   }),

@@ -1,6 +1,14 @@
 /** Profiles, the choices of users, and friends. `requests.js` has the requests that lead to a friendship. */
 
-import { CHOICES, FRIEND_FIELDS, PROFILE_FIELDS, befriending, friendField, profileField, unfriending } from '../model/contacts.js';
+import {
+  CHOICES,
+  FRIEND_FIELDS,
+  PROFILE_FIELDS,
+  befriending,
+  friendField,
+  profileField,
+  unfriending,
+} from '../model/contacts.js';
 import { clearing } from '../model/fields.js';
 import { MAYBE, NO, YES, not, or, truth } from '../model/logic.js';
 import { absence, doubt, removalRules, rule } from '../model/rules.js';
@@ -31,7 +39,9 @@ export const CONTACTS = [
     weights: [3, 1.5],
     run(step, caller) {
       const { model, random, subject } = step;
-      const name = random.pick(Object.keys(PROFILE_FIELDS).filter((one) => one !== 'handle' || !caller.device || random.chance(0.2)));
+      const name = random.pick(
+        Object.keys(PROFILE_FIELDS).filter((one) => one !== 'handle' || !caller.device || random.chance(0.2)),
+      );
       const input = anyValue(step, caller, profileField(model, subject, name), subject, { isPlain: name === 'handle' });
       const values = { [name]: input.value };
       const json = JSON.stringify(name === 'handle' ? { uniqueId: input.value } : values);
@@ -74,7 +84,11 @@ export const CONTACTS = [
       return act(step, caller, { api: ['user/profile/clean', { userId: step.subject.id }], changes });
     },
   }),
-  ...forCallers({ name: 'make friends', weights: [0, 0.7], run: (step, caller) => befriend(step, caller, step.subject, step.other()) }),
+  ...forCallers({
+    name: 'make friends',
+    weights: [0, 0.7],
+    run: (step, caller) => befriend(step, caller, step.subject, step.other()),
+  }),
   ...forCallers({
     name: 'remove a friend',
     weights: [0.8, 0.4],
@@ -87,7 +101,9 @@ export const CONTACTS = [
       const were = model.friendship(subject, friend).at(caller.node);
       return act(step, caller, {
         frame: { t: 'friend_remove', users: [friend.id] },
-        api: isAll ? ['friend/clean', { userId: subject.id }] : ['friend/delete', { userId: subject.id, targetIds: friend.id }],
+        api: isAll
+          ? ['friend/clean', { userId: subject.id }]
+          : ['friend/delete', { userId: subject.id, targetIds: friend.id }],
         changes: () => removed.flatMap((account) => unfriending(model, subject, account)),
         events: [['friend.removed', [subject, friend], () => were]],
       });
@@ -102,14 +118,22 @@ export const CONTACTS = [
       const name = random.pick(Object.keys(FRIEND_FIELDS));
       const input = anyValue(step, caller, friendField(model, subject, friend, name), subject);
       const friendship = model.friendship(subject, friend);
-      const fields = name === 'remark' ? { remarkName: input.value } : { friendExtProfile: JSON.stringify({ note: input.value }) };
+      const fields =
+        name === 'remark' ? { remarkName: input.value } : { friendExtProfile: JSON.stringify({ note: input.value }) };
       // A concurrent add or removal can drop the text.
       const isKept = () => (friendship.isShared || friendship.node === caller.node ? YES : MAYBE);
       return act(step, caller, {
-        frame: { t: 'friend_set', user: friend.id, set: name === 'remark' ? { remark: input.value } : { attributes: { note: input.value } } },
+        frame: {
+          t: 'friend_set',
+          user: friend.id,
+          set: name === 'remark' ? { remark: input.value } : { attributes: { note: input.value } },
+        },
         api: ['friend/profile/set', { userId: subject.id, targetId: friend.id, ...fields }],
         input,
-        rules: [rule('describes a stranger', not(friendship.at(caller.node)), friendship), absence(model, caller.node, [subject, friend])],
+        rules: [
+          rule('describes a stranger', not(friendship.at(caller.node)), friendship),
+          absence(model, caller.node, [subject, friend]),
+        ],
         changes: () => [[...setting(input), isKept]],
       });
     },

@@ -15,7 +15,8 @@ const ENTRIES = {
   async 'in parts'({ node, token, name, bytes }) {
     const begun = await asUser(node, token, 'POST', '/v1/uploads', { name, size: bytes.length });
     if (!begun.isOk) return begun;
-    for (const { url, offset, size } of begun.body.parts) await http(node, 'PUT', url, { body: bytes.subarray(offset, offset + size) });
+    for (const { url, offset, size } of begun.body.parts)
+      await http(node, 'PUT', url, { body: bytes.subarray(offset, offset + size) });
     return asUser(node, token, 'POST', `/v1/uploads/${begun.body.id}/finish`);
   },
 
@@ -28,8 +29,12 @@ const ENTRIES = {
   async "in the blocks of RongCloud's script"({ step, node, token, name, bytes }) {
     const headers = { authorization: `UpToken ${await upToken(node, token)}` };
     const size = Math.ceil(bytes.length / (1 + step.random.below(8)));
-    const blocks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) => bytes.subarray(index * size, (index + 1) * size));
-    const outcomes = await Promise.all(blocks.map(async (body) => outcomeOf(await http(node, 'POST', `/mkblk/${body.length}`, { headers, body }))));
+    const blocks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) =>
+      bytes.subarray(index * size, (index + 1) * size),
+    );
+    const outcomes = await Promise.all(
+      blocks.map(async (body) => outcomeOf(await http(node, 'POST', `/mkblk/${body.length}`, { headers, body }))),
+    );
     const kept = blocks.filter((_, index) => outcomes[index].isOk).reduce((sum, block) => sum + block.length, 0);
     if (kept > QUOTA) step.violation('a node keeps more bytes of a user than the quota', `${kept} bytes in blocks`);
     const failed = outcomes.find((outcome) => !outcome.isOk);
@@ -37,7 +42,9 @@ const ENTRIES = {
     const body = outcomes.map((outcome) => outcome.body.ctx).join(',');
     const key = `key-${step.number}`;
     const [encodedKey, encodedName] = [key, name].map((text) => Buffer.from(text).toString('base64url'));
-    const joined = outcomeOf(await http(node, 'POST', `/mkfile/${bytes.length}/key/${encodedKey}/fname/${encodedName}`, { headers, body }));
+    const joined = outcomeOf(
+      await http(node, 'POST', `/mkfile/${bytes.length}/key/${encodedKey}/fname/${encodedName}`, { headers, body }),
+    );
     return joined.isOk ? asUser(node, token, 'GET', `/v1/uploads?key=${key}`) : joined;
   },
 };
@@ -54,7 +61,8 @@ async function upload(step, entry) {
   const outcome = await ENTRIES[entry]({ step, node, token, name: `${text.marker}.bin`, bytes });
   step.did(`${subject} at ${node} uploads ${text.marker} with ${bytes.length} bytes`, outcome);
   if (!outcome.isOk) return;
-  if (bytes.length > QUOTA) step.violation('a node keeps more bytes of a user than the quota', `a file of ${bytes.length} bytes`);
+  if (bytes.length > QUOTA)
+    step.violation('a node keeps more bytes of a user than the quota', `a file of ${bytes.length} bytes`);
   const id = basename(outcome.body.url);
   const file = { id, path: `/v1/files/${id}`, text, bytes, owner: subject, exists: model.fact('file', id) };
   model.files.push(file);
@@ -62,7 +70,11 @@ async function upload(step, entry) {
 }
 
 export const FILES = [
-  ...Object.keys(ENTRIES).map((entry) => ({ name: `upload ${entry}`, weight: 1.5, run: (step) => upload(step, entry) })),
+  ...Object.keys(ENTRIES).map((entry) => ({
+    name: `upload ${entry}`,
+    weight: 1.5,
+    run: (step) => upload(step, entry),
+  })),
   {
     name: 'delete a file',
     weight: 0.8,
@@ -74,8 +86,11 @@ export const FILES = [
       const node = step.node();
       const token = file.owner.validTokens.at(-1);
       const byOwner = token && model.fact('banned', file.owner).at() === NO && random.chance(0.5);
-      const request = () => (byOwner ? asUser(node, token, 'DELETE', file.path) : call(node, 'file/delete', { url: node.url + file.path }));
-      await step.change(node, [[file.exists, NO]], () => step.insist(`${byOwner ? file.owner : 'the back end'} at ${node} deletes ${file.text.marker}`, request));
+      const request = () =>
+        byOwner ? asUser(node, token, 'DELETE', file.path) : call(node, 'file/delete', { url: node.url + file.path });
+      await step.change(node, [[file.exists, NO]], () =>
+        step.insist(`${byOwner ? file.owner : 'the back end'} at ${node} deletes ${file.text.marker}`, request),
+      );
     },
   },
 ];

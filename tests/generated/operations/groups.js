@@ -13,7 +13,8 @@ import { write } from './writing.js';
 export const GROUPS = ['club', 'team'];
 
 export function joinGroup(step, node, group, accounts) {
-  const request = () => call(node, 'group/join', { groupId: group.target, groupName: group.target, userId: accounts.map(String) });
+  const request = () =>
+    call(node, 'group/join', { groupId: group.target, groupName: group.target, userId: accounts.map(String) });
   const changes = accounts.flatMap((account) => joining(step.model, account, group));
   return step.change(node, changes, async () => step.did(`${node} adds ${accounts} to ${group}`, await request()));
 }
@@ -35,7 +36,9 @@ function invited(step, conversation, invitations) {
 
 /** A discussion in which the subject may be a member. */
 function anyDiscussion({ model, random, subject }) {
-  return random.pick(model.conversations.filter((one) => one.kind === KIND.discussion && model.membership(subject, one).value !== NO));
+  return random.pick(
+    model.conversations.filter((one) => one.kind === KIND.discussion && model.membership(subject, one).value !== NO),
+  );
 }
 
 function anyName(step, about) {
@@ -58,7 +61,9 @@ export const MEMBERS = [
       const node = step.node();
       const group = model.group(KIND.group, step.random.pick(GROUPS));
       const request = () => call(node, 'group/quit', { groupId: group.target, userId: subject.id });
-      return step.change(node, [[model.membership(subject, group), NO]], async () => step.did(`${node} removes ${subject} from ${group}`, await request()));
+      return step.change(node, [[model.membership(subject, group), NO]], async () =>
+        step.did(`${node} removes ${subject} from ${group}`, await request()),
+      );
     },
   },
   {
@@ -67,11 +72,17 @@ export const MEMBERS = [
     run(step) {
       const { model, random, subject } = step;
       const node = step.node();
-      const group = random.pick(model.conversations.filter((one) => one.hasMembers && model.fact('dismissed', one).value === NO));
+      const group = random.pick(
+        model.conversations.filter((one) => one.hasMembers && model.fact('dismissed', one).value === NO),
+      );
       const membership = model.membership(subject, group);
       const removes = membership.value !== NO && random.chance(0.5);
       const name = removes ? 'groups.remove' : 'groups.add';
-      const request = async () => step.did(`${node} calls ${name} for ${subject} and ${group}`, await operate(node, name, { group: group.target, users: [subject.id] }));
+      const request = async () =>
+        step.did(
+          `${node} calls ${name} for ${subject} and ${group}`,
+          await operate(node, name, { group: group.target, users: [subject.id] }),
+        );
       group.steps.push(step);
       return step.change(node, (removes ? leaving : joining)(model, subject, group), request);
     },
@@ -86,11 +97,19 @@ export const MEMBERS = [
       const users = invitations.map(({ account }) => account.id);
       // Without an answer, the discussion may exist under an unknown id.
       const { text, name } = anyName(step, new Conversation(KIND.discussion, { ids: [subject.id, ...users] }));
-      const request = async () => step.did(`${device} creates ${text.phrase} with ${users}`, await device.ask({ t: 'group_create', name, users }));
+      const request = async () =>
+        step.did(
+          `${device} creates ${text.phrase} with ${users}`,
+          await device.ask({ t: 'group_create', name, users }),
+        );
       const { outcome } = await write(step, text, { node }, request);
       if (!outcome.isOk) return;
       text.about = model.group(KIND.discussion, outcome.body.target);
-      await step.change(node, [...joining(model, subject, text.about), ...invited(step, text.about, invitations)], () => outcome);
+      await step.change(
+        node,
+        [...joining(model, subject, text.about), ...invited(step, text.about, invitations)],
+        () => outcome,
+      );
     },
   }),
   withDevice({
@@ -125,7 +144,9 @@ export const MEMBERS = [
       if (!discussion) return;
       const { text, name } = anyName(step, discussion);
       const frame = { t: 'group_set', ...discussion.address(), name };
-      await write(step, text, { node: device.node }, async () => step.did(`${device} names ${discussion} ${text.phrase}`, await device.ask(frame)));
+      await write(step, text, { node: device.node }, async () =>
+        step.did(`${device} names ${discussion} ${text.phrase}`, await device.ask(frame)),
+      );
     },
   }),
   withDevice({
@@ -136,11 +157,19 @@ export const MEMBERS = [
       const room = model.group(KIND.room, random.pick(ROOMS));
       if (!(await device.ask({ t: 'room_join', target: room.target })).isOk) return;
       const isKey = random.chance(0.5);
-      const text = model.write(step, { role: `${isKey ? 'key' : 'value'} of an attribute`, author: subject, about: room, isKey, word: anyWord(random) });
+      const text = model.write(step, {
+        role: `${isKey ? 'key' : 'value'} of an attribute`,
+        author: subject,
+        about: room,
+        isKey,
+        word: anyWord(random),
+      });
       const value = random.chance(0.2) ? withCharacters(text.phrase, LIMITS.value, anyFiller(random)) : text.phrase;
       const attribute = isKey ? { key: text.phrase, value: 'value' } : { key: `key${random.below(3)}`, value };
       const frame = { t: 'room_set', target: room.target, force: true, ...attribute };
-      await write(step, text, { node: device.node }, async () => step.did(`${device} sets ${text.phrase} in ${room}`, await device.ask(frame)));
+      await write(step, text, { node: device.node }, async () =>
+        step.did(`${device} sets ${text.phrase} in ${room}`, await device.ask(frame)),
+      );
     },
   }),
 ];

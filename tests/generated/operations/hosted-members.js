@@ -1,7 +1,17 @@
 /** The life of hosted groups, and their members and roles. `requests.js` has applications and invitations. */
 
 import { forgetting } from '../model/fields.js';
-import { PERMISSIONS, Roles, barring, doubtHistory, groupField, isAsked, joining, leaving, uninviting } from '../model/hosted.js';
+import {
+  PERMISSIONS,
+  Roles,
+  barring,
+  doubtHistory,
+  groupField,
+  isAsked,
+  joining,
+  leaving,
+  uninviting,
+} from '../model/hosted.js';
 import { MAYBE, NO, YES, and, not, or, truth } from '../model/logic.js';
 import { Conversation, KIND } from '../model/model.js';
 import { absence, doubt, removalRules, rule } from '../model/rules.js';
@@ -15,15 +25,22 @@ const MAX_GROUPS = 3;
 
 const existing = (model) => model.hosted.filter((group) => model.fact('dismissed', group).value !== YES);
 const asOwner = inHostedGroup((roles, account) => roles.owner(account));
-const hasOthers = (roles, account) => or(...roles.model.accounts.filter((other) => other !== account).map((other) => roles.member(other)));
+const hasOthers = (roles, account) =>
+  or(...roles.model.accounts.filter((other) => other !== account).map((other) => roles.member(other)));
 const asOwnerOfOthers = inHostedGroup((roles, account) => and(roles.owner(account), hasOthers(roles, account)));
 const ownerOnly = (roles, account) => rule('is not from the owner', not(roles.owner(account)));
 
 /** Like `leaving`, but `entrust/*` and a dismissal can also end the user's mute. A client cannot. */
-const expelling = (model, account, group) => [...leaving(model, account, group), ...forgetting([model.fact('muted in', account, group)])];
+const expelling = (model, account, group) => [
+  ...leaving(model, account, group),
+  ...forgetting([model.fact('muted in', account, group)]),
+];
 
 /** What a removal changes beyond leaving. */
-const removing = (model, node, account, group) => [...barring(model, node, account, group), ...uninviting(model, node, account, group)];
+const removing = (model, node, account, group) => [
+  ...barring(model, node, account, group),
+  ...uninviting(model, node, account, group),
+];
 
 /** A client learns the id of its group from the answer. So the group enters the model only then, and `act` gets no changes. */
 export async function createHosted(step, caller, owner) {
@@ -33,18 +50,38 @@ export async function createHosted(step, caller, owner) {
   const accounts = model.accounts.filter((account) => account !== owner && isWanted(account));
   const users = accounts.map(String);
   // With the defaults, no invitation would wait for an answer.
-  const permissions = { ...(random.chance(0.8) && { invite: 'members', consent: true }), ...anyPermissions(random, 0.5) };
-  const group = Object.assign(new Conversation(KIND.group, { target: `hosted${step.number}` }), { hostedBy: device ? 'client' : 'back end', steps: [step] });
-  const input = anyValue(step, caller, groupField(model, group, 'name'), device ? owner : model.shop, { canClear: false });
+  const permissions = {
+    ...(random.chance(0.8) && { invite: 'members', consent: true }),
+    ...anyPermissions(random, 0.5),
+  };
+  const group = Object.assign(new Conversation(KIND.group, { target: `hosted${step.number}` }), {
+    hostedBy: device ? 'client' : 'back end',
+    steps: [step],
+  });
+  const input = anyValue(step, caller, groupField(model, group, 'name'), device ? owner : model.shop, {
+    canClear: false,
+  });
   const frame = { t: 'hosted_create', id: newId(random), name: input.value, users, set: { permissions } };
   const muted = model.fact('muted', owner);
   const since = Date.now();
   const { outcome, done } = await act(step, caller, {
     frame,
-    api: ['entrust/group/create', { groupId: group.target, name: input.value, owner: owner.id, userIds: users.join(','), permissions: numbered(permissions) }],
+    api: [
+      'entrust/group/create',
+      {
+        groupId: group.target,
+        name: input.value,
+        owner: owner.id,
+        userIds: users.join(','),
+        permissions: numbered(permissions),
+      },
+    ],
     input,
     rules: [absence(model, node, [owner, ...accounts]), ...removalRules(model, node, [owner])],
-    clientRules: [rule('a muted user has written', muted.at(node), muted), ...(device ? invitationRules(step, node, undefined, accounts) : [])],
+    clientRules: [
+      rule('a muted user has written', muted.at(node), muted),
+      ...(device ? invitationRules(step, node, undefined, accounts) : []),
+    ],
   });
   if (done !== NO) for (const id of [owner.id, ...users]) group.ids.add(id);
   if (done !== YES) return;
@@ -53,22 +90,42 @@ export async function createHosted(step, caller, owner) {
   model.conversations.push(group);
   input.field = input.text.field = groupField(model, group, 'name');
   const state = device && permissions.consent ? 'consent' : 'accepted';
-  const invitations = accounts.map((account) => ({ account, states: new States({ [state]: YES }, (body) => (device ? body.states[account.id] : state)) }));
-  await step.change(node, [
-    setting(input),
-    [model.fact('owner', group), owner.id],
-    ...Object.entries(PERMISSIONS).map(([name, { values }]) => [model.fact('permission', group, name), permissions[name] ?? values[0]]),
-    ...joining(model, owner, group),
-    ...invitations.flatMap(({ account, states }) => inviting(model, states, owner, account, group)),
-    // Until the other nodes have the group, they do not know it.
-    [Object.assign(model.fact('dismissed', group), { value: YES }), NO],
-  ], () => outcome);
+  const invitations = accounts.map((account) => ({
+    account,
+    states: new States({ [state]: YES }, (body) => (device ? body.states[account.id] : state)),
+  }));
+  await step.change(
+    node,
+    [
+      setting(input),
+      [model.fact('owner', group), owner.id],
+      ...Object.entries(PERMISSIONS).map(([name, { values }]) => [
+        model.fact('permission', group, name),
+        permissions[name] ?? values[0],
+      ]),
+      ...joining(model, owner, group),
+      ...invitations.flatMap(({ account, states }) => inviting(model, states, owner, account, group)),
+      // Until the other nodes have the group, they do not know it.
+      [Object.assign(model.fact('dismissed', group), { value: YES }), NO],
+    ],
+    () => outcome,
+  );
   for (const { states } of invitations) states.check(step, { outcome, done });
   const operatorId = device ? owner.id : null;
-  model.events.push({ event: 'group.created', operatorId, userIds: [owner.id], groupId: group.target, since, node, starts: node.starts, step });
+  model.events.push({
+    event: 'group.created',
+    operatorId,
+    userIds: [owner.id],
+    groupId: group.target,
+    since,
+    node,
+    starts: node.starts,
+    step,
+  });
   if (!device) return;
   const again = await device.ask(frame);
-  if (again.isOk && again.body.target !== group.target) step.violation('a repeated request creates a second group', again.body.target);
+  if (again.isOk && again.body.target !== group.target)
+    step.violation('a repeated request creates a second group', again.body.target);
   await changeLink(step, caller, group, 'get');
 }
 
@@ -86,13 +143,18 @@ function removeAsBackEnd(step, caller, group) {
   const { path, event, isEverywhere, isRemoval, keepsMute } = random.pick(EXITS);
   const roles = new Roles(model, group, node);
   const was = roles.member(subject);
-  const fields = event ? { groupId: group.target, userIds: subject.id } : { userId: subject.id, ...(!isEverywhere && { groupId: group.target }) };
+  const fields = event
+    ? { groupId: group.target, userIds: subject.id }
+    : { userId: subject.id, ...(!isEverywhere && { groupId: group.target }) };
   // A user stays in a group that has lost its owner in a dismissal.
   const leavingAll = (one) => [
     ...expelling(model, subject, one).map((change) => [...change, () => or(MAYBE, new Roles(model, one).exists)]),
     ...barring(model, node, subject, one),
   ];
-  const leavingOne = () => [...(keepsMute ? leaving : expelling)(model, subject, group), ...(isRemoval ? removing(model, node, subject, group) : [])];
+  const leavingOne = () => [
+    ...(keepsMute ? leaving : expelling)(model, subject, group),
+    ...(isRemoval ? removing(model, node, subject, group) : []),
+  ];
   const hasEffect = or(was, isRemoval ? isAsked(model, node, subject, group) : NO);
   if (isEverywhere) for (const one of model.hosted) one.steps.push(step);
   return act(step, caller, {
@@ -138,7 +200,9 @@ export const HOSTED_MEMBERS = [
       if (roles.exists === NO && model.membership(subject, group).value !== NO) return undefined;
       if (!caller.device) return removeAsBackEnd(step, caller, group);
       const was = roles.member(subject);
-      const frame = step.random.chance(0.7) ? { t: 'hosted_leave', target: group.target } : { t: 'group_remove', ...group.address(), users: [subject.id] };
+      const frame = step.random.chance(0.7)
+        ? { t: 'hosted_leave', target: group.target }
+        : { t: 'group_remove', ...group.address(), users: [subject.id] };
       return act(step, caller, {
         frame,
         group,
@@ -156,7 +220,9 @@ export const HOSTED_MEMBERS = [
     run(step, caller, group) {
       const { model, subject } = step;
       const roles = new Roles(model, group, caller.node);
-      const account = otherWho(step, (other) => or(model.membership(other, group).value, isAsked(model, caller.node, other, group)));
+      const account = otherWho(step, (other) =>
+        or(model.membership(other, group).value, isAsked(model, caller.node, other, group)),
+      );
       const was = roles.member(account);
       return act(step, caller, {
         frame: { t: 'hosted_remove', target: group.target, users: [account.id] },
@@ -182,13 +248,22 @@ export const HOSTED_MEMBERS = [
       const roles = new Roles(model, group, caller.node);
       const heir = otherWho(step, (other) => model.membership(other, group).value);
       const isNew = not(roles.owner(heir));
-      const wasOwner = new Map(model.accounts.map((account) => [account, caller.device && isNew === YES ? truth(account === subject) : roles.owner(account)]));
+      const wasOwner = new Map(
+        model.accounts.map((account) => [
+          account,
+          caller.device && isNew === YES ? truth(account === subject) : roles.owner(account),
+        ]),
+      );
       const leaves = random.chance(0.25) && [...wasOwner.values()].includes(YES);
       const owner = model.fact('owner', group);
       // A transfer to a successor finds nothing to do, and so does not record the succession.
-      const isCertain = model.membership(heir, group).isShared && (isNew === YES || (step.cluster.isHealthy && owner.value === heir.id));
+      const isCertain =
+        model.membership(heir, group).isShared &&
+        (isNew === YES || (step.cluster.isHealthy && owner.value === heir.id));
       const ofAccount = (account) => {
-        const departure = (caller.device ? leaving : expelling)(model, account, group).filter(([fact]) => fact !== owner);
+        const departure = (caller.device ? leaving : expelling)(model, account, group).filter(
+          ([fact]) => fact !== owner,
+        );
         if (leaves && account !== heir && wasOwner.get(account) === YES) return departure;
         // The documentation leaves open whether a manager who has been the owner is a manager again.
         const manager = model.fact('manager', group, account);
@@ -229,7 +304,12 @@ export const HOSTED_MEMBERS = [
         frame: { t: 'hosted_managers', target: group.target, users: [account.id], on },
         api: [`entrust/group/manager/${on ? 'add' : 'remove'}`, { groupId: group.target, userIds: account.id }],
         group,
-        rules: [rule('is for a non-member', not(roles.member(account))), doubt(not(isOrdinary)), doubt(on ? NO : not(was)), absence(model, caller.node, [account])],
+        rules: [
+          rule('is for a non-member', not(roles.member(account))),
+          doubt(not(isOrdinary)),
+          doubt(on ? NO : not(was)),
+          absence(model, caller.node, [account]),
+        ],
         clientRules: [ownerOnly(roles, subject)],
         changes: () => [[fact, truth(on), () => (isCertain ? YES : MAYBE)]],
         events: [[`group.managers_${on ? 'added' : 'removed'}`, [account], () => and(isOrdinary, on ? not(was) : was)]],
@@ -251,7 +331,10 @@ export const HOSTED_MEMBERS = [
         const membership = model.membership(account, group);
         if (!membership.isShared) doubtHistory(model, account, group);
         // The nodes remove an earlier member of the other side some time after they meet again. `dismissed from` is for that end.
-        return [...expelling(model, account, group), [model.fact('dismissed from', account, group), and(membership.value, roles.exists)]];
+        return [
+          ...expelling(model, account, group),
+          [model.fact('dismissed from', account, group), and(membership.value, roles.exists)],
+        ];
       };
       return act(step, caller, {
         frame: { t: 'hosted_dismiss', target: group.target },
@@ -259,7 +342,11 @@ export const HOSTED_MEMBERS = [
         group,
         isRepeatable: true,
         clientRules: [ownerOnly(roles, subject)],
-        changes: () => [[model.fact('dismissed', group), YES], ...model.accounts.flatMap(dismissing)].map((change) => [...change, () => isMember]),
+        changes: () =>
+          [[model.fact('dismissed', group), YES], ...model.accounts.flatMap(dismissing)].map((change) => [
+            ...change,
+            () => isMember,
+          ]),
         events: [['group.dismissed', [], () => isDue]],
       });
     },

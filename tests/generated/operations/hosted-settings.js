@@ -1,6 +1,14 @@
 /** Texts, permissions, links and pins of hosted groups. And malformed frames, which must change nothing. */
 
-import { GROUP_FIELDS, MEMBER_FIELDS, PERMISSIONS, Roles, groupField, memberField, remarkField } from '../model/hosted.js';
+import {
+  GROUP_FIELDS,
+  MEMBER_FIELDS,
+  PERMISSIONS,
+  Roles,
+  groupField,
+  memberField,
+  remarkField,
+} from '../model/hosted.js';
 import { MAYBE, NO, YES, and, not, or, truth } from '../model/logic.js';
 import { doubt, rule } from '../model/rules.js';
 import { isCertainlyVisible } from '../model/visibility.js';
@@ -15,7 +23,14 @@ export function anyPermissions(random, probability) {
 
 /** Permissions as the server API writes them. */
 export function numbered(permissions) {
-  return JSON.stringify(Object.fromEntries(Object.entries(permissions).map(([name, value]) => [PERMISSIONS[name].key, PERMISSIONS[name].values.indexOf(value)])));
+  return JSON.stringify(
+    Object.fromEntries(
+      Object.entries(permissions).map(([name, value]) => [
+        PERMISSIONS[name].key,
+        PERMISSIONS[name].values.indexOf(value),
+      ]),
+    ),
+  );
 }
 
 export async function changeLink(step, caller, group, action) {
@@ -23,15 +38,27 @@ export async function changeLink(step, caller, group, action) {
   const roles = new Roles(model, group, caller.node);
   const fact = model.fact('link', group);
   const isAllowed = action === 'get' ? roles.may(subject, 'invite') : roles.ownerOrManager(subject);
-  const rules = [rule('lacks the permission', not(isAllowed)), doubt(not(roles.may(subject, 'invite'))), doubt(model.fact('muted in', subject, group).at(caller.node))];
-  const { outcome, done } = await act(step, caller, { frame: { t: 'hosted_link', target: group.target, action }, group, rules });
-  if (outcome.isOk && done === NO && outcome.body.link) step.violation('a user gets a link without the permission', `${subject}`, ...group.steps);
+  const rules = [
+    rule('lacks the permission', not(isAllowed)),
+    doubt(not(roles.may(subject, 'invite'))),
+    doubt(model.fact('muted in', subject, group).at(caller.node)),
+  ];
+  const { outcome, done } = await act(step, caller, {
+    frame: { t: 'hosted_link', target: group.target, action },
+    group,
+    rules,
+  });
+  if (outcome.isOk && done === NO && outcome.body.link)
+    step.violation('a user gets a link without the permission', `${subject}`, ...group.steps);
   if (done === NO) return;
   const code = outcome.body?.link;
   const isNew = code && !group.links.some((link) => link.code === code);
   if (isNew) group.links.push({ code, by: subject });
   // A request without an answer may have made this link, before some removals.
-  const bars = isNew && action === 'get' && fact.value === MAYBE ? model.accounts.map((account) => [model.fact('barred', account, group, code), MAYBE]) : [];
+  const bars =
+    isNew && action === 'get' && fact.value === MAYBE
+      ? model.accounts.map((account) => [model.fact('barred', account, group, code), MAYBE])
+      : [];
   await step.change(caller.node, [[fact, outcome.isOk ? code || NO : MAYBE], ...bars], () => outcome);
 }
 
@@ -67,9 +94,13 @@ export const HOSTED_SETTINGS = [
     run(step, caller, group) {
       const { model, random, subject } = step;
       const name = random.pick(['announcement', ...Object.keys(GROUP_FIELDS)]);
-      const input = anyValue(step, caller, groupField(model, group, name), caller.device ? subject : model.shop, { canClear: name !== 'name' });
+      const input = anyValue(step, caller, groupField(model, group, name), caller.device ? subject : model.shop, {
+        canClear: name !== 'name',
+      });
       const values = { [name]: input.value };
-      const fields = { name: values, topic: { groupExtProfile: JSON.stringify(values) } }[name] ?? { groupProfile: JSON.stringify(values) };
+      const fields = { name: values, topic: { groupExtProfile: JSON.stringify(values) } }[name] ?? {
+        groupProfile: JSON.stringify(values),
+      };
       const mayEdit = new Roles(model, group, caller.node).may(subject, 'edit');
       return act(step, caller, {
         frame: { t: 'hosted_set', target: group.target, set: name === 'topic' ? { attributes: values } : values },
@@ -93,8 +124,12 @@ export const HOSTED_SETTINGS = [
         frame: { t: 'hosted_set', target: group.target, set: { permissions } },
         api: ['entrust/group/profile/update', { groupId: group.target, permissions: numbered(permissions) }],
         group,
-        clientRules: [rule('is not from the owner', not(new Roles(model, group, caller.node).owner(subject))), ...muteRules(step, caller.node, group, {})],
-        changes: () => Object.entries(permissions).map(([name, value]) => [model.fact('permission', group, name), value]),
+        clientRules: [
+          rule('is not from the owner', not(new Roles(model, group, caller.node).owner(subject))),
+          ...muteRules(step, caller.node, group, {}),
+        ],
+        changes: () =>
+          Object.entries(permissions).map(([name, value]) => [model.fact('permission', group, name), value]),
       });
     },
   }),
@@ -111,7 +146,11 @@ export const HOSTED_SETTINGS = [
       const input = anyValue(step, caller, memberField(model, group, account, name), account);
       const asOwner = and(roles.has('member_edit', 'owner', 'managers'), roles.owner(subject));
       // The documentation leaves open whether a manager describes the owner and other managers.
-      const asManager = and(roles.has('member_edit', 'managers'), roles.ownerOrManager(subject), or(MAYBE, not(roles.ownerOrManager(account))));
+      const asManager = and(
+        roles.has('member_edit', 'managers'),
+        roles.ownerOrManager(subject),
+        or(MAYBE, not(roles.ownerOrManager(account))),
+      );
       const isKept = () => (model.membership(account, group).isShared ? YES : MAYBE);
       return act(step, caller, {
         frame: { t: 'hosted_member_set', target: group.target, user: account.id, set: { [name]: input.value } },
@@ -119,7 +158,10 @@ export const HOSTED_SETTINGS = [
         group,
         input,
         rules: [rule('describes a non-member', not(roles.member(account)))],
-        clientRules: [rule('lacks the permission', not(or(truth(account === subject), asOwner, asManager))), ...muteRules(step, node, group, input)],
+        clientRules: [
+          rule('lacks the permission', not(or(truth(account === subject), asOwner, asManager))),
+          ...muteRules(step, node, group, input),
+        ],
         changes: () => [[...setting(input), isKept], ...overwriting(model, node, input.field.record, input.field.fact)],
         events: [['group.member_changed', [account], () => truth(input.text)]],
       });
@@ -135,7 +177,9 @@ export const HOSTED_SETTINGS = [
       const ids = { groupId: group.target, userId: subject.id };
       return act(step, caller, {
         frame: { t: 'hosted_remark', target: group.target, text: input.value },
-        api: input.text ? ['entrust/group/remarkname/set', { ...ids, remarkName: input.value }] : ['entrust/group/remarkname/delete', ids],
+        api: input.text
+          ? ['entrust/group/remarkname/set', { ...ids, remarkName: input.value }]
+          : ['entrust/group/remarkname/delete', ids],
         group,
         input,
         rules: [doubt(not(new Roles(model, group, caller.node).member(subject)))],
@@ -147,7 +191,8 @@ export const HOSTED_SETTINGS = [
     name: 'get, reset or remove a link',
     weights: [0.8, 0],
     choose: inHostedGroup((roles, account) => roles.may(account, 'invite')),
-    run: (step, caller, group) => changeLink(step, caller, group, step.random.pick(['get', 'get', 'reset', 'reset', 'remove'])),
+    run: (step, caller, group) =>
+      changeLink(step, caller, group, step.random.pick(['get', 'get', 'reset', 'reset', 'remove'])),
   }),
   ...forCallers({
     name: 'pin or unpin a message',
@@ -156,7 +201,8 @@ export const HOSTED_SETTINGS = [
     async run(step, caller, group) {
       const { model, random, subject } = step;
       const { node } = caller;
-      const isCertain = ({ conversation, id, body }) => conversation === group && id && body?.accepted === YES && body.repeats === NO;
+      const isCertain = ({ conversation, id, body }) =>
+        conversation === group && id && body?.accepted === YES && body.repeats === NO;
       const message = random.recent(model.messages.filter(isCertain));
       if (!message) return;
       if (!message.isShared) await step.share(message.node);
@@ -169,7 +215,10 @@ export const HOSTED_SETTINGS = [
         rules: [
           rule('lacks the permission', not(new Roles(model, group, node).may(subject, 'edit'))),
           rule('is from a muted user', model.fact('muted in', subject, group).at(node)),
-          rule('is for a directed message, or one for others', truth(on && (message.isDirected || !message.body.audience.get(subject)))),
+          rule(
+            'is for a directed message, or one for others',
+            truth(on && (message.isDirected || !message.body.audience.get(subject))),
+          ),
           doubt(truth(!isVisible || message.isDirected)),
         ],
         changes: () => [[fact, truth(on)], ...overwriting(model, node, ['pin', group], fact)],
@@ -184,8 +233,14 @@ export const HOSTED_SETTINGS = [
       const frame = anyFrame(step, group);
       const name = step.random.pick(Object.keys(frame).slice(1));
       const typeOf = (value) => (Array.isArray(value) ? 'list' : typeof value);
-      const wrong = [...VALUES, [frame[name]]].filter((value) => value !== null && typeOf(value) !== typeOf(frame[name]));
-      const { outcome } = await act(step, caller, { frame: { ...frame, [name]: step.random.pick(wrong) }, group, rules: [rule('is malformed', YES)] });
+      const wrong = [...VALUES, [frame[name]]].filter(
+        (value) => value !== null && typeOf(value) !== typeOf(frame[name]),
+      );
+      const { outcome } = await act(step, caller, {
+        frame: { ...frame, [name]: step.random.pick(wrong) },
+        group,
+        rules: [rule('is malformed', YES)],
+      });
       if (outcome.done === NO) step.report.count(step.name);
     },
   }),

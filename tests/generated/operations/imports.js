@@ -30,9 +30,20 @@ export const IMPORTS = [
       const content = { content: text.phrase };
       const timestamp = Date.now() - random.pick([1000, 3_600_000, 400 * 86_400_000]);
       const msgUID = `old-${text.serial}`;
-      const line = { fromUserId: subject.id, targetId: to.id, targetType: 1, classname: 'RC:TxtMsg', content, timestamp, msgUID };
+      const line = {
+        fromUserId: subject.id,
+        targetId: to.id,
+        targetType: 1,
+        classname: 'RC:TxtMsg',
+        content,
+        timestamp,
+        msgUID,
+      };
       await store(step, text, { node }, async () => {
-        const outcome = step.did(`${node} imports ${text.phrase} from ${subject} to ${to}`, await migrate(node, 'messages', [line]));
+        const outcome = step.did(
+          `${node} imports ${text.phrase} from ${subject} to ${to}`,
+          await migrate(node, 'messages', [line]),
+        );
         message.id = /^Message (\w{26})/.exec((await node.command('why', msgUID)).text)?.[1];
         return outcome;
       });
@@ -46,9 +57,20 @@ export const IMPORTS = [
       const { cluster, model, random } = step;
       const node = random.pick(cluster.healthy);
       const lines = model.messages.filter(({ line, isShared }) => line && isShared).map(({ line }) => line);
-      const tokens = [...model.erased, ...model.accounts].flatMap((account) => account.tokens).filter((token) => token.row);
-      if (lines.length > 0) step.did(`${node} imports ${lines.length} messages again`, await migrate(node, 'messages', lines));
-      if (tokens.length > 0) step.did(`${node} imports ${tokens.length} tokens again`, await migrate(node, 'users', tokens.map(({ row }) => row)));
+      const tokens = [...model.erased, ...model.accounts]
+        .flatMap((account) => account.tokens)
+        .filter((token) => token.row);
+      if (lines.length > 0)
+        step.did(`${node} imports ${lines.length} messages again`, await migrate(node, 'messages', lines));
+      if (tokens.length > 0)
+        step.did(
+          `${node} imports ${tokens.length} tokens again`,
+          await migrate(
+            node,
+            'users',
+            tokens.map(({ row }) => row),
+          ),
+        );
     },
   },
   {
@@ -61,7 +83,8 @@ export const IMPORTS = [
       // A revocation of earlier tokens covers every imported one.
       if (!isImportable(account) || account.tokens.some(({ revoked }) => revoked.value !== NO)) return;
       const [node, row] = [step.node(), { userId: account.id, token: `${random.hex(40)}@nav.invalid` }];
-      const request = async () => step.did(`${node} imports a token of ${account}`, await migrate(node, 'users', [row]));
+      const request = async () =>
+        step.did(`${node} imports a token of ${account}`, await migrate(node, 'users', [row]));
       const outcome = await step.change(node, [[model.fact('registered', account), YES]], request);
       if (!outcome.isOk) return step.violation('a healthy node imports no token', `${outcome}`);
       await step.share(node);

@@ -31,8 +31,18 @@ export { keepWriting } from './messages.js';
 
 /** @type {Operation[]} */
 export const OPERATIONS = [
-  ...MESSAGES, ...CHANGES, ...STREAMS, ...MEMBERS, ...RULES, ...ACCOUNTS, ...FILES, ...IMPORTS,
-  ...CONTACTS, ...REQUESTS, ...HOSTED_MEMBERS, ...HOSTED_SETTINGS,
+  ...MESSAGES,
+  ...CHANGES,
+  ...STREAMS,
+  ...MEMBERS,
+  ...RULES,
+  ...ACCOUNTS,
+  ...FILES,
+  ...IMPORTS,
+  ...CONTACTS,
+  ...REQUESTS,
+  ...HOSTED_MEMBERS,
+  ...HOSTED_SETTINGS,
 ];
 
 /** Registers the users, and creates groups, friendships and sensitive words. `hooks` says which webhooks the app has. */
@@ -44,10 +54,20 @@ export async function populate(step, hooks) {
   for (const user of model.users) await issueToken(step, new Account(user));
   for (const name of GROUPS) {
     const outsider = random.pick(model.accounts);
-    await joinGroup(step, step.node(), model.group(KIND.group, name), model.accounts.filter((account) => account !== outsider));
+    await joinGroup(
+      step,
+      step.node(),
+      model.group(KIND.group, name),
+      model.accounts.filter((account) => account !== outsider),
+    );
   }
   for (const account of model.accounts.slice(1, 4)) {
-    await befriend(step, { node: step.node() }, account, random.pick(model.accounts.filter((other) => other !== account)));
+    await befriend(
+      step,
+      { node: step.node() },
+      account,
+      random.pick(model.accounts.filter((other) => other !== account)),
+    );
   }
   await createHosted(step, { node: step.node() }, random.pick(model.accounts));
 }

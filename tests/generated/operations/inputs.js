@@ -13,12 +13,45 @@ export const ROOMS = ['live'];
 const FILLERS = ['x', '北', '😀', '"', '\u0001'];
 /** Fields of a content that the server sets or reads. `interrupted` decides which copy of an id counts. */
 const FIELDS = [
-  'interrupted', 'interrupted', 'interrupted', 'recalled', 'edited', 'mentionedInfo', 'user', 'referMsg', 'extra', 'title', 'name', '__proto__',
+  'interrupted',
+  'interrupted',
+  'interrupted',
+  'recalled',
+  'edited',
+  'mentionedInfo',
+  'user',
+  'referMsg',
+  'extra',
+  'title',
+  'name',
+  '__proto__',
   '$serde_json::private::RawValue',
 ];
 const nested = (depth) => (depth === 0 ? 0 : [nested(depth - 1)]);
-export const VALUES = [false, null, 0, -1, 1e308, '', '\u0000', [], {}, { type: { toString: 0 } }, { type: 2, userIdList: 7 }, nested(LIMITS.nesting - 2)];
-const CLASSES = ['RC:ImgMsg', 'RC:FileMsg', 'RC:ReferenceMsg', 'RC:GrpNtf', 'RC:DizNtf', 'RC:StreamMsg', 'App:Own', 'x'.repeat(64)];
+export const VALUES = [
+  false,
+  null,
+  0,
+  -1,
+  1e308,
+  '',
+  '\u0000',
+  [],
+  {},
+  { type: { toString: 0 } },
+  { type: 2, userIdList: 7 },
+  nested(LIMITS.nesting - 2),
+];
+const CLASSES = [
+  'RC:ImgMsg',
+  'RC:FileMsg',
+  'RC:ReferenceMsg',
+  'RC:GrpNtf',
+  'RC:DizNtf',
+  'RC:StreamMsg',
+  'App:Own',
+  'x'.repeat(64),
+];
 /** Distances of an id's time from now, in milliseconds. The last two need `again`. */
 const TIMES = [50_000, 3000, -3000, -50_000, -600_000, -6 * 86_400_000];
 
@@ -56,17 +89,29 @@ export const FORMS = {
   },
   'at the size limit': {
     isText: true,
-    make: (phrase, random) => ({ type: 'RC:TxtMsg', content: { content: withBytes(phrase, LIMITS.content - '{"content":""}'.length, anyFiller(random)) } }),
+    make: (phrase, random) => ({
+      type: 'RC:TxtMsg',
+      content: { content: withBytes(phrase, LIMITS.content - '{"content":""}'.length, anyFiller(random)) },
+    }),
   },
   'with an odd field': {
     isText: true,
-    make: (phrase, random) => ({ type: 'RC:TxtMsg', content: { [random.pick(FIELDS)]: random.chance(0.6) || random.pick(VALUES), content: phrase } }),
+    make: (phrase, random) => ({
+      type: 'RC:TxtMsg',
+      content: { [random.pick(FIELDS)]: random.chance(0.6) || random.pick(VALUES), content: phrase },
+    }),
   },
   'of an odd class or shape': {
     isText: false,
     make: (phrase, random) => ({
       type: random.pick(['RC:TxtMsg', ...CLASSES]),
-      content: random.pick([phrase, [phrase], { content: [phrase] }, { content: { content: phrase } }, { [phrase]: random.pick(VALUES) }]),
+      content: random.pick([
+        phrase,
+        [phrase],
+        { content: [phrase] },
+        { content: { content: phrase } },
+        { [phrase]: random.pick(VALUES) },
+      ]),
     }),
   },
 };
@@ -74,7 +119,9 @@ export const FORMS = {
 /** A conversation for the subject. It is usually one in which the subject is a member. */
 export function anyConversation(step, kinds = [KIND.private, KIND.group, KIND.discussion]) {
   const { model, random, subject } = step;
-  const shared = model.conversations.filter((conversation) => conversation.hasMembers && kinds.includes(conversation.kind));
+  const shared = model.conversations.filter(
+    (conversation) => conversation.hasMembers && kinds.includes(conversation.kind),
+  );
   const own = shared.filter((conversation) => model.membership(subject, conversation).value !== NO);
   const group = random.pick(random.chance(0.9) ? own : shared);
   if (group && random.chance(0.45)) return group;

@@ -22,13 +22,16 @@ function anyReceivers(step, conversation) {
 
 /** The message that the sender already has with this id in this conversation. */
 function earlierMessage(model, from, conversation, cid) {
-  return model.messages.find((one) => one.cid === cid && one.from === from && one.conversation === conversation && one.body?.accepted !== NO);
+  return model.messages.find(
+    (one) => one.cid === cid && one.from === from && one.conversation === conversation && one.body?.accepted !== NO,
+  );
 }
 
 /** Notes that `text` is a later copy. If its node may lack the first copy, either can count. */
 function noteRepeat(step, text, node) {
   const { message } = text;
-  const isKnown = message.body?.accepted === YES && message.body.repeats === NO && (message.isShared || message.node === node);
+  const isKnown =
+    message.body?.accepted === YES && message.body.repeats === NO && (message.isShared || message.node === node);
   text.repeats = isKnown ? YES : MAYBE;
   if (!isKnown && message.body) message.body.repeats = MAYBE;
   if (!message.steps.includes(step)) message.steps.push(step);
@@ -42,16 +45,37 @@ export async function send(step, device, conversation, { form = 'plain', word, o
   const earlier = earlierMessage(model, account, conversation, cid);
   const message = earlier ?? Object.assign(newMessage(step, account, conversation, node), { cid });
   const { isText, make } = FORMS[form];
-  const text = model.write(step, { role: 'message', author: account, message, device, isSearchable: isText, word: isText ? word : undefined });
+  const text = model.write(step, {
+    role: 'message',
+    author: account,
+    message,
+    device,
+    isSearchable: isText,
+    word: isText ? word : undefined,
+  });
   if (earlier) noteRepeat(step, text, node);
-  const frame = { t: 'send', id: cid, ...conversation.address(account), ...make(text.phrase, random), to: only?.map(String), ...fields };
+  const frame = {
+    t: 'send',
+    id: cid,
+    ...conversation.address(account),
+    ...make(text.phrase, random),
+    to: only?.map(String),
+    ...fields,
+  };
   message.noteContent(frame.content);
   const start = form === 'plain' ? text.phrase : `${form} ${JSON.stringify(frame.content).slice(0, 70)}`;
   const description = `${device} sends ${start} to ${conversation}${only ? ` only for ${only}` : ''} as ${cid}${frame.again ? ' again' : ''}`;
-  const context = { node, only, byClient: true, isOrdinary: form === 'plain' && !fields.id && conversation.kind !== KIND.room };
+  const context = {
+    node,
+    only,
+    byClient: true,
+    isOrdinary: form === 'plain' && !fields.id && conversation.kind !== KIND.room,
+  };
   const outcome = await store(step, text, context, async () => step.did(description, await session.ask(frame)));
-  if (outcome.body?.dup && !earlier) step.violation('a new message is taken for a duplicate', description, ...message.steps);
-  if (outcome.body?.dup && text.accepted !== NO) Object.assign(text, { accepted: NO, refusal: 'was answered as a duplicate' });
+  if (outcome.body?.dup && !earlier)
+    step.violation('a new message is taken for a duplicate', description, ...message.steps);
+  if (outcome.body?.dup && text.accepted !== NO)
+    Object.assign(text, { accepted: NO, refusal: 'was answered as a duplicate' });
   return outcome;
 }
 
@@ -63,7 +87,8 @@ export async function keepWriting(step, work) {
   const conversation = anyConversation(step);
   let isWorking = true;
   const writing = async () => {
-    for (let count = 0; isWorking && session.isOpen && count < MAX_CONCURRENT; count += 1) await send(step.aside(), device, conversation);
+    for (let count = 0; isWorking && session.isOpen && count < MAX_CONCURRENT; count += 1)
+      await send(step.aside(), device, conversation);
   };
   await Promise.all([writing(), work().finally(() => (isWorking = false))]);
 }
@@ -80,11 +105,20 @@ export async function publish(step, node, from, conversation, { form = 'plain', 
     [KIND.group]: ['message/group/publish', { toGroupId: target, toUserId: only?.map(String), isIncludeSender: 1 }],
     [KIND.system]: ['message/system/publish', { toUserId: only?.map(String) }],
   }[kind];
-  const fields = { fromUserId: from.id, objectName: type, content: JSON.stringify(content), locked: isLocked ? 1 : undefined, ...receivers };
+  const fields = {
+    fromUserId: from.id,
+    objectName: type,
+    content: JSON.stringify(content),
+    locked: isLocked ? 1 : undefined,
+    ...receivers,
+  };
   await store(step, text, { node, only, isOrdinary: form === 'plain' }, async () => {
     const outcome = await call(node, path, fields);
     message.id = outcome.body?.messageUIDs?.[0].messageUID;
-    return step.did(`${node} sends ${text.phrase} (${form}${isLocked ? ', locked' : ''}) from ${from} to ${conversation}${only ? ` only for ${only}` : ''}`, outcome);
+    return step.did(
+      `${node} sends ${text.phrase} (${form}${isLocked ? ', locked' : ''}) from ${from} to ${conversation}${only ? ` only for ${only}` : ''}`,
+      outcome,
+    );
   });
   return text;
 }
@@ -119,7 +153,12 @@ export const MESSAGES = [
       const { random } = step;
       const conversation = anyConversation(step);
       const time = random.chance(0.15) ? oddId(random) : {};
-      return send(step, device, conversation, { form: anyForm(random), word: anyWord(random), only: anyReceivers(step, conversation), ...time });
+      return send(step, device, conversation, {
+        form: anyForm(random),
+        word: anyWord(random),
+        only: anyReceivers(step, conversation),
+        ...time,
+      });
     },
   }),
   withDevice({
@@ -127,7 +166,11 @@ export const MESSAGES = [
     weight: 7,
     async run(step, device) {
       const { model, random, subject } = step;
-      const earlier = random.recent(model.messages.filter((message) => message.from === subject && message.cid && !message.isStream && message.body));
+      const earlier = random.recent(
+        model.messages.filter(
+          (message) => message.from === subject && message.cid && !message.isStream && message.body,
+        ),
+      );
       if (!earlier) return;
       if (random.chance(0.8)) await step.share(earlier.node);
       const isSame = earlier.conversation.kind !== KIND.room && random.chance(0.6);
@@ -159,10 +202,27 @@ export const MESSAGES = [
       const { model, random, subject } = step;
       const { node } = device;
       const conversation = anyConversation(step);
-      const text = model.write(step, { role: 'status message', author: subject, sentTo: conversation, word: anyWord(random) });
-      const frame = { t: 'send', id: newId(random), ...conversation.address(subject), ...FORMS.plain.make(text.phrase), status: true };
-      const context = { node, rules: () => writingRules(model, node, subject, conversation), audience: () => model.audience(conversation) };
-      return write(step, text, context, async () => step.did(`${device} sends ${text.phrase} to ${conversation}`, await device.ask(frame)));
+      const text = model.write(step, {
+        role: 'status message',
+        author: subject,
+        sentTo: conversation,
+        word: anyWord(random),
+      });
+      const frame = {
+        t: 'send',
+        id: newId(random),
+        ...conversation.address(subject),
+        ...FORMS.plain.make(text.phrase),
+        status: true,
+      };
+      const context = {
+        node,
+        rules: () => writingRules(model, node, subject, conversation),
+        audience: () => model.audience(conversation),
+      };
+      return write(step, text, context, async () =>
+        step.did(`${device} sends ${text.phrase} to ${conversation}`, await device.ask(frame)),
+      );
     },
   }),
   withDevice({
@@ -187,14 +247,27 @@ export const MESSAGES = [
         const form = anyForm(random);
         const { isText, make } = FORMS[form];
         const message = newMessage(step, subject, conversation, node);
-        const text = model.write(step, { role: 'message', author: subject, message, isSearchable: isText, word: isText ? anyWord(random) : undefined });
+        const text = model.write(step, {
+          role: 'message',
+          author: subject,
+          message,
+          isSearchable: isText,
+          word: isText ? anyWord(random) : undefined,
+        });
         const { type, content } = make(text.phrase, random);
         message.noteContent(content);
         const { kind, target } = conversation.address(subject);
         const storedAndCounted = 3;
-        const request = () => vendor.publish(kind === KIND.group ? 'pgMsgP' : 'ppMsgP', target, { 1: storedAndCounted, 2: type, 3: JSON.stringify(content) });
+        const request = () =>
+          vendor.publish(kind === KIND.group ? 'pgMsgP' : 'ppMsgP', target, {
+            1: storedAndCounted,
+            2: type,
+            3: JSON.stringify(content),
+          });
         const description = `${subject} at ${node} sends ${text.phrase} (${form}) to ${conversation}`;
-        return store(step, text, { node, byClient: true, isOrdinary: form === 'plain' }, async () => step.did(description, await request()));
+        return store(step, text, { node, byClient: true, isOrdinary: form === 'plain' }, async () =>
+          step.did(description, await request()),
+        );
       });
     },
   },
@@ -203,14 +276,22 @@ export const MESSAGES = [
     weight: 6,
     run(step) {
       const conversation = anyConversation(step, [KIND.private, KIND.group]);
-      const options = { form: anyForm(step.random), only: anyReceivers(step, conversation), isLocked: step.random.chance(0.2) };
+      const options = {
+        form: anyForm(step.random),
+        only: anyReceivers(step, conversation),
+        isLocked: step.random.chance(0.2),
+      };
       return publish(step, step.node(), step.subject, conversation, options);
     },
   },
   {
     name: 'publish a system message',
     weight: 1.5,
-    run: (step) => publish(step, step.node(), step.model.shop, step.model.system, { form: anyForm(step.random), only: [step.subject] }),
+    run: (step) =>
+      publish(step, step.node(), step.model.shop, step.model.system, {
+        form: anyForm(step.random),
+        only: [step.subject],
+      }),
   },
   {
     name: 'broadcast',
@@ -218,11 +299,19 @@ export const MESSAGES = [
     async run(step) {
       const { model } = step;
       const node = step.node();
-      const message = Object.assign(newMessage(step, model.shop, model.system, node), { hasEvent: model.fact('webhook').at() });
+      const message = Object.assign(newMessage(step, model.shop, model.system, node), {
+        hasEvent: model.fact('webhook').at(),
+      });
       const text = model.write(step, { role: 'message', author: model.shop, message, isSearchable: true });
-      const audience = () => new Map(model.accounts.map((account) => [account, model.fact('registered', account).at(node)]));
-      const fields = { fromUserId: model.shop.id, objectName: 'RC:TxtMsg', content: JSON.stringify({ content: text.phrase }) };
-      const request = async () => step.did(`${node} sends ${text.phrase}`, await call(node, 'message/broadcast', fields));
+      const audience = () =>
+        new Map(model.accounts.map((account) => [account, model.fact('registered', account).at(node)]));
+      const fields = {
+        fromUserId: model.shop.id,
+        objectName: 'RC:TxtMsg',
+        content: JSON.stringify({ content: text.phrase }),
+      };
+      const request = async () =>
+        step.did(`${node} sends ${text.phrase}`, await call(node, 'message/broadcast', fields));
       const { outcome } = await write(step, text, { node, audience }, request);
       // It stays pending, because the node sends it in the background. Each receiver's message has another id.
       Object.assign(message, { body: text, broadcastId: outcome.body?.messageUID });

@@ -15,7 +15,8 @@ const OPEN = ['approval', 'consent'];
 const CLOSED = ['accepted', 'refused', 'declined'];
 
 /** A seed seldom comes near the limit, so the model only knows when it cannot be reached. */
-const limitRule = (model, ...key) => doubt(truth(model.attempts.filter((one) => one === key.join('/')).length >= MAX_UNACCEPTED));
+const limitRule = (model, ...key) =>
+  doubt(truth(model.attempts.filter((one) => one === key.join('/')).length >= MAX_UNACCEPTED));
 
 /** The change that opens a request. It counts for the limit with this key. */
 function opening(model, open, state, ...key) {
@@ -30,14 +31,20 @@ function asking({ field, text }, waits) {
 }
 
 /** The account's mute in private conversations, and that in the group. */
-export const mutesOf = (model, account, group) => [model.fact('muted', account), model.fact('muted in', account, group)];
+export const mutesOf = (model, account, group) => [
+  model.fact('muted', account),
+  model.fact('muted in', account, group),
+];
 
 /** The rules for the subject's invitation of `accounts`. An invitation of a member changes nothing. */
 export function invitationRules(step, node, group, accounts) {
   const { model, subject } = step;
   const ofAccount = (account) => {
     const isNew = group ? not(model.membership(account, group).at(node)) : YES;
-    return contactRules(model, node, subject, account).map((one) => ({ ...one, applies: and(one.applies, or(isNew, MAYBE)) }));
+    return contactRules(model, node, subject, account).map((one) => ({
+      ...one,
+      applies: and(one.applies, or(isNew, MAYBE)),
+    }));
   };
   const limits = accounts.map((account) => limitRule(model, 'invitation', subject, account));
   return [...accounts.flatMap(ofAccount), ...limits, absence(model, node, accounts)];
@@ -45,7 +52,9 @@ export function invitationRules(step, node, group, accounts) {
 
 /** Whether the rules may let `from` invite the account. */
 export function isInvitable(model, node, from, account) {
-  return not(strongest([...contactRules(model, node, from, account), rule('', model.fact('removed', account).value)]).applies);
+  return not(
+    strongest([...contactRules(model, node, from, account), rule('', model.fact('removed', account).value)]).applies,
+  );
 }
 
 /** The changes when `from` invites `account`, and the invitation ends in one of `states`. */
@@ -67,7 +76,8 @@ function joinsAtOnce(model, roles, account) {
 async function listRequests(step, device) {
   const outcomes = [await device.ask({ t: 'requests' }), await device.ask({ t: 'requests', sent: true })];
   const entries = outcomes.flatMap((outcome) => outcome.body?.requests ?? []);
-  for (const entry of entries) if (!step.model.requests.has(entry.id)) step.model.requests.set(entry.id, { entry, states: [], steps: [] });
+  for (const entry of entries)
+    if (!step.model.requests.has(entry.id)) step.model.requests.set(entry.id, { entry, states: [], steps: [] });
   return entries;
 }
 
@@ -88,7 +98,10 @@ function answerStates(model, entry, { roles, user, approves, consents }, accept)
   if (!accept) return new States({ refused: approves, declined: consents, accepted: isDone });
   if (entry.kind !== 'invitation') return new States({ accepted: or(approves, consents) });
   const accepted = or(consents, and(approves, joinsAtOnce(model, roles, user)), isDone);
-  return new States({ accepted, consent: and(approves, or(roles.has('consent', true), truth(entry.state === 'consent'))) });
+  return new States({
+    accepted,
+    consent: and(approves, or(roles.has('consent', true), truth(entry.state === 'consent'))),
+  });
 }
 
 /** Notes the result of an answer or a withdrawal, for the reader of requests. */
@@ -134,16 +147,22 @@ async function answer(step, caller, entry, accept) {
       rule('may not decide', not(or(approves, consents))),
       rule('is closed', truth(CLOSED.includes(entry.state))),
       accept ? rule('is from a sender who may not invite now', not(mayInvite)) : doubt(not(mayInvite)),
-      ...[model.fact('blocks', from, user), model.fact('blocks', user, from)].map((fact) => rule('a block has ended', fact.at(node), fact)),
+      ...[model.fact('blocks', from, user), model.fact('blocks', user, from)].map((fact) =>
+        rule('a block has ended', fact.at(node), fact),
+      ),
       doubt(truth(!entry.answerable)),
       absence(model, node, [from, user]),
     ],
     changes: () => [
-      ...states.upon('accepted', () => (group ? joining(model, user, group) : [...befriending(model, from, user), [open, NO]])),
+      ...states.upon('accepted', () =>
+        group ? joining(model, user, group) : [...befriending(model, from, user), [open, NO]],
+      ),
       ...states.upon('consent', () => [[open, 'consent']]),
       ...['refused', 'declined'].flatMap((state) => states.upon(state, () => [[open, NO]])),
     ],
-    events: [[group ? 'group.joined' : 'friend.added', [user], (outcome) => and(isNew, states.reach('accepted')(outcome))]],
+    events: [
+      [group ? 'group.joined' : 'friend.added', [user], (outcome) => and(isNew, states.reach('accepted')(outcome))],
+    ],
   });
   states.check(step, result, group?.steps);
   noteDecision(step, entry, result);
@@ -153,10 +172,17 @@ async function answer(step, caller, entry, accept) {
 function anyOpenRequest({ model, random }) {
   // A request that one side has answered is still open on the other.
   const isOpen = ({ key: [, from, user, group], value, isShared }) => {
-    const isFulfilled = group.hostedBy ? or(model.membership(user, group).value, model.fact('dismissed', group).value) : model.friendship(from, user).value;
+    const isFulfilled = group.hostedBy
+      ? or(model.membership(user, group).value, model.fact('dismissed', group).value)
+      : model.friendship(from, user).value;
     return !isShared || (value !== NO && isFulfilled !== YES);
   };
-  return random.recent(model.facts('open request').filter(isOpen).sort((a, b) => a.step.number - b.step.number));
+  return random.recent(
+    model
+      .facts('open request')
+      .filter(isOpen)
+      .sort((a, b) => a.step.number - b.step.number),
+  );
 }
 
 /** A `choose` after which the subject usually has a request to withdraw. */
@@ -179,8 +205,11 @@ function withOpenRequest(step) {
   const fact = anyOpenRequest(step);
   if (!fact) return true;
   const [, , user, group] = fact.key;
-  const approvers = group.hostedBy ? model.accounts.filter((account) => new Roles(model, group).approves(account) !== NO) : [];
-  if (random.chance(0.85)) step.subject = (fact.value !== 'consent' && random.pick(approvers)) || model.account(`${user}`);
+  const approvers = group.hostedBy
+    ? model.accounts.filter((account) => new Roles(model, group).approves(account) !== NO)
+    : [];
+  if (random.chance(0.85))
+    step.subject = (fact.value !== 'consent' && random.pick(approvers)) || model.account(`${user}`);
   return true;
 }
 
@@ -199,8 +228,14 @@ export const REQUESTS = [
       const isFirst = is(open.at(node), NO);
       const adding = choiceOf(model, user, 'adding', node);
       const areActive = not(or(...[subject, user].map((account) => model.fact('removed', account).at(node))));
-      const possible = { accepted: or(were, and(areActive, or(is(adding, 'anybody'), hasAsked))), pending: and(not(were), is(adding, 'consent')) };
-      const states = new States(possible, (body) => body.state ?? (body.processCode === PENDING ? 'pending' : 'accepted'));
+      const possible = {
+        accepted: or(were, and(areActive, or(is(adding, 'anybody'), hasAsked))),
+        pending: and(not(were), is(adding, 'consent')),
+      };
+      const states = new States(
+        possible,
+        (body) => body.state ?? (body.processCode === PENDING ? 'pending' : 'accepted'),
+      );
       const blocks = [model.fact('blocks', subject, user), model.fact('blocks', user, subject)];
       const muted = model.fact('muted', subject);
       const result = await act(step, caller, {
@@ -209,8 +244,17 @@ export const REQUESTS = [
         input,
         rules: [
           ...blocks.map((fact) => rule('a block forbids', fact.at(node), fact)),
-          rule('is to a user whom nobody can add', and(is(adding, 'nobody'), not(hasAsked)), model.fact('choice', user, 'adding')),
-          doubt(or(device ? NO : were, ...[subject, user].map((account) => model.fact('has a white list', account).at(node)))),
+          rule(
+            'is to a user whom nobody can add',
+            and(is(adding, 'nobody'), not(hasAsked)),
+            model.fact('choice', user, 'adding'),
+          ),
+          doubt(
+            or(
+              device ? NO : were,
+              ...[subject, user].map((account) => model.fact('has a white list', account).at(node)),
+            ),
+          ),
           absence(model, node, [subject, user]),
           limitRule(model, 'friend', subject, user),
         ],
@@ -218,7 +262,10 @@ export const REQUESTS = [
         changes: () => [
           asking(input, states.reach('pending')),
           ...states.upon('pending', () => opening(model, open, 'consent', 'friend', subject, user)),
-          ...states.upon('accepted', () => [...befriending(model, subject, user), ...(were === NO ? clearing([reverse]) : [])]),
+          ...states.upon('accepted', () => [
+            ...befriending(model, subject, user),
+            ...(were === NO ? clearing([reverse]) : []),
+          ]),
         ],
         events: [
           ['friend.added', [subject, user], (outcome) => and(not(were), states.reach('accepted')(outcome))],
@@ -239,11 +286,27 @@ export const REQUESTS = [
       const roles = new Roles(model, group, node);
       const input = anyValue(step, caller, requestField(model, subject, subject, group), subject, { canClear: false });
       const link = random.chance(0.85) ? random.recent(group.links) : undefined;
-      const isLinked = link ? and(is(model.fact('link', group).at(node), link.code), not(model.fact('barred', subject, group, link.code).at(node))) : NO;
+      const isLinked = link
+        ? and(
+            is(model.fact('link', group).at(node), link.code),
+            not(model.fact('barred', subject, group, link.code).at(node)),
+          )
+        : NO;
       const member = roles.member(subject);
-      const isInvited = and(MAYBE, or(...model.accounts.map((from) => is(openRequest(model, from, subject, group).at(node), 'approval', 'consent'))));
-      const isApproved = and(MAYBE, or(...model.accounts.map((from) => is(openRequest(model, from, subject, group).at(node), 'consent'))));
-      const states = new States({ accepted: or(member, roles.has('join', 'open'), isApproved), approval: and(not(member), roles.has('join', 'owner', 'managers')) });
+      const isInvited = and(
+        MAYBE,
+        or(
+          ...model.accounts.map((from) => is(openRequest(model, from, subject, group).at(node), 'approval', 'consent')),
+        ),
+      );
+      const isApproved = and(
+        MAYBE,
+        or(...model.accounts.map((from) => is(openRequest(model, from, subject, group).at(node), 'consent'))),
+      );
+      const states = new States({
+        accepted: or(member, roles.has('join', 'open'), isApproved),
+        approval: and(not(member), roles.has('join', 'owner', 'managers')),
+      });
       const [muted, mutedHere] = mutesOf(model, subject, group);
       const result = await act(step, caller, {
         frame: { t: 'hosted_join', target: group.target, link: link?.code, text: input.value },
@@ -255,13 +318,18 @@ export const REQUESTS = [
           rule('is to an empty group', not(or(...model.accounts.map((account) => roles.member(account))))),
           rule('is from a user who is muted in the group', and(mutedHere.at(node), not(member)), mutedHere),
           rule('a muted user has written', and(muted.at(node), states.possible.approval), muted),
-          rule('is to approvers who have all blocked the user', and(isUnheard(model, roles, subject), states.possible.approval)),
+          rule(
+            'is to approvers who have all blocked the user',
+            and(isUnheard(model, roles, subject), states.possible.approval),
+          ),
           limitRule(model, 'join', subject, group),
           doubt(link ? or(not(isLinked), link.by.erased, not(roles.may(link.by, 'invite'))) : NO),
         ],
         changes: () => [
           asking(input, states.reach('approval')),
-          ...states.upon('approval', () => opening(model, openRequest(model, subject, subject, group), 'approval', 'join', subject, group)),
+          ...states.upon('approval', () =>
+            opening(model, openRequest(model, subject, subject, group), 'approval', 'join', subject, group),
+          ),
           ...states.upon('accepted', () => joining(model, subject, group)),
         ],
         events: [['group.joined', [subject], (outcome) => and(not(member), states.reach('accepted')(outcome))]],
@@ -283,7 +351,10 @@ export const REQUESTS = [
         frame: { t: 'group_add', ...group.address(), users: [subject.id] },
         group,
         rules: [
-          rule('lacks an approval or the link', not(and(hasMembers, roles.has('join', 'open'), truth(group.hostedBy === 'back end')))),
+          rule(
+            'lacks an approval or the link',
+            not(and(hasMembers, roles.has('join', 'open'), truth(group.hostedBy === 'back end'))),
+          ),
           rule('is from a user who is muted in the group', model.fact('muted in', subject, group).at(caller.node)),
         ],
         changes: () => joining(model, subject, group),
@@ -293,24 +364,36 @@ export const REQUESTS = [
   ...forCallers({
     name: 'invite to a group',
     weights: [4, 0],
-    choose: inHostedGroup((roles, account) => and(roles.may(account, 'invite'), or(...roles.model.accounts.map((other) => not(roles.member(other)))))),
+    choose: inHostedGroup((roles, account) =>
+      and(roles.may(account, 'invite'), or(...roles.model.accounts.map((other) => not(roles.member(other))))),
+    ),
     async run(step, caller, group) {
       const { model, random, subject } = step;
       const { node } = caller;
       const roles = new Roles(model, group, node);
-      const outsider = () => otherWho(step, (other) => and(not(model.membership(other, group).value), isInvitable(model, node, subject, other)));
+      const outsider = () =>
+        otherWho(step, (other) =>
+          and(not(model.membership(other, group).value), isInvitable(model, node, subject, other)),
+        );
       const accounts = [...new Set(random.chance(0.25) ? [outsider(), outsider()] : [outsider()])];
       const isApproved = or(roles.has('join', 'open'), roles.ownerOrManager(subject));
       const statesOf = (account) => {
         const member = roles.member(account);
         const remains = (state) => and(MAYBE, is(openRequest(model, subject, account, group).at(node), state));
-        return new States({
-          accepted: or(member, and(isApproved, joinsAtOnce(model, roles, account))),
-          consent: and(not(member), or(and(isApproved, roles.has('consent', true)), remains('consent'))),
-          approval: and(not(member), or(not(isApproved), remains('approval'))),
-        }, (body) => body.states[account.id]);
+        return new States(
+          {
+            accepted: or(member, and(isApproved, joinsAtOnce(model, roles, account))),
+            consent: and(not(member), or(and(isApproved, roles.has('consent', true)), remains('consent'))),
+            approval: and(not(member), or(not(isApproved), remains('approval'))),
+          },
+          (body) => body.states[account.id],
+        );
       };
-      const invitations = accounts.map((account) => ({ account, states: statesOf(account), isNew: not(roles.member(account)) }));
+      const invitations = accounts.map((account) => ({
+        account,
+        states: statesOf(account),
+        isNew: not(roles.member(account)),
+      }));
       const mutedHere = model.fact('muted in', subject, group);
       const result = await act(step, caller, {
         frame: { t: 'hosted_invite', target: group.target, users: accounts.map(String) },
@@ -321,7 +404,11 @@ export const REQUESTS = [
           ...invitationRules(step, node, group, accounts),
         ],
         changes: () => invitations.flatMap(({ account, states }) => inviting(model, states, subject, account, group)),
-        events: invitations.map(({ account, states, isNew }) => ['group.joined', [account], (outcome) => and(isNew, states.reach('accepted')(outcome))]),
+        events: invitations.map(({ account, states, isNew }) => [
+          'group.joined',
+          [account],
+          (outcome) => and(isNew, states.reach('accepted')(outcome)),
+        ]),
       });
       for (const { states } of invitations) states.check(step, result, group.steps);
     },
@@ -343,7 +430,9 @@ export const REQUESTS = [
       const entry = (random.chance(0.85) && random.pick(answerable)) || random.pick(random.chance(0.6) ? own : foreign);
       if (!entry) return;
       const accept = random.chance(0.7);
-      await (!accept && entry.from === step.subject.id ? withdraw(step, caller, entry, own.includes(entry)) : answer(step, caller, entry, accept));
+      await (!accept && entry.from === step.subject.id
+        ? withdraw(step, caller, entry, own.includes(entry))
+        : answer(step, caller, entry, accept));
     },
   }),
   ...forCallers({
@@ -354,7 +443,8 @@ export const REQUESTS = [
     async run(step, caller) {
       const { random, subject } = step;
       const sent = (await listRequests(step, caller.device)).filter(({ from }) => from === subject.id);
-      const entry = (random.chance(0.85) && random.pick(sent.filter(({ state }) => OPEN.includes(state)))) || random.pick(sent);
+      const entry =
+        (random.chance(0.85) && random.pick(sent.filter(({ state }) => OPEN.includes(state)))) || random.pick(sent);
       if (entry) await withdraw(step, caller, entry, true);
     },
   }),

@@ -34,7 +34,12 @@ function blockedOrOther(step) {
 
 export function setWord(step, word, isOn) {
   const fields = word === WORDS.replaced && isOn ? { word, replaceWord: '***' } : { word };
-  return set(step, [[step.model.fact('word', word), truth(isOn)]], isOn ? 'sensitiveword/add' : 'sensitiveword/delete', fields);
+  return set(
+    step,
+    [[step.model.fact('word', word), truth(isOn)]],
+    isOn ? 'sensitiveword/add' : 'sensitiveword/delete',
+    fields,
+  );
 }
 
 export const RULES = [
@@ -46,7 +51,9 @@ export const RULES = [
       const fact = step.model.fact('blocks', step.subject, user);
       const t = turnsOn(step, fact, 0.8) ? 'block' : 'unblock';
       const changes = blocking(step.model, step.subject, user, t === 'block');
-      return step.change(device.node, changes, async () => step.did(`${device} ${t}s ${user}`, await device.ask({ t, user })));
+      return step.change(device.node, changes, async () =>
+        step.did(`${device} ${t}s ${user}`, await device.ask({ t, user })),
+      );
     },
   }),
   {
@@ -56,7 +63,12 @@ export const RULES = [
       const fields = { userId: step.subject.id, blackUserId: blockedOrOther(step) };
       const fact = step.model.fact('blocks', fields.userId, fields.blackUserId);
       const isOn = turnsOn(step, fact, 0.8);
-      return set(step, blocking(step.model, step.subject, fields.blackUserId, isOn), `user/blacklist/${isOn ? 'add' : 'remove'}`, fields);
+      return set(
+        step,
+        blocking(step.model, step.subject, fields.blackUserId, isOn),
+        `user/blacklist/${isOn ? 'add' : 'remove'}`,
+        fields,
+      );
     },
   },
   {
@@ -67,10 +79,22 @@ export const RULES = [
       const node = step.node();
       const hasList = model.fact('has a white list', subject);
       const isOn = turnsOn(step, hasList, 0.4);
-      const outcome = await set(step, [[hasList, truth(isOn)]], 'user/whitesetting/set', { userId: subject.id, whiteSetting: Number(isOn) }, node);
+      const outcome = await set(
+        step,
+        [[hasList, truth(isOn)]],
+        'user/whitesetting/set',
+        { userId: subject.id, whiteSetting: Number(isOn) },
+        node,
+      );
       if (!isOn || !outcome.isOk) return;
       const friend = step.other();
-      await set(step, [[model.fact('lists', subject, friend), YES]], 'user/whitelist/add', { userId: subject.id, whiteUserId: friend.id }, node);
+      await set(
+        step,
+        [[model.fact('lists', subject, friend), YES]],
+        'user/whitelist/add',
+        { userId: subject.id, whiteUserId: friend.id },
+        node,
+      );
     },
   },
   {
@@ -79,7 +103,11 @@ export const RULES = [
     run(step) {
       const fact = step.model.fact('muted', step.subject);
       const isOn = turnsOn(step, fact, 0.3);
-      return set(step, [[fact, truth(isOn)]], 'user/chat/fb/set', { userId: step.subject.id, state: Number(isOn), type: 'PERSON' });
+      return set(step, [[fact, truth(isOn)]], 'user/chat/fb/set', {
+        userId: step.subject.id,
+        state: Number(isOn),
+        type: 'PERSON',
+      });
     },
   },
   {
@@ -91,7 +119,8 @@ export const RULES = [
       const group = random.pick([...GROUPS.map((name) => model.group(KIND.group, name)), ...hosted]);
       const fact = step.model.fact('muted in', step.subject, group);
       const fields = { userId: step.subject.id, groupId: group.target };
-      if (turnsOn(step, fact, 0.3)) return set(step, [[fact, YES]], 'group/user/gag/add', { ...fields, minute: MINUTES });
+      if (turnsOn(step, fact, 0.3))
+        return set(step, [[fact, YES]], 'group/user/gag/add', { ...fields, minute: MINUTES });
       return set(step, [[fact, NO]], 'group/user/gag/rollback', fields);
     },
   },
@@ -106,7 +135,9 @@ export const RULES = [
       const node = step.node();
       const request = () => call(node, 'user/block', { userId: subject.id, minute: MINUTES });
       subject.user.wasBarred = true;
-      return step.change(node, [[model.fact('banned', subject), YES]], () => step.insist(`${node} bans ${subject}`, request));
+      return step.change(node, [[model.fact('banned', subject), YES]], () =>
+        step.insist(`${node} bans ${subject}`, request),
+      );
     },
   },
   {
@@ -120,8 +151,19 @@ export const RULES = [
     run(step) {
       const { kind, target } = anyConversation(step).address(step.subject);
       const level = step.random.pick(LEVELS);
-      const fields = { conversationType: kind, requestId: step.subject.id, targetId: target, unpushLevel: level, isMuted: Number(level > 0) };
-      return set(step, [[step.model.fact('level', step.subject, kind, target), level]], 'conversation/notification/set', fields);
+      const fields = {
+        conversationType: kind,
+        requestId: step.subject.id,
+        targetId: target,
+        unpushLevel: level,
+        isMuted: Number(level > 0),
+      };
+      return set(
+        step,
+        [[step.model.fact('level', step.subject, kind, target), level]],
+        'conversation/notification/set',
+        fields,
+      );
     },
   },
   withDevice({
@@ -131,7 +173,11 @@ export const RULES = [
       const address = anyConversation(step).address(step.subject);
       const fact = step.model.fact('level', step.subject, address.kind, address.target);
       const dnd = fact.value !== 5;
-      const request = async () => step.did(`${device} sets dnd of ${address.target} to ${dnd}`, await device.ask({ t: 'setting', ...address, dnd }));
+      const request = async () =>
+        step.did(
+          `${device} sets dnd of ${address.target} to ${dnd}`,
+          await device.ask({ t: 'setting', ...address, dnd }),
+        );
       return step.change(device.node, [[fact, dnd ? 5 : 0]], request);
     },
   }),
@@ -146,11 +192,25 @@ export const RULES = [
       const friendsOnly = model.fact('friends only');
       const needsFriends = turnsOn(step, friendsOnly, 0.35);
       const file = join(cluster.directory, 'app.toml');
-      writeFileSync(file, appTable(cluster.receivers.webhooks({ messages: isOn, beforeSend: model.hasBeforeSend }), needsFriends), { mode: 0o600 });
-      await step.change(node, [[fact, truth(isOn)], [friendsOnly, truth(needsFriends)]], async () => {
-        const { code, text } = await node.command('app', 'update', APP.key, '--file', file);
-        return step.did(`${node} sets them to ${isOn} and ${needsFriends}`, code === 0 ? Outcome.ok() : Outcome.unknown(`exit code ${code}`, { msg: text }));
-      });
+      writeFileSync(
+        file,
+        appTable(cluster.receivers.webhooks({ messages: isOn, beforeSend: model.hasBeforeSend }), needsFriends),
+        { mode: 0o600 },
+      );
+      await step.change(
+        node,
+        [
+          [fact, truth(isOn)],
+          [friendsOnly, truth(needsFriends)],
+        ],
+        async () => {
+          const { code, text } = await node.command('app', 'update', APP.key, '--file', file);
+          return step.did(
+            `${node} sets them to ${isOn} and ${needsFriends}`,
+            code === 0 ? Outcome.ok() : Outcome.unknown(`exit code ${code}`, { msg: text }),
+          );
+        },
+      );
       // The removal drops the events that wait.
       if (!isOn) for (const message of model.messages) message.hasEvent = and(message.hasEvent, MAYBE);
     },

@@ -25,11 +25,18 @@ function drop(model, stream) {
 async function writePiece(step, stream, node, request) {
   const { model } = step;
   const { message, device } = stream;
-  const text = model.write(step, { role: 'piece', author: message.from, message, word: device && anyWord(step.random) });
+  const text = model.write(step, {
+    role: 'piece',
+    author: message.from,
+    message,
+    word: device && anyWord(step.random),
+  });
   const rules = () => (device ? writingRules(model, node, message.from, message.conversation) : []);
   const description = `${device ?? node} streams ${text.phrase} from ${message.from} to ${message.conversation}`;
   const context = { node, rules, audience: () => model.audience(message.conversation) };
-  const { outcome } = await write(step, text, context, async () => step.did(description, await request(`${text.phrase} `)));
+  const { outcome } = await write(step, text, context, async () =>
+    step.did(description, await request(`${text.phrase} `)),
+  );
   message.steps.push(step);
   if (text.accepted === NO) return false;
   text.accepted = MAYBE;
@@ -39,7 +46,13 @@ async function writePiece(step, stream, node, request) {
 
 function sendPiece(step, stream) {
   const { message, device, pieces } = stream;
-  const frame = { t: 'piece', id: message.cid, ...message.conversation.address(message.from), type: 'RC:TxtMsg', content: {} };
+  const frame = {
+    t: 'piece',
+    id: message.cid,
+    ...message.conversation.address(message.from),
+    type: 'RC:TxtMsg',
+    content: {},
+  };
   return writePiece(step, stream, device.node, (text) => device.ask({ ...frame, seq: pieces.length + 1, text }));
 }
 
@@ -48,7 +61,8 @@ async function append(step, stream, node, text) {
   const began = Date.now();
   const outcome = await call(node, 'message/stream/append', { ...stream.name, seq: stream.pieces.length + 1, text });
   const isOpen = Date.now() - stream.sharedAt < OPEN_MS && step.cluster.isHealthy;
-  if (isOpen && outcome.done === NO) step.violation('a node refuses the piece of an open stream', `${node} → ${outcome}`, ...stream.message.steps);
+  if (isOpen && outcome.done === NO)
+    step.violation('a node refuses the piece of an open stream', `${node} → ${outcome}`, ...stream.message.steps);
   if (outcome.isOk) await noteShared(step, stream, node, began);
   return outcome;
 }
@@ -62,7 +76,14 @@ async function finishAsClient(step, stream) {
   const { message, device, pieces } = stream;
   const text = step.model.write(step, { role: 'message', author: message.from, message, device, isSearchable: true });
   const content = { content: [...pieces, text].map(({ phrase }) => phrase).join(' ') };
-  const frame = { t: 'send', id: message.cid, again: true, ...message.conversation.address(message.from), type: 'RC:TxtMsg', content };
+  const frame = {
+    t: 'send',
+    id: message.cid,
+    again: true,
+    ...message.conversation.address(message.from),
+    type: 'RC:TxtMsg',
+    content,
+  };
   const request = async () => step.did(`${device} finishes with ${text.phrase}`, await device.ask(frame));
   const outcome = await store(step, text, { node: device.node, byClient: true }, request);
   // A node can still store the pieces.
@@ -76,7 +97,8 @@ async function finishAsBackEnd(step, stream, node) {
   message.steps.push(step);
   const appended = step.did(`${node} streams ${text.phrase}`, await append(step, stream, node, text.phrase));
   if (!appended.isOk) return;
-  const request = async () => step.did(`${node} finishes`, await call(node, 'message/stream/finish', { ...stream.name, seq: pieces.length + 1 }));
+  const request = async () =>
+    step.did(`${node} finishes`, await call(node, 'message/stream/finish', { ...stream.name, seq: pieces.length + 1 }));
   await store(step, text, { node }, request);
   if (text.accepted !== NO) return;
   text.accepted = MAYBE;
@@ -109,9 +131,19 @@ export const STREAMS = [
       const conversation = anyConversation(step, [KIND.private]);
       const { kind, target } = conversation.address(step.subject);
       const fromUserId = step.subject.id;
-      const fields = { fromUserId, conversationType: kind, targetId: target, objectName: 'RC:TxtMsg', content: '{"content":""}', isIncludeSender: 1 };
+      const fields = {
+        fromUserId,
+        conversationType: kind,
+        targetId: target,
+        objectName: 'RC:TxtMsg',
+        content: '{"content":""}',
+        isIncludeSender: 1,
+      };
       const began = Date.now();
-      const outcome = step.did(`${node} opens a stream from ${fromUserId} to ${conversation}`, await call(node, 'message/stream/open', fields));
+      const outcome = step.did(
+        `${node} opens a stream from ${fromUserId} to ${conversation}`,
+        await call(node, 'message/stream/open', fields),
+      );
       if (!outcome.isOk) return;
       const stream = begin(step, conversation, node, { name: { fromUserId, messageUID: outcome.body.messageUID } });
       stream.message.id = outcome.body.messageUID;
@@ -127,7 +159,8 @@ export const STREAMS = [
       if (!stream) return;
       const node = step.node();
       if (stream.device) await sendPiece(step, stream);
-      else if (!(await writePiece(step, stream, node, (text) => append(step, stream, node, text)))) drop(step.model, stream);
+      else if (!(await writePiece(step, stream, node, (text) => append(step, stream, node, text))))
+        drop(step.model, stream);
     },
   },
   {

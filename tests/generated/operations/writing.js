@@ -22,7 +22,9 @@ export async function write(step, text, { node, rules = () => [], audience = () 
   const before = ask();
   const outcome = await request();
   const after = ask();
-  const rule = strongest(before.rules.map((one, index) => ({ ...one, applies: agreed(one.applies, after.rules[index].applies) })));
+  const rule = strongest(
+    before.rules.map((one, index) => ({ ...one, applies: agreed(one.applies, after.rules[index].applies) })),
+  );
   text.audience = audienceBetween(before.audience, after.audience);
   text.isCensored = before.isCensored && after.isCensored;
   text.accepted = rule.applies === YES ? NO : outcome.done;
@@ -55,12 +57,20 @@ export async function store(step, text, { node, only, byClient, isOrdinary }, re
   const webhook = model.fact('webhook');
   const hadWebhook = webhook.at(node);
   const { outcome, isAllowed } = await write(step, text, { node, rules, audience }, request);
-  if (isOrdinary && isAllowed && outcome.done === NO && !outcome.isBusy) step.violation('a message is refused without a reason', `${outcome}`);
+  if (isOrdinary && isAllowed && outcome.done === NO && !outcome.isBusy)
+    step.violation('a message is refused without a reason', `${outcome}`);
   text.isLate = !byClient && outcome.done === MAYBE;
   if (outcome.done === MAYBE) message.isPending = true;
   if (!message.body) {
     const hasEvent = agreed(hadWebhook, webhook.at(node));
-    Object.assign(message, { body: text, node, byClient, hasEvent, isDirected: Boolean(only), isPending: outcome.done === MAYBE });
+    Object.assign(message, {
+      body: text,
+      node,
+      byClient,
+      hasEvent,
+      isDirected: Boolean(only),
+      isPending: outcome.done === MAYBE,
+    });
     message.id ??= outcome.body?.id;
   }
   return outcome;

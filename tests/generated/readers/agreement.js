@@ -10,9 +10,11 @@ import { ROLES } from './hosted.js';
 
 const SIZE = 100;
 
-const friendsOf = (check, node, account) => queryAll(check, node, 'friend/get', { userId: account.id }, 'friendList', SIZE);
+const friendsOf = (check, node, account) =>
+  queryAll(check, node, 'friend/get', { userId: account.id }, 'friendList', SIZE);
 const groupsOf = (check, node) => queryAll(check, node, 'entrust/group/query', {}, 'groups', SIZE);
-const membersOf = (check, node, groupId) => queryAll(check, node, 'entrust/group/member/query', { groupId }, 'members', SIZE);
+const membersOf = (check, node, groupId) =>
+  queryAll(check, node, 'entrust/group/member/query', { groupId }, 'members', SIZE);
 
 /** What the back end reads at a node, by name. */
 async function backEndView(check, node) {
@@ -31,13 +33,27 @@ async function backEndView(check, node) {
 async function clientView(check, node, account) {
   const { model } = check;
   const cursor = account.devices.findLast((device) => device.isOnline)?.session.cursor;
-  const session = await Session.open(node, 'websocket', { token: account.validTokens.at(-1), device: `reader-${model.readings++}`, cursor });
-  const frames = [{ t: 'card', user: account.id }, { t: 'requests' }, { t: 'requests', sent: true }, ...model.hosted.map(({ target }) => ({ t: 'hosted', target }))];
+  const session = await Session.open(node, 'websocket', {
+    token: account.validTokens.at(-1),
+    device: `reader-${model.readings++}`,
+    cursor,
+  });
+  const frames = [
+    { t: 'card', user: account.id },
+    { t: 'requests' },
+    { t: 'requests', sent: true },
+    ...model.hosted.map(({ target }) => ({ t: 'hosted', target })),
+  ];
   const outcomes = await Promise.all(frames.map((frame) => session.ask(frame)));
   const { end } = session;
   session.close();
   if (end) throw new Unreadable(`the session at ${node} ends with ${end}`);
-  return new Map(frames.map((frame, index) => [`${JSON.stringify(frame)} for ${account}`, outcomes[index].isOk ? outcomes[index].body : outcomes[index].code]));
+  return new Map(
+    frames.map((frame, index) => [
+      `${JSON.stringify(frame)} for ${account}`,
+      outcomes[index].isOk ? outcomes[index].body : outcomes[index].code,
+    ]),
+  );
 }
 
 /** `viewAt` takes a node. */
@@ -47,8 +63,13 @@ async function expectAgreement(check, viewAt) {
   for (const name of new Set(views.flatMap((view) => [...view.keys()]))) {
     const values = views.map((view) => view.get(name));
     const group = check.model.hosted.find(({ target }) => name.includes(target));
-    const detail = () => nodes.map((node, index) => `\n  ${node}: ${JSON.stringify(values[index])?.slice(0, 1500)}`).join('');
-    check.expect(values.every((value) => isDeepStrictEqual(value, values[0])), 'the nodes differ', () => ({ subject: name, detail: detail(), steps: group?.steps }));
+    const detail = () =>
+      nodes.map((node, index) => `\n  ${node}: ${JSON.stringify(values[index])?.slice(0, 1500)}`).join('');
+    check.expect(
+      values.every((value) => isDeepStrictEqual(value, values[0])),
+      'the nodes differ',
+      () => ({ subject: name, detail: detail(), steps: group?.steps }),
+    );
   }
 }
 
@@ -59,8 +80,16 @@ async function expectOneOwner(check, node) {
     const members = await membersOf(check, node, groupId);
     const owners = members.filter(({ role }) => ROLES[role] === 'owner').map(({ userId }) => userId);
     const steps = model.hosted.find(({ target }) => target === groupId)?.steps;
-    const finding = () => ({ subject: groupId, detail: `at ${node}: the owner is "${owner}" of ${JSON.stringify(members)}`, steps });
-    check.expect(owners.length === Math.min(members.length, 1), 'a group with members does not have exactly one owner', finding);
+    const finding = () => ({
+      subject: groupId,
+      detail: `at ${node}: the owner is "${owner}" of ${JSON.stringify(members)}`,
+      steps,
+    });
+    check.expect(
+      owners.length === Math.min(members.length, 1),
+      'a group with members does not have exactly one owner',
+      finding,
+    );
     check.expect((owner || undefined) === owners[0], 'the owner is not the member with that role', finding);
     const hasSuccessor = members.some(({ userId }) => isRemoved(userId) === NO);
     if (owner && hasSuccessor) check.expect(isRemoved(owner) !== YES, 'a removed user stays the owner', finding);
@@ -69,11 +98,21 @@ async function expectOneOwner(check, node) {
 
 async function expectMutual(check, node) {
   const { model } = check;
-  const lists = new Map(await Promise.all(model.accounts.map(async (account) => [account.id, await friendsOf(check, node, account)])));
+  const lists = new Map(
+    await Promise.all(model.accounts.map(async (account) => [account.id, await friendsOf(check, node, account)])),
+  );
   for (const [id, friends] of lists) {
     for (const { userId } of friends) {
-      const finding = () => ({ subject: `${id} and ${userId}`, detail: `at ${node}`, steps: [model.friendship(id, userId).step] });
-      check.expect(lists.get(userId)?.some((friend) => friend.userId === id), 'a friendship is not mutual', finding);
+      const finding = () => ({
+        subject: `${id} and ${userId}`,
+        detail: `at ${node}`,
+        steps: [model.friendship(id, userId).step],
+      });
+      check.expect(
+        lists.get(userId)?.some((friend) => friend.userId === id),
+        'a friendship is not mutual',
+        finding,
+      );
     }
   }
 }
@@ -82,8 +121,16 @@ async function expectMutual(check, node) {
 const nodesOf = (check) => (check.inFailure ? check.cluster.running : [check.node]);
 
 export const AGREEMENT = [
-  { name: 'owners', inFailure: true, read: (check) => Promise.all(nodesOf(check).map((node) => expectOneOwner(check, node))) },
-  { name: 'friendships', inFailure: true, read: (check) => Promise.all(nodesOf(check).map((node) => expectMutual(check, node))) },
+  {
+    name: 'owners',
+    inFailure: true,
+    read: (check) => Promise.all(nodesOf(check).map((node) => expectOneOwner(check, node))),
+  },
+  {
+    name: 'friendships',
+    inFailure: true,
+    read: (check) => Promise.all(nodesOf(check).map((node) => expectMutual(check, node))),
+  },
   {
     name: 'agreement',
     async read(check) {

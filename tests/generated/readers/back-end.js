@@ -21,7 +21,7 @@ function query(check, account, conversation) {
   const fields = { userId: account.id, targetId: target, endTime: 0, pageSize: check.random.pick(PAGE_SIZES) };
   return check.pages(async (previous) => {
     const { pageToken } = previous ?? {};
-    const startTime = pageToken ? previous.startTime : previous?.data.at(-1).msgTime ?? Date.now() + HOUR_MS;
+    const startTime = pageToken ? previous.startTime : (previous?.data.at(-1).msgTime ?? Date.now() + HOUR_MS);
     const page = check.need(await call(check.node, QUERIES[kind], { ...fields, startTime, pageToken }), QUERIES[kind]);
     return page.data.length > 0 ? { ...page, startTime } : undefined;
   });
@@ -61,12 +61,18 @@ export const BACK_END = [
     name: 'query of the server API',
     obeys: OBEYS.state,
     inFailure: true,
-    read: (check) => check.forEachAccount(async (account) => {
-      const kinds = Object.keys(QUERIES).map(Number);
-      const pages = [];
-      for (const conversation of conversationsOf(check.model, account, kinds)) pages.push(await query(check, account, conversation));
-      check.compare(account, marksIn(JSON.stringify(pages)), (text) => ['message', 'edit'].includes(text.role) && kinds.includes(text.conversation.kind));
-    }, check.model.accounts),
+    read: (check) =>
+      check.forEachAccount(async (account) => {
+        const kinds = Object.keys(QUERIES).map(Number);
+        const pages = [];
+        for (const conversation of conversationsOf(check.model, account, kinds))
+          pages.push(await query(check, account, conversation));
+        check.compare(
+          account,
+          marksIn(JSON.stringify(pages)),
+          (text) => ['message', 'edit'].includes(text.role) && kinds.includes(text.conversation.kind),
+        );
+      }, check.model.accounts),
   },
   {
     name: 'hourly log',
@@ -74,7 +80,9 @@ export const BACK_END = [
     async read(check) {
       const { model } = check;
       const times = [model.shop.born, Date.now(), ...model.messages.map(({ id }) => ulidTime(id)).filter(Boolean)];
-      const hours = new Set(times.map((time) => new Date(Math.min(time, Date.now())).toISOString().slice(0, 13).replace(/\D/g, '')));
+      const hours = new Set(
+        times.map((time) => new Date(Math.min(time, Date.now())).toISOString().slice(0, 13).replace(/\D/g, '')),
+      );
       const marks = [];
       for (const hour of hours) marks.push(...(await hourlyLog(check, hour)));
       check.compare(undefined, marks, (text) => text.role === 'message' && !text.message.isImported);
@@ -83,18 +91,31 @@ export const BACK_END = [
   {
     name: 'export',
     obeys: OBEYS.log,
-    read: (check) => check.forEachAccount(async (account) => {
-      const pages = await check.pages(async (previous) => {
-        if (previous && !previous.pageToken) return undefined;
-        return check.need(await call(check.node, 'user/export', { userId: account.id, pageToken: previous?.pageToken }), 'user/export');
-      });
-      const marks = marksIn(JSON.stringify(pages));
-      // An export has what the user has written, even into a group of which the user is no member.
-      const isOwn = (mark) => check.model.textOf(mark)?.author === account;
-      const isAddressed = (text) => [KIND.private, KIND.system].includes(text.conversation.kind);
-      check.compare(undefined, marks.filter(isOwn), (text) => (text.role === 'message' || text.field) && text.author === account, `${account} at ${check.node}`);
-      check.compare(account, marks.filter((mark) => !isOwn(mark)), (text) => text.role === 'message' && text.author !== account && isAddressed(text));
-    }, check.model.accounts),
+    read: (check) =>
+      check.forEachAccount(async (account) => {
+        const pages = await check.pages(async (previous) => {
+          if (previous && !previous.pageToken) return undefined;
+          return check.need(
+            await call(check.node, 'user/export', { userId: account.id, pageToken: previous?.pageToken }),
+            'user/export',
+          );
+        });
+        const marks = marksIn(JSON.stringify(pages));
+        // An export has what the user has written, even into a group of which the user is no member.
+        const isOwn = (mark) => check.model.textOf(mark)?.author === account;
+        const isAddressed = (text) => [KIND.private, KIND.system].includes(text.conversation.kind);
+        check.compare(
+          undefined,
+          marks.filter(isOwn),
+          (text) => (text.role === 'message' || text.field) && text.author === account,
+          `${account} at ${check.node}`,
+        );
+        check.compare(
+          account,
+          marks.filter((mark) => !isOwn(mark)),
+          (text) => text.role === 'message' && text.author !== account && isAddressed(text),
+        );
+      }, check.model.accounts),
   },
   {
     name: 'messages in the console',
@@ -104,19 +125,33 @@ export const BACK_END = [
       const { model } = check;
       const sender = check.random.pick(model.accounts);
       const groups = model.conversations.filter(({ hasMembers }) => hasMembers).map(({ target }) => target);
-      const marks = await Promise.all([...model.users.map(({ id }) => id), ...groups].map((to) => consoleMarks(check, sender.id, to)));
-      const isSent = ({ role, author, conversation }) => role === 'message' && author === sender && (conversation.hasMembers || conversation.kind === KIND.private);
+      const marks = await Promise.all(
+        [...model.users.map(({ id }) => id), ...groups].map((to) => consoleMarks(check, sender.id, to)),
+      );
+      const isSent = ({ role, author, conversation }) =>
+        role === 'message' && author === sender && (conversation.hasMembers || conversation.kind === KIND.private);
       check.compare(undefined, marks.flat(), isSent);
     },
   },
   {
     name: 'notification levels',
     async read(check) {
-      for (const { key: [, requestId, conversationType, targetId], value, step } of check.model.facts('level')) {
+      for (const {
+        key: [, requestId, conversationType, targetId],
+        value,
+        step,
+      } of check.model.facts('level')) {
         if (value === MAYBE) continue;
         const fields = { requestId: `${requestId}`, conversationType, targetId };
-        const { unpushLevel } = check.need(await call(check.node, 'conversation/notification/get', fields), 'conversation/notification/get');
-        const finding = () => ({ subject: `${requestId} for ${targetId}`, detail: `${unpushLevel} instead of ${value}`, steps: [step] });
+        const { unpushLevel } = check.need(
+          await call(check.node, 'conversation/notification/get', fields),
+          'conversation/notification/get',
+        );
+        const finding = () => ({
+          subject: `${requestId} for ${targetId}`,
+          detail: `${unpushLevel} instead of ${value}`,
+          steps: [step],
+        });
         check.expect(unpushLevel === value, 'a level differs from the one that was set', finding);
       }
     },
@@ -126,13 +161,21 @@ export const BACK_END = [
     async read(check) {
       const { model, node, random } = check;
       const messages = model.messages.filter(({ id, body }) => id && body && isCertainlyVisible(body));
-      const sharingIds = messages.filter((message) => messages.some((other) => other !== message && other.id === message.id));
-      const chosen = Array.from({ length: EXPLAINED }, (_, index) => random.recent(index > 0 && sharingIds.length > 0 ? sharingIds : messages));
+      const sharingIds = messages.filter((message) =>
+        messages.some((other) => other !== message && other.id === message.id),
+      );
+      const chosen = Array.from({ length: EXPLAINED }, (_, index) =>
+        random.recent(index > 0 && sharingIds.length > 0 ? sharingIds : messages),
+      );
       for (const message of new Set(chosen.filter(Boolean))) {
         const { text } = await node.command('why', message.id);
         const { kind, target } = message.conversation.address(message.from);
         const receiver = kind === KIND.system ? [...message.body.audience].find(([, sees]) => sees)[0].id : target;
-        const finding = () => ({ subject: message.body.marker, detail: `at ${node}:\n${text}`, steps: stepsOf(model, message.body) });
+        const finding = () => ({
+          subject: message.body.marker,
+          detail: `at ${node}:\n${text}`,
+          steps: stepsOf(model, message.body),
+        });
         check.expect(new RegExp(`\\b${receiver}\\b`).test(text), 'does not name the receiver of a message', finding);
         check.expect(marksIn(text).length === 0, 'shows content', finding);
       }

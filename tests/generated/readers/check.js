@@ -42,7 +42,8 @@ export class Check {
 
   /** The accounts that can connect. */
   get admitted() {
-    const isFree = (account) => ['banned', 'removed'].every((name) => this.known(this.model.fact(name, account)) === NO);
+    const isFree = (account) =>
+      ['banned', 'removed'].every((name) => this.known(this.model.fact(name, account)) === NO);
     return this.model.accounts.filter((account) => account.validTokens.length > 0 && isFree(account));
   }
 
@@ -58,7 +59,10 @@ export class Check {
       await work();
     } catch (error) {
       if (!(error instanceof Unreadable)) throw error;
-      this.expect(this.node.state === 'full', 'cannot be read', () => ({ subject: `${subject}`, detail: `at ${this.node}: ${error.message}` }));
+      this.expect(this.node.state === 'full', 'cannot be read', () => ({
+        subject: `${subject}`,
+        detail: `at ${this.node}: ${error.message}`,
+      }));
     }
   }
 
@@ -69,7 +73,11 @@ export class Check {
   /** Runs `work` with a new session of each account. By default, it resumes where a device of the account is. */
   forEachSession(work, cursorOf = (account) => account.devices.findLast((device) => device.isOnline)?.session.cursor) {
     return this.forEachAccount(async (account) => {
-      const hello = { token: account.validTokens.at(-1), device: `reader-${this.model.readings++}`, cursor: cursorOf(account) };
+      const hello = {
+        token: account.validTokens.at(-1),
+        device: `reader-${this.model.readings++}`,
+        cursor: cursorOf(account),
+      };
       const session = await Session.open(this.node, this.random.pick(Object.keys(TRANSPORTS)), hello);
       try {
         if (!session.isOpen) throw new Unreadable(`the session by ${session.transport} ends with ${session.end}`);
@@ -96,11 +104,17 @@ export class Check {
 
   /** Compares a part of a response that has the fields of some records, and no others. Each of `records` is the beginning of their keys. */
   compareFields(viewer, part, ...records) {
-    const belongs = ({ field }) => Boolean(field) && records.some((record) => record.every((name, index) => `${name}` === `${field.fact.key[index]}`));
+    const belongs = ({ field }) =>
+      Boolean(field) &&
+      records.some((record) => record.every((name, index) => `${name}` === `${field.fact.key[index]}`));
     const marks = marksIn(JSON.stringify(part ?? null));
     this.compare(viewer, marks, belongs);
     for (const text of marks.map((mark) => this.model.textOf(mark)).filter((one) => one?.field)) {
-      const finding = () => ({ subject: text.marker, detail: `read by ${viewer ?? 'the back end'} in ${records[0].join('/')}`, steps: text.steps });
+      const finding = () => ({
+        subject: text.marker,
+        detail: `read by ${viewer ?? 'the back end'} in ${records[0].join('/')}`,
+        steps: text.steps,
+      });
       this.expect(belongs(text), `shows a text (${text.role}) in the wrong place`, finding);
     }
   }
@@ -114,20 +128,29 @@ export class Check {
    * @param {string} [where]
    */
   compare(viewer, marks, owes = () => false, where = `${viewer ?? 'the back end'} at ${this.node}`) {
-    const about = (text) => () => ({ subject: text.marker, detail: `read by ${where}`, steps: stepsOf(this.model, text, viewer) });
+    const about = (text) => () => ({
+      subject: text.marker,
+      detail: `read by ${where}`,
+      steps: stepsOf(this.model, text, viewer),
+    });
     const obeyed = this.reader.obeys.filter((name) => !this.inFailure || ALWAYS_OBEYED.includes(name));
     for (const mark of new Set(marks)) {
       const text = this.model.textOf(mark);
       if (!text) continue;
       const broken = forbidding(obeyed, text, viewer);
       const isPermanent = broken?.isPermanent && !this.inFailure;
-      this.expect(!broken, `shows a text (${text.role}) that ${broken?.otherwise(text, viewer)}`, () => ({ ...about(text)(), isPermanent }));
-      if (text.isCensored) this.expect(mark !== text.phrase, `shows a text (${text.role}) whose word is not replaced`, about(text));
+      this.expect(!broken, `shows a text (${text.role}) that ${broken?.otherwise(text, viewer)}`, () => ({
+        ...about(text)(),
+        isPermanent,
+      }));
+      if (text.isCensored)
+        this.expect(mark !== text.phrase, `shows a text (${text.role}) whose word is not replaced`, about(text));
     }
     if (this.inFailure) return;
     const found = new Set(marks.map(markerOf));
     for (const text of this.model.texts.values()) {
-      if (text.accepted === YES && owes(text) && isCertainlyVisible(text, viewer)) this.expect(found.has(text.marker), `lacks a text (${text.role})`, about(text));
+      if (text.accepted === YES && owes(text) && isCertainlyVisible(text, viewer))
+        this.expect(found.has(text.marker), `lacks a text (${text.role})`, about(text));
     }
   }
 }

@@ -16,7 +16,12 @@ export function goodCopy(directory, file) {
   return readIfPresent(pathIn(directory, file))?.equals(file.bytes) ? pathIn(directory, file) : undefined;
 }
 
-const about = (file, detail, more) => () => ({ subject: file.text.marker, detail, steps: [...file.text.steps, file.exists.step], ...more });
+const about = (file, detail, more) => () => ({
+  subject: file.text.marker,
+  detail,
+  steps: [...file.text.steps, file.exists.step],
+  ...more,
+});
 const filesThat = (check, exist) => check.model.files.filter((file) => check.known(file.exists) === exist);
 
 export const FILES = [
@@ -31,24 +36,36 @@ export const FILES = [
       const { code, text } = await node.command('backup', directory);
       if (code !== 0) throw new Unreadable(text);
       for (const file of filesThat(check, YES)) {
-        check.expect(goodCopy(directory, file), 'succeeds without the right bytes of a file', about(file, `at ${node}`, { isPermanent: true }));
+        check.expect(
+          goodCopy(directory, file),
+          'succeeds without the right bytes of a file',
+          about(file, `at ${node}`, { isPermanent: true }),
+        );
       }
     },
   },
   {
     name: 'links',
     inFailure: true,
-    read: (check) => Promise.all(check.cluster.running.map(async (node) => {
-      for (const file of check.inFailure ? [] : filesThat(check, YES)) {
-        const { status, bytes } = await http(node, 'GET', file.path);
-        check.expect(status === 200, 'a file cannot be downloaded', about(file, `${status} at ${node}`));
-        if (status === 200) check.expect(bytes.equals(file.bytes), 'a download has wrong bytes', about(file, `at ${node}`, { isPermanent: true }));
-      }
-      for (const file of filesThat(check, NO)) {
-        const { status } = await http(node, 'GET', file.path);
-        check.expect(status !== 200, 'a deleted file can be downloaded', about(file, `at ${node}`));
-      }
-    })),
+    read: (check) =>
+      Promise.all(
+        check.cluster.running.map(async (node) => {
+          for (const file of check.inFailure ? [] : filesThat(check, YES)) {
+            const { status, bytes } = await http(node, 'GET', file.path);
+            check.expect(status === 200, 'a file cannot be downloaded', about(file, `${status} at ${node}`));
+            if (status === 200)
+              check.expect(
+                bytes.equals(file.bytes),
+                'a download has wrong bytes',
+                about(file, `at ${node}`, { isPermanent: true }),
+              );
+          }
+          for (const file of filesThat(check, NO)) {
+            const { status } = await http(node, 'GET', file.path);
+            check.expect(status !== 200, 'a deleted file can be downloaded', about(file, `at ${node}`));
+          }
+        }),
+      ),
   },
   {
     name: 'copies',
@@ -60,12 +77,18 @@ export const FILES = [
         check.expect(holders.length === 0, 'a deleted file stays on a disk', about(file, `at ${holders}`));
       }
       if (check.inFailure) return;
-      const problems = (await Promise.all(running.map((node) => node.status()))).flatMap((status) => status?.problems ?? []);
+      const problems = (await Promise.all(running.map((node) => node.status()))).flatMap(
+        (status) => status?.problems ?? [],
+      );
       for (const file of filesThat(check, YES)) {
         const holders = running.filter((node) => goodCopy(node.disk.path, file));
         const finding = about(file, `good copies at: ${holders}`);
         check.expect(holders.length >= COPIES, 'a file does not get its two good copies', finding);
-        check.expect(holders.length >= COPIES || problems.length > 0, 'a file lacks a copy, and no status has a problem', finding);
+        check.expect(
+          holders.length >= COPIES || problems.length > 0,
+          'a file lacks a copy, and no status has a problem',
+          finding,
+        );
       }
     },
   },

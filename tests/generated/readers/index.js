@@ -22,7 +22,17 @@ import { RECEIVERS } from './receivers.js';
 import { SESSIONS } from './sessions.js';
 
 /** @type {Reader[]} */
-export const READERS = [...SESSIONS, ...CLIENTS, ...CONTACTS, ...HOSTED, ...AGREEMENT, ...BACK_END, ...FILES, ...RECEIVERS, ...NODES];
+export const READERS = [
+  ...SESSIONS,
+  ...CLIENTS,
+  ...CONTACTS,
+  ...HOSTED,
+  ...AGREEMENT,
+  ...BACK_END,
+  ...FILES,
+  ...RECEIVERS,
+  ...NODES,
+];
 
 /** Once a reader has used up its time, the phase has failed. Later readers get only this much, in milliseconds. */
 const SHORT_PATIENCE = 1500;

@@ -15,7 +15,10 @@ const ITEMS = ['message', 'piece', 'edit', 'reaction', 'expansion', 'explanation
 /** The markers in a dump of the database, which has bytes in hexadecimal. */
 function markersInDatabase(url) {
   const programs = dirname(realpathSync(join(POSTGRES, 'initdb')));
-  const dump = execFileSync(join(programs, 'pg_dump'), ['--data-only', url], { encoding: 'latin1', maxBuffer: 1 << 30 });
+  const dump = execFileSync(join(programs, 'pg_dump'), ['--data-only', url], {
+    encoding: 'latin1',
+    maxBuffer: 1 << 30,
+  });
   return (dump.match(/\\x[0-9a-f]+/g) ?? []).flatMap((hex) => marksIn(Buffer.from(hex.slice(2), 'hex'))).map(markerOf);
 }
 
@@ -24,7 +27,11 @@ function checkPurged(check, place, markers, isCovered = () => true) {
   const found = new Set(markers);
   for (const text of [...model.texts.values()].filter((one) => one.isPurged && isCovered(one))) {
     const kind = `has a text (${text.role}) that was ${text.author.erased ? 'erased' : 'recalled or erased'} before a purge`;
-    check.expect(!found.has(text.marker), kind, () => ({ subject: text.marker, detail: `in ${place}`, steps: stepsOf(model, text) }));
+    check.expect(!found.has(text.marker), kind, () => ({
+      subject: text.marker,
+      detail: `in ${place}`,
+      steps: stepsOf(model, text),
+    }));
   }
 }
 
@@ -34,20 +41,32 @@ export const NODES = [
     read(check) {
       const { cluster, model } = check;
       if (![...model.texts.values()].some((text) => text.isPurged)) return;
-      const places = cluster.nodes.flatMap((node) => filesBelow(node.disk.path)).map((path) => [path, marksIn(readIfPresent(path) ?? '').map(markerOf)]);
+      const places = cluster.nodes
+        .flatMap((node) => filesBelow(node.disk.path))
+        .map((path) => [path, marksIn(readIfPresent(path) ?? '').map(markerOf)]);
       const dump = cluster.database ? markersInDatabase(cluster.database) : [];
       for (const [path, markers] of places.filter(([, some]) => some.length > 0)) checkPurged(check, path, markers);
       if (cluster.database) checkPurged(check, 'the database', dump, (text) => ITEMS.includes(text.role));
-      const isReadable = [...dump, ...places.flatMap(([, markers]) => markers)].some((marker) => model.texts.get(marker)?.role === 'message');
-      check.expect(isReadable, 'the test cannot find any message, so it proves nothing', () => ({ subject: 'all nodes' }));
+      const isReadable = [...dump, ...places.flatMap(([, markers]) => markers)].some(
+        (marker) => model.texts.get(marker)?.role === 'message',
+      );
+      check.expect(isReadable, 'the test cannot find any message, so it proves nothing', () => ({
+        subject: 'all nodes',
+      }));
     },
   },
   {
     name: 'status',
-    read: (check) => Promise.all(check.cluster.nodes.map(async (node) => {
-      const problems = (await node.status())?.problems ?? ['there is no answer'];
-      check.expect(problems.length === 0, 'has a problem after all failures are repaired', () => ({ subject: node.name, detail: problems.join('; ') }));
-    })),
+    read: (check) =>
+      Promise.all(
+        check.cluster.nodes.map(async (node) => {
+          const problems = (await node.status())?.problems ?? ['there is no answer'];
+          check.expect(problems.length === 0, 'has a problem after all failures are repaired', () => ({
+            subject: node.name,
+            detail: problems.join('; '),
+          }));
+        }),
+      ),
   },
   {
     name: 'process',
@@ -58,9 +77,17 @@ export const NODES = [
         const panic = /.*panicked.*\n?.*/.exec(node.output)?.[0];
         const marks = marksIn(node.output);
         check.expect(!panic, 'a task panics', about(panic));
-        check.expect(marks.length === 0, 'the log has content', about(node.output.split('\n').find((line) => line.includes(marks[0]))));
+        check.expect(
+          marks.length === 0,
+          'the log has content',
+          about(node.output.split('\n').find((line) => line.includes(marks[0]))),
+        );
         check.step.report.peakMib = Math.max(check.step.report.peakMib, node.peakMib ?? 0);
-        check.expect(!(node.peakMib > MEMORY_MIB), `a node needs more than ${MEMORY_MIB} MiB`, about(`${node.peakMib} MiB`));
+        check.expect(
+          !(node.peakMib > MEMORY_MIB),
+          `a node needs more than ${MEMORY_MIB} MiB`,
+          about(`${node.peakMib} MiB`),
+        );
       }
     },
   },

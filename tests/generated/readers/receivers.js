@@ -24,7 +24,12 @@ export const RECEIVERS = [
     obeys: OBEYS.stream,
     read(check) {
       const marks = [...check.cluster.receivers.events.values()].flat();
-      check.compare(undefined, marks, (text) => text.role === 'message' && text.message.hasEvent === YES, 'the receiver');
+      check.compare(
+        undefined,
+        marks,
+        (text) => text.role === 'message' && text.message.hasEvent === YES,
+        'the receiver',
+      );
     },
   },
   {
@@ -34,13 +39,31 @@ export const RECEIVERS = [
       const entries = cluster.receivers.contacts;
       for (const entry of entries) {
         const group = model.hosted.find(({ target }) => target === entry.groupId);
-        const finding = () => ({ subject: `${entry.event} at ${entry.time}`, detail: JSON.stringify(entry), steps: group?.steps, isPermanent: true });
+        const finding = () => ({
+          subject: `${entry.event} at ${entry.time}`,
+          detail: JSON.stringify(entry),
+          steps: group?.steps,
+          isPermanent: true,
+        });
         check.expect(marksIn(JSON.stringify(entry)).length === 0, 'has a text', finding);
-        if (group && entry.event === 'group.joined') check.expect(entry.userIds.every((id) => group.ids.has(id)), 'names a user who may not join', finding);
+        if (group && entry.event === 'group.joined')
+          check.expect(
+            entry.userIds.every((id) => group.ids.has(id)),
+            'names a user who may not join',
+            finding,
+          );
       }
       for (const expected of model.events.filter(({ node, starts }) => node.starts === starts)) {
-        const finding = () => ({ subject: `step ${expected.step.number}`, detail: `${expected.userIds}`, steps: [expected.step] });
-        check.expect(entries.some((entry) => isEvent(entry, expected)), `lacks an event (${expected.event})`, finding);
+        const finding = () => ({
+          subject: `step ${expected.step.number}`,
+          detail: `${expected.userIds}`,
+          steps: [expected.step],
+        });
+        check.expect(
+          entries.some((entry) => isEvent(entry, expected)),
+          `lacks an event (${expected.event})`,
+          finding,
+        );
       }
     },
   },
@@ -55,7 +78,9 @@ export const RECEIVERS = [
         if (registrations.length === 0) continue;
         const expected = registrations.map((registration) => isNotified(model, registration));
         const text = await publish(step.aside(), node, model.shop, model.system, { only: [account] });
-        registrations.forEach((registration, index) => probes.push({ registration, text, expected: and(expected[index], text.accepted) }));
+        registrations.forEach((registration, index) =>
+          probes.push({ registration, text, expected: and(expected[index], text.accepted) }),
+        );
       }
       model.probes.push(...probes);
       return probes;
@@ -63,14 +88,24 @@ export const RECEIVERS = [
     read(check, latest) {
       const { model, cluster } = check;
       const marksOf = ({ key }) => cluster.receivers.notifications.get(key) ?? [];
-      for (const registration of model.registrations) check.compare(registration.device.account, marksOf(registration), undefined, registration.key);
+      for (const registration of model.registrations)
+        check.compare(registration.device.account, marksOf(registration), undefined, registration.key);
       for (const probe of model.probes) {
         const { registration, text, expected } = probe;
         const { token } = registration.device;
-        const finding = () => ({ subject: registration.key, detail: text.marker, steps: [token.step, registration.step, token.revoked.step, ...text.steps] });
+        const finding = () => ({
+          subject: registration.key,
+          detail: text.marker,
+          steps: [token.step, registration.step, token.revoked.step, ...text.steps],
+        });
         const hasArrived = marksOf(registration).includes(text.marker);
-        if (expected === NO) check.expect(!hasArrived, 'a registration that has ended gets a notification', () => ({ ...finding(), isPermanent: true }));
-        if (expected === YES && latest.includes(probe)) check.expect(hasArrived, 'a registration gets no notification', finding);
+        if (expected === NO)
+          check.expect(!hasArrived, 'a registration that has ended gets a notification', () => ({
+            ...finding(),
+            isPermanent: true,
+          }));
+        if (expected === YES && latest.includes(probe))
+          check.expect(hasArrived, 'a registration gets no notification', finding);
       }
     },
   },

@@ -23,7 +23,11 @@ function isEntry(text, since, gaps) {
 /** Each returns whether the node admits a token. */
 const DOORS = {
   async 'a session'(node, token, device) {
-    const session = await Session.open(node, 'websocket', { token, device, cursor: token.account.user.account.devices.at(-1)?.session?.cursor });
+    const session = await Session.open(node, 'websocket', {
+      token,
+      device,
+      cursor: token.account.user.account.devices.at(-1)?.session?.cursor,
+    });
     session.close();
     return session.isWelcome;
   },
@@ -44,7 +48,11 @@ async function tryToken(check, token) {
     const isAdmitted = await enter(node, token, rival ? rival.name : `reader-${model.readings++}`);
     const steps = [token.step, revoked.step, banned.step, removed.step];
     const kind = `${door} ${expected ? 'refuses a valid token' : 'admits a token that is revoked, or whose user is banned, removed or erased'}`;
-    check.expect(isAdmitted === Boolean(expected), kind, () => ({ subject: `${account}, token of step ${token.step.number}`, detail: `at ${node}`, steps }));
+    check.expect(isAdmitted === Boolean(expected), kind, () => ({
+      subject: `${account}, token of step ${token.step.number}`,
+      detail: `at ${node}`,
+      steps,
+    }));
   }
 }
 
@@ -59,10 +67,17 @@ function isJustified(device, code) {
 function checkEnds(check, device) {
   const { account, token } = device;
   const banned = check.model.fact('banned', account);
-  const about = (detail) => () => ({ subject: device.name, detail, steps: [token.step, token.revoked.step, banned.step, account.erasure] });
-  for (const { end, node } of device.sessions) check.expect(isJustified(device, end), `a session is ended with ${end} without a reason`, about(`at ${node.name}`));
-  const mustEnd = account.erased === YES || check.known(banned) === YES || (token.isSignedOut && check.known(token.revoked) === YES);
-  if (mustEnd) check.expect(!device.isOnline, 'a session outlasts a ban, a sign-out, a removal or an erasure', about(`${device}`));
+  const about = (detail) => () => ({
+    subject: device.name,
+    detail,
+    steps: [token.step, token.revoked.step, banned.step, account.erasure],
+  });
+  for (const { end, node } of device.sessions)
+    check.expect(isJustified(device, end), `a session is ended with ${end} without a reason`, about(`at ${node.name}`));
+  const mustEnd =
+    account.erased === YES || check.known(banned) === YES || (token.isSignedOut && check.known(token.revoked) === YES);
+  if (mustEnd)
+    check.expect(!device.isOnline, 'a session outlasts a ban, a sign-out, a removal or an erasure', about(`${device}`));
 }
 
 /** The sender of a message learns that a word was replaced. */
@@ -81,11 +96,15 @@ export const SESSIONS = [
     inFailure: true,
     read(check) {
       const { model } = check;
-      return Promise.all(model.users.map(async (user) => {
-        const tokens = [...model.erased.filter((account) => account.user === user), user.account].flatMap((account) => account.tokens);
-        const revoked = tokens.filter((token) => token.revoked.value === YES).slice(-REVOKED_TOKENS);
-        for (const token of [...revoked, ...user.account.validTokens.slice(-1)]) await tryToken(check, token);
-      }));
+      return Promise.all(
+        model.users.map(async (user) => {
+          const tokens = [...model.erased.filter((account) => account.user === user), user.account].flatMap(
+            (account) => account.tokens,
+          );
+          const revoked = tokens.filter((token) => token.revoked.value === YES).slice(-REVOKED_TOKENS);
+          for (const token of [...revoked, ...user.account.validTokens.slice(-1)]) await tryToken(check, token);
+        }),
+      );
     },
   },
   {
@@ -94,19 +113,28 @@ export const SESSIONS = [
     inFailure: true,
     read(check) {
       const { admitted } = check;
-      return Promise.all(check.model.devices.filter((device) => device.session).map(async (device) => {
-        const canConnect = !check.inFailure && admitted.includes(device.account) && device.token.revoked.value === NO;
-        checkEnds(check, device);
-        if (canConnect && !device.isOnline) {
-          await check.step.connect(device);
-          check.expect(device.isOnline, 'a device cannot connect', () => ({ subject: device.name, detail: `${device}: ${device.session.end}` }));
-        }
-        const marks = device.sessions.flatMap((session) => session.marks);
-        const gaps = device.sessions.flatMap((session) => session.gaps);
-        const owes = (text) => canConnect && device.isOnline && text.device !== device && isEntry(text, device.since, gaps);
-        check.compare(device.account, marks, owes, `${device}`);
-        checkCensored(check, device);
-      }));
+      return Promise.all(
+        check.model.devices
+          .filter((device) => device.session)
+          .map(async (device) => {
+            const canConnect =
+              !check.inFailure && admitted.includes(device.account) && device.token.revoked.value === NO;
+            checkEnds(check, device);
+            if (canConnect && !device.isOnline) {
+              await check.step.connect(device);
+              check.expect(device.isOnline, 'a device cannot connect', () => ({
+                subject: device.name,
+                detail: `${device}: ${device.session.end}`,
+              }));
+            }
+            const marks = device.sessions.flatMap((session) => session.marks);
+            const gaps = device.sessions.flatMap((session) => session.gaps);
+            const owes = (text) =>
+              canConnect && device.isOnline && text.device !== device && isEntry(text, device.since, gaps);
+            check.compare(device.account, marks, owes, `${device}`);
+            checkCensored(check, device);
+          }),
+      );
     },
   },
   {
@@ -114,13 +142,25 @@ export const SESSIONS = [
     obeys: OBEYS.news,
     inFailure: true,
     /** A device returns with the oldest cursor that a user with this id has had. */
-    read: (check) => check.forEachSession((account, session) => {
-      check.compare(account, session.marks, (text) => text.role === 'message' && isEntry(text, account.user.first?.since ?? Infinity, session.gaps));
-    }, (account) => account.user.first?.cursor),
+    read: (check) =>
+      check.forEachSession(
+        (account, session) => {
+          check.compare(
+            account,
+            session.marks,
+            (text) => text.role === 'message' && isEntry(text, account.user.first?.since ?? Infinity, session.gaps),
+          );
+        },
+        (account) => account.user.first?.cursor,
+      ),
   },
   {
     name: 'new device',
     obeys: OBEYS.news,
-    read: (check) => check.forEachSession((account, session) => check.compare(account, session.marks), () => undefined),
+    read: (check) =>
+      check.forEachSession(
+        (account, session) => check.compare(account, session.marks),
+        () => undefined,
+      ),
   },
 ];

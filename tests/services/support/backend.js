@@ -30,9 +30,14 @@ export class Backend {
     // The first release reads JSON only with this header.
     if (method === 'POST' && !(fields instanceof URLSearchParams)) headers['Content-Type'] = 'application/json';
     const url = `${this.node.url}/${path}.json`;
-    const response = method === 'GET'
-      ? await fetch(`${url}?${new URLSearchParams(fields)}`, { headers })
-      : await fetch(url, { method, headers, body: fields instanceof URLSearchParams ? fields : JSON.stringify(fields) });
+    const response =
+      method === 'GET'
+        ? await fetch(`${url}?${new URLSearchParams(fields)}`, { headers })
+        : await fetch(url, {
+            method,
+            headers,
+            body: fields instanceof URLSearchParams ? fields : JSON.stringify(fields),
+          });
     return { ...(await response.json()), status: response.status };
   }
 
@@ -58,9 +63,11 @@ export class Backend {
   /** Registers many users. */
   async register(ids) {
     const left = [...ids];
-    await Promise.all(Array.from({ length: 64 }, async () => {
-      while (left.length) await this.token(left.pop());
-    }));
+    await Promise.all(
+      Array.from({ length: 64 }, async () => {
+        while (left.length) await this.token(left.pop());
+      }),
+    );
   }
 
   /** Connects a new device. Without a token, registers the user. */

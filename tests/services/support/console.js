@@ -37,7 +37,12 @@ export async function send(url, { method = 'POST', headers, body } = {}) {
   const [response] = await once(request(url, { method, headers, agent: false }).end(body), 'response');
   const content = await text(response);
   const isJson = response.headers['content-type']?.startsWith('application/json');
-  return { status: response.statusCode, headers: response.headers, text: content, body: isJson ? JSON.parse(content) : undefined };
+  return {
+    status: response.statusCode,
+    headers: response.headers,
+    text: content,
+    body: isJson ? JSON.parse(content) : undefined,
+  };
 }
 
 /** A caller of the console's routes at the address `base`. Without a token, it has no login. */
@@ -52,7 +57,11 @@ export class Caller {
 
   /** Returns the response. Waits while the caller exceeds its rate. */
   async try(name, fields = {}) {
-    const headers = { 'content-type': 'application/json', ...(this.token && { 'hongyan-console-token': this.token }), ...this.headers };
+    const headers = {
+      'content-type': 'application/json',
+      ...(this.token && { 'hongyan-console-token': this.token }),
+      ...this.headers,
+    };
     for (;;) {
       const response = await send(`${this.base}/console/api/${name}`, { headers, body: JSON.stringify(fields) });
       if (response.status !== 429) return response;
@@ -106,7 +115,9 @@ class Commands {
   try(...words) {
     const env = { ...environment, ...this.site.settings, SUDO_USER: OPERATOR };
     return new Promise((done) => {
-      execFile(binary, [...this.flags, ...words], { env }, (error, out, err) => done({ code: error?.code ?? 0, out, err }));
+      execFile(binary, [...this.flags, ...words], { env }, (error, out, err) =>
+        done({ code: error?.code ?? 0, out, err }),
+      );
     });
   }
 
@@ -130,7 +141,10 @@ class Commands {
 
   /** The objects of a list. */
   async rows(...words) {
-    return (await this.run(...words, '--json')).split('\n').filter(Boolean).map((line) => JSON.parse(line));
+    return (await this.run(...words, '--json'))
+      .split('\n')
+      .filter(Boolean)
+      .map((line) => JSON.parse(line));
   }
 
   /** The secret of a new link to the console. */
@@ -209,7 +223,11 @@ export class Endpoint {
   requests = [];
   status = 200;
   #server = createServer(async (incoming, response) => {
-    this.requests.push({ hook: incoming.url.slice(1).split('?')[0], headers: incoming.headers, body: await text(incoming) });
+    this.requests.push({
+      hook: incoming.url.slice(1).split('?')[0],
+      headers: incoming.headers,
+      body: await text(incoming),
+    });
     response.writeHead(this.status).end('{"pass":1}');
   });
 
@@ -252,7 +270,12 @@ export class Provider {
     if (path === '/keys') return { keys: [this.#keys.publicKey.export({ format: 'jwk' })] };
     if (path === '/token') return this.#exchange(form);
     if (path === '/userinfo') return this.isUserInfoDown ? { error: 'server_error' } : { sub: this.#subject };
-    const endpoints = { authorization_endpoint: `${issuer}/authorize`, token_endpoint: `${issuer}/token`, jwks_uri: `${issuer}/keys`, userinfo_endpoint: `${issuer}/userinfo` };
+    const endpoints = {
+      authorization_endpoint: `${issuer}/authorize`,
+      token_endpoint: `${issuer}/token`,
+      jwks_uri: `${issuer}/keys`,
+      userinfo_endpoint: `${issuer}/userinfo`,
+    };
     return { issuer, ...endpoints, id_token_signing_alg_values_supported: ['ES256'] };
   }
 
@@ -262,8 +285,17 @@ export class Provider {
     const challenge = createHash('sha256').update(form.get('code_verifier')).digest('base64url');
     if (query?.get('code_challenge') !== challenge) return { error: 'invalid_grant' };
     const now = Math.floor(Date.now() / 1000);
-    const payload = { iss: this.issuer, aud: query.get('client_id'), nonce: query.get('nonce'), iat: now, exp: now + 600, ...claims };
-    const signed = [{ alg: 'ES256' }, payload].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
+    const payload = {
+      iss: this.issuer,
+      aud: query.get('client_id'),
+      nonce: query.get('nonce'),
+      iat: now,
+      exp: now + 600,
+      ...claims,
+    };
+    const signed = [{ alg: 'ES256' }, payload]
+      .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+      .join('.');
     const signature = sign('sha256', Buffer.from(signed), { key: this.#keys.privateKey, dsaEncoding: 'ieee-p1363' });
     this.#subject = claims.sub;
     return { token_type: 'Bearer', access_token: 'access', id_token: `${signed}.${signature.toString('base64url')}` };

@@ -17,14 +17,30 @@ const below = (prefix, names) => names.split(' ').map((name) => `${prefix}/${nam
 export const PATHS = [
   ...below('user/profile', 'set clean batch/query query'),
   ...below('friend', 'add delete clean profile/set get check permission/set permission/get'),
-  ...below('entrust/group', 'create import profile/update profile/query join quit dismiss transfer/owner manager/add manager/remove query'),
+  ...below(
+    'entrust/group',
+    'create import profile/update profile/query join quit dismiss transfer/owner manager/add manager/remove query',
+  ),
   ...below('entrust/group/member', 'kick kick/all query specific/query set follow unfollow followed/get'),
   ...below('entrust/group/remarkname', 'set delete query'),
   'entrust/joined/group/query',
 ];
 
-const JSON_FIELDS = ['userProfile', 'userExtProfile', 'friendExtProfile', 'groupProfile', 'groupExtProfile', 'permissions'];
-const CONTACTS = { enabled: 'on', directory: 'on', profile_keys: ['team', 'desk'], friend_keys: ['tag', 'note'], group_keys: ['topic', 'city'] };
+const JSON_FIELDS = [
+  'userProfile',
+  'userExtProfile',
+  'friendExtProfile',
+  'groupProfile',
+  'groupExtProfile',
+  'permissions',
+];
+const CONTACTS = {
+  enabled: 'on',
+  directory: 'on',
+  profile_keys: ['team', 'desk'],
+  friend_keys: ['tag', 'note'],
+  group_keys: ['topic', 'city'],
+};
 const SETTINGS = { 'push.allow_hosts': '127.0.0.1', 'push.delay': 0.5, 'store.reserve': 16, 'files.reserve': 16 };
 const HOUR = 3_600_000;
 
@@ -33,15 +49,20 @@ export const NOW = '(now)';
 
 /** A copy in which `NOW` replaces such times. */
 export function timeless(value) {
-  return JSON.parse(JSON.stringify(value), (_, inner) => (Number.isInteger(inner) && Math.abs(inner - Date.now()) < HOUR ? NOW : inner));
+  return JSON.parse(JSON.stringify(value), (_, inner) =>
+    Number.isInteger(inner) && Math.abs(inner - Date.now()) < HOUR ? NOW : inner,
+  );
 }
 
-export const numbered = (prefix, count) => Array.from({ length: count }, (_, n) => `${prefix}${String(n).padStart(4, '0')}`);
+export const numbered = (prefix, count) =>
+  Array.from({ length: count }, (_, n) => `${prefix}${String(n).padStart(4, '0')}`);
 export const ids = (list) => list.map(({ id, userId, groupId }) => id ?? userId ?? groupId);
 
 /** Waits until `read` returns `expected`. Fails with the difference. */
 export async function becomes(read, expected) {
-  await eventually(async () => isDeepStrictEqual(await read(), expected)).catch(async () => assert.deepEqual(await read(), expected));
+  await eventually(async () => isDeepStrictEqual(await read(), expected)).catch(async () =>
+    assert.deepEqual(await read(), expected),
+  );
 }
 
 /** Sends forms as the vendor's SDKs do: lists with commas, and objects as JSON. */
@@ -52,7 +73,10 @@ export class Api {
 
   try(path, fields = {}) {
     const encode = (value) => (typeof value === 'object' && !Array.isArray(value) ? JSON.stringify(value) : `${value}`);
-    return this.backend.try(path, new URLSearchParams(Object.entries(fields).map(([name, value]) => [name, encode(value)])));
+    return this.backend.try(
+      path,
+      new URLSearchParams(Object.entries(fields).map(([name, value]) => [name, encode(value)])),
+    );
   }
 
   /** Returns the fields of a successful response. Those that have to be JSON in a string are parsed. */
@@ -68,7 +92,11 @@ export class Api {
 
   async refused(path, fields, expected) {
     const { code, status, errorMessage } = await this.try(path, fields);
-    assert.deepEqual([status, code], [400, expected], `${path} ${JSON.stringify(fields).slice(0, 200)}: ${code} ${errorMessage}`);
+    assert.deepEqual(
+      [status, code],
+      [400, expected],
+      `${path} ${JSON.stringify(fields).slice(0, 200)}: ${code} ${errorMessage}`,
+    );
   }
 
   befriend(userId, targetId) {
@@ -104,7 +132,11 @@ class Person {
 
   async refused(t, fields, code) {
     const response = await this.device.ask({ ...fields, t });
-    assert.equal(response.code, code, `${this.id}, ${t} ${JSON.stringify(fields).slice(0, 200)}: ${JSON.stringify(response)}`);
+    assert.equal(
+      response.code,
+      code,
+      `${this.id}, ${t} ${JSON.stringify(fields).slice(0, 200)}: ${JSON.stringify(response)}`,
+    );
   }
 
   async card(user) {
@@ -148,7 +180,8 @@ class Person {
   /** All pages of a list. */
   async pages(t, field, fields) {
     const pages = [];
-    for (let page = { more: true }; page.more; pages.push(page[field])) page = await this.ok(t, { ...fields, after: page.next });
+    for (let page = { more: true }; page.more; pages.push(page[field]))
+      page = await this.ok(t, { ...fields, after: page.next });
     return pages;
   }
 }
@@ -172,17 +205,25 @@ export async function start(t, { count = 1, contacts = {}, hooks = [], webhooks 
   // A configuration file, even an empty one, turns local mode off.
   group.flags = ['--config', devNull];
   if (contacts) group.app = { contacts: { ...CONTACTS, ...contacts } };
-  const nodes = await group.start(count, { ...receiver.hooks(...hooks), ...webhooks }, { ...SETTINGS, ...settings }, prepare);
+  const nodes = await group.start(
+    count,
+    { ...receiver.hooks(...hooks), ...webhooks },
+    { ...SETTINGS, ...settings },
+    prepare,
+  );
   for (const node of nodes) {
     node.backend = new Backend(node);
     node.forms = new Api(node.backend);
   }
   const [node] = nodes;
-  const connect = (users, at = node, options = {}) => Promise.all(users.split(' ').map(async (id) => {
-    const device = await Device.connect(at, id, { device: newId(), ...options });
-    devices.push(device);
-    return new Person(id, device);
-  }));
+  const connect = (users, at = node, options = {}) =>
+    Promise.all(
+      users.split(' ').map(async (id) => {
+        const device = await Device.connect(at, id, { device: newId(), ...options });
+        devices.push(device);
+        return new Person(id, device);
+      }),
+    );
   return { node, nodes, receiver, service, connect, backend: node.backend, api: node.forms };
 }
 
@@ -194,14 +235,18 @@ export async function startWithRelay(t) {
     for (const node of nodes) node.ports = { mesh: node.meshPort, advertised: await freePort() };
     for (const node of nodes) {
       const other = nodes.find((one) => one !== node);
-      node.settings = { 'mesh.advertise': `127.0.0.1:${node.ports.advertised}`, 'mesh.seeds': `127.0.0.1:${other.ports.advertised}` };
+      node.settings = {
+        'mesh.advertise': `127.0.0.1:${node.ports.advertised}`,
+        'mesh.seeds': `127.0.0.1:${other.ports.advertised}`,
+      };
     }
     await links.start(nodes);
   };
   const all = await start(t, { count: 2, prepare });
   const setCut = async (isCut) => {
     links.setCut(all.node, isCut);
-    for (const node of all.nodes) await eventually(async () => (await node.metric('hongyan_mesh_links')) === (isCut ? 0 : 1), 60_000);
+    for (const node of all.nodes)
+      await eventually(async () => (await node.metric('hongyan_mesh_links')) === (isCut ? 0 : 1), 60_000);
   };
   return { ...all, setCut };
 }

@@ -14,7 +14,12 @@ const SETTINGS = { 'push.allow_hosts': '127.0.0.1', 'push.delay': 0.5, 'store.re
 
 /** Starts `count` nodes whose app has these webhooks, until the end of the test. Each node gets a `backend`. */
 export async function start(t, { count = 1, hooks = [], settings = () => {} } = {}) {
-  const [receiver, service, group, users] = [await new Receiver().start(), await PushService.start(), new Nodes(), new Users()];
+  const [receiver, service, group, users] = [
+    await new Receiver().start(),
+    await PushService.start(),
+    new Nodes(),
+    new Users(),
+  ];
   t.after(async () => {
     await Promise.all([users.disconnect(), ...group.nodes.map((node) => node.backend?.close())]);
     await group.remove();
@@ -44,7 +49,8 @@ export async function vendorClient(node, token, options) {
 export function marksIn(bytes) {
   const found = new Set();
   for (const mark of ['MARK-', 'mark-']) {
-    for (let at = bytes.indexOf(mark); at >= 0; at = bytes.indexOf(mark, at + 1)) found.add(/^[a-z]*/.exec(bytes.toString('latin1', at + 5, at + 25))[0]);
+    for (let at = bytes.indexOf(mark); at >= 0; at = bytes.indexOf(mark, at + 1))
+      found.add(/^[a-z]*/.exec(bytes.toString('latin1', at + 5, at + 25))[0]);
   }
   return [...found].sort();
 }
@@ -59,7 +65,13 @@ export function marksBelow(directory) {
       return [];
     }
   };
-  return [...new Set(readdirSync(directory, { recursive: true, withFileTypes: true }).filter((file) => file.isFile()).flatMap(read))].sort();
+  return [
+    ...new Set(
+      readdirSync(directory, { recursive: true, withFileTypes: true })
+        .filter((file) => file.isFile())
+        .flatMap(read),
+    ),
+  ].sort();
 }
 
 /**
@@ -68,10 +80,17 @@ export function marksBelow(directory) {
  */
 export function beginForm(node, bytes, { from, key = '' } = {}) {
   const part = (name, more = '') => `--end\r\nContent-Disposition: form-data; name="${name}"${more}\r\n\r\n`;
-  const outgoing = request(node.url, { method: 'POST', localAddress: from, agent: false, headers: { 'content-type': 'multipart/form-data; boundary=end' } });
-  const response = new Promise((resolve, reject) => outgoing.on('error', reject).on('response', async (incoming) => {
-    resolve({ status: incoming.statusCode, ...JSON.parse(Buffer.concat(await incoming.toArray())) });
-  }));
+  const outgoing = request(node.url, {
+    method: 'POST',
+    localAddress: from,
+    agent: false,
+    headers: { 'content-type': 'multipart/form-data; boundary=end' },
+  });
+  const response = new Promise((resolve, reject) =>
+    outgoing.on('error', reject).on('response', async (incoming) => {
+      resolve({ status: incoming.statusCode, ...JSON.parse(Buffer.concat(await incoming.toArray())) });
+    }),
+  );
   outgoing.write(`${part('key')}${key}\r\n${part('file', '; filename="a.bin"')}`);
   outgoing.write(bytes);
   return { response, finish: (token) => (outgoing.end(`\r\n${part('token')}${token}\r\n--end--\r\n`), response) };

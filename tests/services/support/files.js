@@ -21,7 +21,9 @@ export const eventually = (condition, what) => until(condition, what, 60_000);
 /** Settings as environment variables. The reserves are small, so that the tests need little free space. */
 export function variables(settings = {}) {
   const all = { 'store.reserve': 16, 'files.reserve': 16, ...settings };
-  return Object.fromEntries(Object.entries(all).map(([key, value]) => [`HONGYAN_${key.replace('.', '_').toUpperCase()}`, String(value)]));
+  return Object.fromEntries(
+    Object.entries(all).map(([key, value]) => [`HONGYAN_${key.replace('.', '_').toUpperCase()}`, String(value)]),
+  );
 }
 
 /** A node without peers. `t.after` removes it. */
@@ -41,7 +43,11 @@ export async function startCluster(t, names, settings, program = binary) {
   await cluster.start();
   const nodes = [...cluster.nodes.values()];
   for (const node of nodes) node.data = join(cluster.directory, node.name);
-  for (const node of nodes) await eventually(async () => (await (await fetch(`${node.admin}/status`)).json()).level >= 2, 'all nodes have files');
+  for (const node of nodes)
+    await eventually(
+      async () => (await (await fetch(`${node.admin}/status`)).json()).level >= 2,
+      'all nodes have files',
+    );
   return nodes;
 }
 
@@ -56,15 +62,31 @@ export async function user(t, node, name, options = {}) {
 
 /** A request with a user's token. Resolves to the JSON of the response, and its status. */
 export async function request(node, token, method, path, body) {
-  const response = await fetch(node.url + path, { method, headers: { authorization: `Bearer ${token}` }, body: body && JSON.stringify(body) });
+  const response = await fetch(node.url + path, {
+    method,
+    headers: { authorization: `Bearer ${token}` },
+    body: body && JSON.stringify(body),
+  });
   return { status: response.status, ...(await response.json()) };
 }
 
 /** Calls `file/upload` of the server API. */
 export async function apiUpload(node, query, body, app = environment.HONGYAN_APPS, call = 'upload') {
   const [key, secret] = app.split(':');
-  const headers = { 'App-Key': key, Nonce: '7', Timestamp: '1', Signature: createHash('sha1').update(`${secret}71`).digest('hex') };
-  return (await fetch(`${node.url}/file/${call}.json?${new URLSearchParams(query)}`, { method: 'POST', headers, body, duplex: 'half' })).json();
+  const headers = {
+    'App-Key': key,
+    Nonce: '7',
+    Timestamp: '1',
+    Signature: createHash('sha1').update(`${secret}71`).digest('hex'),
+  };
+  return (
+    await fetch(`${node.url}/file/${call}.json?${new URLSearchParams(query)}`, {
+      method: 'POST',
+      headers,
+      body,
+      duplex: 'half',
+    })
+  ).json();
 }
 
 export async function download(url, headers) {
@@ -100,7 +122,9 @@ export const has = (node, url) => existsSync(pathOf(node, url));
 /** Runs a command of the program. */
 export function run(args, settings) {
   return new Promise((resolve) => {
-    execFile(binary, args, { env: { ...environment, ...variables(settings) } }, (error, out, err) => resolve({ code: error?.code ?? 0, text: out + err }));
+    execFile(binary, args, { env: { ...environment, ...variables(settings) } }, (error, out, err) =>
+      resolve({ code: error?.code ?? 0, text: out + err }),
+    );
   });
 }
 
@@ -112,13 +136,18 @@ export async function startProxy(t, target, onSent = () => {}) {
     if (proxy.isDown) return void near.destroy();
     const far = connect(target(), '127.0.0.1');
     near.on('data', (chunk) => onSent(chunk.length));
-    for (const [from, to] of [[near, far], [far, near]]) {
+    for (const [from, to] of [
+      [near, far],
+      [far, near],
+    ]) {
       sockets.add(from);
       from.setNoDelay().pipe(to);
-      from.on('error', () => to.destroy()).on('close', () => {
-        sockets.delete(from);
-        to.destroySoon();
-      });
+      from
+        .on('error', () => to.destroy())
+        .on('close', () => {
+          sockets.delete(from);
+          to.destroySoon();
+        });
     }
   });
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -145,7 +174,13 @@ export function hasBytes(node, url, bytes) {
 export function flip(node, url, offset) {
   const [file, byte] = [openSync(pathOf(node, url), 'r+'), Buffer.alloc(1)];
   readSync(file, byte, 0, 1, offset);
-  writeSync(file, byte.map((value) => value ^ 1), 0, 1, offset);
+  writeSync(
+    file,
+    byte.map((value) => value ^ 1),
+    0,
+    1,
+    offset,
+  );
   closeSync(file);
 }
 

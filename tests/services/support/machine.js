@@ -59,7 +59,10 @@ export class Machine extends NodeProcess {
   /** Writes the configuration: addresses, a small reserve, `lines` and an app. */
   configure(lines, apps = '[[apps]]\nkey = "test"\nsecret = "not-a-secret-but-a-test"') {
     const listen = lines.startsWith('listen') ? '' : `listen = "127.0.0.1:${this.port}"`;
-    this.write('hongyan.toml', `admin_listen = "127.0.0.1:${this.admin}"\nstore.reserve = 16\n${listen}\n${lines}\n${apps}\n`);
+    this.write(
+      'hongyan.toml',
+      `admin_listen = "127.0.0.1:${this.admin}"\nstore.reserve = 16\n${listen}\n${lines}\n${apps}\n`,
+    );
   }
 
   openssl(line) {
@@ -68,17 +71,25 @@ export class Machine extends NodeProcess {
 
   /** Creates NAME.pem and NAME.key, self-signed. */
   certificate(name, more = '-addext subjectAltName=IP:127.0.0.1') {
-    this.openssl(`req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=${name} -keyout ${name}.key -out ${name}.pem ${more}`.trim());
+    this.openssl(
+      `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=${name} -keyout ${name}.key -out ${name}.pem ${more}`.trim(),
+    );
   }
 
   #command(words) {
     const [program, ...rest] = [...this.wrapper, this.program, ...words];
-    return [program, rest, { cwd: this.directory, env: { PATH: process.env.PATH, HONGYAN_CONFIG: 'hongyan.toml', ...this.environment } }];
+    return [
+      program,
+      rest,
+      { cwd: this.directory, env: { PATH: process.env.PATH, HONGYAN_CONFIG: 'hongyan.toml', ...this.environment } },
+    ];
   }
 
   run(...words) {
     return new Promise((done) => {
-      execFile(...this.#command(words), (error, out, err) => done({ code: error?.code ?? 0, out, err, text: out + err }));
+      execFile(...this.#command(words), (error, out, err) =>
+        done({ code: error?.code ?? 0, out, err, text: out + err }),
+      );
     });
   }
 
@@ -115,7 +126,12 @@ export class Machine extends NodeProcess {
 
   async metric(series) {
     const lines = (await (await fetch(`http://127.0.0.1:${this.admin}/metrics`)).text()).split('\n');
-    return Number(lines.find((line) => line.startsWith(`${series} `))?.split(' ').at(-1));
+    return Number(
+      lines
+        .find((line) => line.startsWith(`${series} `))
+        ?.split(' ')
+        .at(-1),
+    );
   }
 
   /** Starts nginx with the shipped site, after `change` has edited it. Returns its HTTPS port. */
@@ -130,8 +146,13 @@ export class Machine extends NodeProcess {
       .replace(/\/etc\/\S+fullchain.pem/, this.path('site.pem'))
       .replace(/\/etc\/\S+privkey.pem/, this.path('site.key'))
       .replace('/var/log/nginx/hongyan.log', this.path('access.log'));
-    const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${this.path(name)};`).join('');
-    const file = this.write('nginx.conf', `daemon off; master_process off; pid nginx.pid; events {} http { access_log off; ${temporary}\n${change(site)} }`);
+    const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
+      .map((name) => `${name}_temp_path ${this.path(name)};`)
+      .join('');
+    const file = this.write(
+      'nginx.conf',
+      `daemon off; master_process off; pid nginx.pid; events {} http { access_log off; ${temporary}\n${change(site)} }`,
+    );
     const child = this.spawn(nginx, ['-p', this.directory, '-e', this.path('nginx.log'), '-c', file]);
     await until(async () => child.exitCode !== null || accepts(port), 'nginx has started');
     assert.equal(child.exitCode, null, this.read('nginx.log'));

@@ -17,7 +17,17 @@ export function file(node, lines) {
 /** A line of a log. Its text is also its id. */
 export function line(text, timestamp, fields = {}) {
   const content = { content: text };
-  return { appId: 'test', fromUserId: 'ann', targetId: 'bo', targetType: 1, classname: 'RC:TxtMsg', content, timestamp, msgUID: text, ...fields };
+  return {
+    appId: 'test',
+    fromUserId: 'ann',
+    targetId: 'bo',
+    targetType: 1,
+    classname: 'RC:TxtMsg',
+    content,
+    timestamp,
+    msgUID: text,
+    ...fields,
+  };
 }
 
 export const inGroup = (id) => ({ targetType: 3, targetId: id, GroupId: id });

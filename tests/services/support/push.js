@@ -24,7 +24,8 @@ export async function startNodes(names, settings = {}) {
   const cluster = new Cluster(binary, names);
   try {
     await cluster.start();
-    for (const node of cluster.nodes.values()) await until(async () => (await status(node)).level >= 2, 'feature level 2');
+    for (const node of cluster.nodes.values())
+      await until(async () => (await status(node)).level >= 2, 'feature level 2');
   } catch (error) {
     await cluster.stop();
     throw error;
@@ -39,13 +40,19 @@ export async function status(node) {
 /** The value of a metric with its labels, or 0. */
 export async function metric(node, name) {
   const lines = (await (await fetch(`${node.admin}/metrics`)).text()).split('\n');
-  return Number(lines.find((line) => line.startsWith(`${name} `))?.split(' ').at(-1) ?? 0);
+  return Number(
+    lines
+      .find((line) => line.startsWith(`${name} `))
+      ?.split(' ')
+      .at(-1) ?? 0,
+  );
 }
 
 /** Runs `action`, and waits until the nodes have counted `outcome` once more. */
 export async function expectOutcome(nodes, outcome, action) {
   const name = `hongyan_push_notifications_total{outcome="${outcome}"}`;
-  const count = async () => (await Promise.all([nodes].flat().map((node) => metric(node, name)))).reduce((a, b) => a + b);
+  const count = async () =>
+    (await Promise.all([nodes].flat().map((node) => metric(node, name)))).reduce((a, b) => a + b);
   const before = await count();
   await action();
   await until(async () => (await count()) > before, `the outcome is ${outcome}`);
@@ -56,9 +63,18 @@ export async function callJson(node, path, body) {
   const [key, secret] = environment.HONGYAN_APPS.split(':');
   const timestamp = `${Date.now()}`;
   const signature = createHash('sha1').update(`${secret}7${timestamp}`).digest('hex');
-  const headers = { 'App-Key': key, Nonce: '7', Timestamp: timestamp, Signature: signature, 'content-type': 'application/json' };
+  const headers = {
+    'App-Key': key,
+    Nonce: '7',
+    Timestamp: timestamp,
+    Signature: signature,
+    'content-type': 'application/json',
+  };
   // The benchmark makes many calls, and `fetch` needs several times the CPU time.
-  const [response] = await once(httpRequest(`${node.url}/${path}.json`, { method: 'POST', headers }).end(JSON.stringify(body)), 'response');
+  const [response] = await once(
+    httpRequest(`${node.url}/${path}.json`, { method: 'POST', headers }).end(JSON.stringify(body)),
+    'response',
+  );
   return JSON.parse(Buffer.concat(await response.toArray()));
 }
 
@@ -72,14 +88,19 @@ export async function call(node, path, body) {
 /** Sends a text through the server API. `to` is a user, or `{group}`. */
 export function say(node, from, to, text, more = {}) {
   const message = { fromUserId: from, objectName: 'RC:TxtMsg', content: { content: text }, ...more };
-  return to.group ? call(node, 'message/group/publish', { ...message, toGroupId: to.group }) : call(node, 'message/private/publish', { ...message, toUserId: to });
+  return to.group
+    ? call(node, 'message/group/publish', { ...message, toGroupId: to.group })
+    : call(node, 'message/private/publish', { ...message, toUserId: to });
 }
 
 /** Verifies the signature of a JSON Web Token. */
 export function verifyToken(token, key) {
   const parts = token.split('.');
   const signed = Buffer.from(`${parts[0]}.${parts[1]}`);
-  assert.ok(verify('sha256', signed, { key, dsaEncoding: 'ieee-p1363' }, Buffer.from(parts[2], 'base64url')), 'the signature is valid');
+  assert.ok(
+    verify('sha256', signed, { key, dsaEncoding: 'ieee-p1363' }, Buffer.from(parts[2], 'base64url')),
+    'the signature is valid',
+  );
   const [header, claims] = parts.slice(0, 2).map((part) => JSON.parse(Buffer.from(part, 'base64url')));
   return { header, claims };
 }
@@ -113,7 +134,9 @@ class Subscription {
     assert.equal(headers['content-encoding'], 'aes128gcm');
     assert.match(headers.topic, /^[\w-]{32}$/);
     assert.ok(Number(headers.ttl) > 0 && body.length <= 4096);
-    const payload = JSON.parse(ece.decrypt(body, { version: 'aes128gcm', privateKey: this.keys, authSecret: this.auth }));
+    const payload = JSON.parse(
+      ece.decrypt(body, { version: 'aes128gcm', privateKey: this.keys, authSecret: this.auth }),
+    );
     return { ...payload, topic: headers.topic, key, received: at };
   }
 

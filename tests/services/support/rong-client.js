@@ -7,16 +7,19 @@ const MASK = Buffer.alloc(4);
 
 function varint(value) {
   const bytes = [];
-  for (let rest = BigInt.asUintN(64, BigInt(value)); bytes.length === 0 || rest > 0n; rest >>= 7n) bytes.push(Number(rest & 127n) | (rest > 127n ? 128 : 0));
+  for (let rest = BigInt.asUintN(64, BigInt(value)); bytes.length === 0 || rest > 0n; rest >>= 7n)
+    bytes.push(Number(rest & 127n) | (rest > 127n ? 128 : 0));
   return Buffer.from(bytes);
 }
 
 /** Encodes protobuf. @param {Record<number, number | bigint | string | Buffer>} fields by their number */
 export function encode(fields) {
-  return Buffer.concat(Object.entries(fields).flatMap(([tag, value]) => {
-    if (typeof value === 'number' || typeof value === 'bigint') return [varint(tag << 3), varint(value)];
-    return [varint((tag << 3) | 2), varint(Buffer.byteLength(value)), Buffer.from(value)];
-  }));
+  return Buffer.concat(
+    Object.entries(fields).flatMap(([tag, value]) => {
+      if (typeof value === 'number' || typeof value === 'bigint') return [varint(tag << 3), varint(value)];
+      return [varint((tag << 3) | 2), varint(Buffer.byteLength(value)), Buffer.from(value)];
+    }),
+  );
 }
 
 /** Decodes protobuf. @returns {Record<number, (number | Buffer)[]>} */
@@ -41,7 +44,14 @@ export function decode(bytes) {
 export function toMessage(bytes) {
   const fields = decode(bytes);
   const content = JSON.parse(fields[5][0]);
-  return { from: `${fields[1][0]}`, type: `${fields[4][0]}`, content, text: content.content, time: fields[6][0], id: `${fields[9][0]}` };
+  return {
+    from: `${fields[1][0]}`,
+    type: `${fields[4][0]}`,
+    content,
+    text: content.content,
+    time: fields[6][0],
+    id: `${fields[9][0]}`,
+  };
 }
 
 const short = (value) => Buffer.from([value >> 8, value & 255]);
@@ -63,9 +73,17 @@ export class RongClient {
   /** Resolves after CONNACK, or with `status` undefined if there is none. `time` is what the browser has stored. */
   static connect(url, token, { time = 0, version = '5.38.0', ...options } = {}) {
     const client = Object.assign(new RongClient(), { time }, options);
-    const headers = { Connection: 'Upgrade', Upgrade: 'websocket', 'Sec-WebSocket-Version': '13', 'Sec-WebSocket-Key': 'A'.repeat(22) + '==' };
+    const headers = {
+      Connection: 'Upgrade',
+      Upgrade: 'websocket',
+      'Sec-WebSocket-Version': '13',
+      'Sec-WebSocket-Key': 'A'.repeat(22) + '==',
+    };
     return new Promise((resolve, reject) => {
-      request(`${url}/websocket?appId=test&token=${encodeURIComponent(token)}&sdkVer=${version}`, { headers, agent: false })
+      request(`${url}/websocket?appId=test&token=${encodeURIComponent(token)}&sdkVer=${version}`, {
+        headers,
+        agent: false,
+      })
         .on('upgrade', (_, socket, head) => client.#start(socket, head, () => resolve(client)))
         .on('error', reject)
         .end();
@@ -89,10 +107,13 @@ export class RongClient {
       }
       ready();
     });
-    socket.on('data', read).on('error', () => {}).on('close', () => {
-      this.closed ??= 1006;
-      ready();
-    });
+    socket
+      .on('data', read)
+      .on('error', () => {})
+      .on('close', () => {
+        this.closed ??= 1006;
+        ready();
+      });
     read(head);
   }
 
@@ -117,7 +138,15 @@ export class RongClient {
 
   #call(header, topic, target, payload) {
     const id = (this.#id = (this.#id % 65535) + 1);
-    this.write(Buffer.concat([Buffer.from([header]), sized(topic), sized(target), short(id), Buffer.isBuffer(payload) ? payload : encode(payload)]));
+    this.write(
+      Buffer.concat([
+        Buffer.from([header]),
+        sized(topic),
+        sized(target),
+        short(id),
+        Buffer.isBuffer(payload) ? payload : encode(payload),
+      ]),
+    );
     return new Promise((resolve) => this.#waiting.set(id, resolve));
   }
 

@@ -67,7 +67,8 @@ export class SearchNode {
   /** Adds enough to the log that the node indexes it, and waits for that. */
   async index() {
     const [filler, end] = [await this.user('filler'), this.end()];
-    for (let n = 0; n < 9; n++) await filler.send({ kind: 1, target: 'nobody', type: 'RC:ImgMsg', content: { content: 'A'.repeat(125_000) } });
+    for (let n = 0; n < 9; n++)
+      await filler.send({ kind: 1, target: 'nobody', type: 'RC:ImgMsg', content: { content: 'A'.repeat(125_000) } });
     await filler.disconnect();
     await until(async () => {
       assert.doesNotMatch(this.machine.log, /cannot update the search index/);
@@ -79,7 +80,9 @@ export class SearchNode {
   parts() {
     const directory = this.machine.path('data/search');
     try {
-      return readdirSync(directory).filter((name) => name.endsWith('.part')).map((name) => `${directory}/${name}`);
+      return readdirSync(directory)
+        .filter((name) => name.endsWith('.part'))
+        .map((name) => `${directory}/${name}`);
     } catch {
       return [];
     }

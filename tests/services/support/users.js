@@ -13,7 +13,8 @@ export async function eventually(find, ms = 30_000) {
 /** Waits until the nodes have the highest feature level. */
 export async function levelReached(...nodes) {
   const clear = { conversationType: '1', fromUserId: 'nobody', targetId: 'nobody' };
-  for (const node of nodes) await eventually(async () => (await node.api('conversation/message/history/clean', clear)).code === 200);
+  for (const node of nodes)
+    await eventually(async () => (await node.api('conversation/message/history/clean', clear)).code === 200);
 }
 
 export class Users {
@@ -22,7 +23,8 @@ export class Users {
   /** A client that has caught up. `events(name)` returns the details of its events. */
   async connect(node, name, device = 'web', options = {}) {
     const one = client(node, { device, node: 'home', ...options });
-    for (const event of ['amended', 'stream']) one.addEventListener(event, ({ detail }) => one.log.push([event, detail]));
+    for (const event of ['amended', 'stream'])
+      one.addEventListener(event, ({ detail }) => one.log.push([event, detail]));
     one.events = (wanted) => one.log.filter(([event]) => event === wanted).map(([, detail]) => detail);
     this.#clients.push(one);
     await one.connect(await node.token(name));

@@ -6,7 +6,13 @@ import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync,
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NodeProcess, binary, issueCertificates, meshSettings, setFlags } from '../../../sdk/js/test/support/node-process.js';
+import {
+  NodeProcess,
+  binary,
+  issueCertificates,
+  meshSettings,
+  setFlags,
+} from '../../../sdk/js/test/support/node-process.js';
 import { freePort } from '../../../sdk/js/test/support/ports.js';
 import { callApi, environment } from '../../../sdk/js/test/support/real-node.js';
 import { eventually } from './users.js';
@@ -28,7 +34,9 @@ export class Receiver {
   async start() {
     this.server = createServer((request, response) => {
       const chunks = [];
-      request.on('data', (chunk) => chunks.push(chunk)).on('end', () => this.#handle(request, `${Buffer.concat(chunks)}`, response));
+      request
+        .on('data', (chunk) => chunks.push(chunk))
+        .on('end', () => this.#handle(request, `${Buffer.concat(chunks)}`, response));
     });
     await once(this.server.listen(this.port, '127.0.0.1'), 'listening');
     this.port = this.server.address().port;
@@ -37,7 +45,10 @@ export class Receiver {
 
   async #handle({ url: path, headers }, body, response) {
     const url = new URL(path, 'http://receiver');
-    const event = headers['content-type'] === 'application/json' ? JSON.parse(body)[0] : Object.fromEntries(new URLSearchParams(body));
+    const event =
+      headers['content-type'] === 'application/json'
+        ? JSON.parse(body)[0]
+        : Object.fromEntries(new URLSearchParams(body));
     const text = event.content?.startsWith('{') ? JSON.parse(event.content).content : event.content;
     const request = { hook: url.pathname.slice(1), url, headers, body, event, text };
     this.requests.push(request);
@@ -72,7 +83,9 @@ export const never = () => new Promise(() => {});
 /** A value, a list of values, or an inline table. */
 function toml(value) {
   if (typeof value !== 'object' || Array.isArray(value)) return JSON.stringify(value);
-  return `{ ${Object.entries(value).map(([name, inner]) => `${name} = ${toml(inner)}`).join(', ')} }`;
+  return `{ ${Object.entries(value)
+    .map(([name, inner]) => `${name} = ${toml(inner)}`)
+    .join(', ')} }`;
 }
 
 class HookNode extends NodeProcess {
@@ -81,14 +94,22 @@ class HookNode extends NodeProcess {
 
   constructor(group, name, [port, adminPort, meshPort]) {
     super();
-    Object.assign(this, { group, name, meshPort, url: `http://127.0.0.1:${port}`, admin: `http://127.0.0.1:${adminPort}` });
+    Object.assign(this, {
+      group,
+      name,
+      meshPort,
+      url: `http://127.0.0.1:${port}`,
+      admin: `http://127.0.0.1:${adminPort}`,
+    });
     this.data = join(group.directory, name);
   }
 
   /** Writes `apps.toml`, which a running node loads. */
   configure(webhooks) {
     mkdirSync(this.data, { recursive: true });
-    const more = Object.entries(this.group.app).map(([name, value]) => `${name} = ${toml(value)}\n`).join('');
+    const more = Object.entries(this.group.app)
+      .map(([name, value]) => `${name} = ${toml(value)}\n`)
+      .join('');
     const text = `[[apps]]\nkey = "${KEY}"\nsecret = "${SECRET}"\nwebhooks = ${toml(webhooks)}\n${more}\n[[apps]]\nkey = "other"\nsecret = "${SECRET}"\n`;
     writeFileSync(join(this.data, 'new.toml'), text, { mode: 0o600 });
     renameSync(join(this.data, 'new.toml'), join(this.data, 'apps.toml'));
@@ -98,8 +119,21 @@ class HookNode extends NodeProcess {
     this.configure(webhooks);
     const { nodes, directory, settings } = this.group;
     const mesh = nodes.length > 1 && meshSettings(this, nodes, join(directory, 'certs'));
-    const limits = { 'limits.sends_per_second': 0, 'limits.frames_per_second': 0, 'limits.bytes_per_second': 0, 'sessions.drain_timeout': 8 };
-    const all = { node: this.name, listen: new URL(this.url).host, 'groups.sample': false, ...limits, ...mesh, ...settings, ...this.settings };
+    const limits = {
+      'limits.sends_per_second': 0,
+      'limits.frames_per_second': 0,
+      'limits.bytes_per_second': 0,
+      'sessions.drain_timeout': 8,
+    };
+    const all = {
+      node: this.name,
+      listen: new URL(this.url).host,
+      'groups.sample': false,
+      ...limits,
+      ...mesh,
+      ...settings,
+      ...this.settings,
+    };
     await this.launch(BINARY, [...this.#flags(), ...setFlags(all)]).ready(this.admin);
   }
 
@@ -113,7 +147,11 @@ class HookNode extends NodeProcess {
 
   /** Runs a command of the program for this node. */
   command(...args) {
-    return new Promise((resolve) => execFile(BINARY, [...this.#flags(), ...args], (error, out, err) => resolve({ code: error?.code ?? 0, text: out + err })));
+    return new Promise((resolve) =>
+      execFile(BINARY, [...this.#flags(), ...args], (error, out, err) =>
+        resolve({ code: error?.code ?? 0, text: out + err }),
+      ),
+    );
   }
 
   async token(userId) {
@@ -126,7 +164,12 @@ class HookNode extends NodeProcess {
 
   /** Sends a text through the server API, and returns its id. */
   async publish(fromUserId, toUserId, content) {
-    const { messageUIDs } = await this.api('message/private/publish', { fromUserId, toUserId, objectName: 'RC:TxtMsg', content: JSON.stringify({ content }) });
+    const { messageUIDs } = await this.api('message/private/publish', {
+      fromUserId,
+      toUserId,
+      objectName: 'RC:TxtMsg',
+      content: JSON.stringify({ content }),
+    });
     return messageUIDs[0].messageUID;
   }
 
@@ -168,8 +211,12 @@ export class Nodes {
   }
 }
 
-const versions = existsSync('/usr/lib/postgresql') ? readdirSync('/usr/lib/postgresql').map((version) => `/usr/lib/postgresql/${version}/bin`) : [];
-export const POSTGRES = [...process.env.PATH.split(':'), ...versions].find((directory) => existsSync(join(directory, 'initdb')));
+const versions = existsSync('/usr/lib/postgresql')
+  ? readdirSync('/usr/lib/postgresql').map((version) => `/usr/lib/postgresql/${version}/bin`)
+  : [];
+export const POSTGRES = [...process.env.PATH.split(':'), ...versions].find((directory) =>
+  existsSync(join(directory, 'initdb')),
+);
 
 /** Starts a database server until the end of a test, and returns its URL. */
 export async function postgres(t) {
@@ -177,8 +224,16 @@ export async function postgres(t) {
   // The server refuses to run as root.
   const options = { cwd: '/', env: { LC_ALL: 'C' }, ...(process.getuid() === 0 && { uid: 65_534, gid: 65_534 }) };
   if (options.uid) chownSync(directory, options.uid, options.gid);
-  execFileSync(join(POSTGRES, 'initdb'), ['--no-sync', '--auth=trust', '--username=hongyan', '--encoding=UTF8', directory], options);
-  const server = spawn(join(POSTGRES, 'postgres'), ['-D', directory, '-k', directory, '-h', '127.0.0.1', '-p', `${port}`], options);
+  execFileSync(
+    join(POSTGRES, 'initdb'),
+    ['--no-sync', '--auth=trust', '--username=hongyan', '--encoding=UTF8', directory],
+    options,
+  );
+  const server = spawn(
+    join(POSTGRES, 'postgres'),
+    ['-D', directory, '-k', directory, '-h', '127.0.0.1', '-p', `${port}`],
+    options,
+  );
   let output = '';
   server.stderr.on('data', (chunk) => (output += chunk));
   t.after(async () => {

@@ -16,7 +16,14 @@ export async function device(t, node, user, options) {
 export const to = (target, kind = 1) => ({ kind, target });
 
 /** The frame that sends a text. */
-export const say = (where, content, more) => ({ t: 'send', id: newId(), type: 'RC:TxtMsg', content: { content }, ...where, ...more });
+export const say = (where, content, more) => ({
+  t: 'send',
+  id: newId(),
+  type: 'RC:TxtMsg',
+  content: { content },
+  ...where,
+  ...more,
+});
 
 export async function messages(one, where) {
   return (await one.ok({ t: 'history', limit: 100, ...where })).messages;

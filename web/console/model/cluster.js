@@ -30,7 +30,12 @@ const MAX_LOSS = 0.05;
 const MAX_BACKLOG_SECONDS = 10;
 
 /** Problems whose text names another node than the reporting one. See src/node/collector/problems.rs. @type {Record<string, RegExp>} */
-const OF_A_PEER = { no_link: /^no link to (\S+?)(?:: |$)/u, link_refused: /^link to (\S+) refused/u, silent_peer: /^(\S+) is linked/u, behind: /^(\S+) lacks/u };
+const OF_A_PEER = {
+  no_link: /^no link to (\S+?)(?:: |$)/u,
+  link_refused: /^link to (\S+) refused/u,
+  silent_peer: /^(\S+) is linked/u,
+  behind: /^(\S+) lacks/u,
+};
 const OF_NO_NODE = ['clock', 'epochs', 'apps_differ'];
 /** The problem of a node in a state. @type {Record<string, string>} */
 const OF_A_STATE = { unreachable: 'no_link', silent: 'silent_peer', failed: 'store_failed' };
@@ -54,7 +59,9 @@ export function nodesOf(overview) {
     const region = reports.find((peer) => peer.region)?.region ?? '';
     return { name, region, state: reports.some((peer) => peer.link === 'up') ? 'silent' : 'unreachable' };
   });
-  return nodes.sort((a, b) => a.region.localeCompare(b.region) || a.name.localeCompare(b.name, 'en', { numeric: true }));
+  return nodes.sort(
+    (a, b) => a.region.localeCompare(b.region) || a.name.localeCompare(b.name, 'en', { numeric: true }),
+  );
 }
 
 /** One link for each pair of nodes. @param {Overview} overview @returns {ClusterLink[]} */
@@ -79,11 +86,14 @@ export function linksOf(overview) {
     }
   }
   const reporters = new Set(overview.nodes.filter(({ status }) => status).map(({ name }) => name));
-  return [...links.keys()].sort().flatMap((key) => links.get(key) ?? []).map((link) => {
-    if (link.state === 'up' && reporters.has(link.from) && reporters.has(link.to)) return link;
-    // Its figures are from before the failure.
-    return { ...link, state: link.state === 'up' ? 'silent' : link.state, rtt: undefined, loss: undefined };
-  });
+  return [...links.keys()]
+    .sort()
+    .flatMap((key) => links.get(key) ?? [])
+    .map((link) => {
+      if (link.state === 'up' && reporters.has(link.from) && reporters.has(link.to)) return link;
+      // Its figures are from before the failure.
+      return { ...link, state: link.state === 'up' ? 'silent' : link.state, rtt: undefined, loss: undefined };
+    });
 }
 
 /** @param {ClusterNode} node @returns {import('../types.js').Tone} */

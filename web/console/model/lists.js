@@ -11,9 +11,11 @@
  */
 
 const MAX_ID_BYTES = 64;
-const ID_TITLE = /^(?:id|user|user[ _]?name|login|account|(?:user|login|account|employee|staff|member)[ _-]?(?:id|no\.?|number)|账号|帐号|用户名|工号|编号|(?:用户|员工|成员|人员) ?(?:id|编号|工号|账号))$/iu;
+const ID_TITLE =
+  /^(?:id|user|user[ _]?name|login|account|(?:user|login|account|employee|staff|member)[ _-]?(?:id|no\.?|number)|账号|帐号|用户名|工号|编号|(?:用户|员工|成员|人员) ?(?:id|编号|工号|账号))$/iu;
 const MAIL_TITLE = /^(?:(?:work )?(?:e-?)?mail(?:[ _]address)?|(?:电子|企业|员工|工作)?邮箱(?:地址)?)$/iu;
-const NAME_TITLE = /^(?:(?:(?:full|display|employee|staff|member)[ _]?)?name|(?:用户|员工|成员|人员)?姓名|名字|名称|昵称)$/iu;
+const NAME_TITLE =
+  /^(?:(?:(?:full|display|employee|staff|member)[ _]?)?name|(?:用户|员工|成员|人员)?姓名|名字|名称|昵称)$/iu;
 const FIRST_NAME_TITLE = /^(?:(?:first|given)[ _]?name|名)$/iu;
 const LAST_NAME_TITLE = /^(?:(?:last|family|sur)[ _]?name|姓|姓氏)$/iu;
 const MAIL = /^[^\s@<>]+@[^\s@<>]+$/u;
@@ -23,7 +25,11 @@ const NAMED_MAIL = /^([^<>]*)<([^\s@<>]+@[^\s@<>]+)>$/u;
 const ID_AND_CHINESE_NAME = /^([!-~]+)\s+(\p{Script=Han}.*)$/u;
 
 /** The lines that are not empty. @param {string} text */
-export const linesOf = (text) => text.split(/[\r\n]+/u).map((line) => line.trim()).filter(Boolean);
+export const linesOf = (text) =>
+  text
+    .split(/[\r\n]+/u)
+    .map((line) => line.trim())
+    .filter(Boolean);
 
 /** Splits a list into requests. @template T @param {T[]} items @param {number} size */
 export function inParts(items, size) {
@@ -56,7 +62,8 @@ function columnsOf(cells) {
 }
 
 /** A Chinese name begins with the family name, and has no space. @param {string} [first] @param {string} [last] */
-const joinNames = (first = '', last = '') => (/^\p{Script=Han}+$/u.test(last + first) ? last + first : `${first} ${last}`.trim());
+const joinNames = (first = '', last = '') =>
+  /^\p{Script=Han}+$/u.test(last + first) ? last + first : `${first} ${last}`.trim();
 
 /** @param {string} cell */
 function personIn(cell) {
@@ -80,13 +87,23 @@ const isValidId = (id) => id !== '' && new TextEncoder().encode(id).length <= MA
 
 /** Reads lines with an id and perhaps a name, rows of a spreadsheet, or the recipients of a mail. @param {string} text @returns {Row[]} */
 export function parsePeople(text) {
-  const lines = text.split(/\r\n|[\r\n]/u).map((line, n) => ({ line: n + 1, cells: cellsOf(line) })).filter(({ cells }) => cells.some(Boolean));
+  const lines = text
+    .split(/\r\n|[\r\n]/u)
+    .map((line, n) => ({ line: n + 1, cells: cellsOf(line) }))
+    .filter(({ cells }) => cells.some(Boolean));
   const columns = columnsOf(lines[0]?.cells ?? []);
   /** @type {Row[]} */
   const rows = [];
   const seen = new Set();
   for (const { line, cells } of lines) {
-    const people = columns ? [{ id: cells[columns.id] ?? '', name: cells[columns.name] || joinNames(cells[columns.first], cells[columns.last]) }] : peopleIn(cells);
+    const people = columns
+      ? [
+          {
+            id: cells[columns.id] ?? '',
+            name: cells[columns.name] || joinNames(cells[columns.first], cells[columns.last]),
+          },
+        ]
+      : peopleIn(cells);
     for (const person of people) {
       /** @type {Row} */
       const row = { line, ...person };

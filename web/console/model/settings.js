@@ -11,7 +11,10 @@ export function settingText({ type, value }) {
   if (type === 'flag') return value ? 'on' : '';
   if (value === null || value === undefined) return '';
   if (Array.isArray(value)) return value.join('\n');
-  if (typeof value === 'object') return Object.entries(value).map(([name, text]) => `${name}: ${text}`).join('\n');
+  if (typeof value === 'object')
+    return Object.entries(value)
+      .map(([name, text]) => `${name}: ${text}`)
+      .join('\n');
   return String(value);
 }
 
@@ -24,11 +27,16 @@ function tableEntry(line) {
 /** `null` resets the setting. @param {Setting} setting @param {string} text */
 function settingValue(setting, text) {
   switch (setting.type) {
-    case 'flag': return text !== '';
-    case 'number': return text === '' ? null : Number(text);
-    case 'list': return linesOf(text);
-    case 'table': return Object.fromEntries(linesOf(text).map(tableEntry));
-    default: return text === '' && !setting.default ? null : text;
+    case 'flag':
+      return text !== '';
+    case 'number':
+      return text === '' ? null : Number(text);
+    case 'list':
+      return linesOf(text);
+    case 'table':
+      return Object.fromEntries(linesOf(text).map(tableEntry));
+    default:
+      return text === '' && !setting.default ? null : text;
   }
 }
 

@@ -20,7 +20,8 @@ export function verdictOf({ message, nodes, receiver }, now) {
 
   const lacking = nodes.filter(({ has }) => has === false).map(({ name }) => name);
   if (sessions.some(({ node }) => !lacking.includes(node))) return { reason: 'connected', tone: 'good' };
-  if (sessions.length > 0) return { reason: 'not_replicated', tone: 'warn', nodes: [...new Set(sessions.map(({ node }) => node))] };
+  if (sessions.length > 0)
+    return { reason: 'not_replicated', tone: 'warn', nodes: [...new Set(sessions.map(({ node }) => node))] };
   if (!user.registered) return { reason: 'unregistered', tone: 'bad' };
   const silent = nodes.filter(({ error }) => error).map(({ name }) => name);
   if (silent.length > 0) return { reason: 'unreachable', tone: 'warn', nodes: silent };

@@ -29,7 +29,12 @@ export function closeDialogs() {
 /** @param {Child} title @param {...Child} children */
 function open(title, ...children) {
   const id = `dialog-${Math.random().toString(36).slice(2)}`;
-  const dialog = h('dialog', { 'aria-labelledby': id, onclose: () => dialog.remove() }, h('h2', { id }, title), ...children);
+  const dialog = h(
+    'dialog',
+    { 'aria-labelledby': id, onclose: () => dialog.remove() },
+    h('h2', { id }, title),
+    ...children,
+  );
   document.body.append(dialog);
   dialog.showModal();
   return dialog;
@@ -87,7 +92,8 @@ export function operation(view, name, { target, request, key = name, fields, don
     else toast(t('done'));
     view.refresh();
   }
-  const question = () => ask(phrase(`${key}.title`, target), t(`${key}.text`), { fields: fields?.(), label, submit, isDanger });
+  const question = () =>
+    ask(phrase(`${key}.title`, target), t(`${key}.text`), { fields: fields?.(), label, submit, isDanger });
   const style = `${isInRow ? 'link' : 'button'}${isDanger ? ' risky' : ''}`;
   return button(label, question, { class: style, 'aria-label': isInRow && `${label}: ${target}` });
 }

@@ -56,11 +56,18 @@ export function labelled(label, control, help) {
   const id = `field-${Math.random().toString(36).slice(2)}`;
   control.id = id;
   if (help) control.setAttribute('aria-describedby', `${id}-help`);
-  return h('div', { class: 'field' }, h('label', { for: id }, label), control, help && h('p', { class: 'hint', id: `${id}-help` }, help));
+  return h(
+    'div',
+    { class: 'field' },
+    h('label', { for: id }, label),
+    control,
+    help && h('p', { class: 'hint', id: `${id}-help` }, help),
+  );
 }
 
 /** @param {string} label @param {string} name @param {Props} [props] of the input, and `help` */
-export const field = (label, name, { help, ...props } = {}) => labelled(label, h('input', { name, ...LITERAL, ...props }), help);
+export const field = (label, name, { help, ...props } = {}) =>
+  labelled(label, h('input', { name, ...LITERAL, ...props }), help);
 
 /** @param {string} label @param {string} name @param {Props} [props] of the text area, and `help` and `value` */
 export function textArea(label, name, { help, value, ...props } = {}) {
@@ -120,5 +127,8 @@ export function searchForm(view, fields, fixed = {}) {
 
 /** The fields for `periodIn`. @param {Values} params */
 export function periodFields({ since, until }) {
-  return [field(t('since'), 'since', { type: 'datetime-local', value: since }), field(t('before'), 'until', { type: 'datetime-local', value: until })];
+  return [
+    field(t('since'), 'since', { type: 'datetime-local', value: since }),
+    field(t('before'), 'until', { type: 'datetime-local', value: until }),
+  ];
 }

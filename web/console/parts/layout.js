@@ -35,7 +35,8 @@ export const hint = (...children) => h('p', { class: 'hint' }, ...children);
 export const actions = (...controls) => h('div', { class: 'actions' }, ...controls);
 
 /** The title of a view. @param {Child} title @param {...Child} controls */
-export const heading = (title, ...controls) => h('div', { class: 'heading' }, h('h1', { tabindex: -1 }, title), actions(...controls));
+export const heading = (title, ...controls) =>
+  h('div', { class: 'heading' }, h('h1', { tabindex: -1 }, title), actions(...controls));
 
 /** @param {string} href @param {string} label */
 export const backLink = (href, label) => h('a', { class: 'back', href }, icon('back'), label);
@@ -58,7 +59,11 @@ export const errorText = (errorCode) => t(hasText(`error.${errorCode}`) ? `error
 /** A sentence for the code of an error, and the details in English. @param {unknown} error */
 export function errorNote(error) {
   const failure = asFailure(error);
-  const element = note('bad', errorText(failure.code), failure.message && h('p', { class: 'detail', lang: 'en' }, bdi(failure.message)));
+  const element = note(
+    'bad',
+    errorText(failure.code),
+    failure.message && h('p', { class: 'detail', lang: 'en' }, bdi(failure.message)),
+  );
   element.setAttribute('role', 'alert');
   return element;
 }
@@ -66,16 +71,36 @@ export function errorNote(error) {
 /** Labels and values. Those without a value are omitted. @param {[string, Child][]} entries */
 export function facts(entries) {
   const shown = entries.filter(([, value]) => value);
-  return h('dl', { class: 'facts' }, shown.map(([label, value]) => h('div', {}, h('dt', {}, label), h('dd', {}, value))));
+  return h(
+    'dl',
+    { class: 'facts' },
+    shown.map(([label, value]) => h('div', {}, h('dt', {}, label), h('dd', {}, value))),
+  );
 }
 
 /** On a phone, each cell shows the title of its column. @param {string[]} columns @param {Child[]} cells */
-export const tableRow = (columns, cells) => h('tr', {}, cells.map((cell, n) => h('td', { 'data-label': columns[n] }, cell)));
+export const tableRow = (columns, cells) =>
+  h(
+    'tr',
+    {},
+    cells.map((cell, n) => h('td', { 'data-label': columns[n] }, cell)),
+  );
 
 /** @param {string[]} columns an empty title marks the column of buttons @param {Child[][]} rows */
 export function table(columns, rows) {
-  const titles = columns.map((title) => h('th', { scope: 'col' }, title || h('span', { class: 'sr-only' }, t('column.actions'))));
-  return h('table', {}, h('thead', {}, h('tr', {}, titles)), h('tbody', {}, rows.map((cells) => tableRow(columns, cells))));
+  const titles = columns.map((title) =>
+    h('th', { scope: 'col' }, title || h('span', { class: 'sr-only' }, t('column.actions'))),
+  );
+  return h(
+    'table',
+    {},
+    h('thead', {}, h('tr', {}, titles)),
+    h(
+      'tbody',
+      {},
+      rows.map((cells) => tableRow(columns, cells)),
+    ),
+  );
 }
 
 /** JSON with indentation. Other text stays as it is, and so does JSON that would lose digits. @param {string} text */

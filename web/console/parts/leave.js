@@ -25,6 +25,7 @@ export function confirmLeaving(leave) {
     check = never;
     leave();
   }
-  if (hasUnsavedLinks()) ask(t('leave.title'), t('leave.text'), { fields: [], label: t('leave'), submit, isDanger: true });
+  if (hasUnsavedLinks())
+    ask(t('leave.title'), t('leave.text'), { fields: [], label: t('leave'), submit, isDanger: true });
   else leave();
 }

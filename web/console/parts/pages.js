@@ -35,7 +35,13 @@ class PagedTable {
     this.#load = load;
     this.#table = table(layout.columns, []);
     this.#table.hidden = true;
-    this.element = h('div', { class: 'pages' }, this.#table, this.#failure, h('div', { class: 'actions' }, this.#count, this.#more));
+    this.element = h(
+      'div',
+      { class: 'pages' },
+      this.#table,
+      this.#failure,
+      h('div', { class: 'actions' }, this.#count, this.#more),
+    );
   }
 
   async loadMore() {

@@ -55,7 +55,8 @@ export function refusalTable(refusals) {
 export const unreachableNote = (nodes) => nodes.length > 0 && note('warn', t('unreachable', { nodes: listOf(nodes) }));
 
 /** For a ban or a mute. The value `seconds` is empty if it has no end. */
-export const periodChoice = () => choice(t('period'), 'seconds', [...durations(HOUR, DAY, 7 * DAY, 30 * DAY), ['', t('period.endless')]]);
+export const periodChoice = () =>
+  choice(t('period'), 'seconds', [...durations(HOUR, DAY, 7 * DAY, 30 * DAY), ['', t('period.endless')]]);
 
 /**
  * A field for a user's id. It suggests users whose id or name matches.
@@ -72,7 +73,11 @@ export function userField(view, label, name, props) {
     latest = text;
     if (!text || view.signal.aborted) return;
     const found = await view.call('users.list', { text, limit: SUGGESTIONS }).catch(() => null);
-    if (found && text === latest) fill(suggestions, found.users.map((user) => h('option', { value: user.id }, fullName(user))));
+    if (found && text === latest)
+      fill(
+        suggestions,
+        found.users.map((user) => h('option', { value: user.id }, fullName(user))),
+      );
   });
   const element = field(label, name, { list: suggestions.id, oninput, ...props });
   element.append(suggestions);

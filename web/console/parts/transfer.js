@@ -25,7 +25,11 @@ function copyByCommand(text, control) {
 /** @param {string} text @param {string} [label] @param {import('../../view/dom.js').Props} [props] @param {() => void} [copied] */
 export function copyButton(text, label = t('copy'), props = {}, copied = () => {}) {
   async function copy() {
-    const isCopied = (await navigator.clipboard?.writeText(text).then(() => true, () => false)) || copyByCommand(text, control);
+    const isCopied =
+      (await navigator.clipboard?.writeText(text).then(
+        () => true,
+        () => false,
+      )) || copyByCommand(text, control);
     if (isCopied) copied();
     setText(control, isCopied ? t('copy.done') : t('copy.failed'));
     setTimeout(() => setText(control, label), FEEDBACK_TIME);

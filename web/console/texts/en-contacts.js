@@ -38,10 +38,12 @@ export const enContacts = {
 
   'groups.transfer': 'Make owner',
   'groups.transfer.title': 'Make {name} the owner?',
-  'groups.transfer.text': 'The new owner can change the permissions, appoint managers and dismiss the group. The present owner stays a member.',
+  'groups.transfer.text':
+    'The new owner can change the permissions, appoint managers and dismiss the group. The present owner stays a member.',
   'groups.host': 'Choose an owner',
   'groups.host.title': 'Choose an owner for {name}',
-  'groups.host.text': 'This makes it a hosted group, and cannot be undone. If the app has contacts on, the owner can add and remove members, appoint managers and dismiss the group.',
+  'groups.host.text':
+    'This makes it a hosted group, and cannot be undone. If the app has contacts on, the owner can add and remove members, appoint managers and dismiss the group.',
   'groups.appoint': 'Make manager',
   'groups.appoint.title': 'Make {name} a manager?',
   'groups.appoint.text': 'The permissions of the group say what managers can do. A group has up to 10 managers.',
@@ -50,13 +52,16 @@ export const enContacts = {
   'groups.demote.text': 'They stay a member of the group.',
   'groups.remove-owner': 'Remove',
   'groups.remove-owner.title': 'Remove the owner {name} from the group?',
-  'groups.remove-owner.text': 'The longest-serving manager becomes the owner, or else the member who joined first. To choose the owner yourself, do that first.',
+  'groups.remove-owner.text':
+    'The longest-serving manager becomes the owner, or else the member who joined first. To choose the owner yourself, do that first.',
   'groups.clear-texts': 'Clear texts',
   'groups.clear-texts.title': 'Clear the texts of {name}?',
-  'groups.clear-texts.text': 'The announcement, the introduction and the picture are deleted. The name and the messages stay. This cannot be undone.',
+  'groups.clear-texts.text':
+    'The announcement, the introduction and the picture are deleted. The name and the messages stay. This cannot be undone.',
   'groups.dismiss': 'Dismiss the group',
   'groups.dismiss.title': 'Dismiss {name}?',
-  'groups.dismiss.text': 'All members leave the group, and its settings are deleted. Former members keep their history. This cannot be undone.',
+  'groups.dismiss.text':
+    'All members leave the group, and its settings are deleted. Former members keep their history. This cannot be undone.',
 
   'profile': 'Profile',
   'profile.handle': 'Handle',
@@ -85,11 +90,13 @@ export const enContacts = {
   'setting.contacts.enabled': 'Contacts and hosted groups',
   'setting.contacts.enabled.help': '“Automatic” turns them on only in local mode. Turning them off keeps their data.',
   'setting.contacts.directory': 'Directory of all users',
-  'setting.contacts.directory.help': 'Every user can list all users with their names. “Automatic” allows this only in local mode, if groups.user_search is on.',
+  'setting.contacts.directory.help':
+    'Every user can list all users with their names. “Automatic” allows this only in local mode, if groups.user_search is on.',
   'setting.contacts.create_groups': 'Users can create hosted groups',
   'setting.contacts.create_groups.help': 'The back end can always create them.',
   'setting.contacts.friends_only': 'Private messages only between friends',
-  'setting.contacts.friends_only.help': 'Also applies to invitations to groups, but not to the back end. It has no effect while contacts are off.',
+  'setting.contacts.friends_only.help':
+    'Also applies to invitations to groups, but not to the back end. It has no effect while contacts are off.',
   'setting.contacts.visibility': 'Who sees a profile',
   'setting.contacts.visibility.help': 'For users who have not chosen. Everybody sees names and pictures.',
   'setting.contacts.adding': 'Who can add a user as a friend',

@@ -143,7 +143,8 @@ export const en = {
 
   'start.address': 'Set the address',
   'start.address.text': 'People open the chat at this address, and invitations lead to it:',
-  'start.address.unset': 'This address may work only on the machine of the node. Put your public address in the configuration file, and restart the node.',
+  'start.address.unset':
+    'This address may work only on the machine of the node. Put your public address in the configuration file, and restart the node.',
   'start.app': 'Create an app',
   'start.app.text': 'An app has its own users, groups and messages. A team or a product needs one.',
   'start.app.done': 'You have {n} {n|app|apps}.',
@@ -195,11 +196,14 @@ export const en = {
   'problem.overloaded': 'A node is overloaded',
   'problem.overloaded.advice': 'Check the CPU and the disk of its machine. If it lasts, add a node.',
   'problem.store_failed': 'The store of a node has failed',
-  'problem.store_failed.advice': 'Read the log of the node, and check its disk. If files are damaged, let it copy the data from other nodes, or restore a backup.',
+  'problem.store_failed.advice':
+    'Read the log of the node, and check its disk. If files are damaged, let it copy the data from other nodes, or restore a backup.',
   'problem.store_refuses': 'A node cannot store messages',
-  'problem.store_refuses.advice': 'Its disk is full or does not respond. Free space, enlarge the disk, or set retention.messages. The node then recovers by itself.',
+  'problem.store_refuses.advice':
+    'Its disk is full or does not respond. Free space, enlarge the disk, or set retention.messages. The node then recovers by itself.',
   'problem.database': 'The database has a problem',
-  'problem.database.advice': 'Run “hongyan check” on the node. Check the free space of the database, and that it has a primary and a synchronous standby.',
+  'problem.database.advice':
+    'Run “hongyan check” on the node. Check the free space of the database, and that it has a primary and a synchronous standby.',
   'problem.starting': 'A node waits for data',
   'problem.starting.advice': 'Start the other nodes in mesh.seeds, and check that they can reach each other.',
   'problem.not_ready': 'A node is starting or shutting down',
@@ -207,29 +211,39 @@ export const en = {
   'problem.webhook': 'A webhook fails or is delayed',
   'problem.webhook.advice': 'Repair its receiver. Then open Apps › Webhooks, test it, and retry the failed events.',
   'problem.files': 'Uploaded files lack a good copy',
-  'problem.files.advice': 'Bring back the nodes that are away, and check disks and free space. Nodes then replace the copies by themselves.',
+  'problem.files.advice':
+    'Bring back the nodes that are away, and check disks and free space. Nodes then replace the copies by themselves.',
   'problem.link_refused': 'Two nodes refuse each other',
-  'problem.link_refused.advice': 'Their certificates, names, versions or clocks do not match. Correct what the details name.',
+  'problem.link_refused.advice':
+    'Their certificates, names, versions or clocks do not match. Correct what the details name.',
   'problem.no_link': 'A node cannot be reached',
-  'problem.no_link.advice': 'Check that the node runs, and that firewalls admit UDP on the port of mesh.listen. The other nodes keep working, and it catches up when it is back.',
+  'problem.no_link.advice':
+    'Check that the node runs, and that firewalls admit UDP on the port of mesh.listen. The other nodes keep working, and it catches up when it is back.',
   'problem.silent_peer': 'A linked node does not report',
-  'problem.silent_peer.advice': 'It may be overloaded, or its link is about to fail. If it lasts, check its machine and the network.',
+  'problem.silent_peer.advice':
+    'It may be overloaded, or its link is about to fail. If it lasts, check its machine and the network.',
   'problem.behind': 'A node is behind',
-  'problem.behind.advice': 'Wait while the backlog shrinks. If it grows, check the bandwidth of the link and the disk of the node.',
+  'problem.behind.advice':
+    'Wait while the backlog shrinks. If it grows, check the bandwidth of the link and the disk of the node.',
   'problem.epochs': 'The cluster is running out of epochs',
-  'problem.epochs.advice': 'Keep the names and disks of the nodes. Each new name or empty disk uses one of 1,000 epochs.',
+  'problem.epochs.advice':
+    'Keep the names and disks of the nodes. Each new name or empty disk uses one of 1,000 epochs.',
   'problem.clock': 'A clock is wrong',
   'problem.clock.advice': 'Synchronise the clocks of all machines, for example with “timedatectl set-ntp true”.',
   'problem.incomplete': 'A node has lost data',
-  'problem.incomplete.advice': 'If another node has the data, delete the store of this one, so that it copies everything. Otherwise run “hongyan repair --accept-loss” on it.',
+  'problem.incomplete.advice':
+    'If another node has the data, delete the store of this one, so that it copies everything. Otherwise run “hongyan repair --accept-loss” on it.',
   'problem.push': 'Push notifications fail or are delayed',
-  'problem.push.advice': 'Check the credentials of the push service, and that the node can reach it. You can send a test on the page of a user.',
+  'problem.push.advice':
+    'Check the credentials of the push service, and that the node can reach it. You can send a test on the page of a user.',
   'problem.apps_differ': 'The nodes have different apps',
   'problem.apps_differ.advice': 'Give all nodes the same apps in their configuration, and the same store.key_file.',
   'problem.task': 'A background task has failed',
-  'problem.task.advice': 'This is a bug. The task starts again by itself. Please report the backtrace in the log of the node.',
+  'problem.task.advice':
+    'This is a bug. The task starts again by itself. Please report the backtrace in the log of the node.',
   'problem.certificate': 'A certificate expires',
-  'problem.certificate.advice': 'Replace its files. For links between nodes, use “hongyan certs issue --node NAME --replace”. The node needs no restart.',
+  'problem.certificate.advice':
+    'Replace its files. For links between nodes, use “hongyan certs issue --node NAME --replace”. The node needs no restart.',
   'problem.other': 'A node reports a problem',
   'problem.other.advice': 'Run “hongyan status” on the node, and read its log.',
 
@@ -249,9 +263,11 @@ export const en = {
   'user.sessions': 'Connected now',
   'user.sessions.empty': 'This user is offline.',
   'user.sessions.unknown': 'No session on the nodes that answer. The user may be connected to another node.',
-  'user.unreachable': 'No answer from {nodes}. Sessions there are not shown. They continue after a ban, a sign-out or a removal, until the link is back.',
+  'user.unreachable':
+    'No answer from {nodes}. Sessions there are not shown. They continue after a ban, a sign-out or a removal, until the link is back.',
   'user.pending': 'The change has not reached all nodes',
-  'user.pending.exclude': 'There is no link to {nodes}. Sessions there continue, and the user can still connect there, until the link is back. The change then applies by itself. If this cannot wait, stop the nodes without a link.',
+  'user.pending.exclude':
+    'There is no link to {nodes}. Sessions there continue, and the user can still connect there, until the link is back. The change then applies by itself. If this cannot wait, stop the nodes without a link.',
   'user.pending.admit': 'There is no link to {nodes}. The user may be refused there until the link is back.',
   'user.devices': 'Devices',
   'user.devices.empty': 'No device has signed in with an invitation or an account.',
@@ -266,7 +282,8 @@ export const en = {
   'via.command': 'Command',
   'via.route': 'Admin route',
   'refusals': 'Refused requests',
-  'refusals.text': 'These are all recently refused requests of this sender, to any receiver. A refused message is not stored and reaches nobody, so it is not in the list below.',
+  'refusals.text':
+    'These are all recently refused requests of this sender, to any receiver. A refused message is not stored and reaches nobody, so it is not in the list below.',
   'refusals.api': 'Through the server API: {sentence}',
   'refusal.blocked': 'The receiver has blocked the sender.',
   'refusal.muted': 'The user is muted.',
@@ -296,20 +313,23 @@ export const en = {
   'users.unban.text': 'They can connect again at once.',
   'users.sign-out': 'Sign out everywhere',
   'users.sign-out.title': 'Sign out {name} everywhere?',
-  'users.sign-out.text': 'All their sessions, tokens and invitations end. They can return with a new invitation, a new token or their account.',
+  'users.sign-out.text':
+    'All their sessions, tokens and invitations end. They can return with a new invitation, a new token or their account.',
   'device.sign-out': 'Sign out',
   'device.sign-out.title': 'Sign out the device {name}?',
   'device.sign-out.text': 'Its chats close at once. The other devices stay signed in.',
   'users.remove': 'Remove',
   'users.remove.title': 'Remove {name}?',
-  'users.remove.text': 'This is for an employee who leaves. Their sessions, tokens, invitations and notifications end, and they cannot sign in again. Their messages are kept. You can undo this.',
+  'users.remove.text':
+    'This is for an employee who leaves. Their sessions, tokens, invitations and notifications end, and they cannot sign in again. Their messages are kept. You can undo this.',
   'users.restore': 'Restore',
   'users.restore.title': 'Restore {name}?',
   'users.restore.text': 'They may sign in again. Their old tokens stay invalid, so send them a new invitation.',
   'users.export': 'Export',
   'users.erase': 'Erase',
   'users.erase.title': 'Erase the data of {name}?',
-  'users.erase.text': 'Their messages, files, name and settings are deleted on all nodes, and they leave all groups. This cannot be undone. To keep the messages, remove the person instead.',
+  'users.erase.text':
+    'Their messages, files, name and settings are deleted on all nodes, and they leave all groups. This cannot be undone. To keep the messages, remove the person instead.',
   'users.erase.type': 'To confirm, type the ID “{name}”.',
   'push.test': 'Test push',
   'push.none': 'No device of this user has registered for notifications.',
@@ -327,7 +347,8 @@ export const en = {
   'invite.address': 'Address of the chat page',
   'invite.address.help': 'No public address is configured. Check that people can open this one.',
   'invite.people': 'People',
-  'invite.people.help': 'One person on each line: an ID, or an ID and a name. You can paste the columns of a spreadsheet, or mail addresses.',
+  'invite.people.help':
+    'One person on each line: an ID, or an ID and a name. You can paste the columns of a spreadsheet, or mail addresses.',
   'invite.example': 'ann, Ann Lee\nbo@example.com',
   'invite.preview': 'Preview: {n} to invite, {skipped} skipped',
   'invite.ready': 'To invite',
@@ -337,18 +358,23 @@ export const en = {
   'invite.submit': 'Create the invitations',
   'invite.done': '{n} {n|invitation|invitations} created',
   'invite.failed': '{n} {n|person was|people were} not invited. The list begins with them.',
-  'invite.keep': 'The links are shown only now, so download or copy them. Send each person only their own. Each works once, until {time}.',
+  'invite.keep':
+    'The links are shown only now, so download or copy them. Send each person only their own. Each works once, until {time}.',
   'invite.new': 'New user',
   'invite.known': 'Existing user',
   'invite.taken': 'This ID belongs to {name}',
-  'invite.taken.text': 'No link was created. A link for this ID opens the account and all chats of that person. For somebody else, cancel and choose another ID.',
+  'invite.taken.text':
+    'No link was created. A link for this ID opens the account and all chats of that person. For somebody else, cancel and choose another ID.',
   'invite.taken.confirm': 'Same person: create a link',
-  'invite.taken.some': '{n} {n|ID belongs to an existing user, who has|IDs belong to existing users, who have} got no link. If you meant somebody else, invite them with another ID.',
+  'invite.taken.some':
+    '{n} {n|ID belongs to an existing user, who has|IDs belong to existing users, who have} got no link. If you meant somebody else, invite them with another ID.',
   'invite.existing.all': 'New links for the existing users',
   'invite.existing': 'Create new links',
   'invite.existing.title': 'New links for {n} existing {n|user|users}?',
-  'invite.existing.text': 'Each link opens the account and all chats of a person below, so send it only to them. Their names do not change.',
-  'invite.unsearchable': 'People cannot find each other by name, only by their full ID. To change this, set groups.user_search = true in the configuration of all nodes, and restart them.',
+  'invite.existing.text':
+    'Each link opens the account and all chats of a person below, so send it only to them. Their names do not change.',
+  'invite.unsearchable':
+    'People cannot find each other by name, only by their full ID. To change this, set groups.user_search = true in the configuration of all nodes, and restart them.',
   'leave': 'Leave',
   'leave.title': 'Leave without the links?',
   'leave.text': 'Some links were neither copied nor downloaded. They cannot be shown again.',
@@ -395,7 +421,8 @@ export const en = {
   'messages.to': 'User or group ID',
   'messages.id': 'Message ID',
   'messages.found': 'Stored messages',
-  'messages.empty': 'No message found. It may not have reached a node, or was refused. Check the IDs and the time, too.',
+  'messages.empty':
+    'No message found. It may not have reached a node, or was refused. Check the IDs and the time, too.',
   'messages.trace': 'Trace',
   'messages.receivers': 'Receivers',
   'messages.from.help': 'The user ID that receivers see as the sender.',
@@ -408,7 +435,8 @@ export const en = {
   'message.edited': 'This is the latest version. Edited:',
   'messages.recall': 'Recall',
   'messages.recall.title': 'Recall the message {name}?',
-  'messages.recall.text': 'Its content disappears for everybody. A broadcast is recalled from all its receivers. This cannot be undone.',
+  'messages.recall.text':
+    'Its content disappears for everybody. A broadcast is recalled from all its receivers. This cannot be undone.',
   'message': 'Trace of a message',
   'message.recalled': 'Recalled',
   'message.imported': 'Imported',
@@ -436,17 +464,22 @@ export const en = {
   'verdict.read': 'It has arrived.',
   'verdict.read.text': 'The receiver has read it.',
   'verdict.connected': 'It is available to the receiver, but unread.',
-  'verdict.connected.text': 'The receiver is connected, and nothing holds the message back. Ask them to open the conversation.',
+  'verdict.connected.text':
+    'The receiver is connected, and nothing holds the message back. Ask them to open the conversation.',
   'verdict.sent': 'This user is the sender.',
   'verdict.sent.text': 'The message is in their own conversation.',
   'verdict.offline': 'It waits, because the receiver is offline.',
-  'verdict.offline.text': 'They have not read it, and get it when they connect. None of their devices has registered for notifications.',
+  'verdict.offline.text':
+    'They have not read it, and get it when they connect. None of their devices has registered for notifications.',
   'verdict.offline_push': 'It waits, because the receiver is offline.',
-  'verdict.offline_push.text': 'They have not read it, and get it when they connect. If no notification has appeared, test push on their page.',
+  'verdict.offline_push.text':
+    'They have not read it, and get it when they connect. If no notification has appeared, test push on their page.',
   'verdict.not_replicated': 'It has not reached the node of the receiver.',
-  'verdict.not_replicated.text': 'The receiver is connected to {nodes}, and gets it when the node has caught up. Check the links in the overview.',
+  'verdict.not_replicated.text':
+    'The receiver is connected to {nodes}, and gets it when the node has caught up. Check the links in the overview.',
   'verdict.unreachable': 'The receiver is offline, or at a node that is cut off.',
-  'verdict.unreachable.text': 'There is no answer from {nodes}. The receiver gets the message when they connect, or when the link is back.',
+  'verdict.unreachable.text':
+    'There is no answer from {nodes}. The receiver gets the message when they connect, or when the link is back.',
   'verdict.unregistered': 'No registered user has the ID of the receiver.',
   'verdict.unregistered.text': 'The sender may have mistyped it. IDs are case-sensitive.',
   'verdict.banned': 'It cannot arrive, because the receiver is banned.',
@@ -482,7 +515,8 @@ export const en = {
   'tab.api': 'Server API',
   'app.none': 'There is no app yet.',
   'app.disabled': '{name} (disabled)',
-  'app.unstored': 'This app comes from the configuration of the node. Your first change stores it in the cluster. After that, the file has no effect on it.',
+  'app.unstored':
+    'This app comes from the configuration of the node. Your first change stores it in the cluster. After that, the file has no effect on it.',
   'app.credentials': 'Key and secret',
   'app.key': 'App key',
   'app.key.help': 'Leave it empty to get a random one.',
@@ -490,7 +524,8 @@ export const en = {
   'apps.create': 'Create an app',
   'apps.rotate': 'Replace the secret',
   'apps.rotate.title': 'Replace the secret of {name}?',
-  'apps.rotate.text': 'Give the new secret to your back end. When the old one ends, so do the tokens and invitations that were made with it, and their users have to sign in again.',
+  'apps.rotate.text':
+    'Give the new secret to your back end. When the old one ends, so do the tokens and invitations that were made with it, and their users have to sign in again.',
   'apps.rotate.overlap': 'The old secret stays valid for',
   'apps.rotate.now': 'No time: end it at once',
   'secret.show': 'Show the secret',
@@ -526,7 +561,8 @@ export const en = {
   'setting.webhooks.headers.help': 'One “Name: value” on each line.',
   'setting.webhooks.lists': 'Form of lists',
   'setting.webhooks.guarded': 'Webhooks that may reach only public addresses',
-  'setting.webhooks.guarded.help': 'One on each line: messages, presence, rooms, contacts or before_send. They need HTTPS. A URL that the role “One app” sets is added by itself.',
+  'setting.webhooks.guarded.help':
+    'One on each line: messages, presence, rooms, contacts or before_send. They need HTTPS. A URL that the role “One app” sets is added by itself.',
   'setting.oidc.issuer': 'Issuer',
   'setting.oidc.client_id': 'Client ID',
   'setting.oidc.client_secret': 'Client secret',
@@ -649,7 +685,8 @@ export const en = {
   'access.name.help': 'The audit log shows this name.',
   'access.role.help': '“Read only” sees no contents or secrets. “One app” manages that app and nothing else.',
   'access.for': 'Link for {name}',
-  'access.private': 'The link works only where this address can be reached. For remote administrators, set console.public in the configuration.',
+  'access.private':
+    'The link works only where this address can be reached. For remote administrators, set console.public in the configuration.',
   'logins.revoke': 'Revoke',
   'logins.revoke.title': 'Revoke the access of {name}?',
   'logins.revoke.text': 'This login or link stops working on all nodes.',

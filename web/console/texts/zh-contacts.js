@@ -41,7 +41,8 @@ export const zhContacts = {
   'groups.transfer.text': '新群主可以修改群权限、设置群管理员和解散群聊。原群主仍留在群里。',
   'groups.host': '指定群主',
   'groups.host.title': '为“{name}”指定群主',
-  'groups.host.text': '指定后，该群成为托管群组，且无法改回。应用开启通讯录后，群主可以添加和移出成员、设置群管理员和解散群聊。',
+  'groups.host.text':
+    '指定后，该群成为托管群组，且无法改回。应用开启通讯录后，群主可以添加和移出成员、设置群管理员和解散群聊。',
   'groups.appoint': '设为管理员',
   'groups.appoint.title': '将“{name}”设为群管理员？',
   'groups.appoint.text': '群管理员的权限以群权限设置为准。每个群最多 10 名群管理员。',
@@ -50,7 +51,8 @@ export const zhContacts = {
   'groups.demote.text': '取消后，该用户仍是群成员。',
   'groups.remove-owner': '移出',
   'groups.remove-owner.title': '将群主“{name}”移出群聊？',
-  'groups.remove-owner.text': '移出后，由任职最久的群管理员接任群主；没有群管理员时，由最早入群的成员接任。如需指定人选，请先转让群主。',
+  'groups.remove-owner.text':
+    '移出后，由任职最久的群管理员接任群主；没有群管理员时，由最早入群的成员接任。如需指定人选，请先转让群主。',
   'groups.clear-texts': '清空群资料',
   'groups.clear-texts.title': '清空“{name}”的群资料？',
   'groups.clear-texts.text': '群公告、群简介和群头像将被删除，且无法恢复。群名称和聊天记录不受影响。',
@@ -85,7 +87,8 @@ export const zhContacts = {
   'setting.contacts.enabled': '通讯录和托管群组',
   'setting.contacts.enabled.help': '选择“自动”时，仅在本地模式下开启。关闭后数据仍会保留。',
   'setting.contacts.directory': '全员通讯录',
-  'setting.contacts.directory.help': '开启后，每个用户都能看到全部用户及其姓名。选择“自动”时，仅在本地模式且启用 groups.user_search 时开启。',
+  'setting.contacts.directory.help':
+    '开启后，每个用户都能看到全部用户及其姓名。选择“自动”时，仅在本地模式且启用 groups.user_search 时开启。',
   'setting.contacts.create_groups': '允许用户创建托管群组',
   'setting.contacts.create_groups.help': '业务后端不受此限制。',
   'setting.contacts.friends_only': '仅好友可单聊',

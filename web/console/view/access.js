@@ -19,22 +19,43 @@ const ROLES = ['read', 'app', 'all'];
 export async function accessView(view) {
   const { logins } = await call('logins.list');
   /** @param {Login[]} rows @param {string} empty */
-  const list = (rows, empty) => localTable(rows, {
-    columns: [t('column.person'), t('column.role'), t('column.by'), t('column.created'), t('column.expires'), ''],
-    cells: (login) => cells(view, login),
-    empty,
-  });
+  const list = (rows, empty) =>
+    localTable(rows, {
+      columns: [t('column.person'), t('column.role'), t('column.by'), t('column.created'), t('column.expires'), ''],
+      cells: (login) => cells(view, login),
+      empty,
+    });
   return [
-    heading(t('nav.access'), view.may('logins.link') && button(t('access.add'), () => createLink(view), { class: 'button primary' })),
-    card(t('access.logins'), list(logins.filter(({ isLink }) => !isLink), t('none'))),
-    card(t('access.links'), list(logins.filter(({ isLink }) => isLink), t('access.links.empty'))),
+    heading(
+      t('nav.access'),
+      view.may('logins.link') && button(t('access.add'), () => createLink(view), { class: 'button primary' }),
+    ),
+    card(
+      t('access.logins'),
+      list(
+        logins.filter(({ isLink }) => !isLink),
+        t('none'),
+      ),
+    ),
+    card(
+      t('access.links'),
+      list(
+        logins.filter(({ isLink }) => isLink),
+        t('access.links.empty'),
+      ),
+    ),
   ];
 }
 
 /** @param {View} view @param {Login} login */
 function cells(view, { id, name, role, app, via, by, created, expires }) {
   // Logins belong to no app.
-  const revoke = operation({ ...view, call }, 'logins.revoke', { target: name, request: () => ({ id }), isDanger: true, isInRow: true });
+  const revoke = operation({ ...view, call }, 'logins.revoke', {
+    target: name,
+    request: () => ({ id }),
+    isDanger: true,
+    isInRow: true,
+  });
   return [
     [bdi(name), ' ', id === view.session.login.id && badge('plain', t('access.own'))],
     [term('role', role), ' ', app && code(app)],
@@ -48,7 +69,12 @@ function cells(view, { id, name, role, app, via, by, created, expires }) {
 /** @param {View} view */
 function createLink(view) {
   const { apps, consoleAddress } = view.session;
-  const appChoice = choice(t('column.app'), 'app', apps.map(({ key, name }) => [key, name || key]), { value: view.app });
+  const appChoice = choice(
+    t('column.app'),
+    'app',
+    apps.map(({ key, name }) => [key, name || key]),
+    { value: view.app },
+  );
   appChoice.hidden = true;
   /** @param {Event} event */
   function onchange(event) {
@@ -56,16 +82,28 @@ function createLink(view) {
   }
   /** @param {import('../types.js').Values} values */
   async function submit({ name, role, app, expires }) {
-    const { link, login } = await call('logins.link', { name, role, app: role === 'app' ? app : undefined, expires: Number(expires) });
-    tell(phrase('access.for', name),
+    const { link, login } = await call('logins.link', {
+      name,
+      role,
+      app: role === 'app' ? app : undefined,
+      expires: Number(expires),
+    });
+    tell(
+      phrase('access.for', name),
       copyable(`${consoleAddress ?? location.origin + location.pathname}#link=${link}`),
       hint(t('link.once', { time: dateTime(login.expires) })),
-      !consoleAddress && note('plain', t('access.private')));
+      !consoleAddress && note('plain', t('access.private')),
+    );
     view.refresh();
   }
   const fields = [
     field(t('column.person'), 'name', { required: true, help: t('access.name.help') }),
-    choice(t('column.role'), 'role', ROLES.map((role) => [role, t(`role.${role}`)]), { help: t('access.role.help'), onchange }),
+    choice(
+      t('column.role'),
+      'role',
+      ROLES.map((role) => [role, t(`role.${role}`)]),
+      { help: t('access.role.help'), onchange },
+    ),
     appChoice,
     choice(t('valid'), 'expires', durations(HOUR / 4, HOUR, DAY, 7 * DAY)),
   ];

@@ -22,26 +22,43 @@ const plain = (doc) => doc.replaceAll('\x60', '');
 export async function apiView(view) {
   const { subjects } = await call('api.list');
   const calls = subjects.flatMap((subject) => subject.calls);
-  const chosen = calls.find(({ path }) => path === view.params.path) ?? calls.find(({ path }) => path === 'user/info') ?? calls[0];
+  const chosen =
+    calls.find(({ path }) => path === view.params.path) ?? calls.find(({ path }) => path === 'user/info') ?? calls[0];
   const groups = subjects.map((subject) => {
-    return h('optgroup', { label: subject.title }, subject.calls.map(({ path }) => h('option', { selected: path === chosen.path }, path)));
+    return h(
+      'optgroup',
+      { label: subject.title },
+      subject.calls.map(({ path }) => h('option', { selected: path === chosen.path }, path)),
+    );
   });
   const select = h('select', { name: 'path', onchange: () => view.go('api', { path: select.value }) }, groups);
   const response = h('div', { class: 'slot', 'aria-live': 'polite' });
-  return appFrame(view,
-    card('', hint(t('api.text')), labelled(t('api.path'), select), h('p', { lang: 'en' }, plain(chosen.doc)), callForm(view, chosen, response)),
-    response);
+  return appFrame(
+    view,
+    card(
+      '',
+      hint(t('api.text')),
+      labelled(t('api.path'), select),
+      h('p', { lang: 'en' }, plain(chosen.doc)),
+      callForm(view, chosen, response),
+    ),
+    response,
+  );
 }
 
 /** Each line of a field is one value, unless the field holds JSON. @param {import('../types.js').Values} values */
 function parametersOf(values) {
   const filled = Object.entries(values).filter(([, text]) => text);
-  return filled.flatMap(([name, text]) => (/^[[{]/u.test(text) ? [text] : text.split(/\r?\n/u)).map((value) => [name, value]));
+  return filled.flatMap(([name, text]) =>
+    (/^[[{]/u.test(text) ? [text] : text.split(/\r?\n/u)).map((value) => [name, value]),
+  );
 }
 
 /** @param {View} view @param {import('../types.js').ApiCall} chosen @param {HTMLElement} response */
 function callForm(view, { path, parameters }, response) {
-  const inputs = parameters.map(({ name, doc, required }) => textArea(required ? t('api.required', { name }) : name, name, { rows: 1, help: plain(doc) }));
+  const inputs = parameters.map(({ name, doc, required }) =>
+    textArea(required ? t('api.required', { name }) : name, name, { rows: 1, help: plain(doc) }),
+  );
   const fields = [
     h('div', { class: 'columns' }, inputs),
     inputs.length > 0 && hint(t('api.repeat')),
@@ -49,13 +66,24 @@ function callForm(view, { path, parameters }, response) {
   ];
   /** @param {import('../types.js').Values} values */
   async function send({ [BODY]: json, ...values }) {
-    const { status, body } = await view.call('api.call', json ? { path, parameters: [], json } : { path, parameters: parametersOf(values) });
-    fill(response, card([t('api.response'), ' ', badge(status < 400 ? 'good' : 'bad', `HTTP ${status}`)], jsonBlock(body)));
+    const { status, body } = await view.call(
+      'api.call',
+      json ? { path, parameters: [], json } : { path, parameters: parametersOf(values) },
+    );
+    fill(
+      response,
+      card([t('api.response'), ' ', badge(status < 400 ? 'good' : 'bad', `HTTP ${status}`)], jsonBlock(body)),
+    );
     response.scrollIntoView({ block: 'nearest' });
   }
   /** @param {import('../types.js').Values} values */
   function submit(values) {
-    ask(phrase('api.title', path), phrase('api.warning', view.appName), { fields: [], label: t('api.send'), submit: () => send(values), isDanger: true });
+    ask(phrase('api.title', path), phrase('api.warning', view.appName), {
+      fields: [],
+      label: t('api.send'),
+      submit: () => send(values),
+      isDanger: true,
+    });
   }
   return form({ fields, label: t('api.send'), submit });
 }

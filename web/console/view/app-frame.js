@@ -13,19 +13,35 @@ import { copyable } from '../parts/transfer.js';
 /** @typedef {import('../types.js').View} View */
 
 /** The routes, and the operations that they need. */
-const TABS = [['app', 'apps.show'], ['webhooks', 'apps.show'], ['words', 'words.list'], ['api', 'api.call']];
+const TABS = [
+  ['app', 'apps.show'],
+  ['webhooks', 'apps.show'],
+  ['words', 'words.list'],
+  ['api', 'api.call'],
+];
 
 /** @param {View} view @param {...import('../types.js').Simple} content */
 export function appFrame(view, ...content) {
   const tabs = TABS.filter(([, needs]) => view.may(needs)).map(([name]) => {
     return h('a', { href: view.href(name), 'aria-current': name === view.name && 'page' }, t(`tab.${name}`));
   });
-  return [heading(bdi(view.appName), createAppButton(view)), h('nav', { class: 'tabs', 'aria-label': t('nav.app') }, tabs), ...content];
+  return [
+    heading(bdi(view.appName), createAppButton(view)),
+    h('nav', { class: 'tabs', 'aria-label': t('nav.app') }, tabs),
+    ...content,
+  ];
 }
 
 /** @param {string} name of the app @param {string} key @param {string} secret */
 export function tellSecret(name, key, secret) {
-  tell(phrase('secret.title', name), h('h3', {}, t('app.key')), copyable(key), h('h3', {}, t('app.secret')), copyable(secret), hint(t('secret.text')));
+  tell(
+    phrase('secret.title', name),
+    h('h3', {}, t('app.key')),
+    copyable(key),
+    h('h3', {}, t('app.secret')),
+    copyable(secret),
+    hint(t('secret.text')),
+  );
 }
 
 /** @param {View} view */
@@ -37,8 +53,13 @@ export function createAppButton(view) {
     view.go(view.name, { app: created.key });
   }
   function question() {
-    const fields = [field(t('setting.name'), 'name', { required: true }), field(t('app.key'), 'key', { help: t('app.key.help') })];
+    const fields = [
+      field(t('setting.name'), 'name', { required: true }),
+      field(t('app.key'), 'key', { help: t('app.key.help') }),
+    ];
     ask(t('apps.create'), t('start.app.text'), { fields, label: t('create'), submit });
   }
-  return view.may('apps.create') && button(t('apps.create'), question, { class: view.app ? 'button' : 'button primary' });
+  return (
+    view.may('apps.create') && button(t('apps.create'), question, { class: view.app ? 'button' : 'button primary' })
+  );
 }

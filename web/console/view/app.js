@@ -23,23 +23,37 @@ export async function appView(view) {
   }
   async function showHidden() {
     const shown = (await view.call('apps.secrets')).settings;
-    fill(editor, settingsForm(view, shown.map((setting) => ({ ...setting, isHidden: false }))));
+    fill(
+      editor,
+      settingsForm(
+        view,
+        shown.map((setting) => ({ ...setting, isHidden: false })),
+      ),
+    );
   }
   const rotate = operation(view, 'apps.rotate', {
     target: view.appName,
-    fields: () => choice(t('apps.rotate.overlap'), 'overlap', [...durations(7 * DAY, DAY, HOUR), ['0', t('apps.rotate.now')]]),
+    fields: () =>
+      choice(t('apps.rotate.overlap'), 'overlap', [...durations(7 * DAY, DAY, HOUR), ['0', t('apps.rotate.now')]]),
     request: ({ overlap }) => ({ overlap: Number(overlap) }),
     done: ({ secret }) => tellSecret(view.appName, key, secret),
     isDanger: true,
   });
   const maySee = view.may('apps.secrets');
-  return appFrame(view,
+  return appFrame(
+    view,
     !isStored && view.may('apps.set') && note('plain', t('app.unstored')),
-    card(t('app.credentials'),
-      facts([[t('app.key'), code(key)], [t('app.secret'), t('hidden')]]),
+    card(
+      t('app.credentials'),
+      facts([
+        [t('app.key'), code(key)],
+        [t('app.secret'), t('hidden')],
+      ]),
       actions(maySee && button(t('secret.show'), showSecret), maySee && button(t('settings.show'), showHidden), rotate),
-      maySee && hint(t('audited'))),
-    editor);
+      maySee && hint(t('audited')),
+    ),
+    editor,
+  );
 }
 
 /** @param {Setting} setting */
@@ -52,7 +66,11 @@ function settingsForm(view, settings) {
     return card(term('section', section), h('div', { class: 'columns' }, fields));
   });
   if (!view.may('apps.set')) return h('div', { class: 'stack' }, sections);
-  const element = form({ fields: sections, label: t('save'), submit: (texts) => confirmChanges(view, changedSettings(settings, texts)) });
+  const element = form({
+    fields: sections,
+    label: t('save'),
+    submit: (texts) => confirmChanges(view, changedSettings(settings, texts)),
+  });
   element.className = 'settings';
   return element;
 }
@@ -65,12 +83,22 @@ function settingField(setting) {
   const help = hasText(`setting.${name}.help`) ? `${name} · ${t(`setting.${name}.help`)}` : name;
   const props = { help, disabled: !isEditable, placeholder: isHidden && t('settings.hidden') };
   switch (type) {
-    case 'flag': return checkbox(label, name, { ...props, checked: value !== '' });
-    case 'choice': return choice(label, name, choices.map((one) => [one, term('choice', one)]), { ...props, value });
-    case 'number': return field(label, name, { ...props, value, type: 'number', step: 'any' });
+    case 'flag':
+      return checkbox(label, name, { ...props, checked: value !== '' });
+    case 'choice':
+      return choice(
+        label,
+        name,
+        choices.map((one) => [one, term('choice', one)]),
+        { ...props, value },
+      );
+    case 'number':
+      return field(label, name, { ...props, value, type: 'number', step: 'any' });
     case 'list':
-    case 'table': return textArea(label, name, { ...props, value, rows: 2 });
-    default: return field(label, name, { ...props, value });
+    case 'table':
+      return textArea(label, name, { ...props, value, rows: 2 });
+    default:
+      return field(label, name, { ...props, value });
   }
 }
 
@@ -88,5 +116,10 @@ function confirmChanges(view, settings) {
   }
   const isDanger = settings.disabled === true;
   const fields = isDanger && note('bad', t('setting.disabled.help'));
-  ask(phrase('settings.title', view.appName), t('settings.changed', { names: listOf(names) }), { fields, label: t('save'), submit, isDanger });
+  ask(phrase('settings.title', view.appName), t('settings.changed', { names: listOf(names) }), {
+    fields,
+    label: t('save'),
+    submit,
+    isDanger,
+  });
 }

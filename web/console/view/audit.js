@@ -54,7 +54,12 @@ function cells(entry) {
   return [
     time(entry.at),
     h('div', {}, bdi(entry.who), hint(origin)),
-    h('div', {}, hasText(`action.${entry.action}`) && t(`action.${entry.action}`), hint(h('code', {}, entry.action), entry.app && ` · ${entry.app}`)),
+    h(
+      'div',
+      {},
+      hasText(`action.${entry.action}`) && t(`action.${entry.action}`),
+      hint(h('code', {}, entry.action), entry.app && ` · ${entry.app}`),
+    ),
     entry.target && bdi(entry.target),
     badge(entry.failed ? 'bad' : tone, outcome(entry)),
   ];
@@ -62,10 +67,22 @@ function cells(entry) {
 
 /** @param {Entry[]} entries */
 function saveEntries(entries) {
-  const titles = ['time', 'who', 'channel', 'address', 'node', 'action', 'app', 'target', 'result'].map((name) => t(`column.${name}`));
+  const titles = ['time', 'who', 'channel', 'address', 'node', 'action', 'app', 'target', 'result'].map((name) =>
+    t(`column.${name}`),
+  );
   const rows = entries.map((entry) => {
     const { at, who, via, address, node, action, app, target } = entry;
-    return [new Date(at).toISOString(), who, term('via', via), address ?? '', node, action, app ?? '', target, outcome(entry)];
+    return [
+      new Date(at).toISOString(),
+      who,
+      term('via', via),
+      address ?? '',
+      node,
+      action,
+      app ?? '',
+      target,
+      outcome(entry),
+    ];
   });
   downloadCsv('audit.csv', [titles, ...rows]);
 }

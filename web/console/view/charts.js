@@ -27,10 +27,27 @@ export function charts(history) {
   const nodes = history.nodes.filter(({ samples }) => samples.length > 0).sort((a, b) => a.name.localeCompare(b.name));
   if (nodes.length === 0) return hint(t('charts.empty'));
   const legend = nodes.map(({ name, samples }, n) => {
-    const line = svg('svg', { viewBox: '0 0 28 8', 'aria-hidden': 'true' }, svg('path', { class: lineStyle(n), d: 'M1 4h26' }));
-    return h('li', {}, line, name, h('span', { class: 'hint' }, t('charts.free', { bytes: bytes(samples[samples.length - 1].free) })));
+    const line = svg(
+      'svg',
+      { viewBox: '0 0 28 8', 'aria-hidden': 'true' },
+      svg('path', { class: lineStyle(n), d: 'M1 4h26' }),
+    );
+    return h(
+      'li',
+      {},
+      line,
+      name,
+      h('span', { class: 'hint' }, t('charts.free', { bytes: bytes(samples[samples.length - 1].free) })),
+    );
   });
-  return [h('div', { class: 'charts' }, MEASURES.map((measure) => chart({ ...history, nodes }, measure))), h('ul', { class: 'legend' }, legend)];
+  return [
+    h(
+      'div',
+      { class: 'charts' },
+      MEASURES.map((measure) => chart({ ...history, nodes }, measure)),
+    ),
+    h('ul', { class: 'legend' }, legend),
+  ];
 }
 
 /** @param {History} history @param {Measure} measure */
@@ -54,10 +71,17 @@ function chart(history, { name, minStep, format }) {
     const parts = segments.map((points) => `M${points.map(([at, value]) => `${x(at)} ${y(value)}`).join('L')}h0.01`);
     return svg('path', { class: lineStyle(n), d: parts.join('') }, svgText('title', {}, history.nodes[n].name));
   });
-  const latest = history.nodes.flatMap((node, n) => values[n].slice(-1).map((value) => `${node.name} ${format(value)}`));
+  const latest = history.nodes.flatMap((node, n) =>
+    values[n].slice(-1).map((value) => `${node.name} ${format(value)}`),
+  );
 
   const title = t(`chart.${name}`);
   const plot = svg('svg', { viewBox: '0 0 100 100', preserveAspectRatio: 'none' }, ...lines);
   const label = t('chart.label', { title, values: listOf(latest) || '–' });
-  return h('figure', {}, h('figcaption', {}, title), svg('svg', { class: 'chart', role: 'img', 'aria-label': label }, ...grid, ...times, plot));
+  return h(
+    'figure',
+    {},
+    h('figcaption', {}, title),
+    svg('svg', { class: 'chart', role: 'img', 'aria-label': label }, ...grid, ...times, plot),
+  );
 }

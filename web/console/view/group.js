@@ -33,16 +33,24 @@ export async function groupView(view) {
   const mute = isMuted
     ? operation(view, 'groups.unmute', { key: 'groups.unmute-all', target, request })
     : operation(view, 'groups.mute', { key: 'groups.mute-all', target, request, isDanger: true });
-  const add = operation(view, 'groups.add', { target, fields: membersField, request: ({ users }) => ({ group: group.id, users: linesOf(users) }) });
+  const add = operation(view, 'groups.add', {
+    target,
+    fields: membersField,
+    request: ({ users }) => ({ group: group.id, users: linesOf(users) }),
+  });
   return [
     backLink(view.href('groups'), t('nav.groups')),
     heading(bdi(group.name || group.id), add, mute),
-    card('', facts([
-      [t('column.group'), code(group.id)],
-      [t('column.kind'), term('kind', group.kind)],
-      [t('column.state'), isMuted ? badge('warn', t('group.muted')) : badge('good', t('user.active'))],
-      ...(hosted ? hostedFacts(view, hosted, first.members) : []),
-    ]), groupButtons(view, group, hosted)),
+    card(
+      '',
+      facts([
+        [t('column.group'), code(group.id)],
+        [t('column.kind'), term('kind', group.kind)],
+        [t('column.state'), isMuted ? badge('warn', t('group.muted')) : badge('good', t('user.active'))],
+        ...(hosted ? hostedFacts(view, hosted, first.members) : []),
+      ]),
+      groupButtons(view, group, hosted),
+    ),
     hosted && textsCard(view, group, hosted),
     hosted && permissionsCard(hosted),
     card(t('members'), members),
@@ -56,12 +64,27 @@ function memberCells(view, group, member, isHosted) {
   const common = { target: fullName(member), isInRow: true };
   const mute = isMuted
     ? operation(view, 'groups.unmute', { ...common, request: () => ({ group, user }) })
-    : operation(view, 'groups.mute', { ...common, fields: periodChoice, request: ({ seconds }) => ({ group, user, seconds: Number(seconds) || undefined }) });
+    : operation(view, 'groups.mute', {
+        ...common,
+        fields: periodChoice,
+        request: ({ seconds }) => ({ group, user, seconds: Number(seconds) || undefined }),
+      });
   const removal = { ...common, isDanger: true, request: () => ({ group, users: [user] }) };
-  const remove = member.role === 'owner'
-    ? operation(view, 'groups.remove', { key: 'groups.remove-owner', ...removal })
-    : operation(view, 'groups.remove', removal);
-  const state = [member.isRemoved && badge('plain', t('user.removed')), isMuted && badge('warn', t('member.muted', { until: ending(mutedUntil ?? 0) }))];
+  const remove =
+    member.role === 'owner'
+      ? operation(view, 'groups.remove', { key: 'groups.remove-owner', ...removal })
+      : operation(view, 'groups.remove', removal);
+  const state = [
+    member.isRemoved && badge('plain', t('user.removed')),
+    isMuted && badge('warn', t('member.muted', { until: ending(mutedUntil ?? 0) })),
+  ];
   const buttons = actions(roleButtons(view, group, member), mute, remove);
-  return [userLink(view, user, member.name), code(user), ...(isHosted ? roleCells(member) : []), state, time(member.joined), buttons];
+  return [
+    userLink(view, user, member.name),
+    code(user),
+    ...(isHosted ? roleCells(member) : []),
+    state,
+    time(member.joined),
+    buttons,
+  ];
 }

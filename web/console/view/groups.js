@@ -28,7 +28,10 @@ export async function groupsView(view) {
     return { rows: groups, next };
   }
   return [
-    heading(t('nav.groups'), view.may('groups.add') && button(t('groups.create'), () => createGroup(view), { class: 'button primary' })),
+    heading(
+      t('nav.groups'),
+      view.may('groups.add') && button(t('groups.create'), () => createGroup(view), { class: 'button primary' }),
+    ),
     card('', search, await pagedTable(load, groupColumns(view))),
   ];
 }
@@ -53,6 +56,10 @@ function createGroup(view) {
     await view.call('groups.add', { group, name, users: linesOf(users) });
     view.go('group', { id: group });
   }
-  const fields = [field(t('groups.name'), 'name', { required: true }), field(t('column.group'), 'group', { required: true }), membersField()];
+  const fields = [
+    field(t('groups.name'), 'name', { required: true }),
+    field(t('column.group'), 'group', { required: true }),
+    membersField(),
+  ];
   ask(t('groups.create'), t('groups.create.text'), { fields, label: t('create'), submit });
 }

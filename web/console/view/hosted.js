@@ -40,8 +40,15 @@ export function groupButtons(view, group, hosted) {
     view.go('groups');
   }
   return actions(
-    !hosted && operation(view, 'groups.transfer', { key: 'groups.host', target, fields, request: ({ user }) => ({ group: group.id, user }) }),
-    operation(view, 'groups.dismiss', { target, request: () => ({ group: group.id }), done, isDanger: true }));
+    !hosted &&
+      operation(view, 'groups.transfer', {
+        key: 'groups.host',
+        target,
+        fields,
+        request: ({ user }) => ({ group: group.id, user }),
+      }),
+    operation(view, 'groups.dismiss', { target, request: () => ({ group: group.id }), done, isDanger: true }),
+  );
 }
 
 /** The picture is not loaded, because its host would learn the administrator's address. @param {View} view @param {Group} group @param {Hosted} hosted */
@@ -54,22 +61,31 @@ export function textsCard(view, group, { announcement, introduction, portrait })
     [t('hosted.introduction'), paragraph(introduction)],
     [t('hosted.portrait'), portrait && code(portrait)],
   ]);
-  const clear = operation(view, 'groups.clear-texts', { target: fullName(group), request: () => ({ group: group.id }), isDanger: true });
-  return card(t('hosted.texts'),
+  const clear = operation(view, 'groups.clear-texts', {
+    target: fullName(group),
+    request: () => ({ group: group.id }),
+    isDanger: true,
+  });
+  return card(
+    t('hosted.texts'),
     hasTexts && [texts, actions(clear)],
-    isHidden ? hint(t('hosted.texts.hidden')) : !hasTexts && hint(t('hosted.texts.empty')));
+    isHidden ? hint(t('hosted.texts.hidden')) : !hasTexts && hint(t('hosted.texts.empty')),
+  );
 }
 
 /** @param {Hosted} hosted */
 export function permissionsCard({ permissions }) {
-  return card(t('hosted.permissions'), facts([
-    [t('permission.join'), term('joining', permissions.join)],
-    [t('permission.invite'), term('permitted', permissions.invite)],
-    [t('permission.consent'), permissions.consent ? t('consent.needed') : t('consent.unneeded')],
-    [t('permission.remove'), term('permitted', permissions.remove)],
-    [t('permission.edit'), term('permitted', permissions.edit)],
-    [t('permission.member_edit'), term('renaming', permissions.member_edit)],
-  ]));
+  return card(
+    t('hosted.permissions'),
+    facts([
+      [t('permission.join'), term('joining', permissions.join)],
+      [t('permission.invite'), term('permitted', permissions.invite)],
+      [t('permission.consent'), permissions.consent ? t('consent.needed') : t('consent.unneeded')],
+      [t('permission.remove'), term('permitted', permissions.remove)],
+      [t('permission.edit'), term('permitted', permissions.edit)],
+      [t('permission.member_edit'), term('renaming', permissions.member_edit)],
+    ]),
+  );
 }
 
 /** The cells with the role and the nickname. @param {Member} member */
@@ -84,8 +100,18 @@ export function roleButtons(view, group, member) {
   if (!role || role === 'owner') return [];
   const common = { target: fullName(member), isInRow: true };
   const transfer = !isRemoved && operation(view, 'groups.transfer', { ...common, request: () => ({ group, user }) });
-  const manager = role === 'manager'
-    ? operation(view, 'groups.managers', { key: 'groups.demote', ...common, request: () => ({ group, users: [user], on: false }) })
-    : !isRemoved && operation(view, 'groups.managers', { key: 'groups.appoint', ...common, request: () => ({ group, users: [user], on: true }) });
+  const manager =
+    role === 'manager'
+      ? operation(view, 'groups.managers', {
+          key: 'groups.demote',
+          ...common,
+          request: () => ({ group, users: [user], on: false }),
+        })
+      : !isRemoved &&
+        operation(view, 'groups.managers', {
+          key: 'groups.appoint',
+          ...common,
+          request: () => ({ group, users: [user], on: true }),
+        });
   return [transfer, manager];
 }

@@ -27,8 +27,17 @@ function outcome({ id, name, error, isNew }) {
 
 /** @param {Result[]} people @param {() => Promise<void>} submit */
 function askToInviteAgain(people, submit) {
-  const fields = localTable(people, { columns: [t('column.user'), t('column.person')], cells: ({ id, name }) => [code(id), bdi(name)], empty: '' });
-  ask(t('invite.existing.title', { n: people.length }), t('invite.existing.text'), { fields, label: t('invite.existing'), submit, isDanger: true });
+  const fields = localTable(people, {
+    columns: [t('column.user'), t('column.person')],
+    cells: ({ id, name }) => [code(id), bdi(name)],
+    empty: '',
+  });
+  ask(t('invite.existing.title', { n: people.length }), t('invite.existing.text'), {
+    fields,
+    label: t('invite.existing'),
+    submit,
+    isDanger: true,
+  });
 }
 
 /**
@@ -44,11 +53,12 @@ export function invitationList(results, inviteAgain, signal) {
   guardLinks(() => results.some((one) => one.link && !saved.has(one)), signal);
 
   /** @param {Result[]} people */
-  const offer = (people) => askToInviteAgain(people, async () => {
-    const renewed = new Map((await inviteAgain(people.map(({ id }) => id))).map((one) => [one.id, one]));
-    results = [...renewed.values(), ...results.filter(({ id }) => !renewed.has(id))];
-    fill(element, resultCard(results, markSaved, offer));
-  });
+  const offer = (people) =>
+    askToInviteAgain(people, async () => {
+      const renewed = new Map((await inviteAgain(people.map(({ id }) => id))).map((one) => [one.id, one]));
+      results = [...renewed.values(), ...results.filter(({ id }) => !renewed.has(id))];
+      fill(element, resultCard(results, markSaved, offer));
+    });
   fill(element, resultCard(results, markSaved, offer));
   return element;
 }
@@ -60,26 +70,47 @@ function resultCard(results, markSaved, offer) {
   const failed = results.filter((one) => !one.link && !isTaken(one));
   const columns = [t('column.user'), t('column.person'), t('column.result'), t('column.invitation')];
   function save() {
-    downloadCsv('invitations.csv', [columns, ...results.map((one) => [one.id, one.name ?? '', outcome(one), one.link ?? ''])]);
+    downloadCsv('invitations.csv', [
+      columns,
+      ...results.map((one) => [one.id, one.name ?? '', outcome(one), one.link ?? '']),
+    ]);
     markSaved(invited);
   }
   /** @param {Result} one */
   function linkCell(one) {
-    if (isTaken(one)) return button(t('invite.again'), () => offer([one]), { class: 'link', 'aria-label': `${t('invite.again')}: ${fullName(one)}` });
-    return one.link && h('span', { class: 'link-cell' }, h('code', {}, one.link), copyButton(one.link, t('copy'), { class: 'link' }, () => markSaved([one])));
+    if (isTaken(one))
+      return button(t('invite.again'), () => offer([one]), {
+        class: 'link',
+        'aria-label': `${t('invite.again')}: ${fullName(one)}`,
+      });
+    return (
+      one.link &&
+      h(
+        'span',
+        { class: 'link-cell' },
+        h('code', {}, one.link),
+        copyButton(one.link, t('copy'), { class: 'link' }, () => markSaved([one])),
+      )
+    );
   }
   // Each line begins with its link, so that a spreadsheet finds no formula in it.
   const all = invited.map((one) => `${one.link} ${fullName(one).replace(/\p{Cc}/gu, ' ')}`).join('\n');
-  return card(t('invite.done', { n: invited.length }),
+  return card(
+    t('invite.done', { n: invited.length }),
     failed.length > 0 && note('bad', t('invite.failed', { n: failed.length })),
     taken.length > 0 && note('bad', t('invite.taken.some', { n: taken.length })),
     invited.length > 0 && note('plain', t('invite.keep', { time: dateTime(invited[0].expires ?? 0) })),
     actions(
-      invited.length > 0 && [button(t('csv'), save, { class: 'button primary' }), copyButton(all, t('copy.all'), {}, () => markSaved(invited))],
-      taken.length > 0 && button(t('invite.existing.all'), () => offer(taken))),
+      invited.length > 0 && [
+        button(t('csv'), save, { class: 'button primary' }),
+        copyButton(all, t('copy.all'), {}, () => markSaved(invited)),
+      ],
+      taken.length > 0 && button(t('invite.existing.all'), () => offer(taken)),
+    ),
     localTable([...failed, ...taken, ...invited], {
       columns,
       cells: (one) => [code(one.id), bdi(one.name ?? ''), bdi(outcome(one)), linkCell(one)],
       empty: '',
-    }));
+    }),
+  );
 }

@@ -24,9 +24,17 @@ const MAX_PER_REQUEST = 500;
 
 /** @param {View} view */
 function linkOptions({ session }) {
-  return h('div', { class: 'columns' },
+  return h(
+    'div',
+    { class: 'columns' },
     choice(t('valid'), 'expires', durations(DAY, 7 * DAY, 30 * DAY, 90 * DAY), { value: String(7 * DAY) }),
-    field(t('invite.address'), 'url', { type: 'url', required: true, value: session.address, help: !session.isAddressConfigured && t('invite.address.help') }));
+    field(t('invite.address'), 'url', {
+      type: 'url',
+      required: true,
+      value: session.address,
+      help: !session.isAddressConfigured && t('invite.address.help'),
+    }),
+  );
 }
 
 /** @param {View} view @param {Person[]} people @param {Options} options */
@@ -37,22 +45,38 @@ function invite(view, people, { expires, url, existing }) {
 
 /** Shows the link for one person. If the id is taken, it asks first. @param {View} view @param {Person} person @param {Options} options */
 async function showInvitation(view, person, options) {
-  const { invitations: [invitation], expires } = await invite(view, [person], options);
+  const {
+    invitations: [invitation],
+    expires,
+  } = await invite(view, [person], options);
   if (isTaken(invitation)) {
     const submit = () => showInvitation(view, { id: person.id, name: '' }, { ...options, existing: true });
-    ask(phrase('invite.taken', fullName(invitation)), t('invite.taken.text'), { fields: [], label: t('invite.taken.confirm'), submit, isDanger: true });
+    ask(phrase('invite.taken', fullName(invitation)), t('invite.taken.text'), {
+      fields: [],
+      label: t('invite.taken.confirm'),
+      submit,
+      isDanger: true,
+    });
     return;
   }
   if (invitation.error) throw new Failure(invitation.error.reason ?? invitation.error.code, invitation.error.message);
-  tell(phrase('invite.for', fullName(invitation)), copyable(invitation.link ?? ''), hint(t('link.once', { time: dateTime(expires) })), searchNote(view));
+  tell(
+    phrase('invite.for', fullName(invitation)),
+    copyable(invitation.link ?? ''),
+    hint(t('link.once', { time: dateTime(expires) })),
+    searchNote(view),
+  );
   view.refresh();
 }
 
 /** Asks for the options of one invitation. @param {View} view @param {import('../types.js').User} [user] who is invited again */
 export function inviteOne(view, user) {
   /** @param {Values} values */
-  const submit = ({ id, name, expires, url }) => showInvitation(view, { id: user?.id ?? id, name }, { expires, url, existing: Boolean(user) });
-  const person = user ? [] : [field(t('column.user'), 'id', { required: true, help: t('invite.id.help') }), field(t('invite.name'), 'name')];
+  const submit = ({ id, name, expires, url }) =>
+    showInvitation(view, { id: user?.id ?? id, name }, { expires, url, existing: Boolean(user) });
+  const person = user
+    ? []
+    : [field(t('column.user'), 'id', { required: true, help: t('invite.id.help') }), field(t('invite.name'), 'name')];
   const title = user ? phrase('invite.for', fullName(user)) : t('invite.one');
   ask(title, t('invite.text'), { fields: [...person, linkOptions(view)], label: t('link.create'), submit });
 }
@@ -62,24 +86,37 @@ export const searchNote = ({ session }) => !session.canFindUsers && note('plain'
 
 /** @param {View} view */
 export function inviteButtons(view) {
-  return view.may('users.invite') && [
-    button(t('invite.one'), () => inviteOne(view), { class: 'button primary' }),
-    h('a', { class: 'button', href: view.href('invite') }, t('invite.list')),
-  ];
+  return (
+    view.may('users.invite') && [
+      button(t('invite.one'), () => inviteOne(view), { class: 'button primary' }),
+      h('a', { class: 'button', href: view.href('invite') }, t('invite.list')),
+    ]
+  );
 }
 
 /** @param {View} view */
 export function inviteView(view) {
   const preview = h('div', { class: 'slot' });
   const oninput = afterTyping((text) => fill(preview, previewOf(text)));
-  const list = textArea(t('invite.people'), 'people', { rows: 8, required: true, placeholder: t('invite.example'), help: t('invite.people.help'), oninput });
+  const list = textArea(t('invite.people'), 'people', {
+    rows: 8,
+    required: true,
+    placeholder: t('invite.example'),
+    help: t('invite.people.help'),
+    oninput,
+  });
 
   /** @param {Values} values */
   async function submit({ expires, url }) {
     // The values of a form lack the tab before an empty first cell.
     const people = parsePeople(list.querySelector('textarea')?.value ?? '').filter(({ skip }) => !skip);
     if (people.length === 0) throw new Failure('nobody');
-    const inviteAgain = (/** @type {string[]} */ ids) => inviteAll(view, ids.map((id) => ({ id, name: '' })), { expires, url, existing: true });
+    const inviteAgain = (/** @type {string[]} */ ids) =>
+      inviteAll(
+        view,
+        ids.map((id) => ({ id, name: '' })),
+        { expires, url, existing: true },
+      );
     const results = invitationList(await inviteAll(view, people, { expires, url }), inviteAgain, view.signal);
     editor.replaceWith(results);
     results.focus();
@@ -92,14 +129,21 @@ export function inviteView(view) {
 function previewOf(text) {
   const rows = parsePeople(text);
   const skipped = rows.filter(({ skip }) => skip);
-  return rows.length > 0 && [
-    h('h2', {}, t('invite.preview', { n: rows.length - skipped.length, skipped: skipped.length })),
-    localTable([...skipped, ...rows.filter(({ skip }) => !skip)], {
-      columns: [t('column.line'), t('column.user'), t('column.person'), t('column.state')],
-      cells: ({ line, id, name, skip }) => [String(line), code(id), bdi(name), skip ? badge('warn', t(`skip.${skip}`)) : badge('good', t('invite.ready'))],
-      empty: '',
-    }),
-  ];
+  return (
+    rows.length > 0 && [
+      h('h2', {}, t('invite.preview', { n: rows.length - skipped.length, skipped: skipped.length })),
+      localTable([...skipped, ...rows.filter(({ skip }) => !skip)], {
+        columns: [t('column.line'), t('column.user'), t('column.person'), t('column.state')],
+        cells: ({ line, id, name, skip }) => [
+          String(line),
+          code(id),
+          bdi(name),
+          skip ? badge('warn', t(`skip.${skip}`)) : badge('good', t('invite.ready')),
+        ],
+        empty: '',
+      }),
+    ]
+  );
 }
 
 /** If a later request fails, the links of the earlier ones are kept. @param {View} view @param {Person[]} people @param {Options} options */

@@ -63,21 +63,31 @@ export function clusterMap(nodes, links, own) {
   const regions = [...new Set(nodes.map(({ region }) => region))].filter(Boolean).map((region) => {
     return svg('path', { class: 'map-region', d: pathThrough(points.filter((_, n) => nodes[n].region === region)) });
   });
-  const lines = links.map((link) => svg('path', { class: `map-link ${linkTone(link)}`, d: pathThrough([pointOf(link.from), pointOf(link.to)]) }));
-  const labels = links.filter((link) => isFew || link.from === own || link.to === own).map((link) => {
-    const [near, far] = link.to === own ? [link.to, link.from] : [link.from, link.to];
-    return linkLabel(link, labelPoint(pointOf(near), pointOf(far), isFew), nodes.length <= DETAILED_NODES);
-  });
+  const lines = links.map((link) =>
+    svg('path', { class: `map-link ${linkTone(link)}`, d: pathThrough([pointOf(link.from), pointOf(link.to)]) }),
+  );
+  const labels = links
+    .filter((link) => isFew || link.from === own || link.to === own)
+    .map((link) => {
+      const [near, far] = link.to === own ? [link.to, link.from] : [link.from, link.to];
+      return linkLabel(link, labelPoint(pointOf(near), pointOf(far), isFew), nodes.length <= DETAILED_NODES);
+    });
   const marks = nodes.map((node, n) => nodeMark(node, points[n]));
 
-  const picture = svg('svg', { class: isFew ? 'map' : 'map many', viewBox: viewBox(points), role: 'img', 'aria-label': t('map.label') });
+  const picture = svg('svg', {
+    class: isFew ? 'map' : 'map many',
+    viewBox: viewBox(points),
+    role: 'img',
+    'aria-label': t('map.label'),
+  });
   picture.append(...regions, ...lines, ...labels, ...marks);
   return [picture, nodes.length === 1 && hint(t('map.single')), !isFew && hint(t('map.many', { node: own }))];
 }
 
 /** @param {Point[]} points */
 function viewBox(points) {
-  const half = Math.max(...points.map(({ x }) => x), 130) + (points.length > FEW_NODES ? MARGIN.besideMany : MARGIN.beside);
+  const half =
+    Math.max(...points.map(({ x }) => x), 130) + (points.length > FEW_NODES ? MARGIN.besideMany : MARGIN.beside);
   const top = Math.min(...points.map(({ y }) => y)) - MARGIN.above;
   const bottom = Math.max(...points.map(({ y }) => y)) + MARGIN.above;
   return [-half, top, 2 * half, bottom - top].map(Math.round).join(' ');
@@ -95,12 +105,16 @@ function labelPoint(near, far, isFew) {
 function linkLabel(link, point, hasDetails) {
   const isUp = link.state === 'up';
   const title = isUp && link.rtt !== undefined ? millis(link.rtt) : term('link', link.state);
-  const details = hasDetails ? [isUp && t('map.loss', { loss: percent(link.loss ?? 0) }), t('map.backlog', { items: backlogText(link) })] : [];
+  const details = hasDetails
+    ? [isUp && t('map.loss', { loss: percent(link.loss ?? 0) }), t('map.backlog', { items: backlogText(link) })]
+    : [];
   const lines = [title, ...details].filter((line) => line !== false);
   const width = hasDetails ? 92 : 60;
   const height = 8 + 15 * lines.length;
   const box = svg('rect', { x: `${-width / 2}`, y: `${-height / 2}`, width: `${width}`, height: `${height}`, rx: '8' });
-  const texts = lines.map((line, n) => svgText('text', { y: `${16 - height / 2 + 15 * n}`, class: n === 0 ? 'strong' : '' }, line));
+  const texts = lines.map((line, n) =>
+    svgText('text', { y: `${16 - height / 2 + 15 * n}`, class: n === 0 ? 'strong' : '' }, line),
+  );
   return svg('g', { class: `map-label ${linkTone(link)}`, transform: moveTo(point) }, box, ...texts);
 }
 
@@ -116,10 +130,13 @@ function nodeMark(node, point) {
   const tone = nodeTone(node);
   const state = tone === 'good' ? t('map.sessions', { n: node.status?.sessions ?? 0 }) : term('node', node.state);
   const { x, y, anchor } = namePosition(point);
-  return svg('g', { class: `map-node ${tone}`, transform: moveTo(point), 'text-anchor': anchor },
+  return svg(
+    'g',
+    { class: `map-node ${tone}`, transform: moveTo(point), 'text-anchor': anchor },
     svgText('title', {}, node.name),
     svg('circle', { r: '20' }),
     svg('path', { d: SIGNS[tone].join(''), transform: 'translate(-12 -12)' }),
     svgText('text', { x: `${x}`, y: `${y}`, class: 'strong' }, shorten(node.name)),
-    svgText('text', { x: `${x}`, y: `${y + 16}` }, [shorten(node.region), state].filter(Boolean).join(' · ')));
+    svgText('text', { x: `${x}`, y: `${y + 16}` }, [shorten(node.region), state].filter(Boolean).join(' · ')),
+  );
 }

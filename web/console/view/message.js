@@ -7,7 +7,21 @@ import { hasText, listOf, t, term } from '../language.js';
 import { verdictOf } from '../model/verdict.js';
 import { operation } from '../parts/dialog.js';
 import { button, searchForm } from '../parts/form.js';
-import { actions, backLink, bdi, card, code, facts, heading, hint, jsonBlock, note, phrase, sign, time } from '../parts/layout.js';
+import {
+  actions,
+  backLink,
+  bdi,
+  card,
+  code,
+  facts,
+  heading,
+  hint,
+  jsonBlock,
+  note,
+  phrase,
+  sign,
+  time,
+} from '../parts/layout.js';
 import { fullName, userField, userLink } from '../parts/people.js';
 import { isToUser, keyOf, kindOf, receiverLink } from './messages.js';
 
@@ -23,19 +37,27 @@ export async function messageView(view) {
   const key = keyOf(view.params);
   const why = await view.call('messages.why', { ...key, user: view.params.user });
   const { message } = why;
-  const recall = !message.isRecalled && operation(view, 'messages.recall', { target: message.id, request: () => key, isDanger: true });
-  const member = !isToUser(message) && searchForm(view, userField(view, t('message.member'), 'user', { value: view.params.user }), key);
+  const recall =
+    !message.isRecalled &&
+    operation(view, 'messages.recall', { target: message.id, request: () => key, isDanger: true });
+  const member =
+    !isToUser(message) &&
+    searchForm(view, userField(view, t('message.member'), 'user', { value: view.params.user }), key);
   return [
     backLink(view.href('messages', { from: message.from, to: message.to }), t('nav.messages')),
     heading(t('message'), button(t('refresh'), view.refresh, { name: 'refresh' }), recall),
     conclusion(view, why),
-    card('', facts([
-      [t('column.sender'), userLink(view, message.from)],
-      [t('column.receiver'), receiverLink(view, message)],
-      [t('column.conversation'), kindOf(message)],
-      [t('column.class'), code(message.class)],
-      [t('messages.id'), code(message.id)],
-    ]), member),
+    card(
+      '',
+      facts([
+        [t('column.sender'), userLink(view, message.from)],
+        [t('column.receiver'), receiverLink(view, message)],
+        [t('column.conversation'), kindOf(message)],
+        [t('column.class'), code(message.class)],
+        [t('messages.id'), code(message.id)],
+      ]),
+      member,
+    ),
     card(t('timeline'), h('ol', { class: 'timeline' }, [...nodeSteps(why), ...receiverSteps(why)].map(stepItem))),
     view.may('messages.content') && contentCard(view, key),
   ];
@@ -57,12 +79,22 @@ function nodeSteps({ message, acceptedBy, nodes, webhook }) {
   /** @type {Step[]} */
   const steps = [{ tone: 'good', text: t('step.accepted', { node: acceptedBy }), at: message.at }];
   for (const { name: node, has, storedBy, error, reason } of others) {
-    if (has) steps.push({ tone: 'good', text: storedBy ? t('step.stored.by', { node }) : t('step.stored', { node }), at: storedBy });
+    if (has)
+      steps.push({
+        tone: 'good',
+        text: storedBy ? t('step.stored.by', { node }) : t('step.stored', { node }),
+        at: storedBy,
+      });
     else if (reason === 'not_linked') steps.push({ tone: 'bad', text: t('step.unlinked', { node }) });
     else if (error) steps.push({ tone: 'bad', text: t('step.silent', { node }), detail: error });
     else steps.push({ tone: 'warn', text: t('step.lacks', { node }) });
   }
-  if (webhook.state !== 'off') steps.push({ tone: WEBHOOK_TONES[webhook.state] ?? 'plain', text: term('step.webhook', webhook.state), detail: webhook.reason });
+  if (webhook.state !== 'off')
+    steps.push({
+      tone: WEBHOOK_TONES[webhook.state] ?? 'plain',
+      text: term('step.webhook', webhook.state),
+      detail: webhook.reason,
+    });
   return steps;
 }
 
@@ -75,7 +107,8 @@ function receiverSteps({ message, nodes, receiver }) {
   for (const { node, at, text } of receiver.notifications.filter((one) => one.at >= message.at)) {
     steps.push({ tone: 'plain', text: t('step.push', { node }), at, detail: text });
   }
-  for (const { node, text } of receiver.sessions) steps.push({ tone: 'good', text: t('step.connected', { node }), detail: text });
+  for (const { node, text } of receiver.sessions)
+    steps.push({ tone: 'good', text: t('step.connected', { node }), detail: text });
   if (receiver.state === 'read') steps.push({ tone: 'good', text: phrase('step.read', name) });
   if (receiver.state !== 'unread') return steps;
   const absence = nodes.some(({ error }) => error) ? phrase('step.unseen', name) : phrase('step.offline', name);
@@ -86,7 +119,13 @@ function receiverSteps({ message, nodes, receiver }) {
 
 /** @param {Step} step */
 function stepItem({ tone, text, at, detail }) {
-  const body = h('div', {}, h('p', {}, text), at ? hint(time(at)) : null, detail && h('p', { class: 'detail' }, bdi(detail)));
+  const body = h(
+    'div',
+    {},
+    h('p', {}, text),
+    at ? hint(time(at)) : null,
+    detail && h('p', { class: 'detail' }, bdi(detail)),
+  );
   return h('li', {}, h('span', { class: `timeline-mark ${tone}` }, sign(tone)), body);
 }
 

@@ -38,11 +38,19 @@ async function results(view) {
   async function load(after) {
     const { messages, next, isPartial, refusals, unreachable } = await view.call('messages.find', { ...query, after });
     const refused = refusals.length > 0 && card(t('refusals'), note('bad', t('refusals.text')), refusalTable(refusals));
-    if (after === undefined) fill(remarks, unreachableNote(unreachable), isPartial && note('warn', t('messages.partial')), refused);
+    if (after === undefined)
+      fill(remarks, unreachableNote(unreachable), isPartial && note('warn', t('messages.partial')), refused);
     return { rows: messages, next };
   }
   const list = await pagedTable(load, {
-    columns: [t('column.time'), t('column.sender'), t('column.receiver'), t('column.conversation'), t('column.class'), ''],
+    columns: [
+      t('column.time'),
+      t('column.sender'),
+      t('column.receiver'),
+      t('column.conversation'),
+      t('column.class'),
+      '',
+    ],
     cells: (message) => [
       time(message.at),
       userLink(view, message.from),
@@ -70,13 +78,20 @@ export function receiverLink(view, message) {
 
 /** @param {Message} message */
 export function kindOf({ kind, isRecalled, isImported }) {
-  return [term('kind', kind), ' ', isRecalled && badge('warn', t('message.recalled')), isImported && badge('plain', t('message.imported'))];
+  return [
+    term('kind', kind),
+    ' ',
+    isRecalled && badge('warn', t('message.recalled')),
+    isImported && badge('plain', t('message.imported')),
+  ];
 }
 
 /** @param {View} view */
 function sendButtons(view) {
-  const sender = () => field(t('column.sender'), 'from', { required: true, value: 'system', help: t('messages.from.help') });
-  const receivers = () => textArea(t('messages.receivers'), 'to', { required: true, rows: 2, help: t('ids.help', { n: 100 }) });
+  const sender = () =>
+    field(t('column.sender'), 'from', { required: true, value: 'system', help: t('messages.from.help') });
+  const receivers = () =>
+    textArea(t('messages.receivers'), 'to', { required: true, rows: 2, help: t('ids.help', { n: 100 }) });
   const content = () => textArea(t('message.content'), 'text', { required: true });
   return [
     operation(view, 'messages.send', {
@@ -84,6 +99,11 @@ function sendButtons(view) {
       fields: () => [sender(), receivers(), content()],
       request: ({ from, to, text }) => ({ from, to: linesOf(to), text }),
     }),
-    operation(view, 'messages.broadcast', { target: view.appName, fields: () => [sender(), content()], request: (values) => values, isDanger: true }),
+    operation(view, 'messages.broadcast', {
+      target: view.appName,
+      fields: () => [sender(), content()],
+      request: (values) => values,
+      isDanger: true,
+    }),
   ];
 }

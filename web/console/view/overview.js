@@ -31,10 +31,28 @@ export function overviewView(view) {
   const history = h('div', { class: 'stack' });
   const tables = h('div', { class: 'slot' });
   const periods = [1, 24].map((one) => {
-    return h('a', { href: view.href('overview', { hours: String(one) }), name: `hours-${one}`, 'aria-current': one === hours && 'true' }, t('unit.hour', { n: one }));
+    return h(
+      'a',
+      {
+        href: view.href('overview', { hours: String(one) }),
+        name: `hours-${one}`,
+        'aria-current': one === hours && 'true',
+      },
+      t('unit.hour', { n: one }),
+    );
   });
-  const trends = card('', h('div', { class: 'heading' }, h('h2', {}, t('charts')), h('div', { class: 'segments' }, periods)), history);
-  const body = h('div', { class: 'stack' }, problems, h('div', { class: 'overview' }, card(t('map'), map), trends), tables);
+  const trends = card(
+    '',
+    h('div', { class: 'heading' }, h('h2', {}, t('charts')), h('div', { class: 'segments' }, periods)),
+    history,
+  );
+  const body = h(
+    'div',
+    { class: 'stack' },
+    problems,
+    h('div', { class: 'overview' }, card(t('map'), map), trends),
+    tables,
+  );
   let hasHistoryFailed = false;
 
   async function loadOverview() {
@@ -51,7 +69,15 @@ export function overviewView(view) {
       body.classList.remove('is-stale');
       if (hasHistoryFailed) await loadHistory();
     } catch (error) {
-      update(summary, note('bad', h('strong', {}, t('overview.silent', { node: view.session.node })), t('overview.stale'), errorDetail(error)));
+      update(
+        summary,
+        note(
+          'bad',
+          h('strong', {}, t('overview.silent', { node: view.session.node })),
+          t('overview.stale'),
+          errorDetail(error),
+        ),
+      );
       body.classList.add('is-stale');
     }
   }
@@ -70,7 +96,8 @@ export function overviewView(view) {
 }
 
 /** @param {unknown} error */
-const errorDetail = (error) => error instanceof Error && error.message && h('p', { class: 'detail', lang: 'en' }, error.message);
+const errorDetail = (error) =>
+  error instanceof Error && error.message && h('p', { class: 'detail', lang: 'en' }, error.message);
 
 /** @param {ClusterNode[]} nodes @param {number} problems */
 function summaryNote(nodes, problems) {
@@ -82,7 +109,9 @@ function summaryNote(nodes, problems) {
 /** @param {ReturnType<typeof problemsOf>[number]} problem */
 function problem({ kind, concerned, details }) {
   const key = hasText(`problem.${kind}`) ? `problem.${kind}` : 'problem.other';
-  const items = details.map(({ text, nodes }) => h('li', { class: 'detail' }, h('span', { lang: 'en' }, bdi(text)), ' ', t('problem.by', { nodes: listOf(nodes) })));
+  const items = details.map(({ text, nodes }) =>
+    h('li', { class: 'detail' }, h('span', { lang: 'en' }, bdi(text)), ' ', t('problem.by', { nodes: listOf(nodes) })),
+  );
   const title = concerned.length > 0 ? t('problems.at', { title: t(key), nodes: listOf(concerned) }) : t(key);
   const advice = h('p', {}, h('strong', {}, t('problem.advice')), t('space'), t(`${key}.advice`));
   return h('div', { class: 'problem' }, h('h3', {}, title), items.length > 0 && h('ul', {}, items), advice);
@@ -90,10 +119,24 @@ function problem({ kind, concerned, details }) {
 
 /** @param {ClusterNode[]} nodes */
 function nodeTable(nodes) {
-  const columns = [t('column.node'), t('column.region'), t('column.state'), t('chart.sessions'), t('column.uptime'), t('column.version')];
+  const columns = [
+    t('column.node'),
+    t('column.region'),
+    t('column.state'),
+    t('chart.sessions'),
+    t('column.uptime'),
+    t('column.version'),
+  ];
   const rows = nodes.map((node) => {
     const { name, region, state, status } = node;
-    return [name, region, badge(nodeTone(node), term('node', state)), status && number(status.sessions), status && duration(status.uptime), status?.version];
+    return [
+      name,
+      region,
+      badge(nodeTone(node), term('node', state)),
+      status && number(status.sessions),
+      status && duration(status.uptime),
+      status?.version,
+    ];
   });
   return card(t('nodes'), table(columns, rows));
 }
@@ -103,10 +146,15 @@ function linkTable(links) {
   const columns = [t('column.link'), t('column.state'), t('column.rtt'), t('column.loss'), t('column.backlog')];
   const rows = links.map((link) => [
     `${link.from} – ${link.to}`,
-    badge(linkTone(link), link.via && link.state === 'up' ? t('link.via', { node: link.via }) : term('link', link.state)),
+    badge(
+      linkTone(link),
+      link.via && link.state === 'up' ? t('link.via', { node: link.via }) : term('link', link.state),
+    ),
     link.rtt !== undefined && millis(link.rtt),
     link.loss !== undefined && percent(link.loss),
-    link.seconds >= 1 ? t('backlog.since', { items: backlogText(link), time: duration(link.seconds) }) : backlogText(link),
+    link.seconds >= 1
+      ? t('backlog.since', { items: backlogText(link), time: duration(link.seconds) })
+      : backlogText(link),
   ]);
   return card(t('links'), table(columns, rows));
 }

@@ -35,7 +35,15 @@ export function shell(view, content) {
   const main = h('main', { class: 'view' }, content);
   const skip = button(t('skip'), () => main.querySelector('h1')?.focus(), { class: 'button skip' });
   const brand = h('p', { class: 'brand' }, logo(), t('console'));
-  const side = h('header', { class: 'side' }, skip, brand, appChoice(view, section), navigation(view, section), account(view));
+  const side = h(
+    'header',
+    { class: 'side' },
+    skip,
+    brand,
+    appChoice(view, section),
+    navigation(view, section),
+    account(view),
+  );
   return h('div', { class: 'shell' }, side, main);
 }
 
@@ -43,7 +51,10 @@ export function shell(view, content) {
 function appChoice(view, section) {
   const { apps } = view.session;
   if (apps.length === 0) return null;
-  const options = apps.map(({ key, name, disabled }) => [key, disabled ? t('app.disabled', { name: name || key }) : name || key]);
+  const options = apps.map(({ key, name, disabled }) => [
+    key,
+    disabled ? t('app.disabled', { name: name || key }) : name || key,
+  ]);
   if (!apps.some(({ key }) => key === view.app)) options.push([view.app, view.app]);
   /** @param {Event} event */
   function onchange(event) {
@@ -57,7 +68,12 @@ function appChoice(view, section) {
 function navigation(view, section) {
   const links = [...routes].map(([name, route]) => {
     if (!route.icon || !view.may(route.needs)) return null;
-    return h('a', { href: view.href(name), 'aria-current': name === section && 'page' }, icon(route.icon), t(`nav.${name}`));
+    return h(
+      'a',
+      { href: view.href(name), 'aria-current': name === section && 'page' },
+      icon(route.icon),
+      t(`nav.${name}`),
+    );
   });
   return h('nav', { 'aria-label': t('nav') }, links);
 }
@@ -70,9 +86,12 @@ function account(view) {
     forgetToken();
     location.replace(location.pathname);
   }
-  return h('div', { class: 'account' },
+  return h(
+    'div',
+    { class: 'account' },
     h('p', {}, bdi(login.name)),
     hint(term('role', login.role)),
     hint(t('account.node', { node, version })),
-    actions(languageButton(view.refresh), button(t('sign-out'), signOut, { class: 'link' })));
+    actions(languageButton(view.refresh), button(t('sign-out'), signOut, { class: 'link' })),
+  );
 }

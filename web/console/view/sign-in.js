@@ -55,7 +55,13 @@ async function begin() {
 
 /** Completes the sign-in if the provider has sent the browser back. */
 export async function finishSignIn() {
-  const { state, code, iss, error, error_description: description } = Object.fromEntries(new URLSearchParams(location.search));
+  const {
+    state,
+    code,
+    iss,
+    error,
+    error_description: description,
+  } = Object.fromEntries(new URLSearchParams(location.search));
   if (!state) return;
   const flow = session.getItem(FLOW);
   session.removeItem(FLOW);

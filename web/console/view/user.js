@@ -8,7 +8,21 @@ import { listOf, t, term } from '../language.js';
 import { isBanned } from '../model/verdict.js';
 import { operation, tell, toast } from '../parts/dialog.js';
 import { button, field } from '../parts/form.js';
-import { actions, backLink, badge, bdi, card, code, facts, heading, hint, note, phrase, table, time } from '../parts/layout.js';
+import {
+  actions,
+  backLink,
+  badge,
+  bdi,
+  card,
+  code,
+  facts,
+  heading,
+  hint,
+  note,
+  phrase,
+  table,
+  time,
+} from '../parts/layout.js';
 import { allRows, localTable } from '../parts/pages.js';
 import { fullName, groupColumns, periodChoice, refusalTable, userState } from '../parts/people.js';
 import { download } from '../parts/transfer.js';
@@ -27,19 +41,27 @@ export async function userView(view) {
   const connections = sessions.map(({ node, text }) => [node, bdi(text)]);
   return [
     backLink(view.href('users'), t('nav.users')),
-    heading(bdi(user.name || user.id),
-      view.may('messages.find') && h('a', { class: 'button', href: view.href('messages', { from: user.id }) }, t('user.messages')),
-      view.may('users.invite') && !user.isRemoved && button(t('invite.again'), () => inviteOne(view, user))),
+    heading(
+      bdi(user.name || user.id),
+      view.may('messages.find') &&
+        h('a', { class: 'button', href: view.href('messages', { from: user.id }) }, t('user.messages')),
+      view.may('users.invite') && !user.isRemoved && button(t('invite.again'), () => inviteOne(view, user)),
+    ),
     unreachable.length > 0 && note('bad', t('user.unreachable', { nodes: listOf(unreachable) })),
     user.isRemoved && note('plain', t('user.removed.text')),
     card('', summary(details), accessButtons(view, user)),
     refusals.length > 0 && card(t('refusals'), refusalTable(refusals)),
     profileCard(details.profile),
-    card(t('user.sessions'), sessions.length > 0 ? table([t('column.node'), t('column.detail')], connections) : noSessions),
+    card(
+      t('user.sessions'),
+      sessions.length > 0 ? table([t('column.node'), t('column.detail')], connections) : noSessions,
+    ),
     card(t('user.devices'), deviceTable(view, details)),
-    card(t('nav.groups'),
+    card(
+      t('nav.groups'),
       localTable(groups, groupColumns(view)),
-      details.moreGroups && h('a', { href: view.href('groups', { user: user.id }) }, t('user.groups.all'))),
+      details.moreGroups && h('a', { href: view.href('groups', { user: user.id }) }, t('user.groups.all')),
+    ),
     await friendsCard(view, details),
     dataCard(view, user),
   ];
@@ -71,14 +93,18 @@ function accessButtons(view, user) {
   const admit = { ...common, done: report('user.pending.admit') };
   const exclude = { ...common, done: report('user.pending.exclude'), isDanger: true };
   if (user.isRemoved) return actions(operation(view, 'users.restore', admit));
-  const banRequest = (/** @type {import('../types.js').Values} */ { seconds }) => ({ user: user.id, seconds: Number(seconds) || undefined });
+  const banRequest = (/** @type {import('../types.js').Values} */ { seconds }) => ({
+    user: user.id,
+    seconds: Number(seconds) || undefined,
+  });
   return actions(
     view.may('push.test') && button(t('push.test'), () => testPush(view, user)),
     operation(view, 'users.sign-out', exclude),
     isBanned(user, Date.now())
       ? operation(view, 'users.unban', admit)
       : operation(view, 'users.ban', { ...exclude, fields: periodChoice, request: banRequest }),
-    operation(view, 'users.remove', exclude));
+    operation(view, 'users.remove', exclude),
+  );
 }
 
 /** @param {View} view @param {UserDetails} details */
@@ -88,10 +114,21 @@ function deviceTable(view, { user, devices }) {
     const target = label || id;
     const request = () => ({ user: user.id, device: id });
     const done = report('user.pending.exclude');
-    const signOut = operation(view, 'users.sign-out', { key: 'device.sign-out', target, request, done, isDanger: true, isInRow: true });
+    const signOut = operation(view, 'users.sign-out', {
+      key: 'device.sign-out',
+      target,
+      request,
+      done,
+      isDanger: true,
+      isInRow: true,
+    });
     return [bdi(target), term('via', via), time(created), signOut];
   }
-  return localTable(devices, { columns: [t('column.device'), t('column.via'), t('column.time'), ''], cells, empty: t('user.devices.empty') });
+  return localTable(devices, {
+    columns: [t('column.device'), t('column.via'), t('column.time'), ''],
+    cells,
+    empty: t('user.devices.empty'),
+  });
 }
 
 /** @param {View} view @param {User} user */
@@ -99,9 +136,18 @@ async function testPush(view, user) {
   const { results } = await view.call('push.test', { user: user.id });
   const rows = results.map(({ service, device, accepted, gone, answer }) => {
     const refusal = gone ? t('push.gone') : t('push.refused');
-    return [service, bdi(device), [accepted ? badge('good', t('push.accepted')) : badge('bad', refusal), h('p', { class: 'detail' }, answer)]];
+    return [
+      service,
+      bdi(device),
+      [accepted ? badge('good', t('push.accepted')) : badge('bad', refusal), h('p', { class: 'detail' }, answer)],
+    ];
   });
-  tell(t('push.test'), rows.length > 0 ? table([t('user.push'), t('column.device'), t('column.result')], rows) : h('p', {}, t('push.none')));
+  tell(
+    t('push.test'),
+    rows.length > 0
+      ? table([t('user.push'), t('column.device'), t('column.result')], rows)
+      : h('p', {}, t('push.none')),
+  );
 }
 
 /** @param {View} view @param {User} user */
@@ -111,7 +157,10 @@ function dataCard(view, user) {
     if (id !== user.id.trim()) throw new Failure('mismatch');
     return { user: user.id };
   }
-  const fields = () => [h('p', {}, phrase('users.erase.type', user.id)), field(t('column.user'), 'id', { required: true })];
+  const fields = () => [
+    h('p', {}, phrase('users.erase.type', user.id)),
+    field(t('column.user'), 'id', { required: true }),
+  ];
   const buttons = [
     view.may('users.export') && button(t('users.export'), () => exportUser(view, user)),
     operation(view, 'users.erase', { target: fullName(user), request, fields, isDanger: true }),
@@ -126,5 +175,9 @@ async function exportUser(view, user) {
     const { items, next } = await view.call('users.export', { user: user.id, after });
     return { rows: items.map((item) => `${JSON.stringify(item)}\n`), next };
   }
-  download(`${user.id.replace(/[^\p{L}\p{N}@_-]/gu, '_')}.jsonl`, 'application/x-ndjson', await allRows(load, view.signal));
+  download(
+    `${user.id.replace(/[^\p{L}\p{N}@_-]/gu, '_')}.jsonl`,
+    'application/x-ndjson',
+    await allRows(load, view.signal),
+  );
 }

@@ -12,7 +12,11 @@ import { inviteButtons } from './invite.js';
 /** @param {import('../types.js').View} view */
 export async function usersView(view) {
   const { text, state } = view.params;
-  const states = [['', t('users.all')], ['banned', t('users.banned')], ['removed', t('user.removed')]];
+  const states = [
+    ['', t('users.all')],
+    ['banned', t('users.banned')],
+    ['removed', t('user.removed')],
+  ];
   const search = searchForm(view, [
     field(t('search.text'), 'text', { type: 'search', value: text }),
     choice(t('column.state'), 'state', states, { value: state }),

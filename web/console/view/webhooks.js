@@ -19,15 +19,19 @@ export async function webhooksView(view) {
   const columns = [t('column.webhook'), t('column.state'), t('column.waiting'), t('column.lag'), t('events'), ''];
   const rows = webhooks.map(({ webhook, error, waiting, lag, set_aside: setAside }) => [
     term('webhook', webhook),
-    error ? [badge('bad', t('webhooks.failing')), h('p', { class: 'detail' }, bdi(error))] : badge('good', t('webhooks.working')),
+    error
+      ? [badge('bad', t('webhooks.failing')), h('p', { class: 'detail' }, bdi(error))]
+      : badge('good', t('webhooks.working')),
     number(waiting),
     duration(lag),
     number(setAside),
     view.may('webhooks.test') && button(t('webhooks.test'), () => test(view, webhook), { class: 'link' }),
   ]);
-  return appFrame(view,
+  return appFrame(
+    view,
     card(t('tab.webhooks'), rows.length > 0 ? table(columns, rows) : hint(t('webhooks.empty'))),
-    view.may('events.list') && card(t('events'), await eventTable(view)));
+    view.may('events.list') && card(t('events'), await eventTable(view)),
+  );
 }
 
 /** @param {View} view @param {string} webhook */
@@ -55,12 +59,20 @@ async function eventTable(view) {
     view.refresh();
   }
   /** @param {string} id */
-  const buttons = (id) => actions(
-    view.may('events.retry') && button(t('retry'), () => retry(id), { class: 'link' }),
-    operation(view, 'events.discard', { target: id, request: () => ({ id }), isDanger: true, isInRow: true }));
+  const buttons = (id) =>
+    actions(
+      view.may('events.retry') && button(t('retry'), () => retry(id), { class: 'link' }),
+      operation(view, 'events.discard', { target: id, request: () => ({ id }), isDanger: true, isInRow: true }),
+    );
   const list = await pagedTable(load, {
     columns: [t('column.event'), t('column.webhook'), t('column.age'), t('column.reason'), ''],
-    cells: ({ id, webhook, age, reason }) => [code(id), term('webhook', webhook), duration(age), bdi(reason), buttons(id)],
+    cells: ({ id, webhook, age, reason }) => [
+      code(id),
+      term('webhook', webhook),
+      duration(age),
+      bdi(reason),
+      buttons(id),
+    ],
     empty: t('events.empty'),
   });
   return [hasEvents ? hint(t('events.text')) : null, list];

@@ -18,17 +18,26 @@ const MAX_PER_REQUEST = 50;
 export async function wordsView(view) {
   const { text = '' } = view.params;
   const { words } = await view.call('words.list');
-  const list = localTable(words.filter(({ word }) => word.toLowerCase().includes(text.toLowerCase())), {
-    columns: [t('column.word'), t('column.effect'), ''],
-    cells: ({ word, replacement }) => [
-      bdi(word),
-      replacement ? phrase('words.replaced', replacement) : badge('bad', t('words.blocked')),
-      operation(view, 'words.remove', { target: word, request: () => ({ words: [word] }), isDanger: true, isInRow: true }),
-    ],
-    empty: t('words.empty'),
-  });
+  const list = localTable(
+    words.filter(({ word }) => word.toLowerCase().includes(text.toLowerCase())),
+    {
+      columns: [t('column.word'), t('column.effect'), ''],
+      cells: ({ word, replacement }) => [
+        bdi(word),
+        replacement ? phrase('words.replaced', replacement) : badge('bad', t('words.blocked')),
+        operation(view, 'words.remove', {
+          target: word,
+          request: () => ({ words: [word] }),
+          isDanger: true,
+          isInRow: true,
+        }),
+      ],
+      empty: t('words.empty'),
+    },
+  );
   const add = view.may('words.add') && button(t('words.add'), () => addWords(view));
-  const search = (words.length > 0 || text) && searchForm(view, field(t('column.word'), 'text', { type: 'search', value: text }));
+  const search =
+    (words.length > 0 || text) && searchForm(view, field(t('column.word'), 'text', { type: 'search', value: text }));
   return appFrame(view, card('', hint(t('words.text')), actions(add), search, list));
 }
 
@@ -40,6 +49,9 @@ function addWords(view) {
     for (const part of inParts(entries, MAX_PER_REQUEST)) await view.call('words.add', { words: part });
     view.refresh();
   }
-  const fields = [textArea(t('words.lines'), 'words', { required: true }), field(t('words.replacement'), 'replacement')];
+  const fields = [
+    textArea(t('words.lines'), 'words', { required: true }),
+    field(t('words.replacement'), 'replacement'),
+  ];
   ask(t('words.add'), t('words.text'), { fields, label: t('save'), submit });
 }

@@ -24,11 +24,13 @@ export function exif(orientation) {
   return Buffer.concat([bytes('II*\0'), little(4, 8), ...first, ...gps, bytes(PLACE)]);
 }
 
-export const jpegSegment = (marker, data) => Buffer.concat([bytes([0xff, marker]), big(2, data.length + 2), bytes(data)]);
+export const jpegSegment = (marker, data) =>
+  Buffer.concat([bytes([0xff, marker]), big(2, data.length + 2), bytes(data)]);
 
 export function pngChunk(name, data) {
   const body = Buffer.concat([bytes(name), bytes(data)]);
   return Buffer.concat([big(4, data.length), body, big(4, crc32(body))]);
 }
 
-export const riffChunk = (name, data) => Buffer.concat([bytes(name), little(4, data.length), bytes(data), Buffer.alloc(data.length % 2)]);
+export const riffChunk = (name, data) =>
+  Buffer.concat([bytes(name), little(4, data.length), bytes(data), Buffer.alloc(data.length % 2)]);

@@ -21,7 +21,12 @@ import { showRequests } from './requests.js';
  * @param {HTMLElement} [before] hidden during a search
  */
 function peopleList(contacts, source, before) {
-  const { ui, sdk, page, store: { people } } = contacts;
+  const {
+    ui,
+    sdk,
+    page,
+    store: { people },
+  } = contacts;
   const { t } = ui;
   const isFriends = source === 'list';
   let text = '';
@@ -35,19 +40,30 @@ function peopleList(contacts, source, before) {
       return { items: /** @type {Contact[]} */ (users), next };
     },
     heading: ({ letter }) => (text ? '' : letter),
-    row: (user) => h('button', { type: 'button', class: 'person', 'data-focus': user.id, onclick: () => contacts.card(user.id) },
-      personContent(ui, people, user, !isFriends), user.friend && h('span', { class: 'tag' }, t('card.friend'))),
+    row: (user) =>
+      h(
+        'button',
+        { type: 'button', class: 'person', 'data-focus': user.id, onclick: () => contacts.card(user.id) },
+        personContent(ui, people, user, !isFriends),
+        user.friend && h('span', { class: 'tag' }, t('card.friend')),
+      ),
     end(n) {
       if (!text) return n || !isFriends ? t(isFriends ? 'book.total' : 'book.total.users', { n }) : t('book.empty');
-      const further = isFriends && h('button', { type: 'button', class: 'link', onclick: () => findPeople(contacts, text) }, t('book.further'));
+      const further =
+        isFriends &&
+        h('button', { type: 'button', class: 'link', onclick: () => findPeople(contacts, text) }, t('book.further'));
       return [h('p', {}, n ? t('book.found', { n }) : t('list.nothing')), further];
     },
   });
-  const search = searchField(t('book.search'), (query) => {
-    text = query;
-    if (before) before.hidden = text !== '';
-    list.restart();
-  }, list);
+  const search = searchField(
+    t('book.search'),
+    (query) => {
+      text = query;
+      if (before) before.hidden = text !== '';
+      list.restart();
+    },
+    list,
+  );
   return { list, search };
 }
 
@@ -55,7 +71,12 @@ function peopleList(contacts, source, before) {
 function showDirectory(contacts) {
   const { ui, friends } = contacts;
   const { list, search } = peopleList(contacts, 'directory');
-  const opened = dialog(ui, 'picker-dialog', ui.t('book.directory'), h('div', { class: 'picker' }, search.element, list.element));
+  const opened = dialog(
+    ui,
+    'picker-dialog',
+    ui.t('book.directory'),
+    h('div', { class: 'picker' }, search.element, list.element),
+  );
   whileOpen(opened, friends, 'friends', () => list.reload());
   list.restart();
   search.input.focus({ preventScroll: true });
@@ -98,12 +119,25 @@ export class Book {
 
   #drawEntries() {
     const { contacts } = this;
-    const { ui, sdk, page, friends: { waiting } } = contacts;
+    const {
+      ui,
+      sdk,
+      page,
+      friends: { waiting },
+    } = contacts;
     const { t } = ui;
-    refill(ui, this.#entries,
-      entry('bell', t('requests.title'), () => showRequests(contacts), badge(waiting, t('contacts.waiting', { n: waiting }))),
+    refill(
+      ui,
+      this.#entries,
+      entry(
+        'bell',
+        t('requests.title'),
+        () => showRequests(contacts),
+        badge(waiting, t('contacts.waiting', { n: waiting })),
+      ),
       entry('invite', t('friend.find'), () => findPeople(contacts)),
       entry('people', t('new.groups'), () => page.actions.listGroups()),
-      sdk.contacts.settings?.directory && entry('list', t('book.directory'), () => showDirectory(contacts)));
+      sdk.contacts.settings?.directory && entry('list', t('book.directory'), () => showDirectory(contacts)),
+    );
   }
 }

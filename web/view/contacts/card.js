@@ -7,7 +7,19 @@ import { keyOf, KIND } from '../../model/conversation.js';
 import { canRemove, canRename, roleOf } from '../../model/roles.js';
 import { confirm, dialog } from '../dialogs.js';
 import { h, icon, setText } from '../dom.js';
-import { attempt, dangerRow, editText, explain, field, formDialog, refill, row, rows, toggle, whileOpen } from './controls.js';
+import {
+  attempt,
+  dangerRow,
+  editText,
+  explain,
+  field,
+  formDialog,
+  refill,
+  row,
+  rows,
+  toggle,
+  whileOpen,
+} from './controls.js';
 import { transferTo } from './group-admin.js';
 import { editCard } from './own-card.js';
 
@@ -22,7 +34,13 @@ const NAME_LENGTH = 64;
 export function askFriend({ ui, sdk, friends, store: { people } }, user) {
   const { t } = ui;
   const greeting = t('friend.greeting', { name: people.own(people.me.id).name });
-  const input = h('input', { type: 'text', maxlength: TEXT_LENGTH, autocomplete: 'off', dir: 'auto', value: [...greeting].slice(0, TEXT_LENGTH).join('') });
+  const input = h('input', {
+    type: 'text',
+    maxlength: TEXT_LENGTH,
+    autocomplete: 'off',
+    dir: 'auto',
+    value: [...greeting].slice(0, TEXT_LENGTH).join(''),
+  });
   formDialog(ui, {
     title: t('friend.add'),
     fields: [field(t('friend.text', { name: people.name(user) }), input)],
@@ -75,13 +93,22 @@ class CardView {
   }
 
   async #load() {
-    const { contacts: { sdk, hosted, friends, page }, ui, user } = this;
+    const {
+      contacts: { sdk, hosted, friends, page },
+      ui,
+      user,
+    } = this;
     const turn = ++this.#turn;
     const target = this.#group?.target;
     try {
       const [card, found, isAsked] = await Promise.all([
         sdk.contacts.card(user).catch((e) => (code(e) === 'not_found' ? null : Promise.reject(e))),
-        target ? sdk.hosted.members(target, { users: [user] }).then(({ members }) => members, () => []) : [],
+        target
+          ? sdk.hosted.members(target, { users: [user] }).then(
+              ({ members }) => members,
+              () => [],
+            )
+          : [],
         !this.isMe && friends.hasAsked(user).catch(() => false),
         page.names.supplyFor([user]),
       ]);
@@ -102,10 +129,26 @@ class CardView {
     const { ui, people, user, key } = this;
     const own = people.own(user);
     const nickname = people.nickname(user, key);
-    const shown = JSON.stringify([own, nickname, this.#card, this.#isAsked, this.#isMember, this.#group, people.blocked.has(user)]);
+    const shown = JSON.stringify([
+      own,
+      nickname,
+      this.#card,
+      this.#isAsked,
+      this.#isMember,
+      this.#group,
+      people.blocked.has(user),
+    ]);
     if (shown === this.#shown) return;
     this.#shown = shown;
-    refill(ui, this.#body, this.#head(own, nickname), this.#details(), this.#buttons(), this.#inGroup(nickname), this.#endings());
+    refill(
+      ui,
+      this.#body,
+      this.#head(own, nickname),
+      this.#details(),
+      this.#buttons(),
+      this.#inGroup(nickname),
+      this.#endings(),
+    );
   }
 
   /** @param {import('../../model/types.js').Person} own @param {string} nickname */
@@ -114,29 +157,49 @@ class CardView {
     const { remark = this.people.remark(this.user), profile } = this.#card ?? {};
     const name = remark || own.name;
     const role = this.#group && this.#isMember ? roleOf(this.#group, this.user) : 'member';
-    const line = (/** @type {string} */ label, /** @type {string | undefined} */ text) => text && h('p', { class: 'hint' }, t('list.from', { name: t(label), text }));
-    return h('div', { class: 'card-head' },
+    const line = (/** @type {string} */ label, /** @type {string | undefined} */ text) =>
+      text && h('p', { class: 'hint' }, t('list.from', { name: t(label), text }));
+    return h(
+      'div',
+      { class: 'card-head' },
       avatar({ ...own, name }, { size: 'large' }),
-      h('div', {},
+      h(
+        'div',
+        {},
         h('h3', {}, h('bdi', {}, name), role !== 'member' && [' ', h('span', { class: 'tag' }, t(`role.${role}`))]),
-        line('card.name', remark && own.name), line('card.nickname', nickname), line('card.handle', profile?.handle), line('card.id', own.id)));
+        line('card.name', remark && own.name),
+        line('card.nickname', nickname),
+        line('card.handle', profile?.handle),
+        line('card.id', own.id),
+      ),
+    );
   }
 
   #details() {
-    const { contacts: { sdk, friends }, ui, user } = this;
+    const {
+      contacts: { sdk, friends },
+      ui,
+      user,
+    } = this;
     const { t } = ui;
     if (!this.#card) return null;
     const { friend, remark, profile } = this.#card;
-    const editRemark = () => editText(ui, { title: t('card.remark'), value: remark, max: NAME_LENGTH, hint: t('remark.hint') }, async (text) => {
-      await sdk.contacts.setFriend(user, { remark: text });
-      friends.friendsChanged();
-    });
+    const editRemark = () =>
+      editText(
+        ui,
+        { title: t('card.remark'), value: remark, max: NAME_LENGTH, hint: t('remark.hint') },
+        async (text) => {
+          await sdk.contacts.setFriend(user, { remark: text });
+          friends.friendsChanged();
+        },
+      );
     return rows(
       friend && row(t('card.remark'), remark || t('unset'), editRemark),
       (profile?.gender === 1 || profile?.gender === 2) && row(t('card.gender'), t(`card.gender.${profile.gender}`)),
       profile?.location && row(t('card.location'), profile.location),
       profile?.birthday && row(t('card.birthday'), profile.birthday),
-      profile?.email && row(t('card.email'), profile.email));
+      profile?.email && row(t('card.email'), profile.email),
+    );
   }
 
   #buttons() {
@@ -144,15 +207,35 @@ class CardView {
     const { t } = ui;
     const card = this.#card;
     /** @param {Parameters<typeof icon>[0]} symbol @param {string} label @param {() => void} onclick @param {boolean} [isFirst] */
-    const button = (symbol, label, onclick, isFirst) => h('button', { type: 'button', class: isFirst ? 'button primary' : 'button', 'data-focus': symbol, onclick }, icon(symbol), label);
-    if (this.isMe) return card && h('div', { class: 'card-buttons' }, button('compose', t('card.own'), () => editCard(contacts, () => this.#load())));
+    const button = (symbol, label, onclick, isFirst) =>
+      h(
+        'button',
+        { type: 'button', class: isFirst ? 'button primary' : 'button', 'data-focus': symbol, onclick },
+        icon(symbol),
+        label,
+      );
+    if (this.isMe)
+      return (
+        card &&
+        h(
+          'div',
+          { class: 'card-buttons' },
+          button('compose', t('card.own'), () => editCard(contacts, () => this.#load())),
+        )
+      );
     const needsFriend = contacts.sdk.contacts.settings?.friends_only === true && !card?.friend;
     const canWrite = !contacts.page.only && ui.has('new-chat') && !needsFriend;
     const isStranger = card !== null && !card.friend;
     const obstacle = this.#isAsked ? t('friend.waiting') : card?.adding === 'nobody' && t('friend.closed');
-    return h('div', { class: 'card-buttons' },
+    return h(
+      'div',
+      { class: 'card-buttons' },
       canWrite && button('chat', t('card.write'), () => contacts.enter(keyOf(KIND.private, user)), true),
-      isStranger && (obstacle ? h('p', { class: 'hint' }, obstacle) : button('invite', t('friend.add'), () => askFriend(contacts, user), !canWrite)));
+      isStranger &&
+        (obstacle
+          ? h('p', { class: 'hint' }, obstacle)
+          : button('invite', t('friend.add'), () => askFriend(contacts, user), !canWrite)),
+    );
   }
 
   /** @param {string} nickname */
@@ -164,26 +247,44 @@ class CardView {
     if (!group || !this.#isMember || this.isMe || !ui.has('options')) return null;
     const { target } = group;
     const name = people.name(user, this.key);
-    const change = (/** @type {Promise<unknown>} */ action, /** @type {Record<string, string>} */ reasons = {}) => attempt(ui, hosted.after(target, action), reasons);
-    const rename = () => editText(ui, { title: t('card.nickname'), value: nickname, max: NAME_LENGTH }, async (text) => {
-      await hosted.after(target, sdk.hosted.setMember(target, { nickname: text }, { user }));
-      await this.#load();
-    });
+    const change = (/** @type {Promise<unknown>} */ action, /** @type {Record<string, string>} */ reasons = {}) =>
+      attempt(ui, hosted.after(target, action), reasons);
+    const rename = () =>
+      editText(ui, { title: t('card.nickname'), value: nickname, max: NAME_LENGTH }, async (text) => {
+        await hosted.after(target, sdk.hosted.setMember(target, { nickname: text }, { user }));
+        await this.#load();
+      });
     const remove = async () => {
       if (!(await confirm(ui, t('group.remove.confirm', { name }), t('group.remove.yes')))) return;
       if (await change(sdk.hosted.remove(target, [user]))) this.dialog.close();
     };
     const isOwner = group.role === 'owner';
-    return h('section', {}, h('h3', {}, t('card.group', { name: group.remark || group.name })), rows(
-      toggle(t('member.follow'), group.followed.includes(user), (on) => change(sdk.hosted.follow(target, [user], on), { full: 'member.follow.full' })),
-      isOwner && toggle(t('role.manager'), group.managers.includes(user), (on) => change(sdk.hosted.setManagers(target, [user], on), { full: 'managers.full' })),
-      canRename(group, user) && row(t('card.nickname'), nickname || t('unset'), rename),
-      isOwner && row(t('transfer'), '', () => transferTo(contacts, group, user)),
-      canRemove(group, user) && dangerRow(t('member.remove'), remove)));
+    return h(
+      'section',
+      {},
+      h('h3', {}, t('card.group', { name: group.remark || group.name })),
+      rows(
+        toggle(t('member.follow'), group.followed.includes(user), (on) =>
+          change(sdk.hosted.follow(target, [user], on), { full: 'member.follow.full' }),
+        ),
+        isOwner &&
+          toggle(t('role.manager'), group.managers.includes(user), (on) =>
+            change(sdk.hosted.setManagers(target, [user], on), { full: 'managers.full' }),
+          ),
+        canRename(group, user) && row(t('card.nickname'), nickname || t('unset'), rename),
+        isOwner && row(t('transfer'), '', () => transferTo(contacts, group, user)),
+        canRemove(group, user) && dangerRow(t('member.remove'), remove),
+      ),
+    );
   }
 
   #endings() {
-    const { contacts: { sdk, friends, page }, ui, user, people } = this;
+    const {
+      contacts: { sdk, friends, page },
+      ui,
+      user,
+      people,
+    } = this;
     const { t } = ui;
     if (this.isMe) return null;
     const isBlocked = people.blocked.has(user);
@@ -197,6 +298,7 @@ class CardView {
     };
     return rows(
       ui.has('options') && dangerRow(t(isBlocked ? 'thread.unblock' : 'card.block'), block),
-      this.#card?.friend && dangerRow(t('friend.remove'), remove));
+      this.#card?.friend && dangerRow(t('friend.remove'), remove),
+    );
   }
 }

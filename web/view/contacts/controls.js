@@ -19,8 +19,12 @@ const VISIBLE = /[^\s\p{Default_Ignorable_Code_Point}]/u;
 
 /** The texts of the chat for these codes are about messages. @type {Reasons} */
 const REASONS = {
-  blocked: 'refused.blocked', sensitive_word: 'refused.word', bad_frame: 'refused.invalid', not_friends: 'refused.not_friends',
-  rate_limited: 'error.busy', muted: 'refused.muted',
+  blocked: 'refused.blocked',
+  sensitive_word: 'refused.word',
+  bad_frame: 'refused.invalid',
+  not_friends: 'refused.not_friends',
+  rate_limited: 'error.busy',
+  muted: 'refused.muted',
 };
 
 /** @param {Ui} ui @param {unknown} e @param {Reasons} [reasons] */
@@ -31,10 +35,13 @@ export function explain(ui, e, reasons = {}) {
 
 /** Reports the error if an action fails. @param {Ui} ui @param {Promise<unknown>} action @param {Reasons} [reasons] @returns {Promise<boolean>} whether it has succeeded */
 export function attempt(ui, action, reasons) {
-  return action.then(() => true, (e) => {
-    ui.toast(explain(ui, e, reasons));
-    return false;
-  });
+  return action.then(
+    () => true,
+    (e) => {
+      ui.toast(explain(ui, e, reasons));
+      return false;
+    },
+  );
 }
 
 /** Calls `listener` for these events while the dialog is open. @param {EventTarget} opened a dialog @param {EventTarget} source @param {string} name @param {() => void} listener */
@@ -49,7 +56,9 @@ export function refill(ui, el, ...children) {
   const name = ui.focused?.getAttribute('data-focus') ?? '';
   fill(el, ...children);
   if (!hadFocus) return;
-  const next = el.querySelector(`[data-focus="${CSS.escape(name)}"]`) ?? (el.closest('dialog') ?? el.parentElement)?.querySelector('button');
+  const next =
+    el.querySelector(`[data-focus="${CSS.escape(name)}"]`) ??
+    (el.closest('dialog') ?? el.parentElement)?.querySelector('button');
   /** @type {HTMLElement | null | undefined} */ (next)?.focus({ preventScroll: true });
 }
 
@@ -67,23 +76,41 @@ export function personContent(ui, people, user, byName = false) {
   const [name, other] = byName ? [own.name, alias] : [alias, own.name];
   return [
     ui.avatar({ ...own, name }),
-    h('span', { class: 'person-text' }, h('span', { class: 'person-name' }, name), h('span', { class: 'person-id' }, name === other ? distinctId(own) : other)),
+    h(
+      'span',
+      { class: 'person-text' },
+      h('span', { class: 'person-name' }, name),
+      h('span', { class: 'person-id' }, name === other ? distinctId(own) : other),
+    ),
   ];
 }
 
 /** A button with a round symbol, as in the dialog for a new chat. @param {Symbol} symbol @param {string} label @param {() => void} onclick @param {Child} [after] */
 export function entry(symbol, label, onclick, after) {
-  return h('button', { type: 'button', class: 'start', 'data-focus': symbol, onclick }, icon(symbol), h('span', {}, label), after);
+  return h(
+    'button',
+    { type: 'button', class: 'start', 'data-focus': symbol, onclick },
+    icon(symbol),
+    h('span', {}, label),
+    after,
+  );
 }
 
 /** A row with a label and a value. @param {string} label @param {string} value @param {(() => void) | false} [onclick] without one, it is not a button */
 export function row(label, value, onclick) {
-  const content = [h('span', { class: 'row-label' }, label), ' ', h('span', { class: 'row-value', dir: 'auto' }, value)];
-  return onclick ? h('button', { type: 'button', class: 'row', 'data-focus': label, onclick }, content, icon('next')) : h('p', { class: 'row' }, content);
+  const content = [
+    h('span', { class: 'row-label' }, label),
+    ' ',
+    h('span', { class: 'row-value', dir: 'auto' }, value),
+  ];
+  return onclick
+    ? h('button', { type: 'button', class: 'row', 'data-focus': label, onclick }, content, icon('next'))
+    : h('p', { class: 'row' }, content);
 }
 
 /** A row that removes or ends something. @param {string} label @param {() => void} onclick */
-export const dangerRow = (label, onclick) => h('button', { type: 'button', class: 'row row-danger', 'data-focus': label, onclick }, label);
+export const dangerRow = (label, onclick) =>
+  h('button', { type: 'button', class: 'row row-danger', 'data-focus': label, onclick }, label);
 
 /** Rows with a line between them, or nothing. @param {...(HTMLElement | false | '' | null | undefined)} children */
 export const rows = (...children) => children.some(Boolean) && h('div', { class: 'row-group' }, children);
@@ -100,7 +127,11 @@ export function toggle(label, on, set) {
 
 /** @param {string} value @param {[string, string][]} options values and their texts */
 export function select(value, options) {
-  return h('select', {}, options.map(([one, text]) => h('option', { value: one, selected: one === value }, text)));
+  return h(
+    'select',
+    {},
+    options.map(([one, text]) => h('option', { value: one, selected: one === value }, text)),
+  );
 }
 
 /** @param {string} label @param {HTMLElement} control */
@@ -114,10 +145,20 @@ export const field = (label, control) => h('label', { class: 'field' }, h('span'
  * @param {(index: number) => void} choose
  */
 export function segments(labels, first, choose) {
-  const buttons = labels.map((label, i) => h('button', { type: 'button', 'aria-pressed': String(i === first), onclick: () => {
-    buttons.forEach((button, other) => button.setAttribute('aria-pressed', String(other === i)));
-    choose(i);
-  } }, label));
+  const buttons = labels.map((label, i) =>
+    h(
+      'button',
+      {
+        type: 'button',
+        'aria-pressed': String(i === first),
+        onclick: () => {
+          buttons.forEach((button, other) => button.setAttribute('aria-pressed', String(other === i)));
+          choose(i);
+        },
+      },
+      label,
+    ),
+  );
   return h('div', { class: 'segments' }, buttons);
 }
 
@@ -130,7 +171,16 @@ export function segments(labels, first, choose) {
  * @param {string} [value]
  */
 export function searchField(label, search, results, value = '') {
-  const input = h('input', { type: 'search', value, autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', maxlength: 64, 'aria-label': label, placeholder: label });
+  const input = h('input', {
+    type: 'search',
+    value,
+    autocomplete: 'off',
+    autocapitalize: 'off',
+    spellcheck: 'false',
+    maxlength: 64,
+    'aria-label': label,
+    placeholder: label,
+  });
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let timer;
   let last = value;
@@ -176,22 +226,34 @@ export function formDialog(ui, { title, fields, button, submit, reasons, name = 
   const error = h('p', { class: 'error', role: 'alert' });
   const go = h('button', { class: 'button primary' }, button);
   let isBusy = false;
-  const form = h('form', { class: 'picker-form', onsubmit: async (/** @type {Event} */ e) => {
-    e.preventDefault();
-    if (isBusy) return;
-    isBusy = true;
-    go.ariaDisabled = 'true'; // a disabled button would lose the focus
-    setText(error, '');
-    const result = await submit().catch((why) => explain(ui, why, reasons));
-    isBusy = false;
-    go.ariaDisabled = null;
-    if (!opened.open) return; // the user has gone elsewhere
-    if (typeof result === 'string') return setText(error, result);
-    opened.close();
-    result?.();
-  } }, ...fields, error, h('div', { class: 'dialog-actions' }, go));
+  const form = h(
+    'form',
+    {
+      class: 'picker-form',
+      onsubmit: async (/** @type {Event} */ e) => {
+        e.preventDefault();
+        if (isBusy) return;
+        isBusy = true;
+        go.ariaDisabled = 'true'; // a disabled button would lose the focus
+        setText(error, '');
+        const result = await submit().catch((why) => explain(ui, why, reasons));
+        isBusy = false;
+        go.ariaDisabled = null;
+        if (!opened.open) return; // the user has gone elsewhere
+        if (typeof result === 'string') return setText(error, result);
+        opened.close();
+        result?.();
+      },
+    },
+    ...fields,
+    error,
+    h('div', { class: 'dialog-actions' }, go),
+  );
   const opened = dialog(ui, name, title, form);
-  form.addEventListener('input', ({ target }) => (opened.hasInput ||= !(target instanceof HTMLInputElement && target.type === 'search')));
+  form.addEventListener(
+    'input',
+    ({ target }) => (opened.hasInput ||= !(target instanceof HTMLInputElement && target.type === 'search')),
+  );
   /** @type {HTMLElement | null} */ (form.querySelector('input, textarea, select'))?.focus({ preventScroll: true });
   return { opened, button: go };
 }
@@ -204,7 +266,13 @@ export function formDialog(ui, { title, fields, button, submit, reasons, name = 
  * @param {(text: string) => Promise<unknown>} save
  */
 export function editText(ui, { title, value, max, hint, lines, required }, save) {
-  const props = { maxlength: max, 'aria-required': required && 'true', dir: 'auto', autocomplete: 'off', 'aria-label': title };
+  const props = {
+    maxlength: max,
+    'aria-required': required && 'true',
+    dir: 'auto',
+    autocomplete: 'off',
+    'aria-label': title,
+  };
   const input = lines ? h('textarea', { ...props, rows: lines }, value) : h('input', { ...props, type: 'text', value });
   formDialog(ui, {
     title,

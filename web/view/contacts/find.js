@@ -17,24 +17,38 @@ export async function searchPeople({ page, store: { people } }, text) {
 
 /** @param {Contacts} contacts @param {string} [first] the text to search for */
 export function findPeople(contacts, first = '') {
-  const { ui, page, store: { people } } = contacts;
+  const {
+    ui,
+    page,
+    store: { people },
+  } = contacts;
   const { t } = ui;
   let text = first;
   /** @type {PagedList<Person>} */
   const list = new PagedList(ui, {
     label: t('new.people'),
     load: async () => ({ items: text ? await searchPeople(contacts, text) : [] }),
-    row: (user) => h('button', { type: 'button', class: 'person', 'data-focus': user.id, onclick: () => contacts.card(user.id) }, personContent(ui, people, user)),
+    row: (user) =>
+      h(
+        'button',
+        { type: 'button', class: 'person', 'data-focus': user.id, onclick: () => contacts.card(user.id) },
+        personContent(ui, people, user),
+      ),
     end(n) {
       if (!text) return t('find.hint');
       if (!n) return t('new.unknown', { text });
       return page.search.incomplete ? t('new.more') : t('book.found', { n });
     },
   });
-  const search = searchField(t('find.label'), (query) => {
-    text = query;
-    list.restart();
-  }, list, first);
+  const search = searchField(
+    t('find.label'),
+    (query) => {
+      text = query;
+      list.restart();
+    },
+    list,
+    first,
+  );
   dialog(ui, 'picker-dialog', t('friend.find'), h('div', { class: 'picker' }, search.element, list.element));
   search.input.focus({ preventScroll: true });
   list.restart();

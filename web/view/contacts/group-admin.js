@@ -30,7 +30,14 @@ export function editPermissions({ ui, sdk, hosted }, { target, permissions }) {
   const controls = Object.entries(CHOICES).map(([name, values]) => {
     const before = String(Reflect.get(permissions, name));
     const prefix = name === 'join' || name === 'consent' ? `permission.${name}` : 'rank';
-    return { name, before, control: select(before, values.map((value) => [value, t(`${prefix}.${value}`)])) };
+    return {
+      name,
+      before,
+      control: select(
+        before,
+        values.map((value) => [value, t(`${prefix}.${value}`)]),
+      ),
+    };
   });
   formDialog(ui, {
     title: t('permissions'),
@@ -38,15 +45,25 @@ export function editPermissions({ ui, sdk, hosted }, { target, permissions }) {
     button: t('save'),
     async submit() {
       const changed = controls.filter(({ before, control }) => control.value !== before);
-      const changes = changed.map(({ name, control: { value } }) => [name, name === 'consent' ? value === 'true' : value]);
-      if (changes.length) await hosted.after(target, sdk.hosted.set(target, { permissions: Object.fromEntries(changes) }));
+      const changes = changed.map(({ name, control: { value } }) => [
+        name,
+        name === 'consent' ? value === 'true' : value,
+      ]);
+      if (changes.length)
+        await hosted.after(target, sdk.hosted.set(target, { permissions: Object.fromEntries(changes) }));
     },
   });
 }
 
 /** @param {Contacts} contacts @param {HostedGroup} group */
 export function editManagers(contacts, { target, managers }) {
-  const { ui: { t }, sdk, page, hosted, store: { people } } = contacts;
+  const {
+    ui: { t },
+    sdk,
+    page,
+    hosted,
+    store: { people },
+  } = contacts;
   /** @param {string[]} wanted */
   async function change(wanted) {
     const removed = managers.filter((id) => !wanted.includes(id));
@@ -54,15 +71,18 @@ export function editManagers(contacts, { target, managers }) {
     if (removed.length) await sdk.hosted.setManagers(target, removed, false);
     if (added.length) await sdk.hosted.setManagers(target, added);
   }
-  page.whenLoaded(page.names.load(managers), () => pickPeople(contacts, {
-    title: t('managers'),
-    before: h('p', { class: 'hint picker-hint' }, t('managers.full')),
-    sources: [{ label: t('group.members'), load: memberPages(contacts, target), empty: t('list.nothing') }],
-    chosen: managers.map((id) => ({ ...people.own(id), nickname: people.nickname(id, keyOf(KIND.group, target)) })),
-    button: () => t('save'),
-    reasons: { full: 'managers.full' },
-    done: async (chosen) => (chosen.length > MAX_MANAGERS ? t('managers.full') : hosted.after(target, change(chosen.map(({ id }) => id)))),
-  }));
+  page.whenLoaded(page.names.load(managers), () =>
+    pickPeople(contacts, {
+      title: t('managers'),
+      before: h('p', { class: 'hint picker-hint' }, t('managers.full')),
+      sources: [{ label: t('group.members'), load: memberPages(contacts, target), empty: t('list.nothing') }],
+      chosen: managers.map((id) => ({ ...people.own(id), nickname: people.nickname(id, keyOf(KIND.group, target)) })),
+      button: () => t('save'),
+      reasons: { full: 'managers.full' },
+      done: async (chosen) =>
+        chosen.length > MAX_MANAGERS ? t('managers.full') : hosted.after(target, change(chosen.map(({ id }) => id))),
+    }),
+  );
 }
 
 /**
@@ -76,7 +96,11 @@ export function editManagers(contacts, { target, managers }) {
  */
 export async function transferTo({ ui, sdk, hosted, store: { people } }, { target }, user, { leave } = {}) {
   const name = people.name(user, keyOf(KIND.group, target));
-  const isSure = await confirm(ui, ui.t(leave ? 'transfer.leave.confirm' : 'transfer.confirm', { name }), ui.t(leave ? 'group.leave' : 'transfer.yes'));
+  const isSure = await confirm(
+    ui,
+    ui.t(leave ? 'transfer.leave.confirm' : 'transfer.confirm', { name }),
+    ui.t(leave ? 'group.leave' : 'transfer.yes'),
+  );
   return isSure && attempt(ui, hosted.after(target, sdk.hosted.transfer(target, user, { leave })));
 }
 
@@ -95,5 +119,6 @@ export function chooseOwner(contacts, group, left) {
 
 /** @param {Contacts} contacts @param {HostedGroup} group */
 export async function dismissGroup({ ui, sdk, hosted }, { target, name }) {
-  if (await confirm(ui, ui.t('dismiss.confirm', { name }), ui.t('dismiss'))) await attempt(ui, hosted.after(target, sdk.hosted.dismiss(target)));
+  if (await confirm(ui, ui.t('dismiss.confirm', { name }), ui.t('dismiss')))
+    await attempt(ui, hosted.after(target, sdk.hosted.dismiss(target)));
 }

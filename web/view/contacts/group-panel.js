@@ -26,8 +26,14 @@ export async function leaveGroup(contacts, group) {
   const left = () => page.actions.left(keyOf(KIND.group, target));
   if (role === 'owner') return total > 1 ? chooseOwner(contacts, group, left) : dismissGroup(contacts, group);
   const hasFiles = page.uploads.unsent(keyOf(KIND.group, target)).length > 0;
-  const question = [ui.t('group.leave.confirm', { name: remark || name }), hasFiles && ui.t('files.unsent')].filter(Boolean).join(' ');
-  if ((await confirm(ui, question, ui.t('group.leave'))) && (await attempt(ui, hosted.after(target, sdk.hosted.leave(target))))) await left();
+  const question = [ui.t('group.leave.confirm', { name: remark || name }), hasFiles && ui.t('files.unsent')]
+    .filter(Boolean)
+    .join(' ');
+  if (
+    (await confirm(ui, question, ui.t('group.leave'))) &&
+    (await attempt(ui, hosted.after(target, sdk.hosted.leave(target))))
+  )
+    await left();
 }
 
 /** @param {Contacts} contacts @param {string} key */
@@ -56,7 +62,12 @@ class GroupPanel {
         this.#loadMembers(group);
         return [group, dnd, pinned, this.#members, this.#members.map(({ id }) => store.people.person(id))];
       },
-      draw: (group) => [this.#head(group), this.#people(group), this.#texts(group), ui.has('options') && this.#settings(group)],
+      draw: (group) => [
+        this.#head(group),
+        this.#people(group),
+        this.#texts(group),
+        ui.has('options') && this.#settings(group),
+      ],
     });
     this.#view.opened.element.append(this.#file);
   }
@@ -84,28 +95,47 @@ class GroupPanel {
   #canEdit = (group) => group.can.edit && this.ui.has('options');
 
   async #upload() {
-    const { ui, contacts: { page } } = this;
+    const {
+      ui,
+      contacts: { page },
+    } = this;
     const [file] = this.#file.files ?? [];
     const group = this.#requested;
     this.#file.value = '';
     if (!file || !group) return;
     const picture = await square(file).catch(() => ui.toast(ui.t('profile.unreadable')));
-    if (picture) await attempt(ui, page.uploads.put(picture, { name: 'group.jpg' }).then((portrait) => this.#set(group, { portrait })));
+    if (picture)
+      await attempt(
+        ui,
+        page.uploads.put(picture, { name: 'group.jpg' }).then((portrait) => this.#set(group, { portrait })),
+      );
   }
 
   /** @param {HostedGroup} group */
   #head(group) {
-    const { ui, contacts: { store } } = this;
+    const {
+      ui,
+      contacts: { store },
+    } = this;
     const { t } = ui;
     const peer = store.people.peer({ kind: KIND.group, target: group.target });
-    const link = (/** @type {string} */ key, /** @type {() => void} */ onclick) => h('button', { type: 'button', class: 'link', 'data-focus': key, onclick }, t(key));
-    return h('div', { class: 'info-head' },
+    const link = (/** @type {string} */ key, /** @type {() => void} */ onclick) =>
+      h('button', { type: 'button', class: 'link', 'data-focus': key, onclick }, t(key));
+    return h(
+      'div',
+      { class: 'info-head' },
       ui.avatar(peer, { size: 'large' }),
       h('div', { class: 'info-name' }, h('h3', { dir: 'auto' }, peer.name)),
       h('p', { class: 'hint' }, t('group.total', { n: group.total })),
-      this.#canEdit(group) && ui.has('files') && h('div', { class: 'profile-picture' },
-        link('group.picture', () => this.#file.click()),
-        group.portrait && link('profile.remove', () => attempt(ui, this.#set(group, { portrait: '' })))));
+      this.#canEdit(group) &&
+        ui.has('files') &&
+        h(
+          'div',
+          { class: 'profile-picture' },
+          link('group.picture', () => this.#file.click()),
+          group.portrait && link('profile.remove', () => attempt(ui, this.#set(group, { portrait: '' }))),
+        ),
+    );
   }
 
   /** @param {HostedGroup} group */
@@ -113,10 +143,22 @@ class GroupPanel {
     const { contacts, ui, key } = this;
     const { t } = ui;
     const choose = (/** @type {string} */ user) => contacts.card(user, key);
-    return h('section', { class: 'panel-members' },
+    return h(
+      'section',
+      { class: 'panel-members' },
       can.invite && entry('invite', t('group.add'), () => inviteMembers(contacts, target)),
-      h('ul', { class: 'people', 'aria-label': t('group.members') }, this.#members.map((member) => h('li', {}, memberRow(contacts, member, choose)))),
-      total > this.#members.length && rows(row(t('members.all'), String(total), () => listMembers(contacts, target, { title: t('group.members'), choose }))));
+      h(
+        'ul',
+        { class: 'people', 'aria-label': t('group.members') },
+        this.#members.map((member) => h('li', {}, memberRow(contacts, member, choose))),
+      ),
+      total > this.#members.length &&
+        rows(
+          row(t('members.all'), String(total), () =>
+            listMembers(contacts, target, { title: t('group.members'), choose }),
+          ),
+        ),
+    );
   }
 
   /** @param {HostedGroup} group */
@@ -125,16 +167,32 @@ class GroupPanel {
     const { t } = ui;
     const { name, introduction, announcement, pins, can } = group;
     const canEdit = this.#canEdit(group);
-    const rename = () => editText(ui, { title: t('group.name'), value: name, max: NAME_LENGTH, required: true }, (text) => this.#set(group, { name: text }));
-    const describe = () => editText(ui, { title: t('introduction'), value: introduction, max: INTRODUCTION_LENGTH, lines: 5, hint: t('introduction.hint') },
-      (text) => this.#set(group, { introduction: text }));
-    const announce = announcement ? () => showAnnouncement(contacts, key) : canEdit && (() => editAnnouncement(contacts, group));
+    const rename = () =>
+      editText(ui, { title: t('group.name'), value: name, max: NAME_LENGTH, required: true }, (text) =>
+        this.#set(group, { name: text }),
+      );
+    const describe = () =>
+      editText(
+        ui,
+        {
+          title: t('introduction'),
+          value: introduction,
+          max: INTRODUCTION_LENGTH,
+          lines: 5,
+          hint: t('introduction.hint'),
+        },
+        (text) => this.#set(group, { introduction: text }),
+      );
+    const announce = announcement
+      ? () => showAnnouncement(contacts, key)
+      : canEdit && (() => editAnnouncement(contacts, group));
     return rows(
       row(t('group.name'), name, canEdit && rename),
       row(t('announcement'), announcement || t('unset'), announce),
       (introduction || canEdit) && row(t('introduction'), introduction || t('unset'), canEdit && describe),
       pins.length > 0 && row(t('pins.title'), '', () => showPins(contacts, key)),
-      can.invite && row(t('link.title'), '', () => showLink(contacts, group)));
+      can.invite && row(t('link.title'), '', () => showLink(contacts, group)),
+    );
   }
 
   /** @param {HostedGroup} group */
@@ -145,23 +203,31 @@ class GroupPanel {
     const { target, remark, nickname, managers } = group;
     const { dnd = false, pinned = false } = store.conversations.get(key) ?? {};
     const isOwner = group.role === 'owner';
-    const editRemark = () => editText(ui, { title: t('card.remark'), value: remark, max: NAME_LENGTH, hint: t('remark.hint') },
-      (text) => hosted.after(target, sdk.hosted.setRemark(target, text)));
-    const editNickname = () => editText(ui, { title: t('nickname.own'), value: nickname, max: NAME_LENGTH, hint: t('nickname.hint') },
-      (text) => hosted.after(target, sdk.hosted.setMember(target, { nickname: text })));
+    const editRemark = () =>
+      editText(ui, { title: t('card.remark'), value: remark, max: NAME_LENGTH, hint: t('remark.hint') }, (text) =>
+        hosted.after(target, sdk.hosted.setRemark(target, text)),
+      );
+    const editNickname = () =>
+      editText(ui, { title: t('nickname.own'), value: nickname, max: NAME_LENGTH, hint: t('nickname.hint') }, (text) =>
+        hosted.after(target, sdk.hosted.setMember(target, { nickname: text })),
+      );
     return [
       rows(
         row(t('card.remark'), remark || t('unset'), editRemark),
         row(t('nickname.own'), nickname || t('unset'), editNickname),
         toggle(t('setting.mute'), dnd, (on) => attempt(ui, page.chat.setSettings(key, { dnd: on }))),
-        toggle(t('setting.pin'), pinned, (on) => attempt(ui, page.chat.setSettings(key, { pinned: on })))),
-      isOwner && rows(
-        row(t('permissions'), '', () => editPermissions(contacts, group)),
-        row(t('managers'), managers.length ? String(managers.length) : '', () => editManagers(contacts, group)),
-        group.total > 1 && row(t('transfer'), '', () => chooseOwner(contacts, group))),
+        toggle(t('setting.pin'), pinned, (on) => attempt(ui, page.chat.setSettings(key, { pinned: on }))),
+      ),
+      isOwner &&
+        rows(
+          row(t('permissions'), '', () => editPermissions(contacts, group)),
+          row(t('managers'), managers.length ? String(managers.length) : '', () => editManagers(contacts, group)),
+          group.total > 1 && row(t('transfer'), '', () => chooseOwner(contacts, group)),
+        ),
       rows(
         (!isOwner || group.total > 1) && dangerRow(t('group.leave'), () => leaveGroup(contacts, group)),
-        isOwner && dangerRow(t('dismiss'), () => dismissGroup(contacts, group))),
+        isOwner && dangerRow(t('dismiss'), () => dismissGroup(contacts, group)),
+      ),
     ];
   }
 }

@@ -42,13 +42,23 @@ export function groupDialog({ ui, store, hosted }, key, { name, title, depends, 
 
 /** @param {Contacts} contacts @param {HostedGroup} group */
 export function editAnnouncement({ ui, sdk, hosted }, { target, announcement }) {
-  const options = { title: ui.t('announcement.edit'), value: announcement, max: ANNOUNCEMENT_LENGTH, lines: 8, hint: ui.t('announcement.hint') };
+  const options = {
+    title: ui.t('announcement.edit'),
+    value: announcement,
+    max: ANNOUNCEMENT_LENGTH,
+    lines: 8,
+    hint: ui.t('announcement.hint'),
+  };
   editText(ui, options, (text) => hosted.after(target, sdk.hosted.set(target, { announcement: text })));
 }
 
 /** @param {Contacts} contacts @param {string} key */
 export function showAnnouncement(contacts, key) {
-  const { ui, page, store: { people } } = contacts;
+  const {
+    ui,
+    page,
+    store: { people },
+  } = contacts;
   const { t, texts } = ui;
   const author = (/** @type {HostedGroup} */ { announcement_by: by }) => by && people.name(by, key);
   page.names.load([people.group(key)?.hosted?.announcement_by ?? '']);
@@ -57,19 +67,43 @@ export function showAnnouncement(contacts, key) {
     title: t('announcement'),
     depends: (group) => [group.announcement, group.announcement_at, group.can.edit, author(group)],
     draw: (group) => [
-      h('p', { class: 'hint' }, group.announcement ? [author(group), fullTime(group.announcement_at, texts.locale)].filter(Boolean).join(' · ') : t('announcement.none')),
+      h(
+        'p',
+        { class: 'hint' },
+        group.announcement
+          ? [author(group), fullTime(group.announcement_at, texts.locale)].filter(Boolean).join(' · ')
+          : t('announcement.none'),
+      ),
       formatted(ui, group.announcement, { mentioned: [] }, people),
-      group.can.edit && ui.has('options') && h('div', { class: 'dialog-actions' },
-        h('button', { type: 'button', class: 'button', 'data-focus': 'edit', onclick: () => editAnnouncement(contacts, group) }, t('message.edit'))),
+      group.can.edit &&
+        ui.has('options') &&
+        h(
+          'div',
+          { class: 'dialog-actions' },
+          h(
+            'button',
+            { type: 'button', class: 'button', 'data-focus': 'edit', onclick: () => editAnnouncement(contacts, group) },
+            t('message.edit'),
+          ),
+        ),
     ],
   });
 }
 
 /** @param {Contacts} contacts @param {string} key */
 export function showPins(contacts, key) {
-  const { ui, page, store: { people } } = contacts;
+  const {
+    ui,
+    page,
+    store: { people },
+  } = contacts;
   const { t } = ui;
-  const pins = () => (people.group(key)?.pinned ?? []).map((m) => ({ m, person: people.person(m.from, key), text: previewIn(ui, m, people) }));
+  const pins = () =>
+    (people.group(key)?.pinned ?? []).map((m) => ({
+      m,
+      person: people.person(m.from, key),
+      text: previewIn(ui, m, people),
+    }));
   const unseen = () => people.group(key)?.unseenPins ?? [];
   const jump = (/** @type {string} */ id) => {
     ui.closeAll();
@@ -81,14 +115,39 @@ export function showPins(contacts, key) {
     depends: (group) => [group.can.edit, unseen(), pins().map(({ m, person, text }) => [m.id, person, text])],
     draw: (group) => [
       !group.pins.length && h('p', { class: 'hint' }, t('pins.none')),
-      h('ul', { class: 'people' }, pins().map(({ m, person, text }) => h('li', { class: 'member' },
-        h('button', { type: 'button', class: 'person', 'data-focus': m.id, onclick: () => jump(m.id) },
-          ui.avatar(person),
-          h('span', { class: 'person-text' }, h('span', { class: 'person-name' }, person.name), h('span', { class: 'request-text', dir: 'auto' }, text))),
-        group.can.edit && iconButton('close', t('pins.remove', { text }), () => contacts.pin(m, false)))),
-      unseen().map((id) => h('li', { class: 'member' },
-        h('p', { class: 'pin-unseen' }, t('pins.unseen')),
-        group.can.edit && iconButton('close', t('pins.remove', { text: t('pins.unseen') }), () => contacts.pin({ kind: KIND.group, target: group.target, id }, false))))),
+      h(
+        'ul',
+        { class: 'people' },
+        pins().map(({ m, person, text }) =>
+          h(
+            'li',
+            { class: 'member' },
+            h(
+              'button',
+              { type: 'button', class: 'person', 'data-focus': m.id, onclick: () => jump(m.id) },
+              ui.avatar(person),
+              h(
+                'span',
+                { class: 'person-text' },
+                h('span', { class: 'person-name' }, person.name),
+                h('span', { class: 'request-text', dir: 'auto' }, text),
+              ),
+            ),
+            group.can.edit && iconButton('close', t('pins.remove', { text }), () => contacts.pin(m, false)),
+          ),
+        ),
+        unseen().map((id) =>
+          h(
+            'li',
+            { class: 'member' },
+            h('p', { class: 'pin-unseen' }, t('pins.unseen')),
+            group.can.edit &&
+              iconButton('close', t('pins.remove', { text: t('pins.unseen') }), () =>
+                contacts.pin({ kind: KIND.group, target: group.target, id }, false),
+              ),
+          ),
+        ),
+      ),
     ],
   });
 }

@@ -23,5 +23,8 @@ export function install(ui) {
   texts.add({ en, zh });
   if (signal.aborted) return;
   root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
-  signal.addEventListener('abort', () => (root.adoptedStyleSheets = root.adoptedStyleSheets.filter((one) => one !== sheet)));
+  signal.addEventListener(
+    'abort',
+    () => (root.adoptedStyleSheets = root.adoptedStyleSheets.filter((one) => one !== sheet)),
+  );
 }

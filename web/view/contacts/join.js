@@ -15,7 +15,12 @@ import { attempt, explain, field, formDialog } from './controls.js';
 
 const TEXT_LENGTH = 128;
 /** The server does not say whether the group exists. */
-const INVALID = { not_found: 'link.invalid', not_allowed: 'link.invalid', not_member: 'link.invalid', bad_frame: 'link.invalid' };
+const INVALID = {
+  not_found: 'link.invalid',
+  not_allowed: 'link.invalid',
+  not_member: 'link.invalid',
+  bad_frame: 'link.invalid',
+};
 const GONE = { not_found: 'request.gone', not_allowed: 'request.gone', not_member: 'request.gone' };
 
 /** @param {Contacts} contacts @param {HostedGroup} group */
@@ -27,28 +32,53 @@ export function showLink(contacts, group) {
 function linkDialog(contacts, { target, role, permissions }, first) {
   const { ui, sdk } = contacts;
   const { t, texts } = ui;
-  const input = h('input', { type: 'text', readonly: true, 'aria-label': t('link.title'), onfocus: () => input.select() });
+  const input = h('input', {
+    type: 'text',
+    readonly: true,
+    'aria-label': t('link.title'),
+    onfocus: () => input.select(),
+  });
   const hint = h('p', { class: 'hint', role: 'status' });
-  const rule = { open: 'link.open', closed: 'link.closed', owner: 'link.approval', managers: 'link.approval' }[permissions.join];
+  const rule = { open: 'link.open', closed: 'link.closed', owner: 'link.approval', managers: 'link.approval' }[
+    permissions.join
+  ];
   /** @param {{link: string, expires: number}} current */
   function show({ link, expires }) {
     input.value = joinAddress(contacts.joinPage, { target, code: link });
     setText(hint, t('link.about', { rule: t(rule), time: fullTime(expires, texts.locale) }));
   }
   async function reset() {
-    if (await confirm(ui, t('link.reset.confirm'), t('link.reset'))) await attempt(ui, sdk.hosted.link(target, { reset: true }).then(show));
+    if (await confirm(ui, t('link.reset.confirm'), t('link.reset')))
+      await attempt(ui, sdk.hosted.link(target, { reset: true }).then(show));
   }
   async function remove() {
-    if ((await confirm(ui, t('link.remove.confirm'), t('link.remove'))) && (await attempt(ui, sdk.hosted.removeLink(target)))) opened.close();
+    if (
+      (await confirm(ui, t('link.remove.confirm'), t('link.remove'))) &&
+      (await attempt(ui, sdk.hosted.removeLink(target)))
+    )
+      opened.close();
   }
   show(first);
-  const opened = dialog(ui, 'link-dialog', t('link.title'), h('div', { class: 'field' }, input), hint,
-    h('div', { class: 'dialog-actions' },
+  const opened = dialog(
+    ui,
+    'link-dialog',
+    t('link.title'),
+    h('div', { class: 'field' }, input),
+    hint,
+    h(
+      'div',
+      { class: 'dialog-actions' },
       role !== 'member' && [
         h('button', { type: 'button', class: 'button', onclick: remove }, t('link.remove')),
         h('button', { type: 'button', class: 'button', onclick: reset }, t('link.reset')),
       ],
-      h('button', { type: 'button', class: 'button primary', autofocus: true, onclick: () => copyText(ui, input.value) }, t('devices.copy'))));
+      h(
+        'button',
+        { type: 'button', class: 'button primary', autofocus: true, onclick: () => copyText(ui, input.value) },
+        t('devices.copy'),
+      ),
+    ),
+  );
 }
 
 /** @param {Contacts} contacts */
@@ -88,17 +118,26 @@ export async function showPreview(contacts, { target, code: secret }, invitation
   }
   if (group.member) return contacts.enter(key);
   const { name, portrait, introduction, total, join } = group;
-  const head = h('div', { class: 'info-head' },
+  const head = h(
+    'div',
+    { class: 'info-head' },
     ui.avatar({ id: target, name, portrait, symbol: 'people' }, { size: 'large' }),
     h('div', { class: 'info-name' }, h('h3', { dir: 'auto' }, name || t('group'))),
     h('p', { class: 'hint' }, t('group.total', { n: total })),
-    introduction && h('p', { class: 'introduction', dir: 'auto' }, introduction));
+    introduction && h('p', { class: 'introduction', dir: 'auto' }, introduction),
+  );
   if (invitation) return offerInvitation(contacts, target, invitation, head);
   if (join === 'closed') {
     dialog(ui, 'join-dialog', t('join.title'), head, h('p', { class: 'hint' }, t('link.closed')));
     return;
   }
-  const input = h('input', { type: 'text', maxlength: TEXT_LENGTH, autocomplete: 'off', dir: 'auto', placeholder: t('group.name.hint') });
+  const input = h('input', {
+    type: 'text',
+    maxlength: TEXT_LENGTH,
+    autocomplete: 'off',
+    dir: 'auto',
+    placeholder: t('group.name.hint'),
+  });
   formDialog(ui, {
     title: t('join.title'),
     name: 'join-dialog',
@@ -106,7 +145,10 @@ export async function showPreview(contacts, { target, code: secret }, invitation
     button: t(join === 'open' ? 'join.yes' : 'join.apply'),
     reasons: { not_found: 'link.invalid', not_allowed: 'link.invalid' },
     async submit() {
-      const state = await hosted.after(target, sdk.hosted.join(target, { link, text: input.value.trim() || undefined }));
+      const state = await hosted.after(
+        target,
+        sdk.hosted.join(target, { link, text: input.value.trim() || undefined }),
+      );
       if (state === 'accepted') return () => contacts.enter(key);
       friends.requestsChanged();
       return () => ui.toast(t('join.applied'));

@@ -27,16 +27,29 @@ const REASONS = { full: 'invite.full', not_found: 'card.unknown' };
 
 /** The people whom the user can invite: friends, and others unless the app forbids that. @param {Contacts} contacts */
 async function invitable(contacts) {
-  const { ui: { t }, sdk, store } = contacts;
+  const {
+    ui: { t },
+    sdk,
+    store,
+  } = contacts;
   const { directory, friends_only: friendsOnly } = sdk.contacts.settings ?? {};
   /** @param {'list' | 'directory'} name @returns {import('./picker.js').Source['load']} */
-  const paged = (name) => (text, after) => sdk.contacts[name]({ text, after }).then(({ users, next }) => ({ items: users, next }));
+  const paged = (name) => (text, after) =>
+    sdk.contacts[name]({ text, after }).then(({ users, next }) => ({ items: users, next }));
   const friends = { label: t('book.friends'), load: paged('list'), empty: t('book.empty') };
   if (friendsOnly) return { sources: [friends] };
-  const recent = () => store.list().filter((c) => c.kind === KIND.private).map((c) => store.people.own(c.target));
+  const recent = () =>
+    store
+      .list()
+      .filter((c) => c.kind === KIND.private)
+      .map((c) => store.people.own(c.target));
   const others = directory
     ? { label: t('book.directory'), load: paged('directory'), empty: t('list.nothing'), byName: true }
-    : { label: t('book.others'), load: async (/** @type {string} */ text) => ({ items: text ? await searchPeople(contacts, text) : recent() }), empty: t('find.hint') };
+    : {
+        label: t('book.others'),
+        load: async (/** @type {string} */ text) => ({ items: text ? await searchPeople(contacts, text) : recent() }),
+        empty: t('find.hint'),
+      };
   const { total } = await sdk.contacts.list({ limit: 1 });
   return { sources: [friends, others], first: total ? 0 : 1 };
 }
@@ -44,51 +57,87 @@ async function invitable(contacts) {
 /** Invites users, and says who has not joined yet. @param {Contacts} contacts @param {string} target @param {string[]} users @param {Record<string, Admission>} [earlier] */
 async function inviteAll({ ui, sdk }, target, users, earlier = {}) {
   const states = Object.values(earlier);
-  for (let at = 0; at < users.length; at += BATCH) states.push(...Object.values(await sdk.hosted.invite(target, users.slice(at, at + BATCH))));
+  for (let at = 0; at < users.length; at += BATCH)
+    states.push(...Object.values(await sdk.hosted.invite(target, users.slice(at, at + BATCH))));
   const waiting = ['approval', 'consent'].find((state) => states.some((one) => one === state));
   if (waiting) ui.toast(ui.t(`invite.${waiting}`));
 }
 
 /** @param {Contacts} contacts */
 export function newGroup(contacts) {
-  const { ui, sdk, page, hosted, store: { people } } = contacts;
+  const {
+    ui,
+    sdk,
+    page,
+    hosted,
+    store: { people },
+  } = contacts;
   const { t } = ui;
-  const input = h('input', { type: 'text', maxlength: NAME_LENGTH, autocomplete: 'off', placeholder: t('group.name.hint') });
-  page.whenLoaded(invitable(contacts), (lists) => pickPeople(contacts, {
-    ...lists,
-    title: t('group.new'),
-    before: field(t('group.name'), input),
-    button: (n) => (n ? t('group.create.n', { n }) : t('group.create')),
-    reasons: REASONS,
-    async done(chosen) {
-      if (!chosen.length && !input.value.trim()) return t('group.choose.or.name');
-      // All members see the name, so it has no remarks.
-      const names = [people.own(people.me.id), ...chosen.map((person) => people.withSupplied(person))].map(({ id, name }) => name || id);
-      const name = input.value.trim() || [...joinNames(names, t)].slice(0, NAME_LENGTH).join('');
-      const users = chosen.map(({ id }) => id);
-      const { target, states } = await sdk.hosted.create(name, { users: users.slice(0, BATCH), permissions: PERMISSIONS });
-      const key = keyOf(KIND.group, target);
-      people.setGroup(key, { name, member: true });
-      // The group exists now, so an error must not lead to a second one.
-      await attempt(ui, hosted.after(target, inviteAll(contacts, target, users.slice(BATCH), states)), REASONS);
-      return () => contacts.enter(key);
-    },
-  }));
+  const input = h('input', {
+    type: 'text',
+    maxlength: NAME_LENGTH,
+    autocomplete: 'off',
+    placeholder: t('group.name.hint'),
+  });
+  page.whenLoaded(invitable(contacts), (lists) =>
+    pickPeople(contacts, {
+      ...lists,
+      title: t('group.new'),
+      before: field(t('group.name'), input),
+      button: (n) => (n ? t('group.create.n', { n }) : t('group.create')),
+      reasons: REASONS,
+      async done(chosen) {
+        if (!chosen.length && !input.value.trim()) return t('group.choose.or.name');
+        // All members see the name, so it has no remarks.
+        const names = [people.own(people.me.id), ...chosen.map((person) => people.withSupplied(person))].map(
+          ({ id, name }) => name || id,
+        );
+        const name = input.value.trim() || [...joinNames(names, t)].slice(0, NAME_LENGTH).join('');
+        const users = chosen.map(({ id }) => id);
+        const { target, states } = await sdk.hosted.create(name, {
+          users: users.slice(0, BATCH),
+          permissions: PERMISSIONS,
+        });
+        const key = keyOf(KIND.group, target);
+        people.setGroup(key, { name, member: true });
+        // The group exists now, so an error must not lead to a second one.
+        await attempt(ui, hosted.after(target, inviteAll(contacts, target, users.slice(BATCH), states)), REASONS);
+        return () => contacts.enter(key);
+      },
+    }),
+  );
 }
 
 /** @param {Contacts} contacts @param {string} target */
 export function inviteMembers(contacts, target) {
-  const { ui: { t }, page, hosted, store: { people } } = contacts;
+  const {
+    ui: { t },
+    page,
+    hosted,
+    store: { people },
+  } = contacts;
   const key = keyOf(KIND.group, target);
   const known = page.groups.loadManyMembers(key).then(() => new Set(people.group(key)?.users));
-  page.whenLoaded(Promise.all([invitable(contacts), known]), ([lists, members]) => pickPeople(contacts, {
-    ...lists,
-    title: t('group.add'),
-    isMember: (id) => members.has(id),
-    button: (n) => (n ? t('group.add.n', { n }) : t('group.add')),
-    reasons: REASONS,
-    done: async (chosen) => (chosen.length ? hosted.after(target, inviteAll(contacts, target, chosen.map(({ id }) => id))) : t('group.choose')),
-  }));
+  page.whenLoaded(Promise.all([invitable(contacts), known]), ([lists, members]) =>
+    pickPeople(contacts, {
+      ...lists,
+      title: t('group.add'),
+      isMember: (id) => members.has(id),
+      button: (n) => (n ? t('group.add.n', { n }) : t('group.add')),
+      reasons: REASONS,
+      done: async (chosen) =>
+        chosen.length
+          ? hosted.after(
+              target,
+              inviteAll(
+                contacts,
+                target,
+                chosen.map(({ id }) => id),
+              ),
+            )
+          : t('group.choose'),
+    }),
+  );
 }
 
 /** The members of a group, a page at a time. @param {Contacts} contacts @param {string} target @returns {(text: string, after?: string) => Promise<{items: Member[], next?: string}>} */
@@ -98,7 +147,8 @@ export function memberPages({ sdk, page, hosted, store: { people } }, target) {
     const { members, next } = await sdk.hosted.members(target, { after, limit: text ? SEARCH_PAGE : undefined });
     hosted.takeMembers(key, members);
     await page.names.supplyFor(members.map(({ id }) => id));
-    const names = (/** @type {Member} */ { id }) => [people.remark(id), people.nickname(id, key), people.own(id).name].map((name) => ({ id, name }));
+    const names = (/** @type {Member} */ { id }) =>
+      [people.remark(id), people.nickname(id, key), people.own(id).name].map((name) => ({ id, name }));
     return { items: members.filter((member) => !text || matching(names(member), text).length > 0), next };
   };
 }
@@ -106,10 +156,13 @@ export function memberPages({ sdk, page, hosted, store: { people } }, target) {
 /** @param {Contacts} contacts @param {Member} member @param {(user: string) => void} choose */
 export function memberRow({ ui, store: { people } }, member, choose) {
   const { id, role } = member;
-  return h('button', { type: 'button', class: 'person', 'data-focus': id, onclick: () => choose(id) },
+  return h(
+    'button',
+    { type: 'button', class: 'person', 'data-focus': id, onclick: () => choose(id) },
     personContent(ui, people, member),
     id === people.me.id && h('span', { class: 'hint' }, ui.t('search.me')),
-    role !== 'member' && h('span', { class: 'tag' }, ui.t(`role.${role}`)));
+    role !== 'member' && h('span', { class: 'tag' }, ui.t(`role.${role}`)),
+  );
 }
 
 /**
@@ -127,14 +180,22 @@ export function listMembers(contacts, target, { title, others, choose }) {
   /** @type {PagedList<Member>} */
   const list = new PagedList(ui, {
     label: ui.t('group.members'),
-    load: (after) => pages(text, after).then(({ items, next }) => ({ items: items.filter(({ id }) => !others || id !== people.me.id), next })),
+    load: (after) =>
+      pages(text, after).then(({ items, next }) => ({
+        items: items.filter(({ id }) => !others || id !== people.me.id),
+        next,
+      })),
     row: (member) => memberRow(contacts, member, choose),
     end: (n) => !n && ui.t('list.nothing'),
   });
-  const search = searchField(ui.t('list.search'), (query) => {
-    text = query;
-    list.restart();
-  }, list);
+  const search = searchField(
+    ui.t('list.search'),
+    (query) => {
+      text = query;
+      list.restart();
+    },
+    list,
+  );
   const opened = dialog(ui, 'picker-dialog', title, h('div', { class: 'picker' }, search.element, list.element));
   const current = () => people.group(keyOf(KIND.group, target))?.hosted;
   let shown = current();

@@ -22,19 +22,36 @@ function cardForm({ ui, sdk }, { profile, settings, defaults }, saved) {
   const { t } = ui;
   if (!profile || !settings || !defaults) return;
   /** @param {'visibility' | 'adding'} name @param {string[]} values */
-  const choice = (name, values) => select(settings[name], [
-    ['default', t('privacy.default', { value: t(`privacy.${name}.${defaults[name]}`) })],
-    ...values.map((value) => /** @type {[string, string]} */ ([value, t(`privacy.${name}.${value}`)])),
-  ]);
+  const choice = (name, values) =>
+    select(settings[name], [
+      ['default', t('privacy.default', { value: t(`privacy.${name}.${defaults[name]}`) })],
+      ...values.map((value) => /** @type {[string, string]} */ ([value, t(`privacy.${name}.${value}`)])),
+    ]);
   // The back end can have stored the birthday in another form.
   const isDate = /^(?:\d{4}-\d\d-\d\d)?$/u.test(profile.birthday);
   const now = new Date();
   const today = new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
   const controls = {
-    gender: select(String(profile.gender), [['0', t('unset')], ['1', t('card.gender.1')], ['2', t('card.gender.2')]]),
+    gender: select(String(profile.gender), [
+      ['0', t('unset')],
+      ['1', t('card.gender.1')],
+      ['2', t('card.gender.2')],
+    ]),
     location: h('input', { type: 'text', maxlength: SHORT, autocomplete: 'off', value: profile.location }),
-    birthday: h('input', { type: isDate ? 'date' : 'text', max: isDate && today, maxlength: !isDate && SHORT, autocomplete: 'bday', value: profile.birthday }),
-    email: h('input', { type: 'text', inputmode: 'email', maxlength: EMAIL, autocomplete: 'email', value: profile.email }),
+    birthday: h('input', {
+      type: isDate ? 'date' : 'text',
+      max: isDate && today,
+      maxlength: !isDate && SHORT,
+      autocomplete: 'bday',
+      value: profile.birthday,
+    }),
+    email: h('input', {
+      type: 'text',
+      inputmode: 'email',
+      maxlength: EMAIL,
+      autocomplete: 'email',
+      value: profile.email,
+    }),
     visibility: choice('visibility', ['everybody', 'friends', 'nobody']),
     adding: choice('adding', ['anybody', 'consent', 'nobody']),
   };
@@ -43,7 +60,12 @@ function cardForm({ ui, sdk }, { profile, settings, defaults }, saved) {
     title: t('card.own'),
     fields: [
       profile.handle && h('p', { class: 'field' }, t('list.from', { name: t('card.handle'), text: profile.handle })),
-      h('div', { class: 'field-pair' }, field(t('card.gender'), controls.gender), field(t('card.birthday'), controls.birthday)),
+      h(
+        'div',
+        { class: 'field-pair' },
+        field(t('card.gender'), controls.gender),
+        field(t('card.birthday'), controls.birthday),
+      ),
       field(t('card.location'), controls.location),
       field(t('card.email'), controls.email),
       field(t('privacy.visibility'), controls.visibility),

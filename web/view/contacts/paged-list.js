@@ -39,7 +39,11 @@ export class PagedList {
   constructor(ui, options) {
     this.ui = ui;
     this.options = options;
-    this.#list = h('ul', { 'aria-label': options.label, onkeydown: (/** @type {KeyboardEvent} */ e) => this.#key(e), onfocusin: () => this.#rove() });
+    this.#list = h('ul', {
+      'aria-label': options.label,
+      onkeydown: (/** @type {KeyboardEvent} */ e) => this.#key(e),
+      onfocusin: () => this.#rove(),
+    });
     this.element = h('div', { class: 'paged' }, options.before, this.#list, this.#status);
     this.element.addEventListener('scroll', () => this.#continue(), { passive: true });
   }
@@ -76,35 +80,41 @@ export class PagedList {
 
   /** Replaces the rows. @param {number} count at least this many, if there are @param {() => void} [shown] @returns {Promise<void>} */
   #load(count, shown) {
-    return this.#request(() => this.#load(count, shown), async (isCurrent) => {
-      /** @type {T[]} */
-      const items = [];
-      let next;
-      do {
-        const page = await this.options.load(next);
-        if (!isCurrent()) return;
-        items.push(...page.items);
-        next = page.next;
-      } while (next && items.length < count);
-      this.items = [...new Map(items.map((item) => [item.id, item])).values()];
-      this.#next = next;
-      this.render();
-      shown?.();
-    });
+    return this.#request(
+      () => this.#load(count, shown),
+      async (isCurrent) => {
+        /** @type {T[]} */
+        const items = [];
+        let next;
+        do {
+          const page = await this.options.load(next);
+          if (!isCurrent()) return;
+          items.push(...page.items);
+          next = page.next;
+        } while (next && items.length < count);
+        this.items = [...new Map(items.map((item) => [item.id, item])).values()];
+        this.#next = next;
+        this.render();
+        shown?.();
+      },
+    );
   }
 
   /** @returns {Promise<void>} */
   #more() {
-    return this.#request(() => this.#more(), async (isCurrent) => {
-      const { items, next } = await this.options.load(this.#next);
-      if (!isCurrent()) return;
-      const from = this.items.length;
-      const known = new Set(this.items.map(({ id }) => id));
-      this.items.push(...items.filter(({ id }) => !known.has(id)));
-      this.#next = next;
-      this.#list.append(...this.#rows(from));
-      this.#rove();
-    });
+    return this.#request(
+      () => this.#more(),
+      async (isCurrent) => {
+        const { items, next } = await this.options.load(this.#next);
+        if (!isCurrent()) return;
+        const from = this.items.length;
+        const known = new Set(this.items.map(({ id }) => id));
+        this.items.push(...items.filter(({ id }) => !known.has(id)));
+        this.#next = next;
+        this.#list.append(...this.#rows(from));
+        this.#rove();
+      },
+    );
   }
 
   /** @param {() => unknown} retry @param {(isCurrent: () => boolean) => Promise<void>} work @returns {Promise<void>} */
@@ -117,12 +127,25 @@ export class PagedList {
     try {
       await work(isCurrent);
     } catch (e) {
-      if (isCurrent()) refill(ui, this.#status, h('span', { class: 'error' }, explain(ui, e)), ' ', h('button', { type: 'button', class: 'link', onclick: retry }, ui.t('retry')));
+      if (isCurrent())
+        refill(
+          ui,
+          this.#status,
+          h('span', { class: 'error' }, explain(ui, e)),
+          ' ',
+          h('button', { type: 'button', class: 'link', onclick: retry }, ui.t('retry')),
+        );
       return;
     }
     if (!isCurrent()) return;
     this.#isLoading = false;
-    const more = this.#next && h('button', { type: 'button', class: 'link', 'data-focus': 'more', onclick: () => this.#isLoading || this.#more() }, ui.t('more'));
+    const more =
+      this.#next &&
+      h(
+        'button',
+        { type: 'button', class: 'link', 'data-focus': 'more', onclick: () => this.#isLoading || this.#more() },
+        ui.t('more'),
+      );
     refill(ui, this.#status, more || this.options.end(this.items.length));
     this.#continue();
   }
@@ -130,7 +153,8 @@ export class PagedList {
   /** A hidden list has no height, and would load all pages. */
   #continue() {
     const { scrollHeight, scrollTop, clientHeight } = this.element;
-    if (this.#next && !this.#isLoading && clientHeight > 0 && scrollHeight - scrollTop - clientHeight < EARLY) this.#more();
+    if (this.#next && !this.#isLoading && clientHeight > 0 && scrollHeight - scrollTop - clientHeight < EARLY)
+      this.#more();
   }
 
   /** @param {number} from index of the first item */
@@ -152,14 +176,20 @@ export class PagedList {
   #rove() {
     const buttons = this.#buttons();
     const stop = buttons.find((button) => button === this.ui.focused) ?? buttons[0];
-    for (const button of buttons) if ((button.tabIndex === 0) !== (button === stop)) button.tabIndex = button === stop ? 0 : -1;
+    for (const button of buttons)
+      if ((button.tabIndex === 0) !== (button === stop)) button.tabIndex = button === stop ? 0 : -1;
   }
 
   /** @param {KeyboardEvent} e */
   #key(e) {
     const buttons = this.#buttons();
     const at = buttons.indexOf(/** @type {any} */ (this.ui.focused));
-    const next = { ArrowDown: Math.min(at + 1, buttons.length - 1), ArrowUp: Math.max(at - 1, 0), Home: 0, End: buttons.length - 1 }[e.key];
+    const next = {
+      ArrowDown: Math.min(at + 1, buttons.length - 1),
+      ArrowUp: Math.max(at - 1, 0),
+      Home: 0,
+      End: buttons.length - 1,
+    }[e.key];
     if (at < 0 || next === undefined) return;
     focusIn(buttons[next], this.element);
     e.preventDefault();

@@ -29,7 +29,10 @@ import { PagedList } from './paged-list.js';
  * @param {import('./controls.js').Reasons} [options.reasons]
  * @param {(people: Person[]) => Promise<(() => unknown) | string | void>} options.done as `submit` of a form
  */
-export function pickPeople({ ui, page, store: { people } }, { title, sources, first = 0, before, isMember, button, reasons, done, ...options }) {
+export function pickPeople(
+  { ui, page, store: { people } },
+  { title, sources, first = 0, before, isMember, button, reasons, done, ...options },
+) {
   const { t } = ui;
   const chosen = new Map(options.chosen?.map((person) => [person.id, person]));
   const chips = h('ul', { class: 'chips', 'aria-label': t('group.chosen') });
@@ -44,23 +47,44 @@ export function pickPeople({ ui, page, store: { people } }, { title, sources, fi
       return { items: items.filter(({ id }) => id !== people.me.id), next };
     },
     heading: ({ letter = '' }) => (text ? '' : letter),
-    row: (person) => h('button', {
-      type: 'button', class: 'person', role: 'checkbox', 'data-focus': person.id,
-      'aria-checked': String(chosen.has(person.id) || isMember?.(person.id) === true), 'aria-disabled': isMember?.(person.id) && 'true',
-      onclick: () => isMember?.(person.id) || choose(person),
-    }, h('span', { class: 'tick', 'aria-hidden': 'true' }, icon('check')), personContent(ui, people, person, source.byName)),
+    row: (person) =>
+      h(
+        'button',
+        {
+          type: 'button',
+          class: 'person',
+          role: 'checkbox',
+          'data-focus': person.id,
+          'aria-checked': String(chosen.has(person.id) || isMember?.(person.id) === true),
+          'aria-disabled': isMember?.(person.id) && 'true',
+          onclick: () => isMember?.(person.id) || choose(person),
+        },
+        h('span', { class: 'tick', 'aria-hidden': 'true' }, icon('check')),
+        personContent(ui, people, person, source.byName),
+      ),
     end: (n) => !n && (text ? t('new.unknown', { text }) : source.empty),
   });
-  const search = searchField(t('book.search'), (query) => {
-    text = query;
-    list.restart();
-  }, list);
-  const choice = sources.length > 1 && segments(sources.map(({ label }) => label), first, (index) => {
-    source = sources[index];
-    list.restart();
-  });
+  const search = searchField(
+    t('book.search'),
+    (query) => {
+      text = query;
+      list.restart();
+    },
+    list,
+  );
+  const choice =
+    sources.length > 1 &&
+    segments(
+      sources.map(({ label }) => label),
+      first,
+      (index) => {
+        source = sources[index];
+        list.restart();
+      },
+    );
   const form = formDialog(ui, {
-    title, reasons,
+    title,
+    reasons,
     name: 'picker-dialog',
     fields: [before, h('div', { class: 'picker' }, choice, search.element, chips, list.element)],
     button: button(chosen.size),
@@ -73,7 +97,9 @@ export function pickPeople({ ui, page, store: { people } }, { title, sources, fi
   /** Selects a person, or ends the selection. @param {Person} person */
   function choose(person) {
     if (!chosen.delete(person.id)) chosen.set(person.id, person);
-    list.element.querySelector(`.person[data-focus="${CSS.escape(person.id)}"]`)?.setAttribute('aria-checked', String(chosen.has(person.id)));
+    list.element
+      .querySelector(`.person[data-focus="${CSS.escape(person.id)}"]`)
+      ?.setAttribute('aria-checked', String(chosen.has(person.id)));
     if (chips.contains(ui.focused)) search.input.focus({ preventScroll: true });
     setText(form.button, button(chosen.size));
     drawChips();
@@ -81,12 +107,24 @@ export function pickPeople({ ui, page, store: { people } }, { title, sources, fi
   }
 
   function drawChips() {
-    fill(chips, [...chosen.values()].map((person) => {
-      const own = people.withSupplied({ ...person, name: person.name || person.id });
-      const name = people.remark(person.id) || person.nickname || own.name;
-      return h('li', {}, h('button', { type: 'button', class: 'chip', onclick: () => choose(person) },
-        ui.avatar({ ...own, name }, { size: 'small' }), h('span', { 'aria-hidden': 'true' }, name),
-        h('span', { class: 'sr-only' }, t('group.unchoose', { name })), icon('close')));
-    }));
+    fill(
+      chips,
+      [...chosen.values()].map((person) => {
+        const own = people.withSupplied({ ...person, name: person.name || person.id });
+        const name = people.remark(person.id) || person.nickname || own.name;
+        return h(
+          'li',
+          {},
+          h(
+            'button',
+            { type: 'button', class: 'chip', onclick: () => choose(person) },
+            ui.avatar({ ...own, name }, { size: 'small' }),
+            h('span', { 'aria-hidden': 'true' }, name),
+            h('span', { class: 'sr-only' }, t('group.unchoose', { name })),
+            icon('close'),
+          ),
+        );
+      }),
+    );
   }
 }

@@ -46,40 +46,88 @@ function subjectOf({ kind, from, user }, me) {
 
 /** @param {Contacts} contacts @param {Request} request */
 function requestRow(contacts, request) {
-  const { ui, store: { people } } = contacts;
+  const {
+    ui,
+    store: { people },
+  } = contacts;
   const { t, texts } = ui;
   const { id, kind, state, text, at, answerable } = request;
   const { other, key } = subjectOf(request, people.me.id);
   const group = request.name || request.target || '';
   const isOwnApplication = kind === 'join' && request.from === people.me.id;
-  const person = isOwnApplication ? { ...people.peer({ kind: KIND.group, target: request.target ?? '' }), name: group } : people.person(other);
+  const person = isOwnApplication
+    ? { ...people.peer({ kind: KIND.group, target: request.target ?? '' }), name: group }
+    : people.person(other);
   const about = t(key, { group, name: people.name(request.user) });
   const isApproval = state === 'approval';
   const canWithdraw = request.from === people.me.id && (isApproval || state === 'consent');
   const isInvited = kind === 'invitation' && request.user === people.me.id && state === 'consent' && answerable;
-  const open = () => (isInvited ? showPreview(contacts, { target: request.target ?? '', code: '' }, id) : contacts.card(other));
+  const open = () =>
+    isInvited ? showPreview(contacts, { target: request.target ?? '', code: '' }, id) : contacts.card(other);
   /** @param {boolean} accept @param {string} label */
-  const button = (accept, label) => h('button', {
-    type: 'button', class: accept ? 'button primary' : 'button', 'aria-label': t('request.answer', { answer: label, name: person.name, about }),
-    onclick: () => answer(contacts, request, accept),
-  }, label);
-  return h('div', { class: `request request-${kind}` },
-    h('button', { type: 'button', class: 'person', 'data-focus': id, onclick: open },
+  const button = (accept, label) =>
+    h(
+      'button',
+      {
+        type: 'button',
+        class: accept ? 'button primary' : 'button',
+        'aria-label': t('request.answer', { answer: label, name: person.name, about }),
+        onclick: () => answer(contacts, request, accept),
+      },
+      label,
+    );
+  return h(
+    'div',
+    { class: `request request-${kind}` },
+    h(
+      'button',
+      { type: 'button', class: 'person', 'data-focus': id, onclick: open },
       ui.avatar(person),
-      h('span', { class: 'person-text' },
+      h(
+        'span',
+        { class: 'person-text' },
         h('span', { class: 'person-name' }, person.name),
-        h('span', { class: 'request-about' }, about, ' · ', listTime(at, Date.now(), texts.locale, { yesterday: t('yesterday') })),
-        text && h('span', { class: 'request-text', dir: 'auto' }, text))),
+        h(
+          'span',
+          { class: 'request-about' },
+          about,
+          ' · ',
+          listTime(at, Date.now(), texts.locale, { yesterday: t('yesterday') }),
+        ),
+        text && h('span', { class: 'request-text', dir: 'auto' }, text),
+      ),
+    ),
     answerable
-      ? h('div', { class: 'request-answers' }, button(false, t('request.decline')), button(true, t(isApproval ? 'request.approve' : 'request.accept')))
-      : h('div', { class: 'request-answers' }, h('span', { class: 'request-state' }, t(`request.state.${state}`)), canWithdraw && button(false, t('request.withdraw'))));
+      ? h(
+          'div',
+          { class: 'request-answers' },
+          button(false, t('request.decline')),
+          button(true, t(isApproval ? 'request.approve' : 'request.accept')),
+        )
+      : h(
+          'div',
+          { class: 'request-answers' },
+          h('span', { class: 'request-state' }, t(`request.state.${state}`)),
+          canWithdraw && button(false, t('request.withdraw')),
+        ),
+  );
 }
 
 /** Answers a request. The sender's refusal withdraws it. @param {Contacts} contacts @param {Request} request @param {boolean} accept */
 async function answer({ ui, sdk, friends, hosted }, { id, kind, target }, accept) {
-  /** @type {HTMLElement | null | undefined} */ (ui.focused?.closest('.request')?.querySelector('.person'))?.focus({ preventScroll: true }); // the button disappears
-  const reasons = { not_found: 'request.gone', not_allowed: 'request.decided', ...(kind === 'friend' && { full: 'friend.full' }) };
-  await attempt(ui, sdk.contacts.answer(id, accept).then((state) => ui.announce(ui.t(`request.state.${state}`))), reasons);
+  /** @type {HTMLElement | null | undefined} */ (ui.focused?.closest('.request')?.querySelector('.person'))?.focus({
+    preventScroll: true,
+  }); // the button disappears
+  const reasons = {
+    not_found: 'request.gone',
+    not_allowed: 'request.decided',
+    ...(kind === 'friend' && { full: 'friend.full' }),
+  };
+  await attempt(
+    ui,
+    sdk.contacts.answer(id, accept).then((state) => ui.announce(ui.t(`request.state.${state}`))),
+    reasons,
+  );
   friends.requestsChanged();
   if (target) hosted.outdate(target);
 }

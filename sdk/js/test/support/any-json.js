@@ -1,18 +1,78 @@
 /** Generates the contents that another user can send: any JSON, mostly in the fields that clients read. */
 
 export const CLASSES = [
-  'RC:TxtMsg', 'RC:ReferenceMsg', 'RC:ImgMsg', 'RC:GIFMsg', 'RC:VcMsg', 'RC:HQVCMsg', 'RC:ImgTextMsg', 'RC:FileMsg', 'RC:SightMsg', 'RC:LBSMsg',
-  'RC:CombineMsg', 'RC:InfoNtf', 'RC:ContactNtf', 'RC:ProfileNtf', 'RC:CmdNtf', 'RC:DizNtf', 'RC:GrpNtf', 'RC:CmdMsg', 'RC:RRReqMsg', 'RC:RRRspMsg',
-  'RC:RcCmd', 'RC:StreamMsg', 'app:card', 'constructor', '__proto__',
+  'RC:TxtMsg',
+  'RC:ReferenceMsg',
+  'RC:ImgMsg',
+  'RC:GIFMsg',
+  'RC:VcMsg',
+  'RC:HQVCMsg',
+  'RC:ImgTextMsg',
+  'RC:FileMsg',
+  'RC:SightMsg',
+  'RC:LBSMsg',
+  'RC:CombineMsg',
+  'RC:InfoNtf',
+  'RC:ContactNtf',
+  'RC:ProfileNtf',
+  'RC:CmdNtf',
+  'RC:DizNtf',
+  'RC:GrpNtf',
+  'RC:CmdMsg',
+  'RC:RRReqMsg',
+  'RC:RRRspMsg',
+  'RC:RcCmd',
+  'RC:StreamMsg',
+  'app:card',
+  'constructor',
+  '__proto__',
 ];
 
 /** Names that objects inherit, or that the language or the SDKs call. */
-const SPECIAL = ['__proto__', 'constructor', 'toString', 'valueOf', 'toJSON', 'then', 'length', 'hasOwnProperty', 'encode', 'messageName'];
+const SPECIAL = [
+  '__proto__',
+  'constructor',
+  'toString',
+  'valueOf',
+  'toJSON',
+  'then',
+  'length',
+  'hasOwnProperty',
+  'encode',
+  'messageName',
+];
 
 const FIELDS = [
-  'content', 'extra', 'user', 'interrupted', 'imageUri', 'remoteUrl', 'fileUrl', 'sightUrl', 'url', 'title', 'name', 'size', 'duration', 'poi', 'latitude',
-  'longitude', 'summaryList', 'message', 'type', 'extension', 'operation', 'operatorUserId', 'referMsgUserId', 'referMsgUid', 'objName', 'messageUId',
-  'typingContentType', 'caption', 'format', 'forwardedFrom',
+  'content',
+  'extra',
+  'user',
+  'interrupted',
+  'imageUri',
+  'remoteUrl',
+  'fileUrl',
+  'sightUrl',
+  'url',
+  'title',
+  'name',
+  'size',
+  'duration',
+  'poi',
+  'latitude',
+  'longitude',
+  'summaryList',
+  'message',
+  'type',
+  'extension',
+  'operation',
+  'operatorUserId',
+  'referMsgUserId',
+  'referMsgUid',
+  'objName',
+  'messageUId',
+  'typingContentType',
+  'caption',
+  'format',
+  'forwardedFrom',
 ];
 
 /** Fields that are objects, and their fields. */
@@ -24,9 +84,29 @@ const INNER = {
 };
 
 const TEXTS = [
-  '', ' ', 'ann', 'bo', '@ann @bo', '1', 'Add', 'Rename', 'Bulletin', 'a\0b', '雁'.repeat(30), '😀', 'http://127.0.0.1:1/a', 'http://[', '{', '/9j/', '0'.repeat(26),
-  'markdown', '# **a** [b](javascript:c) `d`\n- e|f\n-|-',
-  '{"targetUserIds":["\\ud800"],"bulletin":{"toString":0}}', ...SPECIAL, ...CLASSES.slice(0, 4), 'RC:GrpNtf',
+  '',
+  ' ',
+  'ann',
+  'bo',
+  '@ann @bo',
+  '1',
+  'Add',
+  'Rename',
+  'Bulletin',
+  'a\0b',
+  '雁'.repeat(30),
+  '😀',
+  'http://127.0.0.1:1/a',
+  'http://[',
+  '{',
+  '/9j/',
+  '0'.repeat(26),
+  'markdown',
+  '# **a** [b](javascript:c) `d`\n- e|f\n-|-',
+  '{"targetUserIds":["\\ud800"],"bulletin":{"toString":0}}',
+  ...SPECIAL,
+  ...CLASSES.slice(0, 4),
+  'RC:GrpNtf',
 ];
 const SCALARS = [null, true, false, 0, 1, 2, 3, 4, 5, -1, 0.5, 1e308, -1e308];
 
@@ -63,7 +143,10 @@ export function anyJson(random) {
 
   function content() {
     if (random() < 0.1) return pick([text(), [value()], {}]);
-    const inner = some(Object.entries(INNER), 0.6).map(([name, fields]) => [name, random() < 0.8 ? object(some(fields, 0.7)) : value()]);
+    const inner = some(Object.entries(INNER), 0.6).map(([name, fields]) => [
+      name,
+      random() < 0.8 ? object(some(fields, 0.7)) : value(),
+    ]);
     return { ...object([...some(FIELDS, 0.5), ...some(SPECIAL, 0.1)]), ...Object.fromEntries(inner) };
   }
 

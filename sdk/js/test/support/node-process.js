@@ -7,7 +7,9 @@ import { join, resolve } from 'node:path';
 import { until } from './clients.js';
 
 /** The program under test. */
-export const binary = resolve(process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(import.meta.dirname, '../../../../target/debug/hongyan'));
+export const binary = resolve(
+  process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(import.meta.dirname, '../../../../target/debug/hongyan'),
+);
 
 /** Time for a start on a busy machine, ms. */
 const START_TIME = 60_000;
@@ -17,7 +19,8 @@ export const setFlags = (settings) => Object.entries(settings).flatMap(([key, va
 
 /** Creates an authority, and a certificate for each node. */
 export function issueCertificates(program, directory, names) {
-  const certs = (...words) => execFileSync(program, ['certs', ...words, '--dir', directory], { env: {}, stdio: 'pipe' });
+  const certs = (...words) =>
+    execFileSync(program, ['certs', ...words, '--dir', directory], { env: {}, stdio: 'pipe' });
   certs('init');
   for (const name of names) certs('issue', '--node', name);
 }
@@ -40,11 +43,15 @@ export class NodeProcess {
 
   /** Starts the process. `options` are those of `spawn`. */
   launch(program, words, options = {}) {
-    assert.ok(program !== binary || existsSync(binary), `${binary} not found. Run cargo build, or set TEST_HONGYAN to its path`);
+    assert.ok(
+      program !== binary || existsSync(binary),
+      `${binary} not found. Run cargo build, or set TEST_HONGYAN to its path`,
+    );
     this.#runBegins = this.output.length;
     this.process = spawn(program, words, options);
     this.ended = new Promise((done) => this.process.once('exit', done));
-    for (const stream of [this.process.stdout, this.process.stderr]) stream.setEncoding('utf8').on('data', (text) => (this.output += text));
+    for (const stream of [this.process.stdout, this.process.stderr])
+      stream.setEncoding('utf8').on('data', (text) => (this.output += text));
     return this;
   }
 
@@ -60,7 +67,9 @@ export class NodeProcess {
   /** Waits for a sign of the start, and returns it. Fails with the log if the process ends or takes too long. */
   async started(find) {
     let sign;
-    await until(async () => !this.running || (sign = await find()), 'the node has started', START_TIME).catch((error) => assert.fail(`${error.message}\n${this.log}`));
+    await until(async () => !this.running || (sign = await find()), 'the node has started', START_TIME).catch((error) =>
+      assert.fail(`${error.message}\n${this.log}`),
+    );
     assert.ok(this.running, `the node has ended with the exit code ${this.process.exitCode}:\n${this.log}`);
     return sign;
   }

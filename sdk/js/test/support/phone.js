@@ -13,7 +13,8 @@ const scripts = new Map();
 
 /** A bundle of the package as CommonJS. @param {string} name */
 export function commonJs(name) {
-  const convert = async (code) => (BUNDLES[name].format === 'cjs' ? code : (await transform(code, { format: 'cjs' })).code);
+  const convert = async (code) =>
+    BUNDLES[name].format === 'cjs' ? code : (await transform(code, { format: 'cjs' })).code;
   if (!scripts.has(name)) scripts.set(name, bundlePlatform(name).then(convert));
   return scripts.get(name);
 }
@@ -69,12 +70,17 @@ export class Phone {
     const reply = new Promise((resolve, reject) => {
       outgoing.on('error', reject);
       outgoing.on('response', (response) => {
-        response.toArray().then((chunks) => resolve({ status: response.statusCode, text: Buffer.concat(chunks).toString() }), reject);
+        response
+          .toArray()
+          .then((chunks) => resolve({ status: response.statusCode, text: Buffer.concat(chunks).toString() }), reject);
       });
     });
     if (fault === 'fail') outgoing.destroy(new Error('no network'));
     else if (fault !== 'hang') outgoing.end(bytes, () => progress(bytes.length, bytes.length));
-    return { reply: reply.finally(() => this.#running.delete(outgoing)), abort: () => outgoing.destroy(new Error('abort')) };
+    return {
+      reply: reply.finally(() => this.#running.delete(outgoing)),
+      abort: () => outgoing.destroy(new Error('abort')),
+    };
   }
 
   /** Sends a multipart form. @param {{name: string, value: string | Buffer, filename?: string}[]} fields */
@@ -85,7 +91,10 @@ export class Phone {
       return [`--${boundary}\r\ncontent-disposition: form-data; name="${name}"${file}\r\n\r\n`, value, '\r\n'];
     });
     const body = Buffer.concat([...parts, `--${boundary}--\r\n`].map((part) => Buffer.from(part)));
-    return this.request({ method: 'POST', url, headers: { 'content-type': `multipart/form-data; boundary=${boundary}` }, body }, progress);
+    return this.request(
+      { method: 'POST', url, headers: { 'content-type': `multipart/form-data; boundary=${boundary}` }, body },
+      progress,
+    );
   }
 }
 
@@ -114,11 +123,21 @@ export class App {
       this.#timers.delete(id);
     };
     const log = (...values) => this.errors.push(values);
-    const timers = { setTimeout: startTimer(setTimeout), setInterval: startTimer(setInterval), clearTimeout: stopTimer, clearInterval: stopTimer };
-    this.globals = vm.createContext({ ...timers, console: { error: log, warn: log } }, { codeGeneration: { strings: false } });
+    const timers = {
+      setTimeout: startTimer(setTimeout),
+      setInterval: startTimer(setInterval),
+      clearTimeout: stopTimer,
+      clearInterval: stopTimer,
+    };
+    this.globals = vm.createContext(
+      { ...timers, console: { error: log, warn: log } },
+      { codeGeneration: { strings: false } },
+    );
     this.run('Date').now = () => Date.now() + this.clockShift;
     // The engines of older phones lack these.
-    this.run('delete String.prototype.replaceAll; delete Array.prototype.at; delete Object.hasOwn; delete globalThis.Intl');
+    this.run(
+      'delete String.prototype.replaceAll; delete Array.prototype.at; delete Object.hasOwn; delete globalThis.Intl',
+    );
   }
 
   run(code) {
@@ -128,7 +147,11 @@ export class App {
   /** Runs a bundle of the package, and returns its exports. */
   async load(name) {
     const module = { exports: {} };
-    this.run(`(function (module, exports, require) {${await commonJs(name)}\n})`)(module, module.exports, (id) => this.modules[id]);
+    this.run(`(function (module, exports, require) {${await commonJs(name)}\n})`)(
+      module,
+      module.exports,
+      (id) => this.modules[id],
+    );
     return module.exports;
   }
 

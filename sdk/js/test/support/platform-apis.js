@@ -14,7 +14,10 @@ const MAX_VALUE = 1024 * 1024;
 
 /** Calls `success` or `fail` of a mini program's options. */
 function settle(app, api, options, promise) {
-  promise.then((result) => app.call(options.success, result), (error) => app.call(options.fail, { errMsg: `${api}:fail ${error.message}` }));
+  promise.then(
+    (result) => app.call(options.success, result),
+    (error) => app.call(options.fail, { errMsg: `${api}:fail ${error.message}` }),
+  );
 }
 
 /** Lists of listeners, with a function that adds one and a function that calls them. */
@@ -34,14 +37,22 @@ function connectSocket(app, options, details) {
   if (app.refusal) refuse('connectSocket', options, app.refusal);
   else if (app.phone.sockets.size >= MAX_SOCKETS) refuse('connectSocket', options, 'exceed max task count');
   else {
-    socket = app.phone.connect(options.url, {}, {
-      opened: () => emit('open', {}),
-      message: (data) => emit('message', { data }),
-      // No `onClose` follows an error.
-      closed: ({ code, reason }) => (code === 1006 ? emit('error', details ? { errMsg: 'interrupted' } : {}) : emit('close', details ? { code, reason } : {})),
-    });
+    socket = app.phone.connect(
+      options.url,
+      {},
+      {
+        opened: () => emit('open', {}),
+        message: (data) => emit('message', { data }),
+        // No `onClose` follows an error.
+        closed: ({ code, reason }) =>
+          code === 1006
+            ? emit('error', details ? { errMsg: 'interrupted' } : {})
+            : emit('close', details ? { code, reason } : {}),
+      },
+    );
   }
-  const ifOpen = (api, action) => (given) => (socket?.readyState === 1 ? action(given) : refuse(api, given, 'WebSocket is not connected'));
+  const ifOpen = (api, action) => (given) =>
+    socket?.readyState === 1 ? action(given) : refuse(api, given, 'WebSocket is not connected');
   return {
     onOpen: on('open'),
     onMessage: on('message'),
@@ -58,9 +69,19 @@ function request(app, options) {
     settle(app, 'request', options, Promise.reject(new Error(app.refusal)));
     return { abort() {} };
   }
-  const { reply, abort } = app.phone.request({ method, url, headers: { 'content-type': 'application/json', ...header }, body: data });
+  const { reply, abort } = app.phone.request({
+    method,
+    url,
+    headers: { 'content-type': 'application/json', ...header },
+    body: data,
+  });
   const parse = (text) => (dataType === 'json' && text.startsWith('{') ? JSON.parse(text) : text);
-  settle(app, 'request', options, reply.then(({ status, text }) => ({ statusCode: status, data: parse(text), header: {} })));
+  settle(
+    app,
+    'request',
+    options,
+    reply.then(({ status, text }) => ({ statusCode: status, data: parse(text), header: {} })),
+  );
   return { abort };
 }
 
@@ -94,12 +115,25 @@ export async function startWeChat(phone) {
   const { app, api, controls } = miniProgram(phone, true);
   const read = async (path) => phone.files.get(path) ?? Promise.reject(new Error(`no such file or directory ${path}`));
   const range = (bytes, { position = 0, length = bytes.length - position }) => {
-    if (position >= bytes.length || length < 1 || position + length > bytes.length) throw new Error('the range is not in the file');
+    if (position >= bytes.length || length < 1 || position + length > bytes.length)
+      throw new Error('the range is not in the file');
     return { data: new Uint8Array(bytes.subarray(position, position + length)).buffer };
   };
   const fileSystem = {
-    stat: (options) => settle(app, 'stat', options, read(options.path).then(({ length }) => ({ stats: { size: length } }))),
-    readFile: (options) => settle(app, 'readFile', options, read(options.filePath).then((bytes) => range(bytes, options))),
+    stat: (options) =>
+      settle(
+        app,
+        'stat',
+        options,
+        read(options.path).then(({ length }) => ({ stats: { size: length } })),
+      ),
+    readFile: (options) =>
+      settle(
+        app,
+        'readFile',
+        options,
+        read(options.filePath).then((bytes) => range(bytes, options)),
+      ),
   };
   app.globals.wx = { ...api, getFileSystemManager: () => fileSystem };
   app.run('delete globalThis.globalThis');
@@ -113,17 +147,28 @@ export async function startUniApp(phone, { without = [], globals = {} } = {}) {
     const { on, emit } = listenerLists(app);
     const bytes = phone.files.get(options.filePath);
     const fields = Object.entries(options.formData).map(([name, value]) => ({ name, value }));
-    const progress = (totalBytesSent, totalBytesExpectedToSend) => emit('progress', { totalBytesSent, totalBytesExpectedToSend });
+    const progress = (totalBytesSent, totalBytesExpectedToSend) =>
+      emit('progress', { totalBytesSent, totalBytesExpectedToSend });
     const { reply, abort } = bytes
-      ? phone.sendForm(options.url, [...fields, { name: options.name, value: bytes, filename: basename(options.filePath) }], progress)
+      ? phone.sendForm(
+          options.url,
+          [...fields, { name: options.name, value: bytes, filename: basename(options.filePath) }],
+          progress,
+        )
       : { reply: Promise.reject(new Error('no such file')), abort() {} };
-    settle(app, 'uploadFile', options, reply.then(({ status, text }) => ({ statusCode: status, data: text })));
+    settle(
+      app,
+      'uploadFile',
+      options,
+      reply.then(({ status, text }) => ({ statusCode: status, data: text })),
+    );
     return { abort, onProgressUpdate: on('progress') };
   };
   // Without a callback, these return a promise instead of a task.
   for (const name of ['connectSocket', 'request', 'uploadFile']) {
     const start = api[name];
-    api[name] = (options) => (options.success || options.fail || options.complete ? start(options) : new Promise(() => {}));
+    api[name] = (options) =>
+      options.success || options.fail || options.complete ? start(options) : new Promise(() => {});
   }
   for (const name of without) delete api[name];
   Object.assign(app.globals, globals, { uni: api });
@@ -168,7 +213,10 @@ function nativeRequests(app) {
         Object.assign(this, { status, responseText });
         app.call(handler, {});
       };
-      this.#exchange(body).then(({ status, text }) => ended(this.onload, status, text), (error) => ended(this.onerror, 0, error.message));
+      this.#exchange(body).then(
+        ({ status, text }) => ended(this.onload, status, text),
+        (error) => ended(this.onerror, 0, error.message),
+      );
     }
 
     abort() {
@@ -178,8 +226,10 @@ function nativeRequests(app) {
 
     async #exchange(body) {
       const progress = (loaded, total) => app.call(this.upload.onprogress, { loaded, total });
-      if (body instanceof NativeFormData) this.#task = app.phone.sendForm(this.#request.url, body.parts.map(toField), progress);
-      else if (body && !this.#request.headers['content-type']) throw new Error('Payload is set but no content-type header specified');
+      if (body instanceof NativeFormData)
+        this.#task = app.phone.sendForm(this.#request.url, body.parts.map(toField), progress);
+      else if (body && !this.#request.headers['content-type'])
+        throw new Error('Payload is set but no content-type header specified');
       else this.#task = app.phone.request({ ...this.#request, body }, progress);
       return this.#task.reply;
     }
@@ -193,18 +243,23 @@ function nativeSockets(app) {
     #socket;
 
     constructor(url) {
-      const report = (readyState, handler, event) => app.call(() => {
-        this.readyState = readyState;
-        this[handler]?.(event);
-      });
-      this.#socket = app.phone.connect(url, { origin: new URL(url.replace(/^ws/, 'http')).origin }, {
-        opened: () => report(1, 'onopen', {}),
-        message: (data) => app.call(this.onmessage, { data }),
-        closed(event) {
-          if (event.code === 1006) report(3, 'onerror', {});
-          report(3, 'onclose', event);
+      const report = (readyState, handler, event) =>
+        app.call(() => {
+          this.readyState = readyState;
+          this[handler]?.(event);
+        });
+      this.#socket = app.phone.connect(
+        url,
+        { origin: new URL(url.replace(/^ws/, 'http')).origin },
+        {
+          opened: () => report(1, 'onopen', {}),
+          message: (data) => app.call(this.onmessage, { data }),
+          closed(event) {
+            if (event.code === 1006) report(3, 'onerror', {});
+            report(3, 'onclose', event);
+          },
         },
-      });
+      );
     }
 
     send(data) {
@@ -223,7 +278,10 @@ function nativeSockets(app) {
 /** AsyncStorage. An app that is suspended or killed does not reach it. */
 export function asyncStorage(app) {
   const { storage } = app.phone;
-  const later = (action) => (...values) => new Promise((resolve) => setImmediate(() => app.call(() => resolve(action(...values)))));
+  const later =
+    (action) =>
+    (...values) =>
+      new Promise((resolve) => setImmediate(() => app.call(() => resolve(action(...values)))));
   return {
     getAllKeys: later(() => [...storage.keys()]),
     getItem: later((key) => storage.get(key) ?? null),
@@ -257,7 +315,8 @@ export async function startReactNative(phone, { state = 'active' } = {}) {
     sdk,
     options: { storage: await sdk.loadStorage(asyncStorage(app)) },
     setVisible(visible) {
-      for (const next of visible ? ['active'] : ['inactive', 'background']) emit('change', (AppState.currentState = next));
+      for (const next of visible ? ['active'] : ['inactive', 'background'])
+        emit('change', (AppState.currentState = next));
     },
     networkReturns: (client) => client.networkChanged(),
   };

@@ -23,7 +23,8 @@ class Direction {
 
   #run() {
     while (this.#queue[0]?.at <= performance.now()) this.#queue.shift().deliver();
-    this.#timer = this.#queue.length > 0 ? setTimeout(() => this.#run(), this.#queue[0].at - performance.now()).unref() : null;
+    this.#timer =
+      this.#queue.length > 0 ? setTimeout(() => this.#run(), this.#queue[0].at - performance.now()).unref() : null;
   }
 }
 
@@ -66,7 +67,8 @@ export class SlowLine {
     const later = (bytes, action) => direction.push(bytes, () => this.#dead || to.destroyed || action());
     this.#sockets.add(from.setNoDelay(true));
     from.on('data', (data) => {
-      for (let at = 0; at < data.length; at += PACKET) later(Math.min(PACKET, data.length - at), () => to.write(data.subarray(at, at + PACKET)));
+      for (let at = 0; at < data.length; at += PACKET)
+        later(Math.min(PACKET, data.length - at), () => to.write(data.subarray(at, at + PACKET)));
     });
     from.on('end', () => later(0, () => to.end()));
     from.on('error', () => later(0, () => to.destroy()));
