@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { NOW, createClub, start, timeless } from './support/contacts.js';
 import { DAY } from './support/migrate.js';
 import { newId, say, to } from './support/wire.js';
@@ -282,4 +283,16 @@ test('the members of a dismissed group keep its history when the owner repeats i
   await owner.ok('hosted_dismiss', { target });
   await owner.refused('hosted_create', creation, 'not_found');
   assert.ok((await member.ok('history', to(target, 3))).messages.some((message) => message.id === id));
+});
+
+test('a link that a member gets during the removal does not work either', async (t) => {
+  const { backend, member, club } = await scene(t);
+  for (let delay = 0; delay < 12; delay++) {
+    const target = await club({ join: 'open', invite: 'members' });
+    const removal = backend.call('group/quit', { groupId: target, userId: 'member' });
+    await sleep(delay);
+    const { link } = await member.device.ask({ t: 'hosted_link', target });
+    await removal;
+    await member.refused('hosted_join', { target, link }, 'not_found');
+  }
 });

@@ -154,14 +154,23 @@ describe('ten requests that were not accepted', { concurrency: 3 }, () => {
   });
 
   test('are the limit for invitations to one user, even if the id of the group is used again', async (t) => {
-    const { connect } = await start(t);
+    const { api, connect } = await start(t);
     const [ann, bo, cy] = await connect('ann bo cy');
     await cy.ok('friend_add', { user: 'bo' });
-    const creation = { id: newId(), name: 'Club', users: ['bo'], set: CONSENT };
-    for (let n = 0; n < 9; n++)
-      await ann.ok('hosted_dismiss', { target: (await ann.ok('hosted_create', creation)).target });
+    const invitation = { target: 'club', users: ['bo'] };
+    const create = async () => {
+      await api.call('entrust/group/create', { groupId: 'club', name: 'Club', owner: 'ann' });
+      await ann.ok('hosted_set', { target: 'club', set: CONSENT });
+    };
+    for (let n = 0; n < 9; n++) {
+      await create();
+      await ann.ok('hosted_invite', invitation);
+      await ann.ok('hosted_dismiss', { target: 'club' });
+    }
     await ann.create('Other', ['bo'], CONSENT);
-    for (const id of [creation.id, newId()]) await ann.refused('hosted_create', { ...creation, id }, 'full');
+    await create();
+    await ann.refused('hosted_invite', invitation, 'full');
+    await ann.refused('hosted_create', { id: newId(), name: 'Club', users: ['bo'], set: CONSENT }, 'full');
     const pages = await bo.pages('requests', 'requests', { limit: 5 });
     assert.deepEqual(
       pages.map((page) => page.map(({ from }) => from)),

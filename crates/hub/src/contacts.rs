@@ -131,16 +131,6 @@ impl Hub {
         let _ = self.change_contacts(&Author::back_end("", Rules::default()), vec![], hint).await;
     }
 
-    /// Keeps users who are about to be removed from these groups from returning with a link that they may have.
-    ///
-    /// # Errors
-    /// If the store cannot be read, or the change was refused.
-    pub async fn bar_from_links(&self, groups: Vec<GroupKey>, users: Vec<UserKey>) -> Result<(), Refused> {
-        let bar =
-            move |plan: &mut Plan<'_>| groups.iter().try_for_each(|group| plan.bar_members(group, &users));
-        self.change_contacts(&Author::back_end("", Rules::default()), vec![], bar).await
-    }
-
     /// Ends the open requests between a user and those whom the user has blocked.
     pub async fn end_requests(&self, user: UserKey, blocked: Vec<UserKey>) {
         let author = Author::back_end(user.app(), Rules::default());

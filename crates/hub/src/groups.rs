@@ -1,8 +1,8 @@
 //! Changes the members of groups, and dismisses groups and chatrooms. Clients and the server API share these rules.
 
-use super::{Hub, NotRegistered};
+use super::{Hub, NotRegistered, contacts::Author};
 use hongyan_core::{
-    contacts::groups::Group,
+    contacts::{Plan, Rules, groups::Group},
     discussion::Discussion,
     log::{FactKey, FactValue, GroupKey, GroupSetting},
     model::{Kind, Timestamp, UserKey},
@@ -10,10 +10,16 @@ use hongyan_core::{
     replica::{Refused, Request},
     store::StoreError,
 };
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 /// Members or settings that are removed at a time.
 const PAGE: usize = 1_000;
+/// Hosted groups that one change locks.
+const LOCKED_GROUPS: usize = 32;
+
+fn membership(group: &GroupKey, joined: bool) -> Request {
+    Request::Member { kind: group.kind, group: group.key.id().into(), joined }
+}
 
 impl Hub {
     /// Adds members to a group. Nothing is stored for users who are members already. Returns the number of members.
@@ -28,7 +34,7 @@ impl Hub {
         users: Vec<UserKey>,
         max: usize,
     ) -> Result<usize, NotRegistered> {
-        let (users, key) = (self.changing(group, users, true).await?, group.clone());
+        let (users, key) = (self.outsiders(group, users).await?, group.clone());
         let total =
             users.len() + self.read(move |view| read::members(view, &key, "", usize::MAX)).await?.0.len();
         if total > max && !users.is_empty() {
@@ -43,8 +49,51 @@ impl Hub {
     /// # Errors
     /// If the store cannot be read, or the change was refused.
     pub async fn remove_members(&self, group: &GroupKey, users: Vec<UserKey>) -> Result<(), NotRegistered> {
-        self.bar_from_links(vec![group.clone()], users.clone()).await?;
-        self.change(group, self.changing(group, users, false).await?, false).await
+        self.remove_from_groups(vec![group.clone()], users).await
+    }
+
+    /// Like [`Self::remove_members`], for each of these groups.
+    ///
+    /// # Errors
+    /// If the store cannot be read, or a change was refused. The call can be repeated.
+    pub async fn remove_from_groups(
+        &self,
+        groups: Vec<GroupKey>,
+        users: Vec<UserKey>,
+    ) -> Result<(), NotRegistered> {
+        let each = BTreeSet::from_iter(users.clone());
+        let sorted = self.read(move |view| {
+            let mut hosted = Vec::new();
+            let mut leaves = Vec::new();
+            for group in groups {
+                if Group::read(view, &group)?.is_some() {
+                    hosted.push(group);
+                    continue;
+                }
+                for user in &each {
+                    if view.store.member(group.conversation(), user.id())?.is_member() {
+                        leaves.push((user.clone(), membership(&group, false)));
+                    }
+                }
+            }
+            Ok((hosted, leaves))
+        });
+        let (hosted, leaves) = sorted.await?;
+        // Under the lock of each group, so that the member cannot get a new link meanwhile.
+        for groups in hosted.chunks(LOCKED_GROUPS) {
+            let author = Author::back_end(groups[0].key.app(), Rules::default());
+            let locked = groups.iter().map(|group| group.key.clone()).collect();
+            let groups = groups.to_vec();
+            let users = users.clone();
+            let remove = move |plan: &mut Plan<'_>| {
+                groups.iter().try_for_each(|group| plan.remove_silently(group, &users))
+            };
+            self.change_contacts(&author, locked, remove).await?;
+        }
+        for answer in self.call_all(leaves).await {
+            answer?;
+        }
+        Ok(())
     }
 
     /// Adds members to a discussion or removes them, and tells its members. Returns the number of members.
@@ -135,31 +184,25 @@ impl Hub {
         Ok(leaves.len())
     }
 
-    /// Those of `users` whose membership would change, each once.
-    async fn changing(
-        &self,
-        group: &GroupKey,
-        mut users: Vec<UserKey>,
-        joined: bool,
-    ) -> Result<Vec<UserKey>, StoreError> {
+    /// Those of `users` who are not members, each once.
+    async fn outsiders(&self, group: &GroupKey, mut users: Vec<UserKey>) -> Result<Vec<UserKey>, StoreError> {
         let id = group.conversation();
         users.sort_unstable();
         users.dedup();
         self.read(move |view| {
-            let mut changing = Vec::new();
+            let mut outsiders = Vec::new();
             for user in users {
-                if view.store.member(id, user.id())?.is_member() != joined {
-                    changing.push(user);
+                if !view.store.member(id, user.id())?.is_member() {
+                    outsiders.push(user);
                 }
             }
-            Ok(changing)
+            Ok(outsiders)
         })
         .await
     }
 
     async fn change(&self, group: &GroupKey, users: Vec<UserKey>, joined: bool) -> Result<(), NotRegistered> {
-        let request =
-            |user| (user, Request::Member { kind: group.kind, group: group.key.id().into(), joined });
+        let request = |user| (user, membership(group, joined));
         for answer in self.call_all(users.into_iter().map(request).collect()).await {
             answer?;
         }

@@ -2,9 +2,9 @@
 
 use super::{GroupNames, group_key, setting};
 use crate::context::Context;
-use futures_util::{TryFutureExt as _, future::try_join_all};
+use futures_util::future::try_join_all;
 use hongyan_core::{
-    log::{FactKey, FactValue, GroupSetting},
+    log::{FactKey, FactValue, GroupKey, GroupSetting},
     model::{Kind, UserKey},
     read::{self, View},
     replica::{Refused, Request},
@@ -48,21 +48,18 @@ impl Sync {
         for names in plan.names.chunks(PAGE) {
             context.set(names.to_vec()).await?;
         }
-        for changes in plan.changes.chunks(PAGE) {
-            let left = changes.iter().filter(|(_, joined)| !joined);
-            let left: Vec<_> = left.filter_map(|(id, _)| self.user.sibling(id).ok()).map(group_key).collect();
-            context
-                .retry(|| context.hub.bar_from_links(left.clone(), vec![self.user.clone()]).err_into())
-                .await?;
-            let request = |(group, joined): &(Arc<str>, bool)| {
-                (
-                    self.user.clone(),
-                    Request::Member { kind: Kind::Group, group: group.clone(), joined: *joined },
-                )
+        for groups in plan.joins.chunks(PAGE) {
+            let request = |group: &Arc<str>| {
+                (self.user.clone(), Request::Member { kind: Kind::Group, group: group.clone(), joined: true })
             };
-            for answer in context.call_all(changes.iter().map(request).collect()).await {
+            for answer in context.call_all(groups.iter().map(request).collect()).await {
                 answer?;
             }
+        }
+        for groups in plan.leaves.chunks(PAGE) {
+            context
+                .retry(|| context.hub.remove_from_groups(groups.to_vec(), vec![self.user.clone()]))
+                .await?;
         }
         Ok(Fields::none())
     }
@@ -73,8 +70,10 @@ impl Sync {
 struct Plan {
     /// Groups to join whose limit has to be checked again.
     nearly_full: Vec<UserKey>,
-    /// Other groups to join (`true`), and those to leave.
-    changes: Vec<(Arc<str>, bool)>,
+    /// Other groups to join.
+    joins: Vec<Arc<str>>,
+    /// Groups to leave.
+    leaves: Vec<GroupKey>,
     /// Names of groups that have none.
     names: Vec<(FactKey, Option<FactValue>)>,
 }
@@ -96,14 +95,14 @@ impl Plan {
                 match max - read::members(view, &key, "", max)?.0.len() {
                     0 => return Ok(None),
                     1..=FEW_PLACES => plan.nearly_full.push(group.clone()),
-                    _ => plan.changes.push((group.id().into(), true)),
+                    _ => plan.joins.push(group.id().into()),
                 }
             }
             if name.is_some() && read::group_name(view, &key)?.is_none() {
                 plan.names.push((setting(GroupSetting::Name, group), name.map(FactValue::Text)));
             }
         }
-        plan.changes.extend(unwanted.into_iter().map(|group| (group, false)));
+        plan.leaves = unwanted.iter().filter_map(|id| user.sibling(id).ok()).map(group_key).collect();
         Ok(Some(plan))
     }
 }

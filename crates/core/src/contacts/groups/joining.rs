@@ -254,12 +254,6 @@ impl Plan<'_> {
         users.iter().try_for_each(|user| self.put(bar_key(&group.key, user), &newest))
     }
 
-    /// Ends the links for those of `users` who are or were members. It does nothing unless the group is hosted.
-    pub fn bar_members(&mut self, key: &GroupKey, users: &[UserKey]) -> Result<(), Refused> {
-        let Some(group) = Group::read(self.view, key)? else { return Ok(()) };
-        users.iter().try_for_each(|user| self.bar_if_ever_member(&group, user))
-    }
-
     pub(super) fn bar_if_ever_member(&mut self, group: &Group, user: &UserKey) -> Result<(), Refused> {
         if self.view.store.member(group.key.conversation(), user.id())?.is_empty() {
             return Ok(());

@@ -155,6 +155,18 @@ impl Plan<'_> {
         self.expel(&group, &members, keep, true)
     }
 
+    /// Removes members as from a group without an owner: without notices and events, and even the owner. Their links end, too.
+    pub fn remove_silently(&mut self, key: &GroupKey, users: &[UserKey]) -> Result<(), Refused> {
+        let Some(group) = Group::read(self.view, key)? else { return Ok(()) };
+        for user in BTreeSet::from_iter(users) {
+            self.bar_if_ever_member(&group, user)?;
+            if group.role(self.view, user.id())?.is_some() {
+                self.exit(key, user);
+            }
+        }
+        Ok(())
+    }
+
     /// Removes a user from all hosted groups. Those that the user owns pass to a successor.
     pub fn leave_all(&mut self, user: &UserKey, keep: Keep) -> Result<(), Refused> {
         for (key, _) in lists::of_user(self.view, user)? {
