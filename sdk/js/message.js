@@ -75,7 +75,7 @@ export function sendOptions(message) {
   return Object.fromEntries(Object.entries(message).filter(([name, value]) => SEND_OPTIONS.includes(name) && value !== undefined));
 }
 
-/** The argument of `send` that has made a frame. @param {any} frame @returns {Unsent} */
+/** The argument of `send` that has made a frame. @param {any} frame @returns {Unsent & {content: any}} */
 export function unsentMessage(frame) {
   const { kind, target, type, content } = frame;
   return { kind, target, type, content, ...sendOptions(frame) };

@@ -4,7 +4,7 @@
  * Drafts and snapshot are in the storage of the login, and end with it. The open conversation belongs to the tab.
  */
 
-import { KIND, parseKey } from '../model/conversation.js';
+import { hasMembers, KIND, parseKey } from '../model/conversation.js';
 import { textOf } from '../model/replies.js';
 import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
 import { DRAFTS, MENTIONS, OPEN, REPLIES, SNAPSHOT } from './stored.js';
@@ -51,9 +51,13 @@ export class Memory {
   /** The texts of a conversation that the SDK does not keep: refused ones, and those to a chatroom. @param {string} key */
   #unsent(key) {
     const items = this.store.threads.get(key)?.items ?? [];
-    return items
-      .filter(({ state, kind }) => state === 'failed' || (state === 'sending' && kind === KIND.room))
-      .flatMap((item) => textOf(item) ?? []);
+    return (
+      items
+        .filter(({ state, kind }) => state === 'failed' || (state === 'sending' && kind === KIND.room))
+        // A draft would go to all members.
+        .filter((item) => !item.to_users?.length)
+        .flatMap((item) => textOf(item) ?? [])
+    );
   }
 
   /** Stores these texts as drafts, because their threads are about to end. */
@@ -103,7 +107,8 @@ export class Memory {
   /** The message to which the draft of a conversation replies. @param {string} key @returns {import('../view/composer.js').Subject | null} */
   reply(key) {
     const reply = this.#drafts(REPLIES)[key];
-    return reply?.fields ? reply : null;
+    // Release 0.3 has stored no options, so its reply may quote a message for some members.
+    return reply?.fields && (reply.options || !hasMembers(parseKey(key))) ? reply : null;
   }
 
   /** @param {string} key @param {import('../view/composer.js').Subject | null} reply */

@@ -167,3 +167,31 @@ test('a forwarded message names its first author, and keeps caption and format, 
     format: 'markdown',
   });
 });
+
+test('neither a refused text for some members nor a reply without its audience comes back as a draft', () => {
+  const storage = new SafeStorage(() => null);
+  const open = () => new Memory(annsStore(), { login: storage, tab: storage, isValid: () => true, snapshot: false });
+  const [first, next] = [open(), open()];
+  for (const [local, audience] of [
+    ['for all', []],
+    ['for bo', ['bo']],
+  ]) {
+    first.store.addPending({
+      kind: 3,
+      target: 'x',
+      type: 'RC:TxtMsg',
+      content: { content: local },
+      local,
+      time: 1,
+      to_users: audience,
+    });
+    first.store.setSending('3:x', local, 'failed', 'muted');
+  }
+  first.keepUnsent();
+  first.setReply('3:x', { fields: {} });
+  first.setReply('3:y', { fields: {}, options: { to: ['bo'] } });
+  next.restoreDrafts();
+  assert.equal(next.store.conversations.get('3:x').draft, 'for all');
+  assert.equal(next.reply('3:x'), null);
+  assert.deepEqual(next.reply('3:y').options, { to: ['bo'] });
+});
