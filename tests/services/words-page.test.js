@@ -9,8 +9,8 @@ import { start } from './support/features.js';
 const WORD = 'casino';
 /** These select what a notice says. */
 const VARIANTS = [{}, { type: 1 }, { type: 3 }, { operation: 'rename' }, { operation: 'add' }];
-/** The parts of a description that are not drawn as text: thumbnails and sounds, and the ids by which the page looks up users. */
-const NOT_TEXT = { data: '', quote: '', mentioned: '', forwardedFrom: '' };
+/** The parts of a description that are not drawn as text: classes, thumbnails and sounds, and the ids by which the page looks up users. */
+const NOT_TEXT = { type: '', data: '', quote: '', mentioned: '', forwardedFrom: '' };
 
 /** For each field of `shape`, at any depth, the values that have the word only there. */
 function withWord(shape) {

@@ -2,40 +2,41 @@
 //! not, because their encoded data can contain any word by chance.
 
 use super::Verdict;
-use hongyan_core::model::{ClassTexts, Content};
+use hongyan_core::model::{ClassTexts, Content, json};
 use hongyan_support::json_strings::{self, Found};
 use serde::de::IgnoredAny;
+use std::cell::LazyCell;
 
 /// A word blocks the message.
 struct Blocked;
 
-/// Whether a string is a text of the message that a reply quotes. If that is a picture, `content` has its thumbnail.
-fn is_quote(found: Found<'_>) -> bool {
+/// The class whose `data` clients parse. They display that of other notices as it is.
+const GROUP_NOTICE: &str = "RC:GrpNtf";
+
+/// The class of the message that a content quotes.
+fn quoted_class(content: &str) -> String {
+    let content = json::parse(content).unwrap_or_default();
+    content["objName"].as_str().filter(|class| !class.is_empty()).unwrap_or("RC:TxtMsg").to_owned()
+}
+
+/// Whether a client may display a string of a quote without regard to its class. In a picture, `content` has the thumbnail.
+fn is_text_of_any_quote(found: Found<'_>) -> bool {
     const THUMBNAIL: usize = 200;
-    let is_text = |name| ClassTexts::all().any(|texts| texts.displayed.contains(&name));
     let is_base64 = |byte: u8| byte.is_ascii_alphanumeric() || b"+/=\r\n".contains(&byte);
     found.member == "referMsg"
-        && (found.inner.is_empty() || is_text(found.inner) || is_text(found.name))
+        && matches!(found.name, "referMsg" | "content" | "title" | "name" | "caption" | "poi" | "message")
         && !(found.text.len() >= THUMBNAIL && found.text.bytes().all(is_base64))
 }
 
-/// Whether a value is in the member `data` of a content, or of the content that it quotes.
-fn is_notice_data(found: Found<'_>) -> bool {
-    matches!((found.member, found.inner), ("data", _) | ("referMsg", "data"))
-}
-
-/// Whether a message of this class displays a string of its content.
-fn is_displayed(class: &str, found: Found<'_>) -> bool {
-    // Push notifications show the text of a mention in every class.
-    let is_mention = (found.member, found.name) == ("mentionedInfo", "mentionedContent");
-    let is_sender_name = (found.member, found.name) == ("user", "name");
-    // The numbers in the data of a notice are times and types.
-    if found.is_number && is_notice_data(found) {
-        return false;
+/// Whether a class displays a value in this member of its content. `member` is empty if the content is a plain string.
+fn is_text_of(class: &str, member: &str, found: Found<'_>) -> bool {
+    let displayed = ClassTexts::of(class).displayed;
+    match member {
+        "" => ClassTexts::covers_plain_string(displayed),
+        // The numbers within the data of a notice are times and types.
+        "data" if found.is_number && (class == GROUP_NOTICE || found.name != "data") => false,
+        _ => displayed.contains(&member),
     }
-    is_mention
-        || class.starts_with("RC:")
-            && (ClassTexts::of(class).displayed.contains(&found.member) || is_quote(found) || is_sender_name)
 }
 
 /// Checks a content with `check_text`. A result of more than `max` bytes is blocked.
@@ -71,20 +72,30 @@ fn rewrite(
     check_text: &dyn Fn(&str) -> Verdict<String>,
 ) -> Result<Option<String>, Blocked> {
     let is_object = json.trim_start().starts_with('{');
+    let quoted = LazyCell::new(|| quoted_class(json));
     json_strings::rewrite(json, |found| {
-        if found.is_name || is_object && !is_displayed(class, found) {
+        if found.is_name {
             return Ok(None);
         }
         // Clients parse a content that is a string.
         if !is_object && is_json_object(found.text) {
             return rewrite(found.text, class, check_text);
         }
-        if !is_object && !ClassTexts::covers_plain_string(ClassTexts::of(class).displayed) {
+        let (owner, member) = match found.member {
+            _ if !is_object => (class, ""),
+            "referMsg" => (quoted.as_str(), found.inner),
+            member => (class, member),
+        };
+        // Push notifications show the text of a mention in every class.
+        let is_mention = (found.member, found.name) == ("mentionedInfo", "mentionedContent");
+        let is_sender_name = (found.member, found.name) == ("user", "name");
+        let is_text = is_text_of(owner, member, found) || is_text_of_any_quote(found) || is_sender_name;
+        if !(is_mention || class.starts_with("RC:") && is_text) {
             return Ok(None);
         }
-        // They parse the data of a notice, too.
-        if is_notice_data(found) && is_json_object(found.text) {
-            let is_text = |inner: Found<'_>| !inner.is_name && !inner.is_number;
+        // The data of a notice stays valid JSON.
+        if member == "data" && is_json_object(found.text) {
+            let is_text = |inner: Found<'_>| owner != GROUP_NOTICE || !inner.is_name && !inner.is_number;
             let check = |inner: Found<'_>| {
                 if is_text(inner) { replacement(check_text(inner.text)) } else { Ok(None) }
             };
@@ -133,7 +144,7 @@ mod tests {
 
     #[test]
     fn a_quoted_text_is_checked_but_a_quoted_thumbnail_is_not() {
-        let reply = |quoted: &str| json!({"referMsg": {"content": quoted}});
+        let reply = |quoted: &str| json!({"objName": "RC:ImgMsg", "referMsg": {"content": quoted}});
         assert_eq!(checked("RC:ReferenceMsg", &reply("bad")), reply("***"));
         let thumbnail = reply(&"bad+".repeat(50));
         assert_eq!(checked("RC:ReferenceMsg", &thumbnail), thumbnail);
@@ -153,5 +164,21 @@ mod tests {
         assert_eq!(checked("RC:TxtMsg", &json!(r#"{"content":"b\u0061d"}"#)), json!(r#"{"content":"***"}"#));
         let notice = |data| json!({ "data": data });
         assert_eq!(checked("RC:GrpNtf", &notice(r#"{"name":"b\u0061d"}"#)), notice(r#"{"name":"***"}"#));
+    }
+
+    #[test]
+    fn a_quote_is_checked_by_its_own_class() {
+        let padded = |word: &str| json!({"referMsg": {"content": word.to_owned() + &"\n".repeat(200)}});
+        assert_eq!(checked("RC:ReferenceMsg", &padded("bad")), padded("***"));
+        let order =
+            json!({"objName": "App:Order", "referMsg": {"data": {"url": "bad"}, "extra": {"data": "bad"}}});
+        assert_eq!(checked("RC:ReferenceMsg", &order), order);
+    }
+
+    #[test]
+    fn the_names_in_data_are_checked_unless_clients_parse_it() {
+        let notice = |name: &str| json!({ "data": json!({ name: 1 }).to_string() });
+        assert_eq!(checked("RC:InfoNtf", &notice("bad")), notice("***"));
+        assert_eq!(checked("RC:GrpNtf", &notice("bad")), notice("bad"));
     }
 }
