@@ -70,6 +70,10 @@ test('a list of invitations has a link or an error for each row', async () => {
     invitations.filter(({ link }) => !link).map(({ error }) => error.code),
     [...Array(4).fill('invalid'), 'conflict', 'user_exists', 'invalid'],
   );
+  assert.deepEqual(
+    invitations.filter(({ error }) => error?.reason === 'user_removed').map(({ id }) => id),
+    ['gone'],
+  );
   assert.equal((await call('users.show', { user: 'known' })).user.name, 'Old Name');
   const expected = [
     ['known', 'Old Name', false],
@@ -181,6 +185,7 @@ test('find shows the refusals of another node', async (t) => {
   assert.deepEqual([found, unreachable, refusals.map(({ node, count }) => [node, count])], [[], [], [['west', 1]]]);
   assert.match(refusals[0].reason, /block/);
   assert.equal(refusals[0].code, 'blocked');
+  assert.equal(refusals[0].isOfServerApi, false);
   assert.doesNotMatch(refusals[0].reason, /let me in/);
 });
 
