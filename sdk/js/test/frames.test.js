@@ -22,7 +22,7 @@ const without = (list, others) => list.filter((name) => !others.includes(name));
 const manual = read('docs/protocol.md', 'docs/push.md');
 const sdk = read(
   ...readdirSync(join(root, 'sdk/js'))
-    .filter((name) => name.endsWith('.js'))
+    .filter((name) => /^[a-z].*\.js$/.test(name))
     .map((name) => `sdk/js/${name}`),
 );
 const encoder = server('codec/json/encode', 'codec/json/amendments');
@@ -53,9 +53,9 @@ test('the manual has exactly the frames of the server', () => {
 });
 
 test('the SDK sends exactly the frames that the server decodes', () => {
-  assert.deepEqual(without(decoded, all(sdk, /['"](\w+)['"]/g)), []);
+  const sent = all(sdk, /\bt: '(\w+)'/g, /"t":"(\w+)"/g, /#(?:about|amend)\(\s*'(\w+)'/g);
   // The SDK also makes `err` frames for itself.
-  assert.deepEqual(without(all(sdk, /\bt: '(\w+)'/g, /#(?:about|amend)\('(\w+)'/g), decoded), ['err']);
+  assert.deepEqual(without(sent, ['err']), decoded);
 });
 
 test('a message has the same fields in the server, the manual and the types of the SDK', () => {

@@ -312,6 +312,8 @@ async fn deeply_nested_content_is_refused() {
     assert_eq!((&response["t"], &response["code"]), (&json!("err"), &json!("bad_frame")), "{response}");
     let wrong = format!("{{\"t\":\"send\",\"r\":8,\"kind\":\"x\",\"content\":{deep}}}");
     ann.connection.send_text(wrong).await.unwrap();
+    assert_eq!(ann.response(8).await["code"], "bad_frame");
+    ann.connection.send_text(format!("{{\"t\":{deep}}}")).await.unwrap();
     assert!(matches!(ann.closed().await, Closed::Code(4400, _)));
     node.connect("ann").await;
 }

@@ -35,6 +35,11 @@ impl<'a> Fields<'a> {
         }
     }
 
+    /// The number of the request, for the response to an invalid frame. Of several, the last one counts.
+    pub fn request_number(&self) -> Option<u64> {
+        self.0.iter().rfind(|(Name(name), _)| **name == *b"r")?.1.get().parse().ok()
+    }
+
     /// A field. It is required unless `T` is an [`Option`]. `null` counts as missing.
     pub fn get<T: Deserialize<'a>>(&self, name: &str) -> Result<T, ClientError> {
         match self.json(name)? {

@@ -65,7 +65,7 @@ pub(super) fn frames(message: &Bytes, max_content: usize) -> Result<Vec<Decoded>
 
 /// The response to an invalid frame. Fails if the frame has no number and its type is not even valid JSON.
 fn invalid(frame: &Fields<'_>, error: ClientError) -> Result<InvalidFrame, ClientError> {
-    let r = frame.get("r").ok();
+    let r = frame.request_number();
     if let (None, Ok(Some(t))) = (r, frame.json("t")) {
         json::parse(t).map_err(not_frames)?;
     }
@@ -230,5 +230,7 @@ mod tests {
     fn a_field_that_is_given_twice_is_refused_in_any_spelling() {
         let frames = decode(r#"{"t":"block","r":1,"user":"bo","\u0075ser":"cy"}"#).unwrap();
         assert_eq!(frames[0].as_ref().unwrap_err().error.message, "user is given twice");
+        let frames = decode(r#"{"t":"blocks","r":1,"r":2}"#).unwrap();
+        assert_eq!(frames[0].as_ref().unwrap_err().r, Some(2));
     }
 }
