@@ -173,7 +173,7 @@ fn without_zeros(data: &[u8]) -> usize {
 fn resume(data: &[u8], from: usize) -> (usize, Vec<BatchHeader>) {
     let mut headers = Vec::new();
     let mut at = from;
-    while let Some(found) = find(&data[at..], &HEADER_MAGIC) {
+    while let Some(found) = memchr::memmem::find(&data[at..], &HEADER_MAGIC) {
         let place = at + found;
         at = place + 1;
         let Some(Ok(header)) = data.get(place..place + HEADER_LEN).map(codec::read_header) else {
@@ -186,10 +186,6 @@ fn resume(data: &[u8], from: usize) -> (usize, Vec<BatchHeader>) {
         headers.push(header);
     }
     (data.len(), headers)
-}
-
-fn find(data: &[u8], what: &[u8]) -> Option<usize> {
-    data.windows(what.len()).position(|window| window == what)
 }
 
 #[cfg(test)]

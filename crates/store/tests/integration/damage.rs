@@ -75,10 +75,16 @@ fn repaired(path: &Path, file: &Path) -> Vec<u64> {
     left
 }
 
+/// The length of a journal without the megabytes of zeros at its end.
+fn written(data: &[u8]) -> usize {
+    const ZEROS: [u8; 4_096] = [0; 4_096];
+    let padding = data.rchunks(ZEROS.len()).take_while(|page| **page == ZEROS).count() * ZEROS.len();
+    data[..data.len() - padding].iter().rposition(|&byte| byte != 0).unwrap() + 1
+}
+
 /// Positions of the batches in a journal.
 fn starts(data: &[u8]) -> Vec<usize> {
-    let magic = b"HYbatch\x01";
-    (0..data.len() - 8).filter(|&i| &data[i..i + 8] == magic).map(|i| i - 39).collect()
+    memchr::memmem::find_iter(data, b"HYbatch\x01").map(|i| i - 39).collect()
 }
 
 #[test]
@@ -97,7 +103,7 @@ fn an_incomplete_batch_that_was_not_acknowledged_is_truncated() {
         let journal = path.join("0.jnl");
         let mut data = fs::read(&journal).unwrap();
         let start = starts(&data)[5];
-        let end = data.iter().rposition(|&byte| byte != 0).unwrap() + 1;
+        let end = written(&data);
         let place = start + 1 + random.below((end - start - 1) as u64) as usize;
         match round % 4 {
             0 => data.truncate(place),
@@ -125,7 +131,7 @@ fn a_damaged_batch_that_was_acknowledged_is_reported() {
         let journal = path.join("0.jnl");
         let mut data = fs::read(&journal).unwrap();
         let start = starts(&data)[5];
-        let end = data.iter().rposition(|&byte| byte != 0).unwrap() + 1;
+        let end = written(&data);
         let place = start + 1 + random.below((end - start - 1) as u64) as usize;
         match round % 4 {
             0 => data.truncate(place),

@@ -20,8 +20,9 @@ const BEGIN: u64 = 1_800_000_000_000_000;
 pub fn message(number: u64, size: usize) -> Arc<Item> {
     let at = Timestamp(BEGIN + number * 1_000);
     // Bytes that differ everywhere, so that damage to any page is noticed.
-    let text: String =
-        (0..size as u64).map(|i| (b'a' + ((i * 7 + number * 13) % 26) as u8) as char).collect();
+    let period: String = (0..26).map(|i| (b'a' + ((i * 7 + number * 13) % 26) as u8) as char).collect();
+    let mut text = period.repeat(size.div_ceil(period.len()));
+    text.truncate(size);
     let message = Message {
         cid: MessageId(MessageId::at(at).0 | u128::from(number)),
         kind: Kind::Private,
