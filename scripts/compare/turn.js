@@ -55,7 +55,7 @@ export async function runTurn(row, server, settings, signal) {
     const options = {
       ...row.load,
       size: settings.size,
-      data: directory,
+      ...(!broker && { data: directory }),
       turn: JSON.stringify(turn),
       ...(isHongyan && { program }),
     };
