@@ -92,4 +92,5 @@ step_tools() {
     for tool in cargo-nextest cargo-deny actionlint weed:seaweedfs; do
         conda_program "${tool%:*}" "${tool#*:}" || echo "Cannot install ${tool#*:}. Install it yourself, or install micromamba." >&2
     done
+    for tool in cargo-nextest cargo-deny actionlint "${TEST_WEED:-weed}"; do require "$tool"; done
 }

@@ -11,9 +11,12 @@ look_for_tools() {
     fi
 }
 
-# require PROGRAM: skips the step without it.
+# require PROGRAM: skips the step without it. In CI, the step fails instead.
 require() {
-    command -v "$1" >/dev/null || { echo "$1 is not installed" && exit "$SKIPPED"; }
+    command -v "$1" >/dev/null && return
+    echo "$1 is not installed"
+    [ -z "${CI:-}" ] || exit 1
+    exit "$SKIPPED"
 }
 
 # rust_tests ARGUMENTS OF CARGO TEST...
