@@ -16,10 +16,8 @@ const digest = (/** @type {string} */ value) => createHash('sha1').update(value)
 /** Checks the signature of Standard Webhooks. @param {import('node:http').IncomingHttpHeaders} headers @param {string} body */
 function isSigned({ 'webhook-id': id, 'webhook-timestamp': time, 'webhook-signature': given }, body) {
   const wanted = digest(`v1,${createHmac('sha256', APP_SECRET).update(`${id}.${time}.${body}`).digest('base64')}`);
-  return (
-    Math.abs(Date.now() / 1000 - Number(time)) < 300 &&
-    `${given}`.split(' ').some((one) => timingSafeEqual(digest(one), wanted))
-  );
+  const isRecent = Math.abs(Date.now() / 1000 - Number(time)) < 300;
+  return isRecent && `${given}`.split(' ').some((one) => timingSafeEqual(digest(one), wanted));
 }
 
 /** @param {Record<string, string>} event */
@@ -27,20 +25,11 @@ async function answer({ fromUserId, toUserId, channelType, objectName, content, 
   if (channelType !== 'PERSON' || toUserId !== 'bot' || fromUserId === 'bot' || objectName !== 'RC:TxtMsg') return;
   const reply = JSON.stringify({ content: `You said: ${JSON.parse(content).content}` });
   // An event can arrive twice. With the same msgRandom, the answer is sent once.
-  const body = new URLSearchParams({
-    fromUserId: 'bot',
-    toUserId: fromUserId,
-    objectName,
-    content: reply,
-    msgRandom: msgUID,
-  });
+  const fields = { fromUserId: 'bot', toUserId: fromUserId, objectName, content: reply, msgRandom: msgUID };
+  const body = new URLSearchParams(fields);
   const [Nonce, Timestamp] = [randomUUID(), `${Date.now()}`];
-  const headers = {
-    'App-Key': APP_KEY,
-    Nonce,
-    Timestamp,
-    Signature: digest(APP_SECRET + Nonce + Timestamp).toString('hex'),
-  };
+  const Signature = digest(APP_SECRET + Nonce + Timestamp).toString('hex');
+  const headers = { 'App-Key': APP_KEY, Nonce, Timestamp, Signature };
   const response = await fetch(`${HONGYAN}/message/private/publish.json`, { method: 'POST', headers, body });
   if (!response.ok) throw new Error(await response.text());
 }

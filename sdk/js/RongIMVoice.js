@@ -181,6 +181,7 @@
   if (typeof module === 'object' && module && module.exports) module.exports = RongIMVoice;
   // @ts-ignore: the loader declares `define`
   else if (typeof define === 'function' && (define.amd || define.cmd) && !besideRequireJs)
+    // @ts-ignore: the loader declares `define`
     define(function () {
       return RongIMVoice;
     });

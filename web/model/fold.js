@@ -4,8 +4,8 @@
 
 const INVISIBLE = /(?![\t-\r])[\p{Cc}\p{Default_Ignorable_Code_Point}\ufff9-\ufffb]/gu;
 /** Accents, Hebrew points and Arabic marks. */
-// eslint-disable-next-line no-misleading-character-class
 const MARKS =
+  // eslint-disable-next-line no-misleading-character-class
   /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c4\u05c5\u05c7\u0610-\u061a\u0640\u064b-\u065f\u0670\u06d6-\u06ed]/gu;
 /** What people type for letters that Unicode does not decompose. @type {Record<string, string>} */
 const LETTERS = {

@@ -12,7 +12,11 @@ const files = readdirSync(root, { recursive: true }).filter(
   (name) => name.endsWith('.js') && !name.startsWith('texts'),
 );
 const source = files.map((name) => readFileSync(join(root, name), 'utf8')).join('\n');
-const found = (pattern) => [...source.matchAll(pattern)].map((match) => match[1]);
+function found(pattern) {
+  const matches = [...source.matchAll(pattern)];
+  assert.notEqual(matches.length, 0, `nothing matches ${pattern}`);
+  return matches.map((match) => match[1]);
+}
 const missing = (keys) => keys.filter((key) => !(key in en));
 
 test('both languages have the same texts with the same parameters', () => {
@@ -22,15 +26,15 @@ test('both languages have the same texts with the same parameters', () => {
 });
 
 test('each key in the code has a text', () => {
-  const keys = found(/\b(?:t|phrase)\('([^']+)'/gu);
+  const keys = found(/\b(?:t|phrase)\(\s*'([^']+)'/gu);
   assert.ok(keys.length > 200);
   assert.deepEqual(missing(keys), []);
-  assert.deepEqual(missing(found(/new Failure\('(\w+)'/gu).map((code) => `error.${code}`)), []);
-  assert.deepEqual(missing(found(/^ {2}(\w+): \{ draw: .* icon: /gmu).map((name) => `nav.${name}`)), []);
+  assert.deepEqual(missing(found(/new Failure\(\s*'(\w+)'/gu).map((code) => `error.${code}`)), []);
+  assert.deepEqual(missing(found(/^ +(\w+): \{\s+draw: [^}]* icon: /gmu).map((name) => `nav.${name}`)), []);
 });
 
 test('each question has a label and an explanation, and names its target', () => {
-  const keys = found(/operation\((?:view|\{.*?\}), (?:'[^']+', \{ key: )?'([^']+)'/gu);
+  const keys = found(/operation\(\s*(?:view|\{.*?\}),\s+(?:'[^']+',\s+\{\s+key: )?'([^']+)'/gu);
   assert.ok(keys.length > 15);
   assert.deepEqual(missing(keys.flatMap((key) => [key, `${key}.title`, `${key}.text`])), []);
   assert.deepEqual(
@@ -50,7 +54,7 @@ test('each verdict has an explanation, and each problem has advice', () => {
 });
 
 test('each text is used', () => {
-  const prefixes = [...found(/`([\w.]+)\.\$\{/gu), ...found(/term\('([\w.]+)'/gu)];
+  const prefixes = [...found(/`([\w.]+)\.\$\{/gu), ...found(/term\(\s*'([\w.]+)'/gu)];
   const isUsed = (key) => source.includes(`'${key.replace(/\.(?:title|text)$/u, '')}'`) || source.includes(`'${key}'`);
   assert.deepEqual(
     Object.keys(en).filter((key) => !isUsed(key) && !prefixes.some((prefix) => key.startsWith(`${prefix}.`))),

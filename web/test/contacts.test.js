@@ -123,7 +123,8 @@ test('both languages have the same further texts, which replace none of the chat
 
 test('the views name only texts that exist, and the first part needs none of the second', () => {
   const web = join(import.meta.dirname, '..');
-  const keys = (file) => [...readFileSync(join(web, file), 'utf8').matchAll(/\bt\('([\w.]+)'/gu)].map(([, key]) => key);
+  const keys = (file) =>
+    [...readFileSync(join(web, file), 'utf8').matchAll(/\bt\(\s*'([\w.]+)'/gu)].map(([, key]) => key);
   const dialogs = readdirSync(join(web, 'view/contacts')).flatMap((name) => keys(`view/contacts/${name}`));
   assert.ok(dialogs.length > 100);
   assert.deepEqual(
