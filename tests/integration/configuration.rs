@@ -3,12 +3,12 @@
 use hongyan_config::{self as config, Config, Sources, keys::KEYS};
 use std::path::Path;
 
-fn read(path: &str) -> String {
+pub fn read(path: &str) -> String {
     std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap()
 }
 
 /// A key's default, as TOML.
-fn default_of(name: &str) -> String {
+pub fn default_of(name: &str) -> String {
     let mut value = &toml::Value::try_from(Config::default()).unwrap();
     for part in name.split('.') {
         value = &value[part];

@@ -11,6 +11,7 @@ mod cli;
 mod compose;
 mod configuration;
 mod delivery;
+mod example_configuration;
 mod fuzz_short;
 mod hostile;
 mod kill9;
