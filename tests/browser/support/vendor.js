@@ -22,13 +22,14 @@ import { until } from './wait.js';
 const root = join(import.meta.dirname, '..');
 const POLICY = 'connect-src http://127.0.0.1:* ws://127.0.0.1:*';
 
-export const SDKS = (process.env.TEST_RONG_VERSIONS ?? '5.38.0,5.7.3,4.6.4,2.9.2,4.6.4/polling,2.9.2/polling')
-  .split(',')
-  .map((name) => {
-    const [version, polling] = name.split('/');
-    const [major, minor] = version.split('.').map(Number);
-    return { name, version, major, minor, polling: Boolean(polling) };
-  });
+/** `scripts/test.sh long` adds a second version of imlib-next. */
+const VERSIONS = `5.38.0,4.6.4,2.9.2,4.6.4/polling,2.9.2/polling${process.env.TEST_LONG ? ',5.7.3' : ''}`;
+
+export const SDKS = (process.env.TEST_RONG_VERSIONS ?? VERSIONS).split(',').map((name) => {
+  const [version, polling] = name.split('/');
+  const [major, minor] = version.split('.').map(Number);
+  return { name, version, major, minor, polling: Boolean(polling) };
+});
 
 /** The newest of them. */
 export const [NEWEST] = SDKS;
