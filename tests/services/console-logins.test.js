@@ -164,8 +164,7 @@ describe('in a cluster', () => {
       provider.authorize(await begin(), account('bo@example.com')),
       'provider_failed',
     );
-    for (const claims of [account('ann@example.com'), account('cy@example.com', { groups: [] })])
-      await visitor.call('sign-in.finish', provider.authorize(await begin(), claims));
+    await visitor.call('sign-in.finish', provider.authorize(await begin(), account('ann@example.com')));
   });
 
   test('the sign-in of an app does not open the console, nor that of the console the app', async () => {

@@ -179,9 +179,8 @@ impl Logins {
         let grants: Vec<_> = self.parts.config.console.grants().collect();
         let first_match = grants.iter().position(|(_, rule)| claims.matches(rule));
         // With the missing claims, an earlier rule might have matched.
-        let is_certain = first_match.is_some_and(|at| {
-            grants[..at].iter().all(|(role, rule)| *role == grants[at].0 || claims.can_decide(rule))
-        });
+        let is_certain =
+            first_match.is_some_and(|at| grants[..at].iter().all(|(role, _)| *role == grants[at].0));
         if let Some(failure) = incomplete.filter(|_| !is_certain) {
             return Err(failure.into());
         }

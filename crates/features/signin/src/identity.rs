@@ -64,15 +64,6 @@ impl Claims {
         (!text.trim().is_empty()).then_some(text)
     }
 
-    /// Whether the claim that a rule examines is there.
-    #[must_use]
-    pub fn can_decide(&self, rule: &Rule<'_>) -> bool {
-        match *rule {
-            Rule::Everybody => true,
-            Rule::Domain(claim, _) | Rule::Value(claim, _) => self.get(claim).is_some(),
-        }
-    }
-
     /// Whether a rule admits this person.
     #[must_use]
     pub fn matches(&self, rule: &Rule<'_>) -> bool {
