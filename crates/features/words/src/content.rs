@@ -2,21 +2,27 @@
 //! not, because their encoded data can contain any word by chance.
 
 use super::Verdict;
-use hongyan_core::model::{ClassTexts, Content, json};
+use hongyan_core::model::{ClassTexts, Content};
 use hongyan_support::json_strings::{self, Found};
 use serde::de::IgnoredAny;
-use std::cell::LazyCell;
+use std::{cell::LazyCell, convert::Infallible};
 
 /// A word blocks the message.
 struct Blocked;
 
-/// The class whose `data` clients parse. They display that of other notices as it is.
-const GROUP_NOTICE: &str = "RC:GrpNtf";
+/// The notice whose `data` is only a text. In the others, it can be JSON of the application.
+const PLAIN_NOTICE: &str = "RC:InfoNtf";
 
-/// The class of the message that a content quotes.
+/// The class of the message that a content quotes. Empty if it names none.
 fn quoted_class(content: &str) -> String {
-    let content = json::parse(content).unwrap_or_default();
-    content["objName"].as_str().filter(|class| !class.is_empty()).unwrap_or("RC:TxtMsg").to_owned()
+    let mut class = String::new();
+    let Ok(_) = json_strings::rewrite(content, |found| {
+        if found.member == "objName" && !found.is_name {
+            found.text.clone_into(&mut class);
+        }
+        Ok::<_, Infallible>(None)
+    });
+    class
 }
 
 /// Whether a client may display a string of a quote without regard to its class. In a picture, `content` has the thumbnail.
@@ -34,7 +40,7 @@ fn is_text_of(class: &str, member: &str, found: Found<'_>) -> bool {
     match member {
         "" => ClassTexts::covers_plain_string(displayed),
         // The numbers within the data of a notice are times and types.
-        "data" if found.is_number && (class == GROUP_NOTICE || found.name != "data") => false,
+        "data" if found.is_number && (class != PLAIN_NOTICE || found.name != "data") => false,
         _ => displayed.contains(&member),
     }
 }
@@ -95,7 +101,7 @@ fn rewrite(
         }
         // The data of a notice stays valid JSON.
         if member == "data" && is_json_object(found.text) {
-            let is_text = |inner: Found<'_>| owner != GROUP_NOTICE || !inner.is_name && !inner.is_number;
+            let is_text = |inner: Found<'_>| owner == PLAIN_NOTICE || !inner.is_name && !inner.is_number;
             let check = |inner: Found<'_>| {
                 if is_text(inner) { replacement(check_text(inner.text)) } else { Ok(None) }
             };
@@ -144,7 +150,7 @@ mod tests {
 
     #[test]
     fn a_quoted_text_is_checked_but_a_quoted_thumbnail_is_not() {
-        let reply = |quoted: &str| json!({"objName": "RC:ImgMsg", "referMsg": {"content": quoted}});
+        let reply = |quoted: &str| json!({"referMsg": {"content": quoted}});
         assert_eq!(checked("RC:ReferenceMsg", &reply("bad")), reply("***"));
         let thumbnail = reply(&"bad+".repeat(50));
         assert_eq!(checked("RC:ReferenceMsg", &thumbnail), thumbnail);
@@ -168,7 +174,7 @@ mod tests {
 
     #[test]
     fn a_quote_is_checked_by_its_own_class() {
-        let padded = |word: &str| json!({"referMsg": {"content": word.to_owned() + &"\n".repeat(200)}});
+        let padded = |word: &str| json!({"objName": "RC:TxtMsg", "referMsg": {"content": word.to_owned() + &"\n".repeat(200)}});
         assert_eq!(checked("RC:ReferenceMsg", &padded("bad")), padded("***"));
         let order =
             json!({"objName": "App:Order", "referMsg": {"data": {"url": "bad"}, "extra": {"data": "bad"}}});
@@ -180,5 +186,6 @@ mod tests {
         let notice = |name: &str| json!({ "data": json!({ name: 1 }).to_string() });
         assert_eq!(checked("RC:InfoNtf", &notice("bad")), notice("***"));
         assert_eq!(checked("RC:GrpNtf", &notice("bad")), notice("bad"));
+        assert_eq!(checked("RC:ProfileNtf", &notice("bad")), notice("bad"));
     }
 }
