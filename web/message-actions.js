@@ -63,7 +63,8 @@ export function messageActions(page) {
       const text = textOf(item) ?? '';
       const mentioned = mentionedUsers(item.content);
       const mentions = findMentions(text, mentionable(ui, mentioned, store.people));
-      page.composer?.about({
+      /** @type {import('./view/composer.js').Subject} */
+      const subject = {
         title: t('edit.title'),
         preview: previewOf(item),
         fields: { ...objectOf(item.content), mentionedInfo: undefined },
@@ -74,12 +75,15 @@ export function messageActions(page) {
           (content.content === text && String(mentionedUsers(content).sort()) === String([...mentioned].sort())) ||
           client.edit(item, content).catch((e) => {
             toast(explain(e));
-            // The text is not lost.
             const c = actions.conversation(keyOf(item.kind, item.target));
-            if (store.open === c.key) page.composer?.insert(content.content);
+            if (item.to_users?.length) {
+              // A draft would go to all members, so it stays an edit.
+              if (store.open === c.key) page.composer?.about({ ...subject, text: content.content, mentions: [] });
+            } else if (store.open === c.key) page.composer?.insert(content.content);
             else page.memory.setDraft(c.key, [c.draft, content.content].filter(Boolean).join('\n'));
           }),
-      });
+      };
+      page.composer?.about(subject);
     },
     react(item, emoji) {
       const isOn = item.reactions?.some(

@@ -126,8 +126,10 @@ export class Composer {
 
   /** Makes the next text a reply or an edit. @param {Subject | null} subject null: an ordinary message */
   about(subject) {
-    this.#setSubject(subject);
-    this.actions.keepReply(this.#key, subject?.send ? null : subject);
+    // After an edit, the draft returns with its reply, and so with its audience.
+    const next = subject ?? (this.#subject?.send ? this.actions.reply(this.#key) : null);
+    this.#setSubject(next);
+    if (!next?.send) this.actions.keepReply(this.#key, next);
     this.resize();
     this.focus();
   }
@@ -205,8 +207,12 @@ export class Composer {
   /** Ends the reply in a conversation, because a file or a recording is sent as that. @param {string} key */
   #takeReply(key) {
     const reply = this.actions.reply(key);
-    if (reply && key === this.#key) this.about(null);
-    else this.actions.keepReply(key, null);
+    // A text that is typed already must not lose its audience.
+    const staysOpen = reply?.options?.to && (key !== this.#key || (this.#aside?.text ?? this.input.value));
+    if (!staysOpen) {
+      if (reply && key === this.#key && !this.#subject?.send) this.about(null);
+      else this.actions.keepReply(key, null);
+    }
     return { fields: { ...reply?.fields, ...mentionFields(reply?.alerts ?? []) }, options: reply?.options };
   }
 
