@@ -170,7 +170,7 @@ pub(super) async fn open(
     Session { common, get, post, seq }.until_live().await
 }
 
-/// Like [`open`], for a server of Socket.IO.
+/// Opens a session at a server of Socket.IO.
 ///
 /// # Errors
 /// If it fails.

@@ -66,7 +66,7 @@ impl Shared {
     /// Empty counters.
     ///
     /// # Errors
-    /// See [`Self::histogram`].
+    /// If a histogram cannot be created.
     pub fn new() -> anyhow::Result<Self> {
         let times = Self::histogram;
         Ok(Self {

@@ -31,7 +31,7 @@ const PORTS: usize = 20_000;
 /// The `Sec-WebSocket-Accept` header for the key `dGhlIHNhbXBsZSBub25jZQ==`, from RFC 6455, section 1.3.
 const ACCEPT: &str = "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=";
 
-/// Connects the session with the number `index`. On loopback, each group of [`PORTS`] sessions has its own source address.
+/// Connects the session with the number `index`. On loopback, each group of `PORTS` sessions has its own source address.
 ///
 /// # Errors
 /// If the connection cannot be opened.
@@ -84,7 +84,7 @@ pub(super) async fn upgrade(stream: TcpStream, host: &str, path: &str) -> anyhow
     upgrade_to(stream, host, path, None).await
 }
 
-/// Like [`upgrade`], with an optional subprotocol.
+/// Upgrades a connection to WebSocket, with an optional subprotocol.
 ///
 /// # Errors
 /// If the server refuses.
