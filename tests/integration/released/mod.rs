@@ -9,7 +9,7 @@ mod names;
 mod postgres_server;
 mod replay;
 
-use crate::common::TestNode;
+use crate::common::{TestNode, until};
 use postgres_server::Server;
 use replay::{Replay, Transport};
 use serde_json::Value;
@@ -67,9 +67,9 @@ fn restore(server: &Server, name: &str, recording: &Path) -> String {
 /// The exchanges of a recording, with the right values in place of wrong results of that version.
 fn exchanges(recording: &Path) -> Value {
     let mut exchanges = read_json(&recording.join("exchanges.json"));
-    let file = recording.with_file_name("corrections.json");
-    let corrections = if file.exists() { read_json(&file) } else { Value::Array(Vec::new()) };
-    for correction in corrections.as_array().unwrap() {
+    let files = [recording.with_file_name("corrections.json"), recording.join("corrections.json")];
+    let lists: Vec<_> = files.iter().filter(|file| file.exists()).map(|file| read_json(file)).collect();
+    for correction in lists.iter().flat_map(|list| list.as_array().unwrap()) {
         let parts = exchanges.as_object_mut().unwrap().values_mut();
         let steps = parts.flat_map(|part| part.as_array_mut().unwrap());
         let selector = correction["step"].as_object().unwrap();
@@ -93,6 +93,12 @@ async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
     })
     .await;
     contents::check(&node, recording.parent().unwrap().ends_with(FIRST_RELEASE)).await;
+    // The order of conversations changes when erased messages lose their rows.
+    until("the erasures are swept", async || {
+        let erasing = node.hub.erasing();
+        node.hub.read(move |_| erasing.unswept()).await.unwrap().is_empty()
+    })
+    .await;
     let replay = Replay { recording, exchanges: &exchanges };
     replay.run("reads", node.address, Transport::WebSocket).await;
     if std::fs::read_to_string(recording.with_file_name("names.json")).unwrap().contains("\"/console/\"") {
