@@ -29,6 +29,8 @@ const TOKEN =
 const TARGET =
   /\( ?(?:<([^<>\n]{0,4000})>|((?:[^\s()<>]|\((?:[^\s()<>]|\([^\s()<>]*\))*\)){0,4000}))(?: "[^"\n]{0,500}")? ?\)/uy;
 const UNFINISHED_TARGET = /(?:\([^\s)]{0,4000})?$/uy;
+/** The longest match of that pattern, in UTF-16 code units. */
+const MAX_UNFINISHED_TARGET = 8001;
 const WORD = /[\p{L}\p{N}]/u;
 
 /** Returns a function that finds the next run of as many backticks. Its positions have to increase. @param {string} text */
@@ -186,12 +188,15 @@ class InlineParser {
   #link() {
     const depth = this.#open.findLastIndex(({ mark }) => mark.endsWith('['));
     if (depth < 0) return this.#add(']');
-    const [target, unfinished] = [TARGET, UNFINISHED_TARGET].map((pattern) => {
+    const match = (/** @type {RegExp} */ pattern) => {
       pattern.lastIndex = this.#at;
       return pattern.exec(this.text);
-    });
+    };
+    const target = match(TARGET);
+    const isNearEnd = this.text.length - this.#at <= MAX_UNFINISHED_TARGET;
+    const unfinished = this.isGrowing && isNearEnd ? match(UNFINISHED_TARGET) : null;
     const href = webAddress(target?.[1] ?? target?.[2]);
-    const isPending = this.isGrowing && !target && Boolean(unfinished?.[0]);
+    const isPending = !target && Boolean(unfinished?.[0]);
     while (this.#open.length > depth + 1) this.#abandon();
     if (!href && !isPending) {
       this.#abandon();

@@ -252,17 +252,14 @@ test('the work for the largest message grows with its length alone', () => {
     'http://a**',
     'http://a,',
   ];
-  const cost = (pattern, length) => {
+  for (const pattern of patterns) {
     const before = process.cpuUsage();
     for (const start of ['', 'http://a/', '# ']) {
-      const text = start + pattern.repeat(length / pattern.length);
+      const text = start + pattern.repeat(100_000 / pattern.length);
       for (const parts of [parseMarkdown(text, true), parsePlain(text)]) parts.forEach(plainText);
     }
-    return process.cpuUsage(before).user / 1e6;
-  };
-  for (const pattern of patterns) {
-    const seconds = cost(pattern, 100_000);
-    // Short times are too noisy for a ratio. That of linear work is 10, and that of quadratic work 100.
-    if (seconds >= 3) assert.ok(seconds / cost(pattern, 10_000) < 30, `${JSON.stringify(pattern)}: ${seconds} s`);
+    // Quadratic work would take ten times as long.
+    const seconds = process.cpuUsage(before).user / 1e6;
+    assert.ok(seconds < 3, `${JSON.stringify(pattern)}: ${seconds} s`);
   }
 });
