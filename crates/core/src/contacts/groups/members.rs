@@ -155,7 +155,7 @@ impl Plan<'_> {
         self.expel(&group, &members, keep, true)
     }
 
-    /// Removes members as from a group without an owner: without notices and events, and even the owner. Their links end, too.
+    /// Removes members and ends their links, without notices or events. It can also remove the owner.
     pub fn remove_silently(&mut self, key: &GroupKey, users: &[UserKey]) -> Result<(), Refused> {
         let Some(group) = Group::read(self.view, key)? else { return Ok(()) };
         for user in BTreeSet::from_iter(users) {
