@@ -367,12 +367,13 @@ export class Page {
     if (part !== 'thread' || key === this.store.open) this.#stale.add(part);
     if (this.#queued || !this.#stale.size) return;
     this.#queued = true;
-    setTimeout(() => {
+    const draw = () => {
       this.#queued = false;
       const stale = this.#stale;
       this.#stale = new Set();
       this.#draw(stale);
-    }, 10);
+    };
+    setTimeout(() => this.ui.clicks.after(draw), 10);
   }
 
   /** @param {Set<string>} stale */

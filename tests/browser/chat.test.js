@@ -326,6 +326,19 @@ describe('the chat page', () => {
     await bo.leave();
   });
 
+  it('opens a chat whose row changes during the click', async () => {
+    const ann = await Person.login('Pressing');
+    const write = (content) => server.api('message/private/publish', { fromUserId: 'writer', toUserId: 'pressing', objectName: 'RC:TxtMsg', content: JSON.stringify({ content }) });
+    await write('before');
+    await ann.item('writer').hover();
+    await ann.page.mouse.down();
+    await write('meanwhile');
+    await sleep(200);
+    await ann.page.mouse.up();
+    await ann.message('meanwhile').waitFor();
+    await ann.leave();
+  });
+
   it('can be used with the keyboard alone', async () => {
     const ann = await Person.arrive('Mia', DESK);
     const { keyboard } = ann.page;

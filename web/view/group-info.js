@@ -47,7 +47,8 @@ export class GroupInfo {
     this.isRoom = conversation.kind === KIND.room;
     this.isDiscussion = conversation.kind === KIND.discussion;
     this.dialog = dialog(ui, 'info-dialog', t(this.isRoom ? 'room.info' : 'group.info'), this.#error, this.#body);
-    const update = () => (store.conversations.has(conversation.key) ? this.#update() : this.dialog.close());
+    const draw = () => (store.conversations.has(conversation.key) ? this.#update() : this.dialog.close());
+    const update = () => ui.clicks.after(draw);
     store.addEventListener('change', update);
     this.dialog.addEventListener('close', () => store.removeEventListener('change', update));
     this.#update();

@@ -96,8 +96,10 @@ export class PeoplePicker {
       this.#people = [];
       note = h('span', { class: 'error' }, this.ui.explain(e));
     }
-    fill(this.status, note);
-    this.#render();
+    this.ui.clicks.after(() => {
+      fill(this.status, note);
+      this.#render();
+    });
   }
 
   /** @param {string} query */

@@ -7,6 +7,7 @@
 
 import { code } from '../errors.js';
 import { hue, initials, webAddress } from '../format.js';
+import { Clicks } from './clicks.js';
 import { h, icon, setText } from './dom.js';
 import { Links } from './links.js';
 
@@ -59,6 +60,7 @@ export class Ui extends EventTarget {
     this.errorText = texts.errorText;
     this.preferences = preferences;
     this.signal = signal;
+    this.clicks = new Clicks(frame, signal);
     frame.append(this.#announcements, this.#toast);
     this.#dark.addEventListener('change', () => this.setTheme(this.#theme), { signal });
     this.setTheme(this.#theme);

@@ -1,0 +1,45 @@
+/**
+ * Delays redrawing during a click. A browser drops the click if its element is replaced between press and release.
+ */
+
+/** A longer press no longer delays anything, ms. */
+const LONGEST = 2000;
+
+export class Clicks {
+  /** null: nothing is pressed. @type {Set<() => void> | null} */
+  #waiting = null;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+
+  /** @param {HTMLElement} frame @param {AbortSignal} signal */
+  constructor(frame, signal) {
+    const options = { capture: true, signal };
+    frame.addEventListener('pointerdown', (e) => this.#press(e), options);
+    // The click follows the release in the same task.
+    for (const type of ['pointerup', 'pointercancel']) addEventListener(type, () => this.#endIn(0), options);
+  }
+
+  /** Calls `draw` now, or after the current click. @param {() => void} draw */
+  after(draw) {
+    if (this.#waiting) this.#waiting.add(draw);
+    else draw();
+  }
+
+  /** @param {PointerEvent} e */
+  #press({ button, target }) {
+    if (button !== 0 || !(/** @type {Element} */ (target).closest('a, button, input, label, summary'))) return;
+    this.#waiting ??= new Set();
+    this.#endIn(LONGEST);
+  }
+
+  /** @param {number} ms */
+  #endIn(ms) {
+    const waiting = this.#waiting;
+    if (!waiting) return;
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => {
+      this.#waiting = null;
+      for (const draw of waiting) queueMicrotask(draw);
+    }, ms);
+  }
+}
