@@ -6,16 +6,19 @@ import { describe, quoted } from '../../web/model/content.js';
 import { CLASSES, readCommon } from '../../web/model/fields.js';
 import { start } from './support/features.js';
 
-const WORD = 'casino';
+/** Digits, so that a number can contain it. */
+const WORD = '4711';
+/** As a text, as a number, like a thumbnail, and within JSON. */
+const FORMS = [WORD, Number(WORD), WORD + '\n'.repeat(200), `{"${WORD}":1}`, `{"extra":${WORD}}`];
 /** These select what a notice says. */
 const VARIANTS = [{}, { type: 1 }, { type: 3 }, { operation: 'rename' }, { operation: 'add' }];
-/** The parts of a description that are not drawn as text: classes, thumbnails and sounds, and the ids by which the page looks up users. */
-const NOT_TEXT = { type: '', data: '', quote: '', mentioned: '', forwardedFrom: '' };
+/** The parts of a description that are not drawn as text: classes, thumbnails, sounds, measures, and the ids by which the page looks up users. */
+const NOT_TEXT = { type: '', data: '', seconds: '', size: '', quote: '', mentioned: '', forwardedFrom: '' };
 
 /** For each field of `shape`, at any depth, the values that have the word only there. */
 function withWord(shape) {
-  if (Array.isArray(shape)) return [[WORD]];
-  if (typeof shape !== 'object') return [WORD];
+  if (Array.isArray(shape)) return FORMS.map((form) => [form]);
+  if (typeof shape !== 'object') return FORMS;
   return Object.entries(shape).flatMap(([name, inner]) => withWord(inner).map((value) => ({ [name]: value })));
 }
 
@@ -35,9 +38,10 @@ test('a blocking word is refused in each field that the page shows, also in a qu
     const contents = withWord({ ...read({}), ...readCommon({}) }).flatMap((fields) =>
       VARIANTS.map((variant) => ({ ...variant, ...fields })),
     );
-    return [WORD, ...contents].flatMap((content) => [
+    return [...FORMS, ...contents].flatMap((content) => [
       { type, content },
       { type: 'RC:ReferenceMsg', content: { objName: type, referMsg: content } },
+      { type: 'RC:ReferenceMsg', content: { referMsg: content } },
     ]);
   });
   const shown = messages.filter(showsWord);

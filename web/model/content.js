@@ -4,7 +4,7 @@
  */
 
 import { keyOf } from './conversation.js';
-import { beginning, readCommon, readContent } from './fields.js';
+import { beginning, objectOf, readCommon, readContent } from './fields.js';
 import { plainText } from './inline.js';
 import { parseMarkdown } from './markdown.js';
 import { mentionedUsers } from './mentions.js';
@@ -59,7 +59,7 @@ export function describe(m) {
   const body = bodyOf(m);
   if (!WITH_COMMON.has(body.as)) return body;
   const { caption, forwardedFrom, referMsg, referMsgUserId, referMsgUid, objName } = readCommon(m.content);
-  const type = objName && objName !== 'RC:ReferenceMsg' ? objName : 'RC:TxtMsg';
+  const type = objName === 'RC:ReferenceMsg' ? 'RC:TxtMsg' : objName || guessClass(referMsg);
   const isReply = m.type === 'RC:ReferenceMsg' || referMsgUid !== '';
   return {
     ...body,
@@ -67,6 +67,12 @@ export function describe(m) {
     ...(caption && WITH_CAPTION.has(body.as) && { caption }),
     ...(forwardedFrom && { forwardedFrom }),
   };
+}
+
+/** The class of a quote that names none. Like the server, this takes a long text in Base64 for a thumbnail. @param {unknown} quote */
+function guessClass(quote) {
+  const { content = quote } = objectOf(quote);
+  return typeof content === 'string' && /^[a-z\d+/=\r\n]{200,}$/i.test(content) ? 'RC:ImgMsg' : 'RC:TxtMsg';
 }
 
 /** @param {Message} m @returns {Body} */
@@ -100,9 +106,11 @@ function bodyOf(m) {
     case 'RC:CombineMsg':
       return { as: 'bundle', lines: c.summaryList.slice(0, 4) };
     case 'RC:InfoNtf':
+      return plainNotice(m, c.message || c.data);
     case 'RC:ContactNtf':
     case 'RC:ProfileNtf':
-      return plainNotice(m, c.message || c.data);
+      // JSON is for the application.
+      return plainNotice(m, c.message || (/^\s*\{/.test(c.data) ? '' : c.data));
     case 'RC:CmdNtf':
       return plainNotice(m, c.name);
     case 'RC:DizNtf':

@@ -39,6 +39,10 @@ const BUILT_IN: &[(&[&str], ClassTexts)] = &[
 const CUSTOM: ClassTexts = texts(&[], &["content", "title", "text"], &[]);
 
 impl ClassTexts {
+    /// The members that clients display of the `data` of `RC:GrpNtf`.
+    pub const GROUP_DATA: Members =
+        &["operatorNickname", "targetUserIds", "targetUserDisplayNames", "targetGroupName", "bulletin"];
+
     /// The texts of a class.
     #[must_use]
     pub fn of(class: &str) -> Self {

@@ -10,8 +10,13 @@ use std::{cell::LazyCell, convert::Infallible};
 /// A word blocks the message.
 struct Blocked;
 
-/// The notice whose `data` is only a text. In the others, it can be JSON of the application.
-const PLAIN_NOTICE: &str = "RC:InfoNtf";
+/// Clients display the text of these classes as it is, even if it is JSON. In the others, JSON is data of the application.
+const VERBATIM: [&str; 2] = ["RC:TxtMsg", "RC:InfoNtf"];
+
+/// Whether a value within the `data` of a notice is displayed, whatever its form. Other numbers there are times and types.
+fn is_displayed_data(found: Found<'_>) -> bool {
+    ClassTexts::GROUP_DATA.contains(&found.name)
+}
 
 /// The class of the message that a content quotes. Empty if it names none.
 fn quoted_class(content: &str) -> String {
@@ -39,8 +44,7 @@ fn is_text_of(class: &str, member: &str, found: Found<'_>) -> bool {
     let displayed = ClassTexts::of(class).displayed;
     match member {
         "" => ClassTexts::covers_plain_string(displayed),
-        // The numbers within the data of a notice are times and types.
-        "data" if found.is_number && (class != PLAIN_NOTICE || found.name != "data") => false,
+        "data" if found.is_number && found.name != "data" && !is_displayed_data(found) => false,
         _ => displayed.contains(&member),
     }
 }
@@ -79,13 +83,23 @@ fn rewrite(
 ) -> Result<Option<String>, Blocked> {
     let is_object = json.trim_start().starts_with('{');
     let quoted = LazyCell::new(|| quoted_class(json));
+    // A text that is JSON stays valid JSON.
+    let rewrite_embedded = |json: &str, class: &str| {
+        json_strings::rewrite(json, |found| {
+            let is_data = found.is_name || found.is_number && !is_displayed_data(found);
+            if is_data && !VERBATIM.contains(&class) { Ok(None) } else { replacement(check_text(found.text)) }
+        })
+    };
     json_strings::rewrite(json, |found| {
         if found.is_name {
             return Ok(None);
         }
-        // Clients parse a content that is a string.
+        // Some clients parse a content that is a string.
         if !is_object && is_json_object(found.text) {
-            return rewrite(found.text, class, check_text);
+            return match VERBATIM.contains(&class) {
+                true => rewrite_embedded(found.text, class),
+                false => rewrite(found.text, class, check_text),
+            };
         }
         let (owner, member) = match found.member {
             _ if !is_object => (class, ""),
@@ -99,13 +113,8 @@ fn rewrite(
         if !(is_mention || class.starts_with("RC:") && is_text) {
             return Ok(None);
         }
-        // The data of a notice stays valid JSON.
-        if member == "data" && is_json_object(found.text) {
-            let is_text = |inner: Found<'_>| owner == PLAIN_NOTICE || !inner.is_name && !inner.is_number;
-            let check = |inner: Found<'_>| {
-                if is_text(inner) { replacement(check_text(inner.text)) } else { Ok(None) }
-            };
-            return json_strings::rewrite(found.text, check);
+        if member == "data" && !is_displayed_data(found) && is_json_object(found.text) {
+            return rewrite_embedded(found.text, owner);
         }
         replacement(check_text(found.text))
     })
