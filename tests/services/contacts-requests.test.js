@@ -52,12 +52,13 @@ describe('an open request', { concurrency: 3 }, () => {
   });
 
   test('expires when the invited user is removed from the group', async (t) => {
-    const { api, connect } = await start(t);
+    const { api, backend, connect } = await start(t);
     const [owner, manager, member, guest] = await connect('owner manager member guest');
     const target = await createClub(owner, manager, [member], { consent: true, invite: 'managers' });
     const removals = [
       () => owner.ok('hosted_remove', { target, users: ['guest'] }),
       () => api.call('entrust/group/member/kick', { groupId: target, userIds: 'guest' }),
+      () => backend.call('group/quit', { groupId: target, userId: 'guest' }),
     ];
     for (const remove of removals) {
       for (const one of [owner, manager]) await one.ok('hosted_invite', { target, users: ['guest'] });

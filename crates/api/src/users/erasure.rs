@@ -119,7 +119,7 @@ impl Erasure {
     }
 
     /// Removes the memberships and names of groups that the erasure has missed, because only a node that was away had them.
-    async fn remove_from_groups(&self, user: &UserKey, erased: Timestamp) -> Result<(), NotRegistered> {
+    async fn end_memberships(&self, user: &UserKey, erased: Timestamp) -> Result<(), NotRegistered> {
         let key = user.clone();
         let found = self.hub.read(move |view| {
             Ok((names::named_by(view, &key, erased)?, view.store.groups(&key, usize::MAX)?))
@@ -179,7 +179,7 @@ impl Erasure {
             let swept = self.hub.read(move |_| store.sweep(after, end, STEP)).await?;
             for (user, erased) in swept.members {
                 if unchecked.remove(&Note::swept(UserId::of(&user), erased)) {
-                    self.remove_from_groups(&user, erased).await?;
+                    self.end_memberships(&user, erased).await?;
                 }
             }
             self.remove(swept.facts).await?;

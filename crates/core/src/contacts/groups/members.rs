@@ -155,10 +155,11 @@ impl Plan<'_> {
         self.expel(&group, &members, keep, true)
     }
 
-    /// Removes members and ends their links, without notices or events. It can also remove the owner.
+    /// Removes members and ends their links and invitations, without notices or events. It can also remove the owner.
     pub fn remove_silently(&mut self, key: &GroupKey, users: &[UserKey]) -> Result<(), Refused> {
         let Some(group) = Group::read(self.view, key)? else { return Ok(()) };
         for user in BTreeSet::from_iter(users) {
+            self.withdraw_invitations(&group, user)?;
             self.bar_if_ever_member(&group, user)?;
             if group.role(self.view, user.id())?.is_some() {
                 self.exit(key, user);
