@@ -527,6 +527,10 @@ test('the overview shows a node fail and return, and its charts outlast the rest
     ['east', true, 'undefined'],
     ['west', undefined, 'string'],
   ]);
+  await soon(async () => {
+    const later = await call('messages.why', { id, kind: 'private', from: 'ann', to: 'bo' });
+    assert.equal(later.nodes.find(({ name }) => name === 'west').reason, 'not_linked');
+  });
 
   await west.start();
   await expectHealth();
