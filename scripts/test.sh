@@ -109,6 +109,17 @@ run_lanes() {
     together 'computing 19' waiting
 }
 
+# The ends of these logs say what has failed. Other steps may have printed much since.
+repeat_failures() {
+    local name
+    for name in "${STEPS[@]%%:*}"; do
+        if among "$name" "${names[@]}" && [ "$(result_of "$name")" = FAILED ] && [ -f "$logs/$name.log" ]; then
+            echo "== $name has FAILED. The end of its output:"
+            tail -n 60 "$logs/$name.log"
+        fi
+    done
+}
+
 # Fails if a step has failed.
 summarise() {
     local name result seconds user system passed=0 failed=0 skipped=0 left_out=''
@@ -151,4 +162,5 @@ done
 mkdir -p "$logs"
 for name in "${names[@]}"; do rm -f "$logs/$name".{status,time,log}; done
 run_lanes
+repeat_failures
 summarise

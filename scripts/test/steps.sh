@@ -23,7 +23,7 @@ require() {
 rust_tests() {
     look_for_tools
     if cargo nextest --version >/dev/null 2>&1; then
-        cargo nextest run --workspace --no-fail-fast --final-status-level skip "$@"
+        cargo nextest run --workspace --no-fail-fast "$@"
     else
         cargo test --workspace --no-fail-fast "$@"
     fi
@@ -86,7 +86,8 @@ step_simulator() {
 }
 
 step_rust() {
-    rust_tests --test '*'
+    # Lists the tests that lack a tool.
+    NEXTEST_FINAL_STATUS_LEVEL=skip rust_tests --test '*'
 }
 
 step_page() {
