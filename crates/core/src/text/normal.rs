@@ -26,15 +26,22 @@ pub fn positions(text: &str) -> Vec<(usize, usize, usize)> {
     text.char_indices().filter_map(position).collect()
 }
 
-#[inline]
+#[inline(always)]
 fn push(out: &mut String, c: char) {
     match c {
         '\t'..='\r' | ' '..='~' => out.push(c.to_ascii_lowercase()),
         // Shortcuts for Chinese: ideographs and their punctuation, and the wide forms of ASCII.
         '\u{4e00}'..='\u{9fff}' | '\u{3001}'..='\u{3011}' => out.push(c),
         '\u{ff01}'..='\u{ff5e}' => out.push(char::from((u32::from(c) - 0xfee0) as u8).to_ascii_lowercase()),
-        _ if c.is_control() || is_invisible(c) => {}
-        _ => decompose_compatible(c, |part| push_folded(out, part)),
+        _ => push_decomposed(out, c),
+    }
+}
+
+/// Separate from `push`, so that its common cases need no call.
+#[inline(never)]
+fn push_decomposed(out: &mut String, c: char) {
+    if !c.is_control() && !is_invisible(c) {
+        decompose_compatible(c, |part| push_folded(out, part));
     }
 }
 
