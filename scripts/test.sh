@@ -10,6 +10,10 @@ STEPS=(
     "tools:install:installs nextest, cargo-deny, actionlint and SeaweedFS with micromamba"
     "program:program:builds the program"
     "compile:compile:compiles the Rust tests"
+    "page:early:the logic of the chat page"
+    "vendor:early:RongCloud's server SDKs"
+    "generated:early:the generated test of the whole product"
+    "packages:early:the crates, the tarball, the Debian package and the installation guide"
     "format:computing:rustfmt and Prettier"
     "eslint:computing:ESLint"
     "types:computing:the types of SDK and page"
@@ -19,12 +23,8 @@ STEPS=(
     "rustdoc:computing:the documentation of the crates"
     "simulator:computing:simulated clusters"
     "rust:waiting:the Rust tests with real nodes, stores and networks, and short fuzzing"
-    "page:waiting:the logic of the chat page"
     "sdk:waiting:the browser SDK"
-    "vendor:waiting:RongCloud's server SDKs"
     "services:waiting:push, webhooks, files, sign-in and deployment"
-    "generated:waiting:the generated test of the whole product"
-    "packages:waiting:the crates, the tarball, the Debian package and the installation guide"
     "browser:waiting:the page, the SDKs and the examples in Chromium and Firefox"
     "unit:waiting:the unit tests of all crates"
 )
@@ -104,8 +104,8 @@ run_lanes() {
     fi
     # Both of the last two lanes use these packages, and must not install them at the same time.
     if among types "${names[@]}"; then scripts/test.sh --step shared_packages || true; fi
-    run_lane compile
-    # Tests with real nodes mostly wait, and have deadlines. The other steps get the time that they leave.
+    # Tests with real nodes often wait, and have deadlines. The other steps get the time that they leave.
+    together 'compile 19' early
     together 'computing 19' waiting
 }
 

@@ -17,6 +17,9 @@ const PREFERENCES = { 'network.dns.disabled': true, 'network.proxy.type': 0, 'ui
 /** Each window would load the pop-ups of its address bar, which takes a second of CPU time. */
 const ADDRESS_BAR = ['WebUIOmniboxPopup', 'WebUIOmniboxAimPopup'];
 
+/** Each context would start a process in reserve. */
+const SPARE_PROCESS = 'SpareRendererForSitePerProcess';
+
 /** Playwright disables these features. Chromium reads only the last `--disable-features`, so they are named again. */
 const AS_IN_PLAYWRIGHT = [
   'AimEnabled', 'AutoDeElevate', 'AvoidCorsURLLoaderRestartOnRedirect', 'AvoidUnnecessaryBeforeUnloadCheckSync', 'BlockOriginHeaderModificationOnRedirect',
@@ -34,7 +37,7 @@ export function launch(flags = []) {
     args: [
       '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
       '--disable-background-networking', '--disable-component-update', '--disable-sync',
-      `--disable-features=${[...ADDRESS_BAR, ...AS_IN_PLAYWRIGHT]}`, ...flags,
+      `--disable-features=${[...ADDRESS_BAR, SPARE_PROCESS, ...AS_IN_PLAYWRIGHT]}`, ...flags,
     ],
   });
 }

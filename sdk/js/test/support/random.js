@@ -12,11 +12,12 @@ export function seeded(seed) {
 
 /**
  * Runs `scenario(random, seed)` for many seeds. A failure prints its seed, and `SEED=…` replays it. `RUNS=…`
- * changes the number of seeds.
+ * changes the number of seeds. Without `TEST_LONG`, only a quarter of them run, but at least 50.
  */
 export async function forSeeds(runs, scenario) {
   const only = process.env.SEED;
-  const seeds = only ? [Number(only)] : Array.from({ length: Number(process.env.RUNS ?? runs) }, (_, i) => i + 1);
+  const count = process.env.TEST_LONG ? runs : Math.max(Math.min(runs, 50), runs / 4);
+  const seeds = only ? [Number(only)] : Array.from({ length: Number(process.env.RUNS ?? count) }, (_, i) => i + 1);
   for (const seed of seeds) {
     try {
       await scenario(seeded(seed), seed);
