@@ -9,6 +9,8 @@ import { textOf } from '../model/replies.js';
 import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
 import { DRAFTS, MENTIONS, OPEN, REPLIES, SNAPSHOT } from './stored.js';
 
+/** @typedef {import('../view/composer.js').Subject} Subject */
+
 /** The snapshot is saved this long after a change, and when the page is hidden, ms. */
 const DELAY = 5000;
 
@@ -18,6 +20,8 @@ export class Memory {
   #keepsSnapshot;
   /** Conversations whose stored draft has had unsent texts. @type {Set<string>} */
   #kept = new Set();
+  /** What the drafts of this tab reply to. A reply decides who gets the text, so the two are stored together. @type {Map<string, Subject | null>} */
+  #replies = new Map();
 
   /** @param {import('../model/store.js').Store} store @param {import('./stored.js').Keeping} keeping */
   constructor(store, keeping) {
@@ -41,10 +45,16 @@ export class Memory {
 
   /** @param {string} [only] the key of one conversation */
   restoreDrafts(only) {
-    for (const [key, draft] of Object.entries(this.#drafts())) {
+    const [drafts, replies] = [this.#drafts(), this.#drafts(REPLIES)];
+    for (const key of only ? [only] : Object.keys({ ...drafts, ...replies })) {
       // A stored draft can contain the failed texts that the thread still shows.
-      const isWanted = (!only || key === only) && !(this.#kept.has(key) && this.#unsent(key).length);
-      if (isWanted && this.#create(key)) this.store.setDraft(key, String(draft));
+      if (this.#kept.has(key) && this.#unsent(key).length) continue;
+      // That of another tab must not replace the audience of a text that is being typed.
+      if (this.reply(key)?.options?.to) continue;
+      const reply = replies[key];
+      // Release 0.3 has stored no options, so its reply may quote a message for some members.
+      this.#replies.set(key, reply?.fields && (reply.options || !hasMembers(parseKey(key))) ? reply : null);
+      if (drafts[key] && this.#create(key)) this.store.setDraft(key, String(drafts[key]));
     }
   }
 
@@ -69,8 +79,14 @@ export class Memory {
       if (texts.length && !c.draft) this.restoreDrafts(key);
       if (texts.length) this.#kept.add(key);
       // One that was kept before can have been sent or deleted since.
-      if (this.#kept.has(key)) this.#set(DRAFTS, key, [...texts, c.draft].filter(Boolean).join('\n') || undefined);
+      if (this.#kept.has(key)) this.#storeDraft(key, this.#withKept(key));
     }
+  }
+
+  /** The draft of a conversation, after its unsent texts if these are kept. @param {string} key */
+  #withKept(key) {
+    const texts = this.#kept.has(key) ? this.#unsent(key) : [];
+    return [...texts, this.store.conversations.get(key)?.draft].filter(Boolean).join('\n');
   }
 
   /** Restores the drafts, and saves changes from then on. @returns {string} key of the conversation that was open, or '' */
@@ -94,7 +110,7 @@ export class Memory {
   /** @param {string} key @param {string} draft @param {import('../model/mentions.js').Mention[]} [mentions] */
   setDraft(key, draft, mentions = []) {
     this.store.setDraft(key, draft);
-    this.#set(DRAFTS, key, draft || undefined);
+    this.#storeDraft(key, draft);
     this.#set(MENTIONS, key, mentions.length ? { draft, mentions } : undefined);
   }
 
@@ -104,16 +120,22 @@ export class Memory {
     return stored?.draft === draft ? stored.mentions : [];
   }
 
-  /** The message to which the draft of a conversation replies. @param {string} key @returns {import('../view/composer.js').Subject | null} */
+  /** The message to which the draft of a conversation replies. @param {string} key */
   reply(key) {
-    const reply = this.#drafts(REPLIES)[key];
-    // Release 0.3 has stored no options, so its reply may quote a message for some members.
-    return reply?.fields && (reply.options || !hasMembers(parseKey(key))) ? reply : null;
+    return this.#replies.get(key) ?? null;
   }
 
-  /** @param {string} key @param {import('../view/composer.js').Subject | null} reply */
+  /** @param {string} key @param {Subject | null} reply */
   setReply(key, reply) {
-    this.#set(REPLIES, key, reply ?? undefined);
+    if (reply === this.reply(key)) return;
+    this.#replies.set(key, reply);
+    this.#storeDraft(key, this.#withKept(key));
+  }
+
+  /** @param {string} key @param {string} text */
+  #storeDraft(key, text) {
+    this.#set(REPLIES, key, this.reply(key) ?? undefined);
+    this.#set(DRAFTS, key, text || undefined);
   }
 
   /** Tabs share the drafts, so only that of one conversation is replaced. @param {string} name @param {string} key @param {unknown} value */

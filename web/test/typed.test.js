@@ -195,3 +195,31 @@ test('neither a refused text for some members nor a reply without its audience c
   assert.equal(next.reply('3:x'), null);
   assert.deepEqual(next.reply('3:y').options, { to: ['bo'] });
 });
+
+test('a draft keeps its audience whatever another tab does', () => {
+  const directed = { fields: {}, options: { to: ['bo'] } };
+  const stateOf = (memory) => [memory.store.conversations.get('3:x').draft, memory.reply('3:x')];
+  for (const disturb of [
+    (other) => other.setReply('3:x', null),
+    (other) => other.setReply('3:x', { fields: {}, options: {} }),
+    (other) => other.setDraft('3:x', 'for all'),
+  ]) {
+    const storage = new SafeStorage(() => null);
+    const open = () => {
+      const memory = new Memory(annsStore(), { login: storage, tab: storage, isValid: () => true, snapshot: false });
+      memory.store.conversation(3, 'x');
+      memory.restoreDrafts();
+      return memory;
+    };
+    const [own, other] = [open(), open()];
+    own.setReply('3:x', directed);
+    own.setDraft('3:x', 'secret');
+    disturb(other);
+    const [text, reply] = stateOf(open());
+    assert.deepEqual(reply?.options.to, text === 'secret' ? ['bo'] : undefined);
+    own.restoreDrafts();
+    assert.deepEqual(stateOf(own), ['secret', directed]);
+    own.setDraft('3:x', 'secret!');
+    assert.deepEqual(stateOf(open()), ['secret!', directed]);
+  }
+});
