@@ -28,6 +28,43 @@ export function messageActions(page) {
     if (!group?.can.edit || item.to_users?.length) return '';
     return group.pins.some(({ id }) => id === item.id) ? 'unpin' : 'pin';
   };
+  /** Refused edits of messages for some members, by id. As drafts, they would go to all. @type {Map<string, {content: string}>} */
+  const refusedEdits = new Map();
+
+  /** @param {Item} item */
+  function edit(item) {
+    const typed = { ...item, content: refusedEdits.get(item.id) ?? item.content };
+    refusedEdits.delete(item.id);
+    const text = textOf(typed) ?? '';
+    const mentioned = mentionedUsers(typed.content);
+    const mentionsOf = (/** @type {unknown} */ content) => String([...mentionedUsers(content)].sort());
+    page.composer?.about({
+      title: t('edit.title'),
+      preview: previewOf(item),
+      fields: { ...objectOf(item.content), mentionedInfo: undefined },
+      text,
+      mentions: findMentions(text, mentionable(ui, mentioned, store.people)),
+      alerts: mentioned.filter((id) => id === describe(item).quote?.from),
+      send(content) {
+        if (content.content === textOf(item) && mentionsOf(content) === mentionsOf(item.content)) return;
+        client.edit(item, content).catch((e) => {
+          toast(explain(e));
+          keepEdit(item, content);
+        });
+      },
+    });
+  }
+
+  /** Gives the text of a refused edit back to the user. @param {Item} item @param {{content: string}} content */
+  function keepEdit(item, content) {
+    const c = actions.conversation(keyOf(item.kind, item.target));
+    if (item.to_users?.length) {
+      refusedEdits.set(item.id, content);
+      if (store.open === c.key && !page.composer?.isEditing) edit(item);
+    } else if (store.open === c.key) page.composer?.insert(content.content);
+    else page.memory.setDraft(c.key, [c.draft, content.content].filter(Boolean).join('\n'));
+  }
+
   return {
     canWrite() {
       const c = store.conversations.get(store.open);
@@ -59,32 +96,7 @@ export function messageActions(page) {
         options: audienceOf(item, store.people.me.id),
         alerts: hasMembers(item) && !item.mine ? [item.from] : [],
       }),
-    edit(item) {
-      const text = textOf(item) ?? '';
-      const mentioned = mentionedUsers(item.content);
-      const mentions = findMentions(text, mentionable(ui, mentioned, store.people));
-      /** @type {import('./view/composer.js').Subject} */
-      const subject = {
-        title: t('edit.title'),
-        preview: previewOf(item),
-        fields: { ...objectOf(item.content), mentionedInfo: undefined },
-        text,
-        mentions,
-        alerts: mentioned.filter((id) => id === describe(item).quote?.from),
-        send: (content) =>
-          (content.content === text && String(mentionedUsers(content).sort()) === String([...mentioned].sort())) ||
-          client.edit(item, content).catch((e) => {
-            toast(explain(e));
-            const c = actions.conversation(keyOf(item.kind, item.target));
-            if (item.to_users?.length) {
-              // A draft would go to all members, so it stays an edit.
-              if (store.open === c.key) page.composer?.about({ ...subject, text: content.content, mentions: [] });
-            } else if (store.open === c.key) page.composer?.insert(content.content);
-            else page.memory.setDraft(c.key, [c.draft, content.content].filter(Boolean).join('\n'));
-          }),
-      };
-      page.composer?.about(subject);
-    },
+    edit,
     react(item, emoji) {
       const isOn = item.reactions?.some(
         (reaction) => sameEmoji(reaction.emoji, emoji) && reaction.users.includes(store.people.me.id),

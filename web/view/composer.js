@@ -127,7 +127,7 @@ export class Composer {
   /** Makes the next text a reply or an edit. @param {Subject | null} subject null: an ordinary message */
   about(subject) {
     // After an edit, the draft returns with its reply, and so with its audience.
-    const next = subject ?? (this.#subject?.send ? this.actions.reply(this.#key) : null);
+    const next = subject ?? (this.isEditing ? this.actions.reply(this.#key) : null);
     this.#setSubject(next);
     if (!next?.send) this.actions.keepReply(this.#key, next);
     this.resize();
@@ -145,6 +145,10 @@ export class Composer {
     byId('subject', HTMLElement).hidden = !subject;
     setText(byId('subject-title', HTMLElement), subject?.title ?? '');
     setText(byId('subject-text', HTMLElement), subject?.preview ?? '');
+  }
+
+  get isEditing() {
+    return Boolean(this.#subject?.send);
   }
 
   focus() {
@@ -210,7 +214,7 @@ export class Composer {
     // A text that is typed already must not lose its audience.
     const staysOpen = reply?.options?.to && (key !== this.#key || (this.#aside?.text ?? this.input.value));
     if (!staysOpen) {
-      if (reply && key === this.#key && !this.#subject?.send) this.about(null);
+      if (reply && key === this.#key && !this.isEditing) this.about(null);
       else this.actions.keepReply(key, null);
     }
     return { fields: { ...reply?.fields, ...mentionFields(reply?.alerts ?? []) }, options: reply?.options };
