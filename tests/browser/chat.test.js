@@ -336,6 +336,13 @@ describe('the chat page', () => {
     await sleep(200);
     await ann.page.mouse.up();
     await ann.message('meanwhile').waitFor();
+    await ann.begin('nobody');
+    await ann.item('writer').locator('.chat-open').focus();
+    await ann.page.keyboard.down(' ');
+    await write('again');
+    await sleep(200);
+    await ann.page.keyboard.up(' ');
+    await ann.message('again').waitFor();
     await ann.leave();
   });
 

@@ -14,9 +14,10 @@ export class Clicks {
   /** @param {HTMLElement} frame @param {AbortSignal} signal */
   constructor(frame, signal) {
     const options = { capture: true, signal };
-    frame.addEventListener('pointerdown', (e) => this.#press(e), options);
+    frame.addEventListener('pointerdown', (e) => e.button === 0 && this.#press(e), options);
+    frame.addEventListener('keydown', (e) => e.key === ' ' && !e.repeat && this.#press(e), options);
     // The click follows the release in the same task.
-    for (const type of ['pointerup', 'pointercancel']) addEventListener(type, () => this.#endIn(0), options);
+    for (const type of ['pointerup', 'pointercancel', 'keyup']) addEventListener(type, () => this.#endIn(0), options);
   }
 
   /** Calls `draw` now, or after the current click. @param {() => void} draw */
@@ -25,9 +26,9 @@ export class Clicks {
     else draw();
   }
 
-  /** @param {PointerEvent} e */
-  #press({ button, target }) {
-    if (button !== 0 || !(/** @type {Element} */ (target).closest('a, button, input, label, summary'))) return;
+  /** @param {Event} e */
+  #press({ target }) {
+    if (!(/** @type {Element} */ (target).closest('a, button, input, label, summary'))) return;
     this.#waiting ??= new Set();
     this.#endIn(LONGEST);
   }
