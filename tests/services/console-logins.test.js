@@ -164,6 +164,8 @@ describe('in a cluster', () => {
       provider.authorize(await begin(), account('bo@example.com')),
       'provider_failed',
     );
+    const replaceable = account('cy@example.com', { groups: [] });
+    await visitor.refused('sign-in.finish', provider.authorize(await begin(), replaceable), 'provider_failed');
     await visitor.call('sign-in.finish', provider.authorize(await begin(), account('ann@example.com')));
   });
 
