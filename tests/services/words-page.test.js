@@ -9,7 +9,14 @@ import { start } from './support/features.js';
 /** Digits, so that a number can contain it. */
 const WORD = '4711';
 /** As a text, as a number, like a thumbnail, and within JSON. */
-const FORMS = [WORD, Number(WORD), WORD + '\n'.repeat(200), `{"${WORD}":1}`, `{"extra":${WORD}}`];
+const FORMS = [
+  WORD,
+  Number(WORD),
+  WORD + '\n'.repeat(200),
+  `{"${WORD}":1}`,
+  `{"extra":${WORD}}`,
+  `{"content":"","extra":${WORD}}`,
+];
 /** These select what a notice says. */
 const VARIANTS = [{}, { type: 1 }, { type: 3 }, { operation: 'rename' }, { operation: 'add' }];
 /** The parts of a description that are not drawn as text: classes, thumbnails, sounds, measures, and the ids by which the page looks up users. */

@@ -4,7 +4,7 @@
  */
 
 import { keyOf } from './conversation.js';
-import { beginning, objectOf, readCommon, readContent } from './fields.js';
+import { beginning, embeddedObject, objectOf, readCommon, readContent } from './fields.js';
 import { plainText } from './inline.js';
 import { parseMarkdown } from './markdown.js';
 import { mentionedUsers } from './mentions.js';
@@ -60,10 +60,12 @@ export function describe(m) {
   if (!WITH_COMMON.has(body.as)) return body;
   const { caption, forwardedFrom, referMsg, referMsgUserId, referMsgUid, objName } = readCommon(m.content);
   const type = objName === 'RC:ReferenceMsg' ? 'RC:TxtMsg' : objName || guessClass(referMsg);
+  // The server checks a quoted string as it is, even if it is JSON.
+  const content = type === 'RC:TxtMsg' && typeof referMsg === 'string' ? { content: referMsg } : referMsg;
   const isReply = m.type === 'RC:ReferenceMsg' || referMsgUid !== '';
   return {
     ...body,
-    ...(isReply && { quote: { from: referMsgUserId, id: referMsgUid, type, content: referMsg } }),
+    ...(isReply && { quote: { from: referMsgUserId, id: referMsgUid, type, content } }),
     ...(caption && WITH_CAPTION.has(body.as) && { caption }),
     ...(forwardedFrom && { forwardedFrom }),
   };
@@ -110,7 +112,7 @@ function bodyOf(m) {
     case 'RC:ContactNtf':
     case 'RC:ProfileNtf':
       // JSON is for the application.
-      return plainNotice(m, c.message || (/^\s*\{/.test(c.data) ? '' : c.data));
+      return plainNotice(m, c.message || (embeddedObject(c.data) ? '' : c.data));
     case 'RC:CmdNtf':
       return plainNotice(m, c.name);
     case 'RC:DizNtf':

@@ -86,11 +86,20 @@ function embeddedGroupData(value) {
   return attempt((data) => groupData(typeof data === 'string' ? JSON.parse(data) : data), value) ?? groupData({});
 }
 
+/** The object whose JSON a text is; null if it is another text. @param {string} value @returns {Record<string, unknown> | null} */
+export const embeddedObject = (value) => (/^\s*\{/.test(value) ? attempt(() => JSON.parse(value), value) : null);
+
+/** A text message that is a string has the JSON of its content, or only its text. @param {string} value */
+function unwrapped(value) {
+  const parsed = embeddedObject(value);
+  return parsed && 'content' in parsed ? parsed : { content: value };
+}
+
 const textMessage = record({ content: text, mentionedInfo, format: optional });
 const notice = record({ message: label, data: optional });
 
 export const CLASSES = {
-  'RC:TxtMsg': (/** @type {unknown} */ value) => textMessage(typeof value === 'string' ? { content: value } : value),
+  'RC:TxtMsg': (/** @type {unknown} */ value) => textMessage(typeof value === 'string' ? unwrapped(value) : value),
   'RC:ReferenceMsg': record({
     content: text,
     mentionedInfo,

@@ -5,13 +5,22 @@ use super::Verdict;
 use hongyan_core::model::{ClassTexts, Content};
 use hongyan_support::json_strings::{self, Found};
 use serde::de::IgnoredAny;
-use std::{cell::LazyCell, convert::Infallible};
+use std::{cell::LazyCell, collections::HashMap, convert::Infallible};
 
 /// A word blocks the message.
 struct Blocked;
 
-/// Clients display the text of these classes as it is, even if it is JSON. In the others, JSON is data of the application.
-const VERBATIM: [&str; 2] = ["RC:TxtMsg", "RC:InfoNtf"];
+/// The notice whose `data` is only a text. In the others, it can be JSON of the application.
+const PLAIN_NOTICE: &str = "RC:InfoNtf";
+
+/// Whether a content that is a string has the JSON of the real content. Clients parse it then.
+fn is_wrapped(class: &str, text: &str) -> bool {
+    let has_text = || {
+        serde_json::from_str::<HashMap<String, IgnoredAny>>(text)
+            .map_or(true, |members| members.contains_key("content"))
+    };
+    is_json_object(text) && (class != "RC:TxtMsg" || has_text())
+}
 
 /// Whether a value within the `data` of a notice is displayed, whatever its form. Other numbers there are times and types.
 fn is_displayed_data(found: Found<'_>) -> bool {
@@ -83,23 +92,12 @@ fn rewrite(
 ) -> Result<Option<String>, Blocked> {
     let is_object = json.trim_start().starts_with('{');
     let quoted = LazyCell::new(|| quoted_class(json));
-    // A text that is JSON stays valid JSON.
-    let rewrite_embedded = |json: &str, class: &str| {
-        json_strings::rewrite(json, |found| {
-            let is_data = found.is_name || found.is_number && !is_displayed_data(found);
-            if is_data && !VERBATIM.contains(&class) { Ok(None) } else { replacement(check_text(found.text)) }
-        })
-    };
     json_strings::rewrite(json, |found| {
         if found.is_name {
             return Ok(None);
         }
-        // Some clients parse a content that is a string.
-        if !is_object && is_json_object(found.text) {
-            return match VERBATIM.contains(&class) {
-                true => rewrite_embedded(found.text, class),
-                false => rewrite(found.text, class, check_text),
-            };
+        if !is_object && is_wrapped(class, found.text) {
+            return rewrite(found.text, class, check_text);
         }
         let (owner, member) = match found.member {
             _ if !is_object => (class, ""),
@@ -113,8 +111,12 @@ fn rewrite(
         if !(is_mention || class.starts_with("RC:") && is_text) {
             return Ok(None);
         }
+        // The data of a notice stays valid JSON.
         if member == "data" && !is_displayed_data(found) && is_json_object(found.text) {
-            return rewrite_embedded(found.text, owner);
+            return json_strings::rewrite(found.text, |inner| {
+                let is_data = inner.is_name || inner.is_number && !is_displayed_data(inner);
+                if is_data && owner != PLAIN_NOTICE { Ok(None) } else { replacement(check_text(inner.text)) }
+            });
         }
         replacement(check_text(found.text))
     })
@@ -159,10 +161,12 @@ mod tests {
 
     #[test]
     fn a_quoted_text_is_checked_but_a_quoted_thumbnail_is_not() {
-        let reply = |quoted: &str| json!({"referMsg": {"content": quoted}});
-        assert_eq!(checked("RC:ReferenceMsg", &reply("bad")), reply("***"));
-        let thumbnail = reply(&"bad+".repeat(50));
-        assert_eq!(checked("RC:ReferenceMsg", &thumbnail), thumbnail);
+        for class in [Some("RC:ImgMsg"), None] {
+            let reply = |quoted: &str| json!({"objName": class, "referMsg": {"content": quoted}});
+            assert_eq!(checked("RC:ReferenceMsg", &reply("bad")), reply("***"));
+            let thumbnail = reply(&"bad+".repeat(50));
+            assert_eq!(checked("RC:ReferenceMsg", &thumbnail), thumbnail);
+        }
     }
 
     #[test]
@@ -196,5 +200,13 @@ mod tests {
         assert_eq!(checked("RC:InfoNtf", &notice("bad")), notice("***"));
         assert_eq!(checked("RC:GrpNtf", &notice("bad")), notice("bad"));
         assert_eq!(checked("RC:ProfileNtf", &notice("bad")), notice("bad"));
+    }
+
+    #[test]
+    fn the_data_of_a_content_within_a_string_is_not_checked() {
+        let wrapped = json!(r#"{"content":"hi","extra":"bad","badge":1}"#);
+        for class in ["RC:TxtMsg", "RC:InfoNtf"] {
+            assert_eq!(checked(class, &wrapped), wrapped, "{class}");
+        }
     }
 }
