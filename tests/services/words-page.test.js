@@ -15,6 +15,7 @@ const FORMS = [
   WORD + '\n'.repeat(200),
   `{"${WORD}":1}`,
   `{"extra":${WORD}}`,
+  `{"\\ud800":${WORD}}`,
   `{"content":"","extra":${WORD}}`,
 ];
 /** These select what a notice says. */

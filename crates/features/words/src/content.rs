@@ -5,7 +5,7 @@ use super::Verdict;
 use hongyan_core::model::{ClassTexts, Content};
 use hongyan_support::json_strings::{self, Found};
 use serde::de::IgnoredAny;
-use std::{cell::LazyCell, collections::HashMap, convert::Infallible};
+use std::{cell::LazyCell, convert::Infallible};
 
 /// A word blocks the message.
 struct Blocked;
@@ -15,10 +15,8 @@ const PLAIN_NOTICE: &str = "RC:InfoNtf";
 
 /// Whether a content that is a string has the JSON of the real content. Clients parse it then.
 fn is_wrapped(class: &str, text: &str) -> bool {
-    let has_text = || {
-        serde_json::from_str::<HashMap<String, IgnoredAny>>(text)
-            .map_or(true, |members| members.contains_key("content"))
-    };
+    let stop_at_text = |found: Found<'_>| if found.member == "content" { Err(()) } else { Ok(None) };
+    let has_text = || json_strings::rewrite(text, stop_at_text).is_err();
     is_json_object(text) && (class != "RC:TxtMsg" || has_text())
 }
 
