@@ -34,7 +34,6 @@ export function messageActions(page) {
   /** @param {Item} item */
   function edit(item) {
     const typed = { ...item, content: refusedEdits.get(item.id) ?? item.content };
-    refusedEdits.delete(item.id);
     const text = textOf(typed) ?? '';
     const mentioned = mentionedUsers(typed.content);
     const mentionsOf = (/** @type {unknown} */ content) => String([...mentionedUsers(content)].sort());
@@ -45,7 +44,9 @@ export function messageActions(page) {
       text,
       mentions: findMentions(text, mentionable(ui, mentioned, store.people)),
       alerts: mentioned.filter((id) => id === describe(item).quote?.from),
+      options: audienceOf(item, store.people.me.id),
       send(content) {
+        refusedEdits.delete(item.id);
         if (content.content === textOf(item) && mentionsOf(content) === mentionsOf(item.content)) return;
         client.edit(item, content).catch((e) => {
           toast(explain(e));

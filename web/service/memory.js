@@ -5,7 +5,7 @@
  */
 
 import { hasMembers, KIND, parseKey } from '../model/conversation.js';
-import { textOf } from '../model/replies.js';
+import { commonAudience, textOf } from '../model/replies.js';
 import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
 import { DRAFTS, MENTIONS, OPEN, REPLIES, SNAPSHOT } from './stored.js';
 
@@ -49,11 +49,12 @@ export class Memory {
     for (const key of only ? [only] : Object.keys({ ...drafts, ...replies })) {
       // A stored draft can contain the failed texts that the thread still shows.
       if (this.#kept.has(key) && this.#unsent(key).length) continue;
-      // That of another tab must not replace the audience of a text that is being typed.
-      if (this.reply(key)?.options?.to) continue;
+      // That of another tab must not change the audience of what the user writes here.
+      const isGroup = hasMembers(parseKey(key));
+      if (isGroup && (key === this.store.open || this.reply(key)?.options?.to)) continue;
       const reply = replies[key];
       // Release 0.3 has stored no options, so its reply may quote a message for some members.
-      this.#replies.set(key, reply?.fields && (reply.options || !hasMembers(parseKey(key))) ? reply : null);
+      this.#replies.set(key, reply?.fields && (reply.options || !isGroup) ? reply : null);
       if (drafts[key] && this.#create(key)) this.store.setDraft(key, String(drafts[key]));
     }
   }
@@ -61,13 +62,9 @@ export class Memory {
   /** The texts of a conversation that the SDK does not keep: refused ones, and those to a chatroom. @param {string} key */
   #unsent(key) {
     const items = this.store.threads.get(key)?.items ?? [];
-    return (
-      items
-        .filter(({ state, kind }) => state === 'failed' || (state === 'sending' && kind === KIND.room))
-        // A draft would go to all members.
-        .filter((item) => !item.to_users?.length)
-        .flatMap((item) => textOf(item) ?? [])
-    );
+    return items
+      .filter(({ state, kind }) => state === 'failed' || (state === 'sending' && kind === KIND.room))
+      .filter((item) => textOf(item) !== undefined);
   }
 
   /** Stores these texts as drafts, because their threads are about to end. */
@@ -85,8 +82,12 @@ export class Memory {
 
   /** The draft of a conversation, after its unsent texts if these are kept. @param {string} key */
   #withKept(key) {
-    const texts = this.#kept.has(key) ? this.#unsent(key) : [];
-    return [...texts, this.store.conversations.get(key)?.draft].filter(Boolean).join('\n');
+    const items = this.#kept.has(key) ? this.#unsent(key) : [];
+    const text = [...items.map(textOf), this.store.conversations.get(key)?.draft].filter(Boolean).join('\n');
+    const reply = this.reply(key);
+    if (!items.some((item) => item.to_users?.length)) return { text, reply };
+    const to = commonAudience([...items.map((item) => item.to_users), reply?.options?.to], this.store.people.me.id);
+    return { text, reply: { title: '', preview: '', fields: {}, options: { to } } };
   }
 
   /** Restores the drafts, and saves changes from then on. @returns {string} key of the conversation that was open, or '' */
@@ -110,7 +111,7 @@ export class Memory {
   /** @param {string} key @param {string} draft @param {import('../model/mentions.js').Mention[]} [mentions] */
   setDraft(key, draft, mentions = []) {
     this.store.setDraft(key, draft);
-    this.#storeDraft(key, draft);
+    this.#storeDraft(key, { text: draft, reply: this.reply(key) });
     this.#set(MENTIONS, key, mentions.length ? { draft, mentions } : undefined);
   }
 
@@ -129,12 +130,14 @@ export class Memory {
   setReply(key, reply) {
     if (reply === this.reply(key)) return;
     this.#replies.set(key, reply);
-    this.#storeDraft(key, this.#withKept(key));
+    const draft = this.#withKept(key);
+    // A reply alone does not replace the text of another tab.
+    if (draft.text || !this.#drafts()[key]) this.#storeDraft(key, draft);
   }
 
-  /** @param {string} key @param {string} text */
-  #storeDraft(key, text) {
-    this.#set(REPLIES, key, this.reply(key) ?? undefined);
+  /** @param {string} key @param {{text: string, reply: Subject | null}} draft */
+  #storeDraft(key, { text, reply }) {
+    this.#set(REPLIES, key, reply ?? undefined);
     this.#set(DRAFTS, key, text || undefined);
   }
 

@@ -168,12 +168,13 @@ test('a forwarded message names its first author, and keeps caption and format, 
   });
 });
 
-test('neither a refused text for some members nor a reply without its audience comes back as a draft', () => {
+test('refused texts come back for their common audience, and a reply without its audience does not', () => {
   const storage = new SafeStorage(() => null);
   const open = () => new Memory(annsStore(), { login: storage, tab: storage, isValid: () => true, snapshot: false });
   const [first, next] = [open(), open()];
   for (const [local, audience] of [
     ['for all', []],
+    ['for two', ['bo', 'cy']],
     ['for bo', ['bo']],
   ]) {
     first.store.addPending({
@@ -188,21 +189,28 @@ test('neither a refused text for some members nor a reply without its audience c
     first.store.setSending('3:x', local, 'failed', 'muted');
   }
   first.keepUnsent();
-  first.setReply('3:x', { fields: {} });
+  first.setReply('3:z', { fields: {} });
   first.setReply('3:y', { fields: {}, options: { to: ['bo'] } });
   next.restoreDrafts();
-  assert.equal(next.store.conversations.get('3:x').draft, 'for all');
-  assert.equal(next.reply('3:x'), null);
-  assert.deepEqual(next.reply('3:y').options, { to: ['bo'] });
+  assert.equal(next.store.conversations.get('3:x').draft, 'for all\nfor two\nfor bo');
+  for (const key of ['3:x', '3:y']) assert.deepEqual(next.reply(key).options, { to: ['bo'] });
+  assert.equal(next.reply('3:z'), null);
 });
 
 test('a draft keeps its audience whatever another tab does', () => {
   const directed = { fields: {}, options: { to: ['bo'] } };
   const stateOf = (memory) => [memory.store.conversations.get('3:x').draft, memory.reply('3:x')];
-  for (const disturb of [
-    (other) => other.setReply('3:x', null),
-    (other) => other.setReply('3:x', { fields: {}, options: {} }),
-    (other) => other.setDraft('3:x', 'for all'),
+  const replyAndCancel = (other) => [{ fields: {}, options: {} }, null].forEach((to) => other.setReply('3:x', to));
+  const connectLate = (other) => {
+    other.store.setOpen('3:x');
+    other.restoreDrafts();
+    replyAndCancel(other);
+  };
+  for (const [disturb, stored] of [
+    [(other) => other.setReply('3:x', null), ['secret', directed]],
+    [replyAndCancel, ['secret', directed]],
+    [connectLate, ['secret', directed]],
+    [(other) => other.setDraft('3:x', 'for all'), ['for all', null]],
   ]) {
     const storage = new SafeStorage(() => null);
     const open = () => {
@@ -215,8 +223,7 @@ test('a draft keeps its audience whatever another tab does', () => {
     own.setReply('3:x', directed);
     own.setDraft('3:x', 'secret');
     disturb(other);
-    const [text, reply] = stateOf(open());
-    assert.deepEqual(reply?.options.to, text === 'secret' ? ['bo'] : undefined);
+    assert.deepEqual(stateOf(open()), stored);
     own.restoreDrafts();
     assert.deepEqual(stateOf(own), ['secret', directed]);
     own.setDraft('3:x', 'secret!');

@@ -20,7 +20,7 @@ import { askFiles } from './send-files.js';
  * The message that the user replies to or edits.
  *
  * @typedef {object} Subject
- * @property {string} title
+ * @property {string} title empty if it only limits the audience
  * @property {string} preview
  * @property {object} fields are added to the content
  * @property {SendOptions} [options] of the reply, such as its receivers
@@ -143,7 +143,7 @@ export class Composer {
     if (subject?.text === undefined) this.mentions.setText(draft.text, draft.mentions);
     else this.mentions.setText(subject.text, subject.mentions);
     byId('subject', HTMLElement).hidden = !subject;
-    setText(byId('subject-title', HTMLElement), subject?.title ?? '');
+    setText(byId('subject-title', HTMLElement), subject ? subject.title || this.ui.t('message.directed') : '');
     setText(byId('subject-text', HTMLElement), subject?.preview ?? '');
   }
 
@@ -202,7 +202,7 @@ export class Composer {
       return;
     }
     if (this.#subject?.send) this.#subject.send(content);
-    else this.actions.send(this.#subject ? 'RC:ReferenceMsg' : 'RC:TxtMsg', content, this.#subject?.options);
+    else this.actions.send('referMsg' in content ? 'RC:ReferenceMsg' : 'RC:TxtMsg', content, this.#subject?.options);
     this.mentions.setText('');
     this.about(null);
     this.actions.draft(this.#key, this.input.value, this.mentions.chosen);
@@ -210,6 +210,7 @@ export class Composer {
 
   /** Ends the reply in a conversation, because a file or a recording is sent as that. @param {string} key */
   #takeReply(key) {
+    if (key === this.#key && this.isEditing && this.#subject?.options?.to) return { fields: {}, options: this.#subject.options };
     const reply = this.actions.reply(key);
     // A text that is typed already must not lose its audience.
     const staysOpen = reply?.options?.to && (key !== this.#key || (this.#aside?.text ?? this.input.value));
