@@ -87,7 +87,7 @@ export class Memory {
     const reply = this.reply(key);
     if (!items.some((item) => item.to_users?.length)) return { text, reply };
     const to = commonAudience([...items.map((item) => item.to_users), reply?.options?.to], this.store.people.me.id);
-    return { text, reply: { title: '', preview: '', fields: {}, options: { to } } };
+    return { text, reply: { preview: '', fields: {}, ...reply, title: '', options: { to } } };
   }
 
   /** Restores the drafts, and saves changes from then on. @returns {string} key of the conversation that was open, or '' */
