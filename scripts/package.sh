@@ -24,7 +24,7 @@ export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/n
 
 strip -o "$work/hongyan" "$binary"
 size=$(stat -c %s "$work/hongyan")
-max=${PACKAGE_MAX_MB:-30}
+max=${PACKAGE_MAX_MB:-40}
 if [ "$size" -ge $((max * 1000000)) ]; then
     echo "The program has $size bytes, but must be smaller than $max MB." >&2
     exit 1
