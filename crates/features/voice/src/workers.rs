@@ -52,11 +52,11 @@ impl Workers {
             let (cores, time, metrics) = (self.cores, self.time.clone(), self.metrics.clone());
             // The step keeps its thread and pays its time, even if the request is abandoned or the codec panics.
             let step = spawn_blocking(move || {
-                let _thread = thread;
                 let _meter = Meter { began: Instant::now(), cores, time, metrics };
-                (job.step(), job)
+                (job.step(), job, thread)
             });
-            let (result, rest) = step.await.map_err(|_| Failure::Codec)?;
+            // The thread is freed only here, so that this job is in line again before another one can take two turns.
+            let (result, rest, _thread) = step.await.map_err(|_| Failure::Codec)?;
             match result? {
                 Some(output) => return Ok(output),
                 None => job = rest,
@@ -143,10 +143,10 @@ mod tests {
         let mut steps = 0..9;
         tokio::select! {
             biased;
-            _ = workers.run(Steps(|| false), Some(&busy)) => unreachable!(),
-            _ = workers.run(Steps(|| false), Some(&busy)) => unreachable!(),
-            _ = workers.run(Steps(|| false), Some(&busy)) => unreachable!(),
             result = workers.run(Steps(move || steps.next().is_none()), Some(&other)) => assert_eq!(result, Ok(())),
+            _ = workers.run(Steps(|| false), Some(&busy)) => unreachable!(),
+            _ = workers.run(Steps(|| false), Some(&busy)) => unreachable!(),
+            _ = workers.run(Steps(|| false), Some(&busy)) => unreachable!(),
         }
         assert!(workers.metrics.steps.count() <= 21, "{}", workers.metrics.steps.count());
     }
