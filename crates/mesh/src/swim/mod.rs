@@ -132,6 +132,8 @@ impl Swim {
         }
         self.validate(from, message)?;
         let result = self.foca.handle_data(message, &mut self.runtime);
+        // After foca has renewed this node's identity, it probes nobody until the next update. A dead peer would keep its name for ever.
+        let _ = self.foca.apply_many(std::iter::empty(), false, &mut self.runtime);
         self.process_output(now);
         result.map_err(|error| match error {
             foca::Error::Decode(_) | foca::Error::MalformedPacket | foca::Error::DataTooBig => "malformed",

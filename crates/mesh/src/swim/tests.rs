@@ -118,6 +118,22 @@ fn all_nodes_learn_of_each_other_and_report_it_once() {
 }
 
 #[test]
+fn a_node_that_declares_this_one_dead_and_then_dies_is_reported() {
+    let mut cluster = TestCluster::new(&["a", "b"]);
+    cluster.link("a", "b");
+    cluster.advance(Duration::from_secs(2));
+    cluster.events("a");
+    let [a, b] = ["a", "b"].map(|name| identity(name, 1));
+    let header = Header { src: b.clone(), src_incarnation: 0, dst: a.clone(), message: Message::TurnUndead };
+    let mut message = Vec::new();
+    PostcardCodec.encode_header(&header, &mut message).unwrap();
+    cluster.nodes.get_mut(&a.node()).unwrap().receive(cluster.now, b.node(), &message).unwrap();
+    cluster.kill("b");
+    cluster.advance(Duration::from_secs(5));
+    assert_eq!(cluster.events("a"), [Event::MemberDown { node: b.node() }]);
+}
+
+#[test]
 fn a_dead_node_is_reported_within_five_seconds_and_a_restarted_one_with_its_incarnation() {
     let mut cluster = TestCluster::new(&["a", "b", "c"]);
     for (a, b) in [("a", "b"), ("b", "c"), ("a", "c")] {
