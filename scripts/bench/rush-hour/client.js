@@ -58,6 +58,7 @@ export class Client {
   /** @type {Input[]} */
   #inputs = [];
   #isRunning = false;
+  #hasConnected = false;
   /** The earliest timer that is set. */
   #wakeAt = Infinity;
   #timers;
@@ -115,7 +116,8 @@ export class Client {
   #execute(effect) {
     switch (effect.do) {
       case 'open':
-        this.#open(effect.conn, effect.url);
+        // The first session has to be at the first node, even if another one would answer sooner.
+        if (this.#hasConnected || effect.url === this.#url) this.#open(effect.conn, effect.url);
         return this.#observer.effect(this, effect);
       case 'close':
         this.#transports.get(effect.conn)?.close();
@@ -148,6 +150,7 @@ export class Client {
       progress: () => this.run({ type: 'progress', conn }),
       closed: (code, error) => this.run({ type: 'closed', conn, code, error }),
       frames: (frames) => {
+        this.#hasConnected = true;
         this.#observer.frames(this, frames);
         this.run({ type: 'frames', conn, frames });
       },
