@@ -5,7 +5,6 @@
 mod broadcasts;
 mod context;
 mod conversations;
-mod edition;
 mod groups;
 mod hosted;
 mod ignored;

@@ -11,7 +11,7 @@
 //! cleared, which only the store knows: see [`Shown`](crate::read::Shown).
 
 use crate::{
-    log::{Body, Changes, Fact, Item, dismissal},
+    log::{Body, Changes, Item},
     model::{ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey, is_directed_at},
     store::Row,
 };
@@ -34,24 +34,6 @@ pub struct Access {
 }
 
 impl Access {
-    /// The access of a user with these joins and leaves. `dismissal` is the fact of the group's last dismissal.
-    #[must_use]
-    pub fn new(changes: Changes, dismissal: Option<&Fact>) -> Self {
-        let mut this = Self { changes, ..Self::default() };
-        dismissal.inspect(|fact| this.dismiss(fact));
-        this
-    }
-
-    /// Applies the fact that the group was dismissed.
-    pub fn dismiss(&mut self, fact: &Fact) {
-        self.dismissed = self.dismissed.max(fact.at);
-        for at in dismissal::final_times(fact) {
-            if self.changes.was_member(at) {
-                self.changes.add(at, false);
-            }
-        }
-    }
-
     /// Whether the user sees messages of this time.
     ///
     /// Members of a group see nothing of an earlier one with the same id. Those who were only in the earlier one keep what they saw.
@@ -168,7 +150,7 @@ impl<'a> Reader<'a> {
             Body::Amendment(of) => {
                 self.is_in_time(of.sent) && self.is_in_time(of.at) && item.is_for(self.user)
             }
-            Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Event(_) | Body::Unreadable => false,
+            Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Unreadable => false,
         }
     }
 

@@ -24,7 +24,6 @@
 
 pub mod access;
 pub mod account;
-pub mod agreement;
 pub mod amendments;
 pub mod attributes;
 pub mod code;

@@ -38,23 +38,6 @@ impl Hub {
     /// # Errors
     /// If the store cannot be read, or a change was refused.
     pub async fn set(&self, facts: Vec<(FactKey, Option<FactValue>)>) -> Result<(), NotRegistered> {
-        let mut requests = self.requests_to_set(facts).await?;
-        let is_removal = |(_, request): &(_, Request)| matches!(request, Request::Set { value: None, .. });
-        let is_full = self.erasing().space() != Space::Free;
-        let first_removal = requests.iter().position(is_removal).filter(|_| is_full);
-        let rest = requests.split_off(first_removal.unwrap_or(requests.len()));
-        for part in [requests, rest] {
-            for answer in self.call_all(part).await {
-                answer?;
-            }
-        }
-        Ok(())
-    }
-
-    pub(crate) async fn requests_to_set(
-        &self,
-        facts: Vec<(FactKey, Option<FactValue>)>,
-    ) -> Result<Vec<(UserKey, Request)>, StoreError> {
         let known = self.read(move |view| {
             let known = |(key, value): (FactKey, _)| view.store.fact(&key).map(|known| (key, value, known));
             facts.into_iter().map(known).collect::<Result<Vec<_>, _>>()
@@ -65,7 +48,17 @@ impl Hub {
             let same = is_profile && known.and_then(|fact| fact.value) == value;
             (!same).then(|| (key.user().clone(), Request::Set { key, value, replaces }))
         });
-        Ok(changed.collect())
+        let mut requests: Vec<_> = changed.collect();
+        let is_removal = |(_, request): &(_, Request)| matches!(request, Request::Set { value: None, .. });
+        let is_full = self.erasing().space() != Space::Free;
+        let first_removal = requests.iter().position(is_removal).filter(|_| is_full);
+        let rest = requests.split_off(first_removal.unwrap_or(requests.len()));
+        for part in [requests, rest] {
+            for answer in self.call_all(part).await {
+                answer?;
+            }
+        }
+        Ok(())
     }
 
     /// Removes a lost node from the cluster, so that no node waits for it. If it returns, it is a member again.
@@ -106,29 +99,10 @@ impl Hub {
         if registered.is_none_or(|fact| fact.value.is_none()) {
             facts.push((key, Some(FactValue::Time(self.now()))));
         }
-        facts.extend(name_facts(user, name, portrait));
+        facts.extend(name.map(|name| (FactKey::Name(user.clone()), Some(FactValue::Text(name)))));
+        facts.extend(
+            portrait.map(|address| (FactKey::Portrait(user.clone()), Some(FactValue::Text(address)))),
+        );
         self.set(facts).await
     }
-
-    /// Sets the name and picture that are given.
-    ///
-    /// # Errors
-    /// If the store fails.
-    pub async fn rename_user(
-        &self,
-        user: &UserKey,
-        name: Option<Arc<str>>,
-        portrait: Option<Arc<str>>,
-    ) -> Result<(), NotRegistered> {
-        self.set(name_facts(user, name, portrait).collect()).await
-    }
-}
-
-fn name_facts(
-    user: &UserKey,
-    name: Option<Arc<str>>,
-    portrait: Option<Arc<str>>,
-) -> impl Iterator<Item = (FactKey, Option<FactValue>)> {
-    let texts = [(FactKey::Name(user.clone()), name), (FactKey::Portrait(user.clone()), portrait)];
-    texts.into_iter().filter_map(|(key, text)| Some((key, Some(FactValue::Text(text?)))))
 }

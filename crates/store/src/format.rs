@@ -28,8 +28,6 @@ const UPGRADES: &[Upgrade] = &[
     |_| Ok(()),
     // Format 5 can have rows of `history` and `inbox` in redo records. An older version would not find them.
     |_| Ok(()),
-    // Format 6 can contain the items and facts of feature level 4. An older version would ignore revocations among them.
-    |_| Ok(()),
 ];
 
 /// The store will rebuild its derived rows when it is opened next.

@@ -65,7 +65,6 @@ export function toMessage(m, offLineMessage = false) {
     offLineMessage,
     isStatusMessage: m.status === true,
     ...(m.origin && !recalled && { origin: m.origin }),
-    ...(m.to_users?.length && { directedUserIds: [...m.to_users] }),
   });
 }
 

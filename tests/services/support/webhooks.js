@@ -115,12 +115,7 @@ class HookNode extends NodeProcess {
     renameSync(join(this.data, 'new.toml'), join(this.data, 'apps.toml'));
   }
 
-  async start(webhooks) {
-    await this.spawn(webhooks).ready(this.admin);
-  }
-
-  /** Starts the process, and does not wait until it serves. */
-  spawn(webhooks = this.group.webhooks) {
+  async start(webhooks = this.group.webhooks) {
     this.configure(webhooks);
     const { nodes, directory, settings } = this.group;
     const mesh = nodes.length > 1 && meshSettings(this, nodes, join(directory, 'certs'));
@@ -139,7 +134,7 @@ class HookNode extends NodeProcess {
       ...settings,
       ...this.settings,
     };
-    return this.launch(BINARY, [...this.#flags(), ...setFlags(all)]);
+    await this.launch(BINARY, [...this.#flags(), ...setFlags(all)]).ready(this.admin);
   }
 
   #flags() {

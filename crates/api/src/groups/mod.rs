@@ -3,17 +3,16 @@
 //! Calls for unknown groups and users succeed, because existing back ends expect that. Given the id of a discussion, a call either
 //! acts on the discussion or fails.
 
+pub(crate) mod joins;
 pub(crate) mod mutes;
 pub(crate) mod sync;
 
 use super::context::Context;
 use hongyan_core::{
-    log::{FactKey, GroupKey, GroupSetting},
+    log::{FactKey, FactValue, GroupKey, GroupSetting},
     model::{Kind, UserKey},
     read,
-    replica::Refused,
 };
-use hongyan_hub::{Author, NotRegistered};
 use hongyan_server::api::{
     call::{Outcome, ParameterDoc, Parameters, call},
     error::ApiError,
@@ -133,8 +132,11 @@ impl Quit {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let group = context.group_or_discussion(self.group).await?;
         let sent = self.announcement.send(&context, &group).await?;
-        let author = Author::silent(&context.app.key);
-        context.retry(|| context.hub.remove_members(&author, &group, &self.users.0)).await?;
+        if group.kind == Kind::Discussion {
+            context.retry(|| context.hub.manage_discussion(&group, &self.users.0, false, usize::MAX)).await?;
+        } else {
+            context.retry(|| context.hub.remove_members(&group, self.users.0.clone())).await?;
+        }
         Ok(sent)
     }
 }
@@ -155,12 +157,8 @@ call! {
 impl Dismiss {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let group = context.only_group(self.group).await?;
-        let is_final = context
-            .is_edition_2("group/dismiss misses the members whom a node that is cut off has added")
-            .await?;
         let sent = self.announcement.send(&context, &group).await?;
-        let author = Author::silent(&context.app.key);
-        context.retry(|| context.hub.dismiss(&author, &group, is_final)).await?;
+        context.retry(|| context.hub.dismiss(&group)).await?;
         Ok(sent)
     }
 }
@@ -180,8 +178,9 @@ call! {
 
 impl Rename {
     pub(crate) async fn run(self, context: Context) -> Outcome {
+        let name = Some(FactValue::Text(self.name.0));
         let group = context.only_group(self.group).await?;
-        context.hub.rename_group(&group, self.name.0).await?;
+        context.set(vec![(FactKey::Group(GroupSetting::Name, group.clone()), name)]).await?;
         self.announcement.send(&context, &group).await
     }
 }
@@ -311,19 +310,14 @@ impl Context {
         name: Option<Arc<str>>,
         max: Option<MaxMembers>,
     ) -> Result<usize, ApiError> {
-        let lower = max.map(|max| max.0 as usize).filter(|max| (1..self.options.max_members).contains(max));
-        let max = lower.unwrap_or(self.options.max_members);
-        let author = Author::silent(&self.app.key);
-        let members = match self.retry(|| self.hub.add_members(&author, group, users, max)).await {
-            Err(NotRegistered::Refused(Refused::Full { .. }))
-                if lower.is_some() && group.kind == Kind::Group =>
-            {
-                return Err(Refused::Full { what: "members in the group (maxMember)", max }.into());
-            }
-            added => added?,
-        };
-        if let Some(name) = name {
-            self.hub.name_group(group, name).await?;
+        let key = group.clone();
+        let members =
+            self.add_members(&key, users, max.map(|max| max.0 as usize).filter(|max| *max > 0)).await?;
+        if let Some(name) = name
+            && self.hub.read(move |view| read::group_name(view, &key)).await?.is_none()
+        {
+            self.set(vec![(setting(GroupSetting::Name, group.key.clone()), Some(FactValue::Text(name)))])
+                .await?;
         }
         Ok(members)
     }

@@ -5,8 +5,8 @@ use crate::{
     settings::{Minutes, PageNumber, ids, page},
 };
 use hongyan_core::{
-    log::{FactValue, GroupSetting, MemberSetting},
-    model::{Kind, Timestamp, UserKey},
+    log::{FactKey, FactValue, GroupSetting, MemberSetting},
+    model::{Kind, UserKey},
     read,
 };
 use hongyan_server::api::{
@@ -31,7 +31,7 @@ call! {
 
 impl MuteMembers {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.mute(self.group, self.users.0, Some(context.end_after(self.minutes.0))).await
+        context.mute(self.group, self.users.0, context.until(self.minutes.0)).await
     }
 }
 
@@ -86,7 +86,7 @@ call! {
 
 impl MuteGroups {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.mute_groups(self.groups.0, true).await
+        context.mute_groups(self.groups.0, context.since_now()).await
     }
 }
 
@@ -101,7 +101,7 @@ call! {
 
 impl UnmuteGroups {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.mute_groups(self.groups.0, false).await
+        context.mute_groups(self.groups.0, None).await
     }
 }
 
@@ -193,23 +193,25 @@ impl ExemptMembers {
 }
 
 impl Context {
-    async fn mute_groups(&self, ids: Vec<UserKey>, on: bool) -> Outcome {
-        let mut groups = Vec::new();
+    async fn mute_groups(&self, ids: Vec<UserKey>, since: Option<FactValue>) -> Outcome {
+        let mut facts = Vec::new();
         for id in ids {
-            groups.push(self.group_or_discussion(id).await?);
+            facts.push((
+                FactKey::Group(GroupSetting::Muted, self.group_or_discussion(id).await?),
+                since.clone(),
+            ));
         }
-        self.hub.mute_groups(groups, on).await?;
-        Ok(Fields::none())
+        self.set(facts).await
     }
 
     /// Mutes users in a group, or in all groups. Without `until`, ends this.
-    async fn mute(&self, group: Option<UserKey>, users: Vec<UserKey>, until: Option<Timestamp>) -> Outcome {
+    async fn mute(&self, group: Option<UserKey>, users: Vec<UserKey>, until: Option<FactValue>) -> Outcome {
         match group {
             Some(group) => {
-                self.hub.mute_members(&self.group_or_discussion(group).await?, &users, until).await?;
-                Ok(Fields::none())
+                self.set_members(MemberSetting::Muted, &self.group_or_discussion(group).await?, &users, until)
+                    .await
             }
-            None => self.mute_in_all(Kind::Group, users, until.map(FactValue::Time)).await,
+            None => self.mute_in_all(Kind::Group, users, until).await,
         }
     }
 }

@@ -152,30 +152,8 @@ call! {
 impl Close {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let rooms: Vec<GroupKey> = self.rooms.0.into_iter().map(room).collect();
-        try_join_all(rooms.iter().map(|room| context.close_room(room))).await?;
-        Ok(Fields::none())
-    }
-}
-
-impl Context {
-    async fn close_room(&self, room: &GroupKey) -> Outcome {
-        let mut kept = Vec::new();
-        for which in [MemberSetting::Muted, MemberSetting::Banned] {
-            let valid = self
-                .members_with(which, room.clone())
-                .await?
-                .into_iter()
-                .filter(|(_, fact)| fact.time() > Some(self.hub.now()));
-            kept.extend(valid.map(|(user, fact)| (FactKey::Member(which, room.clone(), user), fact.value)));
-        }
-        if !kept.is_empty()
-            && !self.is_edition_2("chatroom/destroy also lifts the mutes and bans of the room").await?
-        {
-            kept.clear();
-        }
-        let author = hongyan_hub::Author::silent(&self.app.key);
-        self.retry(|| self.hub.dismiss(&author, room, false)).await?;
-        self.retry(|| self.hub.set(kept.clone())).await?;
+        let hub = &context.hub;
+        try_join_all(rooms.iter().map(|room| context.retry(move || hub.dismiss(room)))).await?;
         Ok(Fields::none())
     }
 }

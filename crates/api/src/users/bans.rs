@@ -5,6 +5,7 @@ use crate::{
     settings::{PageNumber, page},
 };
 use hongyan_core::{
+    log::{FactKey, FactValue},
     model::{Timestamp, UserKey},
     read,
 };
@@ -35,8 +36,10 @@ call! {
 
 impl Ban {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.hub.ban(&self.users.0, Some(context.end_after(self.minutes.0))).await?;
-        Ok(Fields::none())
+        let until = context.until(self.minutes.0);
+        context
+            .set(self.users.0.into_iter().map(|user| (FactKey::Banned(user), until.clone())).collect())
+            .await
     }
 }
 
@@ -51,8 +54,7 @@ call! {
 
 impl Unban {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.hub.ban(&self.users.0, None).await?;
-        Ok(Fields::none())
+        context.set(self.users.0.into_iter().map(|user| (FactKey::Banned(user), None)).collect()).await
     }
 }
 
@@ -99,8 +101,10 @@ call! {
 
 impl Block {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.hub.block(self.user, self.others.0, true).await?;
-        Ok(Fields::none())
+        let value = Some(FactValue::Time(context.hub.now()));
+        let outcome = context.set(blocks(&self.user, &self.others.0, value)).await?;
+        context.hub.end_requests(self.user, self.others.0).await;
+        Ok(outcome)
     }
 }
 
@@ -117,9 +121,12 @@ call! {
 
 impl Unblock {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.hub.block(self.user, self.others.0, false).await?;
-        Ok(Fields::none())
+        context.set(blocks(&self.user, &self.others.0, None)).await
     }
+}
+
+fn blocks(user: &UserKey, others: &[UserKey], value: Option<FactValue>) -> Vec<(FactKey, Option<FactValue>)> {
+    others.iter().map(|other| (FactKey::Blocked(user.clone(), other.id().into()), value.clone())).collect()
 }
 
 call! {

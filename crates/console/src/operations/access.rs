@@ -79,17 +79,8 @@ pub(super) async fn link(call: &Call, NewLink { name, role, expires }: NewLink) 
     let seconds = Some(expires.unwrap_or(LINK_TIME)).filter(|seconds| (1..=MAX_LINK_TIME).contains(seconds));
     let seconds = seconds.ok_or_else(|| Error::field("expires", "must be between 1 second and 7 days"))?;
     let (by, created) = (Some(call.by.actor.who.clone()), call.hub.now());
-    let granted = call.by.login.as_ref().map(|(_, login)| login.granted());
-    let link = Login {
-        link: None,
-        granted,
-        kind: Kind::Link,
-        name,
-        role,
-        by,
-        created,
-        expires: created.plus(seconds * 1_000_000),
-    };
+    let link =
+        Login { kind: Kind::Link, name, role, by, created, expires: created.plus(seconds * 1_000_000) };
     let secret = call.logins.add(&link).await?;
     Ok(
         json!({ "login": link.json(&logins::id(&secret)), "link": secret, "consoleAddress": console_address(call) }),
@@ -104,21 +95,12 @@ pub(super) struct Revocation {
 
 pub(super) async fn revoke(call: &Call, Revocation { id }: Revocation) -> Result {
     let (valid, _) = call.logins.all().await?;
-    match valid.into_iter().find(|(known, _)| **known == id) {
-        None => return Err(Code::NotFound.because("no valid login or link has this id")),
-        Some((id, Login { kind: Kind::Link, .. })) => call.logins.revoke_link(&id).await?,
-        Some((id, _)) => call.logins.revoke(vec![id]).await?,
+    let ids: Vec<_> = valid.into_iter().map(|(id, _)| id).filter(|known| **known == id).collect();
+    if ids.is_empty() {
+        return Err(Code::NotFound.because("no valid login or link has this id"));
     }
+    call.logins.revoke(ids).await?;
     Ok(json!({}))
-}
-
-pub(super) async fn revoke_all(call: &Call, _: Nothing) -> Result {
-    let (count, is_complete) = call.logins.revoke_all().await?;
-    let unreachable = call.unreachable().await;
-    if !is_complete && !unreachable.is_empty() {
-        return Err(Code::Conflict.because(format_args!("{count} were revoked, but not the logins that only these nodes know: {}. Repeat this when they are linked", unreachable.join(", "))));
-    }
-    Ok(json!({ "count": count, "unreachable": unreachable }))
 }
 
 #[derive(Deserialize)]

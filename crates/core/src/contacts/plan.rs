@@ -27,18 +27,6 @@ pub struct Event {
     pub users: Vec<Arc<str>>,
 }
 
-impl Event {
-    /// The request that stores it with this id. `by` has made the change.
-    #[must_use]
-    pub fn request(&self, app: &str, by: Option<&UserKey>, id: MessageId) -> (UserKey, Request) {
-        let Self { name, group, users } = self.clone();
-        let by = by.map(|user| user.id().into());
-        let event =
-            crate::log::Event { id, app: app.into(), name: name.into(), by, group, users, at: id.time() };
-        (UserKey::of_app(app), Request::Event(Box::new(event)))
-    }
-}
-
 /// What a node has to do for a change, in the order of the fields.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Decision {
@@ -66,8 +54,8 @@ pub struct Plan<'a> {
     /// The id of the next notice.
     notice: MessageId,
     hints: BTreeSet<(Audience, Hint)>,
-    /// The writes that record successors as owners. They precede the other writes, if there are any.
-    pub(super) succession: Requests,
+    /// The write that records a successor as the owner. It precedes the other writes, if there are any.
+    pub(super) succession: Option<(UserKey, Request)>,
     pub(super) decision: Decision,
 }
 
@@ -103,7 +91,7 @@ impl<'a> Plan<'a> {
             now,
             notice,
             hints: BTreeSet::new(),
-            succession: Vec::new(),
+            succession: None,
             decision: Decision::default(),
         }
     }
@@ -181,11 +169,6 @@ impl<'a> Plan<'a> {
     /// Tells a group what a user has done. Back ends send their own notices.
     pub(super) fn notice(&mut self, group: &GroupKey, operation: &str, data: &Value) {
         let Some(by) = self.by.filter(|_| !self.is_full()) else { return };
-        let is_about_oneself = matches!(operation, "Join" | "Quit");
-        // The change holds without its notice, so a failed read only omits that.
-        if !permissions::may_announce(self.view, group, by, is_about_oneself, self.now).unwrap_or(false) {
-            return;
-        }
         let content = json!({ "operation": operation, "operatorUserId": by.id(), "data": data });
         let message = Outgoing::notice(self.notice, group, "RC:GrpNtf", &content);
         self.decision.requests.push((by.clone(), Request::Send(message)));

@@ -11,7 +11,6 @@ mod positions;
 mod scan;
 mod schedule;
 mod takeover;
-mod turns;
 
 pub use positions::{Positions, Progress, Unsaved, Waiting, position_key, progress, waiting};
 pub use scan::{Page, Scan};
@@ -187,7 +186,7 @@ impl Follower {
 
     /// The consumer has handled a batch. Batches can finish in any order.
     pub fn finish(&mut self, id: BatchId) {
-        let Ok(at) = self.open.binary_search_by_key(&id.0, |open| open.id.0) else { return };
+        let Some(at) = self.open.iter().position(|open| open.id == id) else { return };
         let Some(finished) = self.open.remove(at) else { return };
         if let Some(earlier) = at.checked_sub(1) {
             self.open[earlier].upto = finished.upto;

@@ -1,13 +1,11 @@
 //! Decides when events are sent to a receiver, sent again, or set aside.
 //!
 //! The events of a *lane*, such as a conversation, are sent one at a time and in order. Lanes do not wait for each other.
-//! If more lanes are ready than requests can run, their *payers* take turns: the users who have caused their latest events.
 //!
 //! A receiver that is down fails like one that cannot process a certain event. An event is therefore set aside only if the receiver has
 //! accepted another one since the first failure, or calls the event invalid. If no other lane shows this, a later event of the same lane is
 //! tried directly after a failure. During an outage, nothing is set aside.
 
-use super::turns::{Place, Turns};
 use crate::model::Timestamp;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -38,14 +36,12 @@ pub enum Attempt {
     Invalid,
     /// Any other failure.
     Failed,
-    /// No request was made, because the message was deleted.
-    Obsolete,
 }
 
 /// An event that has left the schedule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ended<T> {
-    /// The receiver has accepted it, or it is obsolete.
+    /// The receiver has accepted it.
     Delivered(T),
     /// The receiver keeps refusing it.
     SetAside(T),
@@ -62,9 +58,6 @@ struct Failures {
 #[derive(Debug)]
 struct Lane<T> {
     events: VecDeque<T>,
-    payer: u128,
-    /// Its place among the lanes that are ready.
-    place: Option<Place>,
     /// The index of the event that is being sent, or is sent next.
     index: usize,
     /// When its request began.
@@ -81,7 +74,7 @@ struct Lane<T> {
 pub struct Schedule<T> {
     lanes: BTreeMap<u128, Lane<T>>,
     /// Lanes that can send at once.
-    ready: Turns,
+    ready: VecDeque<u128>,
     /// Lanes that try a later event.
     probing: Vec<u128>,
     /// Lanes that pause after a failure.
@@ -98,7 +91,7 @@ impl<T> Default for Schedule<T> {
     fn default() -> Self {
         Self {
             lanes: BTreeMap::new(),
-            ready: Turns::default(),
+            ready: VecDeque::new(),
             probing: Vec::new(),
             paused: BTreeSet::new(),
             sending: 0,
@@ -111,33 +104,13 @@ impl<T> Default for Schedule<T> {
 
 impl<T> Schedule<T> {
     /// Adds an event to a lane. The caller limits their number.
-    pub fn push(&mut self, key: u128, payer: u128, event: T) {
-        let lane = self.lanes.entry(key).or_insert_with(|| Lane {
-            events: VecDeque::new(),
-            payer,
-            place: None,
-            index: 0,
-            started: Timestamp::ZERO,
-            was_working: false,
-            failures: None,
-            is_refused: false,
-        });
-        if lane.events.is_empty() || lane.place.is_some() {
-            lane.place = Some(self.ready.push(payer, key, lane.place));
-        }
-        lane.payer = payer;
-        lane.events.push_back(event);
-    }
-
-    /// The number of lanes that have events.
-    #[must_use]
-    pub fn lanes(&self) -> usize {
-        self.lanes.len()
-    }
-
-    /// The first event of each lane.
-    pub fn heads(&self) -> impl Iterator<Item = &T> {
-        self.lanes.values().filter_map(|lane| lane.events.front())
+    pub fn push(&mut self, lane: u128, event: T) {
+        let new = || {
+            self.ready.push_back(lane);
+            let (events, started) = (VecDeque::new(), Timestamp::ZERO);
+            Lane { events, index: 0, started, was_working: false, failures: None, is_refused: false }
+        };
+        self.lanes.entry(lane).or_insert_with(new).events.push_back(event);
     }
 
     /// When [`Self::start`] returns an event, unless something else happens before.
@@ -159,17 +132,13 @@ impl<T> Schedule<T> {
             return None;
         }
         // During an outage, new events come first: the others may be the cause of the failures.
-        while self.failures < OUTAGE && self.paused.first().is_some_and(|(due, _)| *due <= now) {
-            let (_, key) = self.paused.pop_first()?;
-            let lane = self.lanes.get_mut(&key)?;
-            lane.place = Some(self.ready.push(lane.payer, key, None));
-        }
-        let key = match self.probing.pop().or_else(|| self.ready.pop()) {
+        let is_due = self.paused.first().is_some_and(|(due, _)| *due <= now);
+        let key = match self.probing.pop() {
             Some(key) => key,
-            None => self.paused.pop_first()?.1,
+            None if self.ready.is_empty() || (is_due && self.failures < OUTAGE) => self.paused.pop_first()?.1,
+            None => self.ready.pop_front()?,
         };
         let lane = self.lanes.get_mut(&key)?;
-        lane.place = None;
         lane.started = now;
         lane.was_working = lane.failures.is_some_and(|failures| self.accepted >= Some(failures.since));
         self.sending += 1;
@@ -182,9 +151,6 @@ impl<T> Schedule<T> {
         let lane = self.lanes.get_mut(&key)?;
         self.sending -= 1;
         let index = std::mem::take(&mut lane.index);
-        if attempt == Attempt::Obsolete {
-            return self.remove(key, index, false).map(Ended::Delivered);
-        }
         if attempt == Attempt::Accepted {
             (self.failures, self.accepted) = (0, self.accepted.max(Some(lane.started)));
             return self.remove(key, index, false).map(Ended::Delivered);
@@ -223,7 +189,7 @@ impl<T> Schedule<T> {
         if lane.events.is_empty() {
             self.lanes.remove(&key);
         } else {
-            lane.place = Some(self.ready.push(lane.payer, key, None));
+            self.ready.push_back(key);
         }
         event
     }

@@ -154,7 +154,6 @@ impl FactKey {
                 | Table::DISMISSALS,
                 ..,
             ) => 3,
-            Self::Record(Table::CONSOLE_REVOCATIONS | Table::EVENTS_AHEAD, ..) => 4,
             Self::Record(table, ..) if table.is_of_contacts() => 3,
             Self::Record(..) => 2,
             Self::Banned(_)

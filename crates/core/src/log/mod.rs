@@ -1,9 +1,7 @@
 //! The log: items, and the version vectors that describe which of them a node or a device has.
 
 mod amendment;
-pub mod dismissal;
 mod erasure;
-mod event;
 mod fact;
 mod hint;
 mod item;
@@ -14,7 +12,6 @@ mod vector;
 mod weight;
 
 pub use amendment::{Amend, Amended, Amendment, Keys};
-pub use event::Event;
 pub use fact::{
     ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, MAX_RECORD_NAME, MemberSetting,
     Priority,

@@ -98,11 +98,11 @@ fn joined(view: View<'_>, user: &UserKey, groups: Vec<GroupOf>) -> Result<Vec<Jo
     let dismissals = settings(view, user, &groups, GroupSetting::Dismissed)?;
     let joined = |(of, dismissal): (GroupOf, Option<Fact>)| {
         let conversation = Conversation { kind: of.kind, target: of.group };
-
+        let dismissed = dismissal.map_or(Timestamp::ZERO, |fact| fact.at);
         Joined {
             id: conversation.id(user),
             conversation,
-            access: Access::new(of.changes, dismissal.as_ref()),
+            access: Access { changes: of.changes, dismissed, open: false },
         }
     };
     Ok(groups.into_iter().zip(dismissals).map(joined).collect())
@@ -153,8 +153,7 @@ pub fn groups_after(
 /// If the store cannot be read.
 pub fn access(view: View<'_>, group: &GroupKey, user: &str) -> Result<Access> {
     let changes = view.store.member(group.conversation(), user)?;
-    let dismissal = view.store.fact(&FactKey::Group(GroupSetting::Dismissed, group.clone()))?;
-    Ok(Access::new(changes, dismissal.as_ref()))
+    Ok(Access { changes, dismissed: dismissed(view, group)?, open: false })
 }
 
 /// Which messages of a chatroom its members see: all since it was last destroyed.

@@ -8,7 +8,7 @@
 
 use super::{Effect, Fault, Kick, Query, Replica, Turn};
 use crate::{
-    log::{Fact, FactKey, GroupKey, GroupSetting, Hint, MemberSetting, Membership, Table},
+    log::{Fact, FactKey, GroupSetting, Hint, MemberSetting, Table},
     model::{Conversation, NodeId, Timestamp, UserId, UserKey},
     store::{Result, Seq},
 };
@@ -22,8 +22,6 @@ const PER_READ: usize = crate::small_in_tests(500, 2);
 pub(super) struct Unconfirmed {
     /// The latest time of all stored facts.
     latest: Timestamp,
-    /// No stored dismissal of a group is later.
-    dismissed: Timestamp,
     /// The latest fact for each key.
     facts: BTreeMap<FactKey, Fact>,
     /// The keys that have to be read.
@@ -38,7 +36,7 @@ pub(super) struct Unconfirmed {
 impl Unconfirmed {
     /// `latest`: no stored fact is later.
     pub fn new(latest: Timestamp) -> Self {
-        Self { latest, dismissed: latest, ..Self::default() }
+        Self { latest, ..Self::default() }
     }
 
     /// Starts the next read, unless one is running.
@@ -60,7 +58,6 @@ impl Replica {
             // The order of these does not matter.
             FactKey::Level(_) | FactKey::Forgotten(_) => self.cluster_fact(turn, key, fact),
             FactKey::Group(GroupSetting::Dismissed, group) => {
-                self.unconfirmed.dismissed = self.unconfirmed.dismissed.max(fact.at);
                 self.rooms.close_room(turn, group, fact.at);
                 self.streams.dismissed(turn.steady, group.conversation(), fact.at);
             }
@@ -106,21 +103,6 @@ impl Replica {
         }
     }
 
-    /// A join or leave was stored. A dismissal that this node already has may have ended the membership.
-    pub(super) fn membership_stored(&mut self, change: &Membership) {
-        let user = UserId::of(&change.user);
-        if change.joined
-            && change.at < self.unconfirmed.dismissed
-            && self.sessions.users.contains_key(&user)
-            && self.options.fault != Some(Fault::TrustLateJoin)
-            && let Ok(group) = change.user.sibling(&change.group)
-        {
-            let key = FactKey::Group(GroupSetting::Dismissed, GroupKey::new(change.kind, group));
-            self.sessions.doubt(user, &key);
-            self.unconfirmed.due.insert(key);
-        }
-    }
-
     /// The valid facts with these keys have been read. After a failure, the next periodic check reads them again.
     pub(super) fn facts_read(
         &mut self,
@@ -143,10 +125,6 @@ impl Replica {
             }
             if let Some(user) = excluded_by(&key) {
                 self.sessions.settle(turn, user, &key, &self.rooms);
-            }
-            if matches!(key, FactKey::Group(GroupSetting::Dismissed, _)) {
-                valid.inspect(|fact| self.sessions.fact(&key, fact, &self.rooms));
-                self.sessions.settle_all(turn, &key, &self.rooms);
             }
         }
         self.unconfirmed.read(turn);

@@ -29,11 +29,13 @@ impl World {
         if self.rng.chance(100) {
             message.erase();
         }
-        let ticket = 1 + number as u64;
-        self.imports.insert(ticket, MessageId::of_stored(&message.from, message.cid));
+        // Users amend and recall it like other messages. The node may refuse it.
+        let id = MessageId::of_stored(&message.from, message.cid);
+        self.acked.push(id);
+        self.excused.insert(id);
         self.feed(
             node,
-            [Input::Request(Caller::Api(ticket), message.from.clone(), Request::Import(Box::new(message)))],
+            [Input::Request(Caller::Api(0), message.from.clone(), Request::Import(Box::new(message)))],
         );
     }
 
@@ -54,7 +56,7 @@ impl World {
             to: to.into(),
             at,
             class: "RC:TxtMsg".into(),
-            content: Content::trusted(format!(r#"{{"content":"{number}"}}"#).into()),
+            content: Content::empty(),
             flags: Flags::STORED,
             push: None,
             only: Default::default(),

@@ -5,7 +5,7 @@
 use super::world::{Failure, World};
 use crate::{
     account,
-    log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, RecallMarks, dismissal},
+    log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, RecallMarks},
     model::{Content, Flags, Kind, MessageId, NodeId, Timestamp, UserKey},
     replica::{Caller, Input, Outgoing, Request},
     store::Store as _,
@@ -80,12 +80,10 @@ impl World {
                 self.feed(node, [Input::Request(Caller::Api(0), user, leave)]);
             }
         }
-        let key = FactKey::Group(GroupSetting::Dismissed, group.clone());
-        let previous = self.nodes[node].store.fact(&key).unwrap();
         self.set(
             node,
-            key,
-            Some(dismissal::value(previous.as_ref(), self.now.0.is_multiple_of(2), self.now)),
+            FactKey::Group(GroupSetting::Dismissed, group.clone()),
+            Some(FactValue::Time(self.now)),
         );
     }
 

@@ -11,7 +11,7 @@ use crate::{
 use hongyan_core::{
     account,
     discussion::{self, Change, Discussion},
-    log::{ConversationSetting, FactKey, FactValue, GroupKey},
+    log::{ConversationSetting, FactKey, FactValue, GroupKey, GroupSetting},
     model::{Conversation, Kind, MessageId, Timestamp, UserId, UserKey},
     notification::{Level, Levels},
     read::{self, FindFrom, Readers, names},
@@ -189,15 +189,9 @@ async fn decide(
     change: &Change,
 ) -> Result<(Discussion, Vec<(UserKey, Request)>)> {
     let key = key.clone();
-    let (user, now) = (session.client.user.clone(), session.hub.now());
-    let read = session.hub.read(move |view| {
-        Ok((read::permissions::may_announce(view, &key, &user, true, now)?, Discussion::read(view, key)?))
-    });
-    let (has_notice, discussion) = read.await?;
+    let discussion = session.hub.read(move |view| Discussion::read(view, key)).await?;
     let requests = discussion.change(&session.client.user, change.clone(), session.hub.new_id());
-    let mut requests = requests.map_err(|why| ClientError::from(&why))?;
-    requests.retain(|(_, request)| has_notice || !matches!(request, Request::Send(_)));
-    Ok((discussion, requests))
+    Ok((discussion, requests.map_err(|why| ClientError::from(&why))?))
 }
 
 fn managed_by_application() -> ClientError {
@@ -217,7 +211,8 @@ pub(crate) async fn join(
         let of = key.clone();
         if session.hub.read(move |view| read::group_name(view, &of)).await?.is_none() {
             call_naming(&session, &key, &name, Vec::new()).await?;
-            session.hub.rename_group(&key, name).await?;
+            let fact = (FactKey::Group(GroupSetting::Name, key), Some(FactValue::Text(name)));
+            session.hub.set(vec![fact]).await?;
         }
     }
     Ok(joined)
@@ -236,19 +231,11 @@ async fn join_or_leave(session: &Arc<Session>, key: &GroupKey, users: &[UserKey]
     if let Some(response) = super::contacts::hosted::join_or_leave(session, key, joined).await? {
         return Ok(response);
     }
-    let author = hongyan_hub::Author::silent(user.app());
     if joined {
-        let id = key.key.clone();
-        if session.hub.read(move |view| read::group_or_discussion(view, id)).await?.kind == Kind::Discussion {
-            return Err(ClientError::new(
-                Code::NotAllowed,
-                "this is the id of a discussion, which users join by invitation",
-            ));
-        }
         call(session, vec![(user.clone(), Request::MayJoin)]).await?;
-        session.hub.add_members(&author, key, users, session.edge.config.groups.max_members).await?;
+        session.hub.add_members(key, users.to_vec(), session.edge.config.groups.max_members).await?;
     } else {
-        session.hub.remove_members(&author, key, users).await?;
+        session.hub.remove_members(key, users.to_vec()).await?;
     }
     Ok(Response::Answer(Answer::Done))
 }

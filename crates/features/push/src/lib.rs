@@ -10,7 +10,6 @@ mod admin;
 mod announcements;
 mod api;
 mod author;
-mod backlog;
 mod holders;
 mod interface;
 mod metrics;

@@ -1,8 +1,7 @@
 //! Notifications that wait for their push service.
 //!
 //! A device has one slot per conversation, and one task serves it. A newer notification replaces the one that waits there. Requests
-//! are limited per device, per host and in total, so a host that hangs delays only its own notifications. A sender first
-//! waits for a share of the device and of the host, so the notifications of others never queue behind more than that share.
+//! are limited per device, per host and in total, so a host that hangs delays only its own notifications.
 
 use super::{
     Outcome, Push, Registration,
@@ -26,8 +25,6 @@ use tokio_util::{sync::CancellationToken, task::task_tracker::TaskTrackerToken};
 const REQUESTS: [usize; 3] = [4, 128, 1_024];
 /// Slots for one host. Further notifications wait outside, or are dropped while the host fails. Only half of them are used for retries.
 const HOST_SLOTS: usize = 50_000;
-/// Slots of one sender for one host. Further notifications wait outside while the host works.
-const SENDER_SLOTS: usize = 10_000;
 /// Slots in total. Further notifications are dropped.
 const SLOTS: usize = 250_000;
 /// Attempts for one notification.
@@ -107,8 +104,6 @@ pub(super) struct Queue {
     slots: Mutex<HashMap<String, Slot>>,
     devices: Mutex<Gates>,
     hosts: Mutex<Gates>,
-    /// By sender, and device or host.
-    shares: Mutex<Gates>,
     requests: Semaphore,
 }
 
@@ -118,24 +113,8 @@ impl Default for Queue {
             slots: Mutex::default(),
             devices: Mutex::default(),
             hosts: Mutex::default(),
-            shares: Mutex::default(),
             requests: Semaphore::new(REQUESTS[2]),
         }
-    }
-}
-
-impl Queue {
-    fn share(&self, job: &Job, of: &str, permits: usize) -> Arc<Gate> {
-        self.shares.lock().get(&format!("{}\n{}\n{of}", job.to.owner.app(), job.notification.sender), permits)
-    }
-
-    fn share_of_host(&self, job: &Job) -> Arc<Gate> {
-        self.share(job, &super::providers::host(&job.to), REQUESTS[1])
-    }
-
-    /// Whether the sender of a notification has used up the slots for its host.
-    pub fn is_crowded(&self, job: &Job) -> bool {
-        Arc::strong_count(&self.share_of_host(job)) > SENDER_SLOTS
     }
 }
 
@@ -155,7 +134,7 @@ impl Push {
     pub(super) async fn enqueue(self: &Arc<Self>, job: Job, untried: TaskTrackerToken) {
         let host = self.queue.hosts.lock().get(&super::providers::host(&job.to), REQUESTS[1]);
         let is_full = || Arc::strong_count(&host) > HOST_SLOTS;
-        while (is_full() || self.queue.is_crowded(&job)) && !host.failing.load(Ordering::Relaxed) {
+        while is_full() && !host.failing.load(Ordering::Relaxed) {
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
         let id = job.notification.collapse_id(&job.to.value);
@@ -179,27 +158,17 @@ impl Push {
             self.conclude(&new.job, Outcome::Dropped, "too many notifications are waiting");
         } else {
             let device = self.queue.devices.lock().get(&new.job.to.value.address, REQUESTS[0]);
-            let shares = [
-                self.queue.share(&new.job, &new.job.to.value.address, REQUESTS[0] - 1),
-                self.queue.share_of_host(&new.job),
-            ];
             slots.insert(id.clone(), Slot { next: Some(new), failing: false });
             self.metrics.push_waiting.inc();
-            self.spawn(self.clone().serve(id, device, host, shares));
+            self.spawn(self.clone().serve(id, device, host));
         }
     }
 
     /// Sends the notifications of a slot, and removes it when it stays empty.
-    async fn serve(
-        self: Arc<Self>,
-        id: String,
-        device: Arc<Gate>,
-        host: Arc<Gate>,
-        [of_device, of_host]: [Arc<Gate>; 2],
-    ) {
+    async fn serve(self: Arc<Self>, id: String, device: Arc<Gate>, host: Arc<Gate>) {
         let (mut failures, mut is_first) = (0, true);
         loop {
-            let own = (of_device.permits.acquire().await, device.permits.acquire().await);
+            let own = device.permits.acquire().await;
             let mut paused = *device.paused.lock();
             if self.hub.may_lack_erasures() {
                 paused = paused.max(Instant::now() + HELD);
@@ -218,12 +187,7 @@ impl Push {
             if host.contacted.swap(true, Ordering::Relaxed) && !host.answered.is_cancelled() {
                 let _ = tokio::time::timeout(FIRST_REQUEST, host.answered.cancelled()).await;
             }
-            let permits = (
-                own,
-                of_host.permits.acquire().await,
-                host.permits.acquire().await,
-                self.queue.requests.acquire().await,
-            );
+            let permits = (own, host.permits.acquire().await, self.queue.requests.acquire().await);
             let Some(mut waiting) = self.take(&id) else { return };
             let age = Duration::from_micros(self.hub.now().since(waiting.job.notification.at));
             let is_withdrawal = waiting.job.notification.withdrawn.is_some();

@@ -39,7 +39,6 @@ impl Cause {
             | Body::Fact(..)
             | Body::Membership(_)
             | Body::Amendment(_)
-            | Body::Event(_)
             | Body::Unreadable => {
                 return None;
             }

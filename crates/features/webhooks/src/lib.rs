@@ -3,20 +3,17 @@
 //! | module | purpose |
 //! | --- | --- |
 //! | `events`, `request` | the form of events, and signed requests |
-//! | `endpoint`, `delivery` | sends the events of one webhook, and repeats failed requests |
-//! | `waiting`, `ahead` | keep the backlog of one conversation from delaying the others |
+//! | `endpoint` | sends the events of one webhook, and repeats failed requests |
 //! | `aside`, `erasure` | events that a receiver keeps refusing, and their removal with their user |
 //! | `presence` | events of sessions, including those of lost nodes |
 //! | `before_send`, `answer` | the check of a message |
 //! | `status`, `trial` | what operators see, and their test requests |
 //!
-//! The log is the queue of `messages` and `contacts`. The events of `presence` and `rooms` wait in memory.
+//! The log is the queue of `messages`. The events of `presence` and `rooms` wait in memory.
 
-mod ahead;
 mod answer;
 mod aside;
 mod before_send;
-mod delivery;
 mod endpoint;
 mod erasure;
 mod events;
@@ -26,7 +23,6 @@ mod presence;
 mod request;
 mod status;
 mod trial;
-mod waiting;
 
 pub use aside::{Listed, Outcome};
 use hongyan_config::webhooks::{Hook, Lists};
@@ -105,7 +101,12 @@ impl Webhooks {
                 this.emit(event.room.key.app(), Hook::Rooms, || Event::of_room(&event, this.hub.now()));
             }
         });
-        hub.on_contact_event(ContactEvents(Arc::downgrade(&this)));
+        let weak = Arc::downgrade(&this);
+        hub.on_contact_event(move |author, event| {
+            if let Some(this) = weak.upgrade() {
+                this.emit(&author.app, Hook::Contacts, || Event::of_contacts(author, event, this.hub.now()));
+            }
+        });
         this
     }
 
@@ -204,7 +205,7 @@ impl Webhooks {
         self.endpoints.lock().retain(|key, _| wanted.get(key) == Some(&true));
         for (key, is_on) in wanted {
             let was_on = running.get(&key).map(|(was_on, _)| *was_on);
-            if was_on == Some(is_on) || (was_on.is_none() && !is_on && reader_name(&key.0, key.1).is_none()) {
+            if was_on == Some(is_on) || (was_on.is_none() && !is_on && key.1 != Hook::Messages) {
                 continue;
             }
             if let Some((_, task)) = running.remove(&key) {
@@ -216,12 +217,12 @@ impl Webhooks {
                 tasks.spawn(async move { this.serve(&endpoint, begin).await })
             } else {
                 tasks.spawn(async move {
-                    if let Some(name) = reader_name(&app, hook) {
+                    if hook == Hook::Messages {
                         if was_on.is_none() {
                             follow::ready(&this.hub).await;
                             sleep(APPS_LOADED).await;
                         }
-                        follow::stop(&this.hub, &name).await;
+                        follow::stop(&this.hub, &reader_name(&app)).await;
                     }
                 })
             };
@@ -241,25 +242,7 @@ pub fn guard(config: &Config) -> Options {
     }
 }
 
-/// The name of the log reader of an app's webhook, if its events are in the log.
-fn reader_name(app: &str, hook: Hook) -> Option<String> {
-    match hook {
-        Hook::Messages => Some(format!("webhook/{app}")),
-        Hook::Contacts => Some(format!("contacts/{app}")),
-        Hook::Presence | Hook::Rooms | Hook::BeforeSend => None,
-    }
-}
-
-struct ContactEvents(std::sync::Weak<Webhooks>);
-
-impl hongyan_hub::EventListener for ContactEvents {
-    fn wants(&self, app: &str) -> bool {
-        self.0.upgrade().is_some_and(|webhooks| webhooks.has(app, Hook::Contacts))
-    }
-
-    fn unstored(&self, event: &hongyan_core::log::Event) {
-        if let Some(webhooks) = self.0.upgrade() {
-            webhooks.emit(&event.app, Hook::Contacts, || Event::of_contacts(event));
-        }
-    }
+/// The name of the log reader of an app's webhook `messages`.
+fn reader_name(app: &str) -> String {
+    format!("webhook/{app}")
 }

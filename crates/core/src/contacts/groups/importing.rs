@@ -29,11 +29,6 @@ pub fn imported(
     time: Timestamp,
 ) -> Result<Vec<(FactKey, FactValue)>, Refused> {
     edit.check(rules)?;
-    if edit.name.is_some() {
-        return Err(Refused::Invalid(
-            "groupProfile has a name. Import it as groupName, with the members".into(),
-        ));
-    }
     let known = Group::read(view, key)?;
     let key_of = |key, name: &str| key_of(key, Timestamp::ZERO, name);
     if view.store.fact(&key_of(key, CREATED))?.is_some_and(|fact| fact.at > Fact::IMPORTED_UNTIL) {

@@ -12,21 +12,11 @@ use crate::{
 
 /// A user who has left a group gets its hints for this time, in microseconds. The hint of the change follows the leave.
 const JUST_LEFT: u64 = 5_000_000;
-/// Dismissals that are kept for sessions whose groups are being read.
-const RECENT_DISMISSALS: usize = 256;
 
 impl Sessions {
     /// Adds the groups that were read for a new session. Returns `false` if the user's sessions have to begin again.
     pub(super) fn load_groups(&mut self, turn: &mut Turn, user: UserId, read: &Memberships) -> bool {
         let is_right = self.users.get_mut(&user).is_some_and(|of| of.load(read));
-        // The read may have been too early for these.
-        if let Some(user) = self.users.get_mut(&user).filter(|user| !user.groups.is_empty()) {
-            for (group, fact) in &self.dismissals {
-                if let Some(access) = user.groups.get_mut(group) {
-                    access.dismiss(fact);
-                }
-            }
-        }
         for group in &read.groups {
             self.members.entry(group.id).or_default().insert(user);
         }
@@ -64,17 +54,11 @@ impl Sessions {
                 }
                 self.groups_changed(turn, about.user, is_right);
             }
-            Body::Fact(..)
-            | Body::Message(_)
-            | Body::Recall(_)
-            | Body::Amendment(_)
-            | Body::Event(_)
-            | Body::Unreadable => {}
+            Body::Fact(..) | Body::Message(_) | Body::Recall(_) | Body::Amendment(_) | Body::Unreadable => {}
         }
     }
 
-    /// A fact was stored or read.
-    pub fn fact(&mut self, key: &FactKey, fact: &Fact, rooms: &Rooms) {
+    fn fact(&mut self, key: &FactKey, fact: &Fact, rooms: &Rooms) {
         let sibling = |id: &str| UserId::in_app(key.user().app(), id);
         match key {
             FactKey::Record(Table::WHITE_LISTS, _, name) if name.is_empty() => self.receiver_changes += 1,
@@ -104,12 +88,8 @@ impl Sessions {
                     if let Some(access) =
                         user.groups.get_mut(&id).filter(|_| *setting == GroupSetting::Dismissed)
                     {
-                        access.dismiss(fact);
+                        access.dismissed = access.dismissed.max(fact.at);
                     }
-                }
-                if *setting == GroupSetting::Dismissed {
-                    self.dismissals.push_front((id, fact.clone()));
-                    self.dismissals.truncate(RECENT_DISMISSALS);
                 }
             }
             _ => {}
@@ -129,24 +109,22 @@ impl Sessions {
 
     /// The sessions that get a hint which was written at this time.
     pub fn audience(&self, audience: &Audience, at: Timestamp) -> Vec<SessionId> {
-        match audience {
-            Audience::User(user) => {
-                self.users.get(&UserId::of(user)).map(|user| user.sessions.clone()).unwrap_or_default()
+        let users = match audience {
+            Audience::User(user) => vec![UserId::of(user)],
+            Audience::Members(group) => {
+                let id = GroupKey::new(Kind::Group, group.clone()).conversation();
+                let is_concerned = |user: &UserId| {
+                    let access = self.users.get(user).and_then(|user| user.groups.get(&id));
+                    access.is_some_and(|access| access.left().is_none_or(|left| at.since(left) < JUST_LEFT))
+                };
+                self.members(id).filter(is_concerned).collect()
             }
-            Audience::Members(group) => self.of_members(&GroupKey::new(Kind::Group, group.clone()), at),
-        }
-    }
-
-    /// The sessions of a group's members, and of those who had only just left at this time.
-    pub fn of_members(&self, group: &GroupKey, at: Timestamp) -> Vec<SessionId> {
-        let id = group.conversation();
-        let is_concerned = |user: &&super::User| {
-            user.groups
-                .get(&id)
-                .is_some_and(|access| access.left().is_none_or(|left| at.since(left) < JUST_LEFT))
         };
-        let users = self.members(id).filter_map(|user| self.users.get(&user)).filter(is_concerned);
-        users.flat_map(|user| user.sessions.iter().copied()).collect()
+        users
+            .iter()
+            .filter_map(|user| self.users.get(user))
+            .flat_map(|user| user.sessions.iter().copied())
+            .collect()
     }
 
     /// Drops the cached permission of a user to send messages to `to`, or to all of this kind.

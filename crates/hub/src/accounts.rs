@@ -1,49 +1,26 @@
-//! Bans, blocks, signs out and removes users, without touching their data. [`hongyan_core::account`] decides who is admitted.
+//! Ends the access of users without touching their data. [`hongyan_core::account`] decides who is admitted.
 
-use crate::{Author, Hub, NotRegistered};
+use super::{Hub, NotRegistered};
 use hongyan_core::{
     account,
-    contacts::{Plan, Rules},
     log::{FactKey, FactValue},
-    model::{Timestamp, UserKey},
+    model::UserKey,
+    replica::Request,
 };
 
 impl Hub {
-    /// Bans users until a time. `None` lifts their bans.
-    pub async fn ban(&self, users: &[UserKey], until: Option<Timestamp>) -> Result<(), NotRegistered> {
-        self.set(
-            users.iter().map(|user| (FactKey::Banned(user.clone()), until.map(FactValue::Time))).collect(),
-        )
-        .await
-    }
-
-    /// Lets a user block others, which also ends the open requests between them, or unblock them.
-    pub async fn block(&self, user: UserKey, others: Vec<UserKey>, on: bool) -> Result<(), NotRegistered> {
-        let value = on.then(|| FactValue::Time(self.now()));
-        self.set(
-            others
-                .iter()
-                .map(|other| (FactKey::Blocked(user.clone(), other.id().into()), value.clone()))
-                .collect(),
-        )
-        .await?;
-        if on {
-            let author = Author::back_end(user.app(), Rules::default());
-            let end = move |plan: &mut Plan<'_>| {
-                others.iter().try_for_each(|other| plan.end_requests(&user, other))
-            };
-            // After an error, they still cannot be accepted during the block.
-            let _ = self.change_contacts(&author, vec![], end).await;
-        }
-        Ok(())
-    }
-
     /// Revokes all tokens and invitations of a user, and ends the user's sessions and push registrations on all nodes.
+    ///
+    /// # Errors
+    /// If the store fails, or a node of the cluster is too old.
     pub async fn sign_out(&self, user: &UserKey) -> Result<(), NotRegistered> {
         self.set_together(account::sign_out(user, self.now()).into()).await
     }
 
     /// Signs a user out, and refuses the user from now on. It can be repeated after an error.
+    ///
+    /// # Errors
+    /// See [`Self::sign_out`].
     pub async fn remove_user(&self, user: &UserKey) -> Result<(), NotRegistered> {
         let mut facts = vec![(account::removal(user), Some(FactValue::Text("true".into())))];
         facts.extend(account::sign_out(user, self.now()));
@@ -52,6 +29,9 @@ impl Hub {
     }
 
     /// Undoes [`Self::remove_user`]. Tokens that were issued until now stay invalid, even if their node did not know of the removal.
+    ///
+    /// # Errors
+    /// See [`Self::sign_out`].
     pub async fn restore_user(&self, user: &UserKey) -> Result<(), NotRegistered> {
         let mut facts = Vec::from(account::sign_out(user, self.now()));
         facts.push((account::removal(user), None));
@@ -70,7 +50,7 @@ impl Hub {
     /// Sets none of the facts if the cluster's feature level is too low for one of them.
     async fn set_together(&self, facts: Vec<(FactKey, Option<FactValue>)>) -> Result<(), NotRegistered> {
         let level = facts.iter().map(|(key, _)| key.level()).max().unwrap_or_default();
-        self.require_level(level).await?;
+        self.call(UserKey::of_cluster(), Request::Level { level, without: Vec::new() }).await?;
         self.set(facts).await
     }
 }
