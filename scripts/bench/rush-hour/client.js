@@ -116,7 +116,7 @@ export class Client {
   #execute(effect) {
     switch (effect.do) {
       case 'open':
-        // The first session has to be at the first node, even if another one would answer sooner.
+        // The report assumes that each client starts on its assigned node, so connect only to that node at first.
         if (this.#hasConnected || effect.url === this.#url) this.#open(effect.conn, effect.url);
         return this.#observer.effect(this, effect);
       case 'close':

@@ -55,7 +55,7 @@ impl Workers {
                 let _meter = Meter { began: Instant::now(), cores, time, metrics };
                 (job.step(), job, thread)
             });
-            // The thread is freed only here, so that this job is in line again before another one can take two turns.
+            // Hold the permit until this task resumes. Otherwise, another job could run several steps before this one queues again.
             let (result, rest, _thread) = step.await.map_err(|_| Failure::Codec)?;
             match result? {
                 Some(output) => return Ok(output),

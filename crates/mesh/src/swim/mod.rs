@@ -132,7 +132,8 @@ impl Swim {
         }
         self.validate(from, message)?;
         let result = self.foca.handle_data(message, &mut self.runtime);
-        // After foca has renewed this node's identity, it probes nobody until the next update. A dead peer would keep its name for ever.
+        // foca stops probing when it renews this node's identity, and an empty update makes it resume.
+        // Without probes, a dead peer would remain a member, and would be refused after its restart.
         let _ = self.foca.apply_many(std::iter::empty(), false, &mut self.runtime);
         self.process_output(now);
         result.map_err(|error| match error {
