@@ -151,6 +151,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The task {{ $labels.task }} of {{ $labels.instance }} has failed"
+      - alert: HongyanNodesDiffer
+        expr: hongyan_data_differences > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} lacks data that another node has. Run hongyan status there for the steps that heal it"
       - alert: HongyanManyEpochs
         expr: hongyan_epochs / (hongyan_max_epochs > 0) >= 0.5
         labels: { severity: warning }

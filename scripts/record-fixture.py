@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Records what the program of a commit stores and answers, in tests/fixtures/COMMIT.
 
-    scripts/record-fixture.py COMMIT
+    scripts/record-fixture.py COMMIT [--program FILE] [--output DIRECTORY]
 
 Needs PostgreSQL and libfaketime (apt-get install postgresql faketime). See tests/fixtures/README.md.
 """
@@ -17,6 +17,7 @@ import tempfile
 
 from recorder import exchanges, names, story
 from recorder.processes import Clock, Database, Node
+from recorder.webhooks import Receiver
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 # The data is old from the beginning, so that nothing in it expires later.
@@ -59,20 +60,25 @@ def record(program, work, target, database):
     for year in ASKED:
         url = database and database.create(f"asked{year}", dump)
         shutil.copytree(east.data, work / str(year) / "data")
-        with Node(program, work / str(year), east.name, Clock(year), url=url) as node:
+        with Receiver() as receiver, Node(program, work / str(year), east.name, Clock(year), url=url) as node:
+            if kept.level >= 4:
+                receiver.configure(node)
             node.start()
-            runs.append(exchanges.record(node, kept))
+            runs.append(exchanges.record(node, kept, receiver))
     write_json(target / "exchanges.json", exchanges.merge(*runs))
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("commit")
-    commit = output("git", "rev-parse", "--short=7", parser.parse_args().commit).strip()
-    target = ROOT / "tests/fixtures" / commit
+    parser.add_argument("--program", type=pathlib.Path, metavar="FILE", help="the program of this commit, if it is built already")
+    parser.add_argument("--output", type=pathlib.Path, metavar="DIRECTORY", help="a new directory instead of tests/fixtures/COMMIT")
+    arguments = parser.parse_args()
+    commit = output("git", "rev-parse", "--short=7", arguments.commit).strip()
+    target = arguments.output or ROOT / "tests/fixtures" / commit
     if target.exists():
         parser.error(f"{target} exists. A fixture is recorded only once")
-    program = output(ROOT / "scripts/build-commit.sh", commit).strip()
+    program = arguments.program.resolve() if arguments.program else output(ROOT / "scripts/build-commit.sh", commit).strip()
     with tempfile.TemporaryDirectory() as directory, Database() as database:
         work = pathlib.Path(directory)
         result = work / "result"
@@ -83,7 +89,7 @@ def main():
             node.start()
             write_json(result / "names.json", names.record(node, output("git", "show", f"{commit}:config/local.toml")))
         shutil.copytree(result, target)
-    print(f"Recorded {target.relative_to(ROOT)}")
+    print(f"Recorded {target}")
 
 
 if __name__ == "__main__":

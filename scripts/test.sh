@@ -52,7 +52,7 @@ usage() {
     printf '%s\n' "scripts/test.sh                  all steps" \
         "scripts/test.sh quick            ${QUICK[*]}. They need neither root nor a server" \
         "scripts/test.sh STEP...          these steps" \
-        "scripts/test.sh long [STEP...]   with more seeds, longer fuzzing and all versions of RongCloud's SDKs" "" "Steps:"
+        "scripts/test.sh long [STEP...]   with more and new seeds, longer fuzzing and all versions of RongCloud's SDKs" "" "Steps:"
     for step in "${STEPS[@]}"; do
         printf '  %-13s %s\n' "${step%%:*}" "${step#*:*:}"
     done
@@ -149,7 +149,7 @@ for name in "$@"; do
     case $name in
     -h | --help) usage && exit ;;
     quick) names+=("${QUICK[@]}") ;;
-    long) export TEST_LONG=1 SIM_RUNS=${SIM_RUNS:-2000} FUZZ_SECONDS=${FUZZ_SECONDS:-5} ;;
+    long) export TEST_LONG=1 SIM_RUNS=${SIM_RUNS:-2000} SIM_FIRST=${SIM_FIRST:-$((RANDOM * 32768 + RANDOM))} FUZZ_SECONDS=${FUZZ_SECONDS:-5} ;;
     *)
         among "$name" "${STEPS[@]%%:*}" || { echo "There is no step \"$name\"." >&2 && usage >&2 && exit 2; }
         names+=("$name")

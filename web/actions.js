@@ -13,6 +13,8 @@ import { canWrite, hasCard, hasInfo } from './view/header.js';
 
 /** Users whose names are requested for the list of reactions. Further ones are listed with their ids. */
 const NAMED_REACTORS = 1000;
+/** Members whose names are requested again when the dialog of their group opens. */
+const RENEWED_MEMBERS = 300;
 
 export class Actions {
   /** @param {import('./page.js').Page} page with its services */
@@ -185,6 +187,7 @@ export class Actions {
     const c = this.store.conversations.get(key);
     if (!c || !hasInfo(this.store, c)) return;
     const { page } = this;
+    this.names.renewUsers(this.store.people.group(key)?.users.slice(0, RENEWED_MEMBERS) ?? []);
     if (c.kind !== KIND.group || !page.sdk.contacts.settings) return this.#plainInfo(c);
     const hosted = (/** @type {import('./contacts.js').Contacts} */ contacts) => Promise.resolve(this.store.people.group(key)?.hosted ?? contacts.hosted.get(key));
     page.withContacts((contacts) => page.whenLoaded(hosted(contacts), (group) => (group ? contacts.open((views) => views.showPanel(contacts, key)) : this.#plainInfo(c))));

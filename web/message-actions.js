@@ -25,7 +25,7 @@ export function messageActions(page) {
   const previewOf = (/** @type {Item} */ item) => previewIn(ui, item, store.people);
   const pinning = (/** @type {Item} */ item) => {
     const group = store.people.group(keyOf(item.kind, item.target))?.hosted;
-    if (!group?.can.edit || item.to_users?.length) return '';
+    if (!group?.can.edit || item.to_users?.length || item.isAudienceUnknown) return '';
     return group.pins.some(({ id }) => id === item.id) ? 'unpin' : 'pin';
   };
   /** Refused edits of messages for some members, by id. As drafts, they would go to all. @type {Map<string, {content: string}>} */
@@ -109,11 +109,16 @@ export function messageActions(page) {
     },
     forward: (item) =>
       actions.withDialogs(({ forwardTo }) =>
-        forwardTo(ui, actions.receivers, previewOf(item), (keys) => {
-          const { type, content } = forwarded(item, store.people.me.id);
-          for (const key of keys) chat.send(type, content, actions.conversation(key).key);
-          toast(t('forward.done'));
-        }),
+        forwardTo(
+          ui,
+          actions.receivers,
+          { text: previewOf(item), isDirected: Boolean(item.to_users?.length) },
+          (keys) => {
+            const { type, content } = forwarded(item, store.people.me.id);
+            for (const key of keys) chat.send(type, content, actions.conversation(key).key);
+            toast(t('forward.done'));
+          },
+        ),
       ),
     jump: (id) => page.show(id, t('quote.gone')),
     view(item) {

@@ -59,6 +59,8 @@ import { ThreadView } from './view/thread.js';
 const RETRY = 3000;
 /** The names in the list are requested again after this time, ms. */
 const RENEW = 15_000;
+/** The user's own name and picture are requested again after this time, ms. */
+const RENEW_PROFILE = 60_000;
 
 export class Page {
   store = new Store();
@@ -343,12 +345,17 @@ export class Page {
     const timers = [
       setInterval(() => this.#later({ part: 'people', key: '' }), 60_000), // dates change at midnight
       setInterval(() => this.#renewNames(), RENEW),
+      setInterval(() => this.#isInUse && this.profile.load(), RENEW_PROFILE),
     ];
     signal.addEventListener('abort', () => timers.forEach(clearInterval));
   }
 
+  get #isInUse() {
+    return !document.hidden && this.host.isVisible() && this.client.state === 'connected';
+  }
+
   #renewNames() {
-    if (!document.hidden && this.host.isVisible() && this.client.state === 'connected') this.names.renew({ listed: !this.only });
+    if (this.#isInUse) this.names.renew({ listed: !this.only });
   }
 
   /** A message of an earlier page has failed. @param {{kind: number, target: string, type: string, content?: unknown, error: Error}} message */

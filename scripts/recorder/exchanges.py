@@ -1,6 +1,8 @@
 """Records exchanges with a node that has the data of `story.py`. tests/fixtures/README.md describes the steps."""
 
 from .clients import BEGINNING, DISCUSSION, GROUP, PRIVATE, ROOM, SYSTEM, Backend, Device, text
+from .level_4 import EDITION_APP, LAST_EVENT
+from .processes import until
 from .story import administer
 
 # Fields that may differ between two recordings.
@@ -8,6 +10,10 @@ VARYING = {"session", "time", "at", "id", "cid", "token", "target", "messageUID"
 # Explanations for people, which may be reworded.
 PROSE = {"msg", "errorMessage"}
 NEW_CID = "<new cid>"
+
+
+def header_lines(backend):
+    return [f"{name}: {value}" for name, value in backend.headers.items()]
 
 
 class Recorder(Backend):
@@ -19,6 +25,11 @@ class Recorder(Backend):
 
     def exchange(self, path, form):
         self.steps.append(super().exchange(path, form))
+        return self.steps[-1]
+
+    def exchange_as(self, backend, path, form):
+        """A call by the back end of another app."""
+        self.steps.append({**backend.exchange(path, form), "headers": header_lines(backend)})
         return self.steps[-1]
 
     def connect(self, session, cursor):
@@ -127,6 +138,19 @@ def level_3_reads(to):
     to.exchange("message/expansion/query", {"msgUID": "OLD-1"})
 
 
+def level_4_reads(to, kept):
+    for user in "rae", "sam", "tim", "uma":
+        to.connect(user, BEGINNING)
+        to.ask(user, "groups")
+        to.ask(user, "history", kind=GROUP, target="reused")
+    to.say("tim", GROUP, "reused", "a member of the first group")
+    backend = Backend(to.node, EDITION_APP, kept.edition_secret)
+    to.exchange_as(backend, "group/user/query", {"groupId": "reused"})
+    # Only edition 2 refuses a time in seconds.
+    refused = to.exchange_as(backend, "user/token/expire", {"userId": "rae", "time": 1_500_000_000})
+    assert refused["status"] == 400, refused
+
+
 def api_reads(to):
     calls = [(path, {"userId": user}) for user in ("ann", "bo", "小明", "nobody") for path in (
         "user/info", "user/checkOnline", "user/blacklist/query", "user/group/query")]
@@ -211,7 +235,7 @@ def contact_reads(to, kept):
         to.ask("oz", "request_answer", request=kept.request, accept=accept)
 
 
-def record(node, kept):
+def record(node, kept, receiver):
     to = Recorder(node, kept)
     api_reads(to)
     client_reads(to, kept)
@@ -221,6 +245,8 @@ def record(node, kept):
         level_2_reads(to, kept)
     if kept.level >= 3:
         level_3_reads(to)
+    if kept.level >= 4:
+        level_4_reads(to, kept)
     for session in ("lee", "max", "max again"):
         if session in kept.tokens:
             to.connect(session, BEGINNING)
@@ -228,7 +254,12 @@ def record(node, kept):
         contact_reads(to, kept)
     reads = to.take()
     writes(to, kept)
-    return {"headers": [f"{name}: {value}" for name, value in to.headers.items()], "reads": reads, "writes": to.take()}
+    parts = {"headers": header_lines(to), "reads": reads, "writes": to.take()}
+    if kept.level >= 4:
+        until("the waiting events have arrived", lambda: receiver.has(LAST_EVENT))
+        assert not receiver.has("group.created"), "a delivered event was sent again"
+        parts["events"] = receiver.events
+    return parts
 
 
 def merge(one, other, path=()):

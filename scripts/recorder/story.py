@@ -7,8 +7,10 @@ import json
 import socket
 import types
 
+from . import level_4
 from .clients import DISCUSSION, GROUP, KEY, PRIVATE, ROOM, SYSTEM, Backend, Device, fetch, text
 from .processes import Node, free_port, until
+from .webhooks import Receiver
 
 USERS = ["ann", "bo", "cy", "di", "小明", "busy", "banned", "revoked"]
 # Items between two checkpoints, and rows of an inbox after which its summaries are stored.
@@ -341,7 +343,7 @@ def write(program, directory, clock, url):
         mesh = f'[mesh]\nlisten = "127.0.0.1:{ports[name]}"\nseeds = ["127.0.0.1:{ports[other]}"]\ncerts = "../certs"\n'
         return Node(program, directory / name, name, clock, url, mesh)
 
-    with node("east", "west", url) as east, node("west", "east", None) as west:
+    with Receiver() as receiver, node("east", "west", url) as east, node("west", "east", None) as west:
         east.run("certs", "init")
         for name in ports:
             east.run("certs", "issue", "--node", name)
@@ -369,6 +371,8 @@ def write(program, directory, clock, url):
             story.level_2()
         if level >= 3:
             story.level_3()
+        if level >= 4:
+            level_4.write(story, receiver)
         if "\n  console " in east.run("--help"):
             story.console()
         if "\n  friends " in east.run("migrate", "--help"):

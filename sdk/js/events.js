@@ -23,6 +23,7 @@
  * @property {{kind: number, target: string, dnd?: boolean, pinned?: boolean}} setting
  * @property {{target: string, attributes?: {key: string, value?: string, by?: string, at?: number}[], end?: string, missed?: boolean}} room
  * @property {{what: 'contacts' | 'requests'} | {what: 'group', target: string}} changed
+ * @property {{kind: number, target: string}} group_changed
  * @property {Record<string, never>} live
  * @property {Record<string, never>} progress
  * @property {NodeInfo} node

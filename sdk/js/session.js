@@ -214,7 +214,7 @@ export class Session {
   #sendHello(conn) {
     const { window, delivered, sdk } = this.#options;
     /** @type {any} */
-    const hello = { t: 'hello', v: 1, token: this.#token, device: this.#device, window, delivered, sdk, cursor_deltas: true, parts: true, amendments: true, streams: true };
+    const hello = { t: 'hello', v: 1, token: this.#token, device: this.#device, window, delivered, sdk, cursor_deltas: true, parts: true, amendments: true, streams: true, group_changes: true };
     const cursor = this.#restored ? this.#inbox.cursor : this.#cursor;
     if (cursor !== null) hello.cursor = cursor;
     this.#effect({ do: 'transmit', conn, frames: [hello] });

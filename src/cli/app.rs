@@ -55,6 +55,9 @@ pub(super) struct CreateArguments {
     /// File with the secret [default: a random secret]
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
+    /// Edition of the server API. 2 answers as RongCloud does, and needs version 0.4 on all nodes [default: 1]
+    #[arg(long, value_name = "EDITION", value_parser = clap::value_parser!(u8).range(1..=2))]
+    api_edition: Option<u8>,
     /// Print the generated secret
     #[arg(long)]
     show_secret: bool,
@@ -185,7 +188,14 @@ fn create(arguments: &CreateArguments, config: &Config) -> anyhow::Result<()> {
         return Err(apps_file::AppsFileError::Exists(key.clone()).into());
     }
     let secret = arguments.secret_file.as_deref().map(read_secret).transpose()?;
-    let app = apps_file::create(&config.data, arguments.key.as_deref(), secret.as_deref(), &arguments.name)?;
+    let edition = arguments.api_edition.unwrap_or_default();
+    let app = apps_file::create_with_edition(
+        &config.data,
+        arguments.key.as_deref(),
+        secret.as_deref(),
+        &arguments.name,
+        edition,
+    )?;
     let secret = if arguments.show_secret {
         app.secret.clone()
     } else {
@@ -200,7 +210,7 @@ fn create(arguments: &CreateArguments, config: &Config) -> anyhow::Result<()> {
             );
         }
     } else {
-        operator::note(config, "apps.create", Some(&app.key), "", true);
+        operator::note(config, "apps.create", Some(&app.key), &format!("key={}", app.key), true);
     }
     Ok(())
 }

@@ -138,15 +138,14 @@ fn list(form: Form, config: &Config) -> anyhow::Result<()> {
 
 /// Without an id, revokes all.
 fn revoke(id: Option<&str>, config: &Config) -> anyhow::Result<()> {
-    let ids = match id {
-        Some(id) => vec![json!(id)],
-        None => rows(&operator::run(config, "logins.list", &json!({}))?["logins"])
-            .iter()
-            .map(|login| login["id"].clone())
-            .collect(),
-    };
-    for id in &ids {
+    if let Some(id) = id {
         operator::run(config, "logins.revoke", &json!({ "id": id }))?;
+        return Ok(output::line("Revoked: 1.")?);
     }
-    Ok(output::line(&format!("Revoked: {}.", ids.len()))?)
+    let revoked = operator::run(config, "logins.revoke-all", &json!({}))?;
+    output::line(&format!("Revoked: {}.", revoked["count"]))?;
+    for node in rows(&revoked["unreachable"]).iter().filter_map(|node| node.as_str()) {
+        output::line(&format!("The node {node} is not linked. Logins work there until it is."))?;
+    }
+    Ok(())
 }

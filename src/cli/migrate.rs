@@ -200,19 +200,19 @@ impl Messages {
 }
 
 pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
-    let input = match command {
-        Command::Users(input)
-        | Command::Profiles(input)
-        | Command::Groups { input, .. }
-        | Command::Friends { input, .. }
-        | Command::Owners { input, .. } => input,
-        Command::Messages(messages) => &messages.input,
+    let (table, input) = match command {
+        Command::Users(input) => ("users", input),
+        Command::Profiles(input) => ("profiles", input),
+        Command::Groups { input, .. } => ("groups", input),
+        Command::Friends { input, .. } => ("friends", input),
+        Command::Owners { input, .. } => ("owners", input),
+        Command::Messages(messages) => ("messages", &messages.input),
     };
     operator::access(config)?;
     let apps = app::all(config)?;
     let app = token::select_app(&apps, input.app.as_deref())?;
     if !input.dry_run {
-        operator::note(config, "migrate", Some(&app.key), "", true);
+        operator::note(config, "migrate", Some(&app.key), &format!("table={table}"), true);
     }
     let admin = || {
         let found = operator::access(config).map_err(|error| format!("{error:#}"))?;

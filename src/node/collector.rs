@@ -134,8 +134,8 @@ impl Collector {
         let responds = hub.is_some();
         let files = self.services.files.status();
         let incomplete = self.incomplete.peers();
-        let has_copies =
-            incomplete.is_empty() && files.as_ref().is_some_and(|files| files.counts.is_replicated());
+        let has_copies = self.incomplete.are_peers_whole()
+            && files.as_ref().is_some_and(|files| files.counts.is_replicated());
         let replicated = self.mesh.as_ref().and(hub.as_ref()).map(|hub| hub.replicated && has_copies);
         let (members, peers) =
             self.mesh.as_ref().map(|mesh| (mesh.members(), mesh.peers())).unwrap_or_default();
@@ -199,6 +199,13 @@ impl Collector {
             found.push("incomplete", incomplete::problem(&self.node));
         }
         found.extend("incomplete", incomplete.iter().map(|node| incomplete::problem(&names.get(*node))));
+        let name = |node| if node == self.hub.node() { self.node.clone() } else { names.get(node) };
+        let findings = self.incomplete.agreement.findings();
+        found.0.retain(|problem| problem.kind != "store_refuses" || !self.hub.has_gap());
+        found.extend(
+            "nodes_differ",
+            findings.iter().map(|(node, findings)| incomplete::difference(*node, findings, name)),
+        );
         found.extend("push", status.push.iter().flat_map(hongyan_push::PushStatus::problems));
         found.extend("apps_differ", self.apps.problems(&self.node, |node| names.get(node)));
         found.extend("task", self.services.failures.problems(&self.node));

@@ -245,7 +245,7 @@ impl Node {
         };
         let all_apps = ClusterApps::start(&config, &hub, replace_apps).await?;
         let differences = Differences::new(&all_apps, &services.calls);
-        let incomplete = Incomplete::new(config.store_directory(), &hub, &services.calls);
+        let incomplete = Incomplete::new(&config, &hub, &services.calls);
         services.load().await?;
         let (api, documents) = services.server_api(api::Options::from_config(&config));
         let handle = peers.as_ref().map(|parts| parts.mesh.handle());
@@ -332,6 +332,7 @@ impl Node {
             tasks.spawn("addresses", &handle, move |mesh| addresses::run(mesh, data.clone()));
             tasks.spawn("app_differences", &differences, Differences::run);
             tasks.spawn("incomplete_stores", &incomplete, Incomplete::run);
+            tasks.spawn("agreement", &incomplete.agreement, hongyan_hub::agreement::Agreement::run);
             handle
         });
         // The monitor also enforces `store.max_size`, and measures the disk for the charts of any node's console.
@@ -410,7 +411,7 @@ impl Node {
                 }
             };
             has_copies = tokio::join!(replicated, services.files.drain(deadline)).1;
-            has_copies &= incomplete.peers().is_empty();
+            has_copies &= incomplete.are_peers_whole();
         }
         if let Some(remaining) = lifecycle::remaining(&hub, &edge, mesh.is_some()).await {
             lifecycle.end_drain(Drain { replicated: remaining.replicated && has_copies, ..remaining }).await;

@@ -52,6 +52,7 @@ describe('the chat page', () => {
     await act(bo.message('Yes'), 'Forward');
     for (const name of ['Sailing club', 'Ann']) await bo.page.getByRole('checkbox', { name }).tap();
     await inspect(bo, 'forward-phone');
+    assert.equal(await bo.page.getByText('some members').count(), 0);
     await bo.page.getByRole('button', { name: 'Send (2)' }).tap();
     await until('the copy', async () => (await ann.texts()).join() === 'Shall we meet at <b>eight</b>?,Yes,Yes');
     await bo.page.locator('#back').tap();
@@ -71,8 +72,14 @@ describe('the chat page', () => {
     await vic.connect(await Person.server.token('vic'));
     await wes.connect(await Person.server.token('wes'));
     await vic.send(text('The gift is a bicycle', 'party', { kind: 3, to: ['una'] }));
+    await una.item('Party').getByText('[Some members] The gift').waitFor();
+    await una.shot('directed-list-phone');
     await una.open('Party');
     assert.equal(await una.message('bicycle').locator('.directed').textContent(), 'Only for some members');
+    await act(una.message('bicycle'), 'Forward');
+    await una.page.getByRole('dialog').getByText('This message is only for some members').waitFor();
+    await inspect(una, 'directed-forward-phone');
+    await una.page.keyboard.press('Escape');
     await act(una.message('bicycle'), 'Reply');
     await una.shot('directed-phone');
     await una.say('Good idea');

@@ -107,7 +107,7 @@ describe('the console', () => {
     await admin.page.getByRole('button', { name: 'Close' }).click();
   });
 
-  it('it says so if people cannot find each other by name', async (t) => {
+  it('it says so if people cannot find each other by name, and gives a new app edition 2', async (t) => {
     const server = await Server.start();
     t.after(() => server.remove());
     await server.stop();
@@ -118,6 +118,22 @@ describe('the console', () => {
     await newcomer.press('Invite a list');
     await newcomer.sees('One person on each line');
     await newcomer.sees('set groups.user_search = true');
+
+    await newcomer.open('Apps');
+    await newcomer.press('Create an app');
+    const dialog = newcomer.page.getByRole('dialog');
+    await dialog.getByLabel('Name of the app').fill('Shop');
+    await dialog.getByLabel('App key').fill('shop');
+    await newcomer.shot('console-new-app');
+    await newcomer.confirm('Create an app', 'Create');
+    assert.match(server.command('app', 'show', 'shop'), /api_edition\W+2/);
+    await newcomer.page.reload();
+    const edition = newcomer.page.getByLabel('Server API edition');
+    assert.equal(await edition.inputValue(), '2');
+    await edition.selectOption('1');
+    await newcomer.press('Save');
+    await newcomer.confirm('Shop', 'Save');
+    assert.match(server.command('app', 'show', 'shop'), /api_edition\W+1/);
     await newcomer.leave();
   });
 

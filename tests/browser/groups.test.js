@@ -178,6 +178,30 @@ describe('groups on the chat page', () => {
     await notice(ann, 'You changed the group name to “Book club”');
     await ann.leave();
   });
+
+  it('of the application follow its changes without a notice', async () => {
+    const [ann] = await login('Lotte');
+    const group = { groupId: 'yoga', groupName: 'Yoga' };
+    await server.api('group/create', { ...group, userId: 'lotte' });
+    await server.api('message/group/publish', { fromUserId: 'coach', toGroupId: 'yoga', objectName: 'RC:TxtMsg', content: '{"content":"Welcome"}' });
+    await ann.open('Yoga');
+    await ann.page.locator('#peer-name button').click();
+    const info = ann.page.getByRole('dialog', { name: 'Group info' });
+    await info.getByText('1 member', { exact: true }).waitFor();
+    await server.api('group/join', { ...group, userId: 'coach' });
+    await server.api('group/refresh', { ...group, groupName: 'Pilates' });
+    await info.getByText('2 members').waitFor();
+    await info.getByText('Pilates').waitFor();
+    await server.api('group/quit', { ...group, userId: 'lotte' });
+    await ann.page.getByText('You are no longer a member of this group.').waitFor();
+    await info.waitFor({ state: 'detached' });
+    await server.api('group/join', { ...group, userId: 'lotte' });
+    await ann.say('Back again');
+    await ann.marked('Back again', 'Sent');
+    await server.api('group/dismiss', { ...group, userId: 'coach' });
+    await ann.page.locator('#input').waitFor({ state: 'hidden' });
+    await ann.leave();
+  });
 });
 
 describe('chatrooms on the chat page', () => {

@@ -196,6 +196,26 @@ it('mutes and bans in chatrooms are events, also for the user whom they concern'
     (await ann.seen()).filter(({ type }) => type?.startsWith('RC:Chrm')),
     [],
   );
+
+  async function flagsOnJoining() {
+    const answer = await sdk('joinExistChatRoom', 'hall', { count: -1 });
+    await sdk('quitChatRoom', 'hall');
+    return Object.keys(answer)
+      .filter((name) => answer[name] === true)
+      .sort();
+  }
+  const member = { userId: 'ann', chatroomId: 'hall', minute: '5' };
+  assert.deepEqual(await flagsOnJoining(), ['isCurrentUserBanned']);
+  await api('chatroom/user/ban/remove', member);
+  await api('chatroom/user/gag/add', member);
+  assert.deepEqual(await flagsOnJoining(), ['isCurrentChatroomBanned']);
+  await api('chatroom/ban/add', member);
+  await api('chatroom/user/ban/whitelist/add', member);
+  assert.deepEqual(await flagsOnJoining(), [
+    'isAllChatroomBanned',
+    'isCurrentChatroomBanned',
+    'isCurrentChatroomInWhitelist',
+  ]);
 });
 
 it('5.7.3 asks only for the node while that is down', async (t) => {

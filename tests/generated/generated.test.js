@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { COMPARED } from '../services/support/agreement.js';
 import { binary } from '../services/support/machine.js';
 import { POSTGRES } from '../services/support/webhooks.js';
 import { OPERATIONS } from './operations/index.js';
@@ -21,13 +22,23 @@ async function play(context, seed, options) {
 }
 
 test('with embedded stores, all readers agree with the model after each failure', async (context) => {
-  const report = await play(context, 1, { phases: 8 });
+  const report = await play(context, 1, { phases: 8, retention: Boolean(process.env.TEST_LONG) });
   assert.deepEqual(
     READERS.filter(({ name }) => !report.counts.get(name)).map(({ name }) => name),
     [],
     'each reader has compared something',
   );
+  assert.ok(report.counts.get(COMPARED), 'the nodes have compared their data between the failures');
 });
+
+test(
+  'all nodes report a planted difference',
+  { skip: !process.env.TEST_LONG && 'it takes a minute: set TEST_LONG=1' },
+  async (context) => {
+    const report = await runSeed(3, { program: binary, quick: true, signal: context.signal, phases: 1, plant: true });
+    assert.equal(report.violations.length, 0, summarise([report]));
+  },
+);
 
 test(
   'with a shared database, all readers agree with the model',

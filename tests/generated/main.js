@@ -15,6 +15,7 @@ const USAGE = `Usage: scripts/test-generated.sh [OPTION…]
   --postgres      the nodes share a PostgreSQL database
   --program PATH  default: TEST_HONGYAN, or target/debug/hongyan
   --quick         leave out the slow operations and failures
+  --plant         end each seed with a real difference, which the nodes have to report
   --keep-going    go on after violations, and summarise them by kind
   --patience S    seconds for an answer, and until a reader has to be right. Default: ${DEFAULTS.patience / 1000}
   --verbose       print each step, and how often each operation and reader has counted`;
@@ -30,6 +31,7 @@ const { values } = parseArgs({
     patience: text,
     postgres: flag,
     quick: flag,
+    plant: flag,
     'keep-going': flag,
     verbose: flag,
     help: flag,
@@ -59,6 +61,7 @@ const options = {
   patience: number('patience', DEFAULTS.patience / 1000) * 1000,
   postgres: values.postgres,
   quick: values.quick,
+  plant: values.plant,
   keepGoing: values['keep-going'],
   onStep: (step) => values.verbose && console.log(`${seconds().padStart(7)} s  ${step}`),
   signal: interrupt.signal,

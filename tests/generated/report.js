@@ -56,8 +56,8 @@ export class Report {
 
   /** The command that runs this seed again. */
   get command() {
-    const { postgres, quick, phases } = this.options;
-    return `scripts/test-generated.sh --seed ${this.seed} --phases ${phases}${postgres ? ' --postgres' : ''}${quick ? ' --quick' : ''}`;
+    const flags = ['postgres', 'quick', 'plant'].filter((name) => this.options[name]).map((name) => ` --${name}`);
+    return `scripts/test-generated.sh --seed ${this.seed} --phases ${this.options.phases}${flags.join('')}`;
   }
 
   describe({ kind, subject, detail, steps }) {

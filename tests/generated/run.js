@@ -1,6 +1,7 @@
 /** Runs one seed: starts a cluster, and goes through the phases. Each has operations, a failure with more operations, and all readers. */
 
 import { Cluster } from './cluster/cluster.js';
+import { expire, plantDifference } from './comparison.js';
 import { FAILURES } from './failures.js';
 import { Model } from './model/model.js';
 import { OPERATIONS, keepWriting, populate } from './operations/index.js';
@@ -21,6 +22,10 @@ export const DEFAULTS = {
   postgres: false,
   /** Whether the rows that are marked `isSlow` are left out. */
   quick: false,
+  /** Whether a seed with embedded stores ends with retention. */
+  retention: true,
+  /** Whether it ends with a real difference instead. */
+  plant: false,
   keepGoing: false,
   /** Takes each step when it is over. */
   onStep: () => {},
@@ -63,7 +68,13 @@ class Run {
     await this.cluster.start(hooks);
     await this.#step('start', (step) => step.settle());
     await this.#step('populate', (step) => populate(step, hooks));
+    const began = Date.now();
     for (let phase = 0; phase < this.options.phases; phase += 1) await this.#phase();
+    // Nodes that share a store have nothing to compare.
+    if (this.options.postgres) return;
+    if (this.options.plant) await this.#step('plant a difference', plantDifference);
+    else if (this.options.retention)
+      await this.#step('let messages expire', (step) => expire(step, (Date.now() - began) / 2));
   }
 
   async #phase() {

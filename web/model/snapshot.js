@@ -85,7 +85,8 @@ function named(users, people) {
 
 /** With as much as the list shows. @param {Message} m */
 function shortened(m) {
-  const last = { ...m, ...UNUSED, reactions: undefined, to_users: undefined };
+  // One receiver is enough to mark a message for some members.
+  const last = { ...m, ...UNUSED, reactions: undefined, to_users: m.to_users?.slice(0, 1) };
   if (sizeOf(m.content ?? null) <= LAST_SIZE) return last;
   const { content, name, title, duration, format, caption } =
     typeof m.content === 'string' ? objectOf({ content: m.content }) : objectOf(m.content);

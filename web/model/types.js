@@ -43,7 +43,7 @@
  * @property {number} seq orders messages without an id
  * @property {string} [local] identifies a message that was sent from this page
  * @property {import('../../sdk/js/message.js').SendOptions} [options] of each attempt to send it
- * @property {boolean} [isAudienceUnknown] it may be for some members only, so it must not be quoted
+ * @property {boolean} [isAudienceUnknown] it may be for some members only, so it must not be copied
  * @property {string} [error] error code
  * @property {string} [after] only for failed messages: id of the message below which it is shown
  * @property {any} [again] content of a recalled message of the user, who can edit it

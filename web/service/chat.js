@@ -57,6 +57,8 @@ export class Chat extends EventTarget {
   #recounts = new Map();
   /** Key → number of the newest call of `#loadNewest`. Earlier ones stop. @type {Map<string, number>} */
   #loads = new Map();
+  /** Keys of the groups whose history the server has refused, because the user was not a member. @type {Set<string>} */
+  #refused = new Set();
   #loadingNewer = false;
   /** Number of the newest call of `reach`. */
   #reaches = 0;
@@ -97,6 +99,8 @@ export class Chat extends EventTarget {
       if (a.what === 'hide' || a.what === 'clear' || mayMoveMention) this.#recount(key);
     });
     on('room', (r) => r.missed && this.#gap(keyOf(KIND.room, r.target)));
+    on('group_changed', (g) => this.#retryRefused(keyOf(g.kind, g.target)));
+    on('live', () => [...this.#refused].forEach((key) => this.#retryRefused(key)));
     on('reset', () => this.reload());
     on('state', (s) => {
       if (s.state === 'connected') this.#reconnected();
@@ -170,6 +174,11 @@ export class Chat extends EventTarget {
     this.store.forgetThread(key);
     this.#recount(key);
     if (key === this.store.open) this.#loadNewest(key);
+  }
+
+  /** The user may have become a member, and can then read the history. @param {string} key */
+  #retryRefused(key) {
+    if (this.#refused.delete(key)) this.#gap(key);
   }
 
   /** Replaces all that the server has sent. */
@@ -246,9 +255,10 @@ export class Chat extends EventTarget {
         if (key !== this.store.open) return this.store.forgetThread(key);
       }
     } catch (e) {
+      if (code(e) !== 'not_member') return this.store.setLoading(key, 'failed');
       // Former members cannot read the history on every server.
-      if (code(e) === 'not_member') this.store.addHistory(key, [], false, true);
-      else this.store.setLoading(key, 'failed');
+      if (hasMembers(c)) this.#refused.add(key);
+      this.store.addHistory(key, [], false, true);
     }
   }
 

@@ -1,20 +1,28 @@
 /**
- * Groups and discussions: members, names, and what their members change.
+ * Groups and discussions: members, names, and what their members or the back end change.
  */
 
-import { hasMembers, keyOf, KIND } from '../model/conversation.js';
-import { pauseFor, throttled } from './throttle.js';
+import { hasMembers, keyOf, KIND, parseKey } from '../model/conversation.js';
+import { pauseAfterHint, pauseFor, throttled } from './throttle.js';
 
 /** Members per request. */
 const PAGE = 300;
+/** The most members that the server returns at once. */
+const MAX_PAGE = 1000;
 /** Members that are loaded for mentions and for the list of readers: those of the largest discussion. */
 const MOST = 3000;
+/** Pause between the hints that count for the groups of which the page has only the names, ms. */
+const LIST_PAUSE = 10_000;
 
 export class Groups {
   /** @type {Map<string, Promise<void>>} running calls of `loadManyMembers`, by key */
   #loading = new Map();
   /** A group has changed. Loads again what the page has of it. */
   outdate = throttled((key) => this.#reload(key), (key) => pauseFor(this.store.people.group(key)?.total));
+  #hintMembers = throttled(this.outdate, (key) => pauseAfterHint(this.store.people.group(key)?.total));
+  #hintList = throttled(() => this.names.loadGroups(), () => LIST_PAUSE);
+  /** Keys of the groups whose members were loaded in an earlier session. @type {Set<string>} */
+  #stale = new Set();
 
   /**
    * @param {import('../model/types.js').Client} client
@@ -26,6 +34,30 @@ export class Groups {
     this.store = store;
     this.names = names;
     client.addEventListener('message', (e) => this.#announced(/** @type {CustomEvent} */ (e).detail));
+    client.addEventListener('group_changed', (e) => this.#hinted(/** @type {CustomEvent} */ (e).detail));
+    client.addEventListener('live', () => this.#caughtUp());
+    store.addEventListener('change', () => {
+      if (this.#stale.delete(store.open)) this.outdate(store.open);
+    });
+  }
+
+  /** @param {{kind: number, target: string}} group it has changed */
+  #hinted({ kind, target }) {
+    const key = keyOf(kind, target);
+    if (this.#needsMembers(key)) this.#hintMembers(key);
+    else this.#hintList(''); // one request has the names of all groups
+  }
+
+  /** The server does not store its hints, so any group can have changed between two sessions. */
+  #caughtUp() {
+    const { conversations, open } = this.store;
+    this.#stale = new Set([...conversations.keys()].filter((key) => key !== open && this.#needsMembers(key)));
+    this.#reload(open);
+  }
+
+  /** Whether it is a group that is open, or whose members the page has loaded. @param {string} key */
+  #needsMembers(key) {
+    return hasMembers(parseKey(key)) && (key === this.store.open || Boolean(this.store.people.group(key)?.total));
   }
 
   /** A message can announce a change of a group. @param {import('../model/types.js').Message} m */
@@ -39,7 +71,10 @@ export class Groups {
   /** @param {string} key */
   #reload(key) {
     this.names.loadGroups(); // the name, and whether the user is still a member
-    if (this.store.people.group(key)?.total) this.loadMembers(key).catch(() => {});
+    if (!this.#needsMembers(key)) return;
+    const loaded = this.store.people.group(key)?.users.length ?? 0;
+    const pages = Math.max(1, Math.ceil(loaded / PAGE));
+    this.loadMembers(key, { limit: Math.min(MAX_PAGE, pages * PAGE) }).catch(() => {});
   }
 
   /**
@@ -61,12 +96,12 @@ export class Groups {
    * Loads the number of members, the settings, and the first members or the next ones.
    *
    * @param {string} key
-   * @param {{next?: boolean}} [options]
+   * @param {{next?: boolean, limit?: number}} [options]
    */
-  async loadMembers(key, { next = false } = {}) {
+  async loadMembers(key, { next = false, limit = PAGE } = {}) {
     const c = this.#conversation(key);
     const known = (next && this.store.people.group(key)?.users) || [];
-    const { users, more, ...info } = await this.client.members(c.kind, c.target, { after: known.at(-1), limit: PAGE });
+    const { users, more, ...info } = await this.client.members(c.kind, c.target, { after: known.at(-1), limit });
     const { total, total_capped: capped, name, admin, open } = info;
     const all = [...known, ...users];
     this.store.people.setGroup(key, { users: all, more, total: total ?? all.length, capped: capped === true, name: name || undefined, admin, open, member: true });

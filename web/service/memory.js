@@ -10,9 +10,16 @@ import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
 import { DRAFTS, MENTIONS, OPEN, REPLIES, SNAPSHOT } from './stored.js';
 
 /** @typedef {import('../view/composer.js').Subject} Subject */
+/** @typedef {{text: string, reply: Subject | null}} Draft */
 
 /** The snapshot is saved this long after a change, and when the page is hidden, ms. */
 const DELAY = 5000;
+
+/** @param {string} key @param {Subject | undefined} stored */
+function usableReply(key, stored) {
+  // Release 0.3 has stored no options, so its reply may quote a message for some members.
+  return stored?.fields && (stored.options || !hasMembers(parseKey(key))) ? stored : null;
+}
 
 export class Memory {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -22,6 +29,8 @@ export class Memory {
   #kept = new Set();
   /** What the drafts of this tab reply to. A reply decides who gets the text, so the two are stored together. @type {Map<string, Subject | null>} */
   #replies = new Map();
+  /** The text that this tab has last stored or restored, and the draft of another tab within it. @type {Map<string, {text: string, foreign?: Draft}>} */
+  #lastStored = new Map();
 
   /** @param {import('../model/store.js').Store} store @param {import('./stored.js').Keeping} keeping */
   constructor(store, keeping) {
@@ -52,10 +61,11 @@ export class Memory {
       // That of another tab must not change the audience of what the user writes here.
       const isGroup = hasMembers(parseKey(key));
       if (isGroup && (key === this.store.open || this.reply(key)?.options?.to)) continue;
-      const reply = replies[key];
-      // Release 0.3 has stored no options, so its reply may quote a message for some members.
-      this.#replies.set(key, reply?.fields && (reply.options || !isGroup) ? reply : null);
-      if (drafts[key] && this.#create(key)) this.store.setDraft(key, String(drafts[key]));
+      this.#replies.set(key, usableReply(key, replies[key]));
+      if (!drafts[key] || !this.#create(key)) continue;
+      const text = String(drafts[key]);
+      this.store.setDraft(key, text);
+      this.#lastStored.set(key, { text });
     }
   }
 
@@ -80,14 +90,27 @@ export class Memory {
     }
   }
 
-  /** The draft of a conversation, after its unsent texts if these are kept. @param {string} key */
+  /** The draft of a conversation. If its unsent texts are kept, they precede it, and the draft of another tab follows. @param {string} key */
   #withKept(key) {
-    const items = this.#kept.has(key) ? this.#unsent(key) : [];
-    const text = [...items.map(textOf), this.store.conversations.get(key)?.draft].filter(Boolean).join('\n');
-    const reply = this.reply(key);
-    if (!items.some((item) => item.to_users?.length)) return { text, reply };
-    const to = commonAudience([...items.map((item) => item.to_users), reply?.options?.to], this.store.people.me.id);
-    return { text, reply: { preview: '', fields: {}, ...reply, title: '', options: { to } } };
+    const draft = this.store.conversations.get(key)?.draft ?? '';
+    if (!this.#kept.has(key)) return { text: draft, reply: this.reply(key) };
+    const items = this.#unsent(key);
+    const foreign = this.#foreignDraft(key);
+    const text = [...items.map(textOf), draft, foreign?.text].filter(Boolean).join('\n');
+    const reply = this.reply(key) ?? foreign?.reply ?? null;
+    const audiences = [...items.map((item) => item.to_users), foreign?.reply?.options?.to];
+    if (!audiences.some((to) => to?.length)) return { text, reply, foreign };
+    const to = commonAudience([...audiences, reply?.options?.to], this.store.people.me.id);
+    return { text, reply: { preview: '', fields: {}, ...reply, title: '', options: { to } }, foreign };
+  }
+
+  /** The draft that another tab has stored, unless this tab has restored it. @param {string} key @returns {Draft | undefined} */
+  #foreignDraft(key) {
+    const text = this.#drafts()[key];
+    if (!text) return undefined;
+    const last = this.#lastStored.get(key);
+    if (last && last.text === text) return last.foreign;
+    return { text: String(text), reply: usableReply(key, this.#drafts(REPLIES)[key]) };
   }
 
   /** Restores the drafts, and saves changes from then on. @returns {string} key of the conversation that was open, or '' */
@@ -135,8 +158,9 @@ export class Memory {
     if (draft.text || !this.#drafts()[key]) this.#storeDraft(key, draft);
   }
 
-  /** @param {string} key @param {{text: string, reply: Subject | null}} draft */
-  #storeDraft(key, { text, reply }) {
+  /** @param {string} key @param {Draft & {foreign?: Draft}} draft */
+  #storeDraft(key, { text, reply, foreign }) {
+    this.#lastStored.set(key, { text, foreign });
     this.#set(REPLIES, key, reply ?? undefined);
     this.#set(DRAFTS, key, text || undefined);
   }

@@ -92,13 +92,18 @@ export class Names extends EventTarget {
 
   /** Requests the names in the open conversation again, if they are old. @param {{listed?: boolean}} [options] `listed`: also those in the list */
   renew({ listed = false } = {}) {
-    const { conversations, threads, open, people } = this.store;
+    const { conversations, threads, open } = this.store;
     const c = conversations.get(open);
     const senders = threads.get(open)?.items.slice(LISTED - BATCH).map((item) => item.from) ?? [];
     const peers = listed ? this.store.list().slice(0, LISTED).map((one) => (one.kind === KIND.private ? one.target : one.last?.from ?? '')) : [];
-    const users = new Set([...(c?.kind === KIND.private ? [c.target] : senders), ...peers]);
+    this.renewUsers(new Set([...(c?.kind === KIND.private ? [c.target] : senders), ...peers]));
+  }
+
+  /** Requests the names of these users again, if they are old. @param {Iterable<string>} users */
+  renewUsers(users) {
+    const { people } = this.store;
     const stale = [...users].filter((id) => id !== people.me.id && isId(id) && Date.now() - (this.#asked.get(id) ?? 0) > FRESH);
-    if (stale.length) this.#loadBatch(stale);
+    return this.#loadAll(stale);
   }
 
   /** Loads the user's groups and discussions. The list can be long, so calls during a request lead to one more. */
@@ -125,8 +130,13 @@ export class Names extends EventTarget {
   /** Loads the names and pictures of these users, unless they are known. @param {Iterable<string>} users */
   async load(users) {
     const unknown = [...users].filter((id) => (this.supply || !this.store.people.knows(id)) && !this.#requested.has(id) && isId(id));
+    await this.#loadAll(unknown);
+  }
+
+  /** @param {string[]} users */
+  async #loadAll(users) {
     const batches = [];
-    for (let i = 0; i < unknown.length; i += BATCH) batches.push(this.#loadBatch(unknown.slice(i, i + BATCH)));
+    for (let i = 0; i < users.length; i += BATCH) batches.push(this.#loadBatch(users.slice(i, i + BATCH)));
     await Promise.all(batches);
   }
 

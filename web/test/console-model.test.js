@@ -113,6 +113,7 @@ test('a problem names the node that it concerns', () => {
     problemsOf({ nodes: [{ name: 'eu-1', status, problems: [{ kind, text }] }] })[0].concerned;
   assert.deepEqual(concerned('no_link', 'no link to 10.0.0.2:7000: no answer'), ['10.0.0.2:7000']);
   assert.deepEqual(concerned('behind', 'us-1 lacks 5 items and is 12 s behind'), ['us-1']);
+  assert.deepEqual(concerned('nodes_differ', 'us-1 lacks data of eu-1 for good'), ['us-1']);
   assert.deepEqual(concerned('overloaded', 'it is overloaded'), ['eu-1']);
   assert.deepEqual(concerned('clock', 'another node has sent a timestamp in the future'), []);
 });
@@ -162,6 +163,14 @@ test('only changed settings are sent, with their types', () => {
     url: null,
     claim: '',
   });
+});
+
+test('an edition is sent as a number, and 0 means that it is not set', () => {
+  const changed = (value, text) =>
+    changedSettings([{ name: 'edition', type: 'edition', value, isEditable: true }], { edition: text });
+  assert.deepEqual(changed(null, '2'), { edition: 2 });
+  assert.deepEqual(changed(2, ''), { edition: null });
+  for (const unset of [0, null]) assert.deepEqual(changed(unset, ''), {});
 });
 
 test('a route keeps any id, and a period includes its last minute', () => {

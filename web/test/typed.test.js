@@ -230,3 +230,42 @@ test('a draft keeps its audience whatever another tab does', () => {
     assert.deepEqual(stateOf(open()), ['secret!', directed]);
   }
 });
+
+test("a refused text joins another tab's draft of the open group, and neither gets a wider audience", () => {
+  const quote = { referMsgUid: 'm1' };
+  for (const [ofDraft, ofRefused, expected] of [
+    [undefined, undefined, undefined],
+    [['bo'], undefined, ['bo']],
+    [undefined, ['cy'], ['cy']],
+    [['bo', 'cy'], ['cy', 'di'], ['cy']],
+  ]) {
+    const storage = new SafeStorage(() => null);
+    const open = () => new Memory(annsStore(), { login: storage, tab: storage, isValid: () => true, snapshot: false });
+    const stored = () => {
+      const next = open();
+      next.restoreDrafts();
+      return [next.store.conversations.get('3:x').draft, next.reply('3:x')?.options.to, next.reply('3:x')?.fields];
+    };
+    const [own, other] = [open(), open()];
+    own.store.setOpen('3:x');
+    other.setReply('3:x', { fields: quote, options: { to: ofDraft } });
+    other.setDraft('3:x', 'typed');
+    own.store.addPending({
+      kind: 3,
+      target: 'x',
+      type: 'RC:TxtMsg',
+      content: { content: 'refused' },
+      local: 'a',
+      time: 1,
+      to_users: ofRefused,
+    });
+    own.store.setSending('3:x', 'a', 'failed', 'muted');
+    own.keepUnsent();
+    own.keepUnsent();
+    assert.deepEqual(stored(), ['refused\ntyped', expected, quote]);
+    assert.equal(own.reply('3:x'), null);
+    own.store.dropPending('3:x', 'a');
+    own.keepUnsent();
+    assert.deepEqual(stored(), ['typed', ofDraft, quote]);
+  }
+});

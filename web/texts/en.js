@@ -328,6 +328,8 @@ export const en = {
   'message.forward': 'Forward',
   'message.edit': 'Edit',
   'message.directed': 'Only for some members',
+  'preview.directed': '[Some members]',
+  'forward.directed': 'This message is only for some members. Everyone in the chats that you choose will see the copy.',
   'reply.directed': 'Reply to {name}, for the same members',
   'message.edited': 'edited',
   'message.interrupted': 'interrupted',

@@ -325,6 +325,8 @@ export const zh = {
   'message.forward': '转发',
   'message.edit': '编辑',
   'message.directed': '仅部分成员可见',
+  'preview.directed': '[部分成员可见]',
+  'forward.directed': '这条消息仅部分成员可见。转发后，所选聊天中的所有人都能看到。',
   'reply.directed': '回复 {name}（可见范围不变）',
   'message.edited': '已编辑',
   'message.interrupted': '已中断',

@@ -3,7 +3,7 @@
  */
 
 import { KIND } from '../model/conversation.js';
-import { previewIn } from './preview.js';
+import { markedPreview } from './preview.js';
 
 /** How long the name of a new sender is awaited, ms. */
 const NAME_WAIT = 500;
@@ -31,7 +31,7 @@ async function announce(page, m, key) {
     ui.t(group ? 'arrived.group' : 'arrived', {
       name: store.people.name(m.from, key),
       group,
-      text: previewIn(ui, m, store.people),
+      text: markedPreview(ui, m, store.people),
     }),
   );
   if (ui.has('notifications') && !document.hasFocus()) setTimeout(() => notify(page, c), READ_WAIT);
@@ -45,7 +45,7 @@ function notify(page, c) {
   } = page;
   const m = c.last;
   if (!m || m.mine || m.recalled || !c.unread || document.hasFocus() || ui.signal.aborted) return;
-  const text = previewIn(ui, m, people);
+  const text = markedPreview(ui, m, people);
   const body = m.from === c.target ? text : ui.t('list.from', { name: people.name(m.from, c.key), text });
   page.alerts.notify(c, people.peer(c).name, body, () => {
     page.host.reveal();

@@ -6,7 +6,7 @@ import { beginning } from '../model/fields.js';
 import { hasNewAnnouncement } from '../model/roles.js';
 import { ANNOUNCEMENTS } from '../service/stored.js';
 import { fill, h, icon, iconButton } from './dom.js';
-import { previewIn } from './preview.js';
+import { markedPreview } from './preview.js';
 
 /** Groups for which the browser remembers the announcement that the user has seen. */
 const REMEMBERED = 200;
@@ -45,7 +45,7 @@ export class GroupBars {
     const pin = hosted ? pinned[0] : undefined;
     const count = hosted ? pinned.length + unseenPins.length : 0;
     const text = pin
-      ? ui.t('list.from', { name: people.name(pin.from, open), text: previewIn(ui, pin, people) })
+      ? ui.t('list.from', { name: people.name(pin.from, open), text: markedPreview(ui, pin, people) })
       : ui.t('pins.unseen');
     const sign = JSON.stringify([open, announcement, pin?.id, text, count, ui.texts.lang]);
     if (sign === this.#drawn) return;

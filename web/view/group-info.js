@@ -31,7 +31,7 @@ export class GroupInfo {
   #shown = '';
 
   /**
-   * Opens the dialog. It closes when the user leaves the conversation.
+   * Opens the dialog. It closes when the user leaves the conversation, or is removed from it.
    *
    * @param {Ui} ui
    * @param {import('../model/store.js').Store} store
@@ -47,7 +47,7 @@ export class GroupInfo {
     this.isRoom = conversation.kind === KIND.room;
     this.isDiscussion = conversation.kind === KIND.discussion;
     this.dialog = dialog(ui, 'info-dialog', t(this.isRoom ? 'room.info' : 'group.info'), this.#error, this.#body);
-    const draw = () => (store.conversations.has(conversation.key) ? this.#update() : this.dialog.close());
+    const draw = () => (store.conversations.has(conversation.key) && !store.people.isFormer(conversation) ? this.#update() : this.dialog.close());
     const update = () => ui.clicks.after(draw);
     store.addEventListener('change', update);
     this.dialog.addEventListener('close', () => store.removeEventListener('change', update));

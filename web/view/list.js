@@ -11,7 +11,7 @@ import { MAX_UNREAD } from '../model/store.js';
 import { fill, focusIn, h, icon, iconButton, isComposing } from './dom.js';
 import { openMenu, pressed } from './menu.js';
 import { progressIcon } from './message.js';
-import { previewIn } from './preview.js';
+import { markedPreview } from './preview.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Conversation} Conversation */
@@ -154,7 +154,7 @@ export class ListView {
   #matches(c) {
     const query = fold(this.#query);
     const { message } = this.store.latest(c.key);
-    const shown = [this.#name(c), c.target, c.draft, message ? previewIn(this.ui, message, this.store.people) : ''];
+    const shown = [this.#name(c), c.target, c.draft, message ? markedPreview(this.ui, message, this.store.people) : ''];
     return shown.some((text) => fold(text).includes(query));
   }
 
@@ -250,7 +250,7 @@ export class ListView {
     const { t, texts } = this.ui;
     const { people } = this.store;
     const { message, failed } = this.store.latest(c.key);
-    const text = message ? previewIn(this.ui, message, people) : '';
+    const text = message ? markedPreview(this.ui, message, people) : '';
     const notice = !message || isNotice(message);
     const withSender = !notice && !message.mine && (hasMembers(c) || c.kind === KIND.room);
     const time = message?.time ?? c.touched;

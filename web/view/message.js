@@ -59,7 +59,7 @@ export function signature(ui, row, people) {
   const { what, item } = row;
   const quote = 'quote' in what && what.quote && previewIn(ui, quoted(item, what.quote), people);
   const content = JSON.stringify({ ...what, quote, data: 'data' in what && what.data.length });
-  const version = `${item.edited} ${content} ${Boolean(item.upload)} ${item.unfinished} ${ui.renderers?.version(item)}`;
+  const version = `${item.edited} ${content} ${Boolean(item.upload)} ${item.unfinished} ${item.to_users?.length} ${ui.renderers?.version(item)}`;
   const link = 'url' in what && links.fileUrl(what.url); // changes with the node
   const names = usersIn(item).flatMap((id) => [people.name(id, keyOf(item.kind, item.target)), ...people.publicNames(id)]);
   return `${version} ${link} ${people.person(item.from).portrait} ${names.join()}`;
@@ -189,8 +189,8 @@ export function actionsOf(ui, row, actions) {
   } else if (item.upload) add('cancel', 'close', actions.drop);
   if (!isComplete) return list;
   const canAmend = item.kind !== KIND.room && actions.canWrite();
-  if (what.as !== 'unknown' && actions.canForward()) add('message.forward', 'forward', actions.forward);
-  if (item.mine && what.as === 'text' && canAmend && !item.locked && ui.has('edit')) add('message.edit', 'compose', actions.edit);
+  if (what.as !== 'unknown' && !item.isAudienceUnknown && actions.canForward()) add('message.forward', 'forward', actions.forward);
+  if (item.mine && what.as === 'text' && canAmend && !item.locked && !item.isAudienceUnknown && ui.has('edit')) add('message.edit', 'compose', actions.edit);
   const pinning = actions.pinning(item);
   if (pinning) add(`message.${pinning}`, 'pushpin', actions.pin);
   if (!item.mine && (hasMembers(item) || item.kind === KIND.room) && actions.hasCards()) add('card', 'person', actions.card);

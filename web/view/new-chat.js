@@ -106,15 +106,15 @@ export function myGroups(ui, source, open) {
 /**
  * @param {Ui} ui
  * @param {PeopleSource} source of conversations
- * @param {string} text preview of the message
+ * @param {{text: string, isDirected: boolean}} message its preview, and whether it is only for some members
  * @param {(keys: string[]) => void} send
  */
-export function forwardTo(ui, source, text, send) {
+export function forwardTo(ui, source, { text, isDirected }, send) {
   const { t } = ui;
   choosePeople(ui, {
     source,
     title: t('forward.title'),
-    before: h('p', { class: 'quote' }, text),
+    before: [h('p', { class: 'quote' }, text), isDirected && h('p', { class: 'audience-warning', role: 'alert' }, t('forward.directed'))],
     button: (n) => (n ? t('forward.send.n', { n }) : t('compose.send')),
     done: async (chats) => send(chats.map((chat) => chat.id)),
   });
@@ -127,7 +127,7 @@ export function forwardTo(ui, source, text, send) {
  * @param {object} options
  * @param {PeopleSource} options.source
  * @param {string} options.title
- * @param {HTMLElement} [options.before]
+ * @param {HTMLElement | import('./dom.js').Simple[]} [options.before]
  * @param {Set<string>} [options.exclude]
  * @param {(n: number) => string} options.button
  * @param {(people: import('../model/types.js').Person[]) => Promise<Then>} options.done

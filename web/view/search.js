@@ -8,6 +8,7 @@ import { hasMembers, keyOf, parseKey } from '../model/conversation.js';
 import { fold } from '../model/fold.js';
 import { dialog } from './dialogs.js';
 import { fill, h, icon, isComposing } from './dom.js';
+import { audienceMark } from './preview.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
 
@@ -132,7 +133,7 @@ export class SearchView {
               listTime(m.time, Date.now(), texts.locale, { yesterday: t('yesterday') }),
             ),
           ),
-          h('span', { class: 'hit-text' }, sender, h('bdi', {}, parts)),
+          h('span', { class: 'hit-text' }, sender, audienceMark(this.ui, m), h('bdi', {}, parts)),
         ),
       ),
     );

@@ -1,12 +1,13 @@
 //! What the calls for users, groups, chatrooms and messages can use.
 
-use super::{groups::joins::Joins, users::registrations::Registrations};
+use super::users::registrations::Registrations;
 use crate::{broadcasts::Broadcasts, message_logs::MessageLogs, users::erasure::Erasure};
 use hongyan_config::Config;
 use hongyan_hub::{Hub, apps::SharedApps, supervisor::Supervisor};
 use hongyan_interfaces::files::FileStore;
 use hongyan_server::api::call;
-use std::{ops::Deref, sync::Arc};
+use parking_lot::Mutex;
+use std::{collections::BTreeSet, ops::Deref, sync::Arc};
 
 /// The state and the background work of these calls.
 pub struct Services {
@@ -19,8 +20,8 @@ pub struct Services {
     pub(crate) files: Arc<dyn FileStore>,
     /// The users of apps, for lists.
     pub(crate) registrations: Arc<Registrations>,
-    /// Running calls that add members to groups.
-    pub(crate) joins: Arc<Joins>,
+    /// The apps and the differences of editions of which the node has warned.
+    pub(crate) edition_warnings: Mutex<BTreeSet<(Arc<str>, &'static str)>>,
 }
 
 impl Services {
@@ -33,7 +34,7 @@ impl Services {
             message_logs: MessageLogs::new(hub, apps, i32::from(config.api.timezone) * 60),
             files,
             registrations: Arc::default(),
-            joins: Arc::default(),
+            edition_warnings: Mutex::default(),
         })
     }
 

@@ -5,6 +5,7 @@
 mod broadcasts;
 mod context;
 mod conversations;
+mod edition;
 mod groups;
 mod hosted;
 mod ignored;

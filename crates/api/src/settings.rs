@@ -37,10 +37,15 @@ impl Context {
 
     /// The value of a mute or ban.
     pub(crate) fn until(&self, minutes: u64) -> Option<FactValue> {
-        Some(FactValue::Time(match minutes {
+        Some(FactValue::Time(self.end_after(minutes)))
+    }
+
+    /// The end of a mute or ban.
+    pub(crate) fn end_after(&self, minutes: u64) -> Timestamp {
+        match minutes {
             0 => Timestamp::MAX,
             minutes => self.hub.now().plus(minutes * 60_000_000),
-        }))
+        }
     }
 
     /// Sets or removes a setting of groups.

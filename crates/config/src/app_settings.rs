@@ -12,6 +12,8 @@ pub enum Type {
     Flag,
     /// A number of seconds.
     Number,
+    /// An edition of the server API.
+    Edition,
     /// A list of texts.
     List,
     /// Texts by name.
@@ -40,6 +42,7 @@ const SWITCH: &[&str] = &["auto", "on", "off"];
 pub static SETTINGS: &[AppSetting] = &[
     setting("name", Type::Text),
     setting("disabled", Type::Flag),
+    setting("api_edition", Type::Edition),
     setting("profile.name", Type::Flag),
     setting("profile.portrait", Type::Flag),
     setting("contacts.enabled", Type::Choice(SWITCH)),
@@ -84,6 +87,7 @@ impl Type {
             (Self::Flag, Value::String(text)) => {
                 unquoted(text).to_ascii_lowercase().parse().ok().map(Value::Boolean)
             }
+            (Self::Edition, Value::String(text)) => unquoted(text).parse().ok().map(Value::Integer),
             (Self::Number, Value::String(text)) => unquoted(text).parse().ok().map(Value::Float),
             (Self::Choice(SWITCH), Value::Boolean(is_on)) => Some(if *is_on { "on" } else { "off" }.into()),
             (Self::Choice(words), Value::String(text)) => {
@@ -106,6 +110,7 @@ impl Type {
         match (self, value) {
             (Self::Text, Value::String(_))
             | (Self::Flag, Value::Boolean(_))
+            | (Self::Edition, Value::Integer(0..=2))
             | (Self::Number, Value::Integer(_) | Value::Float(_)) => true,
             (Self::List, Value::Array(list)) => list.iter().all(Value::is_str),
             (Self::Table, Value::Table(table)) => table.values().all(Value::is_str),
@@ -118,6 +123,7 @@ impl Type {
         match self {
             Self::Text => "a text".into(),
             Self::Flag => "true or false".into(),
+            Self::Edition => "1 or 2".into(),
             Self::Number => "a number of seconds".into(),
             Self::List => "a text, or a list such as [\"a\", \"b\"]".into(),
             Self::Table => "a table such as { Authorization = \"Bearer …\" }".into(),
@@ -187,6 +193,7 @@ impl AppSetting {
 fn table(app: &App) -> Table {
     let mut all = Table::try_from(app).unwrap_or_default();
     all.extend(Value::try_from(&app.contacts).ok().map(|contacts| ("contacts".into(), contacts)));
+    all.insert("api_edition".into(), app.api_edition.into());
     if let Some(Value::Table(webhooks)) = all.get_mut("webhooks") {
         let omitted = [
             ("contacts", "".into()),

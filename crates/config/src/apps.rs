@@ -19,6 +19,9 @@ pub struct App {
     pub name: String,
     /// Whether its users and back ends are refused.
     pub disabled: bool,
+    /// The edition of the server API: 1 or 2. 0: not chosen, which works like 1.
+    #[serde(skip_serializing_if = "is_unset")]
+    pub api_edition: u8,
     /// Where its events are sent.
     pub webhooks: crate::webhooks::Settings,
     /// Its OpenID Connect provider.
@@ -28,6 +31,10 @@ pub struct App {
     /// Its profiles, friends and hosted groups.
     #[serde(skip_serializing_if = "crate::contacts::Settings::is_default")]
     pub contacts: crate::contacts::Settings,
+}
+
+fn is_unset<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 impl fmt::Debug for App {
@@ -41,10 +48,16 @@ impl fmt::Debug for App {
 }
 
 impl App {
+    /// The feature level that edition 2 of the server API needs.
+    pub const EDITION_2_LEVEL: u32 = 4;
+
     /// All invalid fields and the reasons. The reasons never contain the secret.
     #[must_use]
     pub fn problems(&self) -> Vec<(&'static str, &'static str)> {
         let mut problems = Vec::new();
+        if self.api_edition > 2 {
+            problems.push(("api_edition", "must be 1 or 2"));
+        }
         if !is_name(&self.key) {
             problems.push(("key", "must be 1 to 64 letters, digits or - _ ."));
         }

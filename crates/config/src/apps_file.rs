@@ -117,6 +117,20 @@ pub fn create(
     secret: Option<&str>,
     name: &str,
 ) -> Result<App, AppsFileError> {
+    create_with_edition(data, key, secret, name, 0)
+}
+
+/// Like [`create`], with a value for [`App::api_edition`].
+///
+/// # Errors
+/// As for [`create`].
+pub fn create_with_edition(
+    data: &Path,
+    key: Option<&str>,
+    secret: Option<&str>,
+    name: &str,
+    api_edition: u8,
+) -> Result<App, AppsFileError> {
     let failed = |path: &Path| {
         let path = path.to_owned();
         move |error| AppsFileError::Io { path, error }
@@ -126,6 +140,7 @@ pub fn create(
         key: or_random(key, 13).map_err(failed(data))?,
         secret: or_random(secret, 32).map_err(failed(data))?,
         name: name.to_owned(),
+        api_edition,
         ..App::default()
     };
     if let Some((field, why)) = app.problems().into_iter().next() {
@@ -156,6 +171,9 @@ fn table(app: &App) -> String {
     let mut text = format!("\n[[apps]]\nkey = {}\nsecret = {}\n", quoted(&app.key), quoted(&app.secret));
     if !app.name.is_empty() {
         text.push_str(&format!("name = {}\n", quoted(&app.name)));
+    }
+    if app.api_edition != 0 {
+        text.push_str(&format!("api_edition = {}\n", app.api_edition));
     }
     text
 }

@@ -17,8 +17,8 @@ use toml::{
 const PREFIX: &str = "HONGYAN_";
 /// Variables without a key of the same name. `HONGYAN_LOG` is short for `HONGYAN_LOG_FILTER`.
 const SPECIAL: [&str; 3] = ["HONGYAN_CONFIG", "HONGYAN_APPS", "HONGYAN_LOG"];
-const APP_FIELDS: [&str; 8] =
-    ["key", "secret", "name", "disabled", "webhooks", "oidc", "profile", "contacts"];
+const APP_FIELDS: [&str; 9] =
+    ["key", "secret", "name", "disabled", "webhooks", "oidc", "profile", "contacts", "api_edition"];
 
 /// A value and its origin.
 pub(super) struct Entry {
@@ -173,6 +173,11 @@ fn app(
                 }
                 Err(why) => why,
             },
+            ("api_edition", Ok(Value::Integer(edition @ 0..=2))) => {
+                app.api_edition = edition as u8;
+                continue;
+            }
+            ("api_edition", _) => "must be 1 or 2".into(),
             ("disabled", _) => "must be true or false".into(),
             ("key" | "secret" | "name", _) => "must be a string in quotes".into(),
             (unknown, _) => match similar(unknown, APP_FIELDS) {

@@ -1,6 +1,7 @@
 //! Links and logins. Each is a record that is named after the hash of its secret, so every node accepts it, and no store reveals it.
 //!
-//! A record is written once and removed once, so no write can undo a revocation.
+//! A record is written once and removed once, so no write can undo a revocation. A node that is cut off can still turn a revoked link into a login, or
+//! let a revoked login create a link. The records of [`Table::CONSOLE_REVOCATIONS`] end these.
 
 use crate::{
     Parts,
@@ -10,6 +11,8 @@ use hongyan_config::console::Role;
 use hongyan_core::{
     log::Table,
     model::{Timestamp, UserKey},
+    read::{View, records},
+    store::StoreError,
 };
 use hongyan_hub::{Hub, ReadQuota};
 use hongyan_signin::Callback;
@@ -37,6 +40,11 @@ pub(crate) enum Kind {
     ProviderLogin,
 }
 
+/// The name of the record that revokes everything before it.
+const ALL: &str = "all";
+/// The feature level of such records.
+const LEVEL: u32 = 4;
+
 /// The value of a record.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Login {
@@ -48,9 +56,31 @@ pub(crate) struct Login {
     pub by: Option<String>,
     pub created: Timestamp,
     pub expires: Timestamp,
+    /// The ids of the links from which it is derived, oldest first.
+    #[serde(default)]
+    pub links: Vec<String>,
+    /// When the first of the links and logins was created from which this one is derived.
+    #[serde(default)]
+    pub granted: Option<Timestamp>,
 }
 
 impl Login {
+    /// When the access began that has led to this one.
+    pub fn granted(&self) -> Timestamp {
+        self.granted.unwrap_or(self.created)
+    }
+
+    fn is_valid(&self, view: View<'_>, now: Timestamp) -> std::result::Result<bool, StoreError> {
+        let revoked =
+            |name| records::get::<Timestamp>(view, Table::CONSOLE_REVOCATIONS, &UserKey::of_cluster(), name);
+        for link in &self.links {
+            if revoked(link)?.is_some() {
+                return Ok(false);
+            }
+        }
+        Ok(self.expires > now && revoked(ALL)? < Some(self.granted()))
+    }
+
     /// The login as JSON for the page. `id` is the name of its record.
     pub fn json(&self, id: &str) -> Value {
         let (role, app) = match &self.role {
@@ -107,7 +137,9 @@ impl Logins {
     /// The link or login with this id, unless it has ended.
     pub async fn get(&self, id: &str) -> Result<Option<Login>> {
         let found = self.checking.record::<Login>(Table::CONSOLE_LOGINS, &UserKey::of_cluster(), id).await?;
-        Ok(found.filter(|login| login.expires > self.checking.now()))
+        let Some(login) = found else { return Ok(None) };
+        let now = self.checking.now();
+        Ok(self.checking.read(move |view| Ok(login.is_valid(view, now)?.then_some(login))).await?)
     }
 
     /// The login with this token.
@@ -120,12 +152,19 @@ impl Logins {
     pub async fn all(&self) -> Result<(Vec<(Arc<str>, Login)>, Vec<Arc<str>>)> {
         let hub = &self.parts.hub;
         let all = hub.records::<Login>(Table::CONSOLE_LOGINS, &UserKey::of_cluster()).await?;
-        let (valid, expired): (Vec<_>, Vec<_>) =
-            all.into_iter().partition(|record| record.value.expires > hub.now());
-        Ok((
-            valid.into_iter().map(|record| (record.name, record.value)).collect(),
-            expired.into_iter().map(|record| record.name).collect(),
-        ))
+        let now = hub.now();
+        let sorted = hub.read(move |view| {
+            let (mut valid, mut ended) = (Vec::new(), Vec::new());
+            for record in all {
+                if record.value.is_valid(view, now)? {
+                    valid.push((record.name, record.value));
+                } else {
+                    ended.push(record.name);
+                }
+            }
+            Ok((valid, ended))
+        });
+        Ok(sorted.await?)
     }
 
     /// Stores a link or a login, and removes those that have expired. Returns its secret.
@@ -147,6 +186,31 @@ impl Logins {
         self.write(ids.into_iter().map(|id| (UserKey::of_cluster(), id, None)).collect()).await
     }
 
+    /// Ends a link, and the login that another node has made of it.
+    pub async fn revoke_link(&self, id: &str) -> Result<()> {
+        self.record_revocation(id).await?;
+        self.revoke(vec![id.into()]).await
+    }
+
+    /// Ends all links and logins. Returns how many this node knows, and whether that also covers those that it does not know.
+    pub async fn revoke_all(&self) -> Result<(usize, bool)> {
+        let (valid, _) = self.all().await?;
+        let is_complete = self.record_revocation(ALL).await?;
+        let count = valid.len();
+        self.revoke(valid.into_iter().map(|(id, _)| id).collect()).await?;
+        Ok((count, is_complete))
+    }
+
+    /// Returns `false` if the feature level is too low.
+    async fn record_revocation(&self, name: &str) -> Result<bool> {
+        let hub = &self.parts.hub;
+        if hub.level() < LEVEL {
+            return Ok(false);
+        }
+        hub.set_record(Table::CONSOLE_REVOCATIONS, &UserKey::of_cluster(), name, Some(&hub.now())).await?;
+        Ok(true)
+    }
+
     async fn write(&self, records: Vec<(UserKey, Arc<str>, Option<&Login>)>) -> Result<()> {
         let hub = &self.parts.hub;
         hub.set_records(Table::CONSOLE_LOGINS, records).await?;
@@ -164,7 +228,12 @@ impl Logins {
             return Err(invalid());
         }
         self.revoke(vec![id(secret).into()]).await?;
-        Ok(self.login(Kind::LinkLogin, link.name, link.role, link.by))
+        let granted = Some(link.granted());
+        Ok(Login {
+            links: [link.links, vec![id(secret)]].concat(),
+            granted,
+            ..self.login(Kind::LinkLogin, link.name, link.role, link.by)
+        })
     }
 
     /// The address at the provider, and the flow that the browser keeps.
@@ -208,6 +277,6 @@ impl Logins {
     fn login(&self, kind: Kind, name: String, role: Role, by: Option<String>) -> Login {
         let created = self.parts.hub.now();
         let expires = created.plus(self.parts.config.console.login_time.as_micros() as u64);
-        Login { kind, name, role, by, created, expires }
+        Login { kind, name, role, by, created, expires, links: Vec::new(), granted: None }
     }
 }

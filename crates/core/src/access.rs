@@ -11,7 +11,7 @@
 //! cleared, which only the store knows: see [`Shown`](crate::read::Shown).
 
 use crate::{
-    log::{Body, Changes, Item},
+    log::{Body, Changes, Item, dismissal::Dismissals},
     model::{ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey, is_directed_at},
     store::Row,
 };
@@ -34,6 +34,24 @@ pub struct Access {
 }
 
 impl Access {
+    /// The access of a user with these joins and leaves.
+    #[must_use]
+    pub fn new(changes: Changes, dismissals: &Dismissals) -> Self {
+        let mut this = Self { changes, ..Self::default() };
+        this.dismiss(dismissals);
+        this
+    }
+
+    /// Applies dismissals of the group.
+    pub fn dismiss(&mut self, dismissals: &Dismissals) {
+        self.dismissed = self.dismissed.max(dismissals.last);
+        for &at in &dismissals.finals {
+            if self.changes.was_member(at) {
+                self.changes.add(at, false);
+            }
+        }
+    }
+
     /// Whether the user sees messages of this time.
     ///
     /// Members of a group see nothing of an earlier one with the same id. Those who were only in the earlier one keep what they saw.
@@ -150,7 +168,7 @@ impl<'a> Reader<'a> {
             Body::Amendment(of) => {
                 self.is_in_time(of.sent) && self.is_in_time(of.at) && item.is_for(self.user)
             }
-            Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Unreadable => false,
+            Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Event(_) | Body::Unreadable => false,
         }
     }
 

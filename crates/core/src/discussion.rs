@@ -1,10 +1,12 @@
 //! Discussions: groups that their members manage.
 //!
-//! The *admin* is the member who joined first: the creator, until the creator leaves. All members can rename the discussion, leave,
+//! The *admin* is the member who joined first: the creator, until the creator leaves or is removed from the service.
+//! All members can rename the discussion, leave,
 //! and invite others unless the admin has closed invitations. Each change is announced with a message of class `RC:DizNtf`. The
 //! message follows a join and precedes a removal, so the users concerned receive it, too.
 
 use crate::{
+    account::Account,
     log::{FactKey, FactValue, GroupKey, GroupSetting, Table},
     model::{ConversationId, Kind, MessageId, Timestamp, UserKey},
     read::{self, Member, View, friends, permissions, records},
@@ -32,6 +34,8 @@ pub struct Discussion {
     pub open: bool,
     /// The members and when they joined, in order of their ids.
     pub members: Vec<Member>,
+    /// The members who would be the admin if they were not removed or deactivated.
+    gone: BTreeSet<Arc<str>>,
 }
 
 /// A change that a member requests.
@@ -70,19 +74,31 @@ impl Discussion {
         let open = read::group_setting(view, &key, GroupSetting::InvitationsClosed)?.is_none();
         // Invitations on both sides of a partition can exceed `MAX_MEMBERS`.
         let (members, _) = read::members(view, &key, "", usize::MAX)?;
-        Ok(Self { key, name, open, members })
+        let mut by_time: Vec<_> = members.iter().map(|(user, joined)| (joined, user)).collect();
+        by_time.sort_unstable();
+        let mut gone = BTreeSet::new();
+        for user in by_time.into_iter().filter_map(|(_, id)| key.key.sibling(id).ok()) {
+            if !Account::read(view, &user)?.is_gone() {
+                break;
+            }
+            gone.insert(user.id().into());
+        }
+        Ok(Self { key, name, open, members, gone })
     }
 
     /// A discussion that does not exist yet.
     #[must_use]
     pub const fn new(key: GroupKey, name: Arc<str>) -> Self {
-        Self { key, name, open: true, members: Vec::new() }
+        Self { key, name, open: true, members: Vec::new(), gone: BTreeSet::new() }
     }
 
-    /// The member who joined first.
+    /// The active member who joined first.
     #[must_use]
     pub fn admin(&self) -> Option<&Arc<str>> {
-        self.members.iter().min_by_key(|(user, joined)| (*joined, user)).map(|(user, _)| user)
+        self.members
+            .iter()
+            .min_by_key(|(user, joined)| (self.gone.contains(user), *joined, user))
+            .map(|(user, _)| user)
     }
 
     fn has(&self, user: &str) -> bool {
@@ -306,6 +322,7 @@ mod tests {
     fn trip() -> Discussion {
         let members = [("ann", 5), ("bo", 3), ("cy", 4)];
         Discussion {
+            gone: BTreeSet::new(),
             key: GroupKey::new(Kind::Discussion, user("trip")),
             name: "Trip".into(),
             open: true,

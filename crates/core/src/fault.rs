@@ -61,4 +61,16 @@ pub enum Fault {
     NeverSuspend,
     /// Sends imported messages to sessions.
     DeliverImported,
+    /// Does not treat a blank copy of a message as its recall, and repeats no recall.
+    IgnoreBlank,
+    /// Of two facts with the same key, keeps the one that arrives last.
+    FactsByArrival,
+    /// A node that knows of a gap in its own series continues to serve.
+    ServeWithGap,
+    /// The comparison of two nodes finds no difference.
+    BlindComparison,
+    /// The comparison of two nodes disregards retention.
+    NoHorizon,
+    /// A late join is not compared with the dismissals of its group.
+    TrustLateJoin,
 }

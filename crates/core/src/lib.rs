@@ -24,6 +24,7 @@
 
 pub mod access;
 pub mod account;
+pub mod agreement;
 pub mod amendments;
 pub mod attributes;
 pub mod code;

@@ -3,9 +3,9 @@
 use super::{Hub, reads::Admission};
 use futures_util::future::BoxFuture;
 use hongyan_core::{
-    contacts::{Decision, Event, Plan, Rules},
+    contacts::{Decision, Plan, Rules},
     discussion::Requests,
-    log::GroupKey,
+    log::{Audience, Event, GroupKey, Hint},
     model::{UserId, UserKey},
     replica::{Refused, Request},
 };
@@ -29,7 +29,14 @@ const UNUSED: usize = 10_000;
 
 /// The link to the picture of a group, and the user who has set it.
 type Picture = (Arc<str>, UserKey);
-type Listener = Box<dyn Fn(&Author, &Event) + Send + Sync>;
+
+/// Sends the events of changes to back ends. Its methods must not block.
+pub trait EventListener: Send + Sync + 'static {
+    /// Whether the back end of an app gets events. They are then stored in the log.
+    fn wants(&self, app: &str) -> bool;
+    /// Takes an event that the log cannot take, because the store is full or the feature level is too low.
+    fn unstored(&self, event: &Event);
+}
 
 /// Who makes a change.
 #[derive(Clone, Debug)]
@@ -40,20 +47,28 @@ pub struct Author {
     pub user: Option<UserKey>,
     /// The rules of the app.
     pub rules: Arc<Rules>,
+    /// Whether the change causes no events, as with the calls `group/*`.
+    pub is_silent: bool,
 }
 
 impl Author {
     /// The back end of an app, or an operator.
     #[must_use]
     pub fn back_end(app: &str, rules: Rules) -> Self {
-        Self { app: app.into(), user: None, rules: Arc::new(rules) }
+        Self { app: app.into(), user: None, rules: Arc::new(rules), is_silent: false }
+    }
+
+    /// The back end or the node itself, in a change that needs no rules and causes no events.
+    #[must_use]
+    pub fn silent(app: &str) -> Self {
+        Self { is_silent: true, ..Self::back_end(app, Rules::default()) }
     }
 }
 
 /// What the handles of a hub and its driver share.
 pub(super) struct Shared {
     locks: Vec<tokio::sync::Mutex<()>>,
-    listener: OnceLock<Listener>,
+    listener: OnceLock<Box<dyn EventListener>>,
     unused: (mpsc::Sender<Picture>, tokio::sync::Mutex<mpsc::Receiver<Picture>>),
     friends_only: Mutex<BTreeSet<Arc<str>>>,
     is_friends_only_new: AtomicBool,
@@ -107,17 +122,24 @@ impl Hub {
 
     /// Boxed, so that the program contains it once.
     fn carry_out<'a>(&'a self, author: &'a Author, decision: Decision) -> BoxFuture<'a, Result<(), Refused>> {
-        let Decision { checks, requests, dismissed, hints, unused_picture, events } = decision;
+        let Decision { checks, mut requests, dismissed, hints, unused_picture, events } = decision;
         Box::pin(async move {
             self.write(checks).await?;
-            self.write(requests).await?;
-            self.report_unused(unused_picture);
+            let is_wanted = !author.is_silent && self.wants_events(&author.app);
+            let events = events
+                .iter()
+                .filter(|_| is_wanted)
+                .map(|event| event.request(&author.app, author.user.as_ref(), self.new_id()));
+            // The events share a commit with the last writes of the change.
+            let events = events.collect();
             if let Some(group) = dismissed {
-                Self { quota: None, ..self.clone() }.dismiss(&group).await?;
+                self.write(requests).await?;
+                Self { quota: None, ..self.clone() }.dismiss_at_once(&group, events).await?;
+            } else {
+                requests.extend(events);
+                self.write(requests).await?;
             }
-            if let Some(listener) = self.inner.observers.contacts.listener.get() {
-                events.iter().for_each(|event| listener(author, event));
-            }
+            self.report_unused(unused_picture);
             // A full node refuses hints. Devices also read again when they connect.
             let _ = self.write(hints).await;
             Ok(())
@@ -131,13 +153,16 @@ impl Hub {
         let _ = self.change_contacts(&Author::back_end("", Rules::default()), vec![], hint).await;
     }
 
-    /// Ends the open requests between a user and those whom the user has blocked.
-    pub async fn end_requests(&self, user: UserKey, blocked: Vec<UserKey>) {
-        let author = Author::back_end(user.app(), Rules::default());
-        let end =
-            move |plan: &mut Plan<'_>| blocked.iter().try_for_each(|other| plan.end_requests(&user, other));
-        // After an error, they still cannot be accepted during the block.
-        let _ = self.change_contacts(&author, vec![], end).await;
+    /// Gives a hint to the devices of a user.
+    pub(crate) async fn hint(&self, user: &UserKey, hint: &Hint) {
+        let (key, value) = hint.fact(&Audience::User(user.clone()));
+        // A full node refuses hints. Devices also read again when they connect.
+        let _ = self.set(vec![(key, Some(value))]).await;
+    }
+
+    /// Whether the back end of an app gets the events of `contacts`.
+    pub(crate) fn wants_events(&self, app: &str) -> bool {
+        self.inner.observers.contacts.listener.get().is_some_and(|listener| listener.wants(app))
     }
 
     /// Waits until no other change concerns these users or groups.
@@ -155,12 +180,21 @@ impl Hub {
         guards
     }
 
-    /// A notice that is refused is no error, because the change holds without it.
-    async fn write(&self, requests: Requests) -> Result<(), Refused> {
+    /// A notice or an event that is refused is no error, because the change holds without it.
+    pub(crate) async fn write(&self, requests: Requests) -> Result<(), Refused> {
         for requests in requests.chunks(BATCH) {
             for ((_, request), answer) in requests.iter().zip(self.call_all(requests.to_vec()).await) {
-                if !matches!(request, Request::Send(_)) {
-                    answer?;
+                match (request, answer) {
+                    (_, Ok(_)) | (Request::Send(_), Err(_)) => {}
+                    (Request::Event(event), Err(_)) => self
+                        .inner
+                        .observers
+                        .contacts
+                        .listener
+                        .get()
+                        .into_iter()
+                        .for_each(|listener| listener.unstored(event)),
+                    (_, Err(why)) => return Err(why),
                 }
             }
         }
@@ -177,8 +211,8 @@ impl Hub {
         self.inner.observers.contacts.unused.1.lock().await.recv().await
     }
 
-    /// Sets the listener for the events of changes on this node, unless there is one. It must not block.
-    pub fn on_contact_event(&self, listener: impl Fn(&Author, &Event) + Send + Sync + 'static) {
+    /// Sets the listener for the events of changes on this node, unless there is one.
+    pub fn on_contact_event(&self, listener: impl EventListener) {
         self.inner.observers.contacts.listener.get_or_init(|| Box::new(listener));
     }
 

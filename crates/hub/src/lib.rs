@@ -4,17 +4,16 @@
 //! effects: it hands batches to the store thread, entries to sessions, and frames to links. It never waits for a socket or the
 //! disk. [`Hub`] is the handle for all other modules.
 
-mod accounts;
+mod actions;
+pub mod agreement;
 mod app_cache;
 mod appender;
 pub mod apps;
 mod calls;
 mod clock;
 mod contacts;
-mod dismissals;
 mod driver;
 pub mod follow;
-mod groups;
 pub mod imported;
 pub mod metrics;
 mod observers;
@@ -32,7 +31,7 @@ mod tests;
 mod watch;
 
 pub use app_cache::AppCache;
-pub use contacts::Author;
+pub use contacts::{Author, EventListener};
 pub use driver::DriverEnd;
 pub use peers::{Links, PeerEvent, Unsent, fuzz_chunk, read_chunk};
 pub use reads::ReadQuota;
@@ -103,6 +102,8 @@ pub trait Port: Send + Sync + 'static {
     fn setting(&self, conversation: &Conversation, setting: ConversationSetting, on: bool);
     /// Tells the client to read something again. Dropped if the client does not read.
     fn hint(&self, _hint: &hongyan_core::log::Hint) {}
+    /// The name, the members or the mutes of a group have changed. Dropped if the client does not read.
+    fn group_changed(&self, _group: &Conversation) {}
     /// Ends the session and sends the reason to the client.
     fn kick(&self, why: Kick);
     /// Answers the request with the number `r`.

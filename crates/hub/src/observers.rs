@@ -4,13 +4,13 @@ use super::{Hub, Job};
 use crate::follow::Readers;
 use hongyan_core::{
     log::Vector,
-    model::{NodeId, UserId},
-    replica::{Replica, RoomEvent},
+    model::{NodeId, UserId, UserKey},
+    replica::{Refused, Replica, Request, RoomEvent},
 };
 use std::{
     sync::{
         OnceLock,
-        atomic::{AtomicBool, Ordering},
+        atomic::{AtomicBool, AtomicU32, Ordering},
     },
     time::Duration,
 };
@@ -35,7 +35,9 @@ pub(super) struct Observers {
     pub contacts: crate::contacts::Shared,
     pub is_suspended: AtomicBool,
     pub may_lack_erasures: AtomicBool,
-    pub has_found_gap: AtomicBool,
+    pub has_gap: AtomicBool,
+    pub level: AtomicU32,
+    pub joins: crate::actions::Joins,
     rooms: OnceLock<Box<dyn Fn(RoomEvent) + Send + Sync>>,
 }
 
@@ -47,7 +49,9 @@ impl Observers {
             contacts: crate::contacts::Shared::new(),
             is_suspended: AtomicBool::new(false),
             may_lack_erasures: AtomicBool::new(false),
-            has_found_gap: AtomicBool::new(false),
+            has_gap: AtomicBool::new(false),
+            level: AtomicU32::new(0),
+            joins: crate::actions::Joins::default(),
             rooms: OnceLock::new(),
         }
     }
@@ -143,16 +147,33 @@ impl Hub {
         self.inspect(Replica::workers).await
     }
 
-    /// Whether the node serves nobody, because it cannot store a revocation. It is not [ready](Self::is_ready) then.
+    /// Whether the node serves nobody, because it cannot store a revocation or has a gap. It is not [ready](Self::is_ready) then.
     #[must_use]
     pub fn is_suspended(&self) -> bool {
         self.inner.observers.is_suspended.load(Ordering::Relaxed)
     }
 
-    /// Whether [`SkippedOwnItems`](hongyan_core::replica::Problem::SkippedOwnItems) was reported since the last call.
+    /// See [`Replica::has_gap`].
     #[must_use]
-    pub fn take_found_gap(&self) -> bool {
-        self.inner.observers.has_found_gap.swap(false, Ordering::Relaxed)
+    pub fn has_gap(&self) -> bool {
+        self.inner.observers.has_gap.load(Ordering::Relaxed)
+    }
+
+    /// The feature level of the cluster.
+    #[must_use]
+    pub fn level(&self) -> u32 {
+        self.inner.observers.level.load(Ordering::Relaxed)
+    }
+
+    /// Makes sure that the cluster has a feature level.
+    ///
+    /// # Errors
+    /// If a node is too old or not linked, or this one is not ready.
+    pub async fn require_level(&self, level: u32) -> Result<(), Refused> {
+        if self.level() < level {
+            self.call(UserKey::of_cluster(), Request::Level { level, without: Vec::new() }).await?;
+        }
+        Ok(())
     }
 
     /// See [`Replica::may_lack_erasures`].
@@ -166,6 +187,7 @@ impl Hub {
     pub fn why_not_ready(&self) -> Option<&'static str> {
         match (self.is_ready(), self.is_suspended()) {
             (true, _) => None,
+            (false, true) if self.has_gap() => Some("this node lacks data that another one has"),
             (false, true) => Some("this node cannot write to its store"),
             (false, false) => Some("this node is starting"),
         }
@@ -188,7 +210,7 @@ impl Hub {
         Ok(())
     }
 
-    async fn inspect<T: Send + 'static>(
+    pub(crate) async fn inspect<T: Send + 'static>(
         &self,
         ask: impl FnOnce(&Replica) -> T + Send + 'static,
     ) -> Option<T> {

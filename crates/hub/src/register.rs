@@ -2,6 +2,7 @@
 
 use super::Hub;
 use hongyan_core::{
+    contacts::Event,
     log::{FactKey, FactValue},
     model::{NodeId, Timestamp, UserKey},
     replica::{Refused, Request},
@@ -38,17 +39,7 @@ impl Hub {
     /// # Errors
     /// If the store cannot be read, or a change was refused.
     pub async fn set(&self, facts: Vec<(FactKey, Option<FactValue>)>) -> Result<(), NotRegistered> {
-        let known = self.read(move |view| {
-            let known = |(key, value): (FactKey, _)| view.store.fact(&key).map(|known| (key, value, known));
-            facts.into_iter().map(known).collect::<Result<Vec<_>, _>>()
-        });
-        let changed = known.await?.into_iter().filter_map(|(key, value, known)| {
-            let replaces = known.as_ref().map_or(Timestamp::ZERO, |fact| fact.at);
-            let is_profile = matches!(key, FactKey::Name(_) | FactKey::Portrait(_) | FactKey::Registered(_));
-            let same = is_profile && known.and_then(|fact| fact.value) == value;
-            (!same).then(|| (key.user().clone(), Request::Set { key, value, replaces }))
-        });
-        let mut requests: Vec<_> = changed.collect();
+        let mut requests = self.requests_to_set(facts).await?;
         let is_removal = |(_, request): &(_, Request)| matches!(request, Request::Set { value: None, .. });
         let is_full = self.erasing().space() != Space::Free;
         let first_removal = requests.iter().position(is_removal).filter(|_| is_full);
@@ -59,6 +50,23 @@ impl Hub {
             }
         }
         Ok(())
+    }
+
+    pub(crate) async fn requests_to_set(
+        &self,
+        facts: Vec<(FactKey, Option<FactValue>)>,
+    ) -> Result<Vec<(UserKey, Request)>, StoreError> {
+        let known = self.read(move |view| {
+            let known = |(key, value): (FactKey, _)| view.store.fact(&key).map(|known| (key, value, known));
+            facts.into_iter().map(known).collect::<Result<Vec<_>, _>>()
+        });
+        let changed = known.await?.into_iter().filter_map(|(key, value, known)| {
+            let replaces = known.as_ref().map_or(Timestamp::ZERO, |fact| fact.at);
+            let is_profile = matches!(key, FactKey::Name(_) | FactKey::Portrait(_) | FactKey::Registered(_));
+            let same = is_profile && known.and_then(|fact| fact.value) == value;
+            (!same).then(|| (key.user().clone(), Request::Set { key, value, replaces }))
+        });
+        Ok(changed.collect())
     }
 
     /// Removes a lost node from the cluster, so that no node waits for it. If it returns, it is a member again.
@@ -95,14 +103,38 @@ impl Hub {
             let key = key.clone();
             self.read(move |view| view.store.fact(&key)).await?
         };
-        let mut facts = Vec::new();
-        if registered.is_none_or(|fact| fact.value.is_none()) {
-            facts.push((key, Some(FactValue::Time(self.now()))));
+        if registered.is_some_and(|fact| fact.value.is_some()) {
+            return self.rename_user(user, None, name, portrait).await;
         }
-        facts.extend(name.map(|name| (FactKey::Name(user.clone()), Some(FactValue::Text(name)))));
-        facts.extend(
-            portrait.map(|address| (FactKey::Portrait(user.clone()), Some(FactValue::Text(address)))),
-        );
+        let mut facts = vec![(key, Some(FactValue::Time(self.now())))];
+        facts.extend(name_facts(user, name, portrait));
         self.set(facts).await
     }
+
+    /// Sets the name and picture that are given.
+    ///
+    /// # Errors
+    /// If the store fails.
+    pub async fn rename_user(
+        &self,
+        user: &UserKey,
+        by: Option<&UserKey>,
+        name: Option<Arc<str>>,
+        portrait: Option<Arc<str>>,
+    ) -> Result<(), NotRegistered> {
+        let mut requests = self.requests_to_set(name_facts(user, name, portrait).collect()).await?;
+        if !requests.is_empty() && self.wants_events(user.app()) {
+            requests.push(Event::profile_changed(user).request(user.app(), by, self.new_id()));
+        }
+        Ok(self.write(requests).await?)
+    }
+}
+
+fn name_facts(
+    user: &UserKey,
+    name: Option<Arc<str>>,
+    portrait: Option<Arc<str>>,
+) -> impl Iterator<Item = (FactKey, Option<FactValue>)> {
+    let texts = [(FactKey::Name(user.clone()), name), (FactKey::Portrait(user.clone()), portrait)];
+    texts.into_iter().filter_map(|(key, text)| Some((key, Some(FactValue::Text(text?)))))
 }

@@ -16,6 +16,9 @@ pub trait BackEnds: Send + Sync {
     /// Whether it also gets the texts that are not messages.
     fn checks_texts(&self, app: &str) -> bool;
 
+    /// Whether the user's waiting events have used up one user's share of a queue.
+    fn has_backlog(&self, user: &UserKey) -> bool;
+
     /// Asks about a message of a client, and applies the changes of the back end.
     async fn before_send(
         &self,

@@ -74,7 +74,7 @@ async fn fetch_keys(transport: &Transport, document: &Value) -> Result<KeySet, E
 
 /// The supported algorithms of a list. `none` is not among them.
 fn algorithms(listed: &Value) -> Vec<Algorithm> {
-    strings(listed).into_iter().filter_map(|name| name.parse().ok()).collect()
+    strings(listed).into_iter().filter_map(crate::keys::algorithm).collect()
 }
 
 fn endpoint(document: &Value, field: &str) -> Result<Url, Error> {

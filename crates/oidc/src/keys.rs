@@ -96,9 +96,15 @@ impl Key {
 
     fn fits(&self, header: &Value, algorithm: Algorithm) -> bool {
         let is_named = header["kid"].is_null() || header["kid"] == self.id;
-        let is_permitted = self.algorithm.is_null() || self.algorithm == header["alg"];
+        let is_permitted =
+            self.algorithm.is_null() || self.algorithm.as_str().and_then(self::algorithm) == Some(algorithm);
         is_named && is_permitted && self.public.family() == algorithm.family()
     }
+}
+
+/// The algorithm with this name. RFC 9864 calls `EdDSA` with our only curve `Ed25519`.
+pub(crate) fn algorithm(name: &str) -> Option<Algorithm> {
+    if name == "Ed25519" { Some(Algorithm::EdDSA) } else { name.parse().ok() }
 }
 
 /// The algorithm of a token, if its header is acceptable.
@@ -111,7 +117,7 @@ fn checked_algorithm(header: &Value, allowed: &[Algorithm]) -> Result<Algorithm,
     if !header["crit"].is_null() {
         return Err("it needs an extension (crit)".into());
     }
-    let algorithm = header["alg"].as_str().and_then(|name| name.parse().ok());
+    let algorithm = header["alg"].as_str().and_then(algorithm);
     let algorithm = algorithm.filter(|algorithm| allowed.contains(algorithm));
     algorithm.ok_or_else(|| format!("its algorithm {} is not one of {allowed:?}", header["alg"]))
 }

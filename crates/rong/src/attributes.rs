@@ -111,7 +111,7 @@ pub async fn change(link: &Link, call: &Call, random: u64) -> Reply {
     let EntryChange { entry, notification } = link.dialect.decode(&call.payload)?;
     set(link, call, &entry.ok_or(Failure::INVALID)?).await?;
     announce(link, call, notification, random).await;
-    Ok(rooms::result(link, 0))
+    Ok(rooms::result(link))
 }
 
 /// Sets or removes several attributes. Returns the status, and the payload that names those that have failed.

@@ -15,8 +15,10 @@ use super::{
     status::Failure,
 };
 use hongyan_core::{
-    model::{Conversation, Kind, MessageId, UserKey},
-    read::{Direction, Gap},
+    log::{Fact, FactKey, GroupKey, GroupSetting, MemberSetting},
+    model::{Conversation, Kind, MessageId, Timestamp, UserKey},
+    read::{self, Direction, Gap, View},
+    store::StoreError,
 };
 use hongyan_edge::protocol::{ClientRequest, Response};
 use std::{collections::VecDeque, sync::Arc};
@@ -127,8 +129,8 @@ impl Room {
 }
 
 /// The payload of most answers about a room. It has no time of joining, because clients drop older messages.
-pub fn result(link: &Link, members: usize) -> Vec<u8> {
-    link.dialect.encode(&RoomResult { nothing: 1, member_count: members as i32 })
+pub fn result(link: &Link) -> Vec<u8> {
+    link.dialect.encode(&RoomResult { nothing: 1, ..RoomResult::default() })
 }
 
 /// Makes a request about a room.
@@ -160,13 +162,30 @@ pub async fn join(link: &Link, call: &Call, create: bool) -> Reply {
         link.tap.lock().rooms.end(&id, false);
     }
     let Response::RoomEntered { total, .. } = entered? else { return Err(Failure::INTERNAL) };
-    Ok(result(link, total))
+    let user = link.user().clone();
+    let now = link.session.hub.now();
+    let state =
+        link.session.hub.read(move |view| mute_state(view, &user, &id, now)).await.unwrap_or_default();
+    Ok(link.dialect.encode(&RoomResult { nothing: 1, member_count: total as i32, ..state }))
+}
+
+/// The fields that tell a user who enters a room about its mutes.
+fn mute_state(view: View<'_>, user: &UserKey, id: &str, now: Timestamp) -> Result<RoomResult, StoreError> {
+    let Ok(room) = user.sibling(id).map(|key| GroupKey::new(Kind::Chatroom, key)) else {
+        return Ok(RoomResult::default());
+    };
+    let lasts = |fact: Option<Fact>| i32::from(fact.and_then(|fact| fact.time()) > Some(now));
+    let of_room = i32::from(read::group_setting(view, &room, GroupSetting::Muted)?.is_some());
+    let in_all = lasts(view.store.fact(&FactKey::MutedInAll(Kind::Chatroom, user.clone()))?);
+    let in_room = lasts(read::member_setting(view, &room, MemberSetting::Muted, user.id())?);
+    let exempt = read::member_setting(view, &room, MemberSetting::MuteExempt, user.id())?.is_some().into();
+    Ok(RoomResult { mutes: of_room | in_all << 1 | in_room << 2, exempt, ..RoomResult::default() })
 }
 
 pub async fn leave(link: &Link, call: &Call) -> Reply {
     request(link, ClientRequest::LeaveRoom(call.target.as_str().into())).await?;
     link.tap.lock().rooms.end(&call.target, false);
-    Ok(result(link, 0))
+    Ok(result(link))
 }
 
 /// The first pull gets the newest messages. If the client was in the room before, it gets those that it has missed.

@@ -353,6 +353,10 @@ payloads! {
     struct RoomResult {
         #[prost(int32, required, tag = "1")] pub nothing: i32,
         #[prost(int32, tag = "5")] pub member_count: i32,
+        /// Bit 0: the room is muted. Bit 1: the user is muted in all rooms. Bit 2: in this one.
+        #[prost(int32, tag = "6")] pub mutes: i32,
+        /// 1: the user may write although the room is muted.
+        #[prost(int32, tag = "7")] pub exempt: i32,
     }
 
     /// Asks for members of a chatroom. With `order` 2, those who joined last come first.

@@ -24,7 +24,7 @@ pub async fn query(link: Link, call: Call, random: u64) -> Outgoing {
         Ok(payload) => Outgoing::answer(call.id, 0, payload),
         // Without a payload, 4.x does not report that it could not enter the room.
         Err(Failure(status)) if call.topic.starts_with("joinChrm") => {
-            Outgoing::answer(call.id, status, rooms::result(&link, 0))
+            Outgoing::answer(call.id, status, rooms::result(&link))
         }
         Err(Failure(status)) => Outgoing::answer(call.id, status, Vec::new()),
     }

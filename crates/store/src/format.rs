@@ -28,6 +28,8 @@ const UPGRADES: &[Upgrade] = &[
     |_| Ok(()),
     // Format 5 can have rows of `history` and `inbox` in redo records. An older version would not find them.
     |_| Ok(()),
+    // Format 6 can contain the items and facts of feature level 4. An older version would ignore revocations among them.
+    |_| Ok(()),
 ];
 
 /// The store will rebuild its derived rows when it is opened next.
@@ -105,18 +107,18 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let (path, version) = (directory.path(), || fs::read_to_string(directory.path().join(FILE)).unwrap());
         upgrade(path).unwrap();
-        assert_eq!(version(), "5\n");
+        assert_eq!(version(), "6\n");
         let second: Upgrade = |path| fs::write(path.join("second"), "").map_err(io_error(path));
         let fails: Upgrade = |_| Err(StoreError::Full);
         let later = [UPGRADES, &[second, fails]].concat();
         assert!(matches!(upgrade_with(path, &later), Err(StoreError::Full)));
         // The next attempt continues with the step that has failed.
-        assert_eq!((version().as_str(), path.join("second").exists()), ("6\n", true));
+        assert_eq!((version().as_str(), path.join("second").exists()), ("7\n", true));
         let error = upgrade(path).unwrap_err().to_string();
         assert!(
-            error.contains("has format 6, but this version of Hongyan supports only formats up to 5"),
+            error.contains("has format 7, but this version of Hongyan supports only formats up to 6"),
             "{error}"
         );
-        assert_eq!(version(), "6\n");
+        assert_eq!(version(), "7\n");
     }
 }

@@ -65,6 +65,7 @@ export function toMessage(m, offLineMessage = false) {
     offLineMessage,
     isStatusMessage: m.status === true,
     ...(m.origin && !recalled && { origin: m.origin }),
+    ...(m.to_users?.length && { directedUserIds: [...m.to_users] }),
   });
 }
 

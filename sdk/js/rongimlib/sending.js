@@ -23,6 +23,9 @@ export const MessageIdHandler = {
   },
 };
 
+/** The arguments with which `sendLocalMessage` repeats a message. @type {WeakMap<Message, {mentioned?: boolean, pushText?: string, appData?: string, isStatusMessage?: boolean}>} */
+const sentWith = new WeakMap();
+
 export const sendingMethods = {
   /**
    * @param {number} conversationType
@@ -56,6 +59,9 @@ export const sendingMethods = {
       call(callbacks, 'onError', code, message);
     };
     const receivers = toIds(options?.userIds);
+    // A field, so that copies of the message have the receivers, too.
+    if (receivers.length > 0) Object.assign(message, { directedUserIds: [...receivers] });
+    sentWith.set(message, { mentioned, pushText, appData, isStatusMessage: options?.isStatusMessage });
     if (!parameters || (receivers.length > 0 && kind === ConversationType.CHATROOM)) {
       queueMicrotask(() => fail(parameters ? ErrorCode.NOT_SUPPORT : ErrorCode.BIZ_ERROR_INVALID_PARAMETER));
       return message;
@@ -97,9 +103,12 @@ export const sendingMethods = {
     return message;
   },
 
-  /** Sends a message again. @param {any} message @param {Callbacks} [callbacks] */
+  /** Sends a message again, to the same receivers. @param {any} message @param {Callbacks} [callbacks] */
   sendLocalMessage(message, callbacks) {
-    return sendingMethods.sendMessage(message?.conversationType, message?.targetId, message?.content, callbacks);
+    const { conversationType, targetId, content, directedUserIds } = message ?? {};
+    const { mentioned, pushText, appData, isStatusMessage } = sentWith.get(message) ?? {};
+    const options = { userIds: directedUserIds, isStatusMessage };
+    return sendingMethods.sendMessage(conversationType, targetId, content, callbacks, mentioned, pushText, appData, undefined, options);
   },
 
   /** @param {number} conversationType @param {string} targetId @param {string} text @param {Callbacks} [callbacks] */

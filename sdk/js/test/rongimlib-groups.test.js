@@ -112,6 +112,23 @@ test('messages with `userIds` reach only these members of a group', async () => 
   assert.equal((await ask(ann, 'sendMessage', 4, 'live', secret, '$cb', false, '', '', null, { userIds: ['cy'] })).error[0], 39002);
 });
 
+test('`sendLocalMessage` keeps the receivers and the options of a message', async () => {
+  const { service } = rong.server;
+  service.group('club', 'Book club', 'ann', 'bo', 'cy');
+  const [ann] = await connectAll('ann');
+  const frames = [];
+  service.refuse = (frame) => (frame.t === 'send' && frames.push(frame) === 1 ? { code: 'muted' } : null);
+  const secret = ann.run("RongIMLib.TextMessage.obtain('for cy')");
+  const refused = ann.run('RongIMLib.RongIMClient.getInstance()').sendMessage(GROUP, 'club', secret, {}, true, 'Psst', '', null, { userIds: ['cy'] });
+  await until(() => frames.length === 1);
+  await ask(ann, 'sendLocalMessage', refused, '$cb');
+  await ask(ann, 'sendLocalMessage', JSON.parse(JSON.stringify(refused)), '$cb');
+  const { ok: [[stored]] } = await ask(ann, 'getHistoryMessages', GROUP, 'club', 0, 2, '$cb');
+  await ask(ann, 'sendLocalMessage', stored, '$cb');
+  assert.deepEqual(frames.map(({ to }) => to), [['cy'], ['cy'], ['cy'], ['cy']]);
+  assert.deepEqual([frames[1].mentioned, frames[1].push], [true, { text: 'Psst' }]);
+});
+
 test('conversations contain the newest message that mentions the user', async () => {
   rong.server.service.group('club', 'Book club', 'ann', 'bo');
   const [ann, bo] = await connectAll('ann', 'bo');

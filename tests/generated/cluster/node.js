@@ -63,6 +63,8 @@ export class Node extends NodeProcess {
   state = 'healthy';
   /** How often its process has started. */
   starts = 0;
+  #settings = {};
+  #webhooks;
 
   static async create(name, directory, { program, patience }) {
     const ports = {
@@ -83,7 +85,10 @@ export class Node extends NodeProcess {
     });
   }
 
-  configure(settings, webhooks) {
+  /** Adds settings for the next start. */
+  configure(settings, webhooks = this.#webhooks) {
+    Object.assign(this.#settings, settings);
+    this.#webhooks = webhooks;
     const own = {
       node: this.name,
       data: this.disk.path,
@@ -92,9 +97,13 @@ export class Node extends NodeProcess {
       'mesh.listen': `127.0.0.1:${this.ports.mesh}`,
       'mesh.advertise': `127.0.0.1:${this.ports.advertised}`,
     };
-    writeFileSync(this.configuration, [...toml({ ...own, ...SETTINGS, ...settings }), appTable(webhooks)].join('\n'), {
-      mode: 0o600,
-    });
+    writeFileSync(
+      this.configuration,
+      [...toml({ ...own, ...SETTINGS, ...this.#settings }), appTable(webhooks)].join('\n'),
+      {
+        mode: 0o600,
+      },
+    );
   }
 
   start() {
@@ -125,6 +134,12 @@ export class Node extends NodeProcess {
   /** The JSON of `/status`, or `undefined`. */
   async status() {
     return (await http(this, 'GET', `${this.admin}/status`)).json;
+  }
+
+  /** The value of a metric without labels, or `NaN`. */
+  async metric(name) {
+    const { bytes } = await http(this, 'GET', `${this.admin}/metrics`);
+    return Number(new RegExp(`^${name} (.+)$`, 'm').exec(`${bytes}`)?.[1]);
   }
 
   /** The number of other nodes with which it has a link. */

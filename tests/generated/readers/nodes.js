@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { COMPARED, alarmIn } from '../../services/support/agreement.js';
 import { POSTGRES } from '../../services/support/webhooks.js';
 import { filesBelow, readIfPresent } from '../cluster/disk.js';
 import { markerOf, marksIn } from '../model/markers.js';
@@ -67,6 +68,21 @@ export const NODES = [
           }));
         }),
       ),
+  },
+  {
+    name: 'comparison',
+    inFailure: true,
+    async read(check) {
+      for (const node of check.cluster.running) {
+        const alarm = alarmIn(node);
+        check.expect(!alarm, 'a node reports a difference', () => ({
+          subject: node.name,
+          detail: alarm,
+          isPermanent: true,
+        }));
+        if ((await node.metric(COMPARED)) > 0) check.step.report.count(COMPARED);
+      }
+    },
   },
   {
     name: 'process',

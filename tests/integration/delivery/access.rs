@@ -86,7 +86,14 @@ async fn a_group_that_is_created_again_starts_empty() {
     ann.request(message(3, "old")).await;
     node.api().post("group/user/gag/add", &[CLUB, ("userId", "bo"), ("minute", "0")]).await;
     node.api().post("group/ban/add", &[CLUB]).await;
-    node.hub.dismiss(&GroupKey::new(Kind::Group, user("club"))).await.unwrap();
+    node.hub
+        .dismiss(
+            &hongyan_hub::Author::silent(user("club").app()),
+            &GroupKey::new(Kind::Group, user("club")),
+            false,
+        )
+        .await
+        .unwrap();
     join(&node, &["ann", "bo", "di"]).await;
     let (mut bo, mut di) =
         (node.device("bo", "web").cursor(BEGINNING).connect().await, node.connect("di").await);
@@ -108,7 +115,14 @@ async fn a_room_that_is_created_again_starts_empty_and_a_ban_covers_its_history(
     node.api().post("chatroom/user/gag/add", &[room, ("userId", "ann"), ("minute", "10")]).await;
     node.api().post("chatroom/user/block/add", &[room, ("userId", "bo"), ("minute", "10")]).await;
     assert_eq!(bo.error_code(json!({ "t": "history", "kind": 4, "target": "club" })).await, "not_member");
-    node.hub.dismiss(&GroupKey::new(Kind::Chatroom, user("club"))).await.unwrap();
+    node.hub
+        .dismiss(
+            &hongyan_hub::Author::silent(user("club").app()),
+            &GroupKey::new(Kind::Chatroom, user("club")),
+            false,
+        )
+        .await
+        .unwrap();
     assert_eq!(ann.frame("room").await["end"], "closed");
     assert_eq!(ann.request(enter).await["messages"], json!([]));
     ann.request(message(4, "new")).await;

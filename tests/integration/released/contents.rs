@@ -3,7 +3,8 @@
 use crate::common::{TestNode, user};
 use hongyan_core::{
     log::{Body, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting},
-    model::{Kind, UserId},
+    model::{Kind, UserId, UserKey},
+    read,
     store::index::is_placeholder,
 };
 use std::collections::BTreeSet;
@@ -69,4 +70,16 @@ pub async fn check(node: &TestNode, is_first_release: bool) {
     assert_eq!(minutes(FactKey::MutedInAll(Kind::Chatroom, user("小明"))).await, 300);
     assert_eq!(minutes(room(GroupSetting::Closes, "timed")).await, 600);
     assert_eq!(fact(room(GroupSetting::ClosesIdle, "live")).await.value, Some(FactValue::Number(120)));
+}
+
+/// No answer shows that dismissals are final, because the members whom they concern have left.
+pub async fn check_final_dismissals(node: &TestNode) {
+    for (app, id, count) in [("app3", "reused", 2), ("hooked", "team", 1)] {
+        let group = GroupKey::new(Kind::Group, UserKey::new(app, id).unwrap());
+        let dismissals = node.hub.read(move |view| read::dismissals(view, &group)).await.unwrap();
+        assert_eq!(dismissals.finals.len(), count, "{id}: {dismissals:?}");
+        for at in &dismissals.finals {
+            assert!(dismissals.last.0.abs_diff(at.0) < MINUTE, "{id}: {dismissals:?}");
+        }
+    }
 }

@@ -8,6 +8,7 @@ mod names;
 #[path = "../../../crates/store/tests/integration/postgres_server.rs"]
 mod postgres_server;
 mod replay;
+mod webhooks;
 
 use crate::common::{TestNode, until};
 use postgres_server::Server;
@@ -19,6 +20,7 @@ use std::{
     process::{Command, Stdio},
 };
 use tempfile::TempDir;
+use webhooks::Receiver;
 
 const FIRST_RELEASE: &str = "463ddd3";
 
@@ -86,10 +88,13 @@ fn exchanges(recording: &Path) -> Value {
 /// Opens the data and replays the exchanges. The reads are repeated after a restart, which opens the migrated data.
 async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
     let (directory, exchanges) = (unpack(recording), exchanges(recording));
+    let has_level_4 = exchanges["events"].is_array();
+    let receiver = Receiver::start().await;
     let node = TestNode::with_config(|config| {
         (config.node, config.data, config.store.url) = ("east".into(), directory.path().join("data"), url);
         config.admin_listen = Some("127.0.0.1:0".parse().unwrap());
         config.retention.audit = std::time::Duration::ZERO;
+        config.apps.extend(has_level_4.then(|| receiver.app()));
     })
     .await;
     contents::check(&node, recording.parent().unwrap().ends_with(FIRST_RELEASE)).await;
@@ -101,8 +106,13 @@ async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
     .await;
     let replay = Replay { recording, exchanges: &exchanges };
     replay.run("reads", node.address, Transport::WebSocket).await;
+    if has_level_4 {
+        receiver.check(&exchanges["events"]).await;
+        contents::check_final_dismissals(&node).await;
+        console::check_revocations(&node).await;
+    }
     if std::fs::read_to_string(recording.with_file_name("names.json")).unwrap().contains("\"/console/\"") {
-        console::check(&node, &directory.path().join("data")).await;
+        console::check(&node).await;
     }
     let node = node.restart().await;
     replay.run("reads", node.address, transport).await;

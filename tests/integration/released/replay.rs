@@ -55,7 +55,9 @@ impl Clients {
     async fn take(&mut self, step: &Value) -> (Value, Value) {
         if let Some(path) = step["post"].as_str() {
             let (request, form) = (format!("POST {path}"), step["form"].as_str().unwrap());
-            let response = http(self.address, &request, &self.headers, form).await.unwrap();
+            let own: Option<Vec<String>> = serde_json::from_value(step["headers"].clone()).unwrap();
+            let headers = own.as_ref().unwrap_or(&self.headers);
+            let response = http(self.address, &request, headers, form).await.unwrap();
             let answer = if step["answer"].is_string() { response.text().into() } else { response.json() };
             let recorded = json!({ "status": step["status"], "answer": step["answer"] });
             return (recorded, json!({ "status": response.status, "answer": answer }));
@@ -117,7 +119,7 @@ async fn next(session: &mut Connection, is_wanted: impl Fn(&Value) -> bool) -> V
 }
 
 /// Where `actual` differs from `recorded`, apart from additional fields.
-fn differences(path: &str, recorded: &Value, actual: &Value) -> Vec<String> {
+pub fn differences(path: &str, recorded: &Value, actual: &Value) -> Vec<String> {
     match (recorded, actual) {
         (Value::Object(recorded), Value::Object(actual)) => {
             let field = |(key, value)| match actual.get(key) {

@@ -188,9 +188,13 @@ class Person {
 
 /**
  * Starts nodes until the end of the test. `contacts` overrides the settings of that name; with `null`, the app has none.
+ * `app` has further settings of the app.
  * `connect('ann bo')` registers users and returns a device of each.
  */
-export async function start(t, { count = 1, contacts = {}, hooks = [], webhooks = {}, settings = {}, prepare } = {}) {
+export async function start(
+  t,
+  { count = 1, app = {}, contacts = {}, hooks = [], webhooks = {}, settings = {}, prepare } = {},
+) {
   const receiver = await new Receiver().start();
   const service = await PushService.start();
   const group = new Nodes();
@@ -204,7 +208,7 @@ export async function start(t, { count = 1, contacts = {}, hooks = [], webhooks 
   });
   // A configuration file, even an empty one, turns local mode off.
   group.flags = ['--config', devNull];
-  if (contacts) group.app = { contacts: { ...CONTACTS, ...contacts } };
+  group.app = { ...app, ...(contacts && { contacts: { ...CONTACTS, ...contacts } }) };
   const nodes = await group.start(
     count,
     { ...receiver.hooks(...hooks), ...webhooks },
@@ -227,28 +231,31 @@ export async function start(t, { count = 1, contacts = {}, hooks = [], webhooks 
   return { node, nodes, receiver, service, connect, backend: node.backend, api: node.forms };
 }
 
-/** Two nodes whose packets pass a relay. `setCut` returns when both have noticed the change. */
-export async function startWithRelay(t) {
+/** Nodes whose packets pass a relay, by default two. `setCut` concerns the first one, and returns when all have noticed the change. */
+export async function startWithRelay(t, options) {
   const links = new Links();
   t.after(() => links.stop());
   const prepare = async (nodes) => {
     for (const node of nodes) node.ports = { mesh: node.meshPort, advertised: await freePort() };
     for (const node of nodes) {
-      const other = nodes.find((one) => one !== node);
+      const others = nodes.filter((one) => one !== node);
       node.settings = {
         'mesh.advertise': `127.0.0.1:${node.ports.advertised}`,
-        'mesh.seeds': `127.0.0.1:${other.ports.advertised}`,
+        'mesh.seeds': others.map((other) => `127.0.0.1:${other.ports.advertised}`).join(','),
       };
     }
     await links.start(nodes);
   };
-  const all = await start(t, { count: 2, prepare });
+  const all = await start(t, { count: 2, ...options, prepare });
   const setCut = async (isCut) => {
     links.setCut(all.node, isCut);
-    for (const node of all.nodes)
-      await eventually(async () => (await node.metric('hongyan_mesh_links')) === (isCut ? 0 : 1), 60_000);
+    const peers = all.nodes.length - 1;
+    for (const node of all.nodes) {
+      const duringCut = node === all.node ? 0 : peers - 1;
+      await eventually(async () => (await node.metric('hongyan_mesh_links')) === (isCut ? duringCut : peers), 60_000);
+    }
   };
-  return { ...all, setCut };
+  return { ...all, links, setCut };
 }
 
 /** Creates a group with one owner, one manager and further members, and returns its id. */

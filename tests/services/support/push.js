@@ -111,6 +111,8 @@ class Subscription {
   requests = [];
   /** Answers for the next requests: `[status, headers]`, or `hang`. After these: 201. */
   answers = [];
+  /** A promise for which all answers wait. */
+  held;
 
   constructor(endpoint, keys) {
     this.endpoint = endpoint;
@@ -160,6 +162,7 @@ export class PushService {
     if (!subscription) this.strays += 1;
     subscription?.requests.push({ headers: request.headers, body, at: Date.now() });
     const answer = subscription?.answers.shift() ?? [201];
+    await subscription?.held;
     if (answer !== 'hang') response.writeHead(...answer).end();
   });
 

@@ -1,12 +1,20 @@
 /** Clients of real nodes. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { client, until } from '../../../sdk/js/test/support/clients.js';
 import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
 
-/** Waits until `find` returns something, and returns it. */
+/** Waits until `find` returns something, and returns it. A long wait asks less often, which leaves the CPU to the nodes. */
 export async function eventually(find, ms = 30_000) {
   let found;
-  await until(async () => (found = await find()), String(find), ms);
+  const began = Date.now();
+  const attempt = async () => {
+    const waited = Date.now() - began;
+    if (waited > 100) await sleep(Math.min(waited / 10, 100));
+    found = await find();
+    return found;
+  };
+  await until(attempt, String(find), ms);
   return found;
 }
 

@@ -115,7 +115,12 @@ class HookNode extends NodeProcess {
     renameSync(join(this.data, 'new.toml'), join(this.data, 'apps.toml'));
   }
 
-  async start(webhooks = this.group.webhooks) {
+  async start(webhooks) {
+    await this.spawn(webhooks).ready(this.admin);
+  }
+
+  /** Starts the process, and does not wait until it serves. */
+  spawn(webhooks = this.group.webhooks) {
     this.configure(webhooks);
     const { nodes, directory, settings } = this.group;
     const mesh = nodes.length > 1 && meshSettings(this, nodes, join(directory, 'certs'));
@@ -134,7 +139,7 @@ class HookNode extends NodeProcess {
       ...settings,
       ...this.settings,
     };
-    await this.launch(BINARY, [...this.#flags(), ...setFlags(all)]).ready(this.admin);
+    return this.launch(BINARY, [...this.#flags(), ...setFlags(all)]);
   }
 
   #flags() {

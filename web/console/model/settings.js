@@ -9,6 +9,7 @@ import { linesOf } from './lists.js';
 /** A flag is `on` or empty, as in a form. A list or table has a line for each entry. @param {Setting} setting @returns {string} */
 export function settingText({ type, value }) {
   if (type === 'flag') return value ? 'on' : '';
+  if (type === 'edition' && value === 0) return '';
   if (value === null || value === undefined) return '';
   if (Array.isArray(value)) return value.join('\n');
   if (typeof value === 'object')
@@ -29,6 +30,7 @@ function settingValue(setting, text) {
   switch (setting.type) {
     case 'flag':
       return text !== '';
+    case 'edition':
     case 'number':
       return text === '' ? null : Number(text);
     case 'list':

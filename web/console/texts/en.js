@@ -233,6 +233,9 @@ export const en = {
   'problem.incomplete': 'A node has lost data',
   'problem.incomplete.advice':
     'If another node has the data, delete the store of this one, so that it copies everything. Otherwise run “hongyan repair --accept-loss” on it.',
+  'problem.nodes_differ': 'The data of the nodes differs',
+  'problem.nodes_differ.advice':
+    'Wait until no node has a backlog. Then stop all nodes that lack data, move their stores aside, and start them. If all nodes lack data, first read “Nodes differ” in docs/operations.md.',
   'problem.push': 'Push notifications fail or are delayed',
   'problem.push.advice':
     'Check the credentials of the push service, and that the node can reach it. You can send a test on the page of a user.',
@@ -546,6 +549,12 @@ export const en = {
   'choice.repeated': 'Repeated fields',
   'choice.brackets': 'One field in brackets, for PHP',
   'setting.name': 'Name of the app',
+  'setting.api_edition': 'Server API edition',
+  'setting.api_edition.help':
+    'A few calls answer differently. Choose 2, unless the back end relies on the answers of Hongyan 0.3. Leave it unset while a node runs 0.3.',
+  'edition.2': '2: answers like RongCloud',
+  'edition.1': '1: answers like Hongyan 0.3',
+  'edition.unset': 'Not set (works like 1)',
   'setting.disabled': 'Disable the app',
   'setting.disabled.help': 'All users and back ends of a disabled app are refused.',
   'setting.webhooks.messages': 'URL for messages',
@@ -629,6 +638,7 @@ export const en = {
   'action.logins.list': 'List administrators',
   'action.logins.link': 'Give access',
   'action.logins.revoke': 'Revoke access',
+  'action.logins.revoke-all': 'Revoke all access',
   'action.audit.list': 'Read the audit log',
   'action.users.list': 'List users',
   'action.users.show': 'View a user',

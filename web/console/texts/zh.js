@@ -224,6 +224,9 @@ export const zh = {
   'problem.incomplete': '节点数据缺失',
   'problem.incomplete.advice':
     '如果其他节点数据完整，可删除该节点的存储让它重新同步；否则在该节点上运行 hongyan repair --accept-loss。',
+  'problem.nodes_differ': '节点数据不一致',
+  'problem.nodes_differ.advice':
+    '等所有节点都没有积压后，停止全部缺少数据的节点，移走其存储目录，再重新启动。如果每个节点都缺少数据，请先查阅 docs/operations.md 的“Nodes differ”一节。',
   'problem.push': '离线推送失败或延迟',
   'problem.push.advice': '检查推送服务的凭证和网络连通性。可在用户详情页发送测试推送。',
   'problem.apps_differ': '各节点的应用配置不一致',
@@ -523,6 +526,12 @@ export const zh = {
   'choice.repeated': '重复字段',
   'choice.brackets': '方括号格式（适用于 PHP）',
   'setting.name': '应用名称',
+  'setting.api_edition': '服务端 API 版本',
+  'setting.api_edition.help':
+    '少数接口的返回结果因版本而异。除非业务后端依赖鸿雁 0.3 的行为，否则请选择版本 2。集群中仍有 0.3 节点时，请暂不设置。',
+  'edition.2': '版本 2：与融云一致',
+  'edition.1': '版本 1：与鸿雁 0.3 一致',
+  'edition.unset': '未设置（等同于版本 1）',
   'setting.disabled': '停用应用',
   'setting.disabled.help': '停用后，该应用的用户和业务后端都无法访问。',
   'setting.webhooks.messages': '消息回调地址',
@@ -606,6 +615,7 @@ export const zh = {
   'action.logins.list': '查看管理员',
   'action.logins.link': '添加管理员',
   'action.logins.revoke': '撤销管理员',
+  'action.logins.revoke-all': '撤销全部管理员',
   'action.audit.list': '查看操作日志',
   'action.users.list': '查询用户',
   'action.users.show': '查看用户详情',

@@ -6,7 +6,7 @@ import { h } from '../../view/dom.js';
 import { call } from '../api.js';
 import { t } from '../language.js';
 import { ask, tell } from '../parts/dialog.js';
-import { button, field } from '../parts/form.js';
+import { button, choice, field } from '../parts/form.js';
 import { bdi, heading, hint, phrase } from '../parts/layout.js';
 import { copyable } from '../parts/transfer.js';
 
@@ -44,11 +44,25 @@ export function tellSecret(name, key, secret) {
   );
 }
 
+/** The field for the edition of the server API. '' leaves it unset. @param {string} name @param {import('../../view/dom.js').Props} props */
+export function editionChoice(name, props) {
+  const editions = [
+    ['2', t('edition.2')],
+    ['1', t('edition.1')],
+    ['', t('edition.unset')],
+  ];
+  return choice(t('setting.api_edition'), name, editions, props);
+}
+
 /** @param {View} view */
 export function createAppButton(view) {
   /** @param {import('../types.js').Values} values */
-  async function submit({ name, key }) {
-    const created = await call('apps.create', { name, key: key || undefined });
+  async function submit({ name, key, edition }) {
+    const created = await call('apps.create', {
+      name,
+      key: key || undefined,
+      apiEdition: Number(edition) || undefined,
+    });
     tellSecret(name, created.key, created.secret);
     view.go(view.name, { app: created.key });
   }
@@ -56,6 +70,7 @@ export function createAppButton(view) {
     const fields = [
       field(t('setting.name'), 'name', { required: true }),
       field(t('app.key'), 'key', { help: t('app.key.help') }),
+      editionChoice('edition', { value: '2', help: t('setting.api_edition.help') }),
     ];
     ask(t('apps.create'), t('start.app.text'), { fields, label: t('create'), submit });
   }

@@ -8,7 +8,7 @@ import { changedSettings, settingText } from '../model/settings.js';
 import { ask, operation, toast } from '../parts/dialog.js';
 import { button, checkbox, choice, durations, field, form, textArea } from '../parts/form.js';
 import { actions, card, code, facts, hint, note, phrase } from '../parts/layout.js';
-import { appFrame, tellSecret } from './app-frame.js';
+import { appFrame, editionChoice, tellSecret } from './app-frame.js';
 
 /** @typedef {import('../types.js').View} View */
 /** @typedef {import('../types.js').Setting} Setting */
@@ -92,6 +92,8 @@ function settingField(setting) {
         choices.map((one) => [one, term('choice', one)]),
         { ...props, value },
       );
+    case 'edition':
+      return editionChoice(name, { ...props, value });
     case 'number':
       return field(label, name, { ...props, value, type: 'number', step: 'any' });
     case 'list':

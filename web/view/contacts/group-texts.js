@@ -7,7 +7,7 @@ import { KIND } from '../../model/conversation.js';
 import { dialog } from '../dialogs.js';
 import { h, iconButton } from '../dom.js';
 import { formatted } from '../formatted.js';
-import { previewIn } from '../preview.js';
+import { markedPreview } from '../preview.js';
 import { editText, refill, whileOpen } from './controls.js';
 
 /** @typedef {import('../../contacts.js').Contacts} Contacts */
@@ -102,7 +102,7 @@ export function showPins(contacts, key) {
     (people.group(key)?.pinned ?? []).map((m) => ({
       m,
       person: people.person(m.from, key),
-      text: previewIn(ui, m, people),
+      text: markedPreview(ui, m, people),
     }));
   const unseen = () => people.group(key)?.unseenPins ?? [];
   const jump = (/** @type {string} */ id) => {

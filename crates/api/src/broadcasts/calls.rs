@@ -103,7 +103,9 @@ impl Recall {
         let read = || -> Result<Self, ApiError> {
             Ok(Self {
                 from: batch.from.clone(),
-                id: MessageUid::read(&params, app, "messageUId")?,
+                // The manual of RongCloud has both spellings.
+                id: MessageUid::read(&params, app, "messageUId")
+                    .or_else(|error| MessageUid::read(&params, app, "MessageUId").map_err(|_| error))?,
                 extra: Text::find(&params, app, "extra")?,
                 admin: params.flag("isAdmin")?,
                 delete: params.flag("isDelete")?,

@@ -4,7 +4,7 @@ pub(crate) mod tags;
 
 use super::context::Context;
 use hongyan_core::{
-    log::{ConversationSetting, FactKey, FactValue, GroupKey, MemberSetting},
+    log::{ConversationSetting, FactKey, GroupKey, MemberSetting},
     model::{Conversation, Kind, UserKey},
     notification::{Level, Levels},
     read,
@@ -118,10 +118,6 @@ impl Pin {
 
 // A user's own name for a group.
 
-fn remark(group: UserKey, user: &UserKey) -> FactKey {
-    FactKey::Member(MemberSetting::Remark, GroupKey::new(Kind::Group, group), user.id().into())
-}
-
 call! {
     /// Sets a user's own name for a group. Push notifications use it.
     SetRemark("group/remarks/set") {
@@ -137,7 +133,11 @@ call! {
 
 impl SetRemark {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.set(vec![(remark(self.group, &self.user), Some(FactValue::Text(self.remark.0)))]).await
+        let group = GroupKey::new(Kind::Group, self.group);
+        context
+            .retry(|| context.hub.set_group_remark(group.clone(), &self.user, Some(self.remark.0.clone())))
+            .await?;
+        Ok(Fields::none())
     }
 }
 
@@ -154,7 +154,9 @@ call! {
 
 impl RemoveRemark {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.set(vec![(remark(self.group, &self.user), None)]).await
+        let group = GroupKey::new(Kind::Group, self.group);
+        context.retry(|| context.hub.set_group_remark(group.clone(), &self.user, None)).await?;
+        Ok(Fields::none())
     }
 }
 

@@ -3,16 +3,17 @@
 //! Calls for unknown groups and users succeed, because existing back ends expect that. Given the id of a discussion, a call either
 //! acts on the discussion or fails.
 
-pub(crate) mod joins;
 pub(crate) mod mutes;
 pub(crate) mod sync;
 
 use super::context::Context;
 use hongyan_core::{
-    log::{FactKey, FactValue, GroupKey, GroupSetting},
+    log::{FactKey, GroupKey, GroupSetting},
     model::{Kind, UserKey},
     read,
+    replica::Refused,
 };
+use hongyan_hub::{Author, NotRegistered};
 use hongyan_server::api::{
     call::{Outcome, ParameterDoc, Parameters, call},
     error::ApiError,
@@ -132,11 +133,8 @@ impl Quit {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let group = context.group_or_discussion(self.group).await?;
         let sent = self.announcement.send(&context, &group).await?;
-        if group.kind == Kind::Discussion {
-            context.retry(|| context.hub.manage_discussion(&group, &self.users.0, false, usize::MAX)).await?;
-        } else {
-            context.retry(|| context.hub.remove_members(&group, self.users.0.clone())).await?;
-        }
+        let author = Author::silent(&context.app.key);
+        context.retry(|| context.hub.remove_members(&author, &group, &self.users.0)).await?;
         Ok(sent)
     }
 }
@@ -157,8 +155,12 @@ call! {
 impl Dismiss {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let group = context.only_group(self.group).await?;
+        let is_final = context
+            .is_edition_2("group/dismiss misses the members whom a node that is cut off has added")
+            .await?;
         let sent = self.announcement.send(&context, &group).await?;
-        context.retry(|| context.hub.dismiss(&group)).await?;
+        let author = Author::silent(&context.app.key);
+        context.retry(|| context.hub.dismiss(&author, &group, is_final)).await?;
         Ok(sent)
     }
 }
@@ -178,9 +180,8 @@ call! {
 
 impl Rename {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let name = Some(FactValue::Text(self.name.0));
         let group = context.only_group(self.group).await?;
-        context.set(vec![(FactKey::Group(GroupSetting::Name, group.clone()), name)]).await?;
+        context.hub.rename_group(&group, self.name.0).await?;
         self.announcement.send(&context, &group).await
     }
 }
@@ -281,7 +282,26 @@ pub(crate) const fn setting(which: GroupSetting, group: UserKey) -> FactKey {
 
 impl Context {
     async fn group_or_discussion(&self, id: UserKey) -> Result<GroupKey, ApiError> {
-        Ok(self.hub.read(move |view| read::group_or_discussion(view, id)).await?)
+        Ok(self.groups_or_discussions(vec![id]).await?.remove(0))
+    }
+
+    /// The group or discussion with each id. If both exist, the edition decides.
+    async fn groups_or_discussions(&self, ids: Vec<UserKey>) -> Result<Vec<GroupKey>, ApiError> {
+        const DIFFERENCE: &str = "a group takes precedence over a discussion with the same id";
+        let found = self.hub.read(move |view| {
+            let find = |id: UserKey| {
+                let key = read::group_or_discussion(view, id.clone())?;
+                let is_both = key.kind == Kind::Discussion && read::group_exists(view, &group_key(id))?;
+                Ok((key, is_both))
+            };
+            ids.into_iter().map(find).collect::<Result<Vec<_>, _>>()
+        });
+        let mut keys = Vec::new();
+        for (key, is_both) in found.await? {
+            let is_group = is_both && !self.is_edition_2(DIFFERENCE).await?;
+            keys.push(if is_group { group_key(key.key) } else { key });
+        }
+        Ok(keys)
     }
 
     /// The group with this id. Fails for the id of a discussion.
@@ -292,10 +312,7 @@ impl Context {
 
     /// Fails if one of the ids in the parameter `name` is that of a discussion.
     async fn refuse_discussions(&self, name: &str, ids: Vec<UserKey>) -> Result<(), ApiError> {
-        let read = move |view: read::View<'_>| {
-            ids.into_iter().map(|id| read::group_or_discussion(view, id)).collect()
-        };
-        let groups: Vec<GroupKey> = self.hub.read(read).await?;
+        let groups = self.groups_or_discussions(ids).await?;
         if groups.iter().any(|group| group.kind == Kind::Discussion) {
             return Err(ApiError::parameter(name, "names a discussion, and this call is only for groups"));
         }
@@ -310,14 +327,19 @@ impl Context {
         name: Option<Arc<str>>,
         max: Option<MaxMembers>,
     ) -> Result<usize, ApiError> {
-        let key = group.clone();
-        let members =
-            self.add_members(&key, users, max.map(|max| max.0 as usize).filter(|max| *max > 0)).await?;
-        if let Some(name) = name
-            && self.hub.read(move |view| read::group_name(view, &key)).await?.is_none()
-        {
-            self.set(vec![(setting(GroupSetting::Name, group.key.clone()), Some(FactValue::Text(name)))])
-                .await?;
+        let lower = max.map(|max| max.0 as usize).filter(|max| (1..self.options.max_members).contains(max));
+        let max = lower.unwrap_or(self.options.max_members);
+        let author = Author::silent(&self.app.key);
+        let members = match self.retry(|| self.hub.add_members(&author, group, users, max)).await {
+            Err(NotRegistered::Refused(Refused::Full { .. }))
+                if lower.is_some() && group.kind == Kind::Group =>
+            {
+                return Err(Refused::Full { what: "members in the group (maxMember)", max }.into());
+            }
+            added => added?,
+        };
+        if let Some(name) = name {
+            self.hub.name_group(group, name).await?;
         }
         Ok(members)
     }

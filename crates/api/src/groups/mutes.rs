@@ -5,8 +5,8 @@ use crate::{
     settings::{Minutes, PageNumber, ids, page},
 };
 use hongyan_core::{
-    log::{FactKey, FactValue, GroupSetting, MemberSetting},
-    model::{Kind, UserKey},
+    log::{FactValue, GroupKey, GroupSetting, MemberSetting},
+    model::{Kind, Timestamp, UserKey},
     read,
 };
 use hongyan_server::api::{
@@ -31,7 +31,7 @@ call! {
 
 impl MuteMembers {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.mute(self.group, self.users.0, context.until(self.minutes.0)).await
+        context.mute(self.group, self.users.0, Some(context.end_after(self.minutes.0))).await
     }
 }
 
@@ -86,7 +86,7 @@ call! {
 
 impl MuteGroups {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.mute_groups(self.groups.0, context.since_now()).await
+        context.mute_groups(self.groups.0, true).await
     }
 }
 
@@ -101,7 +101,7 @@ call! {
 
 impl UnmuteGroups {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.mute_groups(self.groups.0, None).await
+        context.mute_groups(self.groups.0, false).await
     }
 }
 
@@ -127,13 +127,13 @@ impl MutedGroups {
                 page(&muted, self.page, self.size).iter().map(|group| state(&group.key, true)).collect();
             return Ok(Fields::none().with("total", muted.len()).with("groupinfo", groups));
         };
+        let groups = context.groups_or_discussions(groups.0).await?;
         let groups = context.hub.read(move |view| {
-            let find = |group: &UserKey| {
-                let key = read::group_or_discussion(view, group.clone())?;
-                let muted = read::group_setting(view, &key, GroupSetting::Muted)?;
-                Ok(state(group, muted.is_some()))
+            let find = |group: &GroupKey| {
+                let muted = read::group_setting(view, group, GroupSetting::Muted)?;
+                Ok(state(&group.key, muted.is_some()))
             };
-            groups.0.iter().map(find).collect::<Result<Vec<Value>, _>>()
+            groups.iter().map(find).collect::<Result<Vec<Value>, _>>()
         });
         Ok(Fields::none().with("groupinfo", groups.await?))
     }
@@ -193,25 +193,23 @@ impl ExemptMembers {
 }
 
 impl Context {
-    async fn mute_groups(&self, ids: Vec<UserKey>, since: Option<FactValue>) -> Outcome {
-        let mut facts = Vec::new();
+    async fn mute_groups(&self, ids: Vec<UserKey>, on: bool) -> Outcome {
+        let mut groups = Vec::new();
         for id in ids {
-            facts.push((
-                FactKey::Group(GroupSetting::Muted, self.group_or_discussion(id).await?),
-                since.clone(),
-            ));
+            groups.push(self.group_or_discussion(id).await?);
         }
-        self.set(facts).await
+        self.hub.mute_groups(groups, on).await?;
+        Ok(Fields::none())
     }
 
     /// Mutes users in a group, or in all groups. Without `until`, ends this.
-    async fn mute(&self, group: Option<UserKey>, users: Vec<UserKey>, until: Option<FactValue>) -> Outcome {
+    async fn mute(&self, group: Option<UserKey>, users: Vec<UserKey>, until: Option<Timestamp>) -> Outcome {
         match group {
             Some(group) => {
-                self.set_members(MemberSetting::Muted, &self.group_or_discussion(group).await?, &users, until)
-                    .await
+                self.hub.mute_members(&self.group_or_discussion(group).await?, &users, until).await?;
+                Ok(Fields::none())
             }
-            None => self.mute_in_all(Kind::Group, users, until).await,
+            None => self.mute_in_all(Kind::Group, users, until.map(FactValue::Time)).await,
         }
     }
 }

@@ -4,12 +4,14 @@ use super::{GroupNames, group_key, setting};
 use crate::context::Context;
 use futures_util::future::try_join_all;
 use hongyan_core::{
+    contacts::groups::Group,
     log::{FactKey, FactValue, GroupKey, GroupSetting},
     model::{Kind, UserKey},
     read::{self, View},
-    replica::{Refused, Request},
+    replica::Refused,
     store::StoreError,
 };
+use hongyan_hub::Author;
 use hongyan_server::api::{
     call::{Outcome, call},
     reply::Fields,
@@ -23,7 +25,7 @@ const FEW_PLACES: usize = 1_000;
 
 call! {
     /// Makes a user a member of exactly these groups. Groups that do not exist are created, existing ones keep their names. If one of
-    /// them is full (`groups.max_members`), the call is refused.
+    /// them is full (`groups.max_members`), the call is refused. With `api_edition = 2`, the user stays in the groups that users have made.
     Sync("group/sync") {
         /// The user.
         user: UserKey = "userId",
@@ -39,27 +41,31 @@ impl Sync {
         let wanted = self.groups.map_or_else(Vec::new, |groups| groups.0);
         context.refuse_discussions("group", wanted.iter().map(|(id, _)| id.clone()).collect()).await?;
         let plan = context.hub.read(move |view| Plan::read(view, &user, wanted, max)).await?;
-        let plan = plan.ok_or(Refused::Full { what: "members in a group (groups.max_members)", max })?;
+        let mut plan = plan.ok_or(Refused::Full { what: "members in a group (groups.max_members)", max })?;
+        if !plan.of_users.is_empty()
+            && !context
+                .is_edition_2("group/sync also removes a user from the groups that users have made")
+                .await?
+        {
+            plan.leaves.append(&mut plan.of_users);
+        }
         for groups in plan.nearly_full.chunks(PAGE) {
             let groups: Vec<_> = groups.iter().cloned().map(group_key).collect();
             let user = slice::from_ref(&self.user);
-            try_join_all(groups.iter().map(|group| context.add_members(group, user, None))).await?;
+            try_join_all(groups.iter().map(|group| context.join(group, user, None, None))).await?;
         }
         for names in plan.names.chunks(PAGE) {
             context.set(names.to_vec()).await?;
         }
-        for groups in plan.joins.chunks(PAGE) {
-            let request = |group: &Arc<str>| {
-                (self.user.clone(), Request::Member { kind: Kind::Group, group: group.clone(), joined: true })
-            };
-            for answer in context.call_all(groups.iter().map(request).collect()).await {
-                answer?;
+        let author = Author::silent(&context.app.key);
+        for (groups, joined) in [(plan.joins, true), (plan.leaves, false)] {
+            for groups in groups.chunks(PAGE) {
+                context
+                    .retry(|| {
+                        context.hub.set_members(&author, groups.to_vec(), slice::from_ref(&self.user), joined)
+                    })
+                    .await?;
             }
-        }
-        for groups in plan.leaves.chunks(PAGE) {
-            context
-                .retry(|| context.hub.remove_from_groups(groups.to_vec(), vec![self.user.clone()]))
-                .await?;
         }
         Ok(Fields::none())
     }
@@ -71,9 +77,11 @@ struct Plan {
     /// Groups to join whose limit has to be checked again.
     nearly_full: Vec<UserKey>,
     /// Other groups to join.
-    joins: Vec<Arc<str>>,
+    joins: Vec<GroupKey>,
     /// Groups to leave.
     leaves: Vec<GroupKey>,
+    /// Groups that users have made, and that the call does not name.
+    of_users: Vec<GroupKey>,
     /// Names of groups that have none.
     names: Vec<(FactKey, Option<FactValue>)>,
 }
@@ -95,14 +103,17 @@ impl Plan {
                 match max - read::members(view, &key, "", max)?.0.len() {
                     0 => return Ok(None),
                     1..=FEW_PLACES => plan.nearly_full.push(group.clone()),
-                    _ => plan.joins.push(group.id().into()),
+                    _ => plan.joins.push(key.clone()),
                 }
             }
             if name.is_some() && read::group_name(view, &key)?.is_none() {
                 plan.names.push((setting(GroupSetting::Name, group), name.map(FactValue::Text)));
             }
         }
-        plan.leaves = unwanted.iter().filter_map(|id| user.sibling(id).ok()).map(group_key).collect();
+        for key in unwanted.iter().filter_map(|id| user.sibling(id).ok()).map(group_key) {
+            let is_of_users = Group::read(view, &key)?.is_some_and(|group| group.created.needs_link);
+            if is_of_users { plan.of_users.push(key) } else { plan.leaves.push(key) }
+        }
         Ok(Some(plan))
     }
 }

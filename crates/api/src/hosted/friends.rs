@@ -84,7 +84,8 @@ call! {
         user: UserKey = "userId",
         /// The friend.
         other: UserKey = "targetId",
-        /// The user's own name for the friend, as in `user/remarks/set`. An empty one removes it. Default: no change.
+        /// The user's own name for the friend, as in `user/remarks/set`. An empty one removes it. So does a missing one with
+        /// `api_edition = 2`. In edition 1, that changes nothing.
         remark: super::Clearable<64, false> = "remarkName",
         /// A JSON object with keys from the app's setting `contacts.friend_keys`. An empty value removes its key.
         attributes: Option<Json> = "friendExtProfile",
@@ -94,10 +95,17 @@ call! {
 
 impl Edit {
     pub(crate) async fn run(self, context: Context) -> Outcome {
+        let clears = self.remark.0.is_none()
+            && context.is_edition_2("friend/profile/set without remarkName keeps the remark").await?;
         context
             .change(self.user.clone(), move |plan| {
                 let attributes = vendor::members("friendExtProfile", text(self.attributes.as_ref()))?;
-                plan.edit_friend(&self.user, &self.other, self.remark.0.as_deref(), &attributes)
+                plan.edit_friend(
+                    &self.user,
+                    &self.other,
+                    self.remark.0.as_deref().or(clears.then_some("")),
+                    &attributes,
+                )
             })
             .await
     }
@@ -142,7 +150,8 @@ impl List {
 }
 
 call! {
-    /// Tells whether users are friends of a user. `result` is 1 if they are, and 2 if they are not.
+    /// Tells whether users are friends of a user. With `api_edition = 2`, `result` is 4 for a friend and 1 for a stranger. In edition 1, it is 1 for
+    /// a friend and 2 for a stranger.
     Check("friend/check") {
         /// The user.
         user: UserKey = "userId",
@@ -154,11 +163,16 @@ call! {
 
 impl Check {
     pub(crate) async fn run(self, context: Context) -> Outcome {
+        let is_corrected = context
+            .is_edition_2("friend/check answers 1 for a friend, which means a stranger to RongCloud")
+            .await?;
+        let (friend, stranger) = if is_corrected { (4, 1) } else { (1, 2) };
         context
             .read_contacts(move |view, _| {
                 let mut results: Vec<Value> = Vec::new();
                 for other in &self.others.0 {
-                    let result = if friends::are_friends(view, &self.user, other)? { 1 } else { 2 };
+                    let result =
+                        if friends::are_friends(view, &self.user, other)? { friend } else { stranger };
                     results.push(json!({ "userId": other.id(), "result": result }));
                 }
                 Ok(Fields::none().with("results", results))

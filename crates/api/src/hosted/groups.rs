@@ -25,6 +25,7 @@ parameters! {
     /// The settings of a group.
     pub(crate) Settings {
         /// A JSON object with `introduction` (512 characters), `announcement` and `portraitUrl` (1,024 each). An empty value removes its key.
+        /// It can also have the `name`.
         profile: Option<Json> = "groupProfile",
         /// A JSON object with keys from the app's setting `contacts.group_keys`, and values of up to 256 characters.
         attributes: Option<Json> = "groupExtProfile",
@@ -40,10 +41,8 @@ impl Settings {
     fn edit(&self, name: Option<&Name>) -> Result<Edit, Refused> {
         let [profile, attributes, permissions] =
             [&self.profile, &self.attributes, &self.permissions].map(|json| text(json.as_ref()));
-        Ok(Edit {
-            name: name.map(|name| name.0.clone()),
-            ..vendor::group_edit(profile, attributes, permissions)?
-        })
+        let edit = vendor::group_edit(profile, attributes, permissions)?;
+        Ok(Edit { name: name.map(|name| name.0.clone()).or(edit.name), ..edit })
     }
 }
 
@@ -222,15 +221,14 @@ call! {
         /// The page.
         paging: Paging,
     }
-    response: r#"{"pageToken":"","groups":[{"groupId":"club","name":"Book club","owner":"ann","creator":"ann","portraitUrl":"","time":1769817600000}]}"#
+    response: r#"{"pageToken":"","groups":[{"groupId":"club","name":"Book club","owner":"ann","creator":"ann","portraitUrl":"","groupProfile":"{}","time":1769817600000}]}"#
 }
 
 impl All {
     pub(crate) async fn run(self, context: Context) -> Outcome {
+        let wanted = self.paging.of_groups(&context).await?;
         let app = context.app.key.clone();
-        let page = context
-            .read_contacts(move |view, _| Ok(groups::of_app(view, &app, &self.paging.wanted()?)?))
-            .await?;
+        let page = context.read_contacts(move |view, _| Ok(groups::of_app(view, &app, &wanted)?)).await?;
         let describe = |group: &Group| {
             json!({
                 "groupId": group.key.key.id(),
@@ -238,6 +236,7 @@ impl All {
                 "owner": group.owner.as_deref().unwrap_or_default(),
                 "creator": group.created.creator,
                 "portraitUrl": group.text(TextField::Portrait).text,
+                "groupProfile": vendor::group_texts(group)[0].1,
                 "time": group.created.time.millis(),
             })
         };
@@ -262,6 +261,7 @@ call! {
 
 impl OfUser {
     pub(crate) async fn run(self, context: Context) -> Outcome {
+        let wanted = self.paging.of_groups(&context).await?;
         context
             .read_contacts(move |view, _| {
                 let (id, mut found) = (self.user.id(), Vec::new());
@@ -273,8 +273,7 @@ impl OfUser {
                     };
                     found.extend(is_wanted.then(|| (paging::by_time(joined, key.key.id()), (key, joined))));
                 }
-                let (total, page, mut list) =
-                    (found.len(), self.paging.wanted()?.of(found), Vec::<Value>::new());
+                let (total, page, mut list) = (found.len(), wanted.of(found), Vec::<Value>::new());
                 for (key, joined) in page.rows {
                     let Some(group) = Group::read(view, &key)? else { continue };
                     let own = [

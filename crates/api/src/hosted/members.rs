@@ -89,7 +89,7 @@ impl Remove {
 
 call! {
     /// Removes a user from all hosted groups. A group that the user owns passes to its longest-serving manager, or else to the member who
-    /// joined first.
+    /// joined first. With `api_edition = 2`, the user stays in such a group.
     RemoveEverywhere("entrust/group/member/kick/all") {
         /// The user.
         user: UserKey = "userId",
@@ -101,7 +101,12 @@ call! {
 
 impl RemoveEverywhere {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.change(self.user.clone(), move |plan| plan.leave_all(&self.user, self.leaving.keep())).await
+        let keeps_own = context
+            .is_edition_2("member/kick/all also removes a user from the groups that the user owns")
+            .await?;
+        context
+            .change(self.user.clone(), move |plan| plan.leave_all(&self.user, self.leaving.keep(), keeps_own))
+            .await
     }
 }
 
@@ -126,11 +131,12 @@ call! {
         /// The page.
         paging: Paging,
     }
-    response: r#"{"pageToken":"","members":[{"userId":"ann","nickname":"","role":3,"time":1769817600000,"extra":""}]}"#
+    response: r#"{"totalCount":1,"pageToken":"","members":[{"userId":"ann","nickname":"","role":3,"time":1769817600000,"extra":""}]}"#
 }
 
 impl List {
     pub(crate) async fn run(self, context: Context) -> Outcome {
+        let wanted = self.paging.of_groups(&context).await?;
         context
             .read_contacts(move |view, _| {
                 let group = Group::require(view, &group_key(self.group.clone()))?;
@@ -141,10 +147,14 @@ impl List {
                 let sorted = members.iter().filter_map(|(id, joined)| {
                     Some((paging::by_time(*joined, id), (self.group.sibling(id).ok()?, *joined)))
                 });
-                let page = self.paging.wanted()?.of(sorted.collect());
+                let total = members.len();
+                let page = wanted.of(sorted.collect());
                 let members = page.rows.iter().map(|(user, joined)| describe(view, &group, user, *joined));
                 let members = members.collect::<Result<Vec<_>, _>>()?;
-                Ok(Fields::none().with("pageToken", page.next.unwrap_or_default()).with("members", members))
+                Ok(Fields::none()
+                    .with("totalCount", total)
+                    .with("pageToken", page.next.unwrap_or_default())
+                    .with("members", members))
             })
             .await
     }

@@ -66,12 +66,24 @@ parameters! {
         token: Option<Text<1_024>> = "pageToken",
         /// Rows per page. Default: 50.
         size: Option<Number<0, 1_000>> = "size",
-        /// 0: oldest first. 1: newest first. Default: 0.
+        /// 0: oldest first. 1: newest first. Default: 0, but 1 for the calls `entrust/*` with `api_edition = 2`.
         newest_first: Option<bool> = "order",
     }
 }
 
 impl Paging {
+    /// The wanted page of a list of groups or members.
+    async fn of_groups(mut self, context: &Context) -> Result<Wanted, ApiError> {
+        if self.newest_first.is_none() {
+            self.newest_first = Some(
+                context
+                    .is_edition_2("the lists of entrust/* without order begin with the oldest row")
+                    .await?,
+            );
+        }
+        Ok(self.wanted()?)
+    }
+
     fn wanted(&self) -> Result<Wanted, Refused> {
         let size = self.size.map(|size| size.0 as usize).filter(|size| *size > 0);
         Wanted::new(text(self.token.as_ref()), size.unwrap_or(50), self.newest_first == Some(true))

@@ -271,6 +271,7 @@ impl Clear {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let kind =
             self.kind.0.ok_or_else(|| ApiError::parameter("conversationType", "must be 1, 2, 3, 4 or 6"))?;
+        context.check_milliseconds("msgTimestamp", self.upto.map_or(0, |upto| upto.0)).await?;
         // Later than the ids that this node has given to messages, which can be ahead of the clock.
         let now = context.hub.new_id().time();
         let upto =

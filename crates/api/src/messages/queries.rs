@@ -52,6 +52,8 @@ parameters! {
 
 impl Period {
     async fn query(self, context: &Context, kind: Kind) -> Outcome {
+        context.check_milliseconds("startTime", self.start.0).await?;
+        context.check_milliseconds("endTime", self.end.0).await?;
         let now = context.hub.now();
         if self.token.as_ref().is_some_and(|token| token.0.is_none()) {
             return Err(ApiError::parameter("pageToken", "is not that of an earlier page"));

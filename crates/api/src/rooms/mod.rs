@@ -152,8 +152,28 @@ call! {
 impl Close {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let rooms: Vec<GroupKey> = self.rooms.0.into_iter().map(room).collect();
-        let hub = &context.hub;
-        try_join_all(rooms.iter().map(|room| context.retry(move || hub.dismiss(room)))).await?;
+        try_join_all(rooms.iter().map(|room| context.close_room(room))).await?;
+        Ok(Fields::none())
+    }
+}
+
+impl Context {
+    async fn close_room(&self, room: &GroupKey) -> Outcome {
+        let mut kept = Vec::new();
+        for which in [MemberSetting::Muted, MemberSetting::Banned] {
+            let valid = self
+                .members_with(which, room.clone())
+                .await?
+                .into_iter()
+                .filter(|(_, fact)| fact.time() > Some(self.hub.now()));
+            kept.extend(valid.map(|(user, fact)| (FactKey::Member(which, room.clone(), user), fact.value)));
+        }
+        if !kept.is_empty()
+            && !self.is_edition_2("chatroom/destroy also lifts the mutes and bans of the room").await?
+        {
+            kept.clear();
+        }
+        self.retry(|| self.hub.close_room(room, kept.clone())).await?;
         Ok(Fields::none())
     }
 }

@@ -5,7 +5,6 @@ use crate::{
     settings::{PageNumber, page},
 };
 use hongyan_core::{
-    log::{FactKey, FactValue},
     model::{Timestamp, UserKey},
     read,
 };
@@ -36,10 +35,8 @@ call! {
 
 impl Ban {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let until = context.until(self.minutes.0);
-        context
-            .set(self.users.0.into_iter().map(|user| (FactKey::Banned(user), until.clone())).collect())
-            .await
+        context.hub.ban(&self.users.0, Some(context.end_after(self.minutes.0))).await?;
+        Ok(Fields::none())
     }
 }
 
@@ -54,7 +51,8 @@ call! {
 
 impl Unban {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.set(self.users.0.into_iter().map(|user| (FactKey::Banned(user), None)).collect()).await
+        context.hub.ban(&self.users.0, None).await?;
+        Ok(Fields::none())
     }
 }
 
@@ -101,10 +99,8 @@ call! {
 
 impl Block {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let value = Some(FactValue::Time(context.hub.now()));
-        let outcome = context.set(blocks(&self.user, &self.others.0, value)).await?;
-        context.hub.end_requests(self.user, self.others.0).await;
-        Ok(outcome)
+        context.hub.block(self.user, self.others.0, true).await?;
+        Ok(Fields::none())
     }
 }
 
@@ -121,12 +117,9 @@ call! {
 
 impl Unblock {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.set(blocks(&self.user, &self.others.0, None)).await
+        context.hub.block(self.user, self.others.0, false).await?;
+        Ok(Fields::none())
     }
-}
-
-fn blocks(user: &UserKey, others: &[UserKey], value: Option<FactValue>) -> Vec<(FactKey, Option<FactValue>)> {
-    others.iter().map(|other| (FactKey::Blocked(user.clone(), other.id().into()), value.clone())).collect()
 }
 
 call! {

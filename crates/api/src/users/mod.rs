@@ -74,11 +74,16 @@ call! {
 
 impl Update {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let user = || self.user.clone();
-        let name = self.name.map(|name| (FactKey::Name(user()), Some(FactValue::Text(name.0))));
-        let portrait =
-            self.portrait.map(|portrait| (FactKey::Portrait(user()), Some(FactValue::Text(portrait.0))));
-        context.set(name.into_iter().chain(portrait).collect()).await
+        context
+            .hub
+            .rename_user(
+                &self.user,
+                None,
+                self.name.map(|name| name.0),
+                self.portrait.map(|portrait| portrait.0),
+            )
+            .await?;
+        Ok(Fields::none())
     }
 }
 
@@ -147,6 +152,7 @@ call! {
 
 impl RevokeTokens {
     pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.check_milliseconds("time", self.before.0).await?;
         let before = Timestamp::from_millis(self.before.0).min(context.hub.now());
         // An earlier time would make revoked tokens valid again.
         let facts = context.hub.read(move |view| {

@@ -16,6 +16,8 @@ use serde_json::json;
 /// The default and the longest validity of a link, in seconds.
 const LINK_TIME: u64 = 900;
 const MAX_LINK_TIME: u64 = 7 * 86_400;
+/// Links in a row of which each was created with the login of the one before.
+const MAX_CHAIN: usize = 500;
 
 fn console_address(call: &Call) -> Option<String> {
     call.parts.config.console.public.then(|| call.address().join("/console/"))
@@ -79,8 +81,22 @@ pub(super) async fn link(call: &Call, NewLink { name, role, expires }: NewLink) 
     let seconds = Some(expires.unwrap_or(LINK_TIME)).filter(|seconds| (1..=MAX_LINK_TIME).contains(seconds));
     let seconds = seconds.ok_or_else(|| Error::field("expires", "must be between 1 second and 7 days"))?;
     let (by, created) = (Some(call.by.actor.who.clone()), call.hub.now());
-    let link =
-        Login { kind: Kind::Link, name, role, by, created, expires: created.plus(seconds * 1_000_000) };
+    let granted = call.by.login.as_ref().map(|(_, login)| login.granted());
+    if call.by.login.as_ref().is_some_and(|(_, login)| login.links.len() >= MAX_CHAIN) {
+        return Err(Code::Conflict.because(format_args!(
+            "this login is the last in a chain of {MAX_CHAIN} links. Create a link with: hongyan console"
+        )));
+    }
+    let link = Login {
+        links: call.by.login.as_ref().map(|(_, login)| login.links.clone()).unwrap_or_default(),
+        granted,
+        kind: Kind::Link,
+        name,
+        role,
+        by,
+        created,
+        expires: created.plus(seconds * 1_000_000),
+    };
     let secret = call.logins.add(&link).await?;
     Ok(
         json!({ "login": link.json(&logins::id(&secret)), "link": secret, "consoleAddress": console_address(call) }),
@@ -95,12 +111,21 @@ pub(super) struct Revocation {
 
 pub(super) async fn revoke(call: &Call, Revocation { id }: Revocation) -> Result {
     let (valid, _) = call.logins.all().await?;
-    let ids: Vec<_> = valid.into_iter().map(|(id, _)| id).filter(|known| **known == id).collect();
-    if ids.is_empty() {
-        return Err(Code::NotFound.because("no valid login or link has this id"));
+    match valid.into_iter().find(|(known, _)| **known == id) {
+        None => return Err(Code::NotFound.because("no valid login or link has this id")),
+        Some((id, Login { kind: Kind::Link, .. })) => call.logins.revoke_link(&id).await?,
+        Some((id, _)) => call.logins.revoke(vec![id]).await?,
     }
-    call.logins.revoke(ids).await?;
     Ok(json!({}))
+}
+
+pub(super) async fn revoke_all(call: &Call, _: Nothing) -> Result {
+    let (count, is_complete) = call.logins.revoke_all().await?;
+    let unreachable = call.unreachable().await;
+    if !is_complete && !unreachable.is_empty() {
+        return Err(Code::Conflict.because(format_args!("{count} were revoked, but not the logins that only these nodes know: {}. Repeat this when they are linked", unreachable.join(", "))));
+    }
+    Ok(json!({ "count": count, "unreachable": unreachable }))
 }
 
 #[derive(Deserialize)]

@@ -49,6 +49,7 @@ fn describe(app: &App, setting: &AppSetting, role: &Role, with_secrets: bool) ->
     let (kind, choices) = match setting.kind {
         Type::Text => ("text", None),
         Type::Flag => ("flag", None),
+        Type::Edition => ("edition", None),
         Type::Number => ("number", None),
         Type::List => ("list", None),
         Type::Table => ("table", None),
@@ -106,20 +107,22 @@ fn random_secret() -> Result<String> {
 pub(super) struct Create {
     name: String,
     key: Option<String>,
+    #[serde(default, rename = "apiEdition")]
+    api_edition: u8,
 }
 
-pub(super) async fn create(call: &Call, Create { name, key }: Create) -> Result {
+pub(super) async fn create(call: &Call, Create { name, key, api_edition }: Create) -> Result {
     let key = match key.filter(|key| !key.is_empty()) {
         Some(key) => key,
         None => random_secret()?[..KEY_LENGTH].to_owned(),
     };
-    let app = App { key: key.clone(), secret: random_secret()?, name, ..App::default() };
+    let app = App { key: key.clone(), secret: random_secret()?, name, api_edition, ..App::default() };
     check(&app)?;
     let created = json!({ "key": key, "secret": app.secret });
     let action = Action {
         action: "apps.create".into(),
         app: Some(key.clone()),
-        target: String::new(),
+        target: format!("key={key}"),
         is_change: true,
     };
     let work = async {

@@ -33,9 +33,11 @@ pub(super) struct Question {
 pub(super) async fn why(call: &Call, Question { message, user }: Question) -> Result {
     if let Some(message) = message {
         let id = message_id(call, &message).await?;
+        let explained = call.why.message(id, user.as_deref()).await;
+        let app = explained.as_ref().ok().and_then(|(app, _)| app.clone());
         let action =
-            Action { action: "messages.why".into(), app: None, target: format!("id={id}"), is_change: false };
-        return explain(call, action, call.why.message(id, user.as_deref())).await;
+            Action { action: "messages.why".into(), app, target: format!("id={id}"), is_change: false };
+        return explain(call, action, async { Ok(explained?.1) }).await;
     }
     let id = user.ok_or_else(|| Error::field("--user", "is missing"))?;
     let app = call.app_of(&Role::All, super::Scope::App, call.app.clone())?.unwrap_or_default();
@@ -113,7 +115,7 @@ pub(super) async fn change_app(call: &Call, AppChange { key, change }: AppChange
             .because("the node does not know this change. Use the same version of hongyan as the node")
     })?;
     let (action, target) = match &change {
-        Change::Create(_) => ("apps.create", ""),
+        Change::Create(_) => ("apps.create", &*format!("key={key}")),
         Change::Update { settings: Some(_), .. } | Change::Edit(_) => ("apps.set", "settings=all"),
         Change::Update { disabled: Some(true), .. } => ("apps.set", "settings=disabled disabled=true"),
         Change::Update { disabled: Some(false), .. } => ("apps.set", "settings=disabled disabled=false"),

@@ -5,12 +5,13 @@ use crate::error::{Code, Error, Result};
 use hongyan_core::{
     account::Account,
     contacts::groups::{Group, MemberDetails},
-    log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
+    log::{GroupKey, GroupSetting, MemberSetting},
     model::{Conversation, Kind, UserKey},
     read::{self, Named, View},
     store::Result as StoreResult,
     text::fold,
 };
+use hongyan_server::api::parameter::MAX_GROUP_NAME;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -176,28 +177,35 @@ pub(super) struct Members {
 pub(super) async fn add(call: &Call, Members { group, users, name }: Members) -> Result {
     check_length("users", &users, MAX_USERS)?;
     let name = name.filter(|name| !name.is_empty());
-    if name.is_none() {
-        call.known_group(&group).await?;
+    if name.as_ref().is_some_and(|name| name.chars().count() > MAX_GROUP_NAME) {
+        return Err(Error::field("name", format_args!("exceeds {MAX_GROUP_NAME} characters")));
     }
+    let key = match call.known_group(&group).await {
+        Err(error) if error.code == Code::UnknownGroup && name.is_some() => {
+            GroupKey::new(Kind::Group, call.id("group", &group)?)
+        }
+        known => known?,
+    };
+    let mut members = Vec::new();
     for user in &users {
-        call.known_user(user).await?;
+        members.push(call.known_user(user).await?);
     }
-    call.server_api(
-        "group/join",
-        &json!({ "groupId": group, "userId": users, "groupName": name.unwrap_or_default() }),
-    )
-    .await?;
-    call.hint_if_hosted(&group).await
+    call.hub.add_members(&call.author()?, &key, &members, call.parts.config.groups.max_members).await?;
+    if let Some(name) = name {
+        call.hub.name_group(&key, name.into()).await?;
+    }
+    Ok(json!({}))
 }
 
 pub(super) async fn remove(call: &Call, Members { group, users, .. }: Members) -> Result {
     check_length("users", &users, MAX_USERS)?;
     let key = call.known_group(&group).await?;
+    let mut members = Vec::new();
     for user in &users {
-        call.member(&key, user).await?;
+        members.push(call.member(&key, user).await?);
     }
-    call.server_api("group/quit", &json!({ "groupId": group, "userId": users })).await?;
-    call.hint_if_hosted(&group).await
+    call.hub.remove_members(&call.author()?, &key, &members).await?;
+    Ok(json!({}))
 }
 
 #[derive(Deserialize)]
@@ -211,24 +219,23 @@ pub(super) struct Mute {
 
 pub(super) async fn mute(call: &Call, Mute { group, user, seconds }: Mute) -> Result {
     let group = call.known_group(&group).await?;
-    let (key, time) = match (user, seconds) {
+    match (user, seconds) {
         (Some(id), _) => {
-            let member = call.member(&group, &id).await?;
-            (FactKey::Member(MemberSetting::Muted, group, member.id().into()), call.end_after(seconds)?)
+            call.hub
+                .mute_members(&group, &[call.member(&group, &id).await?], Some(call.end_after(seconds)?))
+                .await?;
         }
-        (None, None) => (FactKey::Group(GroupSetting::Muted, group), call.hub.now()),
+        (None, None) => call.hub.mute_groups(vec![group], true).await?,
         (None, Some(_)) => return Err(Error::field("seconds", "is only for the mute of a member")),
-    };
-    call.hub.set(vec![(key, Some(FactValue::Time(time)))]).await?;
+    }
     Ok(json!({}))
 }
 
 pub(super) async fn unmute(call: &Call, Mute { group, user, .. }: Mute) -> Result {
     let group = call.known_group(&group).await?;
-    let key = match user {
-        Some(id) => FactKey::Member(MemberSetting::Muted, group, call.id("user", &id)?.id().into()),
-        None => FactKey::Group(GroupSetting::Muted, group),
-    };
-    call.hub.set(vec![(key, None)]).await?;
+    match user {
+        Some(id) => call.hub.mute_members(&group, &[call.id("user", &id)?], None).await?,
+        None => call.hub.mute_groups(vec![group], false).await?,
+    }
     Ok(json!({}))
 }

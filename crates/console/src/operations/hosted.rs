@@ -46,12 +46,9 @@ impl Call {
         Ok((key, self.hub.read(move |view| Group::read(view, &of)).await?.is_some()))
     }
 
-    /// Tells the members of a hosted group that it has changed.
-    pub(super) async fn hint_if_hosted(&self, id: &str) -> Result {
-        let key = GroupKey::new(Kind::Group, self.id("group", id)?);
-        let group = self.hub.read(move |view| Group::read(view, &key)).await?;
-        self.hub.hint_groups(group.map(|group| group.key).into_iter().collect()).await;
-        Ok(json!({}))
+    /// The operator as the author of a change.
+    pub(super) fn author(&self) -> Result<Author> {
+        Ok(Author::back_end(self.key(), self.settings()?.0.contacts.rules(Mode::of(&self.parts.config))))
     }
 
     async fn change_group(
@@ -59,9 +56,9 @@ impl Call {
         key: GroupKey,
         change: impl FnOnce(&mut Plan<'_>, &GroupKey) -> std::result::Result<(), Refused> + Send + 'static,
     ) -> Result {
-        let author =
-            Author::back_end(self.key(), self.settings()?.0.contacts.rules(Mode::of(&self.parts.config)));
-        self.hub.change_contacts(&author, vec![key.key.clone()], move |plan| change(plan, &key)).await?;
+        self.hub
+            .change_contacts(&self.author()?, vec![key.key.clone()], move |plan| change(plan, &key))
+            .await?;
         Ok(json!({}))
     }
 }
@@ -110,22 +107,16 @@ pub(super) struct Which {
     group: String,
 }
 
-#[expect(
-    clippy::redundant_closure_for_method_calls,
-    reason = "the method is not generic over the lifetime of the plan"
-)]
 pub(super) async fn dismiss(call: &Call, Which { group }: Which) -> Result {
-    let (key, is_hosted) = call.only_group(&group).await?;
-    if is_hosted {
-        return call.change_group(key, |plan, key| plan.dismiss_group(key)).await;
-    }
-    call.hub.dismiss(&key).await?;
+    let (key, _) = call.only_group(&group).await?;
+    call.hub.dismiss(&call.author()?, &key, call.settings()?.0.api_edition == 2).await?;
     Ok(json!({}))
 }
 
 pub(super) async fn clear_texts(call: &Call, Which { group }: Which) -> Result {
-    let edit = Edit { texts: TextField::ALL.map(|field| (field, "".into())).into(), ..Edit::default() };
-    call.change_group(call.only_group(&group).await?.0, move |plan, key| plan.edit_group(key, &edit)).await
+    let (key, _) = call.only_group(&group).await?;
+    call.hub.clear_texts(&call.author()?, &key).await?;
+    Ok(json!({}))
 }
 
 #[derive(Deserialize)]

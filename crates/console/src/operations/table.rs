@@ -92,6 +92,7 @@ operations! {
     "logins.list": Owner, Node, Read, access::logins;
     "logins.link": Owner, AnyApp, Change, access::link;
     "logins.revoke": Owner, Node, Change, access::revoke;
+    "logins.revoke-all":  Command,  Node,   Change, access::revoke_all;
     "audit.list": Anybody, AnyApp, Read, access::audit;
     "audit.note": Command, AnyApp, Itself, access::note;
     "overview": Observer, Node, No, cluster::overview;

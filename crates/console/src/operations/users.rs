@@ -10,7 +10,7 @@ use hongyan_config::{BaseUrl, console::Role};
 use hongyan_core::{
     account::Account,
     contacts::profiles::Details,
-    log::{FactKey, FactValue, Table},
+    log::{FactKey, Table},
     model::{Timestamp, UserId, UserKey},
     read::{self, FindFrom, View},
     store::Result as StoreResult,
@@ -90,13 +90,17 @@ impl Call {
 
     /// The result of a change. The nodes in `unreachable` get it only when they are linked again.
     async fn changed(&self, user: &UserKey) -> Result {
+        Ok(json!({ "user": self.user_json(user).await?, "unreachable": self.unreachable().await }))
+    }
+
+    /// The names of the nodes that are not linked.
+    pub(super) async fn unreachable(&self) -> Vec<String> {
         let (known, linked) = (
             self.hub.status().await.unwrap_or_default().backlog,
             self.hub.linked().await.unwrap_or_default(),
         );
         let away = known.into_iter().filter(|(node, _)| !linked.contains(node));
-        let unreachable: Vec<_> = away.map(|(node, _)| self.parts.node_name(node)).collect();
-        Ok(json!({ "user": self.user_json(user).await?, "unreachable": unreachable }))
+        away.map(|(node, _)| self.parts.node_name(node)).collect()
     }
 }
 
@@ -231,13 +235,13 @@ pub(super) struct Ban {
 
 pub(super) async fn ban(call: &Call, Ban { user, seconds }: Ban) -> Result {
     let (user, until) = (call.known_user(&user).await?, call.end_after(seconds)?);
-    call.hub.set(vec![(FactKey::Banned(user.clone()), Some(FactValue::Time(until)))]).await?;
+    call.hub.ban(std::slice::from_ref(&user), Some(until)).await?;
     call.changed(&user).await
 }
 
 pub(super) async fn unban(call: &Call, Which { user }: Which) -> Result {
     let user = call.known_user(&user).await?;
-    call.hub.set(vec![(FactKey::Banned(user.clone()), None)]).await?;
+    call.hub.ban(std::slice::from_ref(&user), None).await?;
     call.changed(&user).await
 }
 

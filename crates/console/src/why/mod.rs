@@ -128,11 +128,18 @@ impl Why {
         answers
     }
 
-    /// The lines about a message. `user`: the id of a member of its group. Default: the receiver of a private message.
+    /// The app of a message, if it was found, and the lines about it.
+    ///
+    /// `user`: the id of a member of its group. Default: the receiver of a private message.
     ///
     /// # Errors
     /// If the store cannot be read, or `user` is not an id.
-    pub async fn message(&self, id: MessageId, user: Option<&str>) -> anyhow::Result<Vec<String>> {
+    pub async fn message(
+        &self,
+        id: MessageId,
+        user: Option<&str>,
+    ) -> anyhow::Result<(Option<String>, Vec<String>)> {
+        let app_of = |item: &Item| item.message().map(|message| message.from.app().to_owned());
         let found = self.parts.hub.read(move |view| reads::find(view, id)).await?;
         if found.messages.is_empty() {
             let answers = self.ask(&Question { search: Some(id), ..Question::default() }, TIMEOUT).await;
@@ -140,8 +147,8 @@ impl Why {
                 .values()
                 .flatten()
                 .find_map(|answer| Some((answer.found.clone()?, answer.is_recalled)));
-            let Some((item, is_recalled)) = found else { return Ok(not_found(id, &answers)) };
-            return self.describe_message(item, is_recalled, user).await;
+            let Some((item, is_recalled)) = found else { return Ok((None, not_found(id, &answers))) };
+            return Ok((app_of(&item), self.describe_message(item, is_recalled, user).await?));
         }
         let mut lines = Vec::new();
         if found.messages.len() > 1 {
@@ -151,10 +158,10 @@ impl Why {
                 found.messages.len()
             ));
         }
-        for item in found.messages {
-            lines.extend(self.describe_message(item.clone(), is_recalled(&item), user).await?);
+        for item in &found.messages {
+            lines.extend(self.describe_message(item.clone(), is_recalled(item), user).await?);
         }
-        Ok(lines)
+        Ok((app_of(&found.messages[0]), lines))
     }
 
     async fn describe_message(

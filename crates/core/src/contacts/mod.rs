@@ -19,7 +19,7 @@ mod texts;
 pub mod vendor;
 
 pub use crate::why::Why;
-pub use plan::{Decision, Event, Plan};
+pub use plan::{Decision, Event, Plan, check_active};
 pub use texts::Attributes;
 
 use serde::{Deserialize, Serialize};

@@ -27,6 +27,24 @@ pub struct Event {
     pub users: Vec<Arc<str>>,
 }
 
+impl Event {
+    /// The event of a change of a user's name, picture or profile.
+    #[must_use]
+    pub fn profile_changed(user: &UserKey) -> Self {
+        Self { name: "profile.changed", group: None, users: vec![user.id().into()] }
+    }
+
+    /// The request that stores it with this id. `by` has made the change.
+    #[must_use]
+    pub fn request(&self, app: &str, by: Option<&UserKey>, id: MessageId) -> (UserKey, Request) {
+        let Self { name, group, users } = self.clone();
+        let by = by.map(|user| user.id().into());
+        let event =
+            crate::log::Event { id, app: app.into(), name: name.into(), by, group, users, at: id.time() };
+        (UserKey::of_app(app), Request::Event(Box::new(event)))
+    }
+}
+
 /// What a node has to do for a change, in the order of the fields.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Decision {
@@ -54,8 +72,8 @@ pub struct Plan<'a> {
     /// The id of the next notice.
     notice: MessageId,
     hints: BTreeSet<(Audience, Hint)>,
-    /// The write that records a successor as the owner. It precedes the other writes, if there are any.
-    pub(super) succession: Option<(UserKey, Request)>,
+    /// The writes that record successors as owners. They precede the other writes, if there are any.
+    pub(super) succession: Requests,
     pub(super) decision: Decision,
 }
 
@@ -91,7 +109,7 @@ impl<'a> Plan<'a> {
             now,
             notice,
             hints: BTreeSet::new(),
-            succession: None,
+            succession: Vec::new(),
             decision: Decision::default(),
         }
     }
@@ -169,6 +187,11 @@ impl<'a> Plan<'a> {
     /// Tells a group what a user has done. Back ends send their own notices.
     pub(super) fn notice(&mut self, group: &GroupKey, operation: &str, data: &Value) {
         let Some(by) = self.by.filter(|_| !self.is_full()) else { return };
+        let is_about_oneself = matches!(operation, "Join" | "Quit");
+        // The change holds without its notice, so a failed read only omits that.
+        if !permissions::may_announce(self.view, group, by, is_about_oneself, self.now).unwrap_or(false) {
+            return;
+        }
         let content = json!({ "operation": operation, "operatorUserId": by.id(), "data": data });
         let message = Outgoing::notice(self.notice, group, "RC:GrpNtf", &content);
         self.decision.requests.push((by.clone(), Request::Send(message)));
@@ -199,8 +222,16 @@ impl<'a> Plan<'a> {
 
     /// Fails if a user is removed or deactivated.
     pub(super) fn check_active(&self, user: &UserKey) -> Result<(), Refused> {
-        if Account::read(self.view, user)?.is_gone() { Err(no_user(user)) } else { Ok(()) }
+        check_active(self.view, user)
     }
+}
+
+/// Checks that a user can get a friend or a role.
+///
+/// # Errors
+/// If the user is removed or deactivated.
+pub fn check_active(view: View<'_>, user: &UserKey) -> Result<(), Refused> {
+    if Account::read(view, user)?.is_gone() { Err(no_user(user)) } else { Ok(()) }
 }
 
 fn no_user(user: &UserKey) -> Refused {

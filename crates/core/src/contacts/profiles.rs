@@ -1,10 +1,6 @@
 //! What users say about themselves besides name and picture, and who sees it.
 
-use super::{
-    Adding, Attributes, Plan, Rules, Visibility, Why,
-    plan::{ids, record},
-    texts,
-};
+use super::{Adding, Attributes, Plan, Rules, Visibility, Why, plan::record, texts};
 use crate::{
     log::{FactKey, FactValue, Table},
     model::{Timestamp, UserKey},
@@ -329,9 +325,9 @@ impl Plan<'_> {
     }
 
     fn profile_changed(&mut self, user: &UserKey) {
-        let users = ids([user]);
-        if self.decision.events.last().is_none_or(|last| last.users != users) {
-            self.event("profile.changed", None, users);
+        let event = super::Event::profile_changed(user);
+        if self.decision.events.last() != Some(&event) {
+            self.decision.events.push(event);
         }
     }
 }

@@ -91,9 +91,13 @@ pub fn profile_text(name: &str, portrait: &str, details: &Details) -> String {
 /// If one is not an object, or has an unknown key or number.
 pub fn group_edit(profile: &str, attributes: &str, permissions: &str) -> Result<Edit, Refused> {
     let mut edit = Edit { attributes: members("groupExtProfile", attributes)?, ..Edit::default() };
-    for (key, text) in members("groupProfile", profile)? {
+    let mut profile = members("groupProfile", profile)?;
+    edit.name = profile.remove("name").filter(|name| !name.is_empty());
+    for (key, text) in profile {
         let unknown = || {
-            Refused::Invalid("groupProfile can only have introduction, announcement and portraitUrl".into())
+            Refused::Invalid(
+                "groupProfile can only have name, introduction, announcement and portraitUrl".into(),
+            )
         };
         let (_, field) = TEXTS.iter().find(|(name, _)| **name == *key).ok_or_else(unknown)?;
         edit.texts.insert(*field, text);

@@ -10,11 +10,14 @@
 mod positions;
 mod scan;
 mod schedule;
+mod shares;
 mod takeover;
+mod turns;
 
 pub use positions::{Positions, Progress, Unsaved, Waiting, position_key, progress, waiting};
 pub use scan::{Page, Scan};
 pub use schedule::{Attempt, Ended, Schedule};
+pub use shares::Shares;
 pub use takeover::successor;
 
 use crate::{
@@ -186,7 +189,7 @@ impl Follower {
 
     /// The consumer has handled a batch. Batches can finish in any order.
     pub fn finish(&mut self, id: BatchId) {
-        let Some(at) = self.open.iter().position(|open| open.id == id) else { return };
+        let Ok(at) = self.open.binary_search_by_key(&id.0, |open| open.id.0) else { return };
         let Some(finished) = self.open.remove(at) else { return };
         if let Some(earlier) = at.checked_sub(1) {
             self.open[earlier].upto = finished.upto;

@@ -27,6 +27,8 @@ pub struct Scan {
 #[derive(Clone, Debug)]
 pub struct Page {
     pub(super) items: Vec<Arc<Item>>,
+    /// The position of each item in the log.
+    pub positions: Vec<Seq>,
     /// Covers the items, and those that were deleted, were imported or cannot be read.
     pub(super) covered: Vector,
     /// The position up to which the log was read.
@@ -48,7 +50,13 @@ impl Scan {
     /// The result without a read of the store, if a log that ends at `seq` and `end` has nothing new.
     #[must_use]
     pub fn skip(&self, seq: Seq, end: &Vector) -> Option<Page> {
-        let page = || Page { items: Vec::new(), covered: Vector::new(), upto: seq, next: None };
+        let page = || Page {
+            items: Vec::new(),
+            positions: Vec::new(),
+            covered: Vector::new(),
+            upto: seq,
+            next: None,
+        };
         self.handed.includes(&self.wanted(end)).then(page)
     }
 
@@ -70,7 +78,13 @@ impl Scan {
             None => view.last_checkpoint(is_handed)?.seq,
         };
         let (read, is_last) = read(view, after)?;
-        let mut page = Page { items: Vec::new(), covered: Vector::new(), upto: after, next: Some(self.now) };
+        let mut page = Page {
+            items: Vec::new(),
+            positions: Vec::new(),
+            covered: Vector::new(),
+            upto: after,
+            next: Some(self.now),
+        };
         for (seq, item) in read {
             if wanted.covers(item.id) && !self.handed.covers(item.id) {
                 if !self.is_due(&item) {
@@ -79,6 +93,7 @@ impl Scan {
                 page.covered.add(item.id);
                 if !matches!(item.body, Body::Unreadable) && !item.is_imported() {
                     page.items.push(item);
+                    page.positions.push(seq);
                 }
             }
             page.upto = seq;

@@ -1,11 +1,16 @@
 //! Decides when events are sent to a receiver, sent again, or set aside.
 //!
 //! The events of a *lane*, such as a conversation, are sent one at a time and in order. Lanes do not wait for each other.
+//! If more lanes are ready than requests can run, their *payers* take turns: the users who have caused their latest events.
 //!
 //! A receiver that is down fails like one that cannot process a certain event. An event is therefore set aside only if the receiver has
 //! accepted another one since the first failure, or calls the event invalid. If no other lane shows this, a later event of the same lane is
 //! tried directly after a failure. During an outage, nothing is set aside.
 
+use super::{
+    shares::Shares,
+    turns::{Place, Turns},
+};
 use crate::model::Timestamp;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -36,12 +41,14 @@ pub enum Attempt {
     Invalid,
     /// Any other failure.
     Failed,
+    /// No request was made, because the message was deleted.
+    Obsolete,
 }
 
 /// An event that has left the schedule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ended<T> {
-    /// The receiver has accepted it.
+    /// The receiver has accepted it, or it is obsolete.
     Delivered(T),
     /// The receiver keeps refusing it.
     SetAside(T),
@@ -57,7 +64,13 @@ struct Failures {
 
 #[derive(Debug)]
 struct Lane<T> {
-    events: VecDeque<T>,
+    /// Each with the [key](Shares::key) of its payer.
+    events: VecDeque<(u64, T)>,
+    /// The key of the payer whose event has opened it.
+    opener: u64,
+    payer: u128,
+    /// Its place among the lanes that are ready.
+    place: Option<Place>,
     /// The index of the event that is being sent, or is sent next.
     index: usize,
     /// When its request began.
@@ -73,8 +86,9 @@ struct Lane<T> {
 #[derive(Debug)]
 pub struct Schedule<T> {
     lanes: BTreeMap<u128, Lane<T>>,
+    shares: Shares,
     /// Lanes that can send at once.
-    ready: VecDeque<u128>,
+    ready: Turns,
     /// Lanes that try a later event.
     probing: Vec<u128>,
     /// Lanes that pause after a failure.
@@ -91,7 +105,8 @@ impl<T> Default for Schedule<T> {
     fn default() -> Self {
         Self {
             lanes: BTreeMap::new(),
-            ready: VecDeque::new(),
+            shares: Shares::default(),
+            ready: Turns::default(),
             probing: Vec::new(),
             paused: BTreeSet::new(),
             sending: 0,
@@ -103,14 +118,46 @@ impl<T> Default for Schedule<T> {
 }
 
 impl<T> Schedule<T> {
-    /// Adds an event to a lane. The caller limits their number.
-    pub fn push(&mut self, lane: u128, event: T) {
-        let new = || {
-            self.ready.push_back(lane);
-            let (events, started) = (VecDeque::new(), Timestamp::ZERO);
-            Lane { events, index: 0, started, was_working: false, failures: None, is_refused: false }
-        };
-        self.lanes.entry(lane).or_insert_with(new).events.push_back(event);
+    /// Adds an event to a lane. The caller stops while the [queue is full](Shares::is_full).
+    pub fn push(&mut self, key: u128, payer: u128, event: T) {
+        let share = Shares::key(payer);
+        let lane = self.lanes.entry(key).or_insert_with(|| Lane {
+            events: VecDeque::new(),
+            opener: share,
+            payer,
+            place: None,
+            index: 0,
+            started: Timestamp::ZERO,
+            was_working: false,
+            failures: None,
+            is_refused: false,
+        });
+        if lane.events.is_empty() || lane.place.is_some() {
+            lane.place = Some(self.ready.push(payer, key, lane.place));
+        }
+        self.shares.add_event(share);
+        if lane.events.is_empty() {
+            self.shares.add_lane(share);
+        }
+        lane.payer = payer;
+        lane.events.push_back((share, event));
+    }
+
+    /// What the events occupy.
+    #[must_use]
+    pub const fn shares(&self) -> &Shares {
+        &self.shares
+    }
+
+    /// The number of lanes that have events.
+    #[must_use]
+    pub fn lanes(&self) -> usize {
+        self.lanes.len()
+    }
+
+    /// The first event of each lane.
+    pub fn heads(&self) -> impl Iterator<Item = &T> {
+        self.lanes.values().filter_map(|lane| Some(&lane.events.front()?.1))
     }
 
     /// When [`Self::start`] returns an event, unless something else happens before.
@@ -132,18 +179,22 @@ impl<T> Schedule<T> {
             return None;
         }
         // During an outage, new events come first: the others may be the cause of the failures.
-        let is_due = self.paused.first().is_some_and(|(due, _)| *due <= now);
-        let key = match self.probing.pop() {
+        while self.failures < OUTAGE && self.paused.first().is_some_and(|(due, _)| *due <= now) {
+            let (_, key) = self.paused.pop_first()?;
+            let lane = self.lanes.get_mut(&key)?;
+            lane.place = Some(self.ready.push(lane.payer, key, None));
+        }
+        let key = match self.probing.pop().or_else(|| self.ready.pop()) {
             Some(key) => key,
-            None if self.ready.is_empty() || (is_due && self.failures < OUTAGE) => self.paused.pop_first()?.1,
-            None => self.ready.pop_front()?,
+            None => self.paused.pop_first()?.1,
         };
         let lane = self.lanes.get_mut(&key)?;
+        lane.place = None;
         lane.started = now;
         lane.was_working = lane.failures.is_some_and(|failures| self.accepted >= Some(failures.since));
         self.sending += 1;
         self.last_start = now;
-        Some((key, lane.events.get(lane.index)?))
+        Some((key, &lane.events.get(lane.index)?.1))
     }
 
     /// The request of a lane has ended.
@@ -151,6 +202,9 @@ impl<T> Schedule<T> {
         let lane = self.lanes.get_mut(&key)?;
         self.sending -= 1;
         let index = std::mem::take(&mut lane.index);
+        if attempt == Attempt::Obsolete {
+            return self.remove(key, index, false).map(Ended::Delivered);
+        }
         if attempt == Attempt::Accepted {
             (self.failures, self.accepted) = (0, self.accepted.max(Some(lane.started)));
             return self.remove(key, index, false).map(Ended::Delivered);
@@ -182,14 +236,18 @@ impl<T> Schedule<T> {
 
     fn remove(&mut self, key: u128, index: usize, is_refused: bool) -> Option<T> {
         let lane = self.lanes.get_mut(&key)?;
-        let event = lane.events.remove(index);
+        let event = lane.events.remove(index).map(|(share, event)| {
+            self.shares.remove_event(share);
+            event
+        });
         if index == 0 {
             (lane.failures, lane.is_refused) = (None, is_refused);
         }
         if lane.events.is_empty() {
+            self.shares.remove_lane(lane.opener);
             self.lanes.remove(&key);
         } else {
-            self.ready.push_back(key);
+            lane.place = Some(self.ready.push(lane.payer, key, None));
         }
         event
     }

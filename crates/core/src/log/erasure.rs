@@ -52,7 +52,7 @@ impl Item {
                 [Some(about.user), None]
             }
             Body::Fact(key, fact) => [key.person(fact), None],
-            Body::Membership(_) | Body::Unreadable => return false,
+            Body::Membership(_) | Body::Event(_) | Body::Unreadable => return false,
         };
         // A node that does not know the erasure yet can store what the user has streamed before it.
         let began = || match self.message() {

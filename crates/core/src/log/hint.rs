@@ -27,6 +27,12 @@ pub enum Audience {
 }
 
 impl Hint {
+    /// The key of the fact which says that a discussion may have another admin, although it has the same members.
+    #[must_use]
+    pub fn admin_changed(discussion: UserKey) -> FactKey {
+        FactKey::Record(Table::HINTS, discussion, "admin".into())
+    }
+
     /// Its name in frames.
     #[must_use]
     pub const fn word(&self) -> &'static str {
@@ -37,7 +43,9 @@ impl Hint {
         }
     }
 
-    pub(crate) fn fact(&self, audience: &Audience) -> (FactKey, FactValue) {
+    /// The fact that gives this hint to an audience.
+    #[must_use]
+    pub fn fact(&self, audience: &Audience) -> (FactKey, FactValue) {
         let (owner, name) = match audience {
             Audience::User(user) => (user, self.word()),
             Audience::Members(group) => (group, "members"),

@@ -35,6 +35,8 @@ pub enum Body {
     Membership(Membership),
     /// A message was changed.
     Amendment(Box<Amendment>),
+    /// A back end has to be told of a change.
+    Event(Box<super::Event>),
     /// The item is invalid, or this version does not know it. It is stored and passed on, but has no effect.
     #[serde(skip)]
     Unreadable,
@@ -320,6 +322,13 @@ impl Item {
         item
     }
 
+    /// Whether a recall has removed its content.
+    #[must_use]
+    pub fn is_blank(&self) -> bool {
+        self.message().is_some_and(|message| message.flags.has(Flags::RECALLED))
+            || self.amendment().is_some_and(|amendment| amendment.change == Amend::Erased)
+    }
+
     /// The message whose recall erases the content of this item.
     #[must_use]
     pub fn erased_by(&self) -> Option<RecallKey> {
@@ -361,6 +370,7 @@ impl Item {
             Body::Fact(_, fact) => fact.at,
             Body::Membership(change) => change.at,
             Body::Amendment(amendment) => amendment.at,
+            Body::Event(event) => event.at,
             Body::Unreadable => Timestamp::ZERO,
         }
     }
@@ -394,7 +404,7 @@ fn is_valid(id: ItemId, body: &Body) -> bool {
         Body::Fact(key, _) => key.other(),
         Body::Membership(change) => Some(&change.group),
         Body::Amendment(amendment) => Some(&amendment.conversation.target),
-        Body::Unreadable => None,
+        Body::Event(_) | Body::Unreadable => None,
     };
     let is_valid = |mark: &ReadMark| mark.upto.is_valid();
     body.is_fact() == id.series.facts
@@ -419,7 +429,7 @@ fn decode(bytes: &[u8]) -> Option<Body> {
             recall.marks.keeps_last = postcard::from_bytes(optional).unwrap_or_default();
         }
         Body::Amendment(amendment) => amendment.locks = postcard::from_bytes(optional).unwrap_or_default(),
-        Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Unreadable => {}
+        Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Event(_) | Body::Unreadable => {}
     }
     Some(body)
 }
@@ -505,6 +515,6 @@ fn concerned(body: &Body) -> Concerned {
             conversation: of.conversation.id(&of.by),
             message: of.id,
         },
-        Body::Unreadable => Concerned::default(),
+        Body::Event(_) | Body::Unreadable => Concerned::default(),
     }
 }

@@ -1,7 +1,9 @@
 //! The log: items, and the version vectors that describe which of them a node or a device has.
 
 mod amendment;
+pub mod dismissal;
 mod erasure;
+mod event;
 mod fact;
 mod hint;
 mod item;
@@ -12,6 +14,7 @@ mod vector;
 mod weight;
 
 pub use amendment::{Amend, Amended, Amendment, Keys};
+pub use event::Event;
 pub use fact::{
     ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, MAX_RECORD_NAME, MemberSetting,
     Priority,

@@ -39,6 +39,8 @@ tables! {
     FIRST_POSITIONS = 11, Data::Shared;
     /// Webhook events that are set aside. The owner is the app, and the name is the id of the event.
     EVENTS_SET_ASIDE = 12, Data::ErasedByFeature;
+    /// The webhook events that a node has delivered beyond its position. The owner is the app, and the name has webhook and node.
+    EVENTS_AHEAD = 13, Data::Shared;
     /// A user's push registrations.
     PUSH_REGISTRATIONS = 20, Data::Personal("pushRegistrations");
     /// For the hash of each push address, the hash of the user who has registered it last. The owner is the app.
@@ -105,6 +107,8 @@ tables! {
     CONSOLE_LOGINS = 142, Data::Shared;
     /// The audit log. The owner is the cluster, and the names sort from the newest entry to the oldest.
     AUDIT = 143, Data::Shared;
+    /// Revocations in the console that also end what another node has derived from a link or login. The name is its id, or `all`.
+    CONSOLE_REVOCATIONS = 144, Data::Shared;
     /// A user's [profile and choices](crate::contacts::profiles).
     PROFILES = 150, Data::Personal("profile");
     /// Who has last claimed each handle. The owner is the app, and the name is the hash of the handle.
@@ -127,6 +131,8 @@ tables! {
     HINTS = 159, Data::Shared;
     /// The dismissals of hosted groups whose members may not have been removed yet. The owner is the group.
     DISMISSALS = 160, Data::Shared;
+    /// The [final dismissals](super::dismissal) of a group. The owner is the group, and the name is the node that has made them.
+    FINAL_DISMISSALS = 161, Data::Shared;
 }
 
 impl Table {

@@ -115,6 +115,15 @@ impl Vector {
         }
     }
 
+    /// Covers what both vectors cover.
+    #[must_use]
+    pub fn common(&self, other: &Self) -> Self {
+        let mut common = Self::new();
+        let lower = self.items().map(|id| ItemId { number: id.number.min(other.get(id.series)), ..id });
+        lower.filter(|id| id.number > 0).for_each(|id| common.add(id));
+        common
+    }
+
     /// Whether it covers everything that `other` covers.
     #[must_use]
     pub fn includes(&self, other: &Self) -> bool {

@@ -58,7 +58,7 @@ impl Item {
                 }
                 Amend::Edit(_) | Amend::Reaction(..) | Amend::Hide | Amend::Clear | Amend::Erased => 0,
             },
-            Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Unreadable => 0,
+            Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Event(_) | Body::Unreadable => 0,
         };
         self.bytes().len() + extra
     }

@@ -125,15 +125,21 @@ pub fn group_name(view: View<'_>, group: &GroupKey) -> Result<Option<Arc<str>>> 
     Ok(group_setting(view, group, GroupSetting::Name)?.and_then(|fact| fact.text().cloned()))
 }
 
-/// The group with this id. If there is none, but users have created a discussion with this id, that discussion.
+/// Whether a group has a name or members.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn group_exists(view: View<'_>, group: &GroupKey) -> Result<bool> {
+    Ok(group_name(view, group)?.is_some() || !members(view, group, "", 1)?.0.is_empty())
+}
+
+/// The discussion with this id, or else the group. The node chooses the ids of discussions, so no group of an app has one by accident.
 ///
 /// # Errors
 /// If the store cannot be read.
 pub fn group_or_discussion(view: View<'_>, id: UserKey) -> Result<GroupKey> {
     let (group, discussion) = (GroupKey::new(Kind::Group, id.clone()), GroupKey::new(Kind::Discussion, id));
-    let is_discussion = group_name(view, &discussion)?.is_some()
-        && group_name(view, &group)?.is_none()
-        && members(view, &group, "", 1)?.0.is_empty();
+    let is_discussion = group_name(view, &discussion)?.is_some();
     Ok(if is_discussion { discussion } else { group })
 }
 

@@ -96,16 +96,17 @@ fn settings(
 
 fn joined(view: View<'_>, user: &UserKey, groups: Vec<GroupOf>) -> Result<Vec<Joined>> {
     let dismissals = settings(view, user, &groups, GroupSetting::Dismissed)?;
-    let joined = |(of, dismissal): (GroupOf, Option<Fact>)| {
-        let conversation = Conversation { kind: of.kind, target: of.group };
-        let dismissed = dismissal.map_or(Timestamp::ZERO, |fact| fact.at);
-        Joined {
-            id: conversation.id(user),
-            conversation,
-            access: Access { changes: of.changes, dismissed, open: false },
+    let joined = |(of, last): (GroupOf, Option<Fact>)| {
+        let mut access = Access { changes: of.changes, ..Access::default() };
+        if let Some(last) = last
+            && let Ok(id) = user.sibling(&of.group)
+        {
+            access.dismiss(&super::dismissals::up_to(view, &GroupKey::new(of.kind, id), &last)?);
         }
+        let conversation = Conversation { kind: of.kind, target: of.group };
+        Ok(Joined { id: conversation.id(user), conversation, access })
     };
-    Ok(groups.into_iter().zip(dismissals).map(joined).collect())
+    groups.into_iter().zip(dismissals).map(joined).collect()
 }
 
 /// A group and its name.
@@ -153,7 +154,7 @@ pub fn groups_after(
 /// If the store cannot be read.
 pub fn access(view: View<'_>, group: &GroupKey, user: &str) -> Result<Access> {
     let changes = view.store.member(group.conversation(), user)?;
-    Ok(Access { changes, dismissed: dismissed(view, group)?, open: false })
+    Ok(Access::new(changes, &super::dismissals(view, group)?))
 }
 
 /// Which messages of a chatroom its members see: all since it was last destroyed.

@@ -5,6 +5,7 @@ mod catch_up;
 mod conversations;
 mod copies;
 mod directory;
+mod dismissals;
 #[cfg(test)]
 mod failures;
 mod find;
@@ -39,11 +40,13 @@ pub use conversations::{
 };
 pub use copies::{message, receivers};
 pub use directory::{Profile, banned, blocks, cluster, profile, users};
+pub use dismissals::dismissals;
+pub(crate) use dismissals::final_dismissals;
 pub use find::{FindFrom, UsersPage, find_users};
 pub use groups::{
     Attribute, Member, Readers, Settings, all_classes, all_settings, attributes, classes, dismissed,
-    group_name, group_or_discussion, group_setting, groups_with, invitations, is_muted, is_muted_alone,
-    member_setting, members, members_with, muted_in_all, readers, settings, valid_facts,
+    group_exists, group_name, group_or_discussion, group_setting, groups_with, invitations, is_muted,
+    is_muted_alone, member_setting, members, members_with, muted_in_all, readers, settings, valid_facts,
 };
 pub use history::{Direction, HistoryPage, history};
 pub use imported::{imported, imported_anywhere, message_id};

@@ -3,8 +3,8 @@
 use super::{View, records};
 use crate::{
     account::deactivation,
-    log::{Fact, FactKey, Table},
-    model::{Kind, Timestamp, UserKey},
+    log::{Fact, FactKey, GroupKey, Table},
+    model::{Flags, Kind, MessageId, Timestamp, UserId, UserKey},
     refused::Refused,
     store::Result,
 };
@@ -61,4 +61,33 @@ pub fn invitation(view: View<'_>, from: &UserKey, to: &UserKey, now: Timestamp) 
         return Ok(Some(Refused::Blocked { to: to.id().into() }));
     }
     Ok(is_muted_widely(view, from, now)?.then(|| Refused::Muted { group: "new conversations".into() }))
+}
+
+/// Notices that a muted user can cause within an hour, among the newest messages of a group.
+const MUTED_NOTICES: usize = 10;
+const NEWEST_MESSAGES: usize = 200;
+const HOUR: u64 = 3_600_000_000;
+
+/// Whether a change by this user gets a notice in its group. A muted user must not fill the chat with them.
+///
+/// A mute of the whole group counts only if the notice `is_about_oneself`, because the managers still manage such a group.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn may_announce(
+    view: View<'_>,
+    group: &GroupKey,
+    user: &UserKey,
+    is_about_oneself: bool,
+    now: Timestamp,
+) -> Result<bool> {
+    let is_muted = if is_about_oneself { super::is_muted } else { super::is_muted_alone };
+    if !is_muted(view, group, user, now)? {
+        return Ok(true);
+    }
+    let ids = MessageId::at(now.minus(HOUR))..=MessageId::MAX;
+    let rows = view.store.messages(group.conversation(), ids, true, view.end.seq, NEWEST_MESSAGES)?;
+    let sender = UserId::of(user).short();
+    Ok(rows.iter().filter(|(_, row)| row.sender == sender && row.flags == Flags::STORED).count()
+        < MUTED_NOTICES)
 }

@@ -130,6 +130,11 @@ fn has_text(item: &Item) -> bool {
     match &item.body {
         Body::Message(_) => true,
         Body::Amendment(amendment) => !amendment.change.is_personal(),
-        Body::Recall(_) | Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Unreadable => false,
+        Body::Recall(_)
+        | Body::Read(_)
+        | Body::Fact(..)
+        | Body::Membership(_)
+        | Body::Event(_)
+        | Body::Unreadable => false,
     }
 }

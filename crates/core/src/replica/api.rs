@@ -96,6 +96,9 @@ pub enum Input {
     Frame(NodeId, Frame),
     /// The number of other nodes that start a new cluster together with this one has become known, see [`Options::founders`](super::Options::founders).
     Founders(usize),
+    /// A peer has items of this node's current series that the store lacks, although its vector covers them. The node then serves nobody,
+    /// because it may lack a ban. It still sends its peers what only it has.
+    Gap,
     /// Time has passed.
     Tick,
 }
@@ -156,6 +159,8 @@ pub enum Effect {
     Setting(SessionId, Conversation, ConversationSetting, bool),
     /// Tell these sessions to read something again.
     Hint(Vec<SessionId>, crate::log::Hint),
+    /// Tell these sessions that the name, the members or the mutes of a group have changed.
+    GroupChanged(Vec<SessionId>, Conversation),
     /// The session has caught up. From now on, it gets new entries at once.
     Live(SessionId),
     /// End the session.
@@ -258,6 +263,8 @@ pub enum Request {
         /// How clients show it.
         marks: RecallMarks,
     },
+    /// Write a recall that was lost, whether this node has blanked the message or not.
+    RepeatRecall(Box<crate::log::Recall>),
     /// Change a message.
     Amend {
         /// Its conversation.
@@ -290,6 +297,8 @@ pub enum Request {
     Abandoned(bool),
     /// Drop the newest items from memory, as part of a purge.
     Purge,
+    /// Store an event for a back end.
+    Event(Box<crate::log::Event>),
     /// Set or remove a fact.
     Set {
         /// The key.

@@ -8,8 +8,9 @@
 
 use super::{Effect, Fault, Kick, Query, Replica, Turn};
 use crate::{
-    log::{Fact, FactKey, GroupSetting, Hint, MemberSetting, Table},
+    log::{Fact, FactKey, GroupKey, GroupSetting, Hint, MemberSetting, Membership, Table},
     model::{Conversation, NodeId, Timestamp, UserId, UserKey},
+    read::{self, View},
     store::{Result, Seq},
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,6 +23,8 @@ const PER_READ: usize = crate::small_in_tests(500, 2);
 pub(super) struct Unconfirmed {
     /// The latest time of all stored facts.
     latest: Timestamp,
+    /// No stored dismissal of a group is later.
+    dismissed: Timestamp,
     /// The latest fact for each key.
     facts: BTreeMap<FactKey, Fact>,
     /// The keys that have to be read.
@@ -36,7 +39,7 @@ pub(super) struct Unconfirmed {
 impl Unconfirmed {
     /// `latest`: no stored fact is later.
     pub fn new(latest: Timestamp) -> Self {
-        Self { latest, ..Self::default() }
+        Self { latest, dismissed: latest, ..Self::default() }
     }
 
     /// Starts the next read, unless one is running.
@@ -49,6 +52,18 @@ impl Unconfirmed {
     }
 }
 
+/// Answers [`Query::Facts`]. It inserts the keys of a group's final dismissals before that of its last dismissal.
+pub(super) fn read(view: View<'_>, keys: &mut Vec<FactKey>) -> Result<Vec<Option<Fact>>> {
+    let mut records = Vec::new();
+    for key in &*keys {
+        if let FactKey::Group(GroupSetting::Dismissed, group) = key {
+            records.extend(read::final_dismissals(view, group)?.into_iter().map(|(key, _)| key));
+        }
+    }
+    keys.splice(..0, records);
+    read::valid_facts(view, keys)
+}
+
 impl Replica {
     /// A fact of the node `author` was stored.
     pub(super) fn fact_stored(&mut self, turn: &mut Turn, author: NodeId, key: &FactKey, fact: &Fact) {
@@ -58,8 +73,12 @@ impl Replica {
             // The order of these does not matter.
             FactKey::Level(_) | FactKey::Forgotten(_) => self.cluster_fact(turn, key, fact),
             FactKey::Group(GroupSetting::Dismissed, group) => {
+                self.unconfirmed.dismissed = self.unconfirmed.dismissed.max(fact.at);
                 self.rooms.close_room(turn, group, fact.at);
                 self.streams.dismissed(turn.steady, group.conversation(), fact.at);
+            }
+            FactKey::Record(Table::FINAL_DISMISSALS, ..) => {
+                self.unconfirmed.dismissed = self.unconfirmed.dismissed.max(fact.at);
             }
             // Devices connect again, which those with revoked tokens cannot.
             FactKey::Record(Table::ERASURES, ..) => {
@@ -103,6 +122,21 @@ impl Replica {
         }
     }
 
+    /// A join or leave was stored. A dismissal that this node already has may have ended the membership.
+    pub(super) fn membership_stored(&mut self, change: &Membership) {
+        let user = UserId::of(&change.user);
+        if change.joined
+            && change.at < self.unconfirmed.dismissed
+            && self.sessions.users.contains_key(&user)
+            && self.options.fault != Some(Fault::TrustLateJoin)
+            && let Ok(group) = change.user.sibling(&change.group)
+        {
+            let key = FactKey::Group(GroupSetting::Dismissed, GroupKey::new(change.kind, group));
+            self.sessions.doubt(user, &key);
+            self.unconfirmed.due.insert(key);
+        }
+    }
+
     /// The valid facts with these keys have been read. After a failure, the next periodic check reads them again.
     pub(super) fn facts_read(
         &mut self,
@@ -125,6 +159,13 @@ impl Replica {
             }
             if let Some(user) = excluded_by(&key) {
                 self.sessions.settle(turn, user, &key, &self.rooms);
+            }
+            if matches!(
+                key,
+                FactKey::Group(GroupSetting::Dismissed, _) | FactKey::Record(Table::FINAL_DISMISSALS, ..)
+            ) {
+                valid.inspect(|fact| self.sessions.fact(&key, fact, &self.rooms));
+                self.sessions.settle_all(turn, &key, &self.rooms);
             }
         }
         self.unconfirmed.read(turn);

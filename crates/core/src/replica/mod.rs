@@ -12,6 +12,7 @@
 //! | `sending` | who may send and recall a message |
 //! | `sent` | which ids senders have used recently |
 //! | `facts` | what a stored fact does to sessions |
+//! | `group_changes` | tells members that their group has changed |
 //! | `acknowledgements` | when a request is answered: once its item is on disk, and perhaps on another node |
 //! | `replication` | streams of items between nodes, and how a node catches up |
 //! | `reserve` | what a full node still accepts |
@@ -23,6 +24,7 @@
 //! | `backlog` | what other nodes lack, for operators |
 
 mod acknowledgements;
+mod agreement;
 mod amending;
 mod api;
 mod backlog;
@@ -31,6 +33,7 @@ mod cluster;
 mod facts;
 #[cfg(test)]
 mod frame_tests;
+mod group_changes;
 mod presence;
 mod query;
 mod recent;
@@ -59,6 +62,8 @@ pub(crate) use presence::select;
 pub use query::{Admission, Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage};
 pub use room_events::{RoomEvent, RoomEventKind};
 pub use streaming::{NewPiece, Piece};
+#[cfg(test)]
+pub(crate) use writer::has_spare_epoch;
 
 use crate::{
     log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, Recall, Vector},
@@ -185,6 +190,7 @@ pub struct Replica {
     cluster: Cluster,
     unconfirmed: Unconfirmed,
     samples: Samples,
+    group_changes: group_changes::GroupChanges,
     /// See [`Input::FriendsOnly`].
     friends_only: std::collections::BTreeSet<Arc<str>>,
     /// Which part of the chatrooms is checked next, see [`Self::check_rooms`].
@@ -227,6 +233,7 @@ impl Replica {
             cluster: Cluster::default(),
             unconfirmed: Unconfirmed::new(state.latest),
             samples: Samples::default(),
+            group_changes: group_changes::GroupChanges::default(),
             rooms_checked: (Timestamp::ZERO, None),
             leavers: VecDeque::new(),
             refused: None,
@@ -278,6 +285,7 @@ impl Replica {
                 self.acknowledgements.advance(turn, &self.replication);
             }
             Input::Frame(from, frame) => self.frame(turn, from, frame),
+            Input::Gap => self.writer.has_gap = true,
             Input::Tick => self.tick(turn),
         }
     }
@@ -460,7 +468,11 @@ impl Replica {
         if let Some(message) = item.message().filter(|_| sender.is_none()) {
             self.sent.add(item.concerned().user, message.cid);
         }
+        if item.id.series.facts {
+            self.group_changes.stored(item, &self.sessions);
+        }
         match &item.body {
+            Body::Membership(change) => self.membership_stored(change),
             Body::Fact(key, fact) => self.fact_stored(turn, item.id.series.node, key, fact),
             Body::Message(Message { kind: Kind::Chatroom, .. })
             | Body::Recall(Recall { kind: Kind::Chatroom, .. }) => {
@@ -551,6 +563,7 @@ impl Replica {
             }
             self.read_again(turn);
             self.sent.tick(turn.now);
+            self.group_changes.announce(turn, &self.sessions);
             self.streams.tick(turn.steady);
             self.unconfirmed.read(turn);
             self.check_cluster(turn);

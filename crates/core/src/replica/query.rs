@@ -294,8 +294,8 @@ impl Query {
                 Found::OwnAttributes(room, found)
             }
             Self::Rooms { after, now } => Found::Rooms(rooms(view, after, now)),
-            Self::Facts(keys) => {
-                let facts = read::valid_facts(view, &keys);
+            Self::Facts(mut keys) => {
+                let facts = super::facts::read(view, &mut keys);
                 Found::Facts(keys, facts)
             }
         }

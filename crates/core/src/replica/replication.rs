@@ -455,7 +455,7 @@ impl Replication {
     }
 
     fn report(&mut self, turn: &mut Turn, peer: NodeId, writer: &Writer) {
-        let (complete, refuses) = (self.is_ready(), writer.refuses());
+        let (complete, refuses) = (self.is_ready() && !writer.has_gap, writer.refuses());
         let linked: BTreeSet<_> = self.links.keys().copied().collect();
         let Some(link) = self.links.get_mut(&peer) else { return };
         link.owes = false;
@@ -472,7 +472,7 @@ impl Replication {
         self.follow_store(turn, writer);
         let is_due = |link: &Link| {
             link.told.as_ref().is_none_or(|(at, (stored, complete, refuses))| {
-                (*complete, *refuses) != (self.is_ready(), writer.refuses())
+                (*complete, *refuses) != (self.is_ready() && !writer.has_gap, writer.refuses())
                     || turn.steady.since(*at) >= REPORT_EVERY && *stored != writer.stored
             })
         };

@@ -16,7 +16,8 @@ use super::{
 use crate::{
     access::{MAX_ID_AGE, MAX_ID_AHEAD},
     log::{
-        Amend, Body, Draft, Fact, FactKey, FactValue, GroupKey, GroupSetting, Membership, ReadMark, Recall,
+        Amend, Body, Draft, Event, Fact, FactKey, FactValue, GroupKey, GroupSetting, Membership, ReadMark,
+        Recall,
     },
     model::{Clock, Flags, Kind, Message, UserId, UserKey},
     store::Result as StoreResult,
@@ -267,6 +268,10 @@ impl Replica {
                     Recall { from, kind: *kind, to, id: *id, extra, only, at: turn.now, marks: *marks };
                 return self.recall(turn, caller, recall, state);
             }
+            Request::RepeatRecall(recall) => {
+                let recall = Recall { at: self.clock.tick(turn.now), ..Recall::clone(recall) };
+                return Ok(self.accept(turn, caller, Body::Recall(recall), Answer::Done));
+            }
             Request::Amend { conversation, id, change } => {
                 return self.amend(turn, caller, user, (conversation, *id, change, false), state);
             }
@@ -301,9 +306,14 @@ impl Replica {
                     && (value.is_some() || replaces.0 > 0)
                 {
                     let kind = if value.is_some() { RoomEventKind::Created } else { RoomEventKind::Closed };
-                    self.rooms.report(room, None, kind);
+                    self.rooms.report(room, (*user != room.key).then(|| user.id()), kind);
                 }
                 return Ok(attempt);
+            }
+            Request::Event(event) => {
+                self.require_level(turn, Event::LEVEL, &[])?;
+                let event = Event { at: self.clock.tick(turn.now), ..Event::clone(event) };
+                return Ok(self.accept(turn, caller, Body::Event(Box::new(event)), Answer::Done));
             }
             Request::Revise(key, value, replaces) => {
                 let fact = Fact { at: replaces.plus(1), value: Some(value.clone()) };

@@ -38,9 +38,12 @@ fn claim(body: &Body) -> Claim {
             Claim::Removal(UserId::of(&amendment.by))
         }
         Body::Read(mark) if mark.removed => Claim::Removal(UserId::of(&mark.user)),
-        Body::Message(_) | Body::Membership(_) | Body::Amendment(_) | Body::Read(_) | Body::Unreadable => {
-            Claim::Never
-        }
+        Body::Message(_)
+        | Body::Membership(_)
+        | Body::Amendment(_)
+        | Body::Read(_)
+        | Body::Event(_)
+        | Body::Unreadable => Claim::Never,
     }
 }
 

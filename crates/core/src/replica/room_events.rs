@@ -8,7 +8,7 @@ use std::sync::Arc;
 pub struct RoomEvent {
     /// The room.
     pub room: GroupKey,
-    /// The user, unless the event concerns the whole room.
+    /// The user who has joined or left, or whose join has created the room.
     pub user: Option<Arc<str>>,
     /// What has happened.
     pub kind: RoomEventKind,

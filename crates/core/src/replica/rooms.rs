@@ -112,7 +112,8 @@ impl Rooms {
 
     /// Records an event. Joins and leaves do not count if the user is a member through another session.
     pub fn report(&mut self, room: &GroupKey, user: Option<&str>, kind: RoomEventKind) {
-        if kind == RoomEventKind::Banned || user.is_none_or(|user| !self.is_member(room.conversation(), user))
+        if matches!(kind, RoomEventKind::Banned | RoomEventKind::Created)
+            || user.is_none_or(|user| !self.is_member(room.conversation(), user))
         {
             self.events.push(RoomEvent { room: room.clone(), user: user.map(Arc::from), kind });
         }

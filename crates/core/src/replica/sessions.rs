@@ -100,6 +100,8 @@ pub(super) struct Sessions {
     pub users: Map<UserId, User>,
     /// The users to whom delivery is paused.
     doubts: BTreeMap<UserId, doubts::Doubt>,
+    /// The latest dismissals of groups, newest first.
+    dismissals: VecDeque<(ConversationId, crate::log::dismissal::Dismissals)>,
     /// Counts the changes of receivers that concern all senders, such as a new white list.
     pub receiver_changes: u64,
     /// Members of groups who are connected here.
@@ -120,6 +122,7 @@ impl Sessions {
             all: map(),
             users: map(),
             doubts: BTreeMap::new(),
+            dismissals: VecDeque::new(),
             receiver_changes: 0,
             members: map(),
             vector,

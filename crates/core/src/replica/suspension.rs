@@ -3,6 +3,8 @@
 //! A node is *suspended* if it knows of a revocation and cannot store it, because its reserve is used up or its store does not respond.
 //! It would admit banned users and show erased data, so it ends all sessions and is not ready until the revocation is stored.
 //! A node that is cut off or behind knows of none, and serves.
+//!
+//! A node with a [gap](super::Input::Gap) is suspended until an operator replaces its store.
 
 use super::{Fault, Kick, Replica, Turn};
 use crate::{
@@ -18,7 +20,10 @@ pub(super) fn is_revocation(body: &Body) -> bool {
             body,
             Body::Fact(FactKey::Record(Table::FILES | Table::CONSOLE_LOGINS, ..), Fact { value: None, .. })
         )
-        || matches!(body, Body::Fact(FactKey::Record(Table::DELETED_LOGS, ..), _))
+        || matches!(
+            body,
+            Body::Fact(FactKey::Record(Table::DELETED_LOGS | Table::CONSOLE_REVOCATIONS, ..), _)
+        )
 }
 
 /// Whether an item ends the access of a user or of an app.
@@ -42,7 +47,7 @@ pub(super) fn ends_access(body: &Body) -> bool {
 }
 
 impl Replica {
-    /// Whether this node serves nobody, because it cannot store a revocation.
+    /// Whether this node serves nobody, because it cannot store a revocation or has a gap.
     #[must_use]
     pub const fn is_suspended(&self) -> bool {
         self.is_suspended
@@ -59,11 +64,14 @@ impl Replica {
 
     /// Begins or ends the suspension. Call it in each turn, before ended sessions are removed.
     pub(super) fn check_suspension(&mut self, turn: &mut Turn) {
-        if !self.is_suspended && !self.writer.is_blocked() || self.options.fault == Some(Fault::NeverSuspend)
+        let has_gap = self.writer.has_gap && self.options.fault != Some(Fault::ServeWithGap);
+        if !self.is_suspended && !has_gap && !self.writer.is_blocked()
+            || self.options.fault == Some(Fault::NeverSuspend)
         {
             return;
         }
-        self.is_suspended = !self.writer.revocations.is_empty() || self.replication.is_clogged(&self.writer);
+        self.is_suspended =
+            has_gap || !self.writer.revocations.is_empty() || self.replication.is_clogged(&self.writer);
         if self.is_suspended {
             let mut users: Vec<_> = self.sessions.users.keys().copied().collect();
             users.sort_unstable();

@@ -475,11 +475,14 @@ fn a_node_begins_a_new_epoch_if_another_process_uses_its_name() {
     assert_eq!(epochs[1..], [epochs[0]; 2], "a peer cannot make the vectors grow without limit");
 }
 
-/// A store with four epochs of node 1, and a message of the last one that it lacks.
+/// A day before the nodes of these tests start, in seconds.
+const YESTERDAY: u32 = 1_800_000_000 - 86_400;
+
+/// A store with eight recent epochs of node 1, and a message of the last one that it lacks.
 fn old_copy() -> (MemoryStore, Vector) {
-    let (store, mut author) = (MemoryStore::new(Indexer::default()), Author::new(1));
+    let (store, mut author) = (MemoryStore::new(Indexer::default()), Author::new(1).in_epoch(YESTERDAY + 1));
     let mut items = vec![author.message("ann", Kind::Private, "bo", 1_000, "hi")];
-    for _ in 2..=4 {
+    for _ in 2..=8 {
         author.begin_epoch();
         items.push(author.message("ann", Kind::Private, "bo", 1_000, "hi"));
     }
@@ -500,25 +503,26 @@ fn a_node_that_has_skipped_lost_items_reports_it() {
         east.link(WEST, reported);
         let is_report = |effect: &Effect| matches!(effect, Effect::Report(Problem::SkippedOwnItems));
         assert_eq!(east.effects.iter().any(is_report), is_lost);
+        assert_eq!(east.replica.is_ready(), !is_lost);
     }
 }
 
 #[test]
 fn a_node_with_many_epochs_begins_another_one_only_if_its_store_is_a_copy() {
     for (created, is_recorded, is_copy) in
-        [(0, false, false), (4, false, false), (5, false, true), (0, true, true)]
+        [(0, false, false), (8, false, false), (9, false, true), (0, true, true)]
     {
         let (store, lost) = old_copy();
         let options = Options {
             founders: Some(1),
-            store_created: Timestamp(created * 1_000_000),
+            store_created: Timestamp(u64::from(YESTERDAY + created) * 1_000_000),
             written: if is_recorded { lost } else { store.state().unwrap().vector },
             ..Options::alone(NodeId(1))
         };
         let mut east = Node::start(store, options);
         east.wait(4_000_000);
         east.write();
-        assert_eq!(east.vector().epochs(NodeId(1)).count(), 4 + usize::from(is_copy));
+        assert_eq!(east.vector().epochs(NodeId(1)).count(), 8 + usize::from(is_copy));
     }
 }
 

@@ -190,7 +190,7 @@ impl User {
             }
             Body::Amendment(_) => takes_part && self.reader(id).sees(item),
             Body::Read(_) => takes_part,
-            Body::Fact(..) | Body::Membership(_) | Body::Unreadable => false,
+            Body::Fact(..) | Body::Membership(_) | Body::Event(_) | Body::Unreadable => false,
         }
     }
 }

@@ -25,9 +25,12 @@ use std::{
 const PER_PEER: usize = crate::small_in_tests(256, 4);
 /// A batch takes no further items from a stream once it has this many bytes of it.
 const BYTES_PER_PEER: usize = 1 << 20;
-/// With this many epochs, a node no longer begins another one only because some nodes are not linked. Otherwise, vectors would
-/// grow with every start.
-const MAX_EPOCHS: usize = 4;
+/// A node that is not sure of its disk begins a new epoch. Vectors must not grow with every start, so beyond its first epochs, it begins only
+/// some per year, and none if the cluster has many.
+const FIRST_EPOCHS: usize = 4;
+const EPOCHS_PER_YEAR: usize = 4;
+const MANY_EPOCHS: usize = 200;
+
 /// In microseconds.
 const DAY: u64 = 86_400_000_000;
 
@@ -45,6 +48,8 @@ pub(super) struct Writer {
     continued: Vec<ItemId>,
     /// When a peer had items that this process should have written, but did not.
     contradicted: Option<Timestamp>,
+    /// See [`Input::Gap`](super::Input::Gap).
+    pub has_gap: bool,
     /// What is on disk.
     pub stored: Arc<Vector>,
     /// What is on disk or on its way there.
@@ -120,6 +125,13 @@ impl Queue {
     }
 }
 
+/// Whether a node whose disk has `stored` may begin another epoch as a precaution.
+pub(crate) fn has_spare_epoch(stored: &Vector, node: NodeId, now: Timestamp) -> bool {
+    let is_recent = |epoch: &u32| now.since(Timestamp(u64::from(*epoch) * 1_000_000)) < 365 * DAY;
+    let recent = stored.epochs(node).skip(FIRST_EPOCHS).filter(is_recent).count();
+    stored.epochs(node).count() < FIRST_EPOCHS || recent < EPOCHS_PER_YEAR && stored.len() < MANY_EPOCHS
+}
+
 impl Writer {
     /// `now` is the time of the start.
     pub fn new(options: &Options, state: &State, now: Timestamp) -> Self {
@@ -132,6 +144,7 @@ impl Writer {
             has_written: false,
             continued: Vec::new(),
             contradicted: None,
+            has_gap: false,
             stored: Arc::new(state.vector.clone()),
             accepted: state.vector.clone(),
             next: Vec::new(),
@@ -170,8 +183,13 @@ impl Writer {
     /// Whether this node can begin a new epoch, because its disk may lack some of its items: if it has not done so yet, and if its
     /// epochs are not too many.
     pub fn can_begin_epoch(&self) -> bool {
-        let epochs = || self.stored.epochs(self.node);
-        epochs().any(|epoch| epoch == self.epoch) && epochs().count() < MAX_EPOCHS
+        self.stored.epochs(self.node).any(|epoch| epoch == self.epoch)
+            && has_spare_epoch(&self.stored, self.node, self.started)
+    }
+
+    /// Whether this node continues this series.
+    pub fn continues(&self, series: Series) -> bool {
+        series.node == self.node && series.epoch == self.epoch
     }
 
     /// Accepts a new item of this node. `None` if it is too large to be stored.
@@ -286,6 +304,7 @@ impl Writer {
         };
         if self.continued.iter().any(is_skipped) {
             self.continued.clear();
+            self.has_gap = true;
             turn.push(Effect::Report(Problem::SkippedOwnItems));
         }
         self.learn_lost(turn, own.into_iter());

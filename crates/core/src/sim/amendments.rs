@@ -147,7 +147,7 @@ pub fn check(
 /// Devices have the amendments of their private conversations since their first cursor, and those of groups or a gap. They need none of a
 /// message that their user has deleted, even if the deletion was later lost with a disk.
 pub fn check_devices(world: &World, log: &[Stored], amendments: &[Stored]) -> Result<(), Failure> {
-    for device in world.devices.iter().filter(|device| device.gets_amendments() && !world.retention) {
+    for device in world.devices.iter().filter(|device| device.gets_amendments()) {
         for (item, of) in all(amendments).filter(|(item, _)| !device.amendments.contains(&item.id)) {
             let (user, conversation) = (&device.user, of.conversation_of(&device.user));
             let is_for_user = if of.is_for_group() {
@@ -164,13 +164,22 @@ pub fn check_devices(world: &World, log: &[Stored], amendments: &[Stored]) -> Re
                 of.by == *user || !of.change.is_personal() && *of.conversation.target == *user.id()
             };
             let is_new =
-                device.since.is_some_and(|since| world.amended.get(&item.id).is_some_and(|at| *at > since));
+                device.since.is_some_and(|since| world.written.get(&item.id).is_some_and(|at| *at > since));
             let has_gap = device.gaps.iter().any(|(group, since)| *group == conversation && *since <= of.id);
             let is_deleted = !of.change.is_personal()
                 && (is_hidden(log, amendments, user, item)
                     || is_hidden(log, &world.replaced_deletions, user, item));
-            if is_for_user && is_new && !has_gap && !is_deleted {
-                return Err(format!("{} never got the amendment {:?} of {}", device.name, item.id, of.id));
+            if is_for_user
+                && is_new
+                && !has_gap
+                && !is_deleted
+                && !world.is_old(of.id)
+                && !world.was_skipped(item)
+            {
+                return Err(format!(
+                    "R4: {} never got the amendment {:?} of {}",
+                    device.name, item.id, of.id
+                ));
             }
         }
     }

@@ -53,18 +53,19 @@ impl World {
     ) -> Result<Vec<UserKey>, Refused> {
         let rules = Rules { create_groups: true, max_members: 10, ..Rules::default() };
         let now = self.now.plus(self.nodes[node].ahead);
-        let Decision { mut requests, dismissed, hints, .. } = self.view(node, |view| {
+        let Decision { requests, dismissed, hints, events, .. } = self.view(node, |view| {
             let mut plan = Plan::new(view, &rules, by, now, MessageId::at(now));
             change(&mut plan)?;
             plan.finish()
         })?;
-        // The other invariants expect that every message counts as unread.
-        requests.retain(|(_, request)| !matches!(request, Request::Send(_)));
+
         let joins =
             requests.iter().filter(|(_, request)| matches!(request, Request::Member { joined: true, .. }));
         let joins = joins.map(|(user, _)| user.clone()).collect();
+        let events = events.iter().map(|event| event.request("app", by, MessageId::at(now)));
         let inputs = requests
             .into_iter()
+            .chain(events)
             .chain(hints)
             .map(|(user, request)| Input::Request(Caller::Api(0), user, request));
         self.feed(node, inputs);

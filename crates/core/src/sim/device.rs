@@ -2,7 +2,7 @@
 
 use crate::{
     hash::{Map, Set, map, set},
-    log::{Body, Item, ItemId, Series, Vector},
+    log::{Body, Item, ItemId, RecallKey, Series, Vector},
     model::{Conversation, DeviceId, MessageId, NodeId, Timestamp, UserKey},
     read::Entry,
     replica::{Answer, Refused, SessionId},
@@ -40,6 +40,9 @@ pub struct Device {
     pub requests: u64,
     /// Messages that the user can see on this device, or in the history after a gap.
     pub shown: Set<MessageId>,
+    /// The messages that it has received with their content, and those that it knows to be recalled.
+    texts: Set<RecallKey>,
+    pub recalled: Set<RecallKey>,
     /// The amendments that it has received.
     pub amendments: Set<ItemId>,
     /// Groups with a gap: the history has to be read from this id on.
@@ -66,6 +69,8 @@ impl Device {
             outbox: Vec::new(),
             requests: 0,
             shown: set(),
+            texts: set(),
+            recalled: set(),
             amendments: set(),
             gaps: Vec::new(),
             highest: map(),
@@ -79,6 +84,12 @@ impl Device {
     /// Whether it asks for amendments. Some devices have an older client.
     pub fn gets_amendments(&self) -> bool {
         !self.name.ends_with('\'')
+    }
+
+    /// Whether it has received the content of a message, and no recall.
+    pub fn shows_text(&self, message: &Item) -> bool {
+        let key = message.concerned().recall_key();
+        self.texts.contains(&key) && !self.recalled.contains(&key)
     }
 
     pub fn disconnected(&mut self) {
@@ -103,7 +114,10 @@ impl Device {
             Down::RoomItem(item) => {
                 let room = item.message().map(|message| message.to.clone());
                 if room.is_some_and(|room| !self.entered.contains(&room)) {
-                    return Err(format!("{} gets a message of a room that it has not entered", self.name));
+                    return Err(format!(
+                        "R6: {} gets a message of a room that it has not entered",
+                        self.name
+                    ));
                 }
             }
             Down::Cursor(n, cursor) => {
@@ -145,23 +159,27 @@ impl Device {
         let ItemId { series, number } = item.id;
         let highest = self.highest.entry(series).or_default();
         if number <= *highest {
-            return Err(format!("{:?} gets {:?} after {highest}", self.name, item.id));
+            return Err(format!("R4: {:?} gets {:?} after {highest}", self.name, item.id));
         }
         *highest = number;
         if item.is_imported() {
-            return Err(format!("{} gets an imported message", self.name));
+            return Err(format!("R6: {} gets an imported message", self.name));
         }
         if !item.is_for(&self.user) {
-            return Err(format!("{} gets a message that is directed at others", self.name));
+            return Err(format!("R6: {} gets a message that is directed at others", self.name));
         }
         if item.amendment().is_some() {
             if !self.gets_amendments() {
-                return Err(format!("{} gets an amendment without having asked", self.name));
+                return Err(format!("R6: {} gets an amendment without having asked", self.name));
             }
             self.amendments.insert(item.id);
         }
         if let Body::Message(_) = &item.body {
             self.shown.insert(item.concerned().message);
+            self.texts.insert(item.concerned().recall_key());
+        }
+        if matches!(item.body, Body::Recall(_)) || item.message().is_some() && item.is_blank() {
+            self.recalled.insert(item.concerned().recall_key());
         }
         Ok(())
     }

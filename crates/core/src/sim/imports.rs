@@ -29,13 +29,11 @@ impl World {
         if self.rng.chance(100) {
             message.erase();
         }
-        // Users amend and recall it like other messages. The node may refuse it.
-        let id = MessageId::of_stored(&message.from, message.cid);
-        self.acked.push(id);
-        self.excused.insert(id);
+        let ticket = 1 + number as u64;
+        self.imports.insert(ticket, MessageId::of_stored(&message.from, message.cid));
         self.feed(
             node,
-            [Input::Request(Caller::Api(0), message.from.clone(), Request::Import(Box::new(message)))],
+            [Input::Request(Caller::Api(ticket), message.from.clone(), Request::Import(Box::new(message)))],
         );
     }
 
@@ -56,7 +54,7 @@ impl World {
             to: to.into(),
             at,
             class: "RC:TxtMsg".into(),
-            content: Content::empty(),
+            content: Content::trusted(format!(r#"{{"content":"{number}"}}"#).into()),
             flags: Flags::STORED,
             push: None,
             only: Default::default(),

@@ -5,22 +5,27 @@
 //!
 //! Each seed has a plain run. Every third seed also has a *moderated* one, with more groups and the events of `moderation`.
 //! Every fourth seed also has one with `readers` of the log, and every fifth a *troubled* one, with the events of `trouble`.
-//! Every seventh has one with `imports`, and every sixth one with `contacts`.
+//! Every sixth has one with `contacts`, every seventh one with `imports`, and every eighth one with `snapshots`.
 //!
 //! * `SIM_SEED=n` replays one run.
 //! * `SIM_RUNS=n` sets the number of runs, 2,000 by default. `SIM_FIRST=n` sets the first seed.
 
+mod agreement;
 mod amendments;
 mod contacts;
+mod deliveries;
 mod device;
 mod files;
 mod imports;
 mod mallory;
+mod model;
 mod moderation;
 mod node;
+mod planted;
 mod readers;
 mod rng;
 mod scenarios;
+mod snapshots;
 mod trouble;
 mod users;
 mod verify;
@@ -37,13 +42,13 @@ fn run(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
 fn run_moderated(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     let mut world = World::new(seed, fault);
     world.moderated = true;
-    run_in(world).map_err(|why| format!("moderated: {why}"))
+    run_in(world)
 }
 
 fn run_with_readers(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     let mut world = World::new(seed, fault);
     world.readers = Some(readers::Readers::new(seed, fault));
-    run_in(world).map_err(|why| format!("with readers: {why}"))
+    run_in(world)
 }
 
 fn run_troubled(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
@@ -51,7 +56,7 @@ fn run_troubled(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     world.troubled = true;
     world.moderated = seed.is_multiple_of(2);
     world.readers = (!world.moderated).then(|| readers::Readers::new(seed, fault));
-    run_in(world).map_err(|why| format!("troubled: {why}"))
+    run_in(world)
 }
 
 fn run_with_imports(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
@@ -59,13 +64,20 @@ fn run_with_imports(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     world.importing = true;
     world.moderated = !seed.is_multiple_of(3);
     world.readers = (!world.moderated).then(|| readers::Readers::new(seed, fault));
-    run_in(world).map_err(|why| format!("with imports: {why}"))
+    run_in(world)
 }
 
 fn run_with_contacts(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     let mut world = World::new(seed, fault);
     world.has_contacts = true;
-    run_in(world).map_err(|why| format!("with contacts: {why}"))
+    run_in(world)
+}
+
+fn run_with_snapshots(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
+    let mut world = World::new(seed, fault);
+    world.has_snapshots = true;
+    world.moderated = seed.is_multiple_of(3);
+    run_in(world)
 }
 
 fn run_in(mut world: World) -> Result<(), Failure> {
@@ -80,17 +92,20 @@ fn run_in(mut world: World) -> Result<(), Failure> {
         world.step(true)?;
     }
     world.settle()?;
+    let healed = world.heal();
     // Users without a session leave the chatrooms.
     world.now = world.now.plus(60_000_000);
     world.settle()?;
     if world.moderated {
         world.refill()?;
     }
-    verify::verify(&world)?;
-    if world.has_contacts {
-        world.verify_contacts()?;
-    }
-    if world.readers.is_some() { world.verify_readers() } else { Ok(()) }
+    // Each check runs, so that one invariant does not hide that another cannot fail.
+    let mut results = vec![healed];
+    results.extend(verify::verify(&world));
+    results.extend(world.has_contacts.then(|| world.verify_contacts()));
+    results.extend(world.readers.is_some().then(|| world.verify_readers()));
+    let failures: Vec<_> = results.into_iter().filter_map(Result::err).collect();
+    if failures.is_empty() { Ok(()) } else { Err(failures.join("\n")) }
 }
 
 fn setting(name: &str) -> Option<u64> {
@@ -110,8 +125,7 @@ fn clusters_satisfy_the_invariants() {
 
 #[test]
 fn clusters_satisfy_the_invariants_with_moderation() {
-    // In this run, a catch-up obeys a clear that is then lost with a disk.
-    check_seeds(run_moderated, 3, &[7_775]);
+    check_seeds(run_moderated, 3, &[7_775, 801, 29_268]);
 }
 
 #[test]
@@ -135,24 +149,8 @@ fn clusters_satisfy_the_invariants_with_contacts() {
 }
 
 #[test]
-fn a_planted_fault_of_imports_is_found() {
-    assert!((0..1_000).any(|seed| run_with_imports(seed, Some(Fault::DeliverImported)).is_err()));
-}
-
-#[test]
-fn planted_faults_of_nodes_in_trouble_are_found() {
-    let faults = [Fault::StaleFrames, Fault::NoFactStream, Fault::NeverSuspend];
-    let is_found = |fault| (0..2_000).any(|seed| run_troubled(seed, Some(fault)).is_err());
-    let missed: Vec<_> = faults.into_iter().filter(|fault| !is_found(*fault)).collect();
-    assert!(missed.is_empty(), "{missed:?}");
-}
-
-#[test]
-fn planted_faults_of_readers_are_found() {
-    let faults = [Fault::EagerPosition, Fault::NoSuccessor, Fault::ImpatientRetention];
-    let is_found = |fault| (0..1_000).any(|seed| run_with_readers(seed, Some(fault)).is_err());
-    let missed: Vec<_> = faults.into_iter().filter(|fault| !is_found(*fault)).collect();
-    assert!(missed.is_empty(), "{missed:?}");
+fn clusters_satisfy_the_invariants_with_snapshots() {
+    check_seeds(run_with_snapshots, 8, &[]);
 }
 
 /// Runs every `step`-th seed, and the `fixed` ones.
@@ -169,47 +167,9 @@ fn check_seeds(run: fn(u64, Option<Fault>) -> Result<(), Failure>, step: usize, 
         .take(10)
         .collect();
     let list: Vec<_> = failed.iter().map(|(seed, why)| format!("SIM_SEED={seed}: {why}")).collect();
-    assert!(failed.is_empty(), "{}", list.join("\n"));
-}
-
-/// Every rule has a fault that breaks it. If the simulator does not find one, it does not check the rule.
-#[test]
-fn planted_faults_are_found() {
-    let faults = [
-        Fault::OwnStreamOnly,
-        Fault::KeepEpoch,
-        Fault::TrustDisk,
-        Fault::AnswerEarly,
-        Fault::ContinueNumbers,
-        Fault::NewestCheckpoint,
-        Fault::ForgetKnown,
-        Fault::EagerPage,
-        Fault::OwnFactsOnly,
-        Fault::CommonNumbers,
-        Fault::ArrivalOrder,
-        Fault::SilentRooms,
-        Fault::DirectedToAll,
-        Fault::ForgetLate,
-        Fault::StoreAgain,
-        Fault::IgnoreOthers,
-        Fault::TrustExtension,
-    ];
-    // Some faults show in one of 500 runs.
-    let is_found = |fault| (0..10_000).any(|seed| run(seed, Some(fault)).is_err());
-    let missed: Vec<_> = faults.into_iter().filter(|fault| !is_found(*fault)).collect();
-    assert!(missed.is_empty(), "{missed:?}");
-}
-
-#[test]
-fn planted_faults_of_moderation_are_found() {
-    let faults = [
-        Fault::StatusToAll,
-        Fault::LostFacts,
-        Fault::KeepPermission,
-        Fault::AmendmentToAll,
-        Fault::KeepSessions,
-    ];
-    let is_found = |fault| (0..10_000).any(|seed| run_moderated(seed, Some(fault)).is_err());
-    let missed: Vec<_> = faults.into_iter().filter(|fault| !is_found(*fault)).collect();
-    assert!(missed.is_empty(), "{missed:?}");
+    assert!(
+        failed.is_empty(),
+        "Mend these, and add their seeds to the fixed ones of this test:\n{}",
+        list.join("\n")
+    );
 }

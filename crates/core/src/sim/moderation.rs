@@ -5,7 +5,7 @@
 use super::world::{Failure, World};
 use crate::{
     account,
-    log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, RecallMarks},
+    log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, RecallMarks, dismissal},
     model::{Content, Flags, Kind, MessageId, NodeId, Timestamp, UserKey},
     replica::{Caller, Input, Outgoing, Request},
     store::Store as _,
@@ -79,6 +79,11 @@ impl World {
                 let leave = Request::Member { kind: group.kind, group: group.key.id().into(), joined: false };
                 self.feed(node, [Input::Request(Caller::Api(0), user, leave)]);
             }
+        }
+        if self.now.0.is_multiple_of(2) {
+            let key = dismissal::key(group, self.nodes[node].id);
+            let previous = self.nodes[node].store.fact(&key).unwrap();
+            self.set(node, key, Some(dismissal::value(previous.as_ref())));
         }
         self.set(
             node,

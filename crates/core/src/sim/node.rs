@@ -6,8 +6,8 @@ use crate::{
     log::Vector,
     model::{NodeId, Timestamp},
     read::{Position, View, cluster},
-    replica::{Caller, Effect, Fault, Frame, Input, Options, Query, Replica, SessionId, Turn},
-    store::{Batch, Indexer, MemoryStore, Space, Store, StoreError},
+    replica::{Caller, Effect, Fault, Frame, Input, Options, Problem, Query, Replica, SessionId, Turn},
+    store::{Batch, Change, Indexer, MemoryStore, Note, Space, Store, StoreError, Stored},
 };
 use std::collections::VecDeque;
 
@@ -40,11 +40,14 @@ pub struct Node {
     /// The same, as the replica has been told.
     known_space: Space,
     pub backups: Vec<MemoryStore>,
+    /// Whether its disk was replaced.
+    pub has_lost_disk: bool,
     pub fault: Option<Fault>,
     pub founders: Option<usize>,
     pub halted: Option<&'static str>,
     /// Effects of the last turn that `watch` checks.
     pub watched: Vec<Effect>,
+    pub comparer: super::agreement::Comparer,
 }
 
 /// Maximum number of effects in a turn, with the items that are sent to other nodes. In 2,000 runs, the largest number is about 150.
@@ -70,10 +73,12 @@ impl Node {
             space: Space::Free,
             known_space: Space::Free,
             backups: Vec::new(),
+            has_lost_disk: false,
             fault,
             founders,
             halted: None,
             watched: Vec::new(),
+            comparer: Default::default(),
         }
     }
 
@@ -90,6 +95,10 @@ impl Node {
         let options =
             Options { founders: self.founders, store, fault: self.fault, ..Options::alone(self.id) };
         let mut replica = Replica::new(options, &state, now.plus(self.ahead));
+        if self.store.notes_of(&[Note::gap()]).unwrap()[0].is_some() {
+            replica.handle(&mut Turn::new(now), Input::Gap);
+            replica.finish(&mut Turn::new(now));
+        }
         let facts = cluster(View { store: &self.store, end: &Position::default() });
         replica.load(now.plus(self.ahead), &facts.unwrap_or_default());
         self.replica = Some(replica);
@@ -102,12 +111,39 @@ impl Node {
         }
         self.replica = None;
         self.reads.clear();
+        self.comparer = Default::default();
         self.sessions.clear();
     }
 
     /// What is on disk.
     pub fn store_vector(&self) -> Vector {
         self.store.state().map(|state| state.vector).unwrap_or_default()
+    }
+
+    /// The end of the log, as far as the node has read it.
+    pub fn end(&self) -> Position {
+        let state = self.store.state().unwrap();
+        Position { seq: state.seq, vector: state.vector.into() }
+    }
+
+    /// All items on disk.
+    pub fn log(&self) -> Vec<Stored> {
+        self.store.log(0, u64::MAX, usize::MAX, usize::MAX).unwrap()
+    }
+
+    /// Whether other nodes have written something to a shared store that this one has not read.
+    pub fn has_unread(&self) -> bool {
+        !self.store.log(self.end().seq, u64::MAX, 1, 0).unwrap().is_empty()
+    }
+
+    /// An operator continues with the data of this node.
+    pub fn authorize(&mut self) {
+        self.store.clean(&[Change::Note(Note::gap(), None)]).unwrap();
+        self.replica.iter_mut().for_each(Replica::authorize);
+    }
+
+    pub fn has_gap(&self) -> bool {
+        self.replica.as_ref().is_some_and(Replica::has_gap)
     }
 
     pub fn is_up(&self) -> bool {
@@ -175,6 +211,9 @@ impl Node {
             Effect::Read(query) => self.reads.push(query),
             Effect::Send(to, frame) => sent.push((to, frame)),
             Effect::Disconnect(_, why) => self.halted = Some(why),
+            // `World::heal` checks that this is true.
+            Effect::Report(Problem::SkippedOwnItems) => {}
+            Effect::Report(Problem::UnknownOwnItems) if self.has_lost_disk => {}
             Effect::Report(_) => self.halted = Some("it has reported a problem"),
             Effect::Welcome(session, _) => tell(session, Down::Welcome),
             Effect::Entry(session, entry) => tell(session, Down::Entry(entry)),
@@ -191,6 +230,7 @@ impl Node {
             | Effect::RoomEnded(..)
             | Effect::Setting(..)
             | Effect::Hint(..)
+            | Effect::GroupChanged(..)
             | Effect::Live(_)
             | Effect::Status(..)
             | Effect::Piece(..)

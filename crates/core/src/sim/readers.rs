@@ -113,13 +113,13 @@ impl World {
             let Some((batch, items)) = reader.follower.take(page) else { continue };
             for item in &items {
                 if reader.got.covers(item.id) {
-                    return Err("a reader hands out an item twice or out of order");
+                    return Err("R7: a reader hands out an item twice or out of order");
                 }
                 if item.is_imported() {
-                    return Err("a reader hands out an imported message");
+                    return Err("R7: a reader hands out an imported message");
                 }
                 if item.at() <= now && now.since(item.at()) < readers.delay {
-                    return Err("a reader hands out an item before it is due");
+                    return Err("R7: a reader hands out an item before it is due");
                 }
                 reader.got.add(item.id);
             }
@@ -131,7 +131,7 @@ impl World {
             reader.follower.finish(batch);
             for id in items {
                 if !readers.handled.insert(id) && !readers.disturbed.contains(&id.series.node) {
-                    return Err("an item is handled twice without a failure of its author");
+                    return Err("R7: an item is handled twice without a failure of its author");
                 }
             }
         }
@@ -162,7 +162,7 @@ impl World {
             .trim(waiting.iter().map(|waiting| waiting.since).fold(before, Timestamp::min), limit)
             .unwrap();
         if readers.unhandled(&node.store) != unhandled {
-            node.halted = Some("retention deletes a message that no reader has handled");
+            node.halted = Some("R7: retention deletes a message that no reader has handled");
         }
     }
 
@@ -180,11 +180,16 @@ impl World {
         let end = self.nodes[0].store_vector();
         self.settle()?;
         if self.nodes[0].store_vector() != end {
-            return Err("idle readers write".into());
+            return Err("R7: idle readers write".into());
         }
         let Some(readers) = &self.readers else { return Ok(()) };
-        if let Some(id) = self.nodes.iter().flat_map(|node| readers.unhandled(&node.store)).next() {
-            return Err(format!("no reader has handled {id:?}"));
+        if let Some(id) = self
+            .nodes
+            .iter()
+            .flat_map(|node| readers.unhandled(&node.store))
+            .find(|id| !self.skipped.contains(id))
+        {
+            return Err(format!("R7: no reader has handled {id:?}"));
         }
         Ok(())
     }

@@ -98,13 +98,15 @@ impl World {
                 break;
             }
         }
-        problem.map_or(Ok(()), |(node, why)| Err(format!("node {node} {why}")))
+        problem.map_or(Ok(()), |(node, why)| Err(format!("R8: node {node} {why}")))
     }
 
     fn disobeys(&self, at: usize) -> Option<&'static str> {
         let node = &self.nodes[at];
         let is_blocked = node.space == Space::Exhausted || node.hangs_until > self.now;
-        if let Some(replica) = node.replica.as_ref().filter(|replica| replica.is_suspended()) {
+        if let Some(replica) =
+            node.replica.as_ref().filter(|replica| replica.is_suspended() && !replica.has_gap())
+        {
             let has_users = replica.users_online().0 > 0;
             return if is_blocked {
                 has_users.then_some("is suspended, but has sessions")

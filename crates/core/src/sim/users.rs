@@ -114,7 +114,11 @@ impl World {
                     kind: unsent.conversation.kind,
                     to: unsent.conversation.target.clone(),
                     class: "RC:TxtMsg".into(),
-                    content: if has_mention { amendments::mentioning("bo", 0) } else { Content::empty() },
+                    content: if has_mention {
+                        amendments::mentioning("bo", 0)
+                    } else {
+                        Content::trusted(format!(r#"{{"content":"{}"}}"#, unsent.cid).into())
+                    },
                     flags: Flags(Flags::COUNTED.0 | Flags::STORED.0).with(Flags::MENTIONED, has_mention),
                     push: None,
                     only: only(&unsent.conversation, unsent.cid),
@@ -165,6 +169,8 @@ impl World {
         let Some(message) = self.accepted.get(&id).and_then(|of| self.numbers.get(of.items.first()?)) else {
             return;
         };
+        // The session that recalls a message gets an answer instead of an entry.
+        self.devices[at].recalled.insert(message.concerned().recall_key());
         let Some(message) = message.message() else { return };
         let request = Request::Recall {
             kind: message.kind,

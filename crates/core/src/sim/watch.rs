@@ -5,7 +5,10 @@
 use super::world::{Joined, World};
 use crate::{
     account,
-    log::{Amendment, Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting},
+    log::{
+        Amendment, Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Table,
+        dismissal::Dismissals,
+    },
     model::{Kind, Timestamp, UserKey},
     read::Entry,
     replica::{Answer, Caller, Effect, Kick, SessionId},
@@ -23,16 +26,23 @@ pub struct Mute {
 impl World {
     /// Records the items of a new or extended batch for `verify`.
     pub fn observe(&mut self, at: usize) {
+        self.note_skipped(at);
         let node = &self.nodes[at];
         let Some(batch) = &node.append else { return };
-        let mut known = self.memberships(at, node.store.state().unwrap_or_default().seq);
+        let is_new = |item: &Arc<Item>| in_group(item).is_some() && !self.known.contains_key(&item.id);
+        let mut known = if batch.items.iter().any(is_new) {
+            self.memberships(at, node.end().seq)
+        } else {
+            BTreeSet::new()
+        };
         for item in &batch.items {
             if let Some(other) = self.numbers.insert(item.id, item.clone())
                 && other.concerned() != item.concerned()
             {
-                self.nodes[at].halted = Some("an item number stands for two items");
+                self.nodes[at].halted = Some("R3: an item number stands for two items");
                 return;
             }
+            self.written.entry(item.id).or_insert(self.now);
             if in_group(item).is_some() {
                 self.known.entry(item.id).or_insert_with(|| known.clone());
             }
@@ -40,6 +50,10 @@ impl World {
                 Body::Fact(FactKey::Group(GroupSetting::Dismissed, group), fact) => {
                     let latest = self.dismissed.entry(group.key.id().into()).or_default();
                     *latest = fact.at.max(*latest);
+                }
+                Body::Fact(FactKey::Record(Table::FINAL_DISMISSALS, group, _), record) => {
+                    let latest = self.final_dismissals.entry(group.id().into()).or_default();
+                    *latest = record.at.max(*latest);
                 }
                 Body::Membership(change) => {
                     known.insert((change.user.clone(), change.group.clone(), change.at, change.joined));
@@ -50,7 +64,7 @@ impl World {
                         change.joined,
                     ));
                 }
-                Body::Amendment(_) => drop(self.amended.entry(item.id).or_insert(self.now)),
+
                 Body::Recall(_) => {
                     self.recalled.insert(item.concerned().recall_key());
                 }
@@ -114,22 +128,33 @@ impl World {
             Effect::Entry(session, Entry::Item(item)) => {
                 let is_signed_out =
                     user(session).is_some_and(|user| self.follows_sign_out(at, *session, user, item));
-                require(!is_signed_out, "a session gets an item that was stored after its user's sign-out")?;
+                require(
+                    !is_signed_out,
+                    "R6: a session gets an item that was stored after its user's sign-out",
+                )?;
                 let (Some(user), Some((from, group))) = (user(session), in_group(item)) else {
                     return Ok(());
                 };
-                require(from.id() != "mallory", "a user who was never a member writes to a group")?;
-                // Every node has the facts that the author had (rule 2).
+                require(from.id() != "mallory", "R6: a user who was never a member writes to a group")?;
+                require(
+                    !self.was_dismissed(at, user, group, item),
+                    "R6: a user gets an item of a group that has replaced a dismissed one",
+                )?;
+                // A node with a gap may lack a leave.
+                if self.skipped.iter().any(|id| id.series.facts) && self.was_skipped(item) {
+                    return Ok(());
+                }
+                // Every other node has the facts that the author had (rule 2).
                 let known = self.known.get(&item.id).ok_or("an item has no author")?;
                 let sees_message =
                     |of: &Amendment| self.may_be_member(user, group, of.sent, known) && item.is_for(user);
                 require(
                     item.amendment().is_none_or(sees_message),
-                    "a user gets the amendment of a message for others",
+                    "R6: a user gets the amendment of a message for others",
                 )?;
                 require(
                     self.may_be_member(user, group, item.at(), known),
-                    "a user gets an item of a group without being a member",
+                    "R6: a user gets an item of a group without being a member",
                 )
             }
             Effect::Status(session, message) if message.kind == Kind::Group => {
@@ -137,10 +162,14 @@ impl World {
                 let is_named = message.only.is_empty() || message.only.iter().any(|id| **id == *user.id());
                 let end = self.nodes[at].replica.as_ref().map_or(0, |replica| replica.position().seq);
                 let is_member = self.may_be_member(user, &message.to, message.at, &self.memberships(at, end));
-                require(is_named && is_member, "a user gets a status message that is for others")
+                require(is_named && is_member, "R6: a user gets a status message that is for others")
             }
             Effect::Kick(_, Kick::Banned(until)) => {
-                require(!self.has_lost(at, *until), "a ban that was never valid ends a session")
+                require(!self.has_lost(at, *until), "R6: a ban that was never valid ends a session")
+            }
+            Effect::Reply(Caller::Api(ticket), Ok(_)) => {
+                self.acked.extend(self.imports.get(ticket));
+                Ok(())
             }
             Effect::Reply(Caller::Session(session, r), answer) => {
                 let Some(Mute { group, user, fact }) = self.mutes.remove(&(*session, *r)) else {
@@ -149,7 +178,7 @@ impl World {
                 let is_accepted = matches!(answer, Ok(Answer::Sent { duplicate: false, .. }));
                 require(
                     !is_accepted || self.mute(at, &group, &user) != Some(fact),
-                    "a muted user sends a message",
+                    "R6: a muted user sends a message",
                 )
             }
             _ => Ok(()),
@@ -164,6 +193,35 @@ impl World {
         };
         let joined = latest(&self.changes, true);
         joined.is_some() && joined >= latest(known, false)
+    }
+
+    /// Whether the node has stored a final dismissal before the item, and the user has not joined in between.
+    fn was_dismissed(&self, at: usize, user: &UserKey, group: &str, item: &Item) -> bool {
+        if !self.final_dismissals.contains_key(group) {
+            return false;
+        }
+        let log = self.nodes[at].log();
+        let Some(position) = log.iter().position(|(_, stored)| stored.id == item.id) else { return false };
+        let mut known = Dismissals::default();
+        for (_, stored) in &log[..position] {
+            if let Body::Fact(key, fact) = &stored.body
+                && let Some((of, dismissals)) = Dismissals::of_fact(key, fact)
+                && of.key.id() == group
+            {
+                known.last = known.last.max(dismissals.last);
+                known.finals.extend(dismissals.finals);
+            }
+        }
+        let Some(dismissed) =
+            known.finals.into_iter().filter(|time| *time <= item.at().min(known.last)).max()
+        else {
+            return false;
+        };
+        let has_joined = |(of, id, time, joined): &Joined| {
+            of == user && **id == *group && *joined && (dismissed..=item.at()).contains(time)
+        };
+
+        !self.changes.iter().any(has_joined)
     }
 
     /// Whether a node has stored a sign-out of the user between the beginning of the session and the item.
@@ -202,7 +260,7 @@ impl World {
     pub fn note_mute(&mut self, at: usize, request: (SessionId, u64), user: &UserKey, group: &str) {
         let (group, user) = (GroupKey::new(Kind::Group, user.sibling(group).unwrap()), user.id().into());
         // A shared store can have facts that the node has not read yet.
-        if let Some(fact) = self.mute(at, &group, &user).filter(|_| !self.nodes[at].shares_store) {
+        if let Some(fact) = self.mute(at, &group, &user).filter(|_| !self.nodes[at].has_unread()) {
             self.mutes.insert(request, Mute { group, user, fact });
         }
     }

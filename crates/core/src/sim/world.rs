@@ -66,7 +66,7 @@ pub struct World {
     pub trimmed: Timestamp,
     /// Disks no longer refuse writes.
     repaired: bool,
-    fault: Option<Fault>,
+    pub fault: Option<Fault>,
     pub limits: GroupLimits,
     /// Whether the events of `moderation` happen.
     pub moderated: bool,
@@ -82,16 +82,30 @@ pub struct World {
     pub known: Map<ItemId, BTreeSet<Joined>>,
     /// The latest dismissal of each group, even if it was lost with a disk.
     pub dismissed: BTreeMap<Arc<str>, Timestamp>,
-    /// When each amendment was accepted.
-    pub amended: BTreeMap<ItemId, Timestamp>,
+    /// When each item was accepted.
+    pub written: BTreeMap<ItemId, Timestamp>,
     /// The hides and clears on disks that were replaced. Catch-ups have obeyed them, even if no other disk has them.
     pub replaced_deletions: Vec<Stored>,
     /// Unanswered messages of muted users, by session and request.
     pub mutes: Map<(SessionId, u64), Mute>,
     /// The position of its node when each session was opened.
     pub opened: Map<SessionId, u64>,
+    /// The latest final dismissal of each group, even if it was lost with a disk.
+    pub final_dismissals: BTreeMap<Arc<str>, Timestamp>,
+    /// The imported message that each ticket stands for.
+    pub imports: Map<u64, MessageId>,
+    /// Whether the events of `snapshots` happen.
+    pub has_snapshots: bool,
+
+    /// Whether a node may continue a series of which it has lost items, see `snapshots`.
+    pub may_skip: bool,
+    /// The items that their author had lost when it continued their series in this way.
+    pub skipped: BTreeSet<ItemId>,
+    /// The other items that their author had lost when it continued their series. No disk in use may have them.
+    pub passed_over: BTreeSet<ItemId>,
 }
 
+/// What is wrong. It begins with the name of the invariant, such as `R4:`.
 pub type Failure = String;
 
 impl World {
@@ -137,10 +151,17 @@ impl World {
             readers: None,
             known: map(),
             dismissed: BTreeMap::new(),
-            amended: BTreeMap::new(),
+            written: BTreeMap::new(),
             replaced_deletions: Vec::new(),
             mutes: map(),
             opened: map(),
+            final_dismissals: BTreeMap::new(),
+            imports: map(),
+            has_snapshots: false,
+
+            may_skip: false,
+            skipped: BTreeSet::new(),
+            passed_over: BTreeSet::new(),
         };
         // Some nodes of a third of the clusters share a store.
         let mut rng = Rng::new(seed ^ 7);
@@ -266,7 +287,7 @@ impl World {
 
     /// Whether nodes may have deleted this message.
     pub fn is_old(&self, id: MessageId) -> bool {
-        self.accepted.get(&id).is_none_or(|message| message.at <= self.trimmed)
+        self.accepted.get(&id).is_some_and(|message| message.at <= self.trimmed)
     }
 
     // Nodes.
@@ -286,12 +307,14 @@ impl World {
     }
 
     /// Replaces the disk of a node that is down. Nodes that share it stop, too.
-    fn replace_disk(&mut self, at: usize, store: Option<MemoryStore>) {
+    pub fn replace_disk(&mut self, at: usize, store: Option<MemoryStore>) {
+        self.nodes[at].has_lost_disk = true;
         let store = store.unwrap_or_else(|| self.store());
         for other in 0..self.nodes.len() {
             if other != at && self.nodes[at].shares_store && self.nodes[other].shares_store {
                 self.crash(other);
                 self.nodes[other].store = store.share();
+                self.nodes[other].has_lost_disk = true;
             }
         }
         let replaced = std::mem::replace(&mut self.nodes[at].store, store);
@@ -308,7 +331,7 @@ impl World {
         self.excused.extend(lost.copied());
     }
 
-    fn disk(&mut self, at: usize) {
+    pub fn disk(&mut self, at: usize) {
         if let Some(input) = self.finish_write(at) {
             self.feed(at, [input]);
         }
@@ -386,16 +409,7 @@ impl World {
                 let copy = self.nodes[at].store.clone();
                 self.nodes[at].backups.push(copy);
             }
-            86..90 if !self.nodes[at].backups.is_empty() => {
-                self.crash(at);
-                let backup = self.rng.below(self.nodes[at].backups.len());
-                let store = self.nodes[at].backups[backup].clone();
-                // A copy from before a node has joined is useless if only that node has the lost items and is down.
-                let known = store.state().unwrap().nodes;
-                if self.nodes.iter().all(|node| node.id == self.nodes[at].id || known.contains(&node.id)) {
-                    self.replace_disk(at, Some(store));
-                }
-            }
+            86..90 if !self.nodes[at].backups.is_empty() => self.restore(at),
             90..93 => {
                 self.crash(at);
                 self.nodes[at].backups.clear();
@@ -412,7 +426,7 @@ impl World {
             }
             // The clock is set.
             96 => {
-                // An old copy of the only store does not show that a clock was set back.
+                // An old copy of the only store does not show that a clock was set back (`docs/guarantees.md`, "Clocks").
                 let far = if self.rng.chance(300) && !self.nodes[at].shares_store { 1_000 } else { 1 };
                 self.nodes[at].ahead = self.rng.below(4_000_000 * far) as u64;
             }
@@ -433,6 +447,10 @@ impl World {
         if self.troubled && !calm {
             self.trouble();
         }
+        if self.has_snapshots && !calm {
+            self.use_snapshots()?;
+        }
+        self.compare_sometimes()?;
         for at in 0..self.nodes.len() {
             if self.rng.chance(500) {
                 self.disk(at);
@@ -486,7 +504,7 @@ impl World {
 
     pub fn halted(&self) -> Result<(), Failure> {
         match self.nodes.iter().find_map(|node| Some((node.id, node.halted?))) {
-            Some((node, why)) => Err(format!("node {node}: {why}")),
+            Some((node, why)) => Err(format!("{why} (node {node})")),
             None => Ok(()),
         }
     }
@@ -510,9 +528,7 @@ impl World {
                 let largest = (0..self.nodes.len()).max_by_key(|at| {
                     self.nodes[*at].store.state().map(|state| state.seq).unwrap_or_default()
                 });
-                if let Some(replica) = largest.and_then(|at| self.nodes[at].replica.as_mut()) {
-                    replica.authorize();
-                }
+                largest.inspect(|at| self.nodes[*at].authorize());
             }
             self.exchange();
             for at in 0..self.devices.len() {
@@ -529,7 +545,7 @@ impl World {
                 return Ok(());
             }
         }
-        Err(format!("does not settle: {}", self.unsettled()))
+        Err(format!("R1: the nodes do not settle: {}", self.unsettled()))
     }
 
     /// Links all nodes, and lets each of them work for a moment.
@@ -558,7 +574,7 @@ impl World {
             node.append.as_ref().is_none_or(|batch| batch.items.is_empty())
                 && node.reads.is_empty()
                 && node.store_vector() == first
-                && node.is_ready()
+                && (node.is_ready() || node.has_gap())
                 && node.sessions.values().all(VecDeque::is_empty)
         };
         self.nodes.iter().all(idle)

@@ -2,6 +2,7 @@
 
 use super::{Batch, Checkpoint, Note, Result, Row, Seq, State, Stored, What};
 use crate::{
+    fault::Fault,
     hash::{Map, Set, map, set},
     log::{Body, Concerned, Fact, FactKey, FactValue, GroupKey, Item, Membership, ReadMark, RecallKey},
     model::{ConversationId, Flags, Message, MessageId, Timestamp, UserId},
@@ -91,7 +92,7 @@ pub struct Indexer {
     pub checkpoint_every: u64,
     /// A fault that the simulator has to find.
     #[cfg(test)]
-    pub fault: Option<crate::fault::Fault>,
+    pub fault: Option<Fault>,
 }
 
 impl Default for Indexer {
@@ -124,15 +125,15 @@ impl Indexer {
         let mut planner = Planner::new(tables, batch.items.iter());
         let mut items = Vec::with_capacity(batch.items.len());
         for item in &batch.items {
-            #[cfg(test)]
-            let repeats = self.fault == Some(crate::fault::Fault::StoreAgain);
-            #[cfg(not(test))]
-            let repeats = false;
-            if state.vector.covers(item.id) && !repeats {
+            if state.vector.covers(item.id) && !self.has(Fault::StoreAgain) {
                 continue;
             }
             state.push(item, batch.at);
-            let recalled = planner.is_recalled(item)?;
+            let mut recalled = planner.is_recalled(item)?;
+            if !recalled && item.is_blank() && !item.is_imported() && !self.has(Fault::IgnoreBlank) {
+                planner.await_recall(state.seq, item)?;
+                recalled = true;
+            }
             let item = if recalled { item.erased() } else { item.clone() };
             planner.item(self, state.seq, &state.checkpoint, &item, recalled)?;
             items.push(item);
@@ -169,11 +170,19 @@ impl Indexer {
 
     /// Whether a message gets a second row, because readers of the newest rows would not find its first one.
     fn is_late(&self, message: MessageId, checkpoint: &Checkpoint) -> bool {
-        #[cfg(test)]
-        if self.fault == Some(crate::fault::Fault::ForgetLate) {
-            return false;
-        }
-        message.time() < checkpoint.at.minus(LATE_AFTER)
+        message.time() < checkpoint.at.minus(LATE_AFTER) && !self.has(Fault::ForgetLate)
+    }
+
+    /// Whether a test has planted this fault.
+    #[cfg(test)]
+    fn has(&self, fault: Fault) -> bool {
+        self.fault == Some(fault)
+    }
+
+    #[cfg(not(test))]
+    #[expect(clippy::unused_self, reason = "only tests plant faults")]
+    const fn has(&self, _: Fault) -> bool {
+        false
     }
 
     /// The changes that delete an item and its rows. `checkpoint` is the newest one before the item.
@@ -193,7 +202,7 @@ impl Indexer {
             Body::Recall(_) => changes.push(Change::SecondRowDeleted(about.conversation, second, seq)),
             Body::Amendment(amendment) => changes.extend(amendments::deletion(seq, amendment, about, second)),
             Body::Read(_) => {}
-            Body::Fact(..) | Body::Membership(_) => return changes,
+            Body::Fact(..) | Body::Membership(_) | Body::Event(_) => return changes,
             Body::Unreadable => {
                 changes.extend((!is_placeholder(item)).then(|| Change::Note(Note::unreadable(seq), None)));
                 return changes;
@@ -244,9 +253,7 @@ impl<'a> Planner<'a> {
         Self {
             tables,
             changes: Vec::with_capacity(items.len() * 4),
-            messages: items
-                .any(|item| matches!(item.body, Body::Recall(_)) || imported::is_recall(item))
-                .then(map),
+            messages: items.any(|item| matches!(item.body, Body::Recall(_)) || item.is_blank()).then(map),
             facts: map(),
             recalled: set(),
         }
@@ -295,6 +302,7 @@ impl<'a> Planner<'a> {
             }
             Body::Recall(recall) => {
                 self.recall(about)?;
+                self.changes.push(Change::Note(Note::awaited_recall(about.recall_key()), None));
                 row.what = What::Recall;
                 row.flags = Flags::default().with(Flags::DIRECTED, !recall.only.is_empty());
                 self.changes.push(Change::History(second, row.clone()));
@@ -312,7 +320,7 @@ impl<'a> Planner<'a> {
                 self.inbox(None, about.other.filter(|other| *other != about.user), row);
             }
             Body::Fact(key, fact) => {
-                if self.fact(key)?.is_none_or(|known| known < *fact) {
+                if self.fact(key)?.is_none_or(|known| known < *fact) || indexer.has(Fault::FactsByArrival) {
                     self.set(key.clone(), fact.clone());
                 }
             }
@@ -320,6 +328,7 @@ impl<'a> Planner<'a> {
                 self.changes.push(Change::Membership(change.clone()));
             }
             Body::Amendment(amendment) => self.amendment(amendment, about, second, row),
+            Body::Event(_) => {}
             Body::Unreadable if is_placeholder(item) => {}
             Body::Unreadable => self.changes.push(Change::Note(Note::unreadable(seq), Some(seq))),
         }
@@ -402,6 +411,13 @@ impl<'a> Planner<'a> {
         self.erase_amendments(about)?;
         self.note_recall(about.recall_key());
         Ok(())
+    }
+
+    /// A blank item has arrived before its recall. It has the same effect, because the recall may be lost.
+    fn await_recall(&mut self, seq: Seq, item: &Item) -> Result<()> {
+        let Some(key @ (_, _, sender)) = item.erased_by() else { return Ok(()) };
+        self.changes.push(Change::Note(Note::awaited_recall(key), Some(seq)));
+        self.recall(&Concerned { user: sender, ..*item.concerned() })
     }
 
     fn note_recall(&mut self, key: RecallKey) {

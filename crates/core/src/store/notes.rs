@@ -2,8 +2,8 @@
 
 use super::Seq;
 use crate::{
-    log::FactKey,
-    model::{ConversationId, OldId, Timestamp, UserId},
+    log::{FactKey, RecallKey},
+    model::{ConversationId, NodeId, OldId, Timestamp, UserId},
 };
 use std::ops::RangeInclusive;
 
@@ -73,5 +73,32 @@ impl Note {
     #[must_use]
     pub fn imported_anywhere(id: OldId) -> RangeInclusive<Self> {
         Self::imported(id, ConversationId(0))..=Self::imported(id, ConversationId(u128::MAX))
+    }
+
+    /// The position of a blank item that has arrived before the recall of its message.
+    #[must_use]
+    pub fn awaited_recall((message, conversation, sender): RecallKey) -> Self {
+        Self(
+            [&[8][..], &message.0.to_be_bytes(), &conversation.0.to_be_bytes(), &sender.0.to_be_bytes()]
+                .concat(),
+        )
+    }
+
+    /// All notes of [`Self::awaited_recall`].
+    #[must_use]
+    pub fn awaited_recalls() -> RangeInclusive<Self> {
+        Self(vec![8])..=Self(vec![9])
+    }
+
+    /// The positions of the two cursors of the [comparison](crate::agreement) with a peer.
+    #[must_use]
+    pub fn compared(peer: NodeId) -> [Self; 2] {
+        [0, 1].map(|cursor| Self([&[9, cursor][..], &peer.0.to_be_bytes()].concat()))
+    }
+
+    /// The store has a [gap](crate::replica::Input::Gap). The value has no meaning.
+    #[must_use]
+    pub fn gap() -> Self {
+        Self(vec![10])
     }
 }

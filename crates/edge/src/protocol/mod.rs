@@ -46,6 +46,8 @@ pub struct Hello {
     pub amendments: bool,
     /// Whether it gets the pieces of streamed messages.
     pub streams: bool,
+    /// Whether the client is told when one of its groups changes.
+    pub group_changes: bool,
 }
 
 /// A later frame of a client.
@@ -345,6 +347,8 @@ pub enum ServerFrame<'a> {
     Setting(&'a Conversation, ConversationSetting, bool),
     /// The client should read something again.
     Changed(&'a hongyan_core::log::Hint),
+    /// The name, the members or the mutes of a group have changed.
+    GroupChanged(&'a Conversation),
     /// A push service has declared a registration of the user dead.
     PushEnded(&'a Ended),
     /// The client should connect to another node after this many milliseconds.

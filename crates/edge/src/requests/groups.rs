@@ -11,7 +11,7 @@ use crate::{
 use hongyan_core::{
     account,
     discussion::{self, Change, Discussion},
-    log::{ConversationSetting, FactKey, FactValue, GroupKey, GroupSetting},
+    log::{ConversationSetting, FactKey, FactValue, GroupKey, Item},
     model::{Conversation, Kind, MessageId, Timestamp, UserId, UserKey},
     notification::{Level, Levels},
     read::{self, FindFrom, Readers, names},
@@ -58,10 +58,15 @@ pub(crate) async fn create(
     let target: Arc<str> = format!("d-{id}").into();
     let key = key(&session, &Conversation { kind: Kind::Discussion, target: target.clone() })?;
     if cid.is_some() {
+        let group = GroupKey::new(Kind::Group, key.key.clone());
         let key = key.clone();
         if hub.read(move |view| read::group_name(view, &key)).await?.is_some() {
             // The client repeats its request, because it has not received the answer.
             return Ok(Response::Created(target));
+        }
+        // The user can calculate the id, and could hide the discussion from the back end behind a group.
+        if hub.read(move |view| read::group_exists(view, &group)).await? {
+            return Err(ClientError::new(Code::NotAllowed, "a group has the id of this discussion"));
         }
     }
     let discussion = Discussion::new(key, name);
@@ -189,9 +194,15 @@ async fn decide(
     change: &Change,
 ) -> Result<(Discussion, Vec<(UserKey, Request)>)> {
     let key = key.clone();
-    let discussion = session.hub.read(move |view| Discussion::read(view, key)).await?;
+    let (user, now) = (session.client.user.clone(), session.hub.now());
+    let read = session.hub.read(move |view| {
+        Ok((read::permissions::may_announce(view, &key, &user, true, now)?, Discussion::read(view, key)?))
+    });
+    let (has_notice, discussion) = read.await?;
     let requests = discussion.change(&session.client.user, change.clone(), session.hub.new_id());
-    Ok((discussion, requests.map_err(|why| ClientError::from(&why))?))
+    let mut requests = requests.map_err(|why| ClientError::from(&why))?;
+    requests.retain(|(_, request)| has_notice || !matches!(request, Request::Send(_)));
+    Ok((discussion, requests))
 }
 
 fn managed_by_application() -> ClientError {
@@ -211,8 +222,7 @@ pub(crate) async fn join(
         let of = key.clone();
         if session.hub.read(move |view| read::group_name(view, &of)).await?.is_none() {
             call_naming(&session, &key, &name, Vec::new()).await?;
-            let fact = (FactKey::Group(GroupSetting::Name, key), Some(FactValue::Text(name)));
-            session.hub.set(vec![fact]).await?;
+            session.hub.rename_group(&key, name).await?;
         }
     }
     Ok(joined)
@@ -231,11 +241,19 @@ async fn join_or_leave(session: &Arc<Session>, key: &GroupKey, users: &[UserKey]
     if let Some(response) = super::contacts::hosted::join_or_leave(session, key, joined).await? {
         return Ok(response);
     }
+    let author = hongyan_hub::Author::silent(user.app());
     if joined {
+        let id = key.key.clone();
+        if session.hub.read(move |view| read::group_or_discussion(view, id)).await?.kind == Kind::Discussion {
+            return Err(ClientError::new(
+                Code::NotAllowed,
+                "this is the id of a discussion, which users join by invitation",
+            ));
+        }
         call(session, vec![(user.clone(), Request::MayJoin)]).await?;
-        session.hub.add_members(key, users.to_vec(), session.edge.config.groups.max_members).await?;
+        session.hub.add_members(&author, key, users, session.edge.config.groups.max_members).await?;
     } else {
-        session.hub.remove_members(key, users.to_vec()).await?;
+        session.hub.remove_members(&author, key, users).await?;
     }
     Ok(Response::Answer(Answer::Done))
 }
@@ -346,9 +364,16 @@ pub async fn readers_of(
 ) -> Result<Vec<Result<Readers>>> {
     let (user, key) = (session.client.user.clone(), key(session, group)?);
     let found = session.hub.read(move |view| {
+        let access = read::access(view, &key, user.id())?;
+        let reader = view.reader(&user)?.in_group(&access);
+        // The readers would tell a former member who is still in the group.
+        let sees = |item: &Item| {
+            access.changes.is_member()
+                && (reader.sees(item) || item.message().is_some_and(|message| message.from == user))
+        };
         let mut messages = Vec::new();
         for id in ids {
-            messages.push(match read::message(view, key.conversation(), id, |_| true)? {
+            messages.push(match read::message(view, key.conversation(), id, sees)? {
                 Some(item) if item.message().is_some_and(|message| message.from == user) => Ok(item),
                 Some(_) => {
                     Err(ClientError::new(Code::NotAllowed, "only the sender can see who has read a message"))

@@ -53,6 +53,8 @@ const MAX_MEMBERS: usize = 1_000;
 const MAX_SEARCH: usize = 64;
 /// Maximum number of concurrent reads per session.
 const MAX_READS: u32 = 16;
+/// When a user whose webhook events are backed up should try again.
+const BACKLOG_RETRY_MS: u64 = 1_000;
 
 /// Processes the frames of a transport message of `bytes` bytes. Returns the inputs for the state machine, in order.
 pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Vec<Input> {
@@ -80,14 +82,15 @@ pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Ve
         let allowed = if is_free {
             Ok(())
         } else {
+            let cost = cost(&frame);
             let mut rate = session.quota.frames.lock();
-            let allowed = rate.frame(cost(&frame));
+            let allowed = rate.frame(cost).map_err(rate_limited);
             if rate.is_exceeded_for_long() {
                 drop(rate);
                 end_exceeded(session);
                 break;
             }
-            allowed
+            allowed.and_then(|()| check_backlog(session, cost))
         };
         match frame {
             Err(InvalidFrame { r, error }) => session.refuse(r, &error),
@@ -105,12 +108,12 @@ pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Ve
             }
             Ok(frame) => match allowed {
                 Ok(()) => inputs.extend(process_one(session, frame)),
-                Err(wait) => {
+                Err(error) => {
                     let r = match frame {
                         ClientFrame::Request(r, _) | ClientFrame::Ping(Some(r)) => Some(r),
                         _ => None,
                     };
-                    session.refuse(r, &rate_limited(wait));
+                    session.refuse(r, &error);
                 }
             },
         }
@@ -137,6 +140,15 @@ pub fn process_control(session: &Session, bytes: usize) {
 pub fn admit(session: &Session, records: usize) -> Result<(), ClientError> {
     let cost = Cost { send: records > 0, written: ITEM * records, ..Cost::default() };
     session.quota.frames.lock().frame(cost).map_err(rate_limited)
+}
+
+/// Refuses the writes of a user whose webhook events would otherwise fill the queue for everybody.
+fn check_backlog(session: &Session, cost: Cost) -> Result<(), ClientError> {
+    if cost.send && session.edge.features.webhooks.has_backlog(&session.client.user) {
+        let why = "too many events of this user wait for the application's server";
+        return Err(ClientError::new(Code::RateLimited, why).retry_after(BACKLOG_RETRY_MS));
+    }
+    Ok(())
 }
 
 fn rate_limited(wait: u64) -> ClientError {

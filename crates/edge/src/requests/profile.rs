@@ -62,7 +62,8 @@ pub(crate) async fn set(
     };
     let old = FileId::in_link(&stored(&session).await?.portrait);
     let replaced = old.filter(|old| portrait.as_ref().is_some_and(|new| FileId::in_link(new) != Some(*old)));
-    session.hub.register(user, name, portrait).await?;
+    session.hub.register(user, None, None).await?;
+    session.hub.rename_user(user, Some(user), name, portrait).await?;
     if let Some(old) = replaced {
         release_picture(&session.edge, &session.hub, old, user.clone()).await?;
     }

@@ -8,7 +8,7 @@ use crate::{
     session::{Session, kept::KeptOrder},
 };
 use hongyan_core::{
-    log::{FactKey, FactValue, GroupKey},
+    log::{FactKey, GroupKey},
     model::{Conversation, MessageId, Timestamp, UserKey},
     read::{self, Direction, HistoryPage, ListRequest, View},
     replica::{Answer, Caller, Input, Request},
@@ -32,13 +32,9 @@ pub(crate) async fn block(session: Arc<Session>, other: Arc<str>, block: bool) -
         let why = format!("a user can block at most {MAX_BLOCKS} others");
         return Err(ClientError::new(Code::NotAllowed, why));
     }
-    let hub = &session.hub;
-    let value = block.then(|| FactValue::Time(hub.now()));
     let user = session.client.user.clone();
-    hub.set(vec![(FactKey::Blocked(user.clone(), other.clone()), value)]).await?;
-    if let (true, Ok(other)) = (block, user.sibling(&other)) {
-        hub.end_requests(user, vec![other]).await;
-    }
+    let other = user.sibling(&other).map_err(|bad| ClientError::field("user", bad))?;
+    session.hub.block(user, vec![other], block).await?;
     Ok(Response::Answer(Answer::Done))
 }
 

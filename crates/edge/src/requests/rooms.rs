@@ -65,8 +65,7 @@ pub(crate) async fn enter(session: Arc<Session>, room: Arc<str>, count: usize, c
         return Err(banned());
     }
     if !first.exists {
-        let created = FactKey::Group(GroupSetting::Created, key.clone());
-        hub.set(vec![(created, Some(FactValue::Time(hub.now())))]).await?;
+        hub.open_room(user, &key).await?;
     }
     let enter = Request::EnterRoom { session: session.id, room: key.clone(), stays: first.stays };
     call(&session, enter).await?;

@@ -129,6 +129,8 @@ pub struct Client {
     pub amendments: bool,
     /// Whether it has asked for the pieces of streamed messages.
     pub streams: bool,
+    /// Whether the client is told when one of its groups changes.
+    pub group_changes: bool,
 }
 
 struct State {
@@ -611,6 +613,12 @@ impl Port for Session {
 
     fn room_ended(&self, room: &str, why: RoomEnd) {
         self.queue(&ServerFrame::RoomEnded(room, why));
+    }
+
+    fn group_changed(&self, group: &Conversation) {
+        if self.client.group_changes && self.is_welcomed() {
+            self.queue_unless_busy(&ServerFrame::GroupChanged(group));
+        }
     }
 
     fn hint(&self, hint: &hongyan_core::log::Hint) {

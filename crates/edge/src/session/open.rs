@@ -59,7 +59,18 @@ pub async fn open_with(
         Some(window) if (1..=1_024).contains(&window) => window,
         Some(_) => return Err(ClientError::field("window", "must be 1 to 1024")),
     };
-    let Hello { token, device, cursor, delivered, cursor_deltas, parts, amendments, streams, .. } = hello;
+    let Hello {
+        token,
+        device,
+        cursor,
+        delivered,
+        cursor_deltas,
+        parts,
+        amendments,
+        streams,
+        group_changes,
+        ..
+    } = hello;
     let apps = edge.apps.now();
     let (claims, secret) = edge.hub.verify_token(&apps, &token).await?.map_err(|error| match error {
         TokenError::Expired { .. } => ClientError::new(Code::TokenExpired, error.to_string()),
@@ -78,6 +89,7 @@ pub async fn open_with(
         parts,
         amendments,
         streams,
+        group_changes,
     };
     let window = if tap.is_some() { Open::HELD } else { window };
     let session = Session::with_tap(edge, client, tap);

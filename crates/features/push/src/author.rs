@@ -2,11 +2,15 @@
 //!
 //! An owner confirms when it has tried to send. Without a confirmation, the author asks for the owner again, and in the end acts itself.
 
-use super::{Announcement, NOTIFY, Outcome, Push, notification::Digest};
+use super::{
+    Announcement, NOTIFY, Outcome, Push,
+    backlog::{Backlog, Task},
+    notification::Digest,
+};
 use futures_util::future::join_all;
 use hongyan_core::{
-    log::{GroupKey, Item},
-    model::{ConversationId, NodeId, UserId, UserKey},
+    log::{Body, GroupKey, Item},
+    model::{NodeId, UserId, UserKey},
     read,
     store::StoreError,
 };
@@ -17,12 +21,20 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use tokio::{sync::mpsc, task::JoinHandle, time::timeout};
+use tokio::{
+    sync::{Semaphore, mpsc},
+    task::JoinHandle,
+    time::timeout,
+};
 
 /// Users in one hand-over.
 pub(super) const USERS: usize = 500;
 /// Members that are read at a time.
-const MEMBERS: usize = 2_000;
+const MEMBERS: usize = 4_000;
+/// Tasks of the [`Backlog`] at a time.
+const TASKS: usize = 32;
+/// How often the author looks whether a sender whose messages wait has a share again.
+const BACKLOG_WAIT: Duration = Duration::from_millis(20);
 /// Older messages cause no notification, in microseconds: one day.
 const MAX_AGE: u64 = 86_400_000_000;
 /// After a batch with fewer items, the author waits for more, which it can collapse.
@@ -52,88 +64,98 @@ pub(super) struct Part {
     pub users: Vec<UserKey>,
 }
 
-/// A group and its new messages.
-type GroupMessages = (GroupKey, Arc<[Digest]>);
-
 impl Push {
     /// Processes the batches of the log reader. Its position passes a batch when all hand-overs are confirmed.
     pub(super) async fn consume(self: &Arc<Self>, mut batches: mpsc::Receiver<Batch>) {
-        while let Some(Batch { mut items, ticket }) = batches.recv().await {
-            let mut tickets = vec![ticket];
+        let mut backlog = Backlog::default();
+        let tasks = Arc::new(Semaphore::new(TASKS));
+        loop {
+            let mut items = tokio::select! {
+                Some(batch) = batches.recv(), if !backlog.is_full() => self.sort(batch, &mut backlog),
+                () = tokio::time::sleep(BACKLOG_WAIT), if !backlog.is_empty() => Vec::new(),
+                else => return,
+            };
             // The messages of a burst become one notification.
-            if items.len() < BURST
+            if (1..BURST).contains(&items.len())
                 && let Ok(Some(next)) = timeout(self.delay / 8, batches.recv()).await
             {
-                items.extend(next.items);
-                tickets.push(next.ticket);
+                items.extend(self.sort(next, &mut backlog));
             }
-            let running = self.distribute(&items).await;
+            let mut running = Vec::new();
+            for task in backlog.start(USERS) {
+                let permit = tasks.clone().acquire_owned().await;
+                let push = self.clone();
+                running.push(self.spawn(async move {
+                    push.distribute(task).await;
+                    drop(permit);
+                }));
+            }
             self.report_causes(&items);
-            let confirmed = self.spawn(async move {
-                join_all(running).await;
-                tickets.into_iter().for_each(Ticket::finish);
-            });
-            if items.len() < BURST {
-                let _ = timeout(READER_WAIT, confirmed).await;
+            if items.len() < BURST && backlog.is_empty() {
+                let _ = timeout(READER_WAIT, join_all(running)).await;
             }
         }
     }
 
-    /// Starts the hand-overs for these items. Those for single users come first.
-    async fn distribute(self: &Arc<Self>, items: &[Arc<Item>]) -> Vec<JoinHandle<()>> {
-        let (direct, groups) = self.sort(items);
-        let mut running = Vec::new();
-        for parts in direct.chunks(USERS) {
-            running.push(self.start_handover(parts.to_vec()).await);
+    /// Adds the messages to groups, and to single users who have a registration. Returns the items of the batch.
+    fn sort(&self, Batch { items, ticket, .. }: Batch, backlog: &mut Backlog) -> Vec<Arc<Item>> {
+        let now = self.hub.now();
+        let ticket = Arc::new(ticket);
+        for item in items.iter().filter(|item| now.since(item.at()) < MAX_AGE) {
+            let about = item.concerned();
+            let key = (about.conversation, about.other);
+            let is_wanted = about.other.is_none_or(|to| to != about.user && self.registered.may_have(to));
+            if matches!(item.body, Body::Recall(_)) {
+                backlog.remove(key, about.message);
+            } else if is_wanted && let Some(digest) = Digest::of(item) {
+                backlog.add(key, about.user, digest, &ticket);
+            }
         }
-        for (group, digests) in groups {
-            let started = Instant::now();
-            let mut after = Some(Arc::<str>::from(""));
-            while let Some(from) = after.clone() {
-                match self.registered_members(&group, from).await {
-                    Ok((users, next)) => {
-                        after = next;
-                        for users in users.chunks(USERS) {
-                            let part =
-                                Part { subject: Subject::Messages(digests.clone()), users: users.to_vec() };
-                            running.push(self.start_handover(vec![part]).await);
-                        }
-                    }
-                    Err(_) if started.elapsed() < DEADLINE => tokio::time::sleep(RETRY).await,
-                    Err(error) => {
-                        tracing::warn!(%error, "cannot read the members of a group. They get no push notification");
-                        self.count(Outcome::Dropped, 1);
-                        break;
-                    }
+        ticket.release();
+        items
+    }
+
+    /// Hands conversations over, and waits for the confirmations.
+    async fn distribute(self: &Arc<Self>, Task { conversations, shares, tickets }: Task) {
+        let mut direct = Vec::new();
+        for digests in conversations {
+            let Some(Digest { message, .. }) = digests.first() else { continue };
+            let (kind, Ok(to)) = (message.kind, message.from.sibling(&message.to)) else { continue };
+            let subject = Subject::Messages(digests.into());
+            if kind.is_between_two() {
+                direct.push(Part { subject, users: vec![to] });
+            } else if let Some(share) = shares.values().next() {
+                self.distribute_in(&GroupKey::new(kind, to), &subject, share).await;
+            }
+        }
+        if !direct.is_empty() {
+            let _ = self.start_handover(direct).await.await;
+        }
+        tickets.into_iter().for_each(Ticket::release);
+    }
+
+    async fn distribute_in(self: &Arc<Self>, group: &GroupKey, subject: &Subject, share: &Semaphore) {
+        let started = Instant::now();
+        let mut after = Some(Arc::<str>::from(""));
+        while let Some(from) = after.clone() {
+            match self.registered_members(group, from).await {
+                Ok((users, next)) => {
+                    after = next;
+                    let hand_over = |users: Vec<UserKey>| async move {
+                        let _permit = share.acquire().await;
+                        let _ =
+                            self.start_handover(vec![Part { subject: subject.clone(), users }]).await.await;
+                    };
+                    let chunks: Vec<_> = users.chunks(USERS).map(<[_]>::to_vec).collect();
+                    join_all(chunks.into_iter().map(hand_over)).await;
+                }
+                Err(_) if started.elapsed() < DEADLINE => tokio::time::sleep(RETRY).await,
+                Err(error) => {
+                    tracing::warn!(%error, "cannot read the members of a group. They get no push notification");
+                    return self.count(Outcome::Dropped, 1);
                 }
             }
         }
-        running
-    }
-
-    /// The messages to single users who have a registration, and the messages of each group.
-    fn sort(&self, items: &[Arc<Item>]) -> (Vec<Part>, Vec<GroupMessages>) {
-        let now = self.hub.now();
-        let mut conversations: BTreeMap<(ConversationId, Option<UserId>), Vec<Digest>> = BTreeMap::new();
-        for item in items.iter().filter(|item| now.since(item.at()) < MAX_AGE) {
-            let concerned = item.concerned();
-            let is_wanted =
-                concerned.other.is_none_or(|to| to != concerned.user && self.registered.may_have(to));
-            if is_wanted && let Some(digest) = Digest::of(item) {
-                conversations.entry((concerned.conversation, concerned.other)).or_default().push(digest);
-            }
-        }
-        let (mut direct, mut groups) = (Vec::new(), Vec::new());
-        for digests in conversations.into_values() {
-            let Some(Digest { message, .. }) = digests.first() else { continue };
-            let (kind, Ok(to)) = (message.kind, message.from.sibling(&message.to)) else { continue };
-            if kind.is_between_two() {
-                direct.push(Part { subject: Subject::Messages(digests.into()), users: vec![to] });
-            } else {
-                groups.push((GroupKey::new(kind, to), digests.into()));
-            }
-        }
-        (direct, groups)
     }
 
     /// Those of a page of members who may have a registration, and where the next page begins.

@@ -10,6 +10,7 @@ mod admin;
 mod announcements;
 mod api;
 mod author;
+mod backlog;
 mod holders;
 mod interface;
 mod metrics;

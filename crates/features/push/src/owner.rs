@@ -44,6 +44,7 @@ impl Push {
         drop(permit);
         let Ok(decided) = decided else { return false };
         let untried = TaskTracker::new();
+        let mut crowded = Vec::new();
         for (user, id, decision) in decided {
             match decision {
                 Err(outcome) => self.record(&user, id, None, outcome, ""),
@@ -51,11 +52,18 @@ impl Push {
                     // A hand-over can be repeated, and a message can be in the log twice.
                     if jobs.first().is_some_and(|job| self.outcomes.is_new(&user, job.notification.id)) {
                         for job in jobs {
-                            self.enqueue(job, untried.token()).await;
+                            if self.queue.is_crowded(&job) {
+                                crowded.push(job);
+                            } else {
+                                self.enqueue(job, untried.token()).await;
+                            }
                         }
                     }
                 }
             }
+        }
+        for job in crowded {
+            self.enqueue(job, untried.token()).await;
         }
         untried.close();
         let _ = tokio::time::timeout(CONFIRM_TIME, untried.wait()).await;

@@ -1,7 +1,8 @@
 //! Notifications that wait for their push service.
 //!
 //! A device has one slot per conversation, and one task serves it. A newer notification replaces the one that waits there. Requests
-//! are limited per device, per host and in total, so a host that hangs delays only its own notifications.
+//! are limited per device, per host and in total, so a host that hangs delays only its own notifications. A sender first
+//! waits for a share of the device and of the host, so the notifications of others never queue behind more than that share.
 
 use super::{
     Outcome, Push, Registration,
@@ -25,6 +26,8 @@ use tokio_util::{sync::CancellationToken, task::task_tracker::TaskTrackerToken};
 const REQUESTS: [usize; 3] = [4, 128, 1_024];
 /// Slots for one host. Further notifications wait outside, or are dropped while the host fails. Only half of them are used for retries.
 const HOST_SLOTS: usize = 50_000;
+/// Slots of one sender for one host. Further notifications wait outside while the host works.
+const SENDER_SLOTS: usize = 10_000;
 /// Slots in total. Further notifications are dropped.
 const SLOTS: usize = 250_000;
 /// Attempts for one notification.
@@ -56,8 +59,8 @@ struct Waiting {
 #[derive(Default)]
 struct Slot {
     next: Option<Waiting>,
-    /// Whether the last attempt has failed.
-    failing: bool,
+    /// Whether it waits for a retry or for its device. The author does not wait for such a slot.
+    is_held: bool,
 }
 
 /// Limits the requests for a device or a host. It exists while a slot uses it.
@@ -104,6 +107,8 @@ pub(super) struct Queue {
     slots: Mutex<HashMap<String, Slot>>,
     devices: Mutex<Gates>,
     hosts: Mutex<Gates>,
+    /// By sender, and device or host.
+    shares: Mutex<Gates>,
     requests: Semaphore,
 }
 
@@ -113,8 +118,24 @@ impl Default for Queue {
             slots: Mutex::default(),
             devices: Mutex::default(),
             hosts: Mutex::default(),
+            shares: Mutex::default(),
             requests: Semaphore::new(REQUESTS[2]),
         }
+    }
+}
+
+impl Queue {
+    fn share(&self, job: &Job, of: &str, permits: usize) -> Arc<Gate> {
+        self.shares.lock().get(&format!("{}\n{}\n{of}", job.to.owner.app(), job.notification.sender), permits)
+    }
+
+    fn share_of_host(&self, job: &Job) -> Arc<Gate> {
+        self.share(job, &super::providers::host(&job.to), REQUESTS[1])
+    }
+
+    /// Whether the sender of a notification has used up the slots for its host.
+    pub fn is_crowded(&self, job: &Job) -> bool {
+        Arc::strong_count(&self.share_of_host(job)) > SENDER_SLOTS
     }
 }
 
@@ -134,14 +155,14 @@ impl Push {
     pub(super) async fn enqueue(self: &Arc<Self>, job: Job, untried: TaskTrackerToken) {
         let host = self.queue.hosts.lock().get(&super::providers::host(&job.to), REQUESTS[1]);
         let is_full = || Arc::strong_count(&host) > HOST_SLOTS;
-        while is_full() && !host.failing.load(Ordering::Relaxed) {
+        while (is_full() || self.queue.is_crowded(&job)) && !host.failing.load(Ordering::Relaxed) {
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
         let id = job.notification.collapse_id(&job.to.value);
         let mut new = Waiting { job: Box::new(job), since: Instant::now(), untried: Some(untried) };
         let mut slots = self.queue.slots.lock();
         if let Some(slot) = slots.get_mut(&id) {
-            new.untried.take_if(|_| slot.failing);
+            new.untried.take_if(|_| slot.is_held);
             match &mut slot.next {
                 Some(old) => {
                     if old.job.notification.at <= new.job.notification.at {
@@ -158,26 +179,36 @@ impl Push {
             self.conclude(&new.job, Outcome::Dropped, "too many notifications are waiting");
         } else {
             let device = self.queue.devices.lock().get(&new.job.to.value.address, REQUESTS[0]);
-            slots.insert(id.clone(), Slot { next: Some(new), failing: false });
+            let shares = [
+                self.queue.share(&new.job, &new.job.to.value.address, REQUESTS[0] - 1),
+                self.queue.share_of_host(&new.job),
+            ];
+            slots.insert(id.clone(), Slot { next: Some(new), is_held: false });
             self.metrics.push_waiting.inc();
-            self.spawn(self.clone().serve(id, device, host));
+            self.spawn(self.clone().serve(id, device, host, shares));
         }
     }
 
     /// Sends the notifications of a slot, and removes it when it stays empty.
-    async fn serve(self: Arc<Self>, id: String, device: Arc<Gate>, host: Arc<Gate>) {
+    async fn serve(
+        self: Arc<Self>,
+        id: String,
+        device: Arc<Gate>,
+        host: Arc<Gate>,
+        [of_device, of_host]: [Arc<Gate>; 2],
+    ) {
         let (mut failures, mut is_first) = (0, true);
         loop {
-            let own = device.permits.acquire().await;
+            if of_device.permits.available_permits() == 0 || device.permits.available_permits() == 0 {
+                self.hold(&id);
+            }
+            let own = (of_device.permits.acquire().await, device.permits.acquire().await);
             let mut paused = *device.paused.lock();
             if self.hub.may_lack_erasures() {
                 paused = paused.max(Instant::now() + HELD);
             }
             if paused > Instant::now() {
-                if let Some(slot) = self.queue.slots.lock().get_mut(&id) {
-                    slot.failing = true;
-                    drop(slot.next.as_mut().and_then(|next| next.untried.take()));
-                }
+                self.hold(&id);
                 if !self.pause(paused).await {
                     break;
                 }
@@ -187,7 +218,12 @@ impl Push {
             if host.contacted.swap(true, Ordering::Relaxed) && !host.answered.is_cancelled() {
                 let _ = tokio::time::timeout(FIRST_REQUEST, host.answered.cancelled()).await;
             }
-            let permits = (own, host.permits.acquire().await, self.queue.requests.acquire().await);
+            let permits = (
+                own,
+                of_host.permits.acquire().await,
+                host.permits.acquire().await,
+                self.queue.requests.acquire().await,
+            );
             let Some(mut waiting) = self.take(&id) else { return };
             let age = Duration::from_micros(self.hub.now().since(waiting.job.notification.at));
             let is_withdrawal = waiting.job.notification.withdrawn.is_some();
@@ -211,8 +247,8 @@ impl Push {
             }
             failures = if retry.is_some() { failures + 1 } else { 0 };
             if let Some(slot) = self.queue.slots.lock().get_mut(&id) {
-                slot.failing = retry.is_some();
-                if slot.failing && slot.next.is_none() {
+                slot.is_held = retry.is_some();
+                if slot.is_held && slot.next.is_none() {
                     slot.next = Some(waiting);
                     self.metrics.push_waiting.inc();
                 }
@@ -228,6 +264,14 @@ impl Push {
         }
         while let Some(waiting) = self.take(&id) {
             self.conclude(&waiting.job, Outcome::Dropped, "the node shuts down");
+        }
+    }
+
+    /// Confirms the notification of a slot before its first attempt, so that a slow device does not occupy the author's hand-overs.
+    fn hold(&self, id: &str) {
+        if let Some(slot) = self.queue.slots.lock().get_mut(id) {
+            slot.is_held = true;
+            drop(slot.next.as_mut().and_then(|next| next.untried.take()));
         }
     }
 
@@ -265,8 +309,12 @@ impl Push {
                     return false;
                 }
                 Err(error) if error.is_temporary() => {}
-                Ok(None) | Err(_) if self.hub.may_lack_erasures() => {}
-                Ok(None) | Err(_) => return true,
+                Err(_) => {
+                    self.conclude(job, Outcome::Dropped, "the store cannot be read");
+                    return false;
+                }
+                Ok(None) if self.hub.may_lack_erasures() => {}
+                Ok(None) => return true,
             }
             if !self.pause(Instant::now() + HELD).await {
                 return false;

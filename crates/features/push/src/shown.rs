@@ -39,6 +39,7 @@ impl Cause {
             | Body::Fact(..)
             | Body::Membership(_)
             | Body::Amendment(_)
+            | Body::Event(_)
             | Body::Unreadable => {
                 return None;
             }

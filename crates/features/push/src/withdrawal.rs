@@ -107,7 +107,12 @@ impl Push {
             };
             let unconfirmed = TaskTracker::new();
             for job in jobs {
-                self.enqueue(job, unconfirmed.token()).await;
+                // Waiting would keep the permit from the withdrawals of others.
+                if self.queue.is_crowded(&job) {
+                    self.count_dropped_withdrawals(1);
+                } else {
+                    self.enqueue(job, unconfirmed.token()).await;
+                }
             }
         }
     }

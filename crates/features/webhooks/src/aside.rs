@@ -97,7 +97,7 @@ impl Webhooks {
     /// # Errors
     /// If the store cannot be read.
     pub async fn outcome(&self, app: &str, message: &Item) -> Result<Outcome, StoreError> {
-        let (owner, reader) = (UserKey::of_app(app), reader_name(app));
+        let (owner, reader) = (UserKey::of_app(app), reader_name(app, Hook::Messages).unwrap_or_default());
         let (item, about) = (message.id, *message.concerned());
         let read = move |view: View<'_>| {
             if let (_, Some(record)) = find(view, &owner, about.message, about.conversation)? {
@@ -112,8 +112,8 @@ impl Webhooks {
         self.hub.read(read).await
     }
 
-    /// Stores the record of an event, however long this takes. Returns the event.
-    pub(super) async fn set_aside(&self, endpoint: &Endpoint, event: Event, reason: String) -> Event {
+    /// Stores the record of an event, however long this takes.
+    pub(super) async fn set_aside(&self, endpoint: &Endpoint, event: &Event, reason: String) {
         let (app, webhook) = (&*endpoint.app, endpoint.hook);
         let id = event.id.to_string();
         tracing::warn!(
@@ -124,7 +124,7 @@ impl Webhooks {
             "an event was set aside. See: hongyan webhooks"
         );
         let (conversation, body) = match &event.source {
-            Source::Log(item, _) => (Some(item.concerned().conversation), None),
+            Source::Message(item) => (Some(item.concerned().conversation), None),
             Source::Json(body) => (None, Some(body.clone())),
         };
         let record = SetAside { webhook, reason, conversation, body };
@@ -137,7 +137,6 @@ impl Webhooks {
         if webhook == Hook::Messages {
             endpoint.retry_later(name, 0);
         }
-        event
     }
 
     /// Writes the record of an event, and returns its name.

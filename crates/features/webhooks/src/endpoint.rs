@@ -1,44 +1,24 @@
-//! Sends the events of one webhook of one app. [`Schedule`] decides when.
-//!
-//! Only a window of the events is in memory. Further messages wait in the log, other events in a bounded queue.
+//! The state of one webhook of one app: its health, and the queue of the events that are not in the log.
 
-use super::{
-    Webhooks,
-    events::{Event, Source},
-    reader_name,
-    request::{Failure, Payload},
-};
-use futures_util::stream::{FuturesUnordered, StreamExt as _};
+use super::{events::Event, request::Failure};
 use hongyan_config::webhooks::Hook;
-use hongyan_core::{
-    log::Item,
-    model::{Flags, UserId},
-};
-use hongyan_hub::follow::{self, Attempt, Batch, Begin, Ended, Schedule};
 use hongyan_support::throttle::Throttle;
 use parking_lot::Mutex;
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     sync::{
         Arc,
-        atomic::{AtomicUsize, Ordering},
+        atomic::{AtomicBool, AtomicUsize, Ordering},
     },
     time::Duration,
 };
-use tokio::{
-    sync::mpsc,
-    time::{Instant, sleep_until},
-};
+use tokio::{sync::mpsc, time::Instant};
 
-/// The number of events in the window, and their size in bytes.
-pub(super) const WINDOW: usize = 4_096;
-const WINDOW_BYTES: usize = 16 << 20;
-/// Further events of `presence`, `rooms` or `contacts` that can wait. Beyond that, new ones are dropped.
+/// Events that can wait in memory, and how many of them one user can cause. Beyond that, new ones are dropped.
 const QUEUE: usize = 100_000;
+const PER_PAYER: usize = 10_000;
 /// A webhook counts as failing for this time after its last failure, unless a request succeeds.
 const FAILING: Duration = Duration::from_secs(30);
-/// How often a node that may lack an erasure checks whether it can send again.
-const HELD: Duration = Duration::from_secs(1);
 
 /// The failures since the last success.
 struct Failing {
@@ -59,8 +39,14 @@ pub(super) struct Endpoint {
     pub hook: Hook,
     queue: mpsc::Sender<Event>,
     /// Its task takes this.
-    inbox: Mutex<Option<mpsc::Receiver<Event>>>,
-    /// Events in the queue and in the window, or checks in progress.
+    pub inbox: Mutex<Option<mpsc::Receiver<Event>>>,
+    /// The number of events in memory by payer, and their sum.
+    payers: Mutex<(BTreeMap<u128, usize>, usize)>,
+    /// Whether further events wait in the log, and are not counted.
+    pub has_more: AtomicBool,
+    /// The [payers](hongyan_hub::follow::Shares::exhausted) who have used up their share of the queue.
+    pub exhausted: Mutex<BTreeSet<u64>>,
+    /// Events that wait, or checks in progress.
     pub waiting: AtomicUsize,
     health: Mutex<Health>,
     /// When events that were set aside are tried again, and how often this has happened.
@@ -71,7 +57,7 @@ pub(super) struct Endpoint {
 
 impl Endpoint {
     pub fn new(app: Arc<str>, hook: Hook) -> Self {
-        let (queue, inbox) = mpsc::channel(if hook == Hook::Messages { 32 } else { QUEUE });
+        let (queue, inbox) = mpsc::channel(QUEUE);
         let (inbox, waiting) = (Mutex::new(Some(inbox)), AtomicUsize::new(0));
         Self {
             app,
@@ -80,6 +66,9 @@ impl Endpoint {
             inbox,
             waiting,
             health: Mutex::default(),
+            payers: Mutex::default(),
+            has_more: AtomicBool::new(false),
+            exhausted: Mutex::default(),
             retries: Mutex::default(),
             naming: tokio::sync::Mutex::default(),
         }
@@ -97,9 +86,24 @@ impl Endpoint {
     /// Queues an event. Returns `false` if the queue is full.
     pub fn offer(&self, event: Event) -> bool {
         let Ok(permit) = self.queue.try_reserve() else { return false };
+        let (payers, all) = &mut *self.payers.lock();
+        if *all >= QUEUE || payers.get(&event.payer) >= Some(&PER_PAYER) {
+            return false;
+        }
+        *all += 1;
+        *payers.entry(event.payer).or_default() += 1;
         self.waiting.fetch_add(1, Ordering::Relaxed);
         permit.send(event);
         true
+    }
+
+    /// An event of [`Self::offer`] was delivered or set aside.
+    pub fn finish(&self, event: &Event) {
+        let (payers, all) = &mut *self.payers.lock();
+        *all -= 1;
+        if let Some(count @ 2..) = payers.remove(&event.payer) {
+            payers.insert(event.payer, count - 1);
+        }
     }
 
     /// For how long all requests have failed, and the last error.
@@ -125,116 +129,4 @@ impl Endpoint {
             );
         }
     }
-}
-
-impl Webhooks {
-    /// Does the work of a webhook. `begin`: where `messages` starts if it is new, and the cluster does not store the app.
-    pub(super) async fn serve(&self, endpoint: &Endpoint, begin: Begin) {
-        let Some(inbox) = endpoint.inbox.lock().take() else { return };
-        match endpoint.hook {
-            Hook::Messages => {
-                let (name, (sender, batches)) = (reader_name(&endpoint.app), mpsc::channel(1));
-                let switch = hongyan_hub::apps::cluster::record_key(&endpoint.app);
-                let begin = follow::begin_at(&self.hub, &name, switch).await.unwrap_or(begin);
-                tokio::join!(
-                    follow::feed(&self.hub, &name, Duration::ZERO, begin, sender),
-                    self.select_messages(endpoint, batches),
-                    self.deliver(endpoint, inbox),
-                    self.retry_set_aside(endpoint),
-                );
-            }
-            Hook::Presence | Hook::Rooms | Hook::Contacts => self.deliver(endpoint, inbox).await,
-            Hook::BeforeSend => {}
-        }
-    }
-
-    /// Queues the messages of the app. Other items have no events.
-    async fn select_messages(&self, endpoint: &Endpoint, mut batches: mpsc::Receiver<Batch>) {
-        while let Some(Batch { items, ticket }) = batches.recv().await {
-            let with_server =
-                self.apps.now().get(&endpoint.app).is_none_or(|app| app.webhooks.server_messages);
-            let ticket = Arc::new(ticket);
-            for item in items {
-                if !has_event(&item, &endpoint.app, with_server) {
-                    continue;
-                }
-                let (id, lane) = (item.concerned().message, item.concerned().conversation.0);
-                endpoint.waiting.fetch_add(1, Ordering::Relaxed);
-                let event = Event { id, lane, source: Source::Log(item, ticket.clone()) };
-                if endpoint.queue.send(event).await.is_err() {
-                    return;
-                }
-            }
-            if let Some(ticket) = Arc::into_inner(ticket) {
-                ticket.finish();
-            }
-        }
-    }
-
-    async fn deliver(&self, endpoint: &Endpoint, mut inbox: mpsc::Receiver<Event>) {
-        let (mut schedule, started) = (Schedule::<Event>::default(), Instant::now());
-        let (mut sending, mut storing) = (FuturesUnordered::new(), FuturesUnordered::new());
-        let (mut count, mut bytes, erasures) = (0, 0, self.hub.erasing());
-        loop {
-            let is_held =
-                self.hub.is_suspended() || endpoint.hook == Hook::Messages && self.hub.may_lack_erasures();
-            while !is_held && let Some((lane, event)) = schedule.start(follow::steady(started)) {
-                sending.push(self.attempt(
-                    endpoint,
-                    lane,
-                    event.payload(&erasures, self.lists(&endpoint.app)),
-                ));
-            }
-            let due = schedule.deadline().map(|at| started + Duration::from_micros(at.0));
-            let deadline = if is_held { Some(Instant::now() + HELD) } else { due };
-            let finished = tokio::select! {
-                Some((lane, failure)) = sending.next() => {
-                    let attempt = match &failure {
-                        None => Attempt::Accepted,
-                        Some(Failure { is_invalid: true, .. }) => Attempt::Invalid,
-                        Some(_) => Attempt::Failed,
-                    };
-                    match schedule.end(follow::steady(started), lane, attempt) {
-                        Some(Ended::Delivered(event)) => event,
-                        Some(Ended::SetAside(event)) => {
-                            let reason = failure.map(|failure| failure.text).unwrap_or_default();
-                            storing.push(self.set_aside(endpoint, event, reason));
-                            continue;
-                        }
-                        None => continue,
-                    }
-                }
-                Some(event) = storing.next() => event,
-                Some(event) = inbox.recv(), if count < WINDOW && bytes < WINDOW_BYTES => {
-                    (count, bytes) = (count + 1, bytes + event.bytes());
-                    schedule.push(event.lane, event);
-                    continue;
-                }
-                () = sleep_until(deadline.unwrap_or(started)), if deadline.is_some() => continue,
-            };
-            (count, bytes) = (count - 1, bytes - finished.bytes());
-            endpoint.waiting.fetch_sub(1, Ordering::Relaxed);
-            finished.finish();
-        }
-    }
-
-    /// Sends an event once. Returns its lane, and why it has failed.
-    async fn attempt(&self, endpoint: &Endpoint, lane: u128, payload: Payload) -> (u128, Option<Failure>) {
-        let mut result = None;
-        // Requests to a failing receiver would only occupy the links.
-        if endpoint.hook == Hook::Presence && endpoint.failing().is_none() {
-            result = self.post_by_owner(&endpoint.app, UserId(lane), &payload).await;
-        }
-        let failure = match result {
-            Some(result) => result.err(),
-            None => self.post(&endpoint.app, endpoint.hook, &payload).await.err(),
-        };
-        endpoint.record(failure.as_ref());
-        (lane, failure)
-    }
-}
-
-fn has_event(item: &Item, app: &str, with_server: bool) -> bool {
-    item.message()
-        .is_some_and(|of| of.from.app() == app && (with_server || !of.flags.has(Flags::FROM_SERVER)))
 }

@@ -4,13 +4,11 @@ use super::request::Payload;
 use bytes::Bytes;
 use hongyan_config::webhooks::{Lists, Settings};
 use hongyan_core::{
-    contacts,
-    log::Item,
+    log::{self, Body, Item},
     model::{Content, ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey},
     replica::{Outgoing, RoomEvent, RoomEventKind},
     store::Erasing,
 };
-use hongyan_hub::{Author, follow::Ticket};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use std::{
@@ -23,17 +21,21 @@ use url::form_urlencoded::Serializer;
 pub(super) const CLIENT: &str = "Websocket";
 
 /// An event that waits for its receiver.
+#[derive(Clone)]
 pub(super) struct Event {
     /// The id of the message, or a random one.
     pub id: MessageId,
     /// Events of the same conversation, user or chatroom keep their order.
     pub lane: u128,
+    /// The user who has caused it, or else its lane. Payers take turns.
+    pub payer: u128,
     pub source: Source,
 }
 
+#[derive(Clone)]
 pub(super) enum Source {
-    /// A message, and its batch.
-    Log(Arc<Item>, Arc<Ticket>),
+    /// A message.
+    Message(Arc<Item>),
     /// A JSON body.
     Json(Arc<str>),
 }
@@ -45,7 +47,7 @@ impl Event {
         let filled = getrandom::fill(&mut random);
         debug_assert!(filled.is_ok(), "the operating system provides random bytes");
         let id = MessageId(u128::from_be_bytes(random)).with_time(now);
-        Self { id, lane, source: Source::Json(format!("[{entry}]").into()) }
+        Self { id, lane, payer: lane, source: Source::Json(format!("[{entry}]").into()) }
     }
 
     pub fn of_room(event: &RoomEvent, now: Timestamp) -> Self {
@@ -58,28 +60,50 @@ impl Event {
             RoomEventKind::Closed => (3, 0),
             RoomEventKind::Expired => (3, 3),
         };
-        let (room, users) = (event.room.key.id(), event.user.as_slice());
+        let room = event.room.key.id();
+        let users = if event.kind == RoomEventKind::Created { &[] } else { event.user.as_slice() };
         let entry = json!({ "chatRoomId": room, "userIds": users, "status": status, "type": kind, "time": now.millis() });
-        Self::json(event.room.conversation().0, &entry, now)
+        // The rooms that one user has created can all expire at once, so such events share one payer.
+        let payer = event.user.as_deref().or((event.kind == RoomEventKind::Expired).then_some(""));
+        Self::json(event.room.conversation().0, &entry, now).paid_by(event.room.key.app(), payer)
     }
 
-    pub fn of_contacts(author: &Author, event: &contacts::Event, now: Timestamp) -> Self {
+    fn paid_by(self, app: &str, user: Option<&str>) -> Self {
+        Self { payer: user.map_or(self.payer, |id| UserId::in_app(app, id).0), ..self }
+    }
+
+    /// The event of an item, unless it has none.
+    pub fn of_item(item: Arc<Item>) -> Option<Self> {
+        let about = *item.concerned();
+        if let Body::Event(event) = &item.body {
+            return Some(Self::of_contacts(event));
+        }
+        item.message().is_some().then(|| Self {
+            id: about.message,
+            lane: about.conversation.0,
+            payer: about.user.0,
+            source: Source::Message(item),
+        })
+    }
+
+    pub fn of_contacts(event: &log::Event) -> Self {
         let entry = json!({
             "event": event.name,
-            "operatorId": author.user.as_ref().map(UserKey::id),
+            "operatorId": event.by,
             "userIds": event.users,
             "groupId": event.group,
-            "time": now.millis(),
+            "time": event.at.millis(),
         });
         // The events of two users keep their order, whoever of them is named first.
         let subject = event.group.as_ref().or_else(|| event.users.iter().min());
-        Self::json(UserId::in_app(&author.app, subject.map_or("", |id| id)).0, &entry, now)
+        let lane = UserId::in_app(&event.app, subject.map_or("", |id| id)).0;
+        Self { id: event.id, ..Self::json(lane, &entry, event.at).paid_by(&event.app, event.by.as_deref()) }
     }
 
     /// Its size in memory, approximately.
     pub fn bytes(&self) -> usize {
         match &self.source {
-            Source::Log(item, _) => item.bytes().len(),
+            Source::Message(item) => item.bytes().len(),
             Source::Json(body) => body.len(),
         }
     }
@@ -87,7 +111,7 @@ impl Event {
     /// A message whose user was erased while its event has waited counts as recalled.
     pub fn payload(&self, erasures: &Erasing, lists: Lists) -> Payload {
         match &self.source {
-            Source::Log(item, _) if item.is_erased(|user| erasures.erased_at(user)) => {
+            Source::Message(item) if item.is_erased(|user| erasures.erased_at(user)) => {
                 let recalled = |of: &Message| Message {
                     content: Content::empty(),
                     flags: of.flags.with(Flags::RECALLED, true),
@@ -95,17 +119,8 @@ impl Event {
                 };
                 of_message(self.id, item.message().map(recalled).as_ref(), lists)
             }
-            Source::Log(item, _) => stored(item, lists),
+            Source::Message(item) => stored(item, lists),
             Source::Json(body) => of_json(self.id, body),
-        }
-    }
-
-    /// The event was delivered or set aside. The last one of a batch finishes it.
-    pub fn finish(self) {
-        if let Source::Log(_, ticket) = self.source
-            && let Some(ticket) = Arc::into_inner(ticket)
-        {
-            ticket.finish();
         }
     }
 }

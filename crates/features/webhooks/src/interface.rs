@@ -4,9 +4,10 @@ use super::Webhooks;
 use async_trait::async_trait;
 use hongyan_config::webhooks::Hook;
 use hongyan_core::{
-    model::{Conversation, UserKey},
+    model::{Conversation, UserId, UserKey},
     replica::{Outgoing, SessionId},
 };
+use hongyan_hub::follow::Shares;
 use hongyan_interfaces::webhooks::{BackEnds, Rejected};
 use std::{net::IpAddr, sync::Arc};
 
@@ -18,6 +19,11 @@ impl BackEnds for Webhooks {
 
     fn checks_texts(&self, app: &str) -> bool {
         Self::checks_texts(self, app)
+    }
+
+    fn has_backlog(&self, user: &UserKey) -> bool {
+        let exhausted = self.exhausted.lock();
+        !exhausted.is_empty() && exhausted.contains(&Shares::key(UserId::of(user).0))
     }
 
     async fn before_send(

@@ -3,17 +3,20 @@
 //! | module | purpose |
 //! | --- | --- |
 //! | `events`, `request` | the form of events, and signed requests |
-//! | `endpoint` | sends the events of one webhook, and repeats failed requests |
+//! | `endpoint`, `delivery` | sends the events of one webhook, and repeats failed requests |
+//! | `waiting`, `ahead` | keep the backlog of one conversation from delaying the others |
 //! | `aside`, `erasure` | events that a receiver keeps refusing, and their removal with their user |
 //! | `presence` | events of sessions, including those of lost nodes |
 //! | `before_send`, `answer` | the check of a message |
 //! | `status`, `trial` | what operators see, and their test requests |
 //!
-//! The log is the queue of `messages`. The events of `presence` and `rooms` wait in memory.
+//! The log is the queue of `messages` and `contacts`. The events of `presence` and `rooms` wait in memory.
 
+mod ahead;
 mod answer;
 mod aside;
 mod before_send;
+mod delivery;
 mod endpoint;
 mod erasure;
 mod events;
@@ -23,6 +26,7 @@ mod presence;
 mod request;
 mod status;
 mod trial;
+mod waiting;
 
 pub use aside::{Listed, Outcome};
 use hongyan_config::webhooks::{Hook, Lists};
@@ -39,7 +43,11 @@ use hongyan_hub::{
     peer_calls::PeerCalls,
 };
 use parking_lot::Mutex;
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 use tokio::{
     sync::Notify,
     task::{AbortHandle, JoinSet},
@@ -70,6 +78,8 @@ pub struct Webhooks {
     endpoints: Mutex<BTreeMap<Key, Arc<Endpoint>>>,
     /// The number of events that are set aside, in the whole cluster.
     set_aside: Mutex<BTreeMap<Key, usize>>,
+    /// [`Endpoint::exhausted`] of all webhooks.
+    exhausted: Mutex<BTreeSet<u64>>,
     sessions: presence::Sessions,
     /// The end of the log before the node has served anybody.
     begin: Begin,
@@ -90,6 +100,7 @@ impl Webhooks {
             max_content: config.limits.content,
             endpoints: Mutex::default(),
             set_aside: Mutex::default(),
+            exhausted: Mutex::default(),
             sessions: presence::Sessions::new(hub.now()),
             begin: hub.readers().begin(),
             apps_changed: Notify::new(),
@@ -101,12 +112,7 @@ impl Webhooks {
                 this.emit(event.room.key.app(), Hook::Rooms, || Event::of_room(&event, this.hub.now()));
             }
         });
-        let weak = Arc::downgrade(&this);
-        hub.on_contact_event(move |author, event| {
-            if let Some(this) = weak.upgrade() {
-                this.emit(&author.app, Hook::Contacts, || Event::of_contacts(author, event, this.hub.now()));
-            }
-        });
+        hub.on_contact_event(ContactEvents(Arc::downgrade(&this)));
         this
     }
 
@@ -186,6 +192,9 @@ impl Webhooks {
                 }
             }
             self.update_gauges();
+            let exhausted =
+                self.all().into_iter().flat_map(|endpoint| endpoint.exhausted.lock().clone()).collect();
+            *self.exhausted.lock() = exhausted;
             let _ = timeout(INTERVAL, self.apps_changed.notified()).await;
         }
     }
@@ -205,7 +214,7 @@ impl Webhooks {
         self.endpoints.lock().retain(|key, _| wanted.get(key) == Some(&true));
         for (key, is_on) in wanted {
             let was_on = running.get(&key).map(|(was_on, _)| *was_on);
-            if was_on == Some(is_on) || (was_on.is_none() && !is_on && key.1 != Hook::Messages) {
+            if was_on == Some(is_on) || (was_on.is_none() && !is_on && reader_name(&key.0, key.1).is_none()) {
                 continue;
             }
             if let Some((_, task)) = running.remove(&key) {
@@ -217,12 +226,12 @@ impl Webhooks {
                 tasks.spawn(async move { this.serve(&endpoint, begin).await })
             } else {
                 tasks.spawn(async move {
-                    if hook == Hook::Messages {
+                    if let Some(name) = reader_name(&app, hook) {
                         if was_on.is_none() {
                             follow::ready(&this.hub).await;
                             sleep(APPS_LOADED).await;
                         }
-                        follow::stop(&this.hub, &reader_name(&app)).await;
+                        follow::stop(&this.hub, &name).await;
                     }
                 })
             };
@@ -242,7 +251,25 @@ pub fn guard(config: &Config) -> Options {
     }
 }
 
-/// The name of the log reader of an app's webhook `messages`.
-fn reader_name(app: &str) -> String {
-    format!("webhook/{app}")
+/// The name of the log reader of an app's webhook, if its events are in the log.
+fn reader_name(app: &str, hook: Hook) -> Option<String> {
+    match hook {
+        Hook::Messages => Some(format!("webhook/{app}")),
+        Hook::Contacts => Some(format!("contacts/{app}")),
+        Hook::Presence | Hook::Rooms | Hook::BeforeSend => None,
+    }
+}
+
+struct ContactEvents(std::sync::Weak<Webhooks>);
+
+impl hongyan_hub::EventListener for ContactEvents {
+    fn wants(&self, app: &str) -> bool {
+        self.0.upgrade().is_some_and(|webhooks| webhooks.has(app, Hook::Contacts))
+    }
+
+    fn unstored(&self, event: &hongyan_core::log::Event) {
+        if let Some(webhooks) = self.0.upgrade() {
+            webhooks.emit(&event.app, Hook::Contacts, || Event::of_contacts(event));
+        }
+    }
 }

@@ -6,7 +6,7 @@
 //! | `POST /webhooks/retry?app=KEY&id=ID` | 200 if the receiver has accepted the event, otherwise 404 or 409 with the reason |
 //! | `POST /webhooks/discard?app=KEY&id=ID` | 200 after the event was removed, otherwise the same |
 
-use super::{Listed, Webhooks, endpoint::WINDOW, reader_name};
+use super::{Listed, Webhooks, reader_name};
 use axum::{
     Json, Router,
     extract::{Query, State},
@@ -35,6 +35,9 @@ pub struct EndpointStatus {
     pub lag: u64,
     /// Events in memory, or checks in progress. Further messages wait in the log.
     pub waiting: usize,
+    /// Whether further events wait in the log.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_more: bool,
     /// For how many seconds all requests have failed.
     pub failing: u64,
     /// The error of the last request, if it has failed recently.
@@ -67,7 +70,7 @@ impl EndpointStatus {
 impl std::fmt::Display for EndpointStatus {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { app, lag, waiting, set_aside, .. } = self;
-        let more = if self.webhook == Hook::Messages && *waiting >= WINDOW { " or more" } else { "" };
+        let more = if self.has_more { " or more" } else { "" };
         write!(f, "Webhook {} of app {app}: {waiting}{more} waiting", self.webhook.name())?;
         if self.webhook == Hook::Messages {
             write!(f, ", {lag} s behind")?;
@@ -121,9 +124,9 @@ impl Webhooks {
         let mut all = Vec::new();
         for endpoint in self.all() {
             let (failing, error) = endpoint.failing().unzip();
-            let lag =
-                lags.get(reader_name(&endpoint.app).as_str()).filter(|_| endpoint.hook == Hook::Messages);
+            let lag = reader_name(&endpoint.app, endpoint.hook).and_then(|name| lags.get(name.as_str()));
             all.push(EndpointStatus {
+                has_more: endpoint.has_more.load(std::sync::atomic::Ordering::Relaxed),
                 app: endpoint.app.to_string(),
                 webhook: endpoint.hook,
                 lag: lag.copied().unwrap_or_default(),

@@ -250,6 +250,9 @@ impl ClusterApps {
         {
             bail!("app {field} {why}");
         }
+        if changed.as_ref().is_some_and(|stored| stored.app.api_edition == 2) {
+            self.hub.require_level(config::App::EDITION_2_LEVEL).await.map_err(crate::NotRegistered::from)?;
+        }
         let sealed = changed.map(|stored| self.cipher.seal(&stored)).transpose()?;
         let mut records = vec![(UserKey::of_cluster(), key.into(), sealed.as_ref())];
         let (owner, version) = (UserKey::of_app(key), self.hub.new_id().to_string());

@@ -52,6 +52,8 @@ pub struct App {
     pub previous: Vec<Secret>,
     /// Whether its requests and tokens are refused.
     pub disabled: bool,
+    /// See [`config::App::api_edition`].
+    pub api_edition: u8,
     /// Where its events are sent.
     pub webhooks: webhooks::Settings,
     /// Its OpenID Connect provider.
@@ -66,6 +68,7 @@ impl From<&config::App> for App {
     fn from(app: &config::App) -> Self {
         Self {
             disabled: app.disabled,
+            api_edition: app.api_edition,
             webhooks: app.webhooks.clone(),
             oidc: app.oidc.clone(),
             profile: app.profile,
@@ -84,6 +87,7 @@ impl App {
             secret: secret.into(),
             previous: Vec::new(),
             disabled: false,
+            api_edition: 0,
             webhooks: webhooks::Settings::default(),
             oidc: Oidc::default(),
             profile: Editable::default(),

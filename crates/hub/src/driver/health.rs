@@ -61,10 +61,14 @@ impl Driver {
     /// Tells the handles whether the node serves users.
     pub(super) fn publish_readiness(&self) {
         let (is_ready, is_suspended) = (self.replica.is_ready(), self.replica.is_suspended());
+        self.observers.has_gap.store(self.replica.has_gap(), Ordering::Relaxed);
+        self.observers.level.store(self.replica.level(), Ordering::Relaxed);
         self.observers.may_lack_erasures.store(self.replica.may_lack_erasures(), Ordering::Relaxed);
         if self.observers.is_suspended.load(Ordering::Relaxed) != is_suspended {
             self.observers.is_suspended.store(is_suspended, Ordering::Relaxed);
-            if is_suspended {
+            if self.replica.has_gap() {
+                tracing::error!("the node serves nobody: {}", crate::agreement::GAP);
+            } else if is_suspended {
                 tracing::error!("the node is suspended: {SUSPENDED}");
             } else {
                 tracing::info!("the node is no longer suspended");
@@ -78,6 +82,9 @@ impl Driver {
 
     /// Why the node refuses messages.
     pub(super) fn store_problem(&self) -> Option<String> {
+        if self.replica.has_gap() {
+            return Some(format!("the node serves nobody: {}", crate::agreement::GAP));
+        }
         match (self.replica.store_error(), self.replica.is_suspended()) {
             (Some(error), true) => Some(format!("{error}. The node is suspended: {SUSPENDED}")),
             (None, true) => Some(format!("the node is suspended: {SUSPENDED}")),

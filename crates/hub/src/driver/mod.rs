@@ -101,15 +101,23 @@ impl Driver {
         let reader = store.clone();
         let state = tokio::task::spawn_blocking(move || {
             let view = View { store: &*reader, end: &Position::default() };
-            Ok::<_, StoreError>((reader.state()?, read::cluster(view)?))
+            let has_gap = crate::agreement::has_gap(&*reader)?;
+            if has_gap && options.authoritative {
+                crate::agreement::record_gap(&*reader, false)?;
+            }
+            Ok::<_, StoreError>((reader.state()?, read::cluster(view)?, has_gap))
         })
         .await;
-        let (state, cluster) = state.map_err(|_| StoreError::Failed("a read was aborted".into()))??;
+        let (state, cluster, has_gap) =
+            state.map_err(|_| StoreError::Failed("a read was aborted".into()))??;
         let appender = Appender::start(store.clone(), metrics.clone());
         let appender = appender
             .map_err(|error| StoreError::Failed(format!("cannot start the store thread: {error}")))?;
         let (begin, node) = (now(), options.replica.node);
         let mut replica = Replica::new(options.replica, &state, begin);
+        if has_gap {
+            replica.handle(&mut Turn::new(begin), Input::Gap);
+        }
         if options.authoritative {
             replica.authorize();
         }
@@ -427,6 +435,9 @@ impl Driver {
             Effect::RoomEnded(sessions, room, why) => {
                 self.tell_all(sessions, 0, move |port| port.room_ended(&room, why));
             }
+            Effect::GroupChanged(sessions, group) => {
+                self.tell_all(sessions, 0, move |port| port.group_changed(&group));
+            }
             Effect::Hint(sessions, hint) => self.tell_all(sessions, 0, move |port| port.hint(&hint)),
             Effect::Setting(session, conversation, setting, on) => {
                 self.tell(session, |port| port.setting(&conversation, setting, on));
@@ -453,10 +464,9 @@ impl Driver {
                  this machine was restored from a snapshot while it ran. Messages of the last minutes may be missing on some nodes"
             ),
             Problem::SkippedOwnItems => {
-                self.observers.has_found_gap.store(true, std::sync::atomic::Ordering::Relaxed);
                 tracing::error!(
                     "this node has started with an old copy of its store, and lacks what it wrote after the copy was made. \
-                     See \"Snapshots\" in docs/operations.md"
+                     See \"Nodes differ\" in docs/operations.md"
                 );
             }
             Problem::TooManyUsers(node) => tracing::error!(

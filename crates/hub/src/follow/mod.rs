@@ -4,7 +4,7 @@
 
 mod readers;
 
-pub use hongyan_core::follow::{Attempt, Begin, Ended, Progress, Schedule, progress, successor};
+pub use hongyan_core::follow::{Attempt, Begin, Ended, Progress, Schedule, Shares, progress, successor};
 pub use readers::{ReaderStatus, Readers, needed_since};
 
 use crate::Hub;
@@ -32,6 +32,8 @@ const POLL: Duration = Duration::from_millis(100);
 pub struct Batch {
     /// 1 to 1,024 items.
     pub items: Vec<Arc<Item>>,
+    /// The position of each in the log.
+    pub positions: Vec<hongyan_core::store::Seq>,
     /// Marks them as handled.
     pub ticket: Ticket,
 }
@@ -40,6 +42,13 @@ pub struct Batch {
 pub struct Ticket(Arc<Reader>, BatchId);
 
 impl Ticket {
+    /// One of its holders is done. The last one finishes the batch.
+    pub fn release(self: Arc<Self>) {
+        if let Some(ticket) = Arc::into_inner(self) {
+            ticket.finish();
+        }
+    }
+
     /// All items of the batch were handled. Batches can finish in any order.
     pub fn finish(self) {
         self.0.follower.lock().finish(self.1);
@@ -57,7 +66,7 @@ where
 {
     let (sender, mut batches) = mpsc::channel(1);
     let consume = async {
-        while let Some(Batch { items, ticket }) = batches.recv().await {
+        while let Some(Batch { items, ticket, .. }) = batches.recv().await {
             consumer(items).await;
             ticket.finish();
         }
@@ -157,7 +166,7 @@ async fn read(hub: &Hub, reader: &Arc<Reader>, pause: Duration, batches: mpsc::S
             None => hub.read(move |view| scan.run(view)).await,
         };
         // The hub counts the error, and reports a store that does not respond.
-        let Ok(page) = page else {
+        let Ok(mut page) = page else {
             sleep(CHECK).await;
             continue;
         };
@@ -165,9 +174,10 @@ async fn read(hub: &Hub, reader: &Arc<Reader>, pause: Duration, batches: mpsc::S
             return;
         }
         let next = page.next.map(|due| Duration::from_micros(due.since(hub.now())));
+        let positions = std::mem::take(&mut page.positions);
         let taken = reader.follower.lock().take(page);
         match taken {
-            Some((id, items)) => permit.send(Batch { items, ticket: Ticket(reader.clone(), id) }),
+            Some((id, items)) => permit.send(Batch { items, positions, ticket: Ticket(reader.clone(), id) }),
             None => reader.progress.notify_one(),
         }
         reader.set_read(next.is_none_or(|wait| !wait.is_zero()).then_some(end.seq));

@@ -149,6 +149,10 @@ hongyan_support::metrics! {
         "hongyan_disk_reserve_bytes", "Free space below which messages are refused (store.reserve).";
     store_write_errors: Counter = Counter::new(),
         "hongyan_store_write_errors_total", "Writes that have failed.";
+    differences: Gauge = Gauge::new(),
+        "hongyan_data_differences", "Nodes that have data which this one lacks for good.";
+    compared_items: Counter = Counter::new(),
+        "hongyan_compared_items_total", "Items that were compared with those of another node.";
     unreadable_items: Counter = Counter::new(),
         "hongyan_unreadable_items_total", "Items of other nodes that were stored without effect, because they are invalid or need a newer version.";
     store_read_errors: Counter = Counter::new(),

@@ -38,6 +38,7 @@ impl Signer {
             "ES256" => Self::ecdsa(algorithm, "P-256", &signature::ECDSA_P256_SHA256_FIXED_SIGNING),
             "ES384" => Self::ecdsa(algorithm, "P-384", &signature::ECDSA_P384_SHA384_FIXED_SIGNING),
             "EdDSA" => Self::ed25519(),
+            "Ed25519" => Self { algorithm: "Ed25519", ..Self::ed25519() },
             _ => panic!("{algorithm} has no key pair"),
         }
     }

@@ -7,8 +7,8 @@ use super::{
 use aws_lc_rs::signature::KeyPair as _;
 use serde_json::{Value, json};
 
-const WITH_KEY_PAIR: [&str; 9] =
-    ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "EdDSA"];
+const WITH_KEY_PAIR: [&str; 10] =
+    ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "EdDSA", "Ed25519"];
 
 fn signers() -> impl Iterator<Item = Signer> {
     let hmacs = ["HS256", "HS384", "HS512"].map(|algorithm| Signer::hmac(algorithm, SECRET));

@@ -29,6 +29,11 @@ pub fn imported(
     time: Timestamp,
 ) -> Result<Vec<(FactKey, FactValue)>, Refused> {
     edit.check(rules)?;
+    if edit.name.is_some() {
+        return Err(Refused::Invalid(
+            "groupProfile has a name. Import it as groupName, with the members".into(),
+        ));
+    }
     let known = Group::read(view, key)?;
     let key_of = |key, name: &str| key_of(key, Timestamp::ZERO, name);
     if view.store.fact(&key_of(key, CREATED))?.is_some_and(|fact| fact.at > Fact::IMPORTED_UNTIL) {
@@ -54,6 +59,7 @@ pub fn imported(
                 Why::NotMember.because(format!("{} is not a member. Import the members first", user.id()))
             );
         }
+        crate::contacts::check_active(view, user)?;
         let appointment = Appointment { user: user.id().into(), term: changes.term(), since: created.time };
         Ok(Some((key_of(key, name), encode(&appointment))))
     };

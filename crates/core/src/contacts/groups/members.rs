@@ -147,34 +147,41 @@ impl Plan<'_> {
     pub fn remove_members(&mut self, key: &GroupKey, users: &[UserKey], keep: Keep) -> Result<(), Refused> {
         let group = self.open_group(key)?;
         let role = self.require(&group, group.permissions.remove, "remove members")?;
-        let members = self.removable(&group, users, role)?;
-        for user in BTreeSet::from_iter(users).into_iter().filter(|user| !members.contains(user)) {
-            self.withdraw_invitations(&group, user)?;
-            self.bar_if_ever_member(&group, user)?;
-        }
-        self.expel(&group, &members, keep, true)
+        self.removable(&group, users, role)?;
+        self.shut_out(&group, users, keep)
     }
 
-    /// Removes members and ends their links and invitations, without notices or events. It can also remove the owner.
-    pub fn remove_silently(&mut self, key: &GroupKey, users: &[UserKey]) -> Result<(), Refused> {
-        let Some(group) = Group::read(self.view, key)? else { return Ok(()) };
-        for user in BTreeSet::from_iter(users) {
-            self.withdraw_invitations(&group, user)?;
-            self.bar_if_ever_member(&group, user)?;
-            if group.role(self.view, user.id())?.is_some() {
-                self.exit(key, user);
+    /// Like [`Self::remove_members`], but it also removes the owner, whose group passes to a successor. Not for clients.
+    ///
+    /// Returns whether it has removed the owner.
+    pub fn remove_anybody(&mut self, key: &GroupKey, users: &[UserKey], keep: Keep) -> Result<bool, Refused> {
+        let Some(group) = Group::read(self.view, key)? else { return Ok(false) };
+        self.shut_out(&group, users, keep)?;
+        Ok(users.iter().any(|user| group.owner.as_deref() == Some(user.id())))
+    }
+
+    /// Removes a user from all hosted groups. Those that the user owns pass to a successor, unless `keeps_own` is set.
+    pub fn leave_all(&mut self, user: &UserKey, keep: Keep, keeps_own: bool) -> Result<(), Refused> {
+        for (key, _) in lists::of_user(self.view, user)? {
+            let group = Group::require(self.view, &key)?;
+            if !keeps_own || group.role_of_member(user.id()) != Role::Owner {
+                self.shut_out(&group, std::slice::from_ref(user), keep)?;
             }
         }
         Ok(())
     }
 
-    /// Removes a user from all hosted groups. Those that the user owns pass to a successor.
-    pub fn leave_all(&mut self, user: &UserKey, keep: Keep) -> Result<(), Refused> {
-        for (key, _) in lists::of_user(self.view, user)? {
-            let group = Group::require(self.view, &key)?;
-            self.expel(&group, std::slice::from_ref(user), keep, true)?;
+    /// Ends the memberships, invitations and links of these users.
+    fn shut_out(&mut self, group: &Group, users: &[UserKey], keep: Keep) -> Result<(), Refused> {
+        let mut members = Vec::new();
+        for user in BTreeSet::from_iter(users) {
+            self.withdraw_invitations(group, user)?;
+            match group.role(self.view, user.id())? {
+                Some(_) => members.push(user.clone()),
+                None => self.bar_if_ever_member(group, user)?,
+            }
         }
-        Ok(())
+        self.expel(group, &members, keep, true)
     }
 
     /// Whether the change is a user's who was a member of a hosted group, and no longer is. A client may repeat its request.

@@ -372,7 +372,7 @@ impl Plan<'_> {
         if let Some(owner) = group.owner.as_ref().filter(|_| group.has_successor && !self.is_full()) {
             let appointment = self.appointment(&group, owner)?;
             let after = group.records.get(OWNER).map_or(Fact::IMPORTED_UNTIL, |fact| fact.at);
-            self.succession = Some((
+            self.succession.push((
                 key.key.clone(),
                 Request::Revise(group.record(OWNER), plan::encode(&appointment), after),
             ));

@@ -76,6 +76,7 @@ impl Plan<'_> {
             return Err(Why::TooMany.because(format!("a group can have {MAX_MANAGERS} managers")));
         }
         for user in &new {
+            self.check_active(user)?;
             self.set_in(
                 &group,
                 &named(MANAGER, user.id()),

@@ -150,7 +150,14 @@ fn page(
         let state = request.state(view, group, now)?;
         let is_answerable =
             state == State::Approval && is_of_group || state == State::Consent && asked == user;
-        let group_name = group.map(|group| group.name.clone()).unwrap_or_default();
+        let is_open = matches!(state, State::Approval | State::Consent);
+        let group_name = match group {
+            // A former member does not learn later names.
+            Some(group) if is_open || crate::read::access(view, &group.key, user.id())?.left().is_none() => {
+                group.name.clone()
+            }
+            _ => Arc::default(),
+        };
         rows.push(Listed { request, state, group_name, is_answerable });
     }
     Ok(Page { rows, next })

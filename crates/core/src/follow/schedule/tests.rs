@@ -17,7 +17,7 @@ struct Run {
 impl Run {
     fn new(lanes: u128, events: u32) -> Self {
         let mut run = Self::default();
-        (0..events).for_each(|n| (0..lanes).for_each(|lane| run.schedule.push(lane, (lane, n))));
+        (0..events).for_each(|n| (0..lanes).for_each(|lane| run.schedule.push(lane, lane, (lane, n))));
         run
     }
 
@@ -106,7 +106,7 @@ fn an_event_on_which_the_receiver_hangs_is_set_aside() {
 fn a_series_of_refused_events_is_set_aside_quickly() {
     let mut run = Run::new(1, 50);
     run.run(1, |_, _| unless(true));
-    run.schedule.push(1, (1, 0));
+    run.schedule.push(1, 1, (1, 0));
     run.run(15, |(lane, _), _| unless(lane == 0));
     assert_eq!((run.delivered.len(), run.set_aside.len()), (1, 50));
 }
@@ -118,4 +118,17 @@ fn a_single_event_is_set_aside_only_if_the_receiver_calls_it_invalid() {
     assert_eq!(run.set_aside, []);
     run.run(30, |_, _| (Attempt::Invalid, 1_000));
     assert_eq!(run.set_aside, [(0, 0)]);
+}
+
+#[test]
+fn a_payer_with_many_lanes_delays_another_one_by_one_request() {
+    let (ann, bo) = (1, 2);
+    let mut schedule = Schedule::default();
+    (0..10_000).for_each(|lane| schedule.push(lane, ann, "ann"));
+    schedule.push(20_000, bo, "bo");
+    schedule.push(9_000, bo, "bo");
+    let started: Vec<_> = (0..4)
+        .map(|_| schedule.start(Timestamp::ZERO).map(|(lane, event)| (lane, *event)).unwrap())
+        .collect();
+    assert_eq!(started, [(0, "ann"), (20_000, "bo"), (1, "ann"), (9_000, "ann")]);
 }

@@ -75,6 +75,7 @@ impl Replication {
 
     /// An operator has decided that this node's data is the one to continue with.
     pub fn authorize(&mut self, writer: &mut Writer) {
-        self.joined(writer, writer.can_begin_epoch());
+        let had_gap = std::mem::take(&mut writer.has_gap);
+        self.joined(writer, had_gap || writer.can_begin_epoch());
     }
 }

@@ -4,7 +4,10 @@
 
 use super::Sessions;
 use crate::{
-    log::{Audience, Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Membership, Table},
+    log::{
+        Audience, Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Membership, Table,
+        dismissal::Dismissals,
+    },
     model::{Kind, Timestamp, UserId},
     read::Memberships,
     replica::{Fault, Kick, SessionId, Turn, rooms::Rooms},
@@ -12,11 +15,21 @@ use crate::{
 
 /// A user who has left a group gets its hints for this time, in microseconds. The hint of the change follows the leave.
 const JUST_LEFT: u64 = 5_000_000;
+/// Dismissals that are kept for sessions whose groups are being read.
+const RECENT_DISMISSALS: usize = 512;
 
 impl Sessions {
     /// Adds the groups that were read for a new session. Returns `false` if the user's sessions have to begin again.
     pub(super) fn load_groups(&mut self, turn: &mut Turn, user: UserId, read: &Memberships) -> bool {
         let is_right = self.users.get_mut(&user).is_some_and(|of| of.load(read));
+        // The read may have been too early for these.
+        if let Some(user) = self.users.get_mut(&user).filter(|user| !user.groups.is_empty()) {
+            for (group, dismissals) in &self.dismissals {
+                if let Some(access) = user.groups.get_mut(group) {
+                    access.dismiss(dismissals);
+                }
+            }
+        }
         for group in &read.groups {
             self.members.entry(group.id).or_default().insert(user);
         }
@@ -54,11 +67,33 @@ impl Sessions {
                 }
                 self.groups_changed(turn, about.user, is_right);
             }
-            Body::Fact(..) | Body::Message(_) | Body::Recall(_) | Body::Amendment(_) | Body::Unreadable => {}
+            Body::Fact(..)
+            | Body::Message(_)
+            | Body::Recall(_)
+            | Body::Amendment(_)
+            | Body::Event(_)
+            | Body::Unreadable => {}
         }
     }
 
-    fn fact(&mut self, key: &FactKey, fact: &Fact, rooms: &Rooms) {
+    fn dismiss(&mut self, group: &GroupKey, dismissals: Dismissals, rooms: &Rooms) {
+        let id = group.conversation();
+        for user in self.connected(group, rooms) {
+            let Some(user) = self.users.get_mut(&user) else { continue };
+            user.check_again(group.kind, Some(group.key.id()));
+            if let Some(access) = user.groups.get_mut(&id) {
+                access.dismiss(&dismissals);
+            }
+        }
+        self.dismissals.push_front((id, dismissals));
+        self.dismissals.truncate(RECENT_DISMISSALS);
+    }
+
+    /// A fact was stored or read.
+    pub fn fact(&mut self, key: &FactKey, fact: &Fact, rooms: &Rooms) {
+        if let Some((group, dismissals)) = Dismissals::of_fact(key, fact) {
+            return self.dismiss(&group, dismissals, rooms);
+        }
         let sibling = |id: &str| UserId::in_app(key.user().app(), id);
         match key {
             FactKey::Record(Table::WHITE_LISTS, _, name) if name.is_empty() => self.receiver_changes += 1,
@@ -77,19 +112,9 @@ impl Sessions {
                 self.check_again(UserId::of(user), *kind, None);
                 self.check_again(UserId::of(user), Kind::Discussion, None);
             }
-            FactKey::Group(
-                setting @ (GroupSetting::Muted | GroupSetting::Stopped | GroupSetting::Dismissed),
-                group,
-            ) => {
-                let id = group.conversation();
+            FactKey::Group(GroupSetting::Muted | GroupSetting::Stopped, group) => {
                 for user in self.connected(group, rooms) {
-                    let Some(user) = self.users.get_mut(&user) else { continue };
-                    user.check_again(group.kind, Some(group.key.id()));
-                    if let Some(access) =
-                        user.groups.get_mut(&id).filter(|_| *setting == GroupSetting::Dismissed)
-                    {
-                        access.dismissed = access.dismissed.max(fact.at);
-                    }
+                    self.check_again(user, group.kind, Some(group.key.id()));
                 }
             }
             _ => {}
@@ -109,22 +134,24 @@ impl Sessions {
 
     /// The sessions that get a hint which was written at this time.
     pub fn audience(&self, audience: &Audience, at: Timestamp) -> Vec<SessionId> {
-        let users = match audience {
-            Audience::User(user) => vec![UserId::of(user)],
-            Audience::Members(group) => {
-                let id = GroupKey::new(Kind::Group, group.clone()).conversation();
-                let is_concerned = |user: &UserId| {
-                    let access = self.users.get(user).and_then(|user| user.groups.get(&id));
-                    access.is_some_and(|access| access.left().is_none_or(|left| at.since(left) < JUST_LEFT))
-                };
-                self.members(id).filter(is_concerned).collect()
+        match audience {
+            Audience::User(user) => {
+                self.users.get(&UserId::of(user)).map(|user| user.sessions.clone()).unwrap_or_default()
             }
+            Audience::Members(group) => self.of_members(&GroupKey::new(Kind::Group, group.clone()), at),
+        }
+    }
+
+    /// The sessions of a group's members, and of those who had only just left at this time.
+    pub fn of_members(&self, group: &GroupKey, at: Timestamp) -> Vec<SessionId> {
+        let id = group.conversation();
+        let is_concerned = |user: &&super::User| {
+            user.groups
+                .get(&id)
+                .is_some_and(|access| access.left().is_none_or(|left| at.since(left) < JUST_LEFT))
         };
-        users
-            .iter()
-            .filter_map(|user| self.users.get(user))
-            .flat_map(|user| user.sessions.iter().copied())
-            .collect()
+        let users = self.members(id).filter_map(|user| self.users.get(&user)).filter(is_concerned);
+        users.flat_map(|user| user.sessions.iter().copied()).collect()
     }
 
     /// Drops the cached permission of a user to send messages to `to`, or to all of this kind.

@@ -52,20 +52,22 @@ fn clusters_keep_their_files() {
 #[test]
 fn planted_faults_of_files_are_found() {
     let faults = [
-        Fault::IgnoreRestart,
-        Fault::NoRepairDelay,
-        Fault::FirstNodeOnly,
-        Fault::TrustReadings,
-        Fault::IgnoreRank,
-        Fault::DiscardDamaged,
-        Fault::AdoptEarly,
-        Fault::AdoptDisputed,
-        Fault::NeverRead,
-        Fault::HideSingle,
-        Fault::CountLeaving,
-        Fault::KeepRemoved,
+        ("F6:", Fault::IgnoreRestart),
+        ("F6:", Fault::NoRepairDelay),
+        ("F2:", Fault::FirstNodeOnly),
+        ("F3:", Fault::TrustReadings),
+        ("F3:", Fault::IgnoreRank),
+        ("F3:", Fault::DiscardDamaged),
+        ("F4:", Fault::AdoptEarly),
+        ("F4:", Fault::AdoptDisputed),
+        ("F1:", Fault::NeverRead),
+        ("F1:", Fault::HideSingle),
+        ("F7:", Fault::CountLeaving),
+        ("F5:", Fault::KeepRemoved),
     ];
-    let is_found = |fault| (0..1_000).any(|seed| run(seed, Some(fault)).is_err());
+    let is_found = |(invariant, fault): (&str, Fault)| {
+        (0..1_000).any(|seed| run(seed, Some(fault)).is_err_and(|why| why.starts_with(invariant)))
+    };
     let missed: Vec<_> = faults.into_iter().filter(|fault| !is_found(*fault)).collect();
     assert!(missed.is_empty(), "{missed:?}");
 }

@@ -37,6 +37,12 @@ impl Author {
         Self { node: NodeId(node), epoch: 1, last: [0; 2] }
     }
 
+    /// The same node in another epoch.
+    #[must_use]
+    pub const fn in_epoch(self, epoch: u32) -> Self {
+        Self { epoch, ..self }
+    }
+
     /// The node begins a new epoch.
     pub const fn begin_epoch(&mut self) {
         (self.epoch, self.last) = (self.epoch + 1, [0; 2]);

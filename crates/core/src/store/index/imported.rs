@@ -5,16 +5,11 @@
 
 use super::{Change, Planner};
 use crate::{
-    log::{Concerned, Item},
+    log::Concerned,
     model::{Flags, Message, MessageId, OldId},
     store::{Note, Result, Row, Seq, What},
 };
 use std::collections::BTreeSet;
-
-/// Whether an item is an imported message that was recalled.
-pub(super) fn is_recall(item: &Item) -> bool {
-    item.is_imported() && item.message().is_some_and(|message| message.flags.has(Flags::RECALLED))
-}
 
 fn note(about: &Concerned, seq: Option<Seq>) -> Option<Change> {
     Some(Change::Note(Note::imported(about.message.old_id()?, about.conversation), seq))

@@ -23,7 +23,7 @@ pub fn is_kept(item: &Item, valid: Option<&Fact>) -> bool {
 #[must_use]
 pub fn is_recent_kind(item: &Item) -> bool {
     match &item.body {
-        Body::Message(_) | Body::Read(_) | Body::Recall(_) | Body::Membership(_) => false,
+        Body::Message(_) | Body::Read(_) | Body::Recall(_) | Body::Membership(_) | Body::Event(_) => false,
         Body::Fact(key, _) => key.level() > 0,
         Body::Amendment(_) => true,
         Body::Unreadable => !is_placeholder(item),

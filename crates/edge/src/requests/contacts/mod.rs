@@ -88,7 +88,12 @@ impl Asker {
         change: impl FnOnce(&mut Plan<'_>, &UserKey) -> Result<T, Refused> + Send + 'static,
     ) -> Result<T> {
         let me = self.me().clone();
-        let author = Author { app: me.app().into(), user: Some(me.clone()), rules: self.rules.clone() };
+        let author = Author {
+            app: me.app().into(),
+            user: Some(me.clone()),
+            rules: self.rules.clone(),
+            is_silent: false,
+        };
         let changed = self.session.hub.change_contacts(&author, concerned, move |plan| change(plan, &me));
         changed.await.map_err(|why| (&why).into())
     }

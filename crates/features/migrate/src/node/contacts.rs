@@ -151,6 +151,7 @@ pub(super) fn of_friends(view: View<'_>, rules: &Rules, rows: &[Friend]) -> Stor
         let [own, theirs] = halves.map(|half| half.as_ref().and_then(records::value::<friends::Friend>));
         if own.is_none() {
             for user in [&one, &other] {
+                contacts::check_active(view, user)?;
                 if !counts.contains_key(user) {
                     counts.insert(user.clone(), friends::all(view, user)?.len());
                 }

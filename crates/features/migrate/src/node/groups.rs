@@ -23,6 +23,7 @@ const CANCELLED: Timestamp = Timestamp(2);
 /// What is known of a group.
 struct Group {
     is_dismissed: bool,
+    is_discussion: bool,
     size: usize,
     /// The joins and leaves of the users in this batch.
     changes: HashMap<UserKey, Changes>,
@@ -45,6 +46,7 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: &[Member]) -> StoreResul
                 plan.facts.extend(view.store.fact(&name)?.map(|fact| (name, fact)));
                 place.insert(Group {
                     is_dismissed: read::dismissed(view, &key)? > Timestamp::ZERO,
+                    is_discussion: read::group_or_discussion(view, key.key.clone())?.kind == Kind::Discussion,
                     size: read::members(view, &key, "", usize::MAX)?.0.len(),
                     changes: HashMap::new(),
                 })
@@ -105,6 +107,9 @@ fn add_member(
     group: &mut Group,
 ) -> Result<(), Outcome> {
     let changes = group.changes.entry(user.clone()).or_default();
+    if group.is_discussion {
+        return Err("groupId is the id of a discussion".to_owned().into());
+    }
     if group.is_dismissed {
         return Err(Outcome::LeftOut(Reason::Dismissed));
     }

@@ -152,12 +152,8 @@ call! {
 impl SetRemarks {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let Self { user, remarks } = self;
-        let records = remarks
-            .0
-            .into_iter()
-            .map(|(id, name)| (user.clone(), id, (!name.is_empty()).then_some(name)))
-            .collect();
-        context.hub.set_records(Table::REMARKS, records).await?;
+        let remarks = remarks.0.into_iter().map(|(id, name)| (id, (!name.is_empty()).then_some(name)));
+        context.hub.set_remarks(&user, remarks.collect()).await?;
         Ok(Fields::none())
     }
 }
@@ -175,7 +171,7 @@ call! {
 
 impl RemoveRemark {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.hub.set_record(Table::REMARKS, &self.user, self.target.id(), None::<&str>).await?;
+        context.hub.set_remarks(&self.user, vec![(self.target.id().into(), None)]).await?;
         Ok(Fields::none())
     }
 }

@@ -47,6 +47,7 @@ pub(super) fn hello(message: &Bytes) -> Result<Hello, ClientError> {
         parts: frame.flag("parts", false)?,
         amendments: frame.flag("amendments", false)?,
         streams: frame.flag("streams", false)?,
+        group_changes: frame.flag("group_changes", false)?,
     })
 }
 

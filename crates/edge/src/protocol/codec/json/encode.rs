@@ -75,6 +75,9 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
             };
             Object::frame(out, "setting").conversation(conversation).bool(key, *on).end();
         }
+        ServerFrame::GroupChanged(group) => {
+            Object::frame(out, "group_changed").conversation(group).end();
+        }
         ServerFrame::Changed(hint) => {
             let mut object = Object::frame(out, "changed");
             object.text("what", hint.word());
@@ -431,7 +434,9 @@ fn item_frame(out: &mut Vec<u8>, viewer: &UserKey, item: &Item) {
         }
         Body::Amendment(amendment) => amendments::frame(out, viewer, amendment),
         // Facts are never sent as entries.
-        Body::Fact(..) | Body::Membership(_) | Body::Unreadable => Object::frame(out, "none").end(),
+        Body::Fact(..) | Body::Membership(_) | Body::Event(_) | Body::Unreadable => {
+            Object::frame(out, "none").end();
+        }
     }
 }
 

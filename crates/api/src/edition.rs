@@ -1,0 +1,46 @@
+//! The editions of the server API. Edition 2 answers like RongCloud where edition 1 does not (`docs/server-api.md`, "Editions").
+
+use crate::context::Context;
+use hongyan_config::App;
+use hongyan_server::api::error::ApiError;
+use std::ops::Range;
+
+/// As seconds since 1970, these are the years 2001 to 2286. As milliseconds, they are in early 1970.
+const SECONDS: Range<u64> = 1_000_000_000..10_000_000_000;
+
+impl Context {
+    /// Whether the app has edition 2. Ask only where the editions differ: an app without the setting gets one warning for each `difference`.
+    pub(crate) async fn is_edition_2(&self, difference: &'static str) -> Result<bool, ApiError> {
+        match self.app.api_edition {
+            0 => self.warn_once(difference),
+            1 => {}
+            _ => return Ok(self.hub.require_level(App::EDITION_2_LEVEL).await.map(|()| true)?),
+        }
+        Ok(false)
+    }
+
+    /// Edition 2 refuses a time that is in seconds instead of milliseconds. Edition 1 warns.
+    pub(crate) async fn check_milliseconds(&self, name: &str, time: u64) -> Result<(), ApiError> {
+        const DIFFERENCE: &str =
+            "a time in seconds instead of milliseconds is accepted, and counts as one in 1970";
+        if SECONDS.contains(&time) {
+            if self.is_edition_2(DIFFERENCE).await? {
+                return Err(ApiError::parameter(
+                    name,
+                    "must be in milliseconds since 1970, but looks like seconds",
+                ));
+            }
+            self.warn_once(DIFFERENCE);
+        }
+        Ok(())
+    }
+
+    fn warn_once(&self, difference: &'static str) {
+        if self.services.edition_warnings.lock().insert((self.app.key.clone(), difference)) {
+            tracing::warn!(
+                app = &*self.app.key,
+                "in edition 1 of the server API, {difference}. The app's setting api_edition = 2 corrects this, see docs/server-api.md"
+            );
+        }
+    }
+}

@@ -1,0 +1,152 @@
+//! Decides which range is compared next, and when a difference is lasting.
+//!
+//! Two cursors take turns. One follows the new items. The other passes over the whole log again and again. A cursor stays at a difference
+//! until that is gone.
+
+use super::{Answer, Asked, Difference, Lack, Range};
+use crate::{
+    log::Vector,
+    model::{NodeId, Timestamp},
+    read::View,
+    store::{Change, Note, Result},
+};
+
+/// Within this time, in microseconds, every linked node has reported what it has.
+const GRACE: u64 = 5_000_000;
+/// The pause between two passes over the whole log, in microseconds.
+const PASS_PAUSE: u64 = 600_000_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Cursor {
+    New,
+    Pass,
+}
+
+/// The range to compare next.
+#[derive(Clone, Debug)]
+pub struct Step {
+    /// The range. A question covers its beginning.
+    pub range: Range,
+    cursor: Cursor,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Stage {
+    /// The difference was found at this time.
+    Found(Timestamp),
+    /// Both nodes have to store these items first.
+    Awaiting(Vector),
+    Lasting,
+}
+
+#[derive(Clone, Debug)]
+struct Suspect {
+    difference: Difference,
+    cursor: Cursor,
+    stage: Stage,
+}
+
+/// The comparison with one peer. Times are monotonic.
+#[derive(Clone, Debug)]
+pub struct Comparison {
+    peer: NodeId,
+    /// What each cursor has passed.
+    passed: [Vector; 2],
+    last: Cursor,
+    next_pass: Timestamp,
+    suspect: Option<Suspect>,
+}
+
+impl Comparison {
+    /// Continues where [`Self::save`] has left off.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn load(view: View<'_>, peer: NodeId) -> Result<Self> {
+        let mut saved = view.store.notes_of(&Note::compared(peer))?.into_iter();
+        let new = view.store.checkpoint(saved.next().flatten().unwrap_or(view.end.seq))?.vector;
+        let pass = view.store.checkpoint(saved.next().flatten().unwrap_or(0))?.vector;
+        Ok(Self { peer, passed: [new, pass], last: Cursor::Pass, next_pass: Timestamp::ZERO, suspect: None })
+    }
+
+    /// Stores the checkpoints that the cursors have passed, if they have changed.
+    ///
+    /// # Errors
+    /// If the store fails.
+    pub fn save(&self, view: View<'_>) -> Result<()> {
+        let notes = Note::compared(self.peer);
+        let saved = view.store.notes_of(&notes)?;
+        let mut changes = Vec::new();
+        for ((note, saved), passed) in notes.into_iter().zip(saved).zip(&self.passed) {
+            let seq = view.last_checkpoint(|checkpoint| passed.includes(&checkpoint.vector))?.seq;
+            changes.extend((saved.unwrap_or(0) != seq).then_some(Change::Note(note, Some(seq))));
+        }
+        if changes.is_empty() { Ok(()) } else { view.store.clean(&changes) }
+    }
+
+    /// The link is new. The peer may have other data now, so the next pass does not wait.
+    pub const fn link_up(&mut self) {
+        self.next_pass = Timestamp::ZERO;
+    }
+
+    /// The next step, if there is work. `common` covers what both nodes have stored.
+    #[must_use]
+    pub fn next(&self, now: Timestamp, common: Vector) -> Option<Step> {
+        let has_new = !self.passed[Cursor::New as usize].includes(&common);
+        let is_passing = now >= self.next_pass;
+        let cursor = match &self.suspect {
+            Some(suspect) => suspect.cursor,
+            None if has_new && (self.last == Cursor::Pass || !is_passing) => Cursor::New,
+            None if is_passing => Cursor::Pass,
+            None => return None,
+        };
+        Some(Step { range: Range { after: self.passed[cursor as usize].clone(), upto: common }, cursor })
+    }
+
+    /// Takes the result of a step. `everything` covers what any node has, and is `None` while a node is not linked.
+    pub fn record(
+        &mut self,
+        now: Timestamp,
+        step: &Step,
+        (asked, answer): (&Asked, &Answer),
+        found: &[Difference],
+        everything: Option<&Vector>,
+    ) {
+        self.last = step.cursor;
+        let known = self.suspect.take().filter(|suspect| found.contains(&suspect.difference));
+        let Some(worst) = found.iter().max() else { return self.advance(now, step, &answer.upto) };
+        let mut suspect =
+            known.unwrap_or(Suspect { difference: *worst, cursor: step.cursor, stage: Stage::Found(now) });
+        suspect.stage = match suspect.stage {
+            Stage::Found(at) if now.since(at) < GRACE => Stage::Found(at),
+            Stage::Found(_) if suspect.difference.lack == Lack::Item => Stage::Lasting,
+            Stage::Found(at) => everything.cloned().map_or(Stage::Found(at), Stage::Awaiting),
+            Stage::Awaiting(items) => {
+                // Some of the awaited items may have been lost with a disk since.
+                let items = everything.map_or_else(|| items.clone(), |everything| items.common(everything));
+                let have_arrived = asked.stored.includes(&items) && answer.stored.includes(&items);
+                if have_arrived { Stage::Lasting } else { Stage::Awaiting(items) }
+            }
+            Stage::Lasting => Stage::Lasting,
+        };
+        self.suspect = Some(suspect);
+    }
+
+    fn advance(&mut self, now: Timestamp, step: &Step, upto: &Vector) {
+        let passed = &mut self.passed[step.cursor as usize];
+        passed.merge(&upto.common(&step.range.upto));
+        if step.cursor == Cursor::Pass && passed.includes(&step.range.upto) {
+            *passed = Vector::new();
+            self.next_pass = now.plus(PASS_PAUSE);
+        }
+    }
+
+    /// A difference that replication does not remove.
+    #[must_use]
+    pub fn lasting(&self) -> Option<Difference> {
+        self.suspect
+            .as_ref()
+            .filter(|suspect| suspect.stage == Stage::Lasting)
+            .map(|suspect| suspect.difference)
+    }
+}

@@ -1,0 +1,118 @@
+//! Lists the items of a range in a form that is the same on all nodes.
+
+use crate::{
+    log::{Body, Fact, FactKey, Item, ItemId, Vector},
+    model::Timestamp,
+    read::View,
+    store::{Result, Seq, Stored, index},
+};
+use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
+
+/// Items that are read at a time, and their size in bytes.
+const PAGE_ITEMS: usize = crate::small_in_tests(512, 16);
+const PAGE_BYTES: usize = 1 << 20;
+/// A listing ends once its facts have this size, so that it fits into a call between nodes.
+const FACT_BYTES: usize = 4 << 20;
+
+/// The items that `upto` covers and `after` does not.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Range {
+    /// Covers the items before the range.
+    pub after: Vector,
+    /// Covers the range.
+    pub upto: Vector,
+}
+
+/// What a store has of an item.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Form {
+    /// The hash of its bytes.
+    Whole(u64),
+    /// A recall has removed its content.
+    Blank,
+    /// It was erased, or has expired.
+    Placeholder,
+    /// It is a valid fact. Superseded facts are not listed, because each node deletes them at its own time.
+    Fact(Box<(FactKey, Fact)>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Entry {
+    pub id: ItemId,
+    pub at: Timestamp,
+    pub form: Form,
+}
+
+/// The items at the beginning of a range.
+#[derive(Debug, Default)]
+pub(super) struct Listing {
+    /// Covers the listed part of the range.
+    pub upto: Vector,
+    pub entries: Vec<(Seq, Entry)>,
+    fact_bytes: usize,
+}
+
+impl Listing {
+    /// Lists a range, or as much of it as a read of about `limit` items finds.
+    pub fn read(view: View<'_>, range: &Range, limit: usize) -> Result<Self> {
+        let end = range.upto.common(&view.end.vector);
+        let mut this = Self { upto: range.after.common(&end), ..Self::default() };
+        let mut position = 0;
+        let mut count = 0;
+        while !this.upto.includes(&end) && count < limit && this.fact_bytes < FACT_BYTES {
+            // Nodes interleave the series differently, so the range can be spread over the log.
+            let start =
+                view.last_checkpoint(|checkpoint| this.upto.includes(&checkpoint.vector.common(&end)))?;
+            let mut page = view.store.log(start.seq.max(position), view.end.seq, PAGE_ITEMS, PAGE_BYTES)?;
+            let Some((last, _)) = page.last() else { return Ok(Self { upto: end, ..this }) };
+            position = *last;
+            let mut passed = view.store.checkpoint(position - 1)?.vector;
+            page.iter().for_each(|(_, item)| passed.add(item.id));
+            let passed = passed.common(&end);
+            // The pages before the range do not count, so that every listing makes progress.
+            if count > 0 || !this.upto.includes(&passed) {
+                count += page.len();
+            }
+            page.retain(|(_, item)| end.covers(item.id) && !this.upto.covers(item.id));
+            this.add(view, page)?;
+            this.upto.merge(&passed);
+        }
+        Ok(this)
+    }
+
+    fn add(&mut self, view: View<'_>, page: Vec<Stored>) -> Result<()> {
+        let keys: Vec<_> = page.iter().filter_map(|(_, item)| fact_key(item)).cloned().collect();
+        let mut valid = view.store.facts_of(&keys)?.into_iter();
+        for (seq, item) in page {
+            let form = if let Body::Fact(key, fact) = &item.body {
+                // Nodes forget that an attribute was removed, see `store::forget_attributes`.
+                let is_forgettable = matches!(key, FactKey::Attribute(..)) && fact.value.is_none();
+                if index::is_superseded(&item, valid.next().flatten().as_ref()) || is_forgettable {
+                    continue;
+                }
+                self.fact_bytes += item.bytes().len();
+                Form::Fact(Box::new((key.clone(), fact.clone())))
+            } else if index::is_placeholder(&item) {
+                Form::Placeholder
+            } else if item.is_blank() {
+                Form::Blank
+            } else {
+                Form::Whole(xxh3_64(item.bytes()))
+            };
+            self.entries.push((seq, Entry { id: item.id, at: item.at(), form }));
+        }
+        Ok(())
+    }
+
+    /// A hash of the entries that does not depend on their order.
+    pub fn digest(&self) -> u64 {
+        // Encoding these types into memory cannot fail.
+        let hash = |entry| xxh3_64(&postcard::to_extend(entry, Vec::with_capacity(64)).unwrap_or_default());
+        self.entries.iter().map(|(_, entry)| hash(entry)).fold(0, u64::wrapping_add)
+    }
+}
+
+const fn fact_key(item: &Item) -> Option<&FactKey> {
+    if let Body::Fact(key, _) = &item.body { Some(key) } else { None }
+}

@@ -1,0 +1,97 @@
+//! Repeats recalls that were lost.
+//!
+//! A recall blanks its message in the log, so the blank copy can reach a node before the recall does. If the recall is then lost with a
+//! disk, other nodes and devices would keep the text.
+
+use super::{Difference, Lack};
+use crate::{
+    discussion::Requests,
+    log::{Body, Item, Recall, RecallMarks},
+    model::UserId,
+    read::{self, View},
+    replica::Request,
+    store::{Change, Note, Result, Seq},
+};
+
+/// Recalls that are repeated at a time.
+const PAGE: usize = crate::small_in_tests(1_000, 8);
+
+/// The recalls of the blank items up to the position `upto` that have arrived without one. Call it after catching up.
+///
+/// # Errors
+/// If the store fails.
+pub fn lost_recalls(view: View<'_>, upto: Seq) -> Result<Requests> {
+    let mut requests = Vec::new();
+    let mut obsolete = Vec::new();
+    for (note, seq) in view.store.notes(Note::awaited_recalls(), PAGE)? {
+        if seq > upto {
+            continue;
+        }
+        match recalls_at(view, &[seq])?.pop() {
+            Some(request) => requests.push(request),
+            None => obsolete.push(Change::Note(note, None)),
+        }
+    }
+    if !obsolete.is_empty() {
+        view.store.clean(&obsolete)?;
+    }
+    Ok(requests)
+}
+
+/// The recalls that a node lacks by these lasting differences.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn repeated_recalls(view: View<'_>, found: &[Difference]) -> Result<Requests> {
+    let position =
+        |difference: &Difference| if let Lack::Recall(seq) = difference.lack { Some(seq) } else { None };
+    recalls_at(view, &found.iter().filter_map(position).take(PAGE).collect::<Vec<_>>())
+}
+
+/// The requests that recall the messages which the items at these positions are or amend.
+fn recalls_at(view: View<'_>, positions: &[Seq]) -> Result<Requests> {
+    let mut found = Vec::new();
+    view.each_item(positions, |item| {
+        found.extend(recall_of(&item).map(|recall| (*item.concerned(), recall)));
+    })?;
+    found.sort_by_key(|(about, _)| (about.conversation, about.message));
+    found.dedup_by_key(|(about, _)| (about.conversation, about.message));
+    let mut requests = Vec::new();
+    for (about, mut recall) in found {
+        // The message of an erased user is gone, and a new item must not name the user.
+        if view.store.erasure(UserId::of(&recall.from))? >= Some(recall.at) {
+            continue;
+        }
+        if read::message(view, about.conversation, about.message, |_| true)?.is_some() {
+            recall.only = read::receivers(view, about.conversation, about.message)?;
+        }
+        requests.push((recall.from.clone(), Request::RepeatRecall(Box::new(recall))));
+    }
+    Ok(requests)
+}
+
+/// The recall of the message that an item is or amends, with the time of that message.
+fn recall_of(item: &Item) -> Option<Recall> {
+    let (from, kind, to, only, sent) = match &item.body {
+        Body::Message(message) => {
+            (message.from.clone(), message.kind, message.to.clone(), &message.only, message.at)
+        }
+        Body::Amendment(of) => {
+            let kind = of.conversation.kind;
+            let is_by_receiver = kind.is_between_two() && *of.sender != *of.by.id();
+            let to = if is_by_receiver { of.by.id().into() } else { of.conversation.target.clone() };
+            (of.by.sibling(&of.sender).ok()?, kind, to, &of.only, of.sent)
+        }
+        Body::Read(_)
+        | Body::Recall(_)
+        | Body::Fact(..)
+        | Body::Membership(_)
+        | Body::Event(_)
+        | Body::Unreadable => {
+            return None;
+        }
+    };
+    let id = item.concerned().message;
+    let marks = RecallMarks::default();
+    Some(Recall { from, kind, to, id, extra: "".into(), only: only.clone(), at: sent, marks })
+}

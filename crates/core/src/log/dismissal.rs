@@ -1,0 +1,59 @@
+//! Final dismissals of groups, which also end the earlier memberships that their author did not know.
+//!
+//! Each dismissal replaces the fact [`GroupSetting::Dismissed`], but a final one has to last. Its author therefore writes a record before
+//! that fact. Each node has its own record, whose value lists the times of the node's earlier final dismissals.
+
+use super::{Fact, FactKey, FactValue, GroupKey, GroupSetting, Table};
+use crate::model::{Kind, NodeId, Timestamp};
+
+/// The feature level that a final dismissal needs.
+pub const LEVEL: u32 = 4;
+/// Earlier dismissals that a record lists. The memberships that older ones have ended have long got their leaves.
+const MAX_EARLIER: usize = 100;
+
+/// The key of a node's record.
+#[must_use]
+pub fn key(group: &GroupKey, node: NodeId) -> FactKey {
+    FactKey::Record(Table::FINAL_DISMISSALS, group.key.clone(), node.to_string().into())
+}
+
+/// The value of a record that replaces `previous`.
+#[must_use]
+pub fn value(previous: Option<&Fact>) -> FactValue {
+    let mut earlier = previous.map(times).unwrap_or_default();
+    earlier.drain(..earlier.len().saturating_sub(MAX_EARLIER));
+    FactValue::Text(serde_json::json!(earlier).to_string().into())
+}
+
+/// The times of the dismissals in a record, oldest first.
+#[must_use]
+pub fn times(record: &Fact) -> Vec<Timestamp> {
+    let earlier: Option<Vec<_>> = record.text().and_then(|text| serde_json::from_str(text).ok());
+    earlier.into_iter().flatten().chain([record.at]).collect()
+}
+
+/// When a group was dismissed.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Dismissals {
+    /// The time of the fact [`GroupSetting::Dismissed`], or [`Timestamp::ZERO`].
+    pub last: Timestamp,
+    /// The times of the final dismissals, oldest first.
+    pub finals: Vec<Timestamp>,
+}
+
+impl Dismissals {
+    /// The group whose dismissals a fact records, and these dismissals.
+    #[must_use]
+    pub fn of_fact(key: &FactKey, fact: &Fact) -> Option<(GroupKey, Self)> {
+        match key {
+            FactKey::Group(GroupSetting::Dismissed, group) => {
+                Some((group.clone(), Self { last: fact.at, finals: Vec::new() }))
+            }
+            FactKey::Record(Table::FINAL_DISMISSALS, id, _) => Some((
+                GroupKey::new(Kind::Group, id.clone()),
+                Self { last: Timestamp::ZERO, finals: times(fact) },
+            )),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,68 @@
+//! Tells the connected members of a group that its name, members or mutes have changed.
+//!
+//! This follows from the stored facts, so it does not depend on who has made the change, or at which node.
+
+use super::{Effect, Turn, sessions::Sessions};
+use crate::{
+    log::{Body, FactKey, GroupKey, Hint, Item, MemberSetting, Table},
+    model::{Kind, Timestamp},
+};
+use std::collections::BTreeMap;
+
+/// The changes within this time are announced together, in microseconds.
+const INTERVAL: u64 = 1_000_000;
+
+/// The changes that are not announced yet.
+#[derive(Debug, Default)]
+pub(super) struct GroupChanges {
+    /// The time of the earliest change of each group that has connected members.
+    groups: BTreeMap<GroupKey, Timestamp>,
+    announced: Timestamp,
+}
+
+impl GroupChanges {
+    pub fn stored(&mut self, item: &Item, sessions: &Sessions) {
+        let Some(group) = changed_group(&item.body).filter(|group| group.kind != Kind::Chatroom) else {
+            return;
+        };
+        if sessions.members(group.conversation()).next().is_some() {
+            let earliest = self.groups.entry(group).or_insert(Timestamp::MAX);
+            *earliest = item.at().min(*earliest);
+        }
+    }
+
+    pub fn announce(&mut self, turn: &mut Turn, sessions: &Sessions) {
+        if self.groups.is_empty() || turn.steady.since(self.announced) < INTERVAL {
+            return;
+        }
+        self.announced = turn.steady;
+        for (group, at) in std::mem::take(&mut self.groups) {
+            turn.push(Effect::GroupChanged(sessions.of_members(&group, at), group.named()));
+        }
+    }
+}
+
+fn changed_group(body: &Body) -> Option<GroupKey> {
+    match body {
+        Body::Membership(change) => {
+            Some(GroupKey::new(change.kind, change.user.sibling(&change.group).ok()?))
+        }
+        Body::Fact(
+            FactKey::Group(_, group)
+            | FactKey::Member(MemberSetting::Muted | MemberSetting::MuteExempt, group, _),
+            _,
+        ) => Some(group.clone()),
+        Body::Fact(key @ FactKey::Record(Table::HINTS, id, _), _)
+            if *key == Hint::admin_changed(id.clone()) =>
+        {
+            Some(GroupKey::new(Kind::Discussion, id.clone()))
+        }
+        Body::Fact(..)
+        | Body::Message(_)
+        | Body::Read(_)
+        | Body::Recall(_)
+        | Body::Amendment(_)
+        | Body::Event(_)
+        | Body::Unreadable => None,
+    }
+}

@@ -1,0 +1,125 @@
+//! The messages that wait for their hand-over. Each sender has a share of the hand-overs, so that one cannot hold up the others.
+//!
+//! The conversations of a sender who has used up the share wait here. A notification shows only the newest message, so few are kept.
+
+use super::notification::Digest;
+use hongyan_core::model::{ConversationId, Flags, MessageId, UserId};
+use hongyan_hub::follow::Ticket;
+use std::{
+    collections::{BTreeMap, HashMap},
+    sync::Arc,
+};
+use tokio::sync::Semaphore;
+
+/// Tasks of one sender at a time, and hand-overs for the sender's groups. Together, they are well below all hand-overs.
+const PER_SENDER: usize = 8;
+/// Messages that are kept of each sender in a conversation that has to wait.
+const KEPT: usize = 8;
+/// The same for messages that concern only some members.
+const KEPT_SELECTIVE: usize = 1_000;
+/// The reader of the log pauses while so many messages wait.
+const MAX_WAITING: usize = 50_000;
+
+/// A conversation, and the receiver if it has only one.
+pub(super) type Key = (ConversationId, Option<UserId>);
+
+/// Limits the hand-overs for the groups of a sender. Each task of the sender holds a reference.
+pub(super) type Share = Arc<Semaphore>;
+
+/// Conversations that are handed over together: one group, or several conversations of two users.
+#[derive(Default)]
+pub(super) struct Task {
+    /// The messages of each, oldest first.
+    pub conversations: Vec<Vec<Digest>>,
+    pub shares: HashMap<UserId, Share>,
+    pub tickets: Vec<Arc<Ticket>>,
+}
+
+struct Waiting {
+    digests: Vec<(UserId, Digest)>,
+    /// That of the oldest message.
+    ticket: Arc<Ticket>,
+    /// Orders the conversations by their arrival.
+    number: u64,
+}
+
+#[derive(Default)]
+pub(super) struct Backlog {
+    waiting: BTreeMap<Key, Waiting>,
+    shares: HashMap<UserId, Share>,
+    count: u64,
+}
+
+impl Backlog {
+    pub fn add(&mut self, key: Key, sender: UserId, digest: Digest, ticket: &Arc<Ticket>) {
+        self.count += 1;
+        let new = || Waiting { digests: Vec::new(), ticket: ticket.clone(), number: self.count };
+        self.waiting.entry(key).or_insert_with(new).digests.push((sender, digest));
+    }
+
+    /// A message was recalled.
+    pub fn remove(&mut self, key: Key, id: MessageId) {
+        if let Some(waiting) = self.waiting.get_mut(&key) {
+            waiting.digests.retain(|(_, digest)| digest.id != id);
+        }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.waiting.is_empty()
+    }
+
+    pub fn is_full(&self) -> bool {
+        self.waiting.values().map(|waiting| waiting.digests.len()).sum::<usize>() >= MAX_WAITING
+    }
+
+    /// Takes the conversations in which some sender has a share left. Those of two users come first, `together` of them in a task.
+    pub fn start(&mut self, together: usize) -> Vec<Task> {
+        self.shares.retain(|_, share| Arc::strong_count(share) > 1);
+        let mut all: Vec<_> = std::mem::take(&mut self.waiting).into_iter().collect();
+        all.sort_unstable_by_key(|((_, receiver), waiting)| (receiver.is_none(), waiting.number));
+        let mut tasks = Vec::new();
+        let mut task = Task::default();
+        for (key @ (_, receiver), mut waiting) in all {
+            if task.conversations.len() >= if receiver.is_some() { together } else { 1 } {
+                tasks.push(std::mem::take(&mut task));
+            }
+            let running =
+                |sender: &UserId| self.shares.get(sender).map_or(0, |share| Arc::strong_count(share) - 1);
+            let Some(payer) = waiting.digests.iter().map(|(sender, _)| *sender).min_by_key(running) else {
+                waiting.ticket.release();
+                continue;
+            };
+            if running(&payer) >= PER_SENDER && !task.shares.contains_key(&payer) {
+                waiting.shorten();
+                self.waiting.insert(key, waiting);
+                continue;
+            }
+            let share = self.shares.entry(payer).or_insert_with(|| Arc::new(Semaphore::new(PER_SENDER)));
+            task.shares.insert(payer, share.clone());
+            task.conversations.push(waiting.digests.into_iter().map(|(_, digest)| digest).collect());
+            task.tickets.push(waiting.ticket);
+        }
+        tasks.extend(Some(task).filter(|task| !task.conversations.is_empty()));
+        tasks
+    }
+}
+
+impl Waiting {
+    /// Messages with mentions or for some members are counted separately, because other users get their notifications.
+    fn shorten(&mut self) {
+        let mut counts = HashMap::new();
+        self.digests.reverse();
+        self.digests.retain(|(sender, digest)| {
+            let count = counts.entry((*sender, digest.message.flags.0)).or_insert(0);
+            *count += 1;
+            *count
+                <= if digest.message.flags.has(Flags::MENTIONED) || digest.message.flags.has(Flags::DIRECTED)
+                {
+                    KEPT_SELECTIVE
+                } else {
+                    KEPT
+                }
+        });
+        self.digests.reverse();
+    }
+}

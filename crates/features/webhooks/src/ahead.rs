@@ -1,0 +1,81 @@
+//! Records which events were delivered beyond the position of a reader.
+//!
+//! The position stays before the oldest event that waits. Without this record, the backlog of one conversation would make a restart or a
+//! successor send the events of all others again.
+
+use super::{Webhooks, endpoint::Endpoint, events::Event};
+use hongyan_core::{
+    log::{ItemId, Table, Vector},
+    model::UserKey,
+    store::Seq,
+};
+use hongyan_hub::NotRegistered;
+use serde::{Deserialize, Serialize};
+
+/// Lanes that a record can name. If more of them wait, it is not updated.
+pub(super) const MAX_LANES: usize = 400;
+
+/// The value of a record. It stays true for ever.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Ahead {
+    /// Covers the items whose events were handled, except for those that wait.
+    read: Vector,
+    /// The first item that waits in each lane, by the lower half of the lane's key.
+    waiting: Vec<(u64, ItemId)>,
+}
+
+impl Ahead {
+    /// Whether the event of an item in this lane was handled.
+    pub fn covers(&self, lane: u128, id: ItemId) -> bool {
+        let may_wait = |(key, first): &(u64, ItemId)| {
+            *key == lane as u64 && (first.series != id.series || first.number <= id.number)
+        };
+        self.read.covers(id) && !self.waiting.iter().any(may_wait)
+    }
+}
+
+impl Webhooks {
+    /// The records of all nodes for a webhook. If they cannot be read, events are merely sent again.
+    pub(super) async fn ahead(&self, endpoint: &Endpoint) -> Vec<Ahead> {
+        let all = self
+            .hub
+            .records::<Ahead>(Table::EVENTS_AHEAD, &UserKey::of_app(&endpoint.app))
+            .await
+            .unwrap_or_default();
+        all.into_iter()
+            .filter(|record| record.name.starts_with(endpoint.hook.name()))
+            .map(|record| record.value)
+            .collect()
+    }
+
+    /// Stores this node's record. `heads` are the positions of the first events of all lanes.
+    pub(super) async fn record_ahead(
+        &self,
+        endpoint: &Endpoint,
+        read: Vector,
+        heads: Vec<Seq>,
+    ) -> Result<(), NotRegistered> {
+        let count = heads.len();
+        let waiting = self.hub.read(move |view| {
+            let mut waiting = Vec::new();
+            view.each_item(&heads, |item| {
+                waiting.extend(Event::of_item(item.clone()).map(|event| (event.lane as u64, item.id)));
+            })?;
+            Ok(waiting)
+        });
+        let waiting = waiting.await?;
+        // The lane of a deleted item is not known.
+        if waiting.len() == count {
+            let name = format!("{} {}", endpoint.hook.name(), self.hub.node());
+            self.hub
+                .set_record(
+                    Table::EVENTS_AHEAD,
+                    &UserKey::of_app(&endpoint.app),
+                    &name,
+                    Some(&Ahead { read, waiting }),
+                )
+                .await?;
+        }
+        Ok(())
+    }
+}

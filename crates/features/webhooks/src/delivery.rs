@@ -1,0 +1,208 @@
+//! Sends the events of one webhook of one app. [`Schedule`] decides when.
+
+use super::{
+    Webhooks,
+    ahead::{self, Ahead},
+    endpoint::Endpoint,
+    events::Event,
+    reader_name,
+    request::Failure,
+    waiting::{Memory, Waiting},
+};
+use futures_util::{StreamExt as _, stream::FuturesUnordered};
+use hongyan_config::webhooks::Hook;
+use hongyan_core::{
+    log::{Body, Item, Vector},
+    model::{Flags, UserId},
+    store::Seq,
+};
+use hongyan_hub::follow::{self, Attempt, Batch, Begin, Ended, Schedule};
+use std::{
+    sync::{Arc, atomic::Ordering},
+    time::Duration,
+};
+use tokio::{
+    sync::mpsc,
+    time::{Instant, sleep, sleep_until},
+};
+
+/// How often a node that may lack an erasure checks whether it can send again, and a failed read is repeated.
+const HELD: Duration = Duration::from_secs(1);
+/// While events wait without a break, what was delivered is [recorded](ahead) at this interval.
+const RECORD_EVERY: Duration = Duration::from_secs(10);
+
+/// The events of a webhook that wait.
+#[derive(Default)]
+struct Backlog {
+    schedule: Schedule<Waiting>,
+    memory: Memory,
+    /// Covers the items that the reader has handed out.
+    read: Vector,
+    ahead: Vec<Ahead>,
+}
+
+impl Webhooks {
+    /// Does the work of a webhook. `begin`: where its reader starts if it is new, and the cluster does not store the app.
+    pub(super) async fn serve(&self, endpoint: &Endpoint, begin: Begin) {
+        let Some(inbox) = endpoint.inbox.lock().take() else { return };
+        let (sender, batches) = mpsc::channel(1);
+        let read = async {
+            let Some(name) = reader_name(&endpoint.app, endpoint.hook) else { return };
+            let switch = hongyan_hub::apps::cluster::record_key(&endpoint.app);
+            let begin = follow::begin_at(&self.hub, &name, switch).await.unwrap_or(begin);
+            tokio::join!(
+                follow::feed(&self.hub, &name, Duration::ZERO, begin, sender),
+                self.retry_set_aside(endpoint)
+            );
+        };
+        tokio::join!(read, self.deliver(endpoint, inbox, batches));
+    }
+
+    /// Adds the events of a batch.
+    async fn take(
+        &self,
+        endpoint: &Endpoint,
+        backlog: &mut Backlog,
+        Batch { items, positions, ticket }: Batch,
+    ) {
+        // After a start or a takeover, some of the events may have been delivered.
+        if items
+            .iter()
+            .any(|item| item.id.series.node != self.hub.node() || !backlog.read.has_epoch(item.id.series))
+        {
+            backlog.ahead = self.ahead(endpoint).await;
+        }
+        let with_server = self.apps.now().get(&endpoint.app).is_none_or(|app| app.webhooks.server_messages);
+        let ticket = Arc::new(ticket);
+        for (item, seq) in items.into_iter().zip(positions) {
+            let id = item.id;
+            backlog.read.add(id);
+            if has_event(&item, endpoint, with_server)
+                && let Some(event) = Event::of_item(item)
+                && !backlog.ahead.iter().any(|ahead| ahead.covers(event.lane, id))
+            {
+                endpoint.waiting.fetch_add(1, Ordering::Relaxed);
+                backlog.schedule.push(event.lane, event.payer, backlog.memory.add(event, seq, &ticket));
+            }
+        }
+        ticket.release();
+    }
+
+    async fn deliver(
+        &self,
+        endpoint: &Endpoint,
+        mut inbox: mpsc::Receiver<Event>,
+        mut batches: mpsc::Receiver<Batch>,
+    ) {
+        let mut backlog = Backlog::default();
+        let started = Instant::now();
+        let mut recorded = started;
+        let mut sending = FuturesUnordered::new();
+        let mut storing = FuturesUnordered::new();
+        let mut recording = FuturesUnordered::new();
+        loop {
+            let is_held =
+                self.hub.is_suspended() || endpoint.hook == Hook::Messages && self.hub.may_lack_erasures();
+            while !is_held && let Some((lane, waiting)) = backlog.schedule.start(follow::steady(started)) {
+                sending.push(self.attempt(endpoint, lane, waiting.event()));
+            }
+            let due = backlog.schedule.deadline().map(|at| started + Duration::from_micros(at.0));
+            let deadline = if is_held { Some(Instant::now() + HELD) } else { due };
+            let is_full = backlog.schedule.shares().is_full();
+            endpoint.exhausted.lock().clone_from(backlog.schedule.shares().exhausted());
+            endpoint.has_more.store(is_full, Ordering::Relaxed);
+            let finished = tokio::select! {
+                Some((lane, attempt, failed)) = sending.next() => {
+                    match (backlog.schedule.end(follow::steady(started), lane, attempt), failed) {
+                        (Some(Ended::SetAside(waiting)), Some((event, reason))) => {
+                            storing.push(async move {
+                                self.set_aside(endpoint, &event, reason).await;
+                                waiting
+                            });
+                            continue;
+                        }
+                        (Some(Ended::Delivered(waiting) | Ended::SetAside(waiting)), _) => waiting,
+                        (None, _) => continue,
+                    }
+                }
+                Some(waiting) = storing.next() => waiting,
+                // After a failure, more events would be sent again.
+                Some(_) = recording.next() => continue,
+                Some(event) = inbox.recv() => {
+                    backlog.schedule.push(event.lane, event.payer, Waiting::Whole(Box::new((event, None))));
+                    continue;
+                }
+                Some(batch) = batches.recv(), if !is_full => {
+                    if backlog.schedule.lanes() == 0 {
+                        recorded = Instant::now();
+                    }
+                    self.take(endpoint, &mut backlog, batch).await;
+                    continue;
+                }
+                () = sleep_until(deadline.unwrap_or(started)), if deadline.is_some() => continue,
+            };
+            endpoint.waiting.fetch_sub(1, Ordering::Relaxed);
+            backlog.memory.finish(finished).inspect(|event| endpoint.finish(event));
+            if recorded.elapsed() >= RECORD_EVERY
+                && storing.is_empty()
+                && recording.is_empty()
+                && (1..=ahead::MAX_LANES).contains(&backlog.schedule.lanes())
+                && let Some(heads) = backlog.schedule.heads().map(Waiting::position).collect()
+            {
+                recorded = Instant::now();
+                recording.push(self.record_ahead(endpoint, backlog.read.clone(), heads));
+            }
+        }
+    }
+
+    /// Reads an event again. `None` if its item was deleted.
+    async fn load(&self, seq: Seq) -> Option<Event> {
+        loop {
+            match self.hub.read(move |view| view.store.items(&[seq])).await {
+                Ok(mut items) => return items.pop().flatten().and_then(Event::of_item),
+                Err(_) => sleep(HELD).await,
+            }
+        }
+    }
+
+    /// Sends an event once. Returns its lane and the result, and after a failure the event and the reason.
+    async fn attempt(
+        &self,
+        endpoint: &Endpoint,
+        lane: u128,
+        event: Result<Event, Seq>,
+    ) -> (u128, Attempt, Option<(Event, String)>) {
+        let event = match event {
+            Ok(event) => Some(event),
+            Err(seq) => self.load(seq).await,
+        };
+        let Some(event) = event else { return (lane, Attempt::Obsolete, None) };
+        let payload = event.payload(&self.hub.erasing(), self.lists(&endpoint.app));
+        let mut result = None;
+        // Requests to a failing receiver would only occupy the links.
+        if endpoint.hook == Hook::Presence && endpoint.failing().is_none() {
+            result = self.post_by_owner(&endpoint.app, UserId(lane), &payload).await;
+        }
+        let failure = match result {
+            Some(result) => result.err(),
+            None => self.post(&endpoint.app, endpoint.hook, &payload).await.err(),
+        };
+        endpoint.record(failure.as_ref());
+        let attempt = match &failure {
+            None => Attempt::Accepted,
+            Some(Failure { is_invalid: true, .. }) => Attempt::Invalid,
+            Some(_) => Attempt::Failed,
+        };
+        (lane, attempt, failure.map(|failure| (event, failure.text)))
+    }
+}
+
+fn has_event(item: &Item, endpoint: &Endpoint, with_server: bool) -> bool {
+    match (&item.body, endpoint.hook) {
+        (Body::Message(message), Hook::Messages) => {
+            *message.from.app() == *endpoint.app && (with_server || !message.flags.has(Flags::FROM_SERVER))
+        }
+        (Body::Event(event), Hook::Contacts) => event.app == endpoint.app,
+        _ => false,
+    }
+}

@@ -1,0 +1,113 @@
+//! Adds, removes and mutes the members of groups of any kind. The caller has checked that the author may do so.
+
+use crate::{Author, Hub, NotRegistered};
+use hongyan_core::{
+    contacts::{
+        Plan, Rules,
+        groups::{Group, Keep},
+    },
+    discussion::Discussion,
+    log::{FactKey, FactValue, GroupKey, MemberSetting},
+    model::{Kind, Timestamp, UserKey},
+    replica::Request,
+};
+use std::{collections::BTreeSet, sync::Arc};
+
+/// Hosted groups that one change locks.
+const LOCKED_GROUPS: usize = 32;
+
+pub(super) fn membership(group: &GroupKey, joined: bool) -> Request {
+    Request::Member { kind: group.kind, group: group.key.id().into(), joined }
+}
+
+impl Hub {
+    /// Removes users from a group or discussion, and ends their links and invitations. Their mutes stay.
+    pub async fn remove_members(
+        &self,
+        author: &Author,
+        group: &GroupKey,
+        users: &[UserKey],
+    ) -> Result<(), NotRegistered> {
+        if group.kind == Kind::Discussion {
+            return self.manage_discussion(group, users, false, usize::MAX).await;
+        }
+        self.set_members(author, vec![group.clone()], users, false).await
+    }
+
+    /// Makes users members of all these groups, or of none. The caller has checked that the groups have room.
+    pub async fn set_members(
+        &self,
+        author: &Author,
+        groups: Vec<GroupKey>,
+        users: &[UserKey],
+        joined: bool,
+    ) -> Result<(), NotRegistered> {
+        let each = BTreeSet::from_iter(users.to_vec());
+        let sorted = self.read(move |view| {
+            let mut hosted = Vec::new();
+            let mut changes = Vec::new();
+            for group in groups {
+                if Group::read(view, &group)?.is_some() {
+                    hosted.push(group);
+                    continue;
+                }
+                for user in &each {
+                    if hongyan_core::read::access(view, &group, user.id())?.changes.is_member() != joined {
+                        changes.push((user.clone(), membership(&group, joined)));
+                    }
+                }
+            }
+            Ok((hosted, changes))
+        });
+        let (hosted, changes) = sorted.await?;
+        let rules = Rules { max_members: usize::MAX, ..Rules::clone(&author.rules) };
+        let author = Author { rules: Arc::new(rules), ..author.clone() };
+        // The calls `group/*` leave mutes, exemptions and followed members to the back end.
+        let keep = Keep { exemption: author.is_silent, follows: author.is_silent, ..Keep::MUTE };
+        for groups in hosted.chunks(LOCKED_GROUPS) {
+            let locked = groups.iter().map(|group| group.key.clone()).collect();
+            let groups = groups.to_vec();
+            let users = users.to_vec();
+            let change = move |plan: &mut Plan<'_>| {
+                let mut without_owner = Vec::new();
+                for group in groups {
+                    if joined {
+                        plan.invite(&group, &users)?;
+                    } else if plan.remove_anybody(&group, &users, keep)? {
+                        without_owner.push(group);
+                    }
+                }
+                Ok(without_owner)
+            };
+            let without_owner = self.change_contacts(&author, locked, change).await?;
+            if !without_owner.is_empty() {
+                self.hint_groups(without_owner).await;
+            }
+        }
+        Ok(self.write(changes).await?)
+    }
+
+    /// Adds members to a discussion or removes them, and tells its members.
+    pub(super) async fn manage_discussion(
+        &self,
+        key: &GroupKey,
+        users: &[UserKey],
+        joined: bool,
+        max: usize,
+    ) -> Result<(), NotRegistered> {
+        let key = key.clone();
+        let discussion = self.read(move |view| Discussion::read(view, key)).await?;
+        Ok(self.write(discussion.manage(users, joined, max, self.new_id())?).await?)
+    }
+
+    /// Mutes users in a group until a time. `None` lifts their mutes.
+    pub async fn mute_members(
+        &self,
+        group: &GroupKey,
+        users: &[UserKey],
+        until: Option<Timestamp>,
+    ) -> Result<(), NotRegistered> {
+        let key = |user: &UserKey| FactKey::Member(MemberSetting::Muted, group.clone(), user.id().into());
+        self.set(users.iter().map(|user| (key(user), until.map(FactValue::Time))).collect()).await
+    }
+}

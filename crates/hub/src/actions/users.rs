@@ -1,0 +1,105 @@
+//! Bans, blocks, signs out and removes users, without touching their data. [`hongyan_core::account`] decides who is admitted.
+
+use crate::{Author, Hub, NotRegistered};
+use hongyan_core::{
+    account,
+    contacts::{Plan, Rules, groups},
+    log::{FactKey, FactValue, Hint, Table},
+    model::{Kind, Timestamp, UserKey},
+    read,
+};
+use std::sync::Arc;
+
+impl Hub {
+    /// Bans users until a time. `None` lifts their bans.
+    pub async fn ban(&self, users: &[UserKey], until: Option<Timestamp>) -> Result<(), NotRegistered> {
+        self.set(
+            users.iter().map(|user| (FactKey::Banned(user.clone()), until.map(FactValue::Time))).collect(),
+        )
+        .await
+    }
+
+    /// Lets a user block others, which also ends the open requests between them, or unblock them.
+    pub async fn block(&self, user: UserKey, others: Vec<UserKey>, on: bool) -> Result<(), NotRegistered> {
+        let value = on.then(|| FactValue::Time(self.now()));
+        self.set(
+            others
+                .iter()
+                .map(|other| (FactKey::Blocked(user.clone(), other.id().into()), value.clone()))
+                .collect(),
+        )
+        .await?;
+        if on {
+            let author = Author::back_end(user.app(), Rules::default());
+            let end = move |plan: &mut Plan<'_>| {
+                others.iter().try_for_each(|other| plan.end_requests(&user, other))
+            };
+            // After an error, they still cannot be accepted during the block.
+            let _ = self.change_contacts(&author, vec![], end).await;
+        }
+        Ok(())
+    }
+
+    /// Sets or removes a user's own names for the users with these ids.
+    pub async fn set_remarks(
+        &self,
+        user: &UserKey,
+        remarks: Vec<(Arc<str>, Option<Arc<str>>)>,
+    ) -> Result<(), NotRegistered> {
+        let others = remarks.iter().filter_map(|(id, _)| user.sibling(id).ok());
+        let keys: Vec<_> = others.map(|other| read::friends::key(user, &other)).collect();
+        self.set_records(
+            Table::REMARKS,
+            remarks.into_iter().map(|(id, name)| (user.clone(), id, name)).collect(),
+        )
+        .await?;
+        let friendships = self.read(move |view| view.store.facts_of(&keys)).await?;
+        if friendships.iter().flatten().any(|fact| fact.value.is_some()) {
+            self.hint(user, &Hint::Contacts).await;
+        }
+        Ok(())
+    }
+
+    /// Revokes all tokens and invitations of a user, and ends the user's sessions and push registrations on all nodes.
+    pub async fn sign_out(&self, user: &UserKey) -> Result<(), NotRegistered> {
+        self.set_together(account::sign_out(user, self.now()).into()).await
+    }
+
+    /// Signs a user out, and refuses the user from now on. It can be repeated after an error.
+    pub async fn remove_user(&self, user: &UserKey) -> Result<(), NotRegistered> {
+        let mut facts = vec![(account::removal(user), Some(FactValue::Text("true".into())))];
+        facts.extend(account::sign_out(user, self.now()));
+        self.set_together(facts).await?;
+        self.hint_groups_of(user).await
+    }
+
+    /// Undoes [`Self::remove_user`]. Tokens that were issued until now stay invalid, even if their node did not know of the removal.
+    pub async fn restore_user(&self, user: &UserKey) -> Result<(), NotRegistered> {
+        let mut facts = Vec::from(account::sign_out(user, self.now()));
+        facts.push((account::removal(user), None));
+        self.set_together(facts).await?;
+        self.hint_groups_of(user).await
+    }
+
+    /// The hosted groups of the user may have another owner now, and the discussions another admin.
+    async fn hint_groups_of(&self, user: &UserKey) -> Result<(), NotRegistered> {
+        let key = user.clone();
+        let (hosted, all) =
+            self.read(move |view| Ok((groups::of_user(view, &key)?, read::groups(view, &key)?))).await?;
+        self.hint_groups(hosted.into_iter().map(|(group, _)| group).collect()).await;
+        let discussions = all.into_iter().filter(|(group, _)| group.kind == Kind::Discussion);
+        let ids = discussions.filter_map(|(group, _)| user.sibling(&group.target).ok());
+        // A full node refuses hints. Devices also read again when they connect.
+        let _ = self
+            .set(ids.map(|id| (Hint::admin_changed(id), Some(FactValue::Text("".into())))).collect())
+            .await;
+        Ok(())
+    }
+
+    /// Sets none of the facts if the cluster's feature level is too low for one of them.
+    async fn set_together(&self, facts: Vec<(FactKey, Option<FactValue>)>) -> Result<(), NotRegistered> {
+        let level = facts.iter().map(|(key, _)| key.level()).max().unwrap_or_default();
+        self.require_level(level).await?;
+        self.set(facts).await
+    }
+}

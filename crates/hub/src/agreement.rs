@@ -1,0 +1,294 @@
+//! Compares the data of this node with that of its peers, and repeats lost recalls. [`hongyan_core::agreement`] makes the decisions.
+
+use crate::{
+    Hub, follow,
+    peer_calls::{PeerCalls, Service},
+};
+use futures_util::future::join_all;
+use hongyan_core::{
+    agreement::{self, Answer, Comparison, Difference, Horizon, Lack, Question},
+    model::{NodeId, Timestamp},
+    read::View,
+    replica::{Input, Replica},
+    store::{Change, Note, Store, StoreError},
+};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::{BTreeMap, btree_map::Entry},
+    sync::Arc,
+    time::Duration,
+};
+use tokio::time::{Instant, sleep};
+
+/// Takes a [`Question`]. Answers with an [`Answer`] and the time that it has taken, or `None` if the store cannot be read.
+const COMPARE: Service = Service(4);
+/// Answers with the [`Findings`] of the node.
+const FINDINGS: Service = Service(5);
+const COMPARE_TIMEOUT: Duration = Duration::from_secs(60);
+/// The pause after a step is this many times as long as the reads of both nodes, within these limits.
+const PAUSE_FACTOR: u32 = 200;
+const MIN_PAUSE: Duration = Duration::from_secs(1);
+const MAX_PAUSE: Duration = Duration::from_secs(60);
+/// How often the progress is stored.
+const SAVE_EVERY: Duration = Duration::from_secs(60);
+/// How often the node asks for the findings of its peers, and looks for lost recalls. Peers report their new items within this time.
+const INTERVAL: Duration = Duration::from_secs(2);
+
+/// Why a node with a [gap](Input::Gap) serves nobody.
+pub(crate) const GAP: &str =
+    "it has started with an old copy of its store, and lacks data that another node has";
+
+/// What a node knows of its own data.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Findings {
+    /// The nodes that have an item which it lacks for good, and when that item was accepted.
+    pub lacks: BTreeMap<NodeId, Timestamp>,
+    /// Whether it serves nobody, because it lacks items that it has written itself.
+    pub has_gap: bool,
+}
+
+/// The comparison with one peer.
+struct Peer {
+    id: NodeId,
+    comparison: Comparison,
+    /// Identifies the link.
+    link: u64,
+    saved: Instant,
+}
+
+/// See the module documentation.
+pub struct Agreement {
+    hub: Hub,
+    calls: PeerCalls,
+    /// `retention.messages`.
+    retention: Duration,
+    /// Whether a repair has dropped items. The operator knows of these, and the node keeps serving.
+    is_repaired: bool,
+    started: Instant,
+    lacks: Mutex<BTreeMap<NodeId, Timestamp>>,
+    of_peers: Mutex<BTreeMap<NodeId, Findings>>,
+}
+
+pub(crate) fn has_gap(store: &dyn Store) -> Result<bool, StoreError> {
+    Ok(store.notes_of(&[Note::gap()])?.pop().flatten().is_some())
+}
+
+pub(crate) fn record_gap(store: &dyn Store, has_gap: bool) -> Result<(), StoreError> {
+    store.clean(&[Change::Note(Note::gap(), has_gap.then_some(1))])
+}
+
+impl Agreement {
+    /// Answers other nodes from now on.
+    #[must_use]
+    pub fn new(hub: &Hub, calls: &PeerCalls, retention: Duration, is_repaired: bool) -> Arc<Self> {
+        let this = Arc::new(Self {
+            hub: hub.clone(),
+            calls: calls.clone(),
+            retention,
+            is_repaired,
+            started: Instant::now(),
+            lacks: Mutex::default(),
+            of_peers: Mutex::default(),
+        });
+        let weak = Arc::downgrade(&this);
+        calls.answer(FINDINGS, move |_, (): ()| {
+            std::future::ready(weak.upgrade().map(|this| this.own()).unwrap_or_default())
+        });
+        let weak = Arc::downgrade(&this);
+        // One at a time, so that peers cannot occupy the threads that read for users.
+        let answering = Arc::new(tokio::sync::Mutex::new(()));
+        calls.answer(COMPARE, move |_, question: Question| {
+            let this = weak.upgrade().filter(|_| question.is_valid());
+            let answering = answering.clone();
+            async move {
+                let this = this?;
+                let _alone = answering.lock().await;
+                let expired = this.expired();
+                this.timed(move |view| agreement::answer(view, &question, expired)).await
+            }
+        });
+        this
+    }
+
+    /// The findings of this node and of the linked ones that have any.
+    #[must_use]
+    pub fn findings(&self) -> BTreeMap<NodeId, Findings> {
+        let mut all = self.of_peers.lock().clone();
+        all.insert(self.hub.node(), self.own());
+        all.retain(|_, findings| *findings != Findings::default());
+        all
+    }
+
+    fn own(&self) -> Findings {
+        Findings { lacks: self.lacks.lock().clone(), has_gap: self.hub.has_gap() }
+    }
+
+    /// The work of a node with a mesh. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        tokio::join!(self.compare(), self.collect_findings(), self.share_gap(), self.repeat_lost_recalls());
+    }
+
+    /// Messages before this time have expired.
+    fn expired(&self) -> Timestamp {
+        let age = u64::try_from(self.retention.as_micros()).ok().filter(|age| *age > 0);
+        age.map_or(Timestamp::ZERO, |age| self.hub.now().minus(age))
+    }
+
+    /// The result of a read and its duration. The hub counts a failure.
+    async fn timed<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(View<'_>) -> Result<T, StoreError> + Send + 'static,
+    ) -> Option<(T, Duration)> {
+        let timed = self.hub.read(|view| {
+            let began = Instant::now();
+            Ok((read(view)?, began.elapsed()))
+        });
+        timed.await.ok()
+    }
+
+    async fn compare(&self) {
+        let mut peers = BTreeMap::new();
+        let mut horizon = Horizon::default();
+        loop {
+            let mut cost = Duration::ZERO;
+            let has_started = self.hub.is_ready() || self.hub.is_suspended();
+            for (id, link) in self.calls.links().into_iter().filter(|_| has_started) {
+                let peer = match peers.entry(id) {
+                    Entry::Occupied(known) => known.into_mut(),
+                    Entry::Vacant(place) => {
+                        let Ok(comparison) = self.hub.read(move |view| Comparison::load(view, id)).await
+                        else {
+                            continue;
+                        };
+                        place.insert(Peer { id, comparison, link, saved: Instant::now() })
+                    }
+                };
+                if std::mem::replace(&mut peer.link, link) != link {
+                    peer.comparison.link_up();
+                }
+                // A node of release 0.3 has no findings, and does not compare.
+                let compares = self.of_peers.lock().contains_key(&id);
+                if compares {
+                    self.step(peer, &mut horizon, &mut cost).await;
+                }
+            }
+            sleep(cost.saturating_mul(PAUSE_FACTOR).clamp(MIN_PAUSE, MAX_PAUSE)).await;
+        }
+    }
+
+    /// Compares one range. `None` if there is none, or a read or the call fails.
+    async fn step(&self, peer: &mut Peer, horizon: &mut Horizon, cost: &mut Duration) -> Option<()> {
+        let id = peer.id;
+        let (common, everything) =
+            self.hub.inspect(move |replica| (replica.common_with(id), replica.everything())).await?;
+        let now = follow::steady(self.started);
+        let step = peer.comparison.next(now, common?)?;
+        let range = step.range.clone();
+        let expired = self.expired();
+        let (asked, time) = self.timed(move |view| agreement::ask(view, &range, expired)).await?;
+        *cost += time;
+
+        let answered: Option<(Answer, Duration)> =
+            self.calls.call(id, COMPARE, &asked.question, COMPARE_TIMEOUT).await.ok()?;
+        let (answer, time) = answered.filter(|(answer, _)| answer.is_valid())?;
+        *cost += time.min(COMPARE_TIMEOUT);
+        asked.extend_horizon(&answer, horizon);
+        let horizon = horizon.clone();
+        let judged = self
+            .timed(move |view| Ok((agreement::differences(view, &asked, &answer, &horizon)?, asked, answer)));
+        let ((found, asked, answer), time) = judged.await?;
+        *cost += time;
+
+        peer.comparison.record(now, &step, (&asked, &answer), &found, everything.as_ref());
+        if found.is_empty() {
+            self.hub.metrics().compared_items.add(asked.compared(&answer) as u64);
+        }
+        let lasting = peer.comparison.lasting();
+        if lasting.is_some() || peer.saved.elapsed() >= SAVE_EVERY {
+            peer.saved = Instant::now();
+            let comparison = peer.comparison.clone();
+            // A full store refuses this, and the node then compares some items twice.
+            let _ = self.hub.read(move |view| Ok(comparison.save(view))).await;
+        }
+        let is_repeated = lasting.is_some() && self.repeat_recalls(found).await;
+        self.report(
+            id,
+            lasting.filter(|difference| !(is_repeated && matches!(difference.lack, Lack::Recall(_)))),
+        )
+        .await;
+        Some(())
+    }
+
+    /// Returns whether it has written the recalls that this node lacks.
+    async fn repeat_recalls(&self, found: Vec<Difference>) -> bool {
+        let Ok(recalls) = self.hub.read(move |view| agreement::repeated_recalls(view, &found)).await else {
+            return false;
+        };
+        !recalls.is_empty() && self.hub.call_all(recalls).await.iter().all(Result::is_ok)
+    }
+
+    async fn report(&self, peer: NodeId, lasting: Option<Difference>) {
+        let Some(difference) = lasting else {
+            self.lacks.lock().remove(&peer);
+            return;
+        };
+        if self.lacks.lock().insert(peer, difference.at).is_none() {
+            tracing::error!(%peer, ?difference, "this node lacks data that another one has. See: hongyan status");
+        }
+        if !self.is_repaired
+            && self.hub.inspect(move |replica| replica.is_gap(&difference)).await == Some(true)
+        {
+            // An error means that the node is stopping.
+            let _ = self.hub.submit(vec![Input::Gap]).await;
+        }
+    }
+
+    async fn collect_findings(&self) {
+        loop {
+            let ask = |node| async move {
+                let answer = self.calls.call::<_, Findings>(node, FINDINGS, &(), INTERVAL).await;
+                Some((node, answer.ok().or_else(|| self.of_peers.lock().get(&node).cloned())?))
+            };
+            let answers = join_all(self.calls.linked().into_iter().map(ask)).await;
+            *self.of_peers.lock() = answers.into_iter().flatten().collect();
+            for (node, _) in self.hub.inspect(Replica::forgotten).await.unwrap_or_default() {
+                self.lacks.lock().remove(&node);
+            }
+            let own = self.own();
+            self.hub.metrics().differences.set(own.lacks.len().max(own.has_gap.into()));
+            sleep(INTERVAL).await;
+        }
+    }
+
+    /// Records a gap in the store, for the next start and for the nodes that share the store. Returns after that.
+    async fn share_gap(&self) {
+        loop {
+            let is_found = self.hub.has_gap();
+            let read = self.hub.read(move |view| {
+                Ok(if is_found { record_gap(view.store, true).map(|()| true) } else { has_gap(view.store) })
+            });
+            if matches!(read.await, Ok(Ok(true))) && self.hub.submit(vec![Input::Gap]).await.is_ok() {
+                return;
+            }
+            sleep(MIN_PAUSE).await;
+        }
+    }
+
+    async fn repeat_lost_recalls(&self) {
+        let mut checked = 0;
+        loop {
+            let end = self.hub.end();
+            sleep(INTERVAL).await;
+            if end == checked || !self.hub.is_ready() || !self.hub.catch_up().await {
+                continue;
+            }
+            match self.hub.read(move |view| agreement::lost_recalls(view, end)).await {
+                Ok(recalls) if recalls.is_empty() => checked = end,
+                // The next round finds those that were refused.
+                Ok(recalls) => drop(self.hub.call_all(recalls).await),
+                Err(_) => {}
+            }
+        }
+    }
+}

@@ -1,0 +1,157 @@
+/** One node for all tests, and scenes on it that share no users or groups. */
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { binary, eventually } from '../support/backend.js';
+import { Caller, soon } from '../support/console.js';
+import { start } from '../support/contacts.js';
+import { open } from '../support/frames.js';
+import { newId } from '../support/wire.js';
+import { create } from './steps.js';
+
+export const MAX_MEMBERS = 4;
+const SETTINGS = { 'groups.client_join': true, 'groups.max_members': MAX_MEMBERS, 'limits.sessions_per_address': 0 };
+const PARALLEL = 16;
+
+/** Calls `work` for each item, for a few at a time. */
+export async function each(items, work) {
+  const left = [...items];
+  const worker = async () => {
+    while (left.length > 0) await work(left.shift());
+  };
+  await Promise.all(Array.from({ length: PARALLEL }, worker));
+}
+
+/** The registered users ann, bo and cy, the unregistered di, and the id of a group. */
+class Scene {
+  tokens = {};
+  values = { TIME: Date.now() };
+  #devices = {};
+  #connections = [];
+
+  constructor(stage, number) {
+    this.stage = stage;
+    this.suffix = `_s${number}_`;
+    for (const name of ['ann', 'bo', 'cy', 'di', 'club']) this.values[name] = name + this.suffix;
+  }
+
+  /** Replaces the names in a value with the ids of this scene. */
+  fill(value) {
+    const json = JSON.stringify(value).replaceAll('"TIME"', this.values.TIME);
+    return JSON.parse(json.replace(/\w+/g, (word) => this.values[word] ?? word));
+  }
+
+  /** Replaces the ids of users and of the group with their names. */
+  plain(value) {
+    return JSON.parse(JSON.stringify(value).replaceAll(this.values.club, 'club').replaceAll(this.suffix, ''));
+  }
+
+  /** The records that concern this scene and no other, with names instead of ids. */
+  own(records) {
+    const isOwn = (json) =>
+      (json.includes(this.suffix) || json.includes(this.values.club)) &&
+      !/_s\d+_/.test(json.replaceAll(this.suffix, ''));
+    return this.plain(records.filter((record) => isOwn(JSON.stringify(record))));
+  }
+
+  /** A new device, which has caught up or was refused. */
+  async connect(user) {
+    const hello = { token: this.tokens[user], device: newId(), window: 1024, amendments: true, group_changes: true };
+    const device = await open(this.stage.node.url, hello);
+    this.#connections.push(device);
+    if (device.first.t === 'welcome') await device.next(({ t }) => t === 'live');
+    return device;
+  }
+
+  /** The device with which a user acts. */
+  device(user) {
+    return (this.#devices[user] ??= this.connect(user));
+  }
+
+  /** Runs the program. The name of its operator marks the audit entries as this scene's. */
+  command(...words) {
+    const { url, admin, data, group } = this.stage.node;
+    const flags = ['--listen', new URL(url).host, '--admin-listen', new URL(admin).host, '--data', data];
+    const env = { ...process.env, SUDO_USER: `olga${this.suffix}` };
+    return new Promise((resolve) => {
+      execFile(binary, [...flags, ...group.flags, ...words], { env }, (error, out, err) =>
+        resolve({ isDone: !error, answer: out + err }),
+      );
+    });
+  }
+
+  /** Returns the answer to a step, even if it is refused. */
+  async try(step) {
+    return this.plain((await step.call(this)).answer);
+  }
+
+  /** Runs steps that have to succeed, and returns the last answer. */
+  async run(...steps) {
+    let last = null;
+    for (const step of steps) {
+      const { isDone, answer } = await step.call(this);
+      assert.ok(isDone, `${step.entryPoint}: ${JSON.stringify(answer)}`);
+      last = answer;
+    }
+    return this.plain(last);
+  }
+
+  close() {
+    for (const device of this.#connections.splice(0)) device.close();
+    this.vendorClient?.socket.destroy();
+  }
+}
+
+export class Stage {
+  #scenes = [];
+  #stopNode;
+
+  async start() {
+    const prepare = ([node]) => (node.group.app.profile = { name: true });
+    const owner = { after: (stop) => (this.#stopNode = stop) };
+    Object.assign(this, await start(owner, { hooks: ['messages', 'contacts'], settings: SETTINGS, prepare }));
+    const { text } = await this.node.command('console', '--name', 'root');
+    this.console = await new Caller(this.node.admin).useLink(text.match(/#link=(\w+)/)[1]);
+  }
+
+  async stop() {
+    for (const scene of this.#scenes) scene.close();
+    await this.#stopNode?.();
+  }
+
+  /** A new scene after these steps. */
+  async scene(...steps) {
+    const scene = new Scene(this, this.#scenes.length);
+    this.#scenes.push(scene);
+    const register = async (user) => (scene.tokens[user] = await this.backend.token(scene.values[user]));
+    await Promise.all(['ann', 'bo', 'cy'].map(register));
+    await scene.run(...steps);
+    return scene;
+  }
+
+  /** The entries of the audit log, oldest first. */
+  async audit() {
+    return (await this.console.rows('audit.list', { limit: 1000 }, 'entries')).reverse();
+  }
+
+  /**
+   * Waits until the webhooks have delivered the events of all earlier changes. They read the log in order, so this is the case when
+   * the events of a further change have arrived and none waits. Returns the scene of that change.
+   */
+  async eventsDelivered() {
+    const marker = await this.scene(...create.hosted());
+    await soon(async () => {
+      for (const hook of ['messages', 'contacts']) assert.ok(marker.own(this.receiver.events(hook)).length > 0, hook);
+      for (const { waiting } of (await this.node.status()).webhooks) assert.equal(waiting, 0);
+    });
+    return marker;
+  }
+
+  /** Also waits until `group_changed` is queued for all earlier changes. The node announces all waiting groups together. */
+  async settled() {
+    const marker = await this.eventsDelivered();
+    const { frames } = await marker.device('ann');
+    await eventually(() => frames.some(({ t }) => t === 'group_changed'), 'the frame group_changed');
+    marker.close();
+  }
+}

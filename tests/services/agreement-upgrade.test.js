@@ -1,0 +1,87 @@
+/** A cluster below feature level 4. `scripts/test-upgrade.sh` sets `TEST_BELOW_LEVEL_4` to a program with level 2 or 3. */
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { text } from '../../sdk/js/test/support/clients.js';
+import { environment } from '../../sdk/js/test/support/real-node.js';
+import { COMPARED, COMPARISON_MS, DIFFERENCES, alarmIn } from './support/agreement.js';
+import { Backend } from './support/backend.js';
+import { soon } from './support/console.js';
+import { binary, restart, startCluster } from './support/files.js';
+import { metric, status } from './support/push.js';
+import { eventually } from './support/users.js';
+import { KEY, SECRET } from './support/webhooks.js';
+
+const old = process.env.TEST_BELOW_LEVEL_4;
+/** Nodes with small stores report a difference within this time. */
+const ALARM_MS = 10_000;
+const OUTDATED = /runs an older version/;
+
+/** Writes what stores keep in different forms: an edit, a recall, a superseded fact and an erased user. */
+async function write(node, round) {
+  const backend = new Backend(node);
+  const ann = await backend.connect('ann');
+  await ann.edit(await ann.send(text('first')), { content: 'edited' });
+  await ann.recall(await ann.send(text('wrong')));
+  await backend.close();
+  const userId = `${node.name}-${round}`;
+  for (const name of ['Old', 'New']) await backend.call('user/getToken', { userId, name });
+  await backend.send(userId, 'bo', 'erased');
+  await backend.call('user/erase', { userId });
+}
+
+/** All `nodes` write. Those that are `upgraded` compare the new items, and report no difference. */
+async function assertNoAlarm(nodes, upgraded, round) {
+  const counts = await Promise.all(upgraded.map((node) => metric(node, COMPARED)));
+  for (const node of nodes) await write(node, round);
+  await sleep(ALARM_MS);
+  for (const [index, node] of upgraded.entries()) {
+    await eventually(async () => alarmIn(node) || (await metric(node, COMPARED)) > counts[index], COMPARISON_MS);
+    assert.equal(alarmIn(node), undefined);
+    assert.equal(await metric(node, DIFFERENCES), 0);
+    assert.doesNotMatch(`${(await status(node)).problems}`, /lacks data/);
+  }
+}
+
+test(
+  'an older node causes no false alarm, and edition 2 waits for its upgrade',
+  { skip: !old && 'scripts/test-upgrade.sh runs this' },
+  async (t) => {
+    const nodes = await startCluster(t, ['east', 'west', 'north'], {}, old);
+    const [east, west, north] = nodes;
+    const { cluster } = east;
+    const flags = ['--data', join(cluster.directory, east.name), '--admin-listen', new URL(east.admin).host];
+    const chooseEdition = () =>
+      promisify(execFile)(binary, [...flags, 'app', 'set', KEY, 'api_edition=2'], { env: environment });
+    const expireInSeconds = (node, key) =>
+      new Backend(node, `${key}:${SECRET}`).try('user/token/expire', { userId: 'cy', time: 1_700_000_000 });
+    for (const node of nodes) await write(node, 'old');
+
+    const config = join(cluster.directory, 'hongyan.toml');
+    const table = (key) => `[[apps]]\nkey = "${key}"\nsecret = "${SECRET}"\n`;
+    writeFileSync(config, `${table(KEY)}${table('early')}api_edition = 2\n`, { mode: 0o600 });
+    cluster.binary = binary;
+    Object.assign(cluster.settings, { HONGYAN_APPS: undefined, HONGYAN_CONFIG: config });
+    await restart(east);
+    await restart(west);
+    await assert.rejects(chooseEdition, OUTDATED);
+    assert.equal((await expireInSeconds(east, KEY)).code, 200);
+    assert.match((await expireInSeconds(east, 'early')).errorMessage, OUTDATED);
+    await assertNoAlarm(nodes, [east, west], 'mixed');
+    assert.ok((await status(east)).level < 4);
+
+    await restart(north);
+    for (const node of nodes) await eventually(async () => (await status(node)).level >= 4);
+    await chooseEdition();
+    for (const node of nodes) {
+      for (const key of [KEY, 'early'])
+        await soon(async () => assert.match((await expireInSeconds(node, key)).errorMessage, /milliseconds/));
+    }
+    await assertNoAlarm(nodes, nodes, 'new');
+  },
+);

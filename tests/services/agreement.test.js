@@ -1,0 +1,256 @@
+/** After a partition, a restored snapshot or a lost disk, nodes show the same data, or report that they do not. */
+
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { COMPARED, COMPARISON_MS, DIFFERENCES, MAX_EPOCHS, alarmIn, takeSnapshot } from './support/agreement.js';
+import { Caller, admission, soon } from './support/console.js';
+import { becomes, ids, startWithRelay } from './support/contacts.js';
+import { succeeds } from './support/features.js';
+import { say as publish } from './support/push.js';
+import { eventually } from './support/users.js';
+import { device, messages, newId, received, say, texts, to } from './support/wire.js';
+
+/** The texts from ann to `user` that the back end finds at a node, sorted. */
+async function stored(node, user = 'bo') {
+  const query = { userId: user, targetId: 'ann', startTime: Date.now() + 60_000, endTime: 0 };
+  const { data } = await node.backend.try('v3/message/private/query', query);
+  return data?.map(({ content }) => JSON.parse(content).content).sort();
+}
+
+/** Waits until `peer` has all that `author` has written. */
+async function replicate(author, peer) {
+  const user = newId();
+  await soon(() => author.backend.send('ann', user, 'barrier'));
+  await eventually(async () => (await stored(peer, user))?.length, 60_000);
+}
+
+async function wipe(node) {
+  await node.stop();
+  rmSync(join(node.data, 'db'), { recursive: true });
+}
+
+async function newLink(node) {
+  return (await succeeds(node, 'console', '--name', 'root')).match(/#link=(\w+)/)[1];
+}
+
+const signIn = (node, link) => new Caller(node.admin).useLink(link);
+
+/** East has this many epochs. It starts from a snapshot while it is cut off, writes, and is linked again. */
+async function restoreWhileCutOff(t, epochs) {
+  const { nodes, links, setCut } = await startWithRelay(t);
+  const [east, west] = nodes;
+  const tokens = { ann: await east.token('ann'), eve: await east.token('eve') };
+  const root = await signIn(west, await newLink(west));
+  await east.publish('ann', 'bo', '1 before the snapshot');
+  await replicate(east, west);
+  // An empty store begins an epoch, and is quicker than a start without the peer.
+  for (let count = 1; count < epochs; count += 1) {
+    await wipe(east);
+    await east.start();
+    await replicate(east, west);
+  }
+  const restore = takeSnapshot(east, east.data);
+  await east.publish('ann', 'bo', '2 after the snapshot');
+  await succeeds(east, 'user', 'remove', '--app', 'test', '--user', 'eve');
+  await replicate(east, west);
+
+  await east.stop();
+  restore();
+  links.setCut(east, true);
+  await east.start();
+  assert.equal(await admission(east, tokens.eve), 'welcome', 'a node that is cut off serves with what it has');
+  await east.token('new');
+  await east.publish('ann', 'bo', '3 while cut off');
+  await setCut(false);
+  return { nodes, links, east, west, tokens, root };
+}
+
+const ALL_TEXTS = ['1 before the snapshot', '2 after the snapshot', '3 while cut off'];
+
+async function assertHealed({ nodes, tokens }) {
+  for (const node of nodes) {
+    await becomes(() => stored(node), ALL_TEXTS);
+    assert.equal(await admission(node, tokens.ann), 'welcome');
+    assert.notEqual(await admission(node, tokens.eve), 'welcome');
+    await eventually(async () => (await node.metric(COMPARED)) > 0, COMPARISON_MS);
+    await becomes(async () => (await node.status()).problems, []);
+    assert.equal(await node.metric(DIFFERENCES), 0);
+  }
+}
+
+async function assertServesNobody(node, tokens) {
+  await soon(async () => assert.match(await (await fetch(`${node.admin}/readyz`)).text(), /serves nobody/));
+  for (const token of Object.values(tokens)) assert.notEqual(await admission(node, token), 'welcome');
+  assert.equal(await stored(node), undefined, 'the back end cannot read');
+  const { status } = await node.backend.try('user/getToken', { userId: 'ann', name: 'Ann' });
+  assert.ok(status >= 500, `the back end gets the status ${status}`);
+}
+
+describe('agreement', { concurrency: true }, () => {
+  test('a node with four epochs that starts from a snapshot while it is cut off catches up', async (t) => {
+    const cluster = await restoreWhileCutOff(t, 4);
+    await assertHealed(cluster);
+    for (const node of cluster.nodes) assert.equal(alarmIn(node), undefined);
+  });
+
+  test('without a spare epoch, it serves nobody until its store is replaced, and both nodes say so', async (t) => {
+    const cluster = await restoreWhileCutOff(t, MAX_EPOCHS);
+    const { nodes, east, west, tokens, root } = cluster;
+    await assertServesNobody(east, tokens);
+    await becomes(() => stored(west), ALL_TEXTS);
+    assert.equal(await admission(west, tokens.ann), 'welcome');
+
+    const problem = /east lacks data of west for good, and serves nobody/;
+    for (const node of nodes) {
+      await eventually(async () => problem.test((await node.status()).problems), COMPARISON_MS);
+      const { code, text } = await node.command('status');
+      assert.notEqual(code, 0);
+      assert.match(text, problem);
+    }
+    // The metric counts what a node lacks itself.
+    await becomes(() => Promise.all(nodes.map((node) => node.metric(DIFFERENCES))), [1, 0]);
+    assert.ok(alarmIn(east));
+    const overview = async (kind) => {
+      const reports = (await root.call('overview')).nodes;
+      return reports.filter(({ problems }) => problems.some((one) => one.kind === kind)).map(({ name }) => name);
+    };
+    await becomes(() => overview('nodes_differ'), ['west', 'east']);
+    await t.test('no node blames a full store', async () => assert.deepEqual(await overview('store_refuses'), []));
+    await t.test('its console accepts no login, because it may lack a revocation', async () => {
+      assert.equal((await root.at(east.admin).try('users.list', { app: 'test' })).status, 503);
+    });
+
+    // Without a link, only its store can tell it of the gap.
+    await east.stop();
+    cluster.links.setCut(east, true);
+    east.spawn();
+    await assertServesNobody(east, tokens);
+    cluster.links.setCut(east, false);
+
+    await wipe(east);
+    await east.start();
+    await assertHealed(cluster);
+  });
+
+  test('a recall that is lost with a disk while a peer catches up takes effect on all nodes', async (t) => {
+    const { nodes, links, setCut } = await startWithRelay(t, { count: 3 });
+    const [behind, author, witness] = nodes;
+    const isRecalled = async (reader) => (await messages(reader, to('ann'))).map(({ recalled }) => Boolean(recalled));
+    const ann = await device(t, author, 'ann');
+    const bo = await device(t, behind, 'bo');
+    await setCut(true);
+    const frame = say(to('bo'), 'the text');
+    await ann.ok(frame);
+    // The quota ends within these 5 MB, after the blank message and before its recall.
+    for (let count = 0; count < 50; count += 1) await ann.ok(say(to('cy'), randomBytes(75_000).toString('base64')));
+    await replicate(author, witness);
+    await witness.stop();
+    await ann.ok({ t: 'recall', ...to('bo'), cid: frame.id });
+    links.setQuota(behind, 3_000_000);
+    links.setCut(behind, false);
+    await becomes(() => isRecalled(bo), [true]);
+
+    await wipe(author);
+    links.setQuota(behind);
+    await Promise.all([author.start(), witness.start()]);
+    for (const node of nodes) {
+      const reader = await device(t, node, 'bo');
+      await becomes(() => isRecalled(reader), [true]);
+      assert.doesNotMatch(JSON.stringify(await messages(reader, to('ann'))), /the text/);
+    }
+  });
+
+  test('in edition 2, who joins at a node that is cut off is not in a later group with the same id', async (t) => {
+    const { nodes, setCut } = await startWithRelay(t, { app: { api_edition: 2 } });
+    const [east, west] = nodes;
+    const change = (node, action, groupId, userId) =>
+      node.backend.call(`group/${action}`, { groupId, userId, groupName: 'Club' });
+    const members = async (node, groupId) =>
+      ids((await node.backend.call('group/user/query', { groupId })).users).sort();
+    const recreate = async (node, group, user) => {
+      await change(node, 'dismiss', group, 'ann');
+      await change(node, 'create', group, user);
+      await publish(node, user, { group }, `${group}: of ${user}`);
+    };
+    // The nodes that dismiss each group and create it again, in this order.
+    const dismissals = { never: [], once: [east], twice: [east, east], 'on-both-sides': [east, west] };
+    const groups = Object.keys(dismissals);
+    for (const group of groups) await change(east, 'create', group, 'ann');
+    await replicate(east, west);
+    const connected = await Promise.all(nodes.map((node) => device(t, node, 'eve')));
+
+    await setCut(true);
+    for (const group of groups) await change(west, 'join', group, 'eve');
+    for (const group of groups) {
+      for (const [index, node] of dismissals[group].entries()) await recreate(node, group, `founder-${index + 1}`);
+    }
+    await publish(east, 'ann', { group: 'never' }, 'never: of ann');
+    await setCut(false);
+    await Promise.all([replicate(east, west), replicate(west, east)]);
+    for (const node of nodes) for (const group of groups) await publish(node, 'bot', { group }, `${group}: afterwards`);
+    await Promise.all([replicate(east, west), replicate(west, east)]);
+
+    const devices = [...connected, ...(await Promise.all(nodes.map((node) => device(t, node, 'eve'))))];
+    for (const group of groups) {
+      await t.test(`dismissed ${group}`, async () => {
+        const count = dismissals[group].length;
+        for (const node of nodes)
+          await becomes(() => members(node, group), count ? [`founder-${count}`] : ['ann', 'eve']);
+        for (const [index, eve] of devices.entries()) {
+          const shown = `${await received(eve)} ${await texts(eve, to(group, 3))}`;
+          const found = ['of ann', 'of founder-1', 'of founder-2', 'afterwards'].filter((text) =>
+            shown.includes(`${group}: ${text}`),
+          );
+          assert.deepEqual(found, count ? [] : ['of ann', 'afterwards'], `device ${index} shows: ${found}`);
+        }
+      });
+    }
+  });
+
+  test('revocations end the logins that a node makes while it is cut off', async (t) => {
+    const { nodes, setCut } = await startWithRelay(t);
+    const [east, west] = nodes;
+    const statuses = (login) =>
+      Promise.all(nodes.map(async (node) => (await login.at(node.admin).try('logins.list')).status));
+    const heal = async () => {
+      await setCut(false);
+      await Promise.all([replicate(east, west), replicate(west, east)]);
+    };
+
+    await t.test('of one link', async () => {
+      const root = await signIn(east, await newLink(east));
+      const revoked = await root.call('logins.link', { name: 'Eve', role: 'all' });
+      const kept = await root.call('logins.link', { name: 'Bo', role: 'all' });
+      await replicate(east, west);
+      await setCut(true);
+      await succeeds(east, 'console', 'revoke', revoked.login.id);
+      const eve = await signIn(west, revoked.link);
+      const bo = await signIn(west, kept.link);
+      await heal();
+      assert.deepEqual(await statuses(bo), [200, 200]);
+      assert.deepEqual(await statuses(eve), [401, 401]);
+    });
+
+    await t.test('of all', async () => {
+      const links = [await newLink(east), await newLink(east)];
+      await replicate(east, west);
+      await setCut(true);
+      const logins = {
+        'made before the revocation': await signIn(west, links[0]),
+        'of a link that east does not know': await signIn(west, await newLink(west)),
+      };
+      const output = await succeeds(east, 'console', 'revoke', '--all');
+      const late = await signIn(west, links[1]);
+      logins['made after the revocation'] = late;
+      logins['admitted by a revoked login'] = await late.admit({ name: 'Eve', role: 'all' });
+      const fresh = await signIn(west, await newLink(west));
+      await heal();
+      for (const [name, login] of Object.entries(logins)) assert.deepEqual(await statuses(login), [401, 401], name);
+      assert.deepEqual(await statuses(fresh), [200, 200]);
+      assert.match(output, /west is not linked/);
+    });
+  });
+});
