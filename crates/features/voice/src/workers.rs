@@ -141,6 +141,7 @@ mod tests {
         let workers = one_core();
         let [busy, other] = [Queue::new(()), Queue::new(())];
         let mut steps = 0..9;
+        // The job of the other address is polled first, so it is in line from the beginning.
         tokio::select! {
             biased;
             result = workers.run(Steps(move || steps.next().is_none()), Some(&other)) => assert_eq!(result, Ok(())),
@@ -149,6 +150,25 @@ mod tests {
             _ = workers.run(Steps(|| false), Some(&busy)) => unreachable!(),
         }
         assert!(workers.metrics.steps.count() <= 21, "{}", workers.metrics.steps.count());
+    }
+
+    #[tokio::test]
+    async fn a_job_keeps_its_thread_until_its_task_resumes() {
+        let workers = one_core();
+        let (release, released) = std::sync::mpsc::channel();
+        let mut job = std::pin::pin!(workers.run(Steps(move || released.recv().is_ok()), None));
+        tokio::select! {
+            biased;
+            _ = &mut job => unreachable!(),
+            () = std::future::ready(()) => release.send(()).unwrap(),
+        }
+        while workers.metrics.steps.count() == 0 {
+            sleep(Duration::from_millis(1)).await;
+        }
+        sleep(Duration::from_millis(10)).await;
+        assert_eq!(workers.threads.available_permits(), 0);
+        assert_eq!(job.await, Ok(()));
+        assert_eq!(workers.threads.available_permits(), 1);
     }
 
     #[tokio::test]
