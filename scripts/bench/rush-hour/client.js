@@ -150,7 +150,7 @@ export class Client {
       progress: () => this.run({ type: 'progress', conn }),
       closed: (code, error) => this.run({ type: 'closed', conn, code, error }),
       frames: (frames) => {
-        this.#hasConnected = true;
+        this.#hasConnected ||= frames.some(({ t }) => t === 'welcome');
         this.#observer.frames(this, frames);
         this.run({ type: 'frames', conn, frames });
       },

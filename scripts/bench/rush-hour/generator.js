@@ -22,6 +22,8 @@ const READ_GROUP = 0.1;
 const READ_WITHIN = 3000;
 /** Clients that connect or register at the same time during the set-up. */
 const CONCURRENCY = 32;
+/** The time limit of one such step, ms. */
+const STEP_MS = 120_000;
 
 /**
  * @typedef {object} Plan
@@ -155,7 +157,9 @@ export class Generator {
   /** @param {Client} client @param {() => void} begin @returns {Promise<void>} */
   #step(client, begin) {
     return new Promise((resolve, reject) => {
+      const deadline = setTimeout(() => reject(new Error(`${this.#plan.url} does not answer`)), STEP_MS);
       this.#waiting.set(client, (error) => {
+        clearTimeout(deadline);
         this.#waiting.delete(client);
         if (error) reject(error);
         else resolve();
