@@ -85,6 +85,9 @@ let east, west, root, service, expired;
 let untouched, scenes;
 let logins = 0;
 
+/** The ids of the events that the receiver accepts again. */
+const retried = new Set();
+
 before(async () => {
   await receiver.start();
   service = await PushService.start();
@@ -108,7 +111,8 @@ before(async () => {
   await soon(async () => assert.equal((await root.call('apps.show', { app: 'test' })).webhooks.length, 1));
   receiver.answer = () => 422;
   [untouched, ...scenes] = await Promise.all([1, 2, 3, 4, 5].map(newScene));
-  receiver.answer = () => 200;
+  // The node tries these events again by itself after a minute. They have to stay until an operation concerns them.
+  receiver.answer = ({ text, event }) => (text === 'HIDDEN-content' && !retried.has(event.msgUID) ? 422 : 200);
 });
 
 after(async () => {
@@ -201,9 +205,10 @@ async function expectStatuses(caller, scene, expected, operations = OPERATIONS) 
   const texts = {};
   for (const [name, roles, argumentsOf] of operations) {
     const fields = argumentsOf(scene);
+    const wanted = expected(roles, fields);
+    if (name === 'events.retry' && wanted === 200) retried.add(fields.id);
     const { status, text, body, headers } = await caller.try(name, fields);
     const where = `${name} at ${caller.base} with ${JSON.stringify(caller.headers)}: ${text}`;
-    const wanted = expected(roles, fields);
     assert.equal(status, wanted, where);
     if (wanted !== 200) assert.equal(body.code, { 401: 'unauthorized', 403: 'forbidden' }[wanted], where);
     assert.deepEqual(

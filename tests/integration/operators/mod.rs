@@ -37,7 +37,10 @@ async fn the_nodes_of_a_demo_can_be_drained_and_killed() {
     let [eu, us, ap] = <[program::DemoNode; 3]>::try_from(nodes).unwrap();
 
     common::until("all nodes have reported their state", async || {
-        [&eu, &us, &ap].iter().all(|node| status(node.admin).0 == 0)
+        // A peer that has just started is no problem, although its last report says `starting`.
+        let is_ready = |other: &Value| other["state"] == "ready";
+        let mut statuses = [&eu, &us, &ap].into_iter().map(|node| status(node.admin));
+        statuses.all(|(code, status)| code == 0 && status["nodes"].as_array().unwrap().iter().all(is_ready))
     })
     .await;
     for node in [&eu, &us, &ap] {
