@@ -84,11 +84,11 @@ test('commands are recorded with the account that runs them', async () => {
     ],
     [['invite', '--user', 'cy'], 'change users.invite [test] user=cy'],
     [['token', '--user', 'ann'], 'change tokens.create [test] user=ann'],
-    [['why', messageUID], `read messages.why id=${messageUID}`],
+    [['why', messageUID], `read messages.why [test] id=${messageUID}`],
     [['push', 'test', '--app', 'test', '--user', 'ann'], 'change push.test [test] user=ann'],
     [['app', 'show', '--show-secret'], 'read apps.secrets [test]'],
     [['app', 'set', 'test', 'name=Team'], 'change apps.set [test] settings=name'],
-    [['app', 'create', '--key', 'shop'], 'change apps.create [shop]'],
+    [['app', 'create', '--key', 'shop'], 'change apps.create [shop] key=shop'],
     [['app', 'rotate', 'shop'], 'change apps.rotate [shop]'],
     [['backup', copy], `change backup directory=${copy}`],
   ]) {

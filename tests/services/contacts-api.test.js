@@ -143,7 +143,7 @@ async function groups(expect, backend) {
   await inClub('member/set', { userId: 'bo', nickname: '博士', extra: 'table 2' });
   const member = (userId, role) => ({ userId, nickname: '', role, time: NOW, extra: '' });
   const bo = { ...member('bo', 2), nickname: '博士', extra: 'table 2' };
-  await inClub('member/query', { type: 2 }, { pageToken: '', members: [bo] });
+  await inClub('member/query', { type: 2 }, { pageToken: '', members: [bo], totalCount: 1 });
   await inClub(
     'member/specific/query',
     { userIds: ['ann', 'bo', 'cy', 'stranger'] },
@@ -169,7 +169,8 @@ async function groups(expect, backend) {
   );
 
   await inClub('transfer/owner', { newOwner: 'bo', isQuit: 1 });
-  const listed = (groupId, name, owner, creator) => ({
+  const listed = (groupId, name, owner, creator, announcement) => ({
+    groupProfile: { announcement, introduction: '简介', portraitUrl: PICTURE },
     groupId,
     name,
     owner,
@@ -180,12 +181,15 @@ async function groups(expect, backend) {
   await expect(
     'entrust/group/query',
     {},
-    { pageToken: '', groups: [listed('club', '棋社', 'bo', 'ann'), listed('old', 'Imported', 'di', 'di')] },
+    {
+      pageToken: '',
+      groups: [listed('club', '棋社', 'bo', 'ann', '新公告'), listed('old', 'Imported', 'di', 'di', '公告')],
+    },
   );
   await inClub('quit', { userIds: ['di'] });
   await inClub('member/kick', { userIds: ['ed'] });
   await expect('entrust/group/member/kick/all', { userId: 'cy' });
-  await inClub('member/query', {}, { pageToken: '', members: [{ ...bo, role: 3 }] });
+  await inClub('member/query', {}, { pageToken: '', members: [{ ...bo, role: 3 }], totalCount: 1 });
   await inClub('dismiss');
   await expect('entrust/group/query', {}, { pageToken: '', groups: [listed('old', 'Imported', 'di', 'di')] });
 }
