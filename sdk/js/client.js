@@ -431,7 +431,7 @@ export class Client extends Emitter {
     return (await this.#request({ t: 'blocked', user })).blocked;
   }
 
-  /** @param {string[]} ids @returns {Promise<Map<string, {id: string, name: string, portrait: string}>>} */
+  /** @param {string[]} ids @returns {Promise<Map<string, {id: string, name: string, portrait: string, reused?: number}>>} */
   async users(ids) {
     return new Map((await allUsers(this.#request, ids)).map((user) => [user.id, user]));
   }
@@ -547,7 +547,7 @@ export class Client extends Emitter {
    * @param {number} kind
    * @param {string} target
    * @param {{after?: string, limit?: number}} [options] `after`: the last user of the previous page; `limit`: 1 to 1,000, default 100
-   * @returns {Promise<{users: string[], more: boolean, total: number, total_capped?: boolean, name: string, admin?: string, open?: boolean}>}
+   * @returns {Promise<{users: string[], more: boolean, total: number, total_capped?: boolean, name: string, admin?: string, open?: boolean, reused?: number}>}
    *   `users`: ids of the members, sorted; `total_capped`: there are more than `total`; `admin` and `open`: only for discussions
    */
   async members(kind, target, { after, limit } = {}) {

@@ -5,13 +5,17 @@ import { randomBytes } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { COMPARED, COMPARISON_MS, DIFFERENCES, MAX_EPOCHS, alarmIn, takeSnapshot } from './support/agreement.js';
-import { Caller, admission, soon } from './support/console.js';
+import { Caller, admission, post, soon } from './support/console.js';
 import { becomes, ids, startWithRelay } from './support/contacts.js';
 import { succeeds } from './support/features.js';
 import { say as publish } from './support/push.js';
 import { eventually } from './support/users.js';
 import { device, messages, newId, received, say, texts, to } from './support/wire.js';
+
+/** Within this time, a node stores the position of its webhook. */
+const POSITION_MS = 2_500;
 
 /** The texts from ann to `user` that the back end finds at a node, sorted. */
 async function stored(node, user = 'bo') {
@@ -40,7 +44,7 @@ const signIn = (node, link) => new Caller(node.admin).useLink(link);
 
 /** East has this many epochs. It starts from a snapshot while it is cut off, writes, and is linked again. */
 async function restoreWhileCutOff(t, epochs) {
-  const { nodes, links, setCut } = await startWithRelay(t);
+  const { nodes, links, receiver, setCut } = await startWithRelay(t, { hooks: ['messages'] });
   const [east, west] = nodes;
   const tokens = { ann: await east.token('ann'), eve: await east.token('eve') };
   const root = await signIn(west, await newLink(west));
@@ -53,6 +57,7 @@ async function restoreWhileCutOff(t, epochs) {
     await replicate(east, west);
   }
   const restore = takeSnapshot(east, east.data);
+  receiver.answer = () => 503;
   await east.publish('ann', 'bo', '2 after the snapshot');
   await succeeds(east, 'user', 'remove', '--app', 'test', '--user', 'eve');
   await replicate(east, west);
@@ -60,17 +65,20 @@ async function restoreWhileCutOff(t, epochs) {
   await east.stop();
   restore();
   links.setCut(east, true);
+  receiver.answer = () => 200;
   await east.start();
   assert.equal(await admission(east, tokens.eve), 'welcome', 'a node that is cut off serves with what it has');
   await east.token('new');
   await east.publish('ann', 'bo', '3 while cut off');
+  await sleep(POSITION_MS);
   await setCut(false);
-  return { nodes, links, east, west, tokens, root };
+  return { nodes, links, receiver, east, west, tokens, root };
 }
 
 const ALL_TEXTS = ['1 before the snapshot', '2 after the snapshot', '3 while cut off'];
 
-async function assertHealed({ nodes, tokens }) {
+async function assertHealed({ nodes, receiver, tokens }) {
+  await soon(() => assert.ok(receiver.accepted.some(({ text }) => text === '2 after the snapshot')));
   for (const node of nodes) {
     await becomes(() => stored(node), ALL_TEXTS);
     assert.equal(await admission(node, tokens.ann), 'welcome');
@@ -128,6 +136,9 @@ describe('agreement', { concurrency: true }, () => {
     cluster.links.setCut(east, true);
     east.spawn();
     await assertServesNobody(east, tokens);
+    await becomes(() => east.metric(DIFFERENCES), 1);
+    // Without a link, it knows its peer only by the id.
+    await soon(async () => assert.match(`${(await east.status()).problems}`, /east lacks data of \S+ for good/));
     cluster.links.setCut(east, false);
 
     await wipe(east);
@@ -210,6 +221,24 @@ describe('agreement', { concurrency: true }, () => {
     }
   });
 
+  test('in edition 2, chatroom/destroy keeps the bans that a cut-off node has made or lifted', async (t) => {
+    const { nodes, setCut } = await startWithRelay(t, { app: { api_edition: 2 } });
+    const [east, west] = nodes;
+    const chatroomId = 'room';
+    await east.forms.call('chatroom/create_new', { chatroomId });
+    await east.forms.call('chatroom/user/block/add', { chatroomId, userId: 'bo', minute: 600 });
+    await replicate(east, west);
+    await setCut(true);
+    await west.forms.call('chatroom/user/block/add', { chatroomId, userId: 'eve', minute: 600 });
+    await west.forms.call('chatroom/user/block/rollback', { chatroomId, userId: 'bo' });
+    await east.forms.call('chatroom/destroy', { chatroomId });
+    await setCut(false);
+    await Promise.all([replicate(east, west), replicate(west, east)]);
+    for (const node of nodes) {
+      assert.deepEqual(ids((await node.forms.call('chatroom/user/block/list', { chatroomId })).users), ['eve']);
+    }
+  });
+
   test('revocations end the logins that a node makes while it is cut off', async (t) => {
     const { nodes, setCut } = await startWithRelay(t);
     const [east, west] = nodes;
@@ -232,6 +261,17 @@ describe('agreement', { concurrency: true }, () => {
       await heal();
       assert.deepEqual(await statuses(bo), [200, 200]);
       assert.deepEqual(await statuses(eve), [401, 401]);
+    });
+
+    await t.test('of an invitation', async () => {
+      const link = await succeeds(east, 'invite', '--app', 'test', '--user', 'ivy', '--listen', new URL(east.url).host);
+      const invitation = link.match(/#invite=([\w-]+)/)[1];
+      await setCut(true);
+      await east.forms.call('user/token/expire', { userId: 'ivy', time: Date.now() });
+      const { token } = await post(west, 'sign-in/accept', { invitation, key: newId() });
+      assert.equal(await admission(west, token), 'welcome');
+      await heal();
+      for (const node of nodes) assert.equal(await admission(node, token), 'token_revoked');
     });
 
     await t.test('of all', async () => {

@@ -8,7 +8,7 @@ import { becomes, ids, setApp, start, startWithRelay } from './support/contacts.
 import { succeeds, vendorClient } from './support/features.js';
 import { decode } from './support/rong-client.js';
 import { eventually } from './support/users.js';
-import { newId } from './support/wire.js';
+import { newId, say, to } from './support/wire.js';
 
 const SYSTEM = 6;
 const IN_SECONDS = 'a time in seconds';
@@ -138,6 +138,20 @@ const DIFFERENCES = [
       { muted: ['bo'], banned: ['cy'] },
     ],
   },
+  {
+    name: 'chatroom/create_new for a room with a closing time',
+    warning: 'chatroom/create_new',
+    async run({ api }, { ann: chatroomId }) {
+      await api.call('chatroom/create_new', { chatroomId, destroyType: 1, destroyTime: 100 });
+      await api.call('chatroom/create_new', { chatroomId });
+      const { destroyType, destroyTime } = await api.call('chatroom/get', { chatroomId });
+      return [destroyType, destroyTime];
+    },
+    results: [
+      [0, 60],
+      [1, 100],
+    ],
+  },
   orderRow('entrust/group/query', 'groups', () => ({})),
   orderRow('entrust/joined/group/query', 'groups', (userId) => ({ userId })),
   orderRow('entrust/group/member/query', 'members', (groupId) => ({ groupId })),
@@ -165,6 +179,15 @@ const ADDITIONS = {
     await createGroup(api, ann, ann, { groupProfile: { introduction: 'Books' } });
     const { groups } = await api.call('entrust/group/query', { order: 1 });
     assert.equal(groups[0].groupProfile?.introduction, 'Books');
+  },
+  async 'an empty setTop releases a conversation'({ api, connect }, { ann, bo }) {
+    const [{ device }] = await connect(ann);
+    await device.ok(say(to(bo), 'hello'));
+    for (const setTop of ['1', '']) {
+      await api.call('conversation/top/set', { userId: ann, conversationType: 1, targetId: bo, setTop });
+      const { conversations } = await device.ok({ t: 'conversations' });
+      assert.equal(Boolean(conversations[0].pinned), Boolean(setTop));
+    }
   },
   async 'name in groupProfile renames a group'({ api }, { ann }) {
     await createGroup(api, ann, ann);
@@ -254,7 +277,9 @@ describe('editions of the server API', { concurrency: true }, () => {
   }
 
   test('the edition decides between a group and a discussion with the same id', async (t) => {
-    const { nodes, api, backend, connect, setCut } = await startWithRelay(t);
+    const { nodes, api, backend, connect, setCut } = await startWithRelay(t, {
+      settings: { 'groups.client_join': true },
+    });
     const [east, west] = nodes;
     await backend.register(['bo']);
     const [annInEast] = await connect('ann', east);
@@ -263,8 +288,10 @@ describe('editions of the server API', { concurrency: true }, () => {
     await setCut(true);
     const create = { t: 'group_create', id: newId(), name: 'Trip', users: ['bo'] };
     const { target } = await annInEast.device.ok(create);
+    const join = { t: 'group_add', kind: 3, target, users: ['ann'] };
+    assert.equal((await annInWest.device.ask(join)).code, 'not_allowed');
+    await annInWest.device.ok({ ...join, target: 'd-club' });
     await west.forms.call('group/create', { groupId: target, groupName: 'Other', userId: 'cy' });
-    assert.equal((await annInWest.device.ask(create)).code, 'not_allowed');
 
     await setCut(false);
     await becomes(() => members(api, target), ['cy']);

@@ -25,8 +25,9 @@ after(async () => {
 
 const shown = (client) => client.events('stream').at(-1)?.content.content;
 
-async function open(node, targetId, conversationType = '1') {
+async function open(node, targetId, conversationType = '1', more = {}) {
   const fields = {
+    ...more,
     fromUserId: 'bot',
     conversationType,
     targetId,
@@ -128,6 +129,30 @@ test('a finished stream is marked as streamed wherever it is read', async (t) =>
   assert.equal((await bo.ok({ t: 'conversation', ...to('bot') })).conversation.last.streamed, true);
   await ann.ok({ t: 'edit', ...to('bo6'), id, content: { content: 'edited' } });
   assert.deepEqual(marks(await messages(ann, to('bo6'))), [...expected.slice(2), 'edited true']);
+});
+
+test('a stream of the back end reaches only the members whom it names', async (t) => {
+  for (const userId of ['bo7', 'cy7']) await east.api('group/join', { groupId: 'club7', userId });
+  const [bo, cy] = await Promise.all(['bo7', 'cy7'].map((user) => device(t, east, user, { streams: true })));
+  const stream = await open(east, 'club7', '3', { toUserId: 'bo7' });
+  await stream.append(east, 1, 'secret');
+  await stream.finish(east, 1);
+  assert.equal((await messages(bo, to('club7', 3)))[0].content.content, 'secret');
+  assert.deepEqual(await messages(cy, to('club7', 3)), []);
+  assert.match(JSON.stringify(bo.frames), /secret/);
+  assert.doesNotMatch(JSON.stringify(cy.frames), /secret/);
+});
+
+test('a client cannot finish its stream in a new group with the same id', async (t) => {
+  const group = { groupId: 'club8', userId: 'ann8' };
+  await east.api('group/join', group);
+  const ann = await device(t, east, 'ann8');
+  const own = say(to('club8', 3), 'for the first group');
+  await ann.ok({ ...own, t: 'piece', seq: 1, text: 'for', content: {} });
+  await east.api('group/dismiss', group);
+  await east.api('group/join', group);
+  assert.equal((await ann.ask({ ...own, again: true })).code, 'not_allowed');
+  await ann.ok(say(to('club8', 3), 'for the second group'));
 });
 
 test('a stream survives the restart of all nodes, one after the other', async () => {

@@ -102,8 +102,8 @@ pub struct Edge {
     outgoing: Arc<AtomicUsize>,
     peers: peers::Peers,
     polls: polling::PollSessions,
-    /// Held while the invitations of a user are checked and counted, by a hash of the user.
-    inviting: Vec<tokio::sync::Mutex<()>>,
+    /// Held while the invitations of a user are checked and counted.
+    inviting: hongyan_support::permits::Permits<hongyan_core::model::UserId, 1>,
     directories: requests::contacts::directory::Directories,
     adapter: Arc<dyn Adapter>,
     started: Instant,
@@ -139,7 +139,7 @@ impl Edge {
             outgoing: Arc::default(),
             peers: peers::Peers::new(links),
             polls: polling::PollSessions::default(),
-            inviting: (0..=u8::MAX).map(|_| tokio::sync::Mutex::default()).collect(),
+            inviting: Default::default(),
             directories: requests::contacts::directory::Directories::default(),
             adapter,
             started: Instant::now(),

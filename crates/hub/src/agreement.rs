@@ -7,6 +7,7 @@ use crate::{
 use futures_util::future::join_all;
 use hongyan_core::{
     agreement::{self, Answer, Comparison, Difference, Horizon, Lack, Question},
+    log::Vector,
     model::{NodeId, Timestamp},
     read::View,
     replica::{Input, Replica},
@@ -54,7 +55,8 @@ struct Peer {
     comparison: Comparison,
     /// Identifies the link.
     link: u64,
-    saved: Instant,
+    /// When the progress was last stored.
+    saved: Option<Instant>,
 }
 
 /// See the module documentation.
@@ -150,6 +152,8 @@ impl Agreement {
     async fn compare(&self) {
         let mut peers = BTreeMap::new();
         let mut horizon = Horizon::default();
+        let recorded = self.hub.read(agreement::recorded).await.unwrap_or_default();
+        self.lacks.lock().extend(recorded.into_iter().map(|(peer, (_, at))| (peer, at)));
         loop {
             let mut cost = Duration::ZERO;
             let has_started = self.hub.is_ready() || self.hub.is_suspended();
@@ -161,7 +165,7 @@ impl Agreement {
                         else {
                             continue;
                         };
-                        place.insert(Peer { id, comparison, link, saved: Instant::now() })
+                        place.insert(Peer { id, comparison, link, saved: None })
                     }
                 };
                 if std::mem::replace(&mut peer.link, link) != link {
@@ -173,8 +177,17 @@ impl Agreement {
                     self.step(peer, &mut horizon, &mut cost).await;
                 }
             }
+            if let Some(agreed) = self.agreed(&peers).await {
+                self.hub.readers().agree(agreed);
+            }
             sleep(cost.saturating_mul(PAUSE_FACTOR).clamp(MIN_PAUSE, MAX_PAUSE)).await;
         }
+    }
+
+    /// Covers what was compared with all nodes. `None` while one is not linked.
+    async fn agreed(&self, peers: &BTreeMap<NodeId, Peer>) -> Option<Vector> {
+        let (nodes, all) = self.hub.inspect(|replica| (replica.comparing(), replica.reachable())).await?;
+        nodes?.iter().try_fold(all, |agreed, node| Some(agreed.common(peers.get(node)?.comparison.agreed())))
     }
 
     /// Compares one range. `None` if there is none, or a read or the call fails.
@@ -200,23 +213,24 @@ impl Agreement {
         let ((found, asked, answer), time) = judged.await?;
         *cost += time;
 
+        let lacked = peer.comparison.lacks();
         peer.comparison.record(now, &step, (&asked, &answer), &found, everything.as_ref());
         if found.is_empty() {
             self.hub.metrics().compared_items.add(asked.compared(&answer) as u64);
         }
         let lasting = peer.comparison.lasting();
-        if lasting.is_some() || peer.saved.elapsed() >= SAVE_EVERY {
-            peer.saved = Instant::now();
+        if lasting.is_some() || lacked.is_some() || peer.saved.is_none_or(|at| at.elapsed() >= SAVE_EVERY) {
+            peer.saved = Some(Instant::now());
             let comparison = peer.comparison.clone();
             // A full store refuses this, and the node then compares some items twice.
             let _ = self.hub.read(move |view| Ok(comparison.save(view))).await;
         }
         let is_repeated = lasting.is_some() && self.repeat_recalls(found).await;
-        self.report(
-            id,
-            lasting.filter(|difference| !(is_repeated && matches!(difference.lack, Lack::Recall(_)))),
-        )
-        .await;
+        match lasting.filter(|difference| !(is_repeated && matches!(difference.lack, Lack::Recall(_)))) {
+            Some(difference) => self.report(id, difference).await,
+            None if peer.comparison.lacks().is_none() => drop(self.lacks.lock().remove(&id)),
+            None => {}
+        }
         Some(())
     }
 
@@ -228,16 +242,12 @@ impl Agreement {
         !recalls.is_empty() && self.hub.call_all(recalls).await.iter().all(Result::is_ok)
     }
 
-    async fn report(&self, peer: NodeId, lasting: Option<Difference>) {
-        let Some(difference) = lasting else {
-            self.lacks.lock().remove(&peer);
-            return;
-        };
+    async fn report(&self, peer: NodeId, difference: Difference) {
         if self.lacks.lock().insert(peer, difference.at).is_none() {
             tracing::error!(%peer, ?difference, "this node lacks data that another one has. See: hongyan status");
         }
         if !self.is_repaired
-            && self.hub.inspect(move |replica| replica.is_gap(&difference)).await == Some(true)
+            && self.hub.inspect(move |replica| difference.is_gap(replica)).await == Some(true)
         {
             // An error means that the node is stopping.
             let _ = self.hub.submit(vec![Input::Gap]).await;

@@ -7,6 +7,7 @@ pub mod listen;
 pub mod metrics;
 pub mod names;
 pub mod output;
+pub mod permits;
 pub mod subprocess;
 pub mod text;
 pub mod throttle;

@@ -1,5 +1,6 @@
 //! Streamed messages, such as the answers of language models. Any node takes any call.
 
+use super::{Receivers, direct};
 use crate::context::Context;
 use hongyan_core::{
     model::{Kind, MessageId, UserKey},
@@ -72,6 +73,8 @@ call! {
         to: UserKey = "targetId",
         /// The message. Its content is a JSON object, whose field `content` takes the text, such as `{"content":""}`.
         message: Message,
+        /// In a group or discussion: only these members get it.
+        receivers: Receivers = "toUserId",
     }
     response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
@@ -80,7 +83,10 @@ impl Open {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let kind = self.kind.0.filter(|kind| *kind != Kind::Chatroom);
         let kind = kind.ok_or_else(|| ApiError::parameter("conversationType", "must be 1, 2, 3 or 6"))?;
-        let batch = self.message.batch(kind, self.from, vec![self.to]);
+        let mut batch = self.message.batch(kind, self.from, vec![self.to]);
+        if !kind.is_between_two() {
+            batch = direct(batch, self.receivers)?;
+        }
         let text = streams::text(&batch.content);
         let text = text.ok_or_else(|| {
             ApiError::parameter("content", "must be a JSON object whose field content is a text")

@@ -67,6 +67,21 @@ parameters! {
 }
 
 impl Closing {
+    /// Whether a room keeps the closing time that it has, because the call names none.
+    async fn keeps(&self, context: &Context, room: &GroupKey) -> Result<bool, ApiError> {
+        if self.kind.is_some() || self.minutes.is_some() {
+            return Ok(false);
+        }
+        let room = room.clone();
+        let has_own = context.hub.read(move |view| {
+            let idle = read::group_setting(view, &room, GroupSetting::ClosesIdle)?;
+            Ok(read::group_setting(view, &room, GroupSetting::Closes)?.is_some()
+                || idle.is_some_and(|idle| idle.value != Some(FactValue::Number(60))))
+        });
+        Ok(has_own.await?
+            && context.is_edition_2("chatroom/create_new resets the closing time of a room").await?)
+    }
+
     async fn set(&self, context: &Context, room: &GroupKey) -> Outcome {
         let minutes = self.minutes.map(|minutes| minutes.0).filter(|minutes| *minutes > 0).unwrap_or(60);
         let fixed = self.kind.is_some_and(|kind| kind.0 == 1);
@@ -111,7 +126,9 @@ impl CreateWithSettings {
             }
             _ => context.create_room(&room, None).await?,
         };
-        self.closing.set(&context, &room).await?;
+        if !self.closing.keeps(&context, &room).await? {
+            self.closing.set(&context, &room).await?;
+        }
         if let Some(muted) = self.muted {
             let value = muted.then(|| context.since_now()).flatten();
             context.set(vec![(FactKey::Group(GroupSetting::Muted, room.clone()), value)]).await?;
@@ -141,7 +158,7 @@ impl SetClosing {
 }
 
 call! {
-    /// Closes chatrooms. Their members leave. A new room with the same id has none of their messages, attributes, mutes and bans.
+    /// Closes chatrooms. Their members leave. A new room with the same id has none of their messages and attributes. Edition 2 keeps the mutes and bans of users.
     Close("chatroom/destroy") {
         /// The rooms.
         rooms: Users<100> = "chatroomId",
@@ -159,21 +176,15 @@ impl Close {
 
 impl Context {
     async fn close_room(&self, room: &GroupKey) -> Outcome {
-        let mut kept = Vec::new();
+        // An app without an edition gets the warning only if the room has mutes or bans.
+        let mut differs = self.app.api_edition != 0;
         for which in [MemberSetting::Muted, MemberSetting::Banned] {
-            let valid = self
-                .members_with(which, room.clone())
-                .await?
-                .into_iter()
-                .filter(|(_, fact)| fact.time() > Some(self.hub.now()));
-            kept.extend(valid.map(|(user, fact)| (FactKey::Member(which, room.clone(), user), fact.value)));
+            let known = self.members_with(which, room.clone()).await?;
+            differs |= known.iter().any(|(_, fact)| fact.time() > Some(self.hub.now()));
         }
-        if !kept.is_empty()
-            && !self.is_edition_2("chatroom/destroy also lifts the mutes and bans of the room").await?
-        {
-            kept.clear();
-        }
-        self.retry(|| self.hub.close_room(room, kept.clone())).await?;
+        let keeps = differs
+            && self.is_edition_2("chatroom/destroy also lifts the mutes and bans of the room").await?;
+        self.retry(|| self.hub.end_group(room, keeps)).await?;
         Ok(Fields::none())
     }
 }

@@ -213,7 +213,8 @@ mod tests {
     #[test]
     fn a_user_who_never_registered_is_an_error() {
         assert_eq!(info(&Profile::default(), 480).unwrap_err().code, Code::Parameter);
-        let profile = Profile { name: "Ann".into(), portrait: "".into(), registered: Some(Timestamp(0)) };
+        let profile =
+            Profile { name: "Ann".into(), portrait: "".into(), registered: Some(Timestamp(0)), erased: None };
         let fields = info(&profile, 480).unwrap();
         assert_eq!(fields.get("createTime"), Some(&"1970-01-01 08:00:00".into()));
         assert_eq!(fields.get("userPortrait"), Some(&"".into()));

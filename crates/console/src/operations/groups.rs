@@ -105,9 +105,7 @@ impl Call {
         let key = self.id("group", id)?;
         let read = self.hub.read(move |view| {
             let group = read::group_or_discussion(view, key)?;
-            let exists = read::group_name(view, &group)?.is_some()
-                || !read::members(view, &group, "", 1)?.0.is_empty();
-            Ok(exists.then_some(group))
+            Ok(read::group_exists(view, &group)?.then_some(group))
         });
         read.await?.ok_or_else(|| {
             Code::UnknownGroup.because(format_args!("unknown group {id:?} in the app {}", self.key()))

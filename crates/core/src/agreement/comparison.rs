@@ -5,11 +5,12 @@
 
 use super::{Answer, Asked, Difference, Lack, Range};
 use crate::{
-    log::Vector,
+    log::{ItemId, Vector},
     model::{NodeId, Timestamp},
     read::View,
     store::{Change, Note, Result},
 };
+use std::collections::BTreeMap;
 
 /// Within this time, in microseconds, every linked node has reported what it has.
 const GRACE: u64 = 5_000_000;
@@ -55,6 +56,21 @@ pub struct Comparison {
     last: Cursor,
     next_pass: Timestamp,
     suspect: Option<Suspect>,
+    /// A lasting difference from before the start. It counts until the pass has compared its item again.
+    recorded: Option<(ItemId, Timestamp)>,
+}
+
+/// For each peer, the item that this node has recorded as missing, and when it was accepted.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn recorded(view: View<'_>) -> Result<BTreeMap<NodeId, (ItemId, Timestamp)>> {
+    /// More than the nodes of a cluster.
+    const LIMIT: usize = 10_000;
+    let notes = view.store.notes(Note::all_lacks(), LIMIT)?.into_iter();
+    Ok(notes
+        .filter_map(|(note, at)| note.lacked().map(|(peer, item)| (peer, (item, Timestamp(at)))))
+        .collect())
 }
 
 impl Comparison {
@@ -66,10 +82,18 @@ impl Comparison {
         let mut saved = view.store.notes_of(&Note::compared(peer))?.into_iter();
         let new = view.store.checkpoint(saved.next().flatten().unwrap_or(view.end.seq))?.vector;
         let pass = view.store.checkpoint(saved.next().flatten().unwrap_or(0))?.vector;
-        Ok(Self { peer, passed: [new, pass], last: Cursor::Pass, next_pass: Timestamp::ZERO, suspect: None })
+        let recorded = recorded(view)?.remove(&peer);
+        Ok(Self {
+            peer,
+            passed: [new, pass],
+            last: Cursor::Pass,
+            next_pass: Timestamp::ZERO,
+            suspect: None,
+            recorded,
+        })
     }
 
-    /// Stores the checkpoints that the cursors have passed, if they have changed.
+    /// Stores the checkpoints that the cursors have passed and what this node lacks, if they have changed.
     ///
     /// # Errors
     /// If the store fails.
@@ -77,9 +101,20 @@ impl Comparison {
         let notes = Note::compared(self.peer);
         let saved = view.store.notes_of(&notes)?;
         let mut changes = Vec::new();
-        for ((note, saved), passed) in notes.into_iter().zip(saved).zip(&self.passed) {
+        let (old, new) = (recorded(view)?.remove(&self.peer), self.lacks());
+        if old != new {
+            changes.extend(old.map(|(item, _)| Change::Note(Note::lacks(self.peer, item), None)));
+            changes.extend(new.map(|(item, at)| Change::Note(Note::lacks(self.peer, item), Some(at.0))));
+        }
+        let mut passed = self.passed.clone();
+        if let Some(suspect) = self.suspect.as_ref().filter(|_| new.is_some()) {
+            // After a start, the pass has to reach the difference.
+            passed[Cursor::Pass as usize] =
+                passed[Cursor::Pass as usize].common(&passed[suspect.cursor as usize]);
+        }
+        for ((note, saved), passed) in notes.into_iter().zip(saved).zip(&passed) {
             let seq = view.last_checkpoint(|checkpoint| passed.includes(&checkpoint.vector))?.seq;
-            changes.extend((saved.unwrap_or(0) != seq).then_some(Change::Note(note, Some(seq))));
+            changes.extend((saved != Some(seq)).then_some(Change::Note(note, Some(seq))));
         }
         if changes.is_empty() { Ok(()) } else { view.store.clean(&changes) }
     }
@@ -130,15 +165,34 @@ impl Comparison {
             Stage::Lasting => Stage::Lasting,
         };
         self.suspect = Some(suspect);
+        if self.lasting().is_some_and(|difference| !matches!(difference.lack, Lack::Recall(_))) {
+            self.recorded = None;
+        }
     }
 
     fn advance(&mut self, now: Timestamp, step: &Step, upto: &Vector) {
         let passed = &mut self.passed[step.cursor as usize];
         passed.merge(&upto.common(&step.range.upto));
+        if step.cursor == Cursor::Pass {
+            self.recorded.take_if(|(item, _)| passed.covers(*item) || passed.includes(&step.range.upto));
+        }
         if step.cursor == Cursor::Pass && passed.includes(&step.range.upto) {
             *passed = Vector::new();
             self.next_pass = now.plus(PASS_PAUSE);
         }
+    }
+
+    /// Covers the new items that were compared without a difference.
+    #[must_use]
+    pub const fn agreed(&self) -> &Vector {
+        &self.passed[Cursor::New as usize]
+    }
+
+    /// An item that this node lacks for good, and when it was accepted. A lost recall does not count, because the node repeats it.
+    #[must_use]
+    pub fn lacks(&self) -> Option<(ItemId, Timestamp)> {
+        let lasting = self.lasting().filter(|difference| !matches!(difference.lack, Lack::Recall(_)));
+        lasting.map(|difference| (difference.id, difference.at)).or(self.recorded)
     }
 
     /// A difference that replication does not remove.

@@ -5,6 +5,7 @@ use crate::{
     log::{ItemId, Vector},
     model::{Clock, Timestamp},
     read::View,
+    replica::Replica,
     store::{Result, Seq},
 };
 use serde::{Deserialize, Serialize};
@@ -132,6 +133,14 @@ pub struct Difference {
     pub id: ItemId,
     /// When it was accepted.
     pub at: Timestamp,
+}
+
+impl Difference {
+    /// Whether it is a [gap](crate::replica::Input::Gap) of this replica, if it lasts.
+    #[must_use]
+    pub fn is_gap(&self, replica: &Replica) -> bool {
+        matches!(self.lack, Lack::Item | Lack::Fact) && replica.continues(self.id.series)
+    }
 }
 
 /// Prepares the question for the beginning of a range. By the node's settings, messages before `expired` have expired.

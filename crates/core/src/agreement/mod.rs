@@ -12,7 +12,7 @@ mod differences;
 mod listing;
 mod recalls;
 
-pub use comparison::{Comparison, Step};
+pub use comparison::{Comparison, Step, recorded};
 pub use differences::{Answer, Asked, Difference, Horizon, Lack, Question, answer, ask, differences};
 pub use listing::Range;
 pub use recalls::{lost_recalls, repeated_recalls};

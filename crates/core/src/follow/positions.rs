@@ -76,6 +76,12 @@ pub struct Unsaved {
 }
 
 impl Unsaved {
+    /// Only the first position of a new reader, which makes other nodes wait for it. `None` if that is stored already.
+    #[must_use]
+    pub fn without_progress(&self) -> Option<Self> {
+        Some(Self { position: self.first.clone()?, ..self.clone() })
+    }
+
     /// The facts to set for the reader `name`.
     #[must_use]
     pub fn facts(&self, name: &str) -> Vec<(FactKey, Option<FactValue>)> {

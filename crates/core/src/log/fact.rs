@@ -76,6 +76,14 @@ pub enum MemberSetting {
     Remark,
 }
 
+impl MemberSetting {
+    /// Whether it is a mute or a ban.
+    #[must_use]
+    pub const fn is_penalty(self) -> bool {
+        matches!(self, Self::Muted | Self::Banned)
+    }
+}
+
 /// A user's setting of a conversation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum ConversationSetting {

@@ -3,7 +3,7 @@
 use super::View;
 use crate::{
     log::{Fact, FactKey},
-    model::{Timestamp, UserKey},
+    model::{Timestamp, UserId, UserKey},
     store::Result,
 };
 use std::sync::Arc;
@@ -22,6 +22,8 @@ pub struct Profile {
     pub portrait: Arc<str>,
     /// When the user was registered. `None` if the user is not registered.
     pub registered: Option<Timestamp>,
+    /// When an earlier user with this id was last erased.
+    pub erased: Option<Timestamp>,
 }
 
 /// The profile of a user.
@@ -38,6 +40,7 @@ pub fn profile(view: View<'_>, user: &UserKey) -> Result<Profile> {
         name: text(FactKey::Name(user.clone()))?,
         portrait: text(FactKey::Portrait(user.clone()))?,
         registered: registered.and_then(|fact| fact.time()),
+        erased: view.store.erasure(UserId::of(user))?,
     })
 }
 

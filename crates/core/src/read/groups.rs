@@ -33,10 +33,35 @@ pub fn dismissed(view: View<'_>, group: &GroupKey) -> Result<Timestamp> {
     Ok(fact.map_or(Timestamp::ZERO, |fact| fact.at))
 }
 
+/// The time before which the mutes and bans of a group belong to an earlier one with the same id.
+///
+/// A dismissal that keeps them has this time as its value, as a number.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn penalties_since(view: View<'_>, group: &GroupKey) -> Result<Timestamp> {
+    let fact = view.store.fact(&FactKey::Group(GroupSetting::Dismissed, group.clone()))?;
+    Ok(match fact {
+        Some(Fact { value: Some(FactValue::Number(since)), .. }) => Timestamp(since),
+        Some(fact) => fact.at,
+        None => Timestamp::ZERO,
+    })
+}
+
+/// The time before which this setting for members belongs to an earlier group with the same id.
+fn valid_since(view: View<'_>, group: &GroupKey, which: MemberSetting) -> Result<Timestamp> {
+    if which.is_penalty() { penalties_since(view, group) } else { dismissed(view, group) }
+}
+
 /// The value of a setting of a group, unless it was removed or belongs to an earlier group with the same id.
 fn current(view: View<'_>, group: &GroupKey, key: FactKey) -> Result<Option<Fact>> {
-    let Some(fact) = setting(view, key)? else { return Ok(None) };
-    Ok((fact.at >= dismissed(view, group)?).then_some(fact))
+    let Some(fact) = setting(view, key.clone())? else { return Ok(None) };
+    let since = if let FactKey::Member(which, ..) = key {
+        valid_since(view, group, which)?
+    } else {
+        dismissed(view, group)?
+    };
+    Ok((fact.at >= since).then_some(fact))
 }
 
 /// The latest fact with each key, removed or not. `None` if it belongs to an earlier group or chatroom with the same id.
@@ -46,7 +71,7 @@ fn current(view: View<'_>, group: &GroupKey, key: FactKey) -> Result<Option<Fact
 pub fn valid_facts(view: View<'_>, keys: &[FactKey]) -> Result<Vec<Option<Fact>>> {
     let valid = |(key, fact): (&FactKey, Option<Fact>)| {
         let since = match key {
-            FactKey::Member(_, group, _) => dismissed(view, group)?,
+            FactKey::Member(which, group, _) => valid_since(view, group, *which)?,
             FactKey::Attribute(room, _) => {
                 group_setting(view, room, GroupSetting::Created)?.map_or(Timestamp::MAX, |created| created.at)
             }
@@ -206,7 +231,7 @@ pub fn members_with(view: View<'_>, group: &GroupKey, which: MemberSetting) -> R
     let same =
         |key: &FactKey| matches!(key, FactKey::Member(of, in_group, _) if *of == which && in_group == group);
     let found = list(view, FactKey::Member(which, group.clone(), "".into()), ALL, same)?;
-    let since = dismissed(view, group)?;
+    let since = valid_since(view, group, which)?;
     let found = found.into_iter().filter(|(_, fact)| fact.at >= since);
     Ok(found.filter_map(|(key, fact)| Some((key.other()?.clone(), fact))).collect())
 }

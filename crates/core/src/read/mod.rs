@@ -46,7 +46,8 @@ pub use find::{FindFrom, UsersPage, find_users};
 pub use groups::{
     Attribute, Member, Readers, Settings, all_classes, all_settings, attributes, classes, dismissed,
     group_exists, group_name, group_or_discussion, group_setting, groups_with, invitations, is_muted,
-    is_muted_alone, member_setting, members, members_with, muted_in_all, readers, settings, valid_facts,
+    is_muted_alone, member_setting, members, members_with, muted_in_all, penalties_since, readers, settings,
+    valid_facts,
 };
 pub use history::{Direction, HistoryPage, history};
 pub use imported::{imported, imported_anywhere, message_id};

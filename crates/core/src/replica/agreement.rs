@@ -2,10 +2,12 @@
 
 use super::Replica;
 use crate::{
-    agreement::{Difference, Lack},
-    log::Vector,
+    log::{Series, Vector},
     model::NodeId,
 };
+
+/// Nodes below this feature level do not compare their data.
+const COMPARING_LEVEL: u32 = 4;
 
 impl Replica {
     /// Covers what this node and a peer have both stored. `None` unless the peer is linked and has a store of its own.
@@ -30,10 +32,26 @@ impl Replica {
         others.all(|node| self.replication.has_reported(node)).then(|| self.reachable())
     }
 
-    /// Whether a lasting difference is a [gap](super::Input::Gap).
+    /// The nodes that compare their data with this one. `None` while any node is not linked.
     #[must_use]
-    pub fn is_gap(&self, difference: &Difference) -> bool {
-        matches!(difference.lack, Lack::Item | Lack::Fact) && self.writer.continues(difference.id.series)
+    pub fn comparing(&self) -> Option<Vec<NodeId>> {
+        self.everything()?;
+        let compares = |node: &NodeId| {
+            self.common_with(*node).is_some() && self.cluster.supports(*node, COMPARING_LEVEL)
+        };
+        Some(self.replication.linked().filter(compares).collect())
+    }
+
+    /// Whether this node writes its items into this series.
+    #[must_use]
+    pub fn continues(&self, series: Series) -> bool {
+        self.writer.continues(series)
+    }
+
+    /// Whether only a comparison with the other nodes can show that this node has no [gap](super::Input::Gap).
+    #[must_use]
+    pub fn risks_gap(&self) -> bool {
+        self.writer.must_continue() && !self.replication.others(&self.writer).is_empty()
     }
 
     /// Whether this node serves nobody, because it has a [gap](super::Input::Gap).

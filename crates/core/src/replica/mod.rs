@@ -608,10 +608,12 @@ impl Replica {
         if let Some(classes) = page.classes {
             self.rooms.set_classes(classes);
         }
+        // A room that is idle here may be in use at a node that this one has not heard from.
+        let is_informed = self.everything().is_some_and(|all| self.sessions.vector.includes(&all));
         for (room, is_due) in page.rooms {
             let id = room.conversation();
             if self.online.owner(UserId(id.0)) == self.options.node
-                && (is_due || self.rooms.members(id, 0, false).0 == 0)
+                && (is_due || is_informed && self.rooms.members(id, 0, false).0 == 0)
             {
                 self.rooms.report(&room, None, RoomEventKind::Expired);
                 self.set(turn, FactKey::Group(GroupSetting::Created, room), Timestamp::ZERO);

@@ -139,6 +139,7 @@ impl Replica {
             }
             ends_stream |= is_replaced;
         }
+        self.streams.check_not_discarded(id)?;
         let cached = self.sessions.caller(caller).and_then(|user| user.allowed(out.kind, &out.to));
         let checks = out.check_allowed && cached.is_none();
         let state = state.filter(|_| checks);

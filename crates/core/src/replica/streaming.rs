@@ -82,12 +82,23 @@ struct Stream {
     due: Timestamp,
 }
 
+/// How a stream has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Ending {
+    /// Its writer has finished it.
+    Finished,
+    /// A node has ended it, or it was recalled.
+    Interrupted,
+    /// Its group was dismissed, or one of its users was erased.
+    Discarded,
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Streams {
     open: BTreeMap<MessageId, Stream>,
     bytes: usize,
-    /// Streams that have ended, when, and whether their writer has ended them. Late pieces must not open them again.
-    ended: BTreeMap<MessageId, (Timestamp, bool)>,
+    /// Streams that have ended, when, and how. Late pieces must not open them again.
+    ended: BTreeMap<MessageId, (Timestamp, Ending)>,
     /// Streams whose whole text was requested, and when.
     asked: BTreeMap<MessageId, Timestamp>,
     /// New peers that have not been sent all streams: where to continue, and when.
@@ -162,7 +173,11 @@ impl Streams {
             |of: &Stream| of.conversation == about.conversation && UserId::of(&of.head.from) == about.user;
         if self.open.get(&about.message).is_some_and(is_same) || self.asked.contains_key(&about.message) {
             self.remove(about.message);
-            self.ended.insert(about.message, (now, item.message().is_some_and(|of| !of.is_interrupted())));
+            let is_finished = item.message().is_some_and(|of| !of.is_interrupted());
+            self.ended.insert(
+                about.message,
+                (now, if is_finished { Ending::Finished } else { Ending::Interrupted }),
+            );
         }
     }
 
@@ -183,7 +198,7 @@ impl Streams {
         let covered = self.open.iter().filter(|(_, stream)| is_covered(stream));
         for id in covered.map(|(id, _)| *id).collect::<Vec<_>>() {
             self.remove(id);
-            self.ended.insert(id, (now, false));
+            self.ended.insert(id, (now, Ending::Discarded));
         }
     }
 
@@ -217,6 +232,11 @@ impl Streams {
         Ok(head.is_some())
     }
 
+    /// Fails if the stream with this id has to end without a message.
+    pub fn check_not_discarded(&self, id: MessageId) -> Result<(), Refused> {
+        if matches!(self.ended.get(&id), Some((_, Ending::Discarded))) { Err(ENDED) } else { Ok(()) }
+    }
+
     /// The link to a peer is up. It may have restarted, or missed pieces.
     pub fn link_up(&mut self, peer: NodeId) {
         if !self.open.is_empty() {
@@ -245,8 +265,8 @@ impl Streams {
     fn get(&self, user: &UserKey, id: MessageId) -> Result<Answer, Refused> {
         match (self.open.get(&id).filter(|stream| stream.head.from == *user), self.ended.get(&id)) {
             (Some(stream), _) => Ok(Answer::Streams(vec![stream.whole(id)])),
-            (None, Some((_, true))) => Ok(Answer::Done),
-            (None, Some((_, false))) => Err(ENDED),
+            (None, Some((_, Ending::Finished))) => Ok(Answer::Done),
+            (None, Some((_, Ending::Interrupted | Ending::Discarded))) => Err(ENDED),
             (None, None) => Err(Refused::OutOfOrder),
         }
     }

@@ -48,6 +48,8 @@ pub(super) struct Writer {
     continued: Vec<ItemId>,
     /// When a peer had items that this process should have written, but did not.
     contradicted: Option<Timestamp>,
+    /// Whether this process has begun an epoch.
+    has_begun_epoch: bool,
     /// See [`Input::Gap`](super::Input::Gap).
     pub has_gap: bool,
     /// What is on disk.
@@ -144,6 +146,7 @@ impl Writer {
             has_written: false,
             continued: Vec::new(),
             contradicted: None,
+            has_begun_epoch: false,
             has_gap: false,
             stored: Arc::new(state.vector.clone()),
             accepted: state.vector.clone(),
@@ -172,6 +175,7 @@ impl Writer {
 
     /// Begins a new epoch.
     pub fn begin_epoch(&mut self) {
+        self.has_begun_epoch = true;
         if self.fault == Some(Fault::KeepEpoch) {
             self.epoch = 1;
             return;
@@ -185,6 +189,11 @@ impl Writer {
     pub fn can_begin_epoch(&self) -> bool {
         self.stored.epochs(self.node).any(|epoch| epoch == self.epoch)
             && has_spare_epoch(&self.stored, self.node, self.started)
+    }
+
+    /// Whether this node continues its series even if it is not sure of its disk.
+    pub fn must_continue(&self) -> bool {
+        !self.has_begun_epoch && !has_spare_epoch(&self.stored, self.node, self.started)
     }
 
     /// Whether this node continues this series.

@@ -94,7 +94,7 @@ impl World {
             if !self.may_differ(difference.id) {
                 return Err(format!("R10: node {} reports {difference:?} of node {peer}", self.nodes[at].id));
             }
-            if self.nodes[at].replica.as_ref().is_some_and(|replica| replica.is_gap(&difference)) {
+            if self.nodes[at].replica.as_ref().is_some_and(|replica| difference.is_gap(replica)) {
                 self.feed(at, [Input::Gap]);
             }
         }

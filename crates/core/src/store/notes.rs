@@ -2,7 +2,7 @@
 
 use super::Seq;
 use crate::{
-    log::{FactKey, RecallKey},
+    log::{FactKey, ItemId, RecallKey},
     model::{ConversationId, NodeId, OldId, Timestamp, UserId},
 };
 use std::ops::RangeInclusive;
@@ -100,5 +100,24 @@ impl Note {
     #[must_use]
     pub fn gap() -> Self {
         Self(vec![10])
+    }
+
+    /// This store lacks an item of a peer for good. The value is the time at which the item was accepted.
+    #[must_use]
+    pub fn lacks(peer: NodeId, item: ItemId) -> Self {
+        // Encoding ids into memory cannot fail.
+        Self(postcard::to_extend(&(peer, item), vec![11]).unwrap_or_default())
+    }
+
+    /// All notes of [`Self::lacks`].
+    #[must_use]
+    pub fn all_lacks() -> RangeInclusive<Self> {
+        Self(vec![11])..=Self(vec![12])
+    }
+
+    /// The peer and the item of [`Self::lacks`].
+    #[must_use]
+    pub fn lacked(&self) -> Option<(NodeId, ItemId)> {
+        postcard::from_bytes(self.0.strip_prefix(&[11])?).ok()
     }
 }

@@ -439,6 +439,8 @@ pub enum Response {
         name: Arc<str>,
         /// The admin of a discussion, and whether all members can invite others.
         admin: Option<(Arc<str>, bool)>,
+        /// When an earlier group with this id was last dismissed.
+        dismissed: Option<Timestamp>,
     },
     /// To [`ClientRequest::CreateGroup`]: the id of the discussion.
     Created(Arc<str>),

@@ -19,6 +19,8 @@ use hongyan_core::{
 };
 use std::{collections::BTreeSet, sync::Arc};
 
+/// The id of a discussion is this prefix and a ULID.
+const DISCUSSION_PREFIX: &str = "d-";
 /// Longest name of a group, in bytes.
 pub(crate) const MAX_NAME: usize = 256;
 /// Maximum number of conversations that a user can pin, and for which a user can turn off notifications.
@@ -55,18 +57,13 @@ pub(crate) async fn create(
     let (hub, user) = (&session.hub, &session.client.user);
     let notice = hub.new_id();
     let id = cid.map_or(notice, |cid| MessageId::of(user, cid));
-    let target: Arc<str> = format!("d-{id}").into();
+    let target: Arc<str> = format!("{DISCUSSION_PREFIX}{id}").into();
     let key = key(&session, &Conversation { kind: Kind::Discussion, target: target.clone() })?;
     if cid.is_some() {
-        let group = GroupKey::new(Kind::Group, key.key.clone());
         let key = key.clone();
         if hub.read(move |view| read::group_name(view, &key)).await?.is_some() {
             // The client repeats its request, because it has not received the answer.
             return Ok(Response::Created(target));
-        }
-        // The user can calculate the id, and could hide the discussion from the back end behind a group.
-        if hub.read(move |view| read::group_exists(view, &group)).await? {
-            return Err(ClientError::new(Code::NotAllowed, "a group has the id of this discussion"));
         }
     }
     let discussion = Discussion::new(key, name);
@@ -135,13 +132,12 @@ async fn invite(
         return Err((&Refused::Full { what: "members in a group (groups.max_members)", max }).into());
     }
     let (discussion, by, now) = (discussion.clone(), session.client.user.clone(), hub.now());
-    let locks = &session.edge.inviting;
     // Members see the ids in the notice, and anybody can invent one.
     let invited = users.clone();
     let unregistered = hub.read(move |view| discussion::unregistered(view, &invited)).await?;
     let conversation = Conversation { kind: Kind::Discussion, target: discussion.key.key.id().into() };
     texts::check_ids(session, &conversation, unregistered.iter().map(UserKey::id).collect()).await?;
-    let _alone = locks[UserId::of(&by).short() as usize % locks.len()].lock().await;
+    let _alone = session.edge.inviting.acquire(UserId::of(&by)).await;
     let friends_only = session.edge.contact_rules(by.app()).is_some_and(|rules| rules.friends_only);
     let requests = hub
         .read(move |view| Ok(discussion::invitations(view, &discussion.key, &by, &users, friends_only, now)))
@@ -243,8 +239,11 @@ async fn join_or_leave(session: &Arc<Session>, key: &GroupKey, users: &[UserKey]
     }
     let author = hongyan_hub::Author::silent(user.app());
     if joined {
-        let id = key.key.clone();
-        if session.hub.read(move |view| read::group_or_discussion(view, id)).await?.kind == Kind::Discussion {
+        // Such a group could hide a discussion from the back end, also one that the user creates later.
+        let is_reserved =
+            key.key.id().strip_prefix(DISCUSSION_PREFIX).is_some_and(|id| id.parse::<MessageId>().is_ok());
+        let group = key.clone();
+        if is_reserved && !session.hub.read(move |view| read::group_exists(view, &group)).await? {
             return Err(ClientError::new(
                 Code::NotAllowed,
                 "this is the id of a discussion, which users join by invitation",
@@ -311,7 +310,8 @@ pub(crate) async fn members(
         let name = read::group_name(view, &key)?.unwrap_or_default();
         let admin = discussion.map(|of| (of.admin().cloned().unwrap_or_default(), of.open));
         let users = members.into_iter().map(|(user, _)| user).collect();
-        Ok(Some(Response::Members { users, more, total, total_capped, name, admin }))
+        let dismissed = Some(read::dismissed(view, &key)?).filter(|at| *at > Timestamp::ZERO);
+        Ok(Some(Response::Members { users, more, total, total_capped, name, admin, dismissed }))
     });
     page.await?.ok_or_else(not_member)
 }

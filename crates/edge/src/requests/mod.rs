@@ -90,7 +90,7 @@ pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Ve
                 end_exceeded(session);
                 break;
             }
-            allowed.and_then(|()| check_backlog(session, cost))
+            allowed.and_then(|()| check_backlog(session, &frame, cost))
         };
         match frame {
             Err(InvalidFrame { r, error }) => session.refuse(r, &error),
@@ -143,8 +143,22 @@ pub fn admit(session: &Session, records: usize) -> Result<(), ClientError> {
 }
 
 /// Refuses the writes of a user whose webhook events would otherwise fill the queue for everybody.
-fn check_backlog(session: &Session, cost: Cost) -> Result<(), ClientError> {
-    if cost.send && session.edge.features.webhooks.has_backlog(&session.client.user) {
+///
+/// The user can still protect themselves and read, because that causes no such events.
+fn check_backlog(session: &Session, frame: &Decoded, cost: Cost) -> Result<(), ClientError> {
+    use ClientRequest as Of;
+    let Ok(ClientFrame::Request(_, request)) = frame else { return Ok(()) };
+    let is_exempt = matches!(
+        request,
+        Of::Block(_)
+            | Of::Unblock(_)
+            | Of::Recall { .. }
+            | Of::MarkedRecall(..)
+            | Of::Setting { .. }
+            | Of::Push(_)
+            | Of::EnterRoom { .. }
+    );
+    if cost.send && !is_exempt && session.edge.features.webhooks.has_backlog(&session.client.user) {
         let why = "too many events of this user wait for the application's server";
         return Err(ClientError::new(Code::RateLimited, why).retry_after(BACKLOG_RETRY_MS));
     }

@@ -78,12 +78,9 @@ impl Event {
         if let Body::Event(event) = &item.body {
             return Some(Self::of_contacts(event));
         }
-        item.message().is_some().then(|| Self {
-            id: about.message,
-            lane: about.conversation.0,
-            payer: about.user.0,
-            source: Source::Message(item),
-        })
+        // What the back end sends in a user's name has a payer of its own.
+        let payer = about.user.0 ^ u128::from(item.message()?.flags.has(Flags::FROM_SERVER));
+        Some(Self { id: about.message, lane: about.conversation.0, payer, source: Source::Message(item) })
     }
 
     pub fn of_contacts(event: &log::Event) -> Self {

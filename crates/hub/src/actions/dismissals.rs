@@ -17,7 +17,7 @@ use hongyan_core::{
     read,
     replica::{Refused, Request},
 };
-use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 
 /// The name of the record.
 const PENDING: &str = "pending";
@@ -25,8 +25,6 @@ const PENDING: &str = "pending";
 const PAGE: usize = 1_000;
 /// The author of a dismissal has usually completed it after this time.
 const DELAY: Duration = Duration::from_secs(2);
-
-type Facts = Vec<(FactKey, Option<FactValue>)>;
 
 fn pending(group: &GroupKey) -> FactKey {
     FactKey::Record(Table::DISMISSALS, group.key.clone(), PENDING.into())
@@ -61,29 +59,34 @@ impl Hub {
             let users = members.iter().filter_map(|(user, _)| group.key.sibling(user).ok());
             self.write(users.map(|user| (user, membership(group, false))).collect()).await?;
         }
-        self.end_group(group, Vec::new()).await?;
+        self.end_group(group, false).await?;
         if group.kind == Kind::Group {
             self.remove_dismissed(vec![group.clone()]).await?;
         }
         Ok(())
     }
 
-    /// Closes a chatroom. A later one with the same id has none of its messages, and only the settings in `kept`.
-    pub async fn close_room(&self, room: &GroupKey, kept: Facts) -> Result<(), NotRegistered> {
-        let closed = (FactKey::Group(GroupSetting::Created, room.clone()), None);
-        self.end_group(room, [kept, vec![closed]].concat()).await
-    }
-
-    /// Removes the settings of a group or chatroom. It then writes the dismissal together with the facts `afterwards`.
-    async fn end_group(&self, group: &GroupKey, afterwards: Facts) -> Result<(), NotRegistered> {
+    /// Ends a chatroom, or a group without members. A later one with the same id has none of its messages and settings.
+    ///
+    /// `keeps_penalties`: the mutes and bans of its users stay, also those that this node does not know yet. This needs feature level 4.
+    pub async fn end_group(&self, group: &GroupKey, keeps_penalties: bool) -> Result<(), NotRegistered> {
         let key = group.clone();
-        let mut settings = self.read(move |view| read::all_settings(view, &key)).await?;
-        let kept: BTreeSet<_> = afterwards.iter().map(|(key, _)| key).collect();
-        settings.retain(|key| !kept.contains(key));
+        let read =
+            self.read(move |view| Ok((read::all_settings(view, &key)?, read::penalties_since(view, &key)?)));
+        let (mut settings, since) = read.await?;
+        let mut dismissal = self.dismissal(group);
+        if keeps_penalties {
+            settings.retain(|key| !matches!(key, FactKey::Member(which, ..) if which.is_penalty()));
+            dismissal.1 = Some(FactValue::Number(since.0));
+        }
         for keys in settings.chunks(PAGE) {
             self.set(keys.iter().map(|key| (key.clone(), None)).collect()).await?;
         }
-        match self.set([vec![self.dismissal(group)], afterwards].concat()).await {
+        let mut facts = vec![dismissal];
+        if group.kind == Kind::Chatroom {
+            facts.push((FactKey::Group(GroupSetting::Created, group.clone()), None));
+        }
+        match self.set(facts).await {
             // During an upgrade, everything else has been done: older nodes cannot hide the messages.
             Err(NotRegistered::Refused(Refused::Outdated(_))) => Ok(()),
             result => result,

@@ -2,7 +2,14 @@
 
 use crate::Hub;
 use hongyan_core::follow::{self, Begin, Follower, Unsaved};
-use hongyan_core::{model::Timestamp, read::Position, replica::Refused, store::Seq};
+use hongyan_core::{
+    log::{ItemId, Vector},
+    model::Timestamp,
+    read::Position,
+    replica::{Refused, Replica},
+    store::Seq,
+};
+use hongyan_support::throttle::Throttle;
 use parking_lot::Mutex;
 use std::{
     sync::{
@@ -18,6 +25,8 @@ use tokio::{
 
 /// During a shutdown, readers continue for at most this time. Consumers then have the same time for their last batches.
 const LAST_WORK: Duration = Duration::from_secs(2);
+/// The node warns if it cannot store positions so many microseconds after its start.
+const WARN_AFTER: u64 = 120_000_000;
 
 /// A running reader.
 pub(super) struct Reader {
@@ -36,8 +45,12 @@ impl Reader {
         self.read.store(seq.unwrap_or_default(), Ordering::Relaxed);
     }
 
-    /// Stores a position.
+    /// Stores a position, unless it may pass over a gap. The events of the items in the gap would then never be sent.
     pub async fn store(&self, hub: &Hub, unsaved: &Unsaved) -> Result<(), Refused> {
+        let is_safe = hub.readers().passes_no_gap(hub, &unsaved.position).await;
+        let Some(unsaved) = (if is_safe { Some(unsaved.clone()) } else { unsaved.without_progress() }) else {
+            return Ok(());
+        };
         hub.set(unsaved.facts(&self.name)).await?;
         self.follower.lock().saved(&unsaved.position);
         Ok(())
@@ -63,6 +76,11 @@ pub struct Readers {
     log: watch::Sender<Position>,
     running: Mutex<Vec<Weak<Reader>>>,
     closed: AtomicBool,
+    /// Covers what the node has compared with all other nodes.
+    agreed: Mutex<Vector>,
+    /// Whether the node knows that its store had all its own items when it started.
+    is_sure: AtomicBool,
+    warnings: Mutex<Throttle>,
     /// Signals that the node may have become ready.
     pub(crate) ready: Notify,
 }
@@ -74,6 +92,9 @@ impl Readers {
             log: watch::Sender::new(end),
             running: Mutex::default(),
             closed: AtomicBool::new(false),
+            agreed: Mutex::default(),
+            is_sure: AtomicBool::new(false),
+            warnings: Mutex::default(),
             ready: Notify::new(),
         }
     }
@@ -115,6 +136,31 @@ impl Readers {
             }
         });
         let _ = timeout(LAST_WORK, futures_util::future::join_all(store)).await;
+    }
+
+    /// All other nodes have the same items as this one, as far as `vector` covers them.
+    pub(crate) fn agree(&self, vector: Vector) {
+        *self.agreed.lock() = vector;
+    }
+
+    async fn passes_no_gap(&self, hub: &Hub, position: &Vector) -> bool {
+        if self.is_sure.load(Ordering::Relaxed) {
+            return !hub.has_gap();
+        }
+        let agreed = self.agreed.lock().clone();
+        let is_own = |id: &ItemId| id.series.node == hub.node() && !id.series.facts;
+        // A gap ends before the first item since the start, whose number is the time of the start.
+        let is_sure = agreed.items().filter(is_own).any(|id| id.number >= self.started.0)
+            || hub.inspect(Replica::risks_gap).await == Some(false);
+        self.is_sure.fetch_or(is_sure, Ordering::Relaxed);
+        let is_safe =
+            (is_sure || position.items().filter(is_own).all(|id| agreed.covers(id))) && !hub.has_gap();
+        if !is_safe && hub.now().since(self.started) > WARN_AFTER && self.warnings.lock().allows() {
+            tracing::warn!(
+                "this node has no spare epoch, and has not compared its data with all nodes. Until then, a restart repeats its webhook events"
+            );
+        }
+        is_safe
     }
 
     pub(super) fn log(&self) -> watch::Receiver<Position> {

@@ -1,11 +1,11 @@
-//! The rate limit of chatrooms in a cluster.
+//! The rate limit and the closing of chatrooms in a cluster.
 
 use super::{Node, WEST, user};
 use crate::{
-    log::{GroupKey, Vector},
-    model::Kind,
+    log::{FactKey, FactValue, GroupKey, GroupSetting, Vector},
+    model::{Kind, Timestamp},
     replica::{Answer, Caller, Effect, Frame, Input, Request, SessionId, Source},
-    store::conformance::Author,
+    store::{Store as _, conformance::Author},
 };
 
 /// Replicates 100 room messages from another node, each `age` milliseconds old. Then sends a local message and returns the response.
@@ -39,4 +39,27 @@ fn a_backlog_from_another_node_does_not_count_towards_the_rate() {
     for age in [1, 1_000, 60_000] {
         assert!(matches!(answer_after_remote_messages(age), Answer::Sent { .. }), "{age} ms");
     }
+}
+
+#[test]
+fn idle_rooms_close_only_when_all_nodes_are_linked() {
+    let mut east = Node::new(false);
+    east.link(WEST, Vector::new());
+    east.receive(WEST, &mut Author::new(WEST.0));
+    let created = |number| {
+        FactKey::Group(GroupSetting::Created, GroupKey::new(Kind::Chatroom, user(&format!("r{number}"))))
+    };
+    for key in (0..20).map(created) {
+        east.api(Request::Set { key, value: Some(FactValue::Time(east.now)), replaces: Timestamp::ZERO });
+    }
+    let open = |east: &Node| {
+        (0..20).filter(|number| east.store.fact(&created(*number)).unwrap().unwrap().value.is_some()).count()
+    };
+    east.feed(Input::LinkDown(WEST));
+    east.wait(7_200_000_000);
+    assert_eq!(open(&east), 20);
+
+    east.link(WEST, east.vector());
+    east.wait(60_000_000);
+    assert!(open(&east) < 20);
 }

@@ -2,7 +2,7 @@
 
 use super::{Comparer, World};
 use crate::{
-    agreement::Lack,
+    agreement::{Comparison, Lack},
     log::{Body, Fact, FactKey, FactValue, Item, ItemId, Series, Vector},
     model::{NodeId, Timestamp, UserId},
     read::{Position, View},
@@ -113,5 +113,27 @@ fn a_missing_or_changed_item_is_found() {
             _ => None,
         });
         assert_eq!(after(&facts.flatten().collect::<Vec<_>>()), [Some(Lack::Fact), None]);
+    }
+}
+
+#[test]
+fn a_difference_is_known_after_a_start_until_its_item_is_compared_again() {
+    for world in worlds() {
+        let [first, second] = stores(&world);
+        let (seq, item) =
+            world.nodes[0].log().into_iter().rfind(|(_, item)| item.message().is_some()).unwrap();
+        let state = first.state().unwrap();
+        let end = Position { seq: state.seq, vector: state.vector.into() };
+        let after_a_start =
+            || Comparison::load(View { store: &first, end: &end }, NodeId(0)).unwrap().lacks();
+        first.clean(&[Change::LogDeleted(seq)]).unwrap();
+        assert_eq!(after_a_start(), None);
+        for _start in 0..2 {
+            assert_eq!(lasting([&first, &second], Timestamp::ZERO, None)[0], Some(Lack::Item));
+            assert_eq!(after_a_start(), Some((item.id, item.at())));
+        }
+        first.clean(&[Change::Log(seq, item)]).unwrap();
+        assert_eq!(lasting([&first, &second], Timestamp::ZERO, None)[0], None);
+        assert_eq!(after_a_start(), None);
     }
 }

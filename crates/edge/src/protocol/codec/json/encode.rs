@@ -229,13 +229,16 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
             let last = groups.last().filter(|_| *more);
             next(object, last.map(|(group, _)| format!("{}:{}", group.kind.number(), group.target)));
         }
-        Response::Members { users, more, total, total_capped, name, admin } => {
+        Response::Members { users, more, total, total_capped, name, admin, dismissed } => {
             object
                 .texts("users", users)
                 .bool("more", *more)
                 .number("total", *total as u64)
                 .flag("total_capped", *total_capped)
                 .text("name", name);
+            if let Some(at) = dismissed {
+                object.number("reused", at.millis());
+            }
             if let Some((admin, open)) = admin {
                 object.text("admin", admin).bool("open", *open);
             }
@@ -275,11 +278,12 @@ fn next(object: &mut Object<'_>, next: Option<impl ToString>) {
 }
 
 fn profile(out: &mut Vec<u8>, (user, profile): &(UserKey, Profile)) {
-    Object::begin(out)
-        .text("id", user.id())
-        .text("name", &profile.name)
-        .text("portrait", &profile.portrait)
-        .end();
+    let mut object = Object::begin(out);
+    object.text("id", user.id()).text("name", &profile.name).text("portrait", &profile.portrait);
+    if let Some(at) = profile.erased {
+        object.number("reused", at.millis());
+    }
+    object.end();
 }
 
 /// An attribute of a chatroom.
