@@ -169,6 +169,26 @@ describe('in a cluster', () => {
     await visitor.call('sign-in.finish', provider.authorize(await begin(), account('ann@example.com')));
   });
 
+  test('a sign-in fails if the provider only refers to the claim of an earlier rule', async () => {
+    const finish = async (email, claim) =>
+      provider.authorize(await begin(), account(email, { _claim_names: { [claim]: 'source' } }));
+    await visitor.refused('sign-in.finish', await finish('bo@example.com', 'groups'), 'provider_failed');
+    await visitor.call('sign-in.finish', await finish('bo@example.com', 'address'));
+    await visitor.call('sign-in.finish', await finish('ann@example.com', 'groups'));
+  });
+
+  test('the sign-ins of one address do not occupy the places of others', async () => {
+    const wrong = { ...provider.authorize(await begin(), account('eve@example.com')), code: 'held' };
+    const release = provider.hold('held');
+    const options = { headers: { 'content-type': 'application/json' }, body: JSON.stringify(wrong), from: '127.0.0.2' };
+    const flood = Array.from({ length: 260 }, () => send(`${east.admin}/console/api/sign-in.finish`, options));
+    await soon(() => assert.ok(provider.held >= 32));
+    await visitor.call('sign-in.finish', provider.authorize(await begin(), account('ann@example.com')));
+    assert.equal(provider.held, 32);
+    release();
+    for (const { body } of await Promise.all(flood)) assert.equal(body.code, 'sign_in_expired');
+  });
+
   test('the sign-in of an app does not open the console, nor that of the console the app', async () => {
     // Even with the same provider, client and secret.
     const settings = {

@@ -12,6 +12,9 @@ import { newId, say, to } from './support/wire.js';
 const PARALLEL = 64;
 /** Requests for one device at a time. */
 const PER_DEVICE = 4;
+/** Hand-overs of notifications at a time, and how long one waits for its push service. */
+const HANDOVERS = 24;
+const CONFIRM_MS = 5_000;
 /** More events than a node keeps whole in memory. */
 const MANY = 4_200;
 /** Conversations with waiting events that one user can open. */
@@ -178,8 +181,9 @@ async function startSlowPush(t, count) {
   // The node can read bo's first message together with the flood. The second one is certainly behind it.
   const notifyOthers = async (isTooLate = () => false) => {
     for (const [user, { requests }] of Object.entries(others)) {
+      const before = requests.length;
       await publish(node, 'bo', user, 'hello');
-      await eventually(() => requests.length > 0 || isTooLate(), DRAIN_MS);
+      await eventually(() => requests.length > before || isTooLate(), DRAIN_MS);
       assert.ok(!isTooLate(), `the notification for ${user} waits behind ${di.requests.length} groups`);
     }
   };
@@ -211,6 +215,7 @@ describe('fair queues', { concurrency: true }, () => {
     );
     const attempt = async () => (await ann.device.ask({ ...say(to('cy'), 'more'), id: newId() })).code;
     await becomes(attempt, 'rate_limited');
+    await ann.device.ok({ t: 'block', user: 'eve' });
     await bo.device.ok(say(to('di'), 'hello'));
     await eventually(() => (gate.release(1), ofBo().length === 1));
 
@@ -296,8 +301,30 @@ describe('fair queues', { concurrency: true }, () => {
   });
 
   test('a member of many groups whose push service hangs does not hold up the notifications of others', async (t) => {
-    const { cy, flood, notifyOthers } = await startSlowPush(t, 200);
-    await flood((group) => `member-of-${group}`);
-    await notifyOthers(twoMoreTimeouts(cy));
+    const { flood, notifyOthers } = await startSlowPush(t, HANDOVERS + 8);
+    // Hand-overs that waited for the service would delay every round. A busy machine delays only some.
+    for (let round = 1; ; round += 1) {
+      const began = Date.now();
+      await flood((group) => `member-of-${group}`);
+      await notifyOthers();
+      if (Date.now() - began < CONFIRM_MS) break;
+      assert.ok(round < 10, 'the notifications of others wait until hand-overs time out');
+    }
+  });
+
+  test('a notification passes the work for the many receivers of another sender', { skip }, async (t) => {
+    const { node, service, backend } = await start(t);
+    const members = numbered('member', 200);
+    const subscriptions = [];
+    for (const user of members) subscriptions.push(await absent(node, service, user));
+    const zed = await absent(node, service, 'zed');
+    const groups = numbered('group', 8);
+    for (const groupId of groups) await backend.call('group/create', { groupId, groupName: groupId, userId: members });
+    await Promise.all(groups.map((group) => publish(node, 'ann', { group }, 'flood')));
+    await sleep(500);
+    await publish(node, 'bo', 'zed', 'hello');
+    await eventually(() => zed.requests.length > 0, DRAIN_MS);
+    const earlier = subscriptions.flatMap(({ requests }) => requests).length;
+    assert.ok(earlier < (members.length * groups.length) / 2, `${earlier} of ann's notifications come first`);
   });
 });

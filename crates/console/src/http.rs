@@ -126,7 +126,7 @@ impl Console {
                 let (url, flow) = self.logins.begin(arguments::<Begin>(body)?.redirect_uri).await?;
                 return Ok(json!({ "url": url, "flow": flow }));
             }
-            "finish" => self.logins.finish(arguments(body)?).await?,
+            "finish" => self.logins.finish(arguments(body)?, address.unwrap_or([0; 4].into())).await?,
             "link" => self.logins.use_link(&arguments::<Link>(body)?.link).await?,
             _ => return Err(Code::NotFound.because("there is no such operation")),
         };

@@ -19,7 +19,7 @@ use hongyan_signin::Callback;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
-use std::{sync::Arc, time::Duration};
+use std::{net::IpAddr, sync::Arc, time::Duration};
 
 /// How long a change waits for the linked nodes.
 const SPREAD_TIME: Duration = Duration::from_secs(1);
@@ -242,9 +242,9 @@ impl Logins {
     }
 
     /// Asks the provider who has signed in. Returns the login that `console.oidc_allow` grants, which is not stored yet.
-    pub async fn finish(&self, callback: Callback) -> Result<Login> {
+    pub async fn finish(&self, callback: Callback, address: IpAddr) -> Result<Login> {
         let (claims, incomplete) =
-            self.parts.sign_in.finish_administrator(&self.provider()?, callback).await?;
+            self.parts.sign_in.finish_administrator(&self.provider()?, callback, address).await?;
         let grants: Vec<_> = self.parts.config.console.grants().collect();
         let first_match = grants.iter().position(|(_, rule)| claims.matches(rule));
         // With the missing claims, an earlier rule might have matched.
@@ -257,6 +257,11 @@ impl Logins {
             tracing::info!(reason = claims.overview(), "no rule of console.oidc_allow admits a sign-in");
             return Err(Code::NotAdmitted.because("no rule of console.oidc_allow matches this account"));
         };
+        let mut earlier = grants.iter().take(first_match.unwrap_or_default());
+        if earlier.any(|(other, rule)| *other != role && claims.omits(rule)) {
+            return Err(Code::ProviderFailed
+                .because("the provider has left out a claim that console.oidc_allow needs"));
+        }
         // People can choose their user name at some providers, so the subject is added to it.
         let subject = claims.text("sub").unwrap_or_default();
         let name = claims

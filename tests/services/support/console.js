@@ -33,8 +33,11 @@ export async function soon(check) {
 }
 
 /** Sends exactly these headers. The response has `status`, `headers`, `text`, and `body` if it is JSON. */
-export async function send(url, { method = 'POST', headers, body } = {}) {
-  const [response] = await once(request(url, { method, headers, agent: false }).end(body), 'response');
+export async function send(url, { method = 'POST', headers, body, from } = {}) {
+  const [response] = await once(
+    request(url, { method, headers, agent: false, localAddress: from }).end(body),
+    'response',
+  );
   const content = await text(response);
   const isJson = response.headers['content-type']?.startsWith('application/json');
   return {
@@ -254,8 +257,16 @@ export class Provider {
   /** Who has signed in last. */
   #subject = '';
   isUserInfoDown = false;
+  /** The number of requests that `hold` has delayed. */
+  held = 0;
+  #holds = new Map();
   #server = createServer(async (incoming, response) => {
-    const body = this.#respond(incoming.url, new URLSearchParams(await text(incoming)));
+    const form = new URLSearchParams(await text(incoming));
+    if (this.#holds.has(form.get('code'))) {
+      this.held += 1;
+      await this.#holds.get(form.get('code'));
+    }
+    const body = this.#respond(incoming.url, form);
     response.writeHead(body.error ? 400 : 200, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   });
 
@@ -299,6 +310,13 @@ export class Provider {
     const signature = sign('sha256', Buffer.from(signed), { key: this.#keys.privateKey, dsaEncoding: 'ieee-p1363' });
     this.#subject = claims.sub;
     return { token_type: 'Bearer', access_token: 'access', id_token: `${signed}.${signature.toString('base64url')}` };
+  }
+
+  /** Delays the exchanges of a code until the returned function is called. */
+  hold(code) {
+    let release;
+    this.#holds.set(code, new Promise((resolve) => (release = resolve)));
+    return release;
   }
 
   /** Takes the response that begins a sign-in, and returns the request that finishes it. */

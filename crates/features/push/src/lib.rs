@@ -95,6 +95,8 @@ pub struct Push {
     announcements: Arc<Semaphore>,
     withdrawals: Arc<Semaphore>,
     reads: Semaphore,
+    /// The places of each sender among those who wait for `reads`, so that senders take turns.
+    readers: hongyan_support::permits::Permits<Option<hongyan_core::model::UserKey>, READS>,
     tasks: TaskTracker,
     /// The node shuts down: send what is waiting.
     flushing: CancellationToken,
@@ -141,6 +143,7 @@ impl Push {
             announcements: Arc::new(Semaphore::new(announcements::MAX_RUNNING)),
             withdrawals: Arc::new(Semaphore::new(withdrawal::MAX_RUNNING)),
             reads: Semaphore::new(READS),
+            readers: Default::default(),
             tasks: TaskTracker::new(),
             flushing: CancellationToken::new(),
             stopped: CancellationToken::new(),

@@ -20,14 +20,29 @@ use hongyan_core::{
     },
     store::StoreError,
 };
-use std::{collections::HashMap, sync::Arc, time::Duration};
+use std::{
+    collections::HashMap,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use tokio_util::task::TaskTracker;
 
 /// An owner confirms after this time, even if a service has not answered.
 const CONFIRM_TIME: Duration = Duration::from_secs(5);
+/// After this time, a read makes way for those of other hand-overs.
+const READ_SLICE: Duration = Duration::from_millis(10);
 
 /// The notifications of one user for one subject, or why there are none.
 type Decision = Result<Vec<Job>, Outcome>;
+
+/// The decisions of a hand-over.
+struct Decisions {
+    /// The receivers who are left, last first.
+    left: Vec<(Subject, UserKey)>,
+    seen: HashMap<UserId, Vector>,
+    names: Names,
+    made: Vec<(UserKey, MessageId, Decision)>,
+}
 
 impl Push {
     /// Notifies users. Returns whether it has done so; if not, it has sent nothing.
@@ -38,11 +53,7 @@ impl Push {
         let receivers = parts.iter().filter(|part| matches!(part.subject, Subject::Messages(_)));
         let users: Vec<UserId> = receivers.flat_map(|part| &part.users).map(UserId::of).collect();
         let seen = if users.is_empty() { HashMap::new() } else { self.seen_anywhere(&users).await };
-        let permit = self.reads.acquire().await;
-        let push = self.clone();
-        let decided = self.hub.read(move |view| push.decide_all(view, &parts, &seen)).await;
-        drop(permit);
-        let Ok(decided) = decided else { return false };
+        let Ok(decided) = self.decide_all(parts, seen).await else { return false };
         let untried = TaskTracker::new();
         let mut crowded = Vec::new();
         for (user, id, decision) in decided {
@@ -70,40 +81,52 @@ impl Push {
         true
     }
 
-    fn decide_all(
-        &self,
-        view: View<'_>,
-        parts: &[Part],
-        seen: &HashMap<UserId, Vector>,
+    async fn decide_all(
+        self: &Arc<Self>,
+        parts: Vec<Part>,
+        seen: HashMap<UserId, Vector>,
     ) -> Result<Vec<(UserKey, MessageId, Decision)>, StoreError> {
-        let (apps, nothing) = (self.apps.now(), Vector::new());
-        let mut names = Names::default();
-        let mut decided = Vec::new();
-        for Part { subject, users } in parts {
-            for user in users.iter().filter(|user| apps.get(user.app()).is_some_and(|app| !app.disabled)) {
-                match subject {
-                    Subject::Announcement(announcement) => {
-                        decided.push((
-                            user.clone(),
-                            announcement.id,
-                            self.decide_announcement(view, user, announcement)?,
-                        ));
-                    }
-                    Subject::Messages(digests) => {
-                        let others: Vec<_> =
-                            digests.iter().rev().filter(|of| of.message.from != *user).collect();
-                        let Some(newest) = others.first().map(|of| of.id) else { continue };
-                        let seen = seen.get(&UserId::of(user)).unwrap_or(&nothing);
-                        decided.push((
-                            user.clone(),
-                            newest,
-                            self.decide(view, user, others, seen, &mut names)?,
-                        ));
-                    }
-                }
-            }
+        let of_part = |Part { subject, users }| users.into_iter().map(move |user| (subject.clone(), user));
+        let left = parts.into_iter().flat_map(of_part).rev().collect();
+        let mut decisions = Decisions { left, seen, names: Names::default(), made: Vec::new() };
+        while let Some((subject, _)) = decisions.left.last() {
+            let sender = match subject {
+                Subject::Messages(digests) => digests.last().map(|digest| digest.message.from.clone()),
+                Subject::Announcement(_) => None,
+            };
+            let _place = self.readers.acquire(sender).await;
+            let _permit = self.reads.acquire().await;
+            let push = self.clone();
+            decisions = self.hub.read(move |view| push.decide_some(view, decisions)).await?;
         }
-        Ok(decided)
+        Ok(decisions.made)
+    }
+
+    fn decide_some(&self, view: View<'_>, mut decisions: Decisions) -> Result<Decisions, StoreError> {
+        let apps = self.apps.now();
+        let nothing = Vector::new();
+        let started = Instant::now();
+        let Decisions { left, seen, names, made } = &mut decisions;
+        while started.elapsed() < READ_SLICE
+            && let Some((subject, user)) = left.pop()
+        {
+            if apps.get(user.app()).is_none_or(|app| app.disabled) {
+                continue;
+            }
+            let (id, decision) = match &subject {
+                Subject::Announcement(announcement) => {
+                    (announcement.id, self.decide_announcement(view, &user, announcement)?)
+                }
+                Subject::Messages(digests) => {
+                    let others: Vec<_> = digests.iter().rev().filter(|of| of.message.from != user).collect();
+                    let Some(newest) = others.first().map(|of| of.id) else { continue };
+                    let seen = seen.get(&UserId::of(&user)).unwrap_or(&nothing);
+                    (newest, self.decide(view, &user, others, seen, names)?)
+                }
+            };
+            made.push((user, id, decision));
+        }
+        Ok(decisions)
     }
 
     /// `digests` are newest first. The cheaper checks come first.

@@ -77,6 +77,15 @@ impl Claims {
         }
     }
 
+    /// Whether the claim of a rule exists, but the provider only refers to another source (OpenID Connect Core, section 5.6.2).
+    #[must_use]
+    pub fn omits(&self, rule: &Rule<'_>) -> bool {
+        let (Rule::Domain(claim, _) | Rule::Value(claim, _)) = *rule else { return false };
+        let outer = claim.split_once('.').map_or(claim, |(outer, _)| outer);
+        let is_referred = |name| self.0.get("_claim_names").and_then(|names| names.get(name)).is_some();
+        self.get(claim).is_none() && (is_referred(claim) || is_referred(outer))
+    }
+
     /// The user of the app with the key `app`.
     pub(super) fn identity(&self, app: &str, oidc: &Oidc) -> Result<Identity, Failure> {
         let refusal = |why: String| Failure::new(Reason::NotAdmitted, why);

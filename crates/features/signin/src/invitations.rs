@@ -29,6 +29,9 @@ const TIMEOUT: Duration = Duration::from_secs(3);
 /// For this many microseconds, the browser that has used an invitation can repeat its request.
 const REPEAT_US: u64 = 600_000_000;
 
+/// A token counts as issued at most this many microseconds after its invitation.
+const ISSUE_WINDOW_US: u64 = 10_000;
+
 /// Longest validity of an invitation, in seconds: 90 days.
 pub const MAX_VALIDITY: u64 = 90 * 86_400;
 
@@ -36,8 +39,17 @@ pub const MAX_VALIDITY: u64 = 90 * 86_400;
 struct Use {
     /// The hash of the browser's key.
     browser: String,
-    /// The time of issue of the token.
+    /// When the browser has accepted the invitation.
     at: Timestamp,
+}
+
+impl Use {
+    /// The token's time of issue. The time of the use selects one of 5,000 values, so that two uses rarely share a token.
+    ///
+    /// It is just after that of the invitation, so a revocation also covers a use at a node that has not heard of it.
+    fn issued(&self, invited: Timestamp) -> Timestamp {
+        invited.plus(ISSUE_WINDOW_US - self.at.0 % (ISSUE_WINDOW_US / 2)).min(self.at)
+    }
 }
 
 /// Creates the link of an invitation.
@@ -125,8 +137,8 @@ impl SignIn {
             Some(first) => first,
             None => self.enter(digest(&user, issued), wanted).await?,
         };
-        self.check_use(&user, &first, key)?;
-        let token = self.log_in(&user, first.at, Via::Invitation, label).await?;
+        self.check_use(&user, issued, &first, key)?;
+        let token = self.log_in(&user, first.issued(issued), first.at, Via::Invitation, label).await?;
         Ok((user, token))
     }
 
@@ -137,7 +149,7 @@ impl SignIn {
         }
         let first = self.ledger.find(digest(&claims.user, claims.issued)).await?;
         if let Some(first) = &first {
-            self.check_use(&claims.user, first, key)?;
+            self.check_use(&claims.user, claims.issued, first, key)?;
         }
         Ok((claims, first))
     }
@@ -154,9 +166,12 @@ impl SignIn {
     }
 
     /// Fails unless the browser with this key has just made the first use.
-    fn check_use(&self, user: &UserKey, first: &Use, key: &str) -> Result<(), Failure> {
+    fn check_use(&self, user: &UserKey, invited: Timestamp, first: &Use, key: &str) -> Result<(), Failure> {
         let is_recent = self.hub.now().since(first.at) < REPEAT_US;
-        if first.browser == browser(key) && is_recent && !self.sign_outs.contains(user, first.at) {
+        // Release 0.3 issues the token at the time of the use.
+        let is_signed_out =
+            [first.issued(invited), first.at].iter().any(|issued| self.sign_outs.contains(user, *issued));
+        if first.browser == browser(key) && is_recent && !is_signed_out {
             return Ok(());
         }
         Err(Failure::new(Reason::InvitationUsed, "the invitation has been used"))

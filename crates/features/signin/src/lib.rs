@@ -34,20 +34,25 @@ use hongyan_core::{
 };
 use hongyan_hub::{Hub, ReadQuota, apps::SharedApps, peer_calls::PeerCalls};
 use hongyan_interfaces::sign_in::{MAX_NAME, SignIns};
+use hongyan_support::permits::Permits;
 use sha2::{Digest as _, Sha256};
-use std::sync::Arc;
+use std::{net::IpAddr, sync::Arc};
 
 const DAY_US: u64 = 86_400_000_000;
 /// Lists of devices that a node reads at a time.
 const LIST_READS: usize = 2;
 /// Milliseconds per second that these reads can take.
 const LIST_TIME: u32 = 250;
+/// Sign-ins of one address that wait for providers at a time.
+const EXCHANGES_PER_ADDRESS: usize = 32;
 
 /// See the module documentation.
 pub struct SignIn {
     hub: Hub,
     /// The hub with the quota for lists of devices.
     listing: Hub,
+    /// Each user waits for that quota with one list at a time.
+    listers: Permits<UserKey, 1>,
     apps: SharedApps,
     node: NodeId,
     calls: PeerCalls,
@@ -55,6 +60,7 @@ pub struct SignIn {
     lifetime: u64,
     ledger: Arc<invitations::Ledger>,
     providers: hongyan_oidc::Providers,
+    exchanges: Permits<IpAddr, EXCHANGES_PER_ADDRESS>,
     adding: devices::Adding,
     /// The tokens that were signed out.
     pub sign_outs: SignOuts,
@@ -92,12 +98,14 @@ impl SignIn {
         let this = Arc::new(Self {
             hub: hub.clone(),
             listing: hub.with_quota(Arc::new(ReadQuota::new(LIST_READS, LIST_TIME))),
+            listers: Permits::default(),
             apps: apps.clone(),
             node: NodeId::of(&config.node),
             calls: calls.clone(),
             lifetime: u64::from(config.tokens.lifetime) * DAY_US,
             ledger: invitations::Ledger::new(hub, calls),
             providers: hongyan_oidc::Providers::default(),
+            exchanges: Permits::default(),
             adding: devices::Adding::default(),
             sign_outs: SignOuts::new(hub),
         });
@@ -145,18 +153,19 @@ impl SignIn {
         (self.lifetime > 0).then(|| issued.plus(self.lifetime))
     }
 
-    /// Issues a token like those of the server API, and records it as a device.
+    /// Issues a token like those of the server API, and records it as a device. Its lifetime begins at `created`.
     async fn log_in(
         &self,
         user: &UserKey,
         issued: Timestamp,
+        created: Timestamp,
         via: Via,
         label: String,
     ) -> Result<String, Failure> {
         let unknown = || Failure::new(Reason::NotConfigured, "the app is unknown or disabled");
         let secret = self.apps.secret(user.app()).ok_or_else(unknown)?;
-        let claims = Claims { user: user.clone(), issued, expires: self.expiry(issued) };
-        self.remember(user, Login::new(&claims, &secret, via, label, issued)).await;
+        let claims = Claims { user: user.clone(), issued, expires: self.expiry(created) };
+        self.remember(user, Login::new(&claims, &secret, via, label, created)).await;
         Ok(token::issue(&secret, &claims))
     }
 }

@@ -16,8 +16,10 @@ use hongyan_core::{
 };
 use hongyan_hub::apps::{App, Secret};
 use hongyan_oidc::Attempt;
+use hongyan_server::connections::network;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use std::net::IpAddr;
 use subtle::ConstantTimeEq as _;
 
 /// Time for a sign-in at the provider, in microseconds: 30 minutes.
@@ -119,8 +121,10 @@ impl SignIn {
         &self,
         oidc: &Oidc,
         callback: Callback,
+        address: IpAddr,
     ) -> Result<(Claims, Option<Failure>), Failure> {
-        let (claims, incomplete) = self.claims(oidc, &[&administrators_secret(oidc)], callback).await?;
+        let (claims, incomplete) =
+            self.claims(oidc, &[&administrators_secret(oidc)], callback, address).await?;
         Ok((claims, incomplete.map(Failure::from)))
     }
 
@@ -151,6 +155,7 @@ impl SignIn {
         oidc: &Oidc,
         secrets: &[&Secret],
         callback: Callback,
+        address: IpAddr,
     ) -> Result<(Claims, Option<hongyan_oidc::Error>), Failure> {
         let flow = callback.flow()?;
         let attempt = secrets
@@ -160,6 +165,7 @@ impl SignIn {
         let is_valid = flow.expires > self.hub.now() && callback.iss.is_none_or(|iss| iss == oidc.issuer);
         let attempt = attempt.filter(|_| is_valid).ok_or_else(expired)?;
 
+        let _permit = self.exchanges.acquire(network(address)).await;
         let person = self.providers.person(oidc.registration(), attempt, callback.code).await?;
         let mut claims = Claims(person.id_token);
         let incomplete = person.user_info.map(|more| claims.add(more)).err();
@@ -173,11 +179,12 @@ impl SignIn {
     pub(super) async fn finish(
         &self,
         callback: Callback,
+        address: IpAddr,
         label: String,
     ) -> Result<(UserKey, String), Failure> {
         let app = self.app(&callback.flow()?.app)?;
         let secrets: Vec<_> = app.secrets().collect();
-        let (claims, incomplete) = self.claims(&app.oidc, &secrets, callback).await?;
+        let (claims, incomplete) = self.claims(&app.oidc, &secrets, callback, address).await?;
         let Identity { user, name, portrait } = claims.identity(&app.key, &app.oidc).map_err(|refusal| {
             tracing::info!(app = &*app.key, reason = %refusal, "a sign-in was refused");
             incomplete.map_or(refusal, Failure::from)
@@ -197,7 +204,8 @@ impl SignIn {
         };
         let portrait = portrait.filter(|_| !(account.has_portrait && app.profile.portrait));
         self.hub.register(&user, name, portrait).await?;
-        let token = self.log_in(&user, self.hub.now(), Via::Provider, label).await?;
+        let now = self.hub.now();
+        let token = self.log_in(&user, now, now, Via::Provider, label).await?;
         Ok((user, token))
     }
 }

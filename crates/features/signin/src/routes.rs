@@ -14,6 +14,7 @@ use axum::{
     response::Response,
     routing::post,
 };
+use hongyan_server::public::Caller;
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -144,9 +145,9 @@ async fn begin(State(this): Shared, body: Bytes) -> Reply {
     Ok(Json(json!({ "url": url, "flow": flow })))
 }
 
-async fn finish(State(this): Shared, headers: HeaderMap, body: Bytes) -> Reply {
+async fn finish(State(this): Shared, caller: Caller, headers: HeaderMap, body: Bytes) -> Reply {
     let callback = this.parse(&body, "flow, state and code")?;
-    let (user, token) = this.finish(callback, label(&headers)).await.inspect_err(report)?;
+    let (user, token) = this.finish(callback, caller.address, label(&headers)).await.inspect_err(report)?;
     Ok(Json(json!({ "userId": user.id(), "token": token })))
 }
 

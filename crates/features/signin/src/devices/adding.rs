@@ -39,7 +39,7 @@ const MAX_DEVICES: usize = 50;
 pub(crate) struct Adding {
     offers: Mutex<Offers>,
     /// Held from the count of a user's devices until the offer is decided.
-    deciding: tokio::sync::Mutex<()>,
+    deciding: hongyan_support::permits::Permits<UserKey, 1>,
 }
 
 /// The response to an offer.
@@ -242,7 +242,7 @@ impl SignIn {
                 self.spread().await;
             }
             Step::Refuse => {
-                let _deciding = self.adding.deciding.lock().await;
+                let _deciding = self.adding.deciding.acquire(code.user.clone()).await;
                 self.with_offer(code, Offer::refuse)?;
             }
         }
@@ -261,7 +261,7 @@ impl SignIn {
     }
 
     async fn grant(&self, code: &Code) -> Result<(), Failure> {
-        let _deciding = self.adding.deciding.lock().await;
+        let _deciding = self.adding.deciding.acquire(code.user.clone()).await;
         let now = self.hub.now();
         let (browser, added) =
             self.with_offer(code, |offer| Ok((offer.candidate(now)?, offer.added.clone())))?;

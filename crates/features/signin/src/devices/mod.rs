@@ -86,6 +86,7 @@ impl SignIn {
     /// # Errors
     /// If the store cannot be read.
     pub async fn devices(&self, user: &UserKey) -> Result<Vec<Device>, StoreError> {
+        let _alone = self.listers.acquire(user.clone()).await;
         let (current, _) = self.logins(&self.listing, user).await?;
         let apps = self.apps.now();
         let secrets: Vec<_> = apps.get(user.app()).into_iter().flat_map(App::secrets).collect();
