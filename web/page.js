@@ -9,6 +9,7 @@ import { messageActions } from './message-actions.js';
 import { keyOf, KIND, parseKey } from './model/conversation.js';
 import { Store } from './model/store.js';
 import { parts } from './parts.js';
+import { withdrawQuotes } from './quotes.js';
 import { Reading } from './reading.js';
 import { Alerts } from './service/alerts.js';
 import { Changes } from './service/changes.js';
@@ -306,6 +307,8 @@ export class Page {
     this.search.watch((id) => this.list?.outdate(id));
     chat.addEventListener('slow', () => connection.check());
     this.names.addEventListener('erased', () => chat.reload());
+    this.groups.addEventListener('replaced', (e) => chat.reloadThread(/** @type {CustomEvent} */ (e).detail));
+    withdrawQuotes(this);
     announceArrivals(this);
     this.rooms.addEventListener('ending', () => this.memory.keepUnsent());
     this.rooms.addEventListener('end', (e) => {

@@ -109,6 +109,28 @@ describe('the chat page', () => {
     await una.leave();
   });
 
+  it('drops the quote of a draft when the original is recalled', async () => {
+    const quinn = await Person.login('Quinn');
+    const fields = { fromUserId: 'rex', toUserId: 'quinn', objectName: 'RC:TxtMsg', content: '{"content":"A secret"}' };
+    const { messageUIDs } = await Person.server.api('message/private/publish', fields);
+    await quinn.open('rex');
+    await act(quinn.message('A secret'), 'Reply');
+    await quinn.page.locator('#input').fill('Really?');
+    assert.equal(await quinn.page.locator('#subject').isVisible(), true);
+    const { messageUID, sentTime } = messageUIDs[0];
+    await Person.server.api('message/recall', {
+      fromUserId: 'rex',
+      targetId: 'quinn',
+      conversationType: 1,
+      messageUID,
+      sentTime,
+    });
+    await quinn.page.locator('#subject').waitFor({ state: 'hidden' });
+    await quinn.page.locator('#send').click();
+    await quinn.message('Really?').waitFor();
+    assert.equal(await quinn.page.getByText('A secret').count(), 0);
+  });
+
   it('edits, reacts, deletes for oneself, and shows an answer grow', async () => {
     const gus = await Person.login('Gus', { ...DESK, colorScheme: 'dark' });
     const hal = await Person.login('Hal', PHONE);

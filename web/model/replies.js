@@ -11,17 +11,10 @@ import { abridged, objectOf } from './fields.js';
 const QUOTED = 200;
 /** Size of the other fields of the original in a reply, characters of JSON. */
 const QUOTED_FIELDS = 8000;
+/** The fields of a reply that name the original. */
+const QUOTE = ['referMsg', 'referMsgUid', 'referMsgUserId', 'objName'];
 /** Fields that concern the first sender and conversation. */
-const PERSONAL = [
-  'mentionedInfo',
-  'user',
-  'extra',
-  'forwardedFrom',
-  'referMsg',
-  'referMsgUid',
-  'referMsgUserId',
-  'objName',
-];
+const PERSONAL = ['mentionedInfo', 'user', 'extra', 'forwardedFrom', ...QUOTE];
 
 /** @param {string} text */
 const shortened = (text) => [...text.slice(0, 2 * QUOTED)].slice(0, QUOTED).join('');
@@ -63,6 +56,24 @@ export function referenceTo(m) {
     objName: type,
     referMsg: { ...abridged(fields, QUOTED_FIELDS), content: words },
   };
+}
+
+/** Class and content of a reply without its quote. @param {{type: string, content: any}} reply */
+export function withoutQuote({ type, content }) {
+  return {
+    type: type === 'RC:ReferenceMsg' ? 'RC:TxtMsg' : type,
+    content: Object.fromEntries(Object.entries(objectOf(content)).filter(([name]) => !QUOTE.includes(name))),
+  };
+}
+
+/** Whether a thread shows that a message was recalled or removed. @param {import('./types.js').Thread | undefined} thread @param {string} id */
+export function isGone(thread, id) {
+  if (!thread?.loaded) return false;
+  const stored = thread.items.filter((item) => item.id);
+  const found = stored.find((item) => item.id === id);
+  if (found) return found.recalled === true;
+  const isAfterFirst = !thread.more || (stored.length > 0 && stored[0].id < id);
+  return isAfterFirst && (!thread.detached || id < thread.detached);
 }
 
 /** The options with which a reply reaches only those who see the original. @param {Message} m @param {string} me @returns {{to?: string[]}} */

@@ -320,6 +320,12 @@ export class Store extends EventTarget {
     this.#changed('thread', key);
   }
 
+  /** @param {string} key @param {Item} item a message that the server has not stored @param {Partial<Item>} changes */
+  changeUnsent(key, item, changes) {
+    Object.assign(item, changes);
+    this.#bothChanged(key);
+  }
+
   /** @param {string} key @param {string} local */
   dropPending(key, local) {
     const t = this.thread(key);

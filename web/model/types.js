@@ -43,6 +43,7 @@
  * @property {number} seq orders messages without an id
  * @property {string} [local] identifies a message that was sent from this page
  * @property {import('../../sdk/js/message.js').SendOptions} [options] of each attempt to send it
+ * @property {boolean} [isQuoteGone] it is not sent yet, and the message that it has quoted was recalled or removed
  * @property {boolean} [isAudienceUnknown] it may be for some members only, so it must not be copied
  * @property {string} [error] error code
  * @property {string} [after] only for failed messages: id of the message below which it is shown
@@ -143,7 +144,7 @@
  *   blocks(): Promise<string[]>,
  *   profile(): Promise<{name: string, portrait: string, editable: string[]}>,
  *   setProfile(changes: {name?: string, portrait?: string}): Promise<{name: string, portrait: string, editable: string[]}>,
- *   users(ids: string[]): Promise<Map<string, Person>>,
+ *   users(ids: string[]): Promise<Map<string, Person & {reused?: number}>>,
  *   searchUsers(text: string, options?: {limit?: number, after?: string}): Promise<{users: Person[], more: boolean, next?: string}>,
  *   watch(users: string[]): Promise<Set<string>>,
  *   groups(): Promise<{kind: number, target: string, name: string}[]>,
@@ -153,7 +154,7 @@
  *   leaveGroup(kind: number, target: string): Promise<unknown>,
  *   setGroup(kind: number, target: string, settings: {name?: string, open?: boolean}): Promise<unknown>,
  *   members(kind: number, target: string, options?: {after?: string, limit?: number}):
- *     Promise<{users: string[], more: boolean, total?: number, total_capped?: boolean, name?: string, admin?: string, open?: boolean}>,
+ *     Promise<{users: string[], more: boolean, total?: number, total_capped?: boolean, name?: string, admin?: string, open?: boolean, reused?: number}>,
  *   readers(kind: number, target: string, id: string): Promise<Readers>,
  *   joinRoom(target: string, options?: {count?: number, create?: boolean}): Promise<{messages: Message[], total: number, more?: boolean}>,
  *   leaveRoom(target: string): Promise<unknown>,

@@ -85,7 +85,7 @@ export class Chat extends EventTarget {
     on('sent', (m) => store.addMessage(m, true));
     on('receipt', (r) => store.receipt(r));
     on('read', (r) => this.#recount(keyOf(r.kind, r.target)));
-    on('gap', (g) => this.#gap(keyOf(g.kind, g.target)));
+    on('gap', (g) => this.reloadThread(keyOf(g.kind, g.target)));
     on('setting', (s) => store.setSettings(keyOf(s.kind, s.target), s));
     on('recall', (r) => {
       const key = keyOf(r.kind, r.target);
@@ -98,7 +98,7 @@ export class Chat extends EventTarget {
       const mayMoveMention = a.what === 'edit' && hasMembers(a) && store.conversations.get(key)?.unread;
       if (a.what === 'hide' || a.what === 'clear' || mayMoveMention) this.#recount(key);
     });
-    on('room', (r) => r.missed && this.#gap(keyOf(KIND.room, r.target)));
+    on('room', (r) => r.missed && this.reloadThread(keyOf(KIND.room, r.target)));
     on('group_changed', (g) => this.#retryRefused(keyOf(g.kind, g.target)));
     on('live', () => [...this.#refused].forEach((key) => this.#retryRefused(key)));
     on('reset', () => this.reload());
@@ -168,8 +168,8 @@ export class Chat extends EventTarget {
     }, RECOUNT));
   }
 
-  /** The server has not sent all messages of this conversation. @param {string} key */
-  #gap(key) {
+  /** Replaces the messages of a conversation, because some are missing or outdated. @param {string} key */
+  reloadThread(key) {
     this.#loads.set(key, (this.#loads.get(key) ?? 0) + 1);
     this.store.forgetThread(key);
     this.#recount(key);
@@ -178,7 +178,7 @@ export class Chat extends EventTarget {
 
   /** The user may have become a member, and can then read the history. @param {string} key */
   #retryRefused(key) {
-    if (this.#refused.delete(key)) this.#gap(key);
+    if (this.#refused.delete(key)) this.reloadThread(key);
   }
 
   /** Replaces all that the server has sent. */

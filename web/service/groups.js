@@ -14,7 +14,8 @@ const MOST = 3000;
 /** Pause between the hints that count for the groups of which the page has only the names, ms. */
 const LIST_PAUSE = 10_000;
 
-export class Groups {
+/** Emits `replaced` with the key of a group if the page has messages of an earlier group with its id. */
+export class Groups extends EventTarget {
   /** @type {Map<string, Promise<void>>} running calls of `loadManyMembers`, by key */
   #loading = new Map();
   /** A group has changed. Loads again what the page has of it. */
@@ -30,6 +31,7 @@ export class Groups {
    * @param {import('./names.js').Names} names
    */
   constructor(client, store, names) {
+    super();
     this.client = client;
     this.store = store;
     this.names = names;
@@ -102,7 +104,9 @@ export class Groups {
     const c = this.#conversation(key);
     const known = (next && this.store.people.group(key)?.users) || [];
     const { users, more, ...info } = await this.client.members(c.kind, c.target, { after: known.at(-1), limit });
-    const { total, total_capped: capped, name, admin, open } = info;
+    const { total, total_capped: capped, name, admin, open, reused = 0 } = info;
+    const isEarlier = this.store.threads.get(key)?.items.some((item) => item.state === 'sent' && item.time < reused);
+    if (isEarlier) this.dispatchEvent(new CustomEvent('replaced', { detail: key }));
     const all = [...known, ...users];
     this.store.people.setGroup(key, { users: all, more, total: total ?? all.length, capped: capped === true, name: name || undefined, admin, open, member: true });
     await this.names.load(users);

@@ -158,6 +158,17 @@ export class Memory {
     if (draft.text || !this.#drafts()[key]) this.#storeDraft(key, draft);
   }
 
+  /** The id of the message that the draft of a conversation quotes, or ''. @param {string} key @returns {string} */
+  quoted(key) {
+    return /** @type {{referMsgUid?: string} | undefined} */ (this.reply(key)?.fields)?.referMsgUid ?? '';
+  }
+
+  /** Removes the quote from a draft, which keeps its audience. @param {string} key */
+  dropQuote(key) {
+    const options = this.reply(key)?.options;
+    this.setReply(key, options?.to ? { title: '', preview: '', fields: {}, options } : null);
+  }
+
   /** @param {string} key @param {Draft & {foreign?: Draft}} draft */
   #storeDraft(key, { text, reply, foreign }) {
     this.#lastStored.set(key, { text, foreign });

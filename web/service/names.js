@@ -31,6 +31,8 @@ export class Names extends EventTarget {
   #requestedGroups = new Set();
   /** When each user was last requested. @type {Map<string, number>} */
   #asked = new Map();
+  /** `reused` of each user, or 0. It changes if the user is erased and the id is registered again. @type {Map<string, number>} */
+  #reused = new Map();
   /** Ids for which the application was asked. @type {Set<string>} */
   #supplied = new Set();
   #queued = false;
@@ -179,7 +181,10 @@ export class Names extends EventTarget {
       const found = await this.client.users(users);
       const { people } = this.store;
       people.add(found.values());
-      if (users.filter((id) => !found.has(id) && people.remove(id)).length) this.dispatchEvent(new Event('erased'));
+      const gone = users.filter((id) => !found.has(id) && people.remove(id));
+      const replaced = [...found.values()].filter(({ id, reused = 0 }) => reused !== (this.#reused.get(id) ?? reused));
+      for (const { id, reused = 0 } of found.values()) this.#reused.set(id, reused);
+      if (gone.length || replaced.length) this.dispatchEvent(new Event('erased'));
     } catch {
       for (const id of users) this.#requested.delete(id); // requested again with the next change
     }

@@ -4,6 +4,7 @@
 
 import { code, needsNewToken } from '../errors.js';
 import { keyOf } from '../model/conversation.js';
+import { withoutQuote } from '../model/replies.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
 /** @typedef {import('../../sdk/js/message.js').SendOptions} SendOptions */
@@ -149,7 +150,8 @@ export class Uploads {
     this.#queue = this.#queue.then(async () => {
       try {
         signal.throwIfAborted();
-        const content = await run({ onProgress, signal });
+        const uploaded = await run({ onProgress, signal });
+        const content = item.isQuoteGone ? withoutQuote({ ...item, content: uploaded }).content : uploaded;
         signal.throwIfAborted();
         this.#jobs.delete(local);
         this.store.setUpload(key, local, undefined, content);

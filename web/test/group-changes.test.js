@@ -105,3 +105,38 @@ test('the names of members who do not write can be renewed', async (t) => {
   await names.renewUsers(store.people.group(KEY).users);
   assert.equal(store.people.name('user140'), 'Renamed');
 });
+
+test('the page drops the messages of a dismissed group when a new one has its id', async (t) => {
+  const { client, groups, chat, pass } = await start(t, ['ann', 'bo']);
+  chat.openConversation(KEY);
+  await pass(1);
+  const replaced = [];
+  groups.addEventListener('replaced', ({ detail }) => replaced.push(detail));
+  const { time } = groupMessage(1);
+  for (const [reused, expected] of [
+    [undefined, []],
+    [time - 1, []],
+    [time + 1, [KEY]],
+  ]) {
+    client.answers.members = { users: ['ann'], more: false, total: 1, name: 'New', reused };
+    await groups.loadMembers(KEY);
+    assert.deepEqual(replaced, expected);
+  }
+});
+
+test('the page notices that a user was erased, although the id is registered again', async (t) => {
+  const { client, names, pass } = await start(t, ['ann', 'bo']);
+  let erasures = 0;
+  names.addEventListener('erased', () => (erasures += 1));
+  for (const [reused, expected] of [
+    [undefined, 0],
+    [5, 1],
+    [5, 1],
+    [9, 2],
+  ]) {
+    client.answers.users = new Map([['bo', { id: 'bo', name: 'Bo', portrait: '', reused }]]);
+    await pass(15);
+    await names.renewUsers(['bo']);
+    assert.equal(erasures, expected);
+  }
+});

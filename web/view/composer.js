@@ -134,6 +134,11 @@ export class Composer {
     this.focus();
   }
 
+  /** Shows what the draft of a conversation replies to now. @param {string} key */
+  replyChanged(key) {
+    if (key === this.#key && !this.isEditing) this.#setSubject(this.actions.reply(key));
+  }
+
   /** @param {Subject | null} subject */
   #setSubject(subject) {
     const { byId } = this.ui;
