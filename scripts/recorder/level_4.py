@@ -31,6 +31,10 @@ def edition_2(story):
     api = Backend(east, EDITION_APP, kept.edition_secret)
     for user in "rae", "sam", "tim", "uma":
         kept.tokens[user] = api("user/getToken", userId=user, name=user.title())["token"]
+    # The dismissal of this room says that the ban stays.
+    api("chatroom/create_new", chatroomId="destroyed")
+    api("chatroom/user/block/add", chatroomId="destroyed", userId="tim", minute=60)
+    api("chatroom/destroy", chatroomId="destroyed")
 
 
 def final_dismissals(story):
