@@ -83,3 +83,13 @@ pub async fn check_final_dismissals(node: &TestNode) {
         }
     }
 }
+
+/// The ban is older than the dismissal of its room, which has kept it. It has expired since.
+pub async fn check_kept_ban(node: &TestNode) {
+    let room = GroupKey::new(Kind::Chatroom, UserKey::new("app3", "destroyed").unwrap());
+    let read = node.hub.read(move |view| {
+        Ok((read::member_setting(view, &room, MemberSetting::Banned, "tim")?, read::dismissed(view, &room)?))
+    });
+    let (ban, dismissed) = read.await.unwrap();
+    assert!(ban.unwrap().at < dismissed);
+}

@@ -109,6 +109,7 @@ async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
     if has_level_4 {
         receiver.check(&exchanges["events"]).await;
         contents::check_final_dismissals(&node).await;
+        contents::check_kept_ban(&node).await;
         console::check_revocations(&node).await;
     }
     if std::fs::read_to_string(recording.with_file_name("names.json")).unwrap().contains("\"/console/\"") {
