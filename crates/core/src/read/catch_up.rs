@@ -9,7 +9,7 @@
 
 use super::{
     ITEMS, Joined, Memberships, Position, Shown, View,
-    copies::{copies, ranked},
+    copies::{choose_row, copies},
     rows::{StoredAfter, oldest_after},
     summaries::Summaries,
 };
@@ -296,7 +296,7 @@ impl CatchUp {
                 }
             }
             for copies in copies(&page) {
-                if let Some(row) = view.first_seen(reader, ranked(copies.filter(|row| wanted(row))))? {
+                if let Some(row) = choose_row(view, reader, copies.filter(|row| wanted(row)))? {
                     count += 1;
                     if count <= room {
                         self.groups.push(row.clone());

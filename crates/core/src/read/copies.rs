@@ -6,6 +6,7 @@
 
 use super::View;
 use crate::{
+    access::Reader,
     log::Item,
     model::{ConversationId, Flags, Message, MessageId},
     store::{HistoryRow, Result, Row},
@@ -43,6 +44,20 @@ pub(super) fn choose(
         fragment.get_or_insert(item);
     }
     Ok(fragment)
+}
+
+/// The row of the message among those of its copies. The row of a single copy often suffices, so its item is not read.
+pub(super) fn choose_row<'r>(
+    view: View<'_>,
+    reader: Reader<'_>,
+    rows: impl Iterator<Item = &'r Row>,
+) -> Result<Option<&'r Row>> {
+    let rows = ranked(rows);
+    if rows.len() < 2 {
+        return view.first_seen(reader, rows);
+    }
+    let chosen = choose(view, None, &rows, |item| reader.sees(item))?;
+    Ok(chosen.and_then(|item| rows.into_iter().find(|row| row.item == item.id)))
 }
 
 /// A message without its amendments, among the copies for which `sees` is true.

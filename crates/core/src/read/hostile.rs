@@ -55,6 +55,23 @@ fn all_readers_choose_the_lowest_complete_copy_in_any_order_of_arrival() {
 }
 
 #[test]
+fn a_returning_member_gets_the_complete_copy_of_an_interrupted_stream() {
+    let mut east = Author::new(1);
+    let join = east.membership("bo", "club", 500, true);
+    let template = Author::new(3).message("ann", Kind::Group, "club", 1_000, "hi");
+    let fragment = copy(&mut east, &template, 1_000, &format!(r#"{INTERRUPTED}"content":"h"}}"#));
+    let complete = copy(&mut east, &template, 1_002, r#"{"content":"hi"}"#);
+    let (store, end) = store(vec![join, fragment, complete.clone()]);
+    let view = View { store: &store, end: &end };
+    let now = Timestamp::from_millis(6_000);
+    for cursor in [None, Some(crate::log::Vector::new())] {
+        let (mut catch_up, _) =
+            CatchUp::begin(view, &user("bo"), cursor, now, GroupLimits::default()).unwrap();
+        assert_eq!(catch_up.next(view, 10, 1 << 20).unwrap().entries, [Entry::Item(complete.clone())]);
+    }
+}
+
+#[test]
 fn a_copy_from_a_client_does_not_replace_a_message_of_the_back_end() {
     let flags = Flags::STORED.with(Flags::FROM_SERVER, true);
     let paid = Author::new(2).flagged("ann", Kind::Private, "bo", 1_000, "paid", flags);
