@@ -173,8 +173,10 @@ function fulfilling(model, account, group, joins) {
 }
 
 /** The changes when `node` removes `account`, apart from leaving: the link no longer works for a member, and ends for all at a full disk. */
-export function barring(model, node, account, group) {
-  const was = new Roles(model, group, node).member(account);
+export function barring(model, node, account, group, { evenIfFormer = false } = {}) {
+  // The model knows only that the membership has changed at some time.
+  const isFormer = evenIfFormer && model.membership(account, group).step ? MAYBE : NO;
+  const was = or(new Roles(model, group, node).member(account), isFormer);
   if (was === NO) return [];
   const link = model.fact('link', group);
   const bars = group.links.map(({ code }) => [

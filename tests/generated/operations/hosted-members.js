@@ -38,7 +38,7 @@ const expelling = (model, account, group) => [
 
 /** What a removal changes beyond leaving. */
 const removing = (model, node, account, group) => [
-  ...barring(model, node, account, group),
+  ...barring(model, node, account, group, { evenIfFormer: true }),
   ...uninviting(model, node, account, group),
 ];
 
@@ -134,7 +134,7 @@ const EXITS = [
   { path: 'entrust/group/quit', event: 'group.left' },
   { path: 'entrust/group/member/kick', event: 'group.removed', isRemoval: true },
   { path: 'entrust/group/member/kick/all', isEverywhere: true },
-  { path: 'group/quit', keepsMute: true },
+  { path: 'group/quit', keepsMute: true, isRemoval: true },
 ];
 
 function removeAsBackEnd(step, caller, group) {
