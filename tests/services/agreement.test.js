@@ -271,7 +271,7 @@ describe('agreement', { concurrency: true }, () => {
       const { token } = await post(west, 'sign-in/accept', { invitation, key: newId() });
       assert.equal(await admission(west, token), 'welcome');
       await heal();
-      for (const node of nodes) assert.equal(await admission(node, token), 'token_revoked');
+      for (const node of nodes) assert.equal(await admission(node, token), 'token_expired');
     });
 
     await t.test('of all', async () => {

@@ -191,7 +191,7 @@ async function groups(expect, backend) {
   await expect('entrust/group/member/kick/all', { userId: 'cy' });
   await inClub('member/query', {}, { pageToken: '', members: [{ ...bo, role: 3 }], totalCount: 1 });
   await inClub('dismiss');
-  await expect('entrust/group/query', {}, { pageToken: '', groups: [listed('old', 'Imported', 'di', 'di')] });
+  await expect('entrust/group/query', {}, { pageToken: '', groups: [listed('old', 'Imported', 'di', 'di', '公告')] });
 }
 
 /** The ids on each page of a list. */

@@ -15,7 +15,7 @@ use hongyan_server::api::{
     call::{Outcome, call, parameters},
     conversations::ListedKind,
     error::ApiError,
-    parameter::{Switch, Text},
+    parameter::Text,
     reply::Fields,
 };
 
@@ -102,8 +102,8 @@ call! {
         kind: ListedKind = "conversationType",
         /// The other user, the group, or the sender of system messages.
         target: UserKey = "targetId",
-        /// `true` to pin it. `false` or an empty value releases it.
-        pinned: Switch = "setTop",
+        /// `true` to pin it, `false` to release it.
+        pinned: bool = "setTop",
     }
     response: r#"{}"#
 }
@@ -112,7 +112,7 @@ impl Pin {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let target = self.target.id().into();
         let key = FactKey::Conversation(ConversationSetting::Pinned, self.user, self.kind.0, target);
-        context.set(vec![(key, self.pinned.0.then(|| context.since_now()).flatten())]).await
+        context.set(vec![(key, self.pinned.then(|| context.since_now()).flatten())]).await
     }
 }
 

@@ -153,20 +153,6 @@ impl<const MIN: u64, const MAX: u64> Parameter for Number<MIN, MAX> {
     }
 }
 
-/// A required flag. An empty value is `false`, because PHP sends that for `false`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Switch(pub bool);
-
-impl Parameter for Switch {
-    fn schema() -> Schema {
-        bool::schema()
-    }
-
-    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        Ok(params.flag(name)?.or_else(|| params.is_empty_text(name).then_some(false)).map(Self))
-    }
-}
-
 impl Parameter for bool {
     fn schema() -> Schema {
         Schema::OneOf(&[0, 1])
