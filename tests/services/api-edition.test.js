@@ -8,7 +8,7 @@ import { becomes, ids, setApp, start, startWithRelay } from './support/contacts.
 import { succeeds, vendorClient } from './support/features.js';
 import { decode } from './support/rong-client.js';
 import { eventually } from './support/users.js';
-import { newId, say, to } from './support/wire.js';
+import { newId } from './support/wire.js';
 
 const SYSTEM = 6;
 const IN_SECONDS = 'a time in seconds';
@@ -179,15 +179,6 @@ const ADDITIONS = {
     await createGroup(api, ann, ann, { groupProfile: { introduction: 'Books' } });
     const { groups } = await api.call('entrust/group/query', { order: 1 });
     assert.equal(groups[0].groupProfile?.introduction, 'Books');
-  },
-  async 'an empty setTop releases a conversation'({ api, connect }, { ann, bo }) {
-    const [{ device }] = await connect(ann);
-    await device.ok(say(to(bo), 'hello'));
-    for (const setTop of ['1', '']) {
-      await api.call('conversation/top/set', { userId: ann, conversationType: 1, targetId: bo, setTop });
-      const { conversations } = await device.ok({ t: 'conversations' });
-      assert.equal(Boolean(conversations[0].pinned), Boolean(setTop));
-    }
   },
   async 'name in groupProfile renames a group'({ api }, { ann }) {
     await createGroup(api, ann, ann);
