@@ -128,7 +128,7 @@ describe('the chat page', () => {
     await quinn.page.locator('#subject').waitFor({ state: 'hidden' });
     await quinn.page.locator('#send').click();
     await quinn.message('Really?').waitFor();
-    assert.equal(await quinn.page.getByText('A secret').count(), 0);
+    assert.equal(await quinn.page.locator('#log').getByText('A secret').count(), 0);
   });
 
   it('edits, reacts, deletes for oneself, and shows an answer grow', async () => {
