@@ -67,6 +67,40 @@ async fn a_recall_is_no_way_to_write_to_a_conversation() {
 }
 
 #[tokio::test]
+async fn only_those_who_see_a_message_get_the_explanation_of_its_recall() {
+    for (kind, number) in [(Kind::Group, 3), (Kind::Chatroom, 4)] {
+        let node = TestNode::start().await;
+        let enter = async |name| {
+            join(&node, &[name]).await;
+            let mut device = node.connect(name).await;
+            device.request(json!({ "t": "room_join", "target": "club" })).await;
+            device
+        };
+        let recall = async |id: &str| {
+            let kind = number.to_string();
+            let about = [("fromUserId", "ann"), ("targetId", "club"), ("conversationType", &kind)];
+            let message = [("messageUID", id), ("sentTime", "1"), ("extra", "why")];
+            node.api().post("message/recall", &[about, message].concat()).await;
+        };
+        let old = enter("ann").await.request(message(number, "old")).await;
+        let author = hongyan_hub::Author::silent(user("club").app());
+        node.hub.dismiss(&author, &GroupKey::new(kind, user("club")), false).await.unwrap();
+        let mut bo = enter("bo").await;
+        recall(old["id"].as_str().unwrap()).await;
+
+        // This one may have been for some members, at another node.
+        let unknown = "01HF7YAT000000000000000000";
+        recall(unknown).await;
+        let first = bo.frame("recall").await;
+        assert_eq!((first["id"].as_str(), first.get("extra")), (Some(unknown), None), "{kind:?}");
+
+        let new = enter("ann").await.request(message(number, "new")).await;
+        recall(new["id"].as_str().unwrap()).await;
+        assert_eq!(bo.frame("recall").await["extra"], "why", "{kind:?}");
+    }
+}
+
+#[tokio::test]
 async fn a_stored_message_is_acknowledged_again_after_its_sender_has_left() {
     let node = TestNode::start().await;
     join(&node, &["ann"]).await;

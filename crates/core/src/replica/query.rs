@@ -374,7 +374,7 @@ fn message(
     {
         state.accepted = Some((item.id, message.at));
         state.recalled = message.flags.has(Flags::RECALLED);
-        state.only = read::receivers(view, conversation, id)?;
+        state.only = read::receivers(view, &item)?;
         let amended = Amended::of(&read::amendments(view, conversation, id)?, message.marks.locked);
         state.is_locked = is_locked(message, amended.as_ref());
         state.fragment = message.is_interrupted().then(|| Box::new(message.clone()));

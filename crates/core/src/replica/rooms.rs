@@ -11,7 +11,7 @@ use super::{Effect, Presence, Problem, RoomChange, RoomEnd, RoomEvent, RoomEvent
 use crate::{
     access::Reader,
     hash::{Map, map},
-    log::{Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Priority},
+    log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Priority},
     model::{ConversationId, Kind, Message, NodeId, Timestamp, UserId, UserKey, check_id},
     read::{Attribute, Member},
 };
@@ -284,9 +284,12 @@ impl Rooms {
         if item.id.series.node != self.node && is_current {
             of.rate = if of.rate.0 == second { (second, of.rate.1 + 1) } else { (second, 1) };
         }
-        let mut sessions = match item.message() {
-            Some(message) => self.receivers(room, message),
-            None => self.sessions(room).collect(),
+        let mut sessions = match &item.body {
+            Body::Message(message) => self.receivers(room, message),
+            Body::Recall(recall) if !recall.only.is_empty() => {
+                self.sessions_of(room, |user| recall.from.sibling(user).is_ok_and(|user| item.is_for(&user)))
+            }
+            _ => self.sessions(room).collect(),
         };
         sessions.retain(|id| Some(*id) != sender);
         sessions
@@ -302,6 +305,10 @@ impl Rooms {
                     .sibling(user)
                     .is_ok_and(|user| Reader::with_id(&user, UserId::of(&user), None).sees_message(message))
         };
+        self.sessions_of(room, sees)
+    }
+
+    fn sessions_of(&self, room: ConversationId, sees: impl Fn(&str) -> bool) -> Vec<SessionId> {
         let members = self.all.get(&room).into_iter().flat_map(|of| &of.here).filter(|(user, _)| sees(user));
         members.flat_map(|(_, member)| member.sessions.iter().copied()).collect()
     }

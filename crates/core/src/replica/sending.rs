@@ -252,8 +252,7 @@ impl Replica {
             let is_silent = match (self.refusal(caller, &from, kind, &to, Some(&state)), state.accepted) {
                 (Some(why), None) => return Err(why),
                 (Some(_), Some(_)) => true,
-                // Without the message, it is not known which members may see the text.
-                (None, accepted) => state.stopped || accepted.is_none() && !kind.is_between_two(),
+                (None, _) => state.stopped,
             };
             // All members of a room get a recall, so invented ones count as messages.
             let is_unknown = kind == Kind::Chatroom && state.accepted.is_none();
@@ -265,6 +264,10 @@ impl Replica {
             }
         }
         let streamed = self.streams.receivers(conversation, id).filter(|_| state.accepted.is_none());
+        // Without the message, it is not known which members may see the text.
+        if state.accepted.is_none() && streamed.is_none() && !kind.is_between_two() {
+            recall.extra = "".into();
+        }
         (recall.only, recall.at) = (streamed.unwrap_or(state.only), self.clock.tick(turn.now));
         Ok(self.accept(turn, caller, Body::Recall(recall), Answer::Done))
     }
