@@ -4,7 +4,7 @@
 
 use super::{Replica, recent::Recent};
 use crate::{
-    log::{Body, Fact, FactKey, Item, ItemId, Table, Vector},
+    log::{Body, Item, ItemId, Vector},
     model::{NodeId, Timestamp},
 };
 use std::sync::Arc;
@@ -25,39 +25,52 @@ pub struct Backlog {
     pub since: Option<Timestamp>,
 }
 
-/// When an item was accepted, if it tells. A revocation of tokens, the leave of an erased user and the revised record of a file are
-/// dated earlier, and so is what was imported. A join does not tell whether it was imported.
-pub(super) fn accepted(item: &Item) -> Option<Timestamp> {
-    let may_be_earlier = matches!(
-        item.body,
-        Body::Fact(FactKey::TokensBefore(_) | FactKey::Record(Table::FILES, ..), _) | Body::Membership(_)
-    );
-    Some(item.at()).filter(|at| *at > Fact::IMPORTED_UNTIL && !may_be_earlier && !item.is_imported())
+/// What the log contained during some time.
+#[derive(Debug)]
+struct Sample {
+    from: Timestamp,
+    until: Timestamp,
+    stored: Arc<Vector>,
 }
 
-/// What the log contained at some times, oldest first.
+/// Samples of the log, oldest first.
 #[derive(Debug, Default)]
-pub(super) struct Samples(Vec<(Timestamp, Arc<Vector>)>);
+pub(super) struct Samples(Vec<Sample>);
 
 impl Samples {
     pub fn add(&mut self, now: Timestamp, stored: &Arc<Vector>) {
-        if self.0.last().is_some_and(|(at, last)| now.since(*at) < SAMPLE_EVERY || last == stored) {
-            return;
+        match self.0.last_mut() {
+            Some(last) if last.stored == *stored => return last.until = now,
+            Some(last) if now.since(last.from) < SAMPLE_EVERY => return,
+            _ => {}
         }
         if self.0.len() == MAX_SAMPLES {
             let mut keeps = (0..).map(|place| place % 2 == 0 || place >= MAX_SAMPLES / 2);
             self.0.retain(|_| keeps.next() == Some(true));
         }
-        self.0.push((now, stored.clone()));
+        self.0.push(Sample { from: now, until: now, stored: stored.clone() });
+    }
+
+    /// When an item was accepted. Facts, memberships and imported items can be dated earlier, so they count from the last sample
+    /// without them.
+    pub fn accepted(&self, item: &Item) -> Timestamp {
+        if !matches!(item.body, Body::Fact(..) | Body::Membership(_) | Body::Unreadable)
+            && !item.is_imported()
+        {
+            return item.at();
+        }
+        let without = self.0.iter().rfind(|sample| !sample.stored.covers(item.id)).map(|sample| sample.until);
+        item.at().max(without.or(self.0.first().map(|sample| sample.from)).unwrap_or_default())
     }
 
     fn backlog(&self, recent: &Recent, lacks: impl Fn(ItemId) -> bool) -> Backlog {
         let mut missing = recent.iter().filter(|item| lacks(item.id));
         let first = missing.next();
         let items = first.map_or(0, |_| 1 + missing.count());
-        let sampled = self.0.iter().find(|(_, vector)| vector.items().any(&lacks)).map(|(at, _)| *at);
+        let sampled =
+            self.0.iter().find(|sample| sample.stored.items().any(&lacks)).map(|sample| sample.from);
         let more = recent.before().items().any(&lacks);
-        let accepted = first.and_then(|item| accepted(item));
+        let accepted = first.map(|item| self.accepted(item));
         Backlog { items, more, since: sampled.into_iter().chain(accepted).min() }
     }
 }

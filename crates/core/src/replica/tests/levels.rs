@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::{
-    log::{FactKey, FactValue, GroupKey, GroupSetting},
+    log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, Table},
     read::{Position, cluster},
     replica::{Backlog, LEVEL},
 };
@@ -123,4 +123,21 @@ fn a_node_that_is_cut_off_has_a_backlog_beyond_the_items_in_memory() {
         panic!("{:?}", east.replica.backlog());
     };
     assert!(since.since(cut) <= 1_000_000);
+}
+
+#[test]
+fn a_record_that_is_dated_earlier_does_not_make_a_backlog_old() {
+    let mut east = Node::new(false).load();
+    east.link_at(WEST, LEVEL);
+    east.has(east.vector(), false);
+    (0..60).for_each(|_| east.wait(1_000_000));
+    let written = east.now;
+    let key = FactKey::Record(Table::HOSTED_GROUPS, user("club"), "owner".into());
+    east.api(Request::Revise(key, FactValue::Text("{}".into()), Fact::IMPORTED_UNTIL));
+    east.wait(2_000_000);
+    let [(WEST, Some(Backlog { items: 1.., since: Some(since), .. }))] = east.replica.backlog()[..] else {
+        panic!("{:?}", east.replica.backlog());
+    };
+    assert!(written.since(since) < 2_000_000, "{since:?}");
+    assert!(written.since(east.replica.oldest_missing().unwrap()) < 2_000_000);
 }
