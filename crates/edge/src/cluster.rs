@@ -27,9 +27,9 @@ impl Edge {
         for bytes in frames {
             match postcard::from_bytes(bytes)? {
                 Frame::Request { number, request } => {
-                    let edge = self.clone();
+                    let (edge, sid) = (self.clone(), request.sid().to_owned());
                     let work = async move { polling::request_here(&edge, request).await };
-                    peers::requested(self, from, number, work);
+                    peers::requested(self, from, number, sid, work);
                 }
                 Frame::Response { number, last, part } => {
                     self.peers.requests.responded(from, number, last, &part);

@@ -18,7 +18,7 @@ use hongyan_edge::{
         polling::{PollRequest, PollResponse},
     },
     session::{End, Transport},
-    transport::polling::{create_sid, no_session},
+    transport::polling::{create_sid, no_session, pay_for_repeat},
 };
 use hongyan_server::public::Caller;
 use parking_lot::Mutex;
@@ -121,7 +121,10 @@ async fn serve(mut adapter: Adapter, mut polls: mpsc::Receiver<Poll>, mut frames
                 session.mark_active();
                 edge.hub.metrics().polls.inc();
                 if let Some((_, body)) = last.as_ref().filter(|(tag, _)| *tag == poll.tag) {
-                    let _ = poll.response.send(body.clone());
+                    // Otherwise, the poll fails, and the client connects again.
+                    if pay_for_repeat(&session, body).is_ok() {
+                        let _ = poll.response.send(body.clone());
+                    }
                 } else {
                     last = None;
                     adapter.confirm(None);

@@ -24,6 +24,11 @@ impl<K: Eq + Hash, const EACH: usize> Permits<K, EACH> {
         self.semaphore(key).acquire_owned().await.expect("the semaphore is never closed")
     }
 
+    /// A permit of this key, if one is free.
+    pub fn try_acquire(&self, key: K) -> Option<OwnedSemaphorePermit> {
+        self.semaphore(key).try_acquire_owned().ok()
+    }
+
     fn semaphore(&self, key: K) -> Arc<Semaphore> {
         let mut all = self.0.lock();
         if let Some(semaphore) = all.get(&key).and_then(Weak::upgrade) {
@@ -62,7 +67,7 @@ mod tests {
             assert!(at_once(&permits, other).is_some());
         }
         assert!(permits.0.lock().len() < 100);
-        assert!(at_once(&permits, 0).is_none());
+        assert!(at_once(&permits, 0).is_none() && permits.try_acquire(0).is_none());
         drop(held);
         assert!(at_once(&permits, 0).is_some());
     }

@@ -47,6 +47,21 @@ async fn the_last_response_can_be_requested_again() {
 }
 
 #[tokio::test]
+async fn repeated_responses_count_against_the_rate_of_their_user() {
+    let node = TestNode::with_config(|config| config.limits.bytes_per_second = 2_000).await;
+    let (ann, mut bo) = start(&node).await;
+    let (sid, seq) = (ann.connection.sid().to_owned(), ann.connection.seq());
+    bo.say("ann", &"x".repeat(10_000)).await;
+    let repeat = async || get(&node, &sid, &format!("wait=10&seq={seq}")).await;
+    let first = repeat().await.json();
+    assert_eq!(repeat().await.json(), first);
+    let further = join_all((0..30).map(|_| repeat())).await;
+    let busy = further.iter().filter(|response| response.json()["code"] == "busy").count();
+    assert!(busy >= 20, "{busy}");
+    assert_eq!(get(&node, &sid, &format!("wait=0&seq={}", seq + 1)).await.status, 200);
+}
+
+#[tokio::test]
 async fn responses_repeat_the_nonce_and_polls_can_use_post() {
     let node = TestNode::start().await;
     let (ann, _bo) = start(&node).await;

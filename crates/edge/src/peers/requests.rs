@@ -9,6 +9,7 @@ use crate::{
     },
 };
 use hongyan_core::model::NodeId;
+use hongyan_support::permits::Permits;
 use parking_lot::Mutex;
 use std::{
     collections::HashMap,
@@ -22,6 +23,8 @@ use tokio::sync::oneshot;
 
 /// Maximum number of forwarded requests that this node processes concurrently.
 const MAX_RUNNING: usize = 10_000;
+/// The same for one session. A forwarded request continues when its client has closed the connection.
+const MAX_OF_SESSION: usize = 128;
 /// Time for the network and the other node, in addition to the `wait` of the request.
 const MARGIN: Duration = Duration::from_secs(5);
 /// Largest response, in bytes. A session's outbox holds at most four times `limits.outbox`, and 64 MiB is the largest value of
@@ -44,6 +47,8 @@ pub(crate) struct Requests {
     pending: Mutex<HashMap<u64, Pending>>,
     /// Requests of other nodes that are running here.
     running: AtomicUsize,
+    /// Those of each session.
+    of_sessions: Permits<String, MAX_OF_SESSION>,
 }
 
 impl Requests {
@@ -97,15 +102,17 @@ impl Drop for RemoveOnDrop<'_> {
     }
 }
 
-/// Responds to a request that another node has forwarded, with the outcome of `work`.
+/// Responds to a request that another node has forwarded for the session `sid`, with the outcome of `work`.
 pub(crate) fn requested(
     edge: &Arc<Edge>,
     from: NodeId,
     number: u64,
+    sid: String,
     work: impl Future<Output = Outcome> + Send + 'static,
 ) {
     let running = &edge.peers.requests.running;
-    if running.fetch_add(1, Ordering::AcqRel) >= MAX_RUNNING {
+    let share = edge.peers.requests.of_sessions.try_acquire(sid);
+    if running.fetch_add(1, Ordering::AcqRel) >= MAX_RUNNING || share.is_none() {
         running.fetch_sub(1, Ordering::AcqRel);
         let busy = ClientError::new(Code::Busy, "too many concurrent requests");
         return respond(edge, from, number, &Err(busy.retry_after(1_000)));
@@ -113,6 +120,7 @@ pub(crate) fn requested(
     let edge = edge.clone();
     edge.tracker.clone().spawn(async move {
         let outcome = work.await;
+        drop(share);
         respond(&edge, from, number, &outcome);
         edge.peers.requests.running.fetch_sub(1, Ordering::AcqRel);
     });

@@ -16,7 +16,10 @@ use crate::{
 use bytes::Bytes;
 use futures_util::future::poll_fn;
 use hongyan_core::{model::NodeId, signature::Purpose};
-use hongyan_hub::apps::{App, Apps};
+use hongyan_hub::{
+    Port as _,
+    apps::{App, Apps},
+};
 use parking_lot::Mutex;
 use std::{
     collections::HashMap,
@@ -110,7 +113,7 @@ impl PollSession {
         {
             let mut last = self.last.lock();
             if seq.checked_add(1) == Some(last.seq) {
-                return Ok(last.clone());
+                return pay_for_repeat(&self.session, &last.message).map(|()| last.clone());
             }
             if seq != last.seq {
                 let why = format!("{seq} is not the number of the last response, {}", last.seq);
@@ -158,6 +161,20 @@ impl PollSession {
             notified.await;
         }
     }
+}
+
+/// Counts a response that a client asks for again as bytes that its user has sent.
+///
+/// # Errors
+/// If the user has exceeded `limits.bytes_per_second`.
+pub fn pay_for_repeat(session: &Session, response: &[u8]) -> Result<(), ClientError> {
+    session.charge(0);
+    if let Some(pause) = session.pause() {
+        let busy = ClientError::new(Code::Busy, "too many repeated responses");
+        return Err(busy.retry_after(pause.as_millis() as u64 + 1));
+    }
+    session.charge(response.len());
+    Ok(())
 }
 
 /// Creates the secret of a session: the id of its node, random bits, and a signature, as hexadecimal digits.
