@@ -72,7 +72,7 @@ describe('the chat page', () => {
     await vic.connect(await Person.server.token('vic'));
     await wes.connect(await Person.server.token('wes'));
     await vic.send(text('The gift is a bicycle', 'party', { kind: 3, to: ['una'] }));
-    await una.item('Party').getByText('[Some members] The gift').waitFor();
+    await una.item('Party').getByText('[Private] The gift').waitFor();
     await una.shot('directed-list-phone');
     await una.open('Party');
     assert.equal(await una.message('bicycle').locator('.directed').textContent(), 'Only for some members');

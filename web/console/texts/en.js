@@ -551,9 +551,9 @@ export const en = {
   'setting.name': 'Name of the app',
   'setting.api_edition': 'Server API edition',
   'setting.api_edition.help':
-    'A few calls answer differently. Choose 2, unless the back end relies on the answers of Hongyan 0.3. Leave it unset while a node runs 0.3.',
-  'edition.2': '2: answers like RongCloud',
-  'edition.1': '1: answers like Hongyan 0.3',
+    'In edition 1, a few calls work differently from RongCloud. Choose 2, unless the back end relies on that. If a node still runs 0.3, choose “Not set”.',
+  'edition.2': '2: same as RongCloud',
+  'edition.1': '1: same as Hongyan 0.3',
   'edition.unset': 'Not set (works like 1)',
   'setting.disabled': 'Disable the app',
   'setting.disabled.help': 'All users and back ends of a disabled app are refused.',
