@@ -1,10 +1,14 @@
 //! The work that waits or runs. A file has at most one job, so the number of files bounds the queues.
 
 use super::{Id, Task, review::Job};
+use crate::model::UserId;
 use std::{
     collections::{BTreeMap, VecDeque},
     ops::Bound,
 };
+
+/// Slots of [`Lane::Upload`] for the files of one user.
+const PER_OWNER: usize = 6;
 
 /// Kinds of jobs. Each has its own slots, so that none delays a more urgent one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,13 +36,14 @@ impl Lane {
 
 struct Running {
     lane: Lane,
+    owner: Option<UserId>,
     task: Task,
     rest: VecDeque<Task>,
 }
 
 pub(super) struct Jobs {
     /// By lane.
-    waiting: [BTreeMap<Id, Vec<Task>>; 3],
+    waiting: [BTreeMap<Id, Job>; 3],
     /// The file that each lane has begun last. It continues with the next id, so every file gets its turn.
     cursors: [Id; 3],
     running: BTreeMap<Id, Running>,
@@ -61,8 +66,8 @@ impl Jobs {
         for waiting in &mut self.waiting {
             waiting.remove(&file);
         }
-        if let Some(Job { lane, tasks }) = job.filter(|_| !self.running.contains_key(&file)) {
-            self.waiting[lane as usize].insert(file, tasks);
+        if let Some(job) = job.filter(|_| !self.running.contains_key(&file)) {
+            self.waiting[job.lane as usize].insert(file, job);
         }
     }
 
@@ -94,11 +99,16 @@ impl Jobs {
         }
         let waiting = &mut self.waiting[lane as usize];
         let later = waiting.range((Bound::Excluded(self.cursors[lane as usize]), Bound::Unbounded));
-        let file = *later.chain(waiting.iter()).next()?.0;
+        let has_slot = |job: &Job| {
+            job.owner.is_none()
+                || self.running.values().filter(|of| of.owner == job.owner).count() < PER_OWNER
+        };
+        let file = *later.chain(waiting.iter()).find(|(_, job)| has_slot(job))?.0;
         self.cursors[lane as usize] = file;
-        let mut rest = VecDeque::from(waiting.remove(&file)?);
+        let Job { tasks, owner, .. } = waiting.remove(&file)?;
+        let mut rest = VecDeque::from(tasks);
         let task = rest.pop_front()?;
-        self.running.insert(file, Running { lane, task, rest });
+        self.running.insert(file, Running { lane, owner, task, rest });
         Some((file, task))
     }
 
@@ -123,5 +133,27 @@ impl Jobs {
     pub fn has_transfers(&self) -> bool {
         let waits = [Lane::Upload, Lane::Repair].iter().any(|lane| !self.waiting[*lane as usize].is_empty());
         waits || self.running.values().any(|running| running.lane != Lane::Upkeep)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::NodeId;
+
+    #[test]
+    fn the_new_files_of_one_user_leave_slots_for_those_of_others() {
+        let copy = |owner| Job {
+            lane: Lane::Upload,
+            tasks: vec![Task::Send(NodeId(2))],
+            owner: Some(UserId(owner)),
+        };
+        let mut jobs = Jobs::new(0);
+        (1..=20).for_each(|file| jobs.set(file, Some(copy(1))));
+        assert_eq!(std::iter::from_fn(|| jobs.begin()).count(), PER_OWNER);
+        jobs.set(99, Some(copy(2)));
+        assert_eq!(jobs.begin().map(|(file, _)| file), Some(99));
+        jobs.advance(1, true);
+        assert_eq!(std::iter::from_fn(|| jobs.begin()).count(), 1);
     }
 }

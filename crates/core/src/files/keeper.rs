@@ -12,7 +12,7 @@ use super::{
     review::{Job, rank},
     summary::{Condition, Safety},
 };
-use crate::model::{NodeId, Timestamp};
+use crate::model::{NodeId, Timestamp, UserId};
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
     time::Duration,
@@ -114,7 +114,7 @@ impl Keeper {
                 self.orphans.extend(has_checksum.then_some((now.plus(GRACE), file)));
             }
             Input::Unknown(id) => self.forget(id),
-            Input::Uploaded(id, record) => self.uploaded(id, record, now),
+            Input::Uploaded(id, record, owner) => self.uploaded(id, record, owner, now),
             Input::Changed(id) => self.schedule(id, now),
             Input::Reports { question, reports } => self.reported(question, reports, now),
             Input::Done { file, succeeded } => self.done(file, succeeded, now),
@@ -255,7 +255,7 @@ impl Keeper {
     }
 
     /// Offers a new file to the linked nodes without asking them first.
-    fn uploaded(&mut self, id: Id, record: Record, now: Timestamp) {
+    fn uploaded(&mut self, id: Id, record: Record, owner: UserId, now: Timestamp) {
         self.stored(id, record, now);
         let node = self.options.node;
         self.update(id, |file| {
@@ -267,7 +267,7 @@ impl Keeper {
         self.schedule(id, if takers.is_empty() { now } else { now.plus(GRACE) });
         if !takers.is_empty() {
             let tasks = takers.into_iter().map(Task::Send).collect();
-            self.jobs.set(id, Some(Job { lane: Lane::Upload, tasks }));
+            self.jobs.set(id, Some(Job { lane: Lane::Upload, tasks, owner: Some(owner) }));
         }
     }
 

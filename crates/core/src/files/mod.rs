@@ -33,7 +33,7 @@ pub use fault::Fault;
 pub use keeper::{Keeper, Options};
 pub use summary::Summary;
 
-use crate::model::NodeId;
+use crate::model::{NodeId, UserId};
 use serde::{Deserialize, Serialize};
 
 /// The id of a file.
@@ -94,8 +94,8 @@ pub enum Input {
     },
     /// The store knows no complete file on disk with this id. Its bytes stay.
     Unknown(Id),
-    /// This node has completed an upload, and has the only copy.
-    Uploaded(Id, Record),
+    /// This node has completed an upload of this user, and has the only copy.
+    Uploaded(Id, Record, UserId),
     /// A copy of this file has changed, here or on another node.
     Changed(Id),
     /// The result of [`Effect::Ask`].

@@ -8,7 +8,7 @@ use super::{
     jobs::Lane,
     summary::{Condition, Safety},
 };
-use crate::model::NodeId;
+use crate::model::{NodeId, UserId};
 use sha2::{Digest as _, Sha256};
 
 /// The place of a node in the order of a file. All versions have to agree on it.
@@ -31,6 +31,8 @@ pub(super) struct Answer {
 pub(super) struct Job {
     pub lane: Lane,
     pub tasks: Vec<Task>,
+    /// The uploader, if the file is new.
+    pub owner: Option<UserId>,
 }
 
 pub(super) struct Review<'a> {
@@ -96,8 +98,8 @@ impl Review<'_> {
 
     /// What this node has to do.
     pub fn job(&self) -> Option<Job> {
-        let upkeep = |tasks| Job { lane: Lane::Upkeep, tasks };
-        let repair = |tasks| Job { lane: Lane::Repair, tasks };
+        let upkeep = |tasks| Job { lane: Lane::Upkeep, tasks, owner: None };
+        let repair = |tasks| Job { lane: Lane::Repair, tasks, owner: None };
         if self.is_disputed() {
             return self.read().map(upkeep);
         }

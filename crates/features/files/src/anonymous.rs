@@ -24,21 +24,29 @@ const REPEAT: Duration = Duration::from_secs(5);
 /// An address is known as long as its token is valid, unless this many others have followed it.
 const KNOWN_FOR: Duration = Duration::from_secs(86_400);
 const ADDRESSES: usize = 50_000;
-/// Limits in MiB for known addresses: of a form, and of all.
-const KNOWN: u64 = 512;
-const ALL_KNOWN: u64 = 2_048;
-/// The same for other addresses: of all forms of one address, and of all.
-const UNKNOWN: u64 = 8;
-const ALL_UNKNOWN: u64 = 64;
+const KNOWN: Limits = Limits { form: 512, address: 1_024, all: 2_048 };
+const UNKNOWN: Limits = Limits { form: 8, address: 8, all: 64 };
+
+/// In MiB: of a form, of all forms of one address, and of all.
+struct Limits {
+    form: u64,
+    address: u64,
+    all: u64,
+}
+
+/// The bytes of forms.
+#[derive(Default)]
+struct Held {
+    by_address: HashMap<IpAddr, u64>,
+    all: u64,
+}
 
 #[derive(Default)]
 struct State {
     /// When addresses got their last token. If the first map is full, it replaces the second.
     addresses: [HashMap<IpAddr, Instant>; 2],
-    /// The bytes of forms from known addresses, and from each other address.
-    known: u64,
-    unknown: HashMap<IpAddr, u64>,
-    all_unknown: u64,
+    /// For unknown addresses, and for known ones.
+    held: [Held; 2],
 }
 
 impl State {
@@ -69,25 +77,27 @@ impl Budget {
     pub fn share(&self, address: IpAddr) -> Share<'_> {
         let address = network(address);
         let is_known = self.0.lock().age(address).is_some_and(|age| age < KNOWN_FOR);
-        Share { budget: self, unknown: (!is_known).then_some(address), bytes: 0 }
+        Share { budget: self, address, is_known, bytes: 0 }
     }
 }
 
 /// One form's share of the [`Budget`], until it is dropped.
 pub(super) struct Share<'a> {
     budget: &'a Budget,
-    /// Its address, unless that is known.
-    unknown: Option<IpAddr>,
+    address: IpAddr,
+    is_known: bool,
     bytes: u64,
 }
 
 impl Share<'_> {
+    const fn limits(&self) -> Limits {
+        if self.is_known { KNOWN } else { UNKNOWN }
+    }
+
     /// Fails if the form may not have a file of this size.
     pub fn check(&self, size: u64) -> Result<()> {
-        let (max, hint) = match self.unknown {
-            Some(_) => (UNKNOWN, ", or come from the address that has asked for the token"),
-            None => (KNOWN, ""),
-        };
+        let max = self.limits().form;
+        let hint = if self.is_known { "" } else { ", or come from the address that has asked for the token" };
         let why = || format!("a form with more than {max} MiB must have its token before the file{hint}");
         if size > max * MIB { Err(FileError::new(Code::TooLarge, why())) } else { Ok(()) }
     }
@@ -95,24 +105,14 @@ impl Share<'_> {
     /// Counts a file that grows to this size.
     pub fn grow(&mut self, size: u64) -> Result<()> {
         self.check(size)?;
-        let (more, mut state) = (size - self.bytes, self.budget.0.lock());
-        let is_full = match self.unknown {
-            Some(address) => {
-                state.unknown.get(&address).copied().unwrap_or(0) + more > UNKNOWN * MIB
-                    || state.all_unknown + more > ALL_UNKNOWN * MIB
-            }
-            None => state.known + more > ALL_KNOWN * MIB,
-        };
-        if is_full {
+        let (more, limits, mut state) = (size - self.bytes, self.limits(), self.budget.0.lock());
+        let held = &mut state.held[usize::from(self.is_known)];
+        let own = held.by_address.get(&self.address).copied().unwrap_or(0) + more;
+        if own > limits.address * MIB || held.all + more > limits.all * MIB {
             return Err(FileError::new(Code::Busy, "too many forms are arriving. Try again later"));
         }
-        match self.unknown {
-            Some(address) => {
-                *state.unknown.entry(address).or_default() += more;
-                state.all_unknown += more;
-            }
-            None => state.known += more,
-        }
+        held.by_address.insert(self.address, own);
+        held.all += more;
         self.bytes = size;
         Ok(())
     }
@@ -121,16 +121,10 @@ impl Share<'_> {
 impl Drop for Share<'_> {
     fn drop(&mut self) {
         let mut state = self.budget.0.lock();
-        let Some(address) = self.unknown else {
-            state.known -= self.bytes;
-            return;
-        };
-        state.all_unknown -= self.bytes;
-        if let Some(rest) =
-            state.unknown.remove(&address).map(|bytes| bytes - self.bytes).filter(|rest| *rest > 0)
-        {
-            state.unknown.insert(address, rest);
-        }
+        let held = &mut state.held[usize::from(self.is_known)];
+        held.all -= self.bytes;
+        let rest = held.by_address.remove(&self.address).map(|bytes| bytes - self.bytes);
+        held.by_address.extend(rest.filter(|rest| *rest > 0).map(|rest| (self.address, rest)));
     }
 }
 
@@ -150,5 +144,23 @@ impl Files {
         let files = self.clone();
         self.calls
             .answer(EXPECT, move |_, address: IpAddr| std::future::ready(files.anonymous.expect(address)));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_known_address_leaves_room_for_the_forms_of_others() {
+        let budget = Budget::default();
+        let [greedy, other] = [[10, 0, 0, 1], [10, 0, 0, 2]].map(IpAddr::from);
+        assert!(budget.expect(greedy) && budget.expect(other));
+        let mut forms: Vec<_> = (0..4).map(|_| budget.share(greedy)).collect();
+        let accepted: Vec<_> = forms.iter_mut().map(|form| form.grow(KNOWN.form * MIB).is_ok()).collect();
+        assert_eq!(accepted, [true, true, false, false]);
+        assert!(budget.share(other).grow(KNOWN.form * MIB).is_ok());
+        drop(forms);
+        assert!(budget.0.lock().held.iter().all(|held| held.all == 0 && held.by_address.is_empty()));
     }
 }

@@ -6,6 +6,7 @@ use super::{
     Code, FileError, FileId, Files, Result,
     disk::{self, create_directory},
     record::State,
+    shares::Payer,
     source::{self, Source, blocking},
 };
 use std::{
@@ -91,7 +92,7 @@ impl Files {
         let is_added =
             reader.is_good_here().await && blocking(move || Ok(duplicate(&from, &to, id)?)).await.is_ok();
         if !is_added {
-            write(reader.stream(0..size), root, id).await?;
+            write(reader.stream(0..size, Payer::Node), root, id).await?;
         }
         if self.copies.keeper.lock().is_disputed(id.0) {
             return Err(FileError::new(

@@ -4,7 +4,7 @@ use super::{FileId, Files, status::FilesStatus};
 use futures_util::{StreamExt as _, future::join_all, stream::FuturesUnordered};
 use hongyan_config::Config;
 use hongyan_core::files::{Effect, Input, Keeper, Options, Record};
-use hongyan_core::model::NodeId;
+use hongyan_core::model::{NodeId, UserId, UserKey};
 use parking_lot::Mutex;
 use std::{
     sync::{
@@ -188,9 +188,9 @@ impl Files {
     }
 
     /// Starts copying a file that this node has just completed to another node.
-    pub(super) async fn copy_new_file(&self, id: FileId, record: Record) {
+    pub(super) async fn copy_new_file(&self, id: FileId, record: Record, owner: &UserKey) {
         self.observe_cluster().await;
-        self.tell(Input::Uploaded(id.0, record));
+        self.tell(Input::Uploaded(id.0, record, UserId::of(owner)));
         // If the store fails, the records are read again anyway.
         let _ = self.notice_removal(id).await;
     }

@@ -11,11 +11,13 @@ use super::{
     Code, FileError, FileId, MIB, Result,
     checksums::{self, Checksums, block_size},
     record::Stored,
+    shares::Payer,
     source::{self, Source, blocking},
 };
 use hongyan_config::Config;
 use hongyan_core::files::{CopyState, Digest, Readings, Stamp};
 use hongyan_core::model::Timestamp;
+use hongyan_support::permits::Permits;
 use parking_lot::{Mutex, RwLock};
 use rustix::{fs::FallocateFlags, io::Errno};
 use std::{
@@ -42,6 +44,8 @@ pub(super) struct Disk {
     store_reserve: u64,
     reserve: u64,
     writes: Semaphore,
+    /// The writes of each payer that run, or wait for `writes`.
+    shares: Permits<Payer, WRITES>,
     /// Held from checking the free space until it is allocated.
     allocation: Mutex<()>,
     /// Shared by writes of parts, exclusive while a part ends, and while a file appears or is discarded.
@@ -59,6 +63,7 @@ impl Disk {
             store_reserve: config.store.reserve as u64 * MIB,
             reserve: config.files.reserve * MIB,
             writes: Semaphore::new(WRITES),
+            shares: Permits::default(),
             allocation: Mutex::new(()),
             sealing: RwLock::new(()),
             readings: Mutex::default(),
@@ -100,6 +105,16 @@ impl Disk {
         self.read(work).await
     }
 
+    /// Like [`Self::write`], but payers take turns.
+    pub async fn write_for<T, F>(self: &Arc<Self>, payer: &Payer, work: F) -> Result<T>
+    where
+        T: Send + 'static,
+        F: FnOnce(&Self) -> Result<T> + Send + 'static,
+    {
+        let _share = self.shares.acquire(payer.clone()).await;
+        self.write(work).await
+    }
+
     async fn read<T, F>(self: &Arc<Self>, work: F) -> Result<T>
     where
         T: Send + 'static,
@@ -127,8 +142,9 @@ impl Disk {
     }
 
     /// Allocates the space of an upload.
-    pub async fn begin(self: &Arc<Self>, id: FileId, size: u64) -> Result<()> {
-        self.write(move |disk| {
+    pub async fn begin(self: &Arc<Self>, id: FileId, stored: &Stored) -> Result<()> {
+        let size = stored.size;
+        self.write_for(&Payer::user(&stored.owner), move |disk| {
             let _allocation = disk.allocation.lock();
             disk.ensure_room(size)?;
             create_directory(&disk.upload(id))?;
@@ -154,14 +170,14 @@ impl Disk {
         if self.read(Self::free).await? < self.store_reserve + self.reserve / 2 {
             return Err(FileError::disk_full());
         }
-        let mut received = 0;
+        let (payer, mut received) = (Payer::user(&stored.owner), 0);
         while let Some(bytes) = source::batch(source).await? {
             let offset = start + received;
             received += bytes.len() as u64;
             if received > len {
                 break;
             }
-            self.write(move |disk| {
+            self.write_for(&payer, move |disk| {
                 let _open = disk.sealing.read();
                 if !disk.upload(id).join(number.to_string()).exists() {
                     disk.open_upload(id)?.write_all_at(&bytes, offset)?;
@@ -174,7 +190,7 @@ impl Disk {
             return Err(FileError::wrong_length(len));
         }
         let block = block_size(stored.size);
-        self.write(move |disk| {
+        self.write_for(&payer, move |disk| {
             let file = disk.open_upload(id)?;
             file.sync_data()?;
             // Another request may be writing the same part.

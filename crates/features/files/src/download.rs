@@ -4,6 +4,7 @@ use super::{
     Code, FileError, FileId, Files, Result, content,
     record::Place,
     routes::{parameter, refusal},
+    shares::Payer,
 };
 use axum::{
     body::Body,
@@ -11,7 +12,7 @@ use axum::{
     response::Response,
 };
 use futures_util::{StreamExt as _, stream};
-use hongyan_server::connections::Connection;
+use hongyan_server::{connections::Connection, public::Caller};
 use std::{
     ops::Range,
     sync::Arc,
@@ -31,8 +32,8 @@ fn set(response: &mut Response, name: HeaderName, value: &str) {
 impl Files {
     pub(super) async fn download(self: &Arc<Self>, id: FileId, request: &Parts) -> Result<Response> {
         let stored = self.complete_file(id).await?;
-        if self.apps.now().get(stored.owner.app()).is_some_and(|app| app.disabled) {
-            return Err(FileError::new(Code::NotAllowed, "the app is disabled"));
+        if self.apps.now().get(stored.owner.app()).is_none_or(|app| app.disabled) {
+            return Err(FileError::new(Code::NotAllowed, "the app is unknown or disabled"));
         }
         let get = |name: HeaderName| request.headers.get(name).and_then(|value| value.to_str().ok());
         let name = parameter(request, "name")
@@ -85,7 +86,8 @@ impl Files {
                 if let Some(connection) = request.extensions.get::<Arc<Connection>>() {
                     connection.expect_large();
                 }
-                let mut bytes = self.reader(id, stored.size).await?.stream(range);
+                let payer = Payer::address(Caller::of(&request.extensions).address);
+                let mut bytes = self.reader(id, stored.size).await?.stream(range, payer);
                 // A failure of the first chunk is an error with a status. A later one breaks the response off.
                 let first = bytes.next().await.transpose()?;
                 *response.body_mut() = Body::from_stream(stream::iter(first.map(Ok)).chain(bytes));

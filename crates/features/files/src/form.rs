@@ -3,6 +3,7 @@
 use super::{
     Code, FileError, FileId, FileInfo, Files, Result,
     routes::collect,
+    shares::Payer,
     source::{self, Source},
     spool::Spool,
 };
@@ -82,7 +83,7 @@ impl Files {
         let mut claim = self.claim(owner);
         self.extend_claim(&mut claim, announced)?;
         self.disk.check_room(announced).await?;
-        let mut spool = Spool::new(&self.disk);
+        let mut spool = Spool::new(&self.disk, Payer::user(owner));
         spool.append(bytes, |size| self.extend_claim(&mut claim, size.max(1))).await?;
         spool.claim = Some(claim);
         Ok(spool)
@@ -99,7 +100,8 @@ impl Files {
         let announced = source::length(request).map(|len| len.saturating_sub(OVERHEAD));
         self.check_size(announced.unwrap_or(1).max(1))?;
         let mut form = multer::Multipart::new(body, boundary);
-        let mut share = self.anonymous.share(Caller::of(&request.extensions).address);
+        let address = Caller::of(&request.extensions).address;
+        let mut share = self.anonymous.share(address);
         let (mut fields, mut file) = (HashMap::new(), None);
         for _ in 0..=MAX_FIELDS + 1 {
             let Some(field) = form.next_field().await.map_err(malformed)? else {
@@ -129,7 +131,7 @@ impl Files {
                 self.receive_all(owner, announced, &mut bytes).await?
             } else {
                 share.check(announced.unwrap_or(0))?;
-                let mut spool = Spool::new(&self.disk);
+                let mut spool = Spool::new(&self.disk, Payer::address(address));
                 spool
                     .append(&mut bytes, |size| self.check_size(size.max(1)).and_then(|()| share.grow(size)))
                     .await?;

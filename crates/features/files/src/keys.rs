@@ -8,6 +8,7 @@
 use super::{
     Code, FileError, FileId, FileInfo, Files, MIB, Result,
     record::{Place, State, Stored},
+    shares::Payer,
     source,
     spool::Spool,
     uploads::REPLICATION,
@@ -80,7 +81,7 @@ impl Files {
             return Ok(false);
         }
         let mut chunks = match stored.place {
-            Place::Disk(_) => self.reader(id, size).await?.stream(0..size),
+            Place::Disk(_) => self.reader(id, size).await?.stream(0..size, Payer::user(&stored.owner)),
             Place::Bucket(_) => {
                 let bucket = self.bucket()?;
                 let read = move |start| bucket.read(id, start, MIB.min(size - start));

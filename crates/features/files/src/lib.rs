@@ -7,6 +7,7 @@
 //! | --- | --- |
 //! | `record`, `checksums`, `follow` | what all nodes know about a file |
 //! | `index`, `claims` | usage per user and app |
+//! | `shares` | concurrent work per user |
 //! | `disk`, `spool`, `bucket`, `xml` | the bytes |
 //! | `uploads`, `access` | uploads in parts, and who may make them |
 //! | `routes`, `download`, `content` | HTTP for clients |
@@ -43,6 +44,7 @@ mod reader;
 mod record;
 mod removal;
 mod routes;
+mod shares;
 mod source;
 mod spool;
 mod status;
@@ -63,10 +65,11 @@ use bucket::Bucket;
 use disk::Disk;
 use hongyan_config::{Config, FilesConfig};
 use hongyan_core::model::NodeId;
-use hongyan_hub::{Hub, apps::SharedApps, peer_calls::PeerCalls};
+use hongyan_hub::{Hub, ReadQuota, apps::SharedApps, peer_calls::PeerCalls};
+use hongyan_support::permits::Permits;
 use parking_lot::Mutex;
 use std::sync::Arc;
-use tokio::sync::watch;
+use tokio::sync::{OwnedSemaphorePermit, watch};
 
 type Result<T> = std::result::Result<T, FileError>;
 
@@ -86,8 +89,9 @@ pub struct Files {
     index: Mutex<index::Index>,
     /// Whether `index` has been read from the store.
     loaded: watch::Sender<bool>,
-    /// Keep a file from being completed and deleted at the same time, by the first byte of its id.
-    locks: Vec<tokio::sync::Mutex<()>>,
+    /// Keep a file from being completed and deleted at the same time.
+    locks: Permits<FileId, 1>,
+    shares: shares::Shares,
     checksums_in_use: checksums::InUse,
     copies: copies::Copies,
     blocks: blocks::Blocks,
@@ -103,10 +107,12 @@ impl Files {
     pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: &PeerCalls) -> Result<Arc<Self>> {
         let disk = Arc::new(Disk::new(config));
         disk.remove_spools();
+        // Half of the threads for reads stay free for chat.
+        let reads = std::thread::available_parallelism().map_or(1, usize::from).max(2);
         let files = Arc::new(Self {
             config: config.files.clone(),
             node: NodeId::of(&config.node),
-            hub: hub.clone(),
+            hub: hub.with_quota(Arc::new(ReadQuota::new(reads, 0))),
             metrics: hub.metrics().add(),
             apps: apps.clone(),
             calls: calls.clone(),
@@ -114,7 +120,8 @@ impl Files {
             bucket: Bucket::new(&config.files)?,
             index: Mutex::default(),
             loaded: watch::Sender::new(false),
-            locks: (0..=u8::MAX).map(|_| tokio::sync::Mutex::new(())).collect(),
+            locks: Permits::default(),
+            shares: shares::Shares::default(),
             checksums_in_use: checksums::InUse::default(),
             copies: copies::Copies::new(config),
             blocks: blocks::Blocks::default(),
@@ -151,8 +158,8 @@ impl Files {
         self.bucket.as_ref().ok_or_else(|| FileError::new(Code::Unavailable, why))
     }
 
-    async fn lock(&self, id: FileId) -> tokio::sync::MutexGuard<'_, ()> {
-        self.locks[usize::from(id.shard())].lock().await
+    async fn lock(&self, id: FileId) -> OwnedSemaphorePermit {
+        self.locks.acquire(id).await
     }
 
     /// Milliseconds since 1970.

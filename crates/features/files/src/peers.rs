@@ -6,6 +6,7 @@
 use super::{
     Code, FileError, FileId, Files, MIB, Result,
     record::Stored,
+    shares::Payer,
     source::{self, Source},
     spool::Spool,
     tasks::READ_RATE,
@@ -92,7 +93,8 @@ impl Files {
             let files = files.clone();
             // As JSON, so that records can get further fields.
             async move {
-                files.finish_here(id).await.map(|stored| serde_json::to_string(&stored).unwrap_or_default())
+                let stored = files.finish_here(id, &files.live(id).await?.owner).await?;
+                Ok::<_, FileError>(serde_json::to_string(&stored).unwrap_or_default())
             }
         });
         let files = self.clone();
@@ -206,7 +208,7 @@ impl Files {
     }
 
     pub(super) async fn send_copy(self: &Arc<Self>, node: NodeId, id: FileId, size: u64) -> Result<()> {
-        let bytes = self.reader(id, size).await?.stream(0..size);
+        let bytes = self.reader(id, size).await?.stream(0..size, Payer::Node);
         self.send_file(node, &Transfer::Copy { id, size }, bytes).await
     }
 

@@ -6,6 +6,7 @@ use super::{
     FileError, FileId, Files, Result,
     checksums::{Checksums, block_size},
     peers::MAX_READ,
+    shares::Payer,
     source::{self, Source},
 };
 use bytes::Bytes;
@@ -84,7 +85,7 @@ impl Files {
 
 impl Reader {
     /// The bytes of a range. The next chunk is read from this disk while one is sent.
-    pub fn stream(self: Arc<Self>, range: Range<u64>) -> Source<'static> {
+    pub fn stream(self: Arc<Self>, range: Range<u64>, payer: Payer) -> Source<'static> {
         let chunks = Chunks::new(range, block_size(self.size), &self.files.disk.downloads);
         let reader = self.clone();
         let here = move |chunk: Range<u64>| {
@@ -93,11 +94,14 @@ impl Reader {
         };
         // Other nodes are read one chunk at a time, because a stream between nodes would stay open while the client does not read.
         let anywhere = move |read: std::result::Result<Bytes, Range<u64>>| {
-            let reader = self.clone();
+            let (reader, payer) = (self.clone(), payer.clone());
             async move {
                 match read {
                     Ok(bytes) => Ok(bytes),
-                    Err(chunk) => reader.read_anywhere(chunk).await,
+                    Err(chunk) => {
+                        let _share = reader.files.shares.peers.acquire(payer).await;
+                        reader.read_anywhere(chunk).await
+                    }
                 }
             }
         };

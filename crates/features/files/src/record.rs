@@ -150,6 +150,7 @@ impl Files {
     /// If the store cannot be read.
     pub async fn of_user(&self, user: &UserKey, after: Option<FileId>, limit: usize) -> Result<FilePage> {
         self.wait_for_index().await?;
+        let _share = self.shares.lists.acquire(user.clone()).await;
         let limit = limit.max(1);
         let is_listed = |state, at, kept| {
             state == State::Complete && !self.has_ended(state, at, kept) && !self.is_erased(user, at)

@@ -4,6 +4,7 @@ use super::{
     FileError, FileId, Result,
     claims::Claim,
     disk::{Disk, create_directory},
+    shares::Payer,
     source::{self, Source},
 };
 use std::{
@@ -19,6 +20,7 @@ const SYNC_EVERY: u64 = 4 << 20;
 /// A temporary file. It is deleted when it is dropped.
 pub(super) struct Spool {
     disk: Arc<Disk>,
+    payer: Payer,
     path: PathBuf,
     len: u64,
     /// Counts the bytes towards the quotas of their owner.
@@ -26,9 +28,10 @@ pub(super) struct Spool {
 }
 
 impl Spool {
-    pub fn new(disk: &Arc<Disk>) -> Self {
+    pub fn new(disk: &Arc<Disk>, payer: Payer) -> Self {
         Self {
             disk: disk.clone(),
+            payer,
             path: disk.spools().join(FileId::random().to_string()),
             len: 0,
             claim: None,
@@ -36,9 +39,9 @@ impl Spool {
     }
 
     /// A spool with exactly `len` bytes.
-    pub async fn of(disk: &Arc<Disk>, source: &mut Source<'_>, len: u64) -> Result<Self> {
+    pub async fn of(disk: &Arc<Disk>, payer: Payer, source: &mut Source<'_>, len: u64) -> Result<Self> {
         disk.check_room(len).await?;
-        let mut spool = Self::new(disk);
+        let mut spool = Self::new(disk, payer);
         let wrong = || FileError::wrong_length(len);
         spool.append(source, |size| if size > len { Err(wrong()) } else { Ok(()) }).await?;
         if spool.len == len { Ok(spool) } else { Err(wrong()) }
@@ -57,7 +60,7 @@ impl Spool {
         while let Some(bytes) = source::batch(source).await? {
             let (path, start, end) = (self.path.clone(), self.len, self.len + bytes.len() as u64);
             allow(end)?;
-            let written = self.disk.write(move |disk| {
+            let written = self.disk.write_for(&self.payer, move |disk| {
                 disk.ensure_room(end - start)?;
                 if start == 0 {
                     create_directory(&disk.spools())?;
@@ -84,7 +87,7 @@ impl Spool {
     /// Makes it the file with this id.
     pub async fn keep(self, id: FileId) -> Result<()> {
         let path = self.path.clone();
-        let kept = self.disk.write(move |disk| {
+        let kept = self.disk.write_for(&self.payer, move |disk| {
             File::open(&path)?.sync_all()?;
             Ok(disk.adopt(&path, id)?)
         });

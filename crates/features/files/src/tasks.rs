@@ -4,6 +4,7 @@ use super::{
     Code, FileError, FileId, Files, MIB, Result,
     checksums::{self, Checksums, block_size},
     disk,
+    shares::Payer,
     source::{Source, blocking},
     spool::Spool,
 };
@@ -25,7 +26,7 @@ impl Files {
         match task {
             Task::Send(node) => self.send_copy(node, id, size).await,
             Task::Fetch => {
-                let mut bytes = self.reader(id, size).await?.stream(0..size);
+                let mut bytes = self.reader(id, size).await?.stream(0..size, Payer::Node);
                 self.keep_copy(id, size, &mut bytes).await?;
                 tracing::info!(path = %self.disk.path(id).display(), "a file was restored from its other copies");
                 Ok(())
@@ -132,7 +133,7 @@ impl Files {
 
     /// Stores a received copy, and refuses one that fails the checksums. If the file has no checksums, a good local copy is kept.
     pub(super) async fn keep_copy(&self, id: FileId, size: u64, bytes: &mut Source<'_>) -> Result<()> {
-        let spool = Spool::of(&self.disk, bytes, size).await?;
+        let spool = Spool::of(&self.disk, Payer::Node, bytes, size).await?;
         let file = spool.open().await?;
         let read = blocking(move || Ok((Checksums::of(&file, size)?, disk::stamp(&file.metadata()?))));
         let (received, stamp) = read.await?;

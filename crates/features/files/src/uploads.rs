@@ -8,6 +8,7 @@ use super::{
     content::{self, SAMPLE},
     keys::OwnKey,
     record::{Place, State, Stored},
+    shares::Payer,
     source::{self, Source},
     spool::Spool,
 };
@@ -138,7 +139,7 @@ impl Files {
         self.check_limits(&owner, size)?;
         self.disk.check_room(size).await?;
         let stored = self.create(id, owner, None, name, size, None).await?;
-        self.or_remove(id, self.disk.begin(id, size).await).await?;
+        self.or_remove(id, self.disk.begin(id, &stored).await).await?;
         Ok((id, stored))
     }
 
@@ -147,7 +148,10 @@ impl Files {
         match &stored.place {
             _ if stored.state == State::Complete => Ok(Vec::new()),
             Place::Disk(node) if *node == self.node => self.disk.missing(id, stored.parts()).await,
-            Place::Disk(node) => self.missing_at(*node, id, stored.parts()).await,
+            Place::Disk(node) => {
+                let _share = self.shares.peers.acquire(Payer::user(&stored.owner)).await;
+                self.missing_at(*node, id, stored.parts()).await
+            }
             Place::Bucket(upload) => {
                 let bucket = self.bucket()?;
                 let parts = match bucket.parts(id, upload, stored).await {
@@ -191,7 +195,9 @@ impl Files {
             Place::Disk(node) if node == self.node => self.disk.put_part(id, stored, number, body).await,
             // A slow client must not occupy one of the few streams between two nodes.
             Place::Disk(node) => {
-                let spool = Spool::of(&self.disk, body, stored.part(number).1).await?;
+                let payer = Payer::user(&stored.owner);
+                let spool = Spool::of(&self.disk, payer.clone(), body, stored.part(number).1).await?;
+                let _share = self.shares.peers.acquire(payer).await;
                 self.send_part(node, id, number, &spool).await
             }
             Place::Bucket(_) => Err(FileError::not_found()),
@@ -202,13 +208,15 @@ impl Files {
     pub(super) async fn finish(&self, id: FileId, stored: &Stored) -> Result<Stored> {
         match stored.place {
             Place::Disk(node) if node != self.node && stored.state == State::Uploading => {
+                let _share = self.shares.peers.acquire(Payer::user(&stored.owner)).await;
                 self.finish_at(node, id).await
             }
-            _ => self.finish_here(id).await,
+            _ => self.finish_here(id, &stored.owner).await,
         }
     }
 
-    pub(super) async fn finish_here(&self, id: FileId) -> Result<Stored> {
+    pub(super) async fn finish_here(&self, id: FileId, owner: &UserKey) -> Result<Stored> {
+        let share = self.shares.completions.acquire(owner.clone()).await;
         let lock = self.lock(id).await;
         let mut stored = self.live(id).await?;
         if stored.state == State::Uploading {
@@ -228,10 +236,10 @@ impl Files {
             (stored.state, stored.at) = (State::Complete, self.now());
             self.revise(id, &stored).await?;
             if checksum.is_some() {
-                self.copy_new_file(id, Record { size: stored.size, checksum }).await;
+                self.copy_new_file(id, Record { size: stored.size, checksum }, owner).await;
             }
         }
-        drop(lock);
+        drop((lock, share));
         if stored.place == Place::Disk(self.node) {
             self.await_copy(id).await;
         }
@@ -293,6 +301,6 @@ impl Files {
                 }
             }
         }
-        self.finish_here(id).await
+        self.finish_here(id, &stored.owner).await
     }
 }

@@ -15,6 +15,7 @@ use super::{
     content::{self, ESCAPED},
     form,
     routes::{base, collect, credentials},
+    shares::Payer,
     source::{self, Source},
     spool::Spool,
 };
@@ -123,7 +124,7 @@ impl Files {
     async fn receive_block(&self, owner: &UserKey, len: u64, body: &mut Source<'_>) -> Result<Spool> {
         let mut claim = self.claim(owner);
         self.extend_claim(&mut claim, len)?;
-        let mut block = Spool::of(&self.disk, body, len).await?;
+        let mut block = Spool::of(&self.disk, Payer::user(owner), body, len).await?;
         block.claim = Some(claim);
         Ok(block)
     }
@@ -151,11 +152,12 @@ impl Files {
             self.blocks.retain(|of, _| of != owner);
             return Err(error);
         }
-        let mut spool = Spool::new(&self.disk);
+        let mut spool = Spool::new(&self.disk, Payer::user(owner));
         spool.claim = Some(claim);
         let mut here = here.into_iter();
         for Context { node, id, len } in blocks {
             if node != self.node {
+                let _share = self.shares.peers.acquire(Payer::user(owner)).await;
                 self.fetch_block(node, owner.clone(), id, len, &mut spool).await?;
             } else if let Some(block) = here.next() {
                 spool.append(&mut source::of_file(block.open().await?, 0, len), |_| Ok(())).await?;

@@ -80,7 +80,8 @@ impl World {
         self.write(node, file, Write::Checksum(ORIGINAL));
         self.write(node, file, Write::Complete);
         self.observe_links(node);
-        self.input(node, Input::Uploaded(file, Record { size: SIZE, checksum: Some(digest(ORIGINAL)) }));
+        let record = Record { size: SIZE, checksum: Some(digest(ORIGINAL)) };
+        self.input(node, Input::Uploaded(file, record, crate::model::UserId(file % 2)));
         Some(file)
     }
 

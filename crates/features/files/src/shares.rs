@@ -1,0 +1,38 @@
+//! How much work of each kind one user or address has in progress. The rest waits in a queue of its own, so that the shared queues for
+//! the disk, the store and the links stay short.
+
+use hongyan_core::model::UserKey;
+use hongyan_server::connections::network;
+use hongyan_support::permits::Permits;
+use std::net::IpAddr;
+
+/// For whom work is done.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Payer {
+    /// A user, or the back end of an app.
+    User(UserKey),
+    /// The sender of a request without a token.
+    Network(IpAddr),
+    /// This node, for copies and backups.
+    Node,
+}
+
+impl Payer {
+    pub fn user(user: &UserKey) -> Self {
+        Self::User(user.clone())
+    }
+
+    pub fn address(address: IpAddr) -> Self {
+        Self::Network(network(address))
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Shares {
+    /// Pages of a list of files.
+    pub lists: Permits<UserKey, 1>,
+    /// Uploads that are checked and completed.
+    pub completions: Permits<UserKey, 4>,
+    /// Calls and transfers to other nodes.
+    pub peers: Permits<Payer, 8>,
+}

@@ -1,0 +1,52 @@
+/** Many requests of one user do not hold up the files and forwarded polls of others. */
+
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { at, download, eventually, request, startCluster, startNode } from './support/files.js';
+
+/** Requests of the greedy user. */
+const MANY = 300;
+
+/** Returns a function that uploads a file of the user in one request. */
+async function uploader(node, name) {
+  const { token } = await request(node, await node.token(name), 'POST', '/v1/uploads/token');
+  const headers = { authorization: `UpToken ${token}` };
+  return async () => (await fetch(`${node.url}/putb64/-1`, { method: 'POST', headers, body: 'QQ==' })).json();
+}
+
+describe('fair shares', () => {
+  test('a list overtakes those of a user with hundreds of them', async (t) => {
+    const node = await startNode(t);
+    await Promise.all(Array.from({ length: MANY }, await uploader(node, 'eve')));
+    const [eve, ann] = [await node.token('eve'), await node.token('ann')];
+    const count = async (token) => (await request(node, token, 'GET', '/v1/files?limit=1000')).files.length;
+    let open = MANY;
+    const lists = Array.from({ length: MANY }, () => count(eve).finally(() => open--));
+    await Promise.race(lists);
+    assert.equal(await count(ann), 0);
+    assert.ok(open > MANY / 3, `${open} lists are left`);
+    assert.deepEqual(new Set(await Promise.all(lists)), new Set([MANY]));
+  });
+
+  test('the links of an app that the node no longer has are refused', async (t) => {
+    const node = await startNode(t);
+    const { url } = await (await uploader(node, 'ann'))();
+    await node.kill();
+    node.environment.HONGYAN_APPS = 'another:a-secret-of-another-app';
+    await node.start();
+    assert.equal((await download(at(node, url))).status, 403);
+  });
+
+  test('a session that does not poll has only some of the places for forwarded requests', async (t) => {
+    const [east, west] = await startCluster(t, ['east', 'west']);
+    const query = new URLSearchParams({ appId: 'test', sdkVer: '4.6.0', token: await east.token('eve') });
+    const { sessionid } = await (await fetch(`${east.url}/websocket?${query}`)).json();
+    const url = `${west.url}/websocket?messageid=1&header=82&sessionid=${sessionid}&topic=none&targetid=x`;
+    const statuses = [];
+    const send = async () => statuses.push((await fetch(url, { method: 'POST', body: '{}' })).status);
+    const all = Array.from({ length: 2 * MANY }, send);
+    await eventually(() => statuses.includes(503) || statuses.length === all.length);
+    assert.ok(statuses.includes(503));
+    await Promise.all(all);
+  });
+});
