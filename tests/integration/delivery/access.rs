@@ -86,13 +86,12 @@ async fn only_those_who_see_a_message_get_the_explanation_of_its_recall() {
         let author = hongyan_hub::Author::silent(user("club").app());
         node.hub.dismiss(&author, &GroupKey::new(kind, user("club")), false).await.unwrap();
         let mut bo = enter("bo").await;
-        recall(old["id"].as_str().unwrap()).await;
-
-        // This one may have been for some members, at another node.
-        let unknown = "01HF7YAT000000000000000000";
-        recall(unknown).await;
-        let first = bo.frame("recall").await;
-        assert_eq!((first["id"].as_str(), first.get("extra")), (Some(unknown), None), "{kind:?}");
+        // The second one may have been for some members, at another node.
+        for id in [old["id"].as_str().unwrap(), "01HF7YAT000000000000000000"] {
+            recall(id).await;
+            let entry = bo.frame("recall").await;
+            assert_eq!((entry["id"].as_str(), entry.get("extra")), (Some(id), None), "{kind:?}");
+        }
 
         let new = enter("ann").await.request(message(number, "new")).await;
         recall(new["id"].as_str().unwrap()).await;

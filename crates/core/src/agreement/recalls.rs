@@ -62,8 +62,8 @@ fn recalls_at(view: View<'_>, positions: &[Seq]) -> Result<Requests> {
         if view.store.erasure(UserId::of(&recall.from))? >= Some(recall.at) {
             continue;
         }
-        if let Some(message) = read::message(view, about.conversation, about.message, |_| true)? {
-            recall.only = read::receivers(view, &message)?;
+        if read::message(view, about.conversation, about.message, |_| true)?.is_some() {
+            recall.only = read::receivers(view, about.conversation, about.message)?;
         }
         requests.push((recall.from.clone(), Request::RepeatRecall(Box::new(recall))));
     }

@@ -7,7 +7,7 @@
 use super::View;
 use crate::{
     access::Reader,
-    log::{GroupKey, Item},
+    log::Item,
     model::{ConversationId, Flags, Message, MessageId},
     store::{HistoryRow, Result, Row},
 };
@@ -77,24 +77,14 @@ pub fn message(
     }
 }
 
-/// The only members who see any copy of a message, and so get its recall.
-///
-/// * Empty, for all members, if one copy is not directed or the list would be too long for an item.
-/// * Only the sender, if the group was dismissed since. Today's members are those of another group with the same id.
+/// The only members who see any copy of a message. Empty, for all members, if one copy is not directed or the list would be too long
+/// for an item.
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn receivers(view: View<'_>, message: &Item) -> Result<Arc<[Arc<str>]>> {
+pub fn receivers(view: View<'_>, conversation: ConversationId, id: MessageId) -> Result<Arc<[Arc<str>]>> {
     const MAX: usize = 10_000;
-    let rows = view.rows_of(message.concerned().conversation, message.concerned().message)?;
-    if let Some(Message { kind, from, to, .. }) = message.message().filter(|of| !of.kind.is_between_two())
-        && let Ok(group) = from.sibling(to)
-    {
-        let dismissed = super::dismissed(view, &GroupKey::new(*kind, group))?;
-        if rows.iter().all(|row| row.at < dismissed) {
-            return Ok([from.id().into()].into());
-        }
-    }
+    let rows = view.rows_of(conversation, id)?;
     let mut receivers = BTreeSet::new();
     for row in rows {
         if !row.flags.has(Flags::DIRECTED) || receivers.len() > MAX {

@@ -202,6 +202,8 @@ pub struct MessageState {
     pub accepted: Option<(ItemId, Timestamp)>,
     /// It was recalled.
     pub recalled: bool,
+    /// Its group or chatroom was dismissed since.
+    pub is_dismissed: bool,
     /// If it is not empty, only these members of the group can see any copy of the message.
     pub only: Arc<[Arc<str>]>,
     /// The message, if all its copies are [interrupted](crate::model::Message::is_interrupted).
@@ -374,7 +376,10 @@ fn message(
     {
         state.accepted = Some((item.id, message.at));
         state.recalled = message.flags.has(Flags::RECALLED);
-        state.only = read::receivers(view, &item)?;
+        if let Some(group) = from.sibling(to).ok().filter(|_| !kind.is_between_two()) {
+            state.is_dismissed = message.at < read::dismissed(view, &GroupKey::new(kind, group))?;
+        }
+        state.only = read::receivers(view, conversation, id)?;
         let amended = Amended::of(&read::amendments(view, conversation, id)?, message.marks.locked);
         state.is_locked = is_locked(message, amended.as_ref());
         state.fragment = message.is_interrupted().then(|| Box::new(message.clone()));

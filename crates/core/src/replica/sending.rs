@@ -264,8 +264,8 @@ impl Replica {
             }
         }
         let streamed = self.streams.receivers(conversation, id).filter(|_| state.accepted.is_none());
-        // Without the message, it is not known which members may see the text.
-        if state.accepted.is_none() && streamed.is_none() && !kind.is_between_two() {
+        // Without the message, it is not known which members may see the text. After a dismissal, they are those of another group.
+        if state.accepted.is_none() && streamed.is_none() && !kind.is_between_two() || state.is_dismissed {
             recall.extra = "".into();
         }
         (recall.only, recall.at) = (streamed.unwrap_or(state.only), self.clock.tick(turn.now));
