@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// Shortest time between two samples, in microseconds.
 const SAMPLE_EVERY: u64 = 1_000_000;
-/// With this many samples, every second one of the older half is dropped.
+/// With this many samples, those of the older half are merged in pairs.
 const MAX_SAMPLES: usize = 256;
 
 /// What another node lacks, according to its last report.
@@ -45,6 +45,7 @@ impl Samples {
             _ => {}
         }
         if self.0.len() == MAX_SAMPLES {
+            self.0[..MAX_SAMPLES / 2].chunks_exact_mut(2).for_each(|pair| pair[0].until = pair[1].until);
             let mut keeps = (0..).map(|place| place % 2 == 0 || place >= MAX_SAMPLES / 2);
             self.0.retain(|_| keeps.next() == Some(true));
         }
