@@ -93,7 +93,7 @@ impl Files {
             let files = files.clone();
             // As JSON, so that records can get further fields.
             async move {
-                let stored = files.finish_here(id, &files.live(id).await?.owner).await?;
+                let stored = files.finish_here(id, &files.live(id).await?).await?;
                 Ok::<_, FileError>(serde_json::to_string(&stored).unwrap_or_default())
             }
         });

@@ -31,7 +31,7 @@ impl Payer {
 pub(super) struct Shares {
     /// Pages of a list of files.
     pub lists: Permits<UserKey, 1>,
-    /// Uploads that are checked and completed.
+    /// Uploads to disk that are checked and completed.
     pub completions: Permits<UserKey, 4>,
     /// Calls and transfers to other nodes.
     pub peers: Permits<Payer, 8>,

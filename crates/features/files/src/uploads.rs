@@ -211,12 +211,15 @@ impl Files {
                 let _share = self.shares.peers.acquire(Payer::user(&stored.owner)).await;
                 self.finish_at(node, id).await
             }
-            _ => self.finish_here(id, &stored.owner).await,
+            _ => self.finish_here(id, stored).await,
         }
     }
 
-    pub(super) async fn finish_here(&self, id: FileId, owner: &UserKey) -> Result<Stored> {
-        let share = self.shares.completions.acquire(owner.clone()).await;
+    pub(super) async fn finish_here(&self, id: FileId, upload: &Stored) -> Result<Stored> {
+        let share = match upload.place {
+            Place::Disk(_) => Some(self.shares.completions.acquire(upload.owner.clone()).await),
+            Place::Bucket(_) => None,
+        };
         let lock = self.lock(id).await;
         let mut stored = self.live(id).await?;
         if stored.state == State::Uploading {
@@ -236,7 +239,7 @@ impl Files {
             (stored.state, stored.at) = (State::Complete, self.now());
             self.revise(id, &stored).await?;
             if checksum.is_some() {
-                self.copy_new_file(id, Record { size: stored.size, checksum }, owner).await;
+                self.copy_new_file(id, Record { size: stored.size, checksum }, &stored.owner).await;
             }
         }
         drop((lock, share));
@@ -301,6 +304,6 @@ impl Files {
                 }
             }
         }
-        self.finish_here(id, &stored.owner).await
+        self.finish_here(id, stored).await
     }
 }
