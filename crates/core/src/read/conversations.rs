@@ -4,7 +4,7 @@
 //! its page. The [`Order`] saves this work for the following pages.
 
 use super::{
-    Direction, MAX_UNREAD, Settings, Unread, View, access,
+    MAX_UNREAD, Settings, Unread, View, access,
     amendments::Amendments,
     history::{self, Newest, is_shown},
     imported, memberships, settings,
@@ -238,8 +238,10 @@ impl<'a> Lister<'a> {
         } else if of.access.is_some() {
             return Ok(None);
         }
-        let until = Direction::Before(MessageId(of.newest.0.saturating_add(1)));
-        Ok(history::history(view, of.id, reader, until, 1, 0)?.messages.pop())
+        Ok(match history::newest_kept(view, of.id, reader, MessageId(of.newest.0.saturating_add(1)))? {
+            Newest::Message(item) => Some(item),
+            Newest::Nothing | Newest::Before(_) => None,
+        })
     }
 
     fn list(&self, of: Candidate, settings: &Settings) -> Result<Listed> {

@@ -131,12 +131,31 @@ pub(super) enum Newest {
 
 /// Finds the newest message in the reader's history, without regard to amendments.
 pub(super) fn newest(view: View<'_>, conversation: ConversationId, reader: Reader<'_>) -> Result<Newest> {
+    first_found(reader, MessageId::MAX, |before| {
+        read_page(view, conversation, reader, Direction::Before(before), (1, 0), Amendments::none())
+    })
+}
+
+/// Finds the newest message before `before` that the reader has not deleted, with its amendments.
+pub(super) fn newest_kept(
+    view: View<'_>,
+    conversation: ConversationId,
+    reader: Reader<'_>,
+    before: MessageId,
+) -> Result<Newest> {
+    first_found(reader, before, |before| history(view, conversation, reader, Direction::Before(before), 1, 0))
+}
+
+/// Reads ever older pages until one has a message.
+fn first_found(
+    reader: Reader<'_>,
+    mut before: MessageId,
+    read: impl Fn(MessageId) -> Result<HistoryPage>,
+) -> Result<Newest> {
     let begin =
         reader.group().map(|access| MessageId::at(access.begin().minus(MAX_ID_AHEAD))).unwrap_or_default();
-    let mut before = MessageId::MAX;
     for pages in 1..=MAX_EMPTY_PAGES {
-        let mut page =
-            read_page(view, conversation, reader, Direction::Before(before), (1, 0), Amendments::none())?;
+        let mut page = read(before)?;
         if let Some(item) = page.messages.pop() {
             return Ok(Newest::Message(item));
         }
