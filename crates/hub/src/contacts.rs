@@ -166,7 +166,7 @@ impl Hub {
     }
 
     /// Waits until no other change concerns these users or groups.
-    async fn lock<'a>(
+    pub(crate) async fn lock<'a>(
         &self,
         keys: impl IntoIterator<Item = &'a UserKey>,
     ) -> Vec<tokio::sync::MutexGuard<'_, ()>> {

@@ -83,7 +83,12 @@ impl World {
         if self.now.0.is_multiple_of(2) {
             let key = dismissal::key(group, self.nodes[node].id);
             let previous = self.nodes[node].store.fact(&key).unwrap();
-            self.set(node, key, Some(dismissal::value(previous.as_ref())));
+            // The hub holds the lock of the group until the record is stored.
+            let was_read =
+                self.read_records.insert((node, group.clone()), previous.clone()) == Some(previous.clone());
+            if !was_read || self.nodes[node].open_calls == 0 {
+                self.set(node, key, Some(dismissal::value(previous.as_ref())));
+            }
         }
         self.set(
             node,

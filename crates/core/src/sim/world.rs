@@ -92,6 +92,8 @@ pub struct World {
     pub opened: Map<SessionId, u64>,
     /// The latest final dismissal of each group, even if it was lost with a disk.
     pub final_dismissals: BTreeMap<Arc<str>, Timestamp>,
+    /// The record that each node has read for its latest final dismissal of a group.
+    pub read_records: BTreeMap<(usize, crate::log::GroupKey), Option<crate::log::Fact>>,
     /// The imported message that each ticket stands for.
     pub imports: Map<u64, MessageId>,
     /// Whether the events of `snapshots` happen.
@@ -156,6 +158,7 @@ impl World {
             mutes: map(),
             opened: map(),
             final_dismissals: BTreeMap::new(),
+            read_records: BTreeMap::new(),
             imports: map(),
             has_snapshots: false,
 

@@ -49,7 +49,8 @@ impl Hub {
         }
         if is_final {
             self.require_level(dismissal::LEVEL).await?;
-            return self.dismiss_at_once(group, Vec::new()).await;
+            let _locks = self.lock([&group.key]).await;
+            return Self { quota: None, ..self.clone() }.dismiss_at_once(group, Vec::new()).await;
         }
         let mut after = Some(Arc::<str>::default());
         while let Some(from) = after {
@@ -93,7 +94,8 @@ impl Hub {
         }
     }
 
-    /// Writes the dismissal together with its `events`, and then the rest.
+    /// Writes the dismissal together with its `events`, and then the rest. The caller holds the lock of the group, because the new
+    /// record of this node repeats its previous one.
     pub(crate) async fn dismiss_at_once(
         &self,
         group: &GroupKey,
