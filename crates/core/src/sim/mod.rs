@@ -140,12 +140,12 @@ fn clusters_satisfy_the_invariants_in_trouble() {
 
 #[test]
 fn clusters_satisfy_the_invariants_with_imports() {
-    check_seeds(run_with_imports, 7, &[]);
+    check_seeds(run_with_imports, 7, &[1_798_687_747, 1_798_740_212, 1_798_748_206]);
 }
 
 #[test]
 fn clusters_satisfy_the_invariants_with_contacts() {
-    check_seeds(run_with_contacts, 6, &[2_778]);
+    check_seeds(run_with_contacts, 6, &[2_778, 1_798_781_150]);
 }
 
 #[test]

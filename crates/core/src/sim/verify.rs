@@ -124,7 +124,11 @@ impl Check<'_> {
         self.count((counted.count, counted.mention), &seen)?;
         self.listed(listed, &seen)?;
 
-        seen.history.retain(|item| !world.is_old(item.concerned().message));
+        // An imported message expires by its original time, so it does not outlast the user's deletion of it.
+        let is_old = |item: &Item| {
+            world.is_old(item.concerned().message) || item.is_imported() && item.at() <= world.trimmed
+        };
+        seen.history.retain(|item| !is_old(item));
         seen.unread.retain(|(id, _)| !world.is_old(*id));
         Ok(seen)
     }
