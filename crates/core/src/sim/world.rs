@@ -544,7 +544,7 @@ impl World {
             }
             self.halted()?;
             quiet = if self.is_quiet() { quiet + 1 } else { 0 };
-            if quiet > 20 {
+            if quiet > 20 && !self.has_presence_under_way() {
                 return Ok(());
             }
         }
@@ -582,6 +582,11 @@ impl World {
         };
         self.nodes.iter().all(idle)
             && self.devices.iter().all(|device| device.outbox.is_empty() && device.session.is_some())
+    }
+
+    fn has_presence_under_way(&self) -> bool {
+        let mut frames = self.links.values().flat_map(BTreeMap::values).flatten();
+        frames.any(|frame| matches!(frame, Frame::Presence(_)))
     }
 
     fn unsettled(&self) -> String {
