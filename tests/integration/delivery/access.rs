@@ -67,7 +67,7 @@ async fn a_recall_is_no_way_to_write_to_a_conversation() {
 }
 
 #[tokio::test]
-async fn only_those_who_see_a_message_get_the_explanation_of_its_recall() {
+async fn the_recall_of_an_unknown_message_or_one_of_a_dismissed_group_has_no_explanation() {
     for (kind, number) in [(Kind::Group, 3), (Kind::Chatroom, 4)] {
         let node = TestNode::start().await;
         let enter = async |name| {
@@ -136,6 +136,17 @@ async fn a_group_that_is_created_again_starts_empty() {
         assert_eq!(history(device, 3).await, ["new"]);
     }
     assert_eq!(history(&mut cy, 3).await, ["old"]);
+}
+
+#[tokio::test]
+async fn final_dismissals_that_arrive_together_all_keep_their_time() {
+    let node = TestNode::start().await;
+    join(&node, &["ann"]).await;
+    let (author, club) =
+        (hongyan_hub::Author::silent(user("club").app()), GroupKey::new(Kind::Group, user("club")));
+    futures_util::future::try_join_all((0..5).map(|_| node.hub.dismiss(&author, &club, true))).await.unwrap();
+    let dismissals = node.hub.read(move |view| hongyan_core::read::dismissals(view, &club)).await.unwrap();
+    assert_eq!(dismissals.finals.len(), 5);
 }
 
 #[tokio::test]
