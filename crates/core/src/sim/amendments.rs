@@ -157,7 +157,7 @@ pub fn check_devices(world: &World, log: &[Stored], amendments: &[Stored]) -> Re
                 };
                 let is_known = |change| world.known.get(&item.id).is_some_and(|known| known.contains(change));
                 changes().next().is_some()
-                    && changes().all(|change| change.3 && change.2 < of.sent && is_known(change))
+                    && changes().all(|change| change.3 && change.2 < of.sent.min(of.at) && is_known(change))
                     && !world.dismissed.contains_key(&conversation.target)
                     && item.is_for(user)
             } else {

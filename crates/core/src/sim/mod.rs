@@ -135,12 +135,12 @@ fn clusters_satisfy_the_invariants() {
 
 #[test]
 fn clusters_satisfy_the_invariants_with_moderation() {
-    check_seeds(run_moderated, 3, &[7_775, 801, 29_268]);
+    check_seeds(run_moderated, 3, &[7_775, 801, 29_268, 1_798_692_500, 1_798_693_136, 1_798_748_513]);
 }
 
 #[test]
 fn clusters_satisfy_the_invariants_with_readers() {
-    check_seeds(run_with_readers, 4, &[]);
+    check_seeds(run_with_readers, 4, &[1_798_781_184]);
 }
 
 #[test]

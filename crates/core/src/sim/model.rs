@@ -59,9 +59,12 @@ impl Log {
                 _ => {}
             }
         }
+        finals.sort_unstable();
         for ((_, group), changes) in &mut log.members {
             for (_, at) in finals.iter().filter(|(id, _)| id == group && log.dismissed.contains_key(group)) {
-                changes.add(*at, false);
+                if changes.was_member(*at) {
+                    changes.add(*at, false);
+                }
             }
         }
         log
