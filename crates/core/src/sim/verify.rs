@@ -124,9 +124,14 @@ impl Check<'_> {
         self.count((counted.count, counted.mention), &seen)?;
         self.listed(listed, &seen)?;
 
-        // An imported message expires by its original time, so it does not outlast the user's deletion of it.
+        // If the user's deletion of an imported message has expired, so has the message: its original time counts.
+        let was_deleted = |item: &Item| {
+            let hides = |by: &Arc<Item>| amendments::is_hidden(&log.items, &[(0, by.clone())], user, item);
+            world.numbers.values().any(|by| world.written[&by.id] <= world.trimmed && hides(by))
+        };
         let is_old = |item: &Item| {
-            world.is_old(item.concerned().message) || item.is_imported() && item.at() <= world.trimmed
+            world.is_old(item.concerned().message)
+                || item.is_imported() && item.at() <= world.trimmed && was_deleted(item)
         };
         seen.history.retain(|item| !is_old(item));
         seen.unread.retain(|(id, _)| !world.is_old(*id));
