@@ -31,8 +31,8 @@ call! {
         /// The kind of the conversation: 1 private, 2 discussion, 3 group, 4 chatroom, 6 system. There are no messages of kind 10, so nothing
         /// is recalled.
         kind: ConversationType = "conversationType",
-        /// An explanation, which devices receive. In a group or chatroom, it is omitted if the node does not have the message,
-        /// or if that is from before a dismissal.
+        /// An explanation for the receivers. In a group or chatroom, it is dropped if the node lacks the message, or if the group or
+        /// chatroom was dismissed after the message.
         extra: Option<Text<8_192>> = "extra",
         /// Whether the notice says that an administrator has recalled the message. Default: 0.
         admin: Option<bool> = "isAdmin",

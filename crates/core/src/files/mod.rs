@@ -94,7 +94,7 @@ pub enum Input {
     },
     /// The store knows no complete file on disk with this id. Its bytes stay.
     Unknown(Id),
-    /// This node has completed an upload of this user, and has the only copy.
+    /// This node has completed an upload and has the only copy. The last field is the uploader.
     Uploaded(Id, Record, UserId),
     /// A copy of this file has changed, here or on another node.
     Changed(Id),

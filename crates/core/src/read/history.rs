@@ -136,7 +136,7 @@ pub(super) fn newest(view: View<'_>, conversation: ConversationId, reader: Reade
     })
 }
 
-/// Finds the newest message before `before` that the reader has not deleted, with its amendments.
+/// Like [`newest`], but applies amendments and skips messages that the reader has deleted. Considers only ids below `before`.
 pub(super) fn newest_kept(
     view: View<'_>,
     conversation: ConversationId,
@@ -146,7 +146,7 @@ pub(super) fn newest_kept(
     first_found(reader, before, |before| history(view, conversation, reader, Direction::Before(before), 1, 0))
 }
 
-/// Reads ever older pages until one has a message.
+/// Reads pages backwards until one has a message.
 fn first_found(
     reader: Reader<'_>,
     mut before: MessageId,

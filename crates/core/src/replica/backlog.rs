@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// Shortest time between two samples, in microseconds.
 const SAMPLE_EVERY: u64 = 1_000_000;
-/// With this many samples, those of the older half are merged in pairs.
+/// Maximum number of samples. At this limit, the older half is merged in pairs.
 const MAX_SAMPLES: usize = 256;
 
 /// What another node lacks, according to its last report.
@@ -25,7 +25,7 @@ pub struct Backlog {
     pub since: Option<Timestamp>,
 }
 
-/// What the log contained during some time.
+/// The version vector of the log, and the period in which it did not change.
 #[derive(Debug)]
 struct Sample {
     from: Timestamp,
@@ -52,8 +52,9 @@ impl Samples {
         self.0.push(Sample { from: now, until: now, stored: stored.clone() });
     }
 
-    /// When an item was accepted. Facts, memberships and imported items can be dated earlier, so they count from the last sample
-    /// without them.
+    /// When an item was accepted.
+    ///
+    /// Facts, memberships and imported items can be backdated. Their time is at least that of the last sample that lacks them.
     pub fn accepted(&self, item: &Item) -> Timestamp {
         if !matches!(item.body, Body::Fact(..) | Body::Membership(_) | Body::Unreadable)
             && !item.is_imported()

@@ -264,7 +264,7 @@ impl Replica {
             }
         }
         let streamed = self.streams.receivers(conversation, id).filter(|_| state.accepted.is_none());
-        // Without the message, it is not known which members may see the text. After a dismissal, they are those of another group.
+        // The audience of an unknown message is unknown. That of a dismissed group is not today's members.
         if state.accepted.is_none() && streamed.is_none() && !kind.is_between_two() || state.is_dismissed {
             recall.extra = "".into();
         }

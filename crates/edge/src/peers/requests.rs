@@ -23,7 +23,7 @@ use tokio::sync::oneshot;
 
 /// Maximum number of forwarded requests that this node processes concurrently.
 const MAX_RUNNING: usize = 10_000;
-/// The same for one session. A forwarded request continues when its client has closed the connection.
+/// Maximum number of them for one session. A forwarded request keeps running after its client disconnects.
 const MAX_OF_SESSION: usize = 128;
 /// Time for the network and the other node, in addition to the `wait` of the request.
 const MARGIN: Duration = Duration::from_secs(5);
@@ -47,7 +47,7 @@ pub(crate) struct Requests {
     pending: Mutex<HashMap<u64, Pending>>,
     /// Requests of other nodes that are running here.
     running: AtomicUsize,
-    /// Those of each session.
+    /// Limits the running requests of each session.
     of_sessions: Permits<String, MAX_OF_SESSION>,
 }
 

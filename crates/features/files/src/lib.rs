@@ -89,7 +89,7 @@ pub struct Files {
     index: Mutex<index::Index>,
     /// Whether `index` has been read from the store.
     loaded: watch::Sender<bool>,
-    /// Keep a file from being completed and deleted at the same time.
+    /// A lock for each file, so that it is not completed and deleted at the same time.
     locks: Permits<FileId, 1>,
     shares: shares::Shares,
     checksums_in_use: checksums::InUse,

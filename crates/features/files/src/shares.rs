@@ -1,5 +1,6 @@
-//! How much work of each kind one user or address has in progress. The rest waits in a queue of its own, so that the shared queues for
-//! the disk, the store and the links stay short.
+//! Limits the concurrent work of each user or address.
+//!
+//! Further work waits in that user's own queue, so it does not delay others at the disk, the store or the links.
 
 use hongyan_core::model::UserKey;
 use hongyan_server::connections::network;

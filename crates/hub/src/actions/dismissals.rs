@@ -94,8 +94,9 @@ impl Hub {
         }
     }
 
-    /// Writes the dismissal together with its `events`, and then the rest. The caller holds the lock of the group, because the new
-    /// record of this node repeats its previous one.
+    /// Writes the dismissal together with its `events`, and then removes the members.
+    ///
+    /// The caller must hold the lock of the group: this reads and rewrites the node's record of dismissals.
     pub(crate) async fn dismiss_at_once(
         &self,
         group: &GroupKey,
