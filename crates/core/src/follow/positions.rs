@@ -2,6 +2,9 @@
 //!
 //! Each node writes a record of its own for each reader, so no write replaces that of another node. An item is handled if any of them covers
 //! it. A node without a record does not run the reader: nobody waits for its items or takes them over.
+//!
+//! Streams omit superseded facts. A node that catches up can therefore get an author's items before any of its positions. It does get the
+//! author's *first* position before them, which then counts instead.
 
 use super::scan;
 use crate::{
@@ -36,6 +39,12 @@ fn vector(fact: Option<Fact>) -> Option<Vector> {
     }
 }
 
+/// The position of a node, from its records in [`Table::FIRST_POSITIONS`] and [`Table::POSITIONS`]. `None` if it does not run the reader.
+fn latest(first: Option<Fact>, last: Option<Fact>) -> Option<Vector> {
+    let stopped = last.as_ref().map(|last| last.at);
+    vector(last).or_else(|| vector(first.filter(|first| Some(first.at) > stopped)))
+}
+
 /// What all nodes have stored about one reader.
 #[derive(Clone, Debug, Default)]
 pub struct Positions {
@@ -54,10 +63,14 @@ impl Positions {
     /// If the store cannot be read.
     pub fn read(view: View<'_>, name: &str) -> Result<Self> {
         let nodes: BTreeSet<_> = view.end.vector.nodes().collect();
-        let keys: Vec<_> = nodes.iter().map(|node| position_key(*node, name)).collect();
+        let facts = |table| {
+            let keys: Vec<_> = nodes.iter().map(|node| key(table, *node, name)).collect();
+            view.store.facts_of(&keys)
+        };
+        let records = facts(Table::FIRST_POSITIONS)?.into_iter().zip(facts(Table::POSITIONS)?);
         let mut positions = Self { end: view.end.vector.clone(), ..Self::default() };
-        for (node, fact) in nodes.into_iter().zip(view.store.facts_of(&keys)?) {
-            if let Some(position) = vector(fact) {
+        for (node, (first, last)) in nodes.into_iter().zip(records) {
+            if let Some(position) = latest(first, last) {
                 positions.handled.merge(&position);
                 positions.running.insert(node);
             }
@@ -138,8 +151,12 @@ pub fn waiting(view: View<'_>) -> Result<Vec<Waiting>> {
     // A shared store can have items that this node has not read yet.
     let newest = view.store.checkpoint(Seq::MAX)?.seq;
     let unread = (newest > view.end.seq).then(|| stored_by(view, view.end.seq + 1, newest)).transpose()?;
-    for name in names(view)? {
+    let positioned = names(view, Table::POSITIONS)?;
+    for name in &positioned | &names(view, Table::FIRST_POSITIONS)? {
         let Positions { mut handled, running, .. } = Positions::read(view, &name)?;
+        if running.is_empty() && !positioned.contains(&name) {
+            continue;
+        }
         handled.merge(&view.store.checkpoint(view.store.state()?.trimmed)?.vector);
         let mut oldest = Vec::from_iter(unread);
         for last in view.end.vector.items() {
@@ -152,16 +169,20 @@ pub fn waiting(view: View<'_>) -> Result<Vec<Waiting>> {
     Ok(found)
 }
 
-/// The names of the readers that any node runs.
-fn names(view: View<'_>) -> Result<BTreeSet<Arc<str>>> {
-    let mut after = FactKey::Record(Table::POSITIONS, UserKey::before_all(""), "".into());
+/// The names of the readers for which any node has a position in `table`.
+fn names(view: View<'_>, table: Table) -> Result<BTreeSet<Arc<str>>> {
+    let mut after = FactKey::Record(table, UserKey::before_all(""), "".into());
     let mut names = BTreeSet::new();
     loop {
         let page = view.store.facts(&after, RECORDS)?;
         let is_last = page.len() < RECORDS;
         for (key, fact) in page {
-            let FactKey::Record(Table::POSITIONS, _, name) = &key else { return Ok(names) };
-            names.extend(fact.value.map(|_| name.clone()));
+            match &key {
+                FactKey::Record(of, _, name) if *of == table => {
+                    names.extend(fact.value.map(|_| name.clone()))
+                }
+                _ => return Ok(names),
+            }
             after = key;
         }
         if is_last {
@@ -205,4 +226,32 @@ fn stored_by(view: View<'_>, seq: Seq, end: Seq) -> Result<Timestamp> {
         }
     }
     Ok(found)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        model::Kind,
+        read::Position,
+        store::{Batch, Indexer, MemoryStore, Store as _, conformance::Author},
+    };
+
+    #[test]
+    fn retention_waits_for_a_reader_of_which_only_the_first_position_has_arrived() {
+        for (stopped_ms, waits) in [(None, true), (Some(1_000), true), (Some(3_000), false)] {
+            let mut west = Author::new(2);
+            let first = key(Table::FIRST_POSITIONS, NodeId(2), "push");
+            let mut items = vec![west.fact(first, 2_000, Some(FactValue::Vector(Vector::new())))];
+            items.extend(stopped_ms.map(|ms| west.fact(position_key(NodeId(2), "push"), ms, None)));
+            items.push(west.message("ann", Kind::Private, "bo", 4_000, "hi"));
+            let store = MemoryStore::new(Indexer::default());
+            let state = store.append(&Batch { items, ..Batch::default() }).unwrap().state;
+            let end = Position { seq: state.seq, vector: state.vector.into() };
+
+            let expected =
+                waits.then(|| Waiting { name: "push".into(), since: Timestamp::from_millis(4_000) });
+            assert_eq!(waiting(View { store: &store, end: &end }).unwrap().pop(), expected, "{stopped_ms:?}");
+        }
+    }
 }

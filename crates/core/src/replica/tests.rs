@@ -475,6 +475,20 @@ fn a_node_begins_a_new_epoch_if_another_process_uses_its_name() {
     assert_eq!(epochs[1..], [epochs[0]; 2], "a peer cannot make the vectors grow without limit");
 }
 
+#[test]
+fn a_snapshot_whose_clock_was_set_back_uses_no_number_twice() {
+    let mut east = Node::new(false);
+    east.write();
+    let snapshot = east.store.clone();
+    east.wait(1_000_000);
+    let lost = east.write();
+
+    east.now = east.now.minus(30_000_000);
+    east.replica = Replica::new(Options::alone(NodeId(1)), &snapshot.state().unwrap(), east.now);
+    east.store = snapshot;
+    assert!(east.write() > lost);
+}
+
 /// A day before the nodes of these tests start, in seconds.
 const YESTERDAY: u32 = 1_800_000_000 - 86_400;
 

@@ -166,7 +166,9 @@ impl Writer {
         };
         // An epoch is the time of its beginning, in seconds.
         let is_copy = u64::from(this.epoch) < store_created.0 / 1_000_000;
-        if this.epoch == 0 || is_copy {
+        // After the clock was set back, the time no longer skips the numbers that an old copy of the disk lacks.
+        let is_set_back = state.vector.items().any(|id| this.continues(id.series) && id.number > now.0);
+        if this.epoch == 0 || is_copy || is_set_back && state.vector.len() < MANY_EPOCHS {
             this.begin_epoch();
         }
         this.learn_lost(&mut Turn::new(now), options.written.items());

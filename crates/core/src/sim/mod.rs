@@ -140,7 +140,7 @@ fn clusters_satisfy_the_invariants_with_moderation() {
 
 #[test]
 fn clusters_satisfy_the_invariants_with_readers() {
-    check_seeds(run_with_readers, 4, &[1_798_781_184]);
+    check_seeds(run_with_readers, 4, &[1_798_757_620, 1_798_781_184]);
 }
 
 #[test]
@@ -160,7 +160,7 @@ fn clusters_satisfy_the_invariants_with_contacts() {
 
 #[test]
 fn clusters_satisfy_the_invariants_with_snapshots() {
-    check_seeds(run_with_snapshots, 8, &[]);
+    check_seeds(run_with_snapshots, 8, &[1_798_711_512]);
 }
 
 /// Runs every `step`-th seed, and the `fixed` ones.
@@ -174,6 +174,7 @@ fn check_seeds(run: fn(u64, Option<Fault>) -> Result<(), Failure>, step: usize, 
         .step_by(step)
         .chain(fixed.iter().copied())
         .filter_map(|seed| Some((seed, run(seed, None).err()?)))
+        .inspect(|(seed, why)| eprintln!("SIM_SEED={seed}: {why}"))
         .take(10)
         .collect();
     let list: Vec<_> = failed.iter().map(|(seed, why)| format!("SIM_SEED={seed}: {why}")).collect();
