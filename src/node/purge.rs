@@ -8,7 +8,7 @@ use hongyan_core::{
     log::Vector,
     model::{Timestamp, UserKey},
     replica::Request,
-    store::{Change, Note, Result as StoreResult, Store, compact, expire, forget_attributes},
+    store::{Change, Note, Result as StoreResult, Store, compact, forget_attributes},
 };
 use hongyan_hub::peer_calls::Service;
 use std::{sync::Arc, time::Duration};
@@ -132,13 +132,11 @@ impl Purge {
         self.services.files.sweep_disk().await?;
         let everywhere = self.stored_everywhere().await;
         let (now, storage) = (hub.now(), self.storage.clone());
-        let expired = super::retention::expired(hub, now, self.retention).await;
+        let expired = super::retention::Expired::at(hub, now, self.retention).await;
         tokio::task::spawn_blocking(move || {
             let store = &*storage.store();
             store.write_checkpoint(now)?;
-            while expired.map_or(Ok(false), |before| {
-                Ok::<_, anyhow::Error>(store.trim(before, BATCH)? | expire(store, before, BATCH)?)
-            })? {}
+            while expired.map_or(Ok(false), |expired| expired.delete(store, BATCH))? {}
             let superseded = if storage.shared_id().is_some() { now.minus(SHARED) } else { Timestamp::MAX };
             while compact(store, superseded, BATCH)? {}
             if let Some(everywhere) = everywhere {

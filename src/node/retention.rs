@@ -4,7 +4,7 @@
 
 use hongyan_core::{
     model::Timestamp,
-    store::{Result, Store, compact, expire},
+    store::{Result, Seq, Store, compact, expire},
 };
 use hongyan_hub::{Hub, follow};
 use std::time::Duration;
@@ -29,23 +29,18 @@ pub(super) async fn run(hub: Hub, age: Duration, unsent: Duration) {
     } else {
         (INTERVAL, SUPERSEDED)
     };
-    let (mut is_busy, mut needed) = (false, Timestamp::MAX);
+    let (mut is_busy, mut expired) = (false, None);
     loop {
         tokio::time::sleep(if is_busy { PAUSE } else { interval }).await;
         let now = hub.now();
-        if expires && !is_busy {
-            needed = follow::needed_since(&hub, before(now, age + unsent)).await;
+        if !is_busy {
+            expired = Expired::at(&hub, now, (age, unsent)).await;
         }
-        let expired = before(now, age).min(needed);
         // The steps take turns, so that a long one does not delay the others.
         let step = hub.read(move |view| {
             let store = view.store;
             write_checkpoint(store, now, interval)?;
-            let mut more = false;
-            if expires {
-                more |= store.trim(expired, BATCH)?;
-                more |= expire(store, expired, BATCH)?;
-            }
+            let more = expired.map_or(Ok(false), |expired| expired.delete(store, BATCH))?;
             Ok(more | compact(store, before(now, superseded), SEARCHED)?)
         });
         is_busy = step.await.unwrap_or_else(|error| {
@@ -55,16 +50,29 @@ pub(super) async fn run(hub: Hub, age: Duration, unsent: Duration) {
     }
 }
 
-/// The time before which messages have expired, and no webhook or notification needs them. `None` if they never expire.
-pub(super) async fn expired(
-    hub: &Hub,
-    now: Timestamp,
-    (age, unsent): (Duration, Duration),
-) -> Option<Timestamp> {
-    if age.is_zero() {
-        return None;
+/// The messages that have expired, and that no webhook or notification needs.
+#[derive(Clone, Copy)]
+pub(super) struct Expired {
+    before: Timestamp,
+    /// The end of the log when the readers were asked. They may need older messages that have arrived since.
+    upto: Seq,
+}
+
+impl Expired {
+    /// `None` if messages never expire.
+    pub async fn at(hub: &Hub, now: Timestamp, (age, unsent): (Duration, Duration)) -> Option<Self> {
+        if age.is_zero() {
+            return None;
+        }
+        let upto = hub.end();
+        let needed = follow::needed_since(hub, before(now, age + unsent)).await;
+        Some(Self { before: before(now, age).min(needed), upto })
     }
-    Some(before(now, age).min(follow::needed_since(hub, before(now, age + unsent)).await))
+
+    /// Deletes about `limit` of them. Returns whether there may be more.
+    pub fn delete(self, store: &dyn Store, limit: usize) -> Result<bool> {
+        Ok(store.trim(self.before, limit)? | expire(store, self.before, self.upto, limit)?)
+    }
 }
 
 fn before(now: Timestamp, age: Duration) -> Timestamp {

@@ -15,20 +15,20 @@ use std::collections::BTreeMap;
 const BYTES: usize = 4 << 20;
 
 /// Deletes items other than facts that were accepted before `before`, but stored much later: after a partition, or on a node that
-/// has copied the log of others. Stops after about `limit` items. Returns whether there may be more.
+/// has copied the log of others. Stops after about `limit` items, or at one beyond the position `upto`. Returns whether there may be more.
 ///
 /// Each item is replaced with a [placeholder](super::index::is_placeholder), because nodes that share the store read the log without gaps.
 ///
 /// # Errors
 /// If the store fails.
-pub fn expire(store: &dyn Store, before: Timestamp, limit: usize) -> Result<bool> {
+pub fn expire(store: &dyn Store, before: Timestamp, upto: Seq, limit: usize) -> Result<bool> {
     let due = Note::delayed(Timestamp::ZERO, 0)..=Note::delayed(before, 0);
     let notes = store.notes(due, limit)?;
     let (mut changes, mut count, mut bytes) = (Vec::new(), 0, 0);
     let mut more = notes.len() == limit;
     for (note, last) in notes {
-        if count >= limit || bytes >= BYTES {
-            more = true;
+        if last > upto || count >= limit || bytes >= BYTES {
+            more = last <= upto;
             break;
         }
         let mut checkpoint = store.checkpoint(last.saturating_sub(1))?;

@@ -86,7 +86,7 @@ fn expired_items_and_superseded_facts_are_no_difference() {
         let expired = super::super::world::BEGIN.plus(30_000_000);
         while store::compact(&first, Timestamp::MAX, 100).unwrap() {}
         assert_eq!(lasting([&first, &refilled], Timestamp::ZERO, None), [None, None]);
-        while store::expire(&refilled, expired, 100).unwrap() {}
+        while store::expire(&refilled, expired, u64::MAX, 100).unwrap() {}
         assert_eq!(lasting([&first, &refilled], expired, None), [None, None]);
     }
 }

@@ -45,11 +45,12 @@ pub fn delayed_messages_expire_on_time(provider: &mut impl Provider) {
     let old = [1_000, 1_500, 9_000].map(|ms| west.message("bo", Kind::Private, "ann", ms, "old"));
     append(&store, 900_000, &[&new[..], &[name], &old].concat());
     let store = provider.reopen(store);
-    assert!(!expire(&store, at(1_000), 9).unwrap());
+    assert!(!expire(&store, at(1_000), u64::MAX, 9).unwrap());
+    assert!(!expire(&store, at(10_000), 3, 1).unwrap(), "they have arrived after the caller has decided");
     assert_eq!(inbox(&store, "bo").len(), 5);
-    while expire(&store, at(2_000), 1).unwrap() {}
+    while expire(&store, at(2_000), u64::MAX, 1).unwrap() {}
     assert_eq!([4, 5, 6].map(|seq| text(&store, seq)), [None, None, Some("old".into())]);
-    while expire(&store, at(10_000), 1).unwrap() {}
+    while expire(&store, at(10_000), u64::MAX, 1).unwrap() {}
     let store = provider.reopen(store);
     let left = vec![(1, What::Message), (2, What::Message)];
     assert_eq!((inbox(&store, "bo"), history(&store, private("ann", "bo"))), (left.clone(), left));
@@ -67,7 +68,7 @@ pub fn delayed_messages_expire_on_time(provider: &mut impl Provider) {
             "a node that was behind can continue"
         );
     }
-    while store.trim(Timestamp::MAX, 9).unwrap() || expire(&store, Timestamp::MAX, 9).unwrap() {}
+    while store.trim(Timestamp::MAX, 9).unwrap() || expire(&store, Timestamp::MAX, u64::MAX, 9).unwrap() {}
     assert_eq!(log(&store), [3]);
     assert_eq!(store.notes(Note::unreadable(0)..=Note::compacted(), 9).unwrap(), []);
 }

@@ -57,7 +57,7 @@ pub fn imported_messages_have_rows_of_their_own(provider: &mut impl Provider) {
     append(&store, now, &[north.imported(9_000_005, "c", later)]);
     assert_eq!([8, 9, 10, 12].map(|seq| text(&store, seq).unwrap()), ["{}", "e", "{}", "{}"]);
 
-    while expire(&store, Timestamp::from_millis(2_000), 9).unwrap() {}
+    while expire(&store, Timestamp::from_millis(2_000), u64::MAX, 9).unwrap() {}
     assert_eq!([position(&store, "a"), position(&store, "c")], [None, Some(12)]);
     assert_eq!(history(&store, conversation.imported()).len(), 9);
     while store.trim(Timestamp::from_millis(now + 1), 9).unwrap() {}

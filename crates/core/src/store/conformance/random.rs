@@ -87,7 +87,7 @@ pub fn same_as_memory(provider: &mut impl Provider) {
                 (Timestamp::from_millis(now - random.below(300_000)), 1 + random.below(40) as usize);
             let clean = |store: &dyn Store| {
                 store.write_checkpoint(batch.at).unwrap();
-                (expire(store, before, limit).unwrap(), compact(store, before, limit).unwrap())
+                (expire(store, before, u64::MAX, limit).unwrap(), compact(store, before, limit).unwrap())
             };
             assert_eq!(clean(&store), clean(&memory));
         }
