@@ -2,7 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { at, download, eventually, request, startCluster, startNode } from './support/files.js';
+import { startBucket } from './support/s3.js';
 
 /** Requests of the greedy user. */
 const MANY = 300;
@@ -48,5 +50,43 @@ describe('fair shares', () => {
     await eventually(() => statuses.includes(503) || statuses.length === all.length);
     assert.ok(statuses.includes(503));
     await Promise.all(all);
+  });
+
+  test('all sessions of a user share a part of the way to a slow node', async (t) => {
+    const [east, west] = await startCluster(t, ['east', 'west']);
+    const post = (url, frame) => fetch(url, { method: 'POST', body: JSON.stringify(frame) });
+    const begin = async (name) => {
+      const hello = { t: 'hello', v: 1, device: 'web', token: await east.token(name) };
+      return `${west.url}/v1/poll/${(await (await post(`${east.url}/v1/poll`, hello)).json()).sid}`;
+    };
+    const send = async (url) => (await post(url, { t: 'ping', padding: 'x'.repeat(200_000) })).status;
+    const ann = await begin('ann');
+    const eve = [];
+    while (eve.length < 8) eve.push(await begin('eve'));
+
+    east.process.kill('SIGSTOP');
+    const flood = eve.map(send);
+    const first = await Promise.race(flood);
+    const other = send(ann);
+    east.process.kill('SIGCONT');
+    assert.deepEqual([first, await other], [503, 200]);
+    await Promise.all(flood);
+  });
+
+  test('a user has only some of the requests to a slow bucket', async (t) => {
+    let release;
+    const held = new Promise((resolve) => (release = resolve));
+    let waiting = 0;
+    const wait = (step) => step === 'begin' && ++waiting && held;
+    const node = await startNode(t, await startBucket(t, { wait }));
+    const uploads = Array.from({ length: 40 }, await uploader(node, 'eve'));
+    await eventually(() => waiting >= 16);
+    uploads.push((await uploader(node, 'ann'))());
+    await eventually(() => waiting >= 17);
+    await sleep(300);
+    const reached = waiting;
+    release();
+    assert.ok((await Promise.all(uploads)).every(({ url }) => url));
+    assert.equal(reached, 17);
   });
 });

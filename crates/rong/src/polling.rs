@@ -88,7 +88,7 @@ pub async fn begin(
     let adapter = Adapter::connect(edge, shared, token, dialect, Transport::Polling, caller).await?;
     let user = adapter.link.user().clone();
     let secret = edge.apps.secret(user.app()).unwrap_or_default();
-    let sid = create_sid(edge.node(), &secret).map_err(|_| Code::Internal)?;
+    let sid = create_sid(edge.node(), &user, &secret).map_err(|_| Code::Internal)?;
     let ((polls, waiting), (frames, received)) = (mpsc::channel(1), mpsc::channel(1));
     shared.polls.0.lock().insert(sid.clone(), Handle { polls, frames });
     let (of, session) = (shared.clone(), sid.clone());

@@ -26,7 +26,12 @@ impl<K: Eq + Hash, const EACH: usize> Permits<K, EACH> {
 
     /// A permit of this key, if one is free.
     pub fn try_acquire(&self, key: K) -> Option<OwnedSemaphorePermit> {
-        self.semaphore(key).try_acquire_owned().ok()
+        self.try_acquire_many(key, 1)
+    }
+
+    /// `count` permits of this key, if that many are free.
+    pub fn try_acquire_many(&self, key: K, count: u32) -> Option<OwnedSemaphorePermit> {
+        self.semaphore(key).try_acquire_many_owned(count).ok()
     }
 
     fn semaphore(&self, key: K) -> Arc<Semaphore> {

@@ -131,6 +131,7 @@ export class S3 {
  * - `versions`: a map in which it keeps the objects that a plain DELETE has hidden. `prefix` begins its headers about versions. With `namesVersion: false`,
  *   its objects are older than its versioning.
  * - `refuse(step, query)`: can return the status and the code of an error. With `true` as third element, the step happens all the same.
+ * - `wait(step)`: can return a promise that delays the step.
  */
 export async function startBucket(
   t,
@@ -138,6 +139,7 @@ export async function startBucket(
     namespace = 'http://s3.amazonaws.com/doc/2006-03-01/',
     overrides = ['content-type', 'content-disposition'],
     refuse = () => {},
+    wait = () => {},
     versions,
     prefix = 'x-amz',
     namesVersion = true,
@@ -213,6 +215,7 @@ export async function startBucket(
       DELETE: 'remove',
       OPTIONS: 'preflight',
     }[request.method];
+    await wait(step);
     const refusal = isUpload && !uploads.has(path) ? [404, 'NoSuchUpload'] : refuse(step, query);
     const done = (!refusal || refusal[2]) && steps[step]({ path, query, body, headers: request.headers });
     const [status, headers, content] = refusal ? error(refusal[0], refusal[1]) : done;

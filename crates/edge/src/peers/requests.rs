@@ -25,6 +25,10 @@ use tokio::sync::oneshot;
 const MAX_RUNNING: usize = 10_000;
 /// Maximum number of them for one session. A forwarded request keeps running after its client disconnects.
 const MAX_OF_SESSION: usize = 128;
+/// Maximum size of one user's requests that this node has forwarded and that are not answered, in KiB.
+const KIB_OF_USER: usize = 1_024;
+/// A larger request counts as this size, so that it fits beside the user's polls.
+const KIB_OF_REQUEST: usize = 768;
 /// Time for the network and the other node, in addition to the `wait` of the request.
 const MARGIN: Duration = Duration::from_secs(5);
 /// Largest response, in bytes. A session's outbox holds at most four times `limits.outbox`, and 64 MiB is the largest value of
@@ -49,6 +53,8 @@ pub(crate) struct Requests {
     running: AtomicUsize,
     /// Limits the running requests of each session.
     of_sessions: Permits<String, MAX_OF_SESSION>,
+    /// Limits what each user has on the way to other nodes.
+    of_users: Permits<String, KIB_OF_USER>,
 }
 
 impl Requests {
@@ -76,14 +82,40 @@ impl Requests {
 }
 
 /// Forwards a request to the node with the session. `None` if it does not respond.
-pub(crate) async fn forward(edge: &Edge, to: NodeId, request: &PollRequest) -> Option<Outcome> {
+///
+/// * `user`: the same text for all sessions of a user.
+pub(crate) async fn forward(
+    edge: &Arc<Edge>,
+    to: NodeId,
+    user: &str,
+    request: &PollRequest,
+) -> Option<Outcome> {
+    let bytes = if let PollRequest::Send { message, .. } = request { message.len() } else { 0 };
+    let kib = KIB_OF_REQUEST.min(1 + bytes / 1_024);
+    let Some(share) = edge.peers.requests.of_users.try_acquire_many(user.into(), kib as u32) else {
+        return Some(Err(busy()));
+    };
+    // A task of its own, because the request stays in the link's queue if its client disconnects.
+    let (shared, request) = (edge.clone(), request.clone());
+    let forwarding = edge.tracker.spawn(async move {
+        let _share = share;
+        exchange(&shared, to, request).await
+    });
+    forwarding.await.ok()?
+}
+
+fn busy() -> ClientError {
+    ClientError::new(Code::Busy, "too many concurrent requests").retry_after(1_000)
+}
+
+async fn exchange(edge: &Edge, to: NodeId, request: PollRequest) -> Option<Outcome> {
     let requests = &edge.peers.requests;
     let number = requests.last.fetch_add(1, Ordering::Relaxed) + 1;
-    let wait = Duration::from_secs(if let PollRequest::Receive { wait, .. } = request { *wait } else { 0 });
+    let wait = Duration::from_secs(if let PollRequest::Receive { wait, .. } = request { wait } else { 0 });
     let (caller, response) = oneshot::channel();
     requests.pending.lock().insert(number, Pending { to, received: Vec::new(), caller });
     let _guard = RemoveOnDrop { edge, number };
-    if !edge.peers.send(to, &Frame::Request { number, request: request.clone() }) {
+    if !edge.peers.send(to, &Frame::Request { number, request }) {
         return None;
     }
     let wait = wait.min(edge.config.sessions.poll_timeout) + MARGIN;
@@ -114,8 +146,7 @@ pub(crate) fn requested(
     let share = edge.peers.requests.of_sessions.try_acquire(sid);
     if running.fetch_add(1, Ordering::AcqRel) >= MAX_RUNNING || share.is_none() {
         running.fetch_sub(1, Ordering::AcqRel);
-        let busy = ClientError::new(Code::Busy, "too many concurrent requests");
-        return respond(edge, from, number, &Err(busy.retry_after(1_000)));
+        return respond(edge, from, number, &Err(busy()));
     }
     let edge = edge.clone();
     edge.tracker.clone().spawn(async move {

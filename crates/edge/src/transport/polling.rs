@@ -15,7 +15,10 @@ use crate::{
 };
 use bytes::Bytes;
 use futures_util::future::poll_fn;
-use hongyan_core::{model::NodeId, signature::Purpose};
+use hongyan_core::{
+    model::{NodeId, UserKey},
+    signature::Purpose,
+};
 use hongyan_hub::{
     Port as _,
     apps::{App, Apps},
@@ -32,6 +35,8 @@ use tokio::sync::{Notify, Semaphore};
 
 /// Bytes of the signature in a session's secret.
 const SIGNATURE: usize = 8;
+/// The digits of a session's secret that are the same for all sessions of a user. Nodes of release 0.3 put random ones there.
+const USER_TAG: std::ops::Range<usize> = 8..16;
 /// Seconds for which the last response of an ended session is kept after the client's last request.
 const KEEP_ENDED: u32 = 10;
 
@@ -177,11 +182,12 @@ pub fn pay_for_repeat(session: &Session, response: &[u8]) -> Result<(), ClientEr
     Ok(())
 }
 
-/// Creates the secret of a session: the id of its node, random bits, and a signature, as hexadecimal digits.
-pub fn create_sid(node: NodeId, secret: &str) -> Result<String, getrandom::Error> {
+/// Creates the secret of a session: the id of its node, a tag of its user, random bits, and a signature, as hexadecimal digits.
+pub fn create_sid(node: NodeId, user: &UserKey, secret: &str) -> Result<String, getrandom::Error> {
     let mut random = [0; 16];
     getrandom::fill(&mut random)?;
-    let text = format!("{node}{:032x}", u128::from_be_bytes(random));
+    let tag = hex::encode(&Purpose::Poll.sign(secret, format!("user {}", user.id()))[..USER_TAG.len() / 2]);
+    let text = format!("{node}{tag}{:032x}", u128::from_be_bytes(random));
     let signature = Purpose::Poll.sign(secret, &text);
     Ok(text + &hex::encode(&signature[..SIGNATURE]))
 }
@@ -220,7 +226,7 @@ pub async fn begin(
 ) -> Result<(String, PollResponse), ClientError> {
     let session = open::open(edge, codec, message, Transport::Polling, address).await?;
     let secret = edge.apps.secret(session.client.user.app()).unwrap_or_default();
-    let Ok(sid) = create_sid(edge.node(), &secret) else {
+    let Ok(sid) = create_sid(edge.node(), &session.client.user, &secret) else {
         open::close(&session);
         return Err(ClientError::new(Code::Internal, "the system provides no random numbers"));
     };
@@ -352,12 +358,12 @@ impl Drop for Waiting<'_> {
 }
 
 /// Forwards a request to the node with the session. `None` if that is this node, or if it does not respond.
-async fn forward(edge: &Edge, request: &PollRequest) -> Option<Result<PollResponse, ClientError>> {
+async fn forward(edge: &Arc<Edge>, request: &PollRequest) -> Option<Result<PollResponse, ClientError>> {
     let to = node_of(request.sid()).filter(|node| *node != edge.node())?;
     if !is_genuine(request.sid(), &edge.apps.now()) {
         return Some(Err(no_session()));
     }
-    peers::forward(edge, to, request).await
+    peers::forward(edge, to, request.sid().get(USER_TAG)?, request).await
 }
 
 #[cfg(test)]
@@ -367,9 +373,9 @@ mod tests {
     #[test]
     fn only_secrets_of_the_cluster_are_genuine() {
         let apps = Apps::new([App::new("a", "first-secret"), App::new("b", "second-secret")]).unwrap();
-        let sid = create_sid(NodeId(7), "second-secret").unwrap();
+        let sid = create_sid(NodeId(7), &UserKey::of_cluster(), "second-secret").unwrap();
         assert_eq!((node_of(&sid), is_genuine(&sid, &apps)), (Some(NodeId(7)), true));
-        let foreign = create_sid(NodeId(7), "other-secret").unwrap();
+        let foreign = create_sid(NodeId(7), &UserKey::of_cluster(), "other-secret").unwrap();
         let changed = sid.replacen(['0', '1', '2', '3', '4', '5', '6', '7'], "f", 1);
         for forged in [&*foreign, &changed, &sid[1..], &sid[..16], "", "é", "00000007"] {
             assert!(!is_genuine(forged, &apps), "{forged}");

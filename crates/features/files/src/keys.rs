@@ -84,7 +84,7 @@ impl Files {
             Place::Disk(_) => self.reader(id, size).await?.stream(0..size, Payer::user(&stored.owner)),
             Place::Bucket(_) => {
                 let bucket = self.bucket()?;
-                let read = move |start| bucket.read(id, start, MIB.min(size - start));
+                let read = move |start| self.in_share(stored, bucket.read(id, start, MIB.min(size - start)));
                 stream::iter((0..size).step_by(MIB as usize)).then(read).map_err(FileError::from).boxed()
             }
         };

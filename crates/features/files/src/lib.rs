@@ -158,6 +158,12 @@ impl Files {
         self.bucket.as_ref().ok_or_else(|| FileError::new(Code::Unavailable, why))
     }
 
+    /// Runs a request to the bucket within the share of the file's owner.
+    async fn in_share<T>(&self, stored: &record::Stored, request: impl Future<Output = T>) -> T {
+        let _share = self.shares.bucket.acquire(stored.owner.clone()).await;
+        request.await
+    }
+
     async fn lock(&self, id: FileId) -> OwnedSemaphorePermit {
         self.locks.acquire(id).await
     }

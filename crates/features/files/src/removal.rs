@@ -112,7 +112,8 @@ impl Files {
                 self.write(id, Some(&stored)).await?;
             }
             let (Some(bucket), Place::Bucket(upload)) = (&self.bucket, &stored.place) else { return Ok(()) };
-            let Ok(removed) = bucket.remove(id, upload).await.map_err(FileError::from) else { return Ok(()) };
+            let removed = self.in_share(&stored, bucket.remove(id, upload)).await;
+            let Ok(removed) = removed.map_err(FileError::from) else { return Ok(()) };
             static WARNINGS: Throttle = Throttle::new();
             if removed == Removed::Hidden && WARNINGS.allows() {
                 tracing::warn!(%id, "the bucket keeps a version of a deleted file. Run hongyan check");

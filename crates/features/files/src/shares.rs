@@ -36,4 +36,6 @@ pub(super) struct Shares {
     pub completions: Permits<UserKey, 4>,
     /// Calls and transfers to other nodes.
     pub peers: Permits<Payer, 8>,
+    /// Requests to the bucket.
+    pub bucket: Permits<UserKey, 16>,
 }

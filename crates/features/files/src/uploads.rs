@@ -112,12 +112,12 @@ impl Files {
 
     async fn write_new(&self, id: FileId, stored: &mut Stored) -> Result<()> {
         let Some(bucket) = &self.bucket else { return self.write(id, Some(&*stored)).await };
-        let upload = bucket.begin(id).await?;
+        let upload = self.in_share(stored, bucket.begin(id)).await?;
         stored.place = Place::Bucket(upload.clone());
         let written = self.write(id, Some(&*stored)).await;
         if written.is_err() {
             // If this fails, too, an upload without bytes remains.
-            let _ = bucket.remove(id, &upload).await;
+            let _ = self.in_share(stored, bucket.remove(id, &upload)).await;
         }
         written
     }
@@ -154,13 +154,13 @@ impl Files {
             }
             Place::Bucket(upload) => {
                 let bucket = self.bucket()?;
-                let parts = match bucket.parts(id, upload, stored).await {
+                let parts = match self.in_share(stored, bucket.parts(id, upload, stored)).await {
                     Err(failure) if !failure.is_absent() => return Err(failure.into()),
                     parts => parts.ok(),
                 };
                 // Some servers list no parts, instead of failing, after the parts were joined.
                 if parts.as_ref().is_none_or(std::collections::BTreeMap::is_empty)
-                    && bucket.exists(id).await?
+                    && self.in_share(stored, bucket.exists(id)).await?
                 {
                     return Ok(Vec::new());
                 }
@@ -229,7 +229,7 @@ impl Files {
             let checksum = match &stored.place {
                 Place::Disk(_) => Some(self.seal(id, &stored).await?),
                 Place::Bucket(upload) => {
-                    self.bucket()?.join(id, upload, &stored).await?;
+                    self.in_share(&stored, self.bucket()?.join(id, upload, &stored)).await?;
                     None
                 }
             };
@@ -272,7 +272,8 @@ impl Files {
             }
             Place::Bucket(_) => {
                 let bucket = self.bucket()?;
-                tokio::try_join!(bucket.read(id, 0, len), bucket.read(id, size - len, len))?
+                let read = |start| self.in_share(stored, bucket.read(id, start, len));
+                tokio::try_join!(read(0), read(size - len))?
             }
         };
         let detected = source::blocking(move || Ok(content::detect(&head, &tail, size))).await;
@@ -300,7 +301,11 @@ impl Files {
                 let file = spool.open().await?;
                 for number in 1..=stored.parts() {
                     let (start, len) = stored.part(number);
-                    self.bucket()?.put_part(id, upload, number, &file, start..start + len).await?;
+                    self.in_share(
+                        stored,
+                        self.bucket()?.put_part(id, upload, number, &file, start..start + len),
+                    )
+                    .await?;
                 }
             }
         }

@@ -21,6 +21,7 @@ use hongyan_core::{
     read, token,
 };
 use hongyan_hub::peer_calls::Service;
+use hongyan_support::permits::Permits;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
@@ -39,7 +40,9 @@ const MAX_DEVICES: usize = 50;
 pub(crate) struct Adding {
     offers: Mutex<Offers>,
     /// Held from the count of a user's devices until the offer is decided.
-    deciding: hongyan_support::permits::Permits<UserKey, 1>,
+    deciding: Permits<UserKey, 1>,
+    /// Held during a step, so that one user cannot occupy the calls between two nodes.
+    stepping: Permits<UserKey, 2>,
 }
 
 /// The response to an offer.
@@ -211,6 +214,7 @@ impl SignIn {
 
     /// Lets the node that keeps the offer decide a step.
     async fn step(&self, code: &Code, step: Step) -> Result<Outcome, Failure> {
+        let _share = self.adding.stepping.acquire(code.user.clone()).await;
         if code.expires.plus(GRACE_US) <= self.hub.now() {
             return Err(Refusal::Expired.into());
         }
