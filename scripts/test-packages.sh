@@ -27,7 +27,7 @@ build_packages() {
 # check_notices PREFIX: the notices name the linked crates, and have the licences of their C code.
 check_notices() {
     local notices=$1/share/doc/hongyan/licenses/crates.txt expected
-    for expected in '^=== tokio ' '^=== tantivy ' '^--- aws-lc-sys-.*/aws-lc/LICENSE$' '^--- tikv-jemalloc-sys-.*/jemalloc/COPYING$' 'Jason Evans'; do
+    for expected in '^=== tokio ' '^=== fjall ' '^--- aws-lc-sys-.*/aws-lc/LICENSE$' '^--- tikv-jemalloc-sys-.*/jemalloc/COPYING$' 'Jason Evans'; do
         grep -q -e "$expected" "$notices" || { echo "$notices lacks $expected" >&2; return 1; }
     done
     if grep -E '^=== (hongyan[a-z-]*|proptest|serde_derive|cc) ' "$notices" >&2; then

@@ -1,20 +1,15 @@
 //! Builds the segment of a new part in memory.
 
-use crate::{Result, grams};
-use tantivy::{
-    IndexSettings, SingleSegmentIndexWriter, TantivyDocument,
-    directory::RamDirectory,
-    schema::{FAST, Field, IndexRecordOption, NumericOptions, Schema, TextFieldIndexing, TextOptions},
-    tokenizer::TokenizerManager,
+use crate::{
+    lists::DocumentId,
+    segment::{Row, Writer},
+    terms::{self, NONE, Term},
 };
 
-// The fields, in the order of `schema`.
-pub(crate) const TEXT: Field = Field::from_field_id(0);
-pub(crate) const KEYS: Field = Field::from_field_id(1);
-/// The columns follow them.
-pub(crate) const COLUMNS: [&str; 3] = ["seq", "time", "at"];
-/// Determines the initial size of the table of terms, in bytes.
-const MEMORY: usize = 4 << 20;
+/// Number of ASCII characters.
+const ASCII: usize = 128;
+/// Documents that share a word of [`Builder::recent`].
+const GROUP: usize = u64::BITS as usize;
 
 /// What the index knows of a message or an edit. The text itself is not stored.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -33,76 +28,107 @@ pub struct Document {
 
 /// Collects documents for [`Index::add`](crate::Index::add).
 pub struct Builder {
-    writer: SingleSegmentIndexWriter,
-    directory: RamDirectory,
-    is_empty: bool,
+    rows: Vec<Row>,
+    /// For each pair of ASCII characters, a bit for each document of the current group. Setting a bit needs neither a hash nor a branch.
+    recent: Vec<u64>,
+    /// For each such pair, the first id and the bits of each earlier group that has it.
+    ascii: Vec<Vec<(DocumentId, u64)>>,
+    ascii_entries: usize,
+    /// All other terms, each in the upper half of a number, with its document in the lower half.
+    others: Vec<u64>,
 }
 
-/// A finished segment.
-pub(crate) struct Built {
-    pub index: tantivy::Index,
-    pub directory: RamDirectory,
-}
-
-fn schema() -> Schema {
-    let indexing = TextFieldIndexing::default()
-        .set_tokenizer(grams::NAME)
-        .set_fieldnorms(false)
-        .set_index_option(IndexRecordOption::Basic);
-    let mut schema = Schema::builder();
-    schema.add_text_field("text", TextOptions::default().set_indexing_options(indexing));
-    schema.add_u64_field("keys", NumericOptions::default().set_indexed());
-    for name in COLUMNS {
-        schema.add_u64_field(name, FAST);
+impl Default for Builder {
+    fn default() -> Self {
+        Self {
+            rows: Vec::new(),
+            recent: vec![0; ASCII * ASCII],
+            ascii: vec![Vec::new(); ASCII * ASCII],
+            ascii_entries: 0,
+            others: Vec::new(),
+        }
     }
-    schema.build()
-}
-
-pub(crate) fn settings() -> IndexSettings {
-    IndexSettings { docstore_compress_dedicated_thread: false, ..IndexSettings::default() }
 }
 
 impl Builder {
-    /// An empty one.
-    ///
-    /// # Errors
-    /// If the library fails.
-    pub fn new() -> Result<Self> {
-        let (tokenizers, directory) = (TokenizerManager::default(), RamDirectory::create());
-        tokenizers.register(grams::NAME, grams::Grams::default());
-        let index = tantivy::Index::builder().schema(schema()).settings(settings()).tokenizers(tokenizers);
-        let writer = index.single_segment_index_writer(directory.clone(), MEMORY)?;
-        Ok(Self { writer, directory, is_empty: true })
-    }
-
     /// Adds a document.
-    ///
-    /// # Errors
-    /// If the library fails.
-    pub fn add(&mut self, document: &Document) -> Result<()> {
-        let mut fields = TantivyDocument::new();
-        fields.add_text(TEXT, &document.text);
-        for key in &document.keys {
-            fields.add_u64(KEYS, *key);
+    pub fn add(&mut self, document: &Document) {
+        let id = self.rows.len();
+        let entry = |term: Term| u64::from(term) << 32 | id as u64;
+        self.others.extend(document.keys.iter().map(|key| entry(terms::of_key(*key))));
+        let mut previous = NONE;
+        for character in document.text.chars() {
+            for first in [NONE, previous] {
+                if first.is_ascii() && character.is_ascii() {
+                    self.recent[first as usize * ASCII + character as usize] |= 1 << (id % GROUP);
+                } else if is_term(first, character) {
+                    self.others.push(entry(terms::of_pair(first, character)));
+                }
+            }
+            previous = character;
         }
-        for (field, value) in (KEYS.field_id() + 1..).zip([document.seq, document.time, document.at]) {
-            fields.add_u64(Field::from_field_id(field), value);
+        self.rows.push(Row { seq: document.seq, time: document.time, at: document.at });
+        if self.rows.len().is_multiple_of(GROUP) {
+            self.end_group();
         }
-        self.is_empty = false;
-        Ok(self.writer.add_document(fields)?)
     }
 
-    /// The memory that it uses, in bytes.
+    fn end_group(&mut self) {
+        let first = (self.rows.len().saturating_sub(1) / GROUP * GROUP) as DocumentId;
+        for (bits, groups) in self.recent.iter_mut().zip(&mut self.ascii).filter(|(bits, _)| **bits != 0) {
+            groups.push((first, std::mem::take(bits)));
+            self.ascii_entries += 1;
+        }
+    }
+
+    /// The memory that its documents use, in bytes.
     #[must_use]
     pub fn memory(&self) -> usize {
-        self.writer.mem_usage()
+        size_of_val(&self.rows[..])
+            + size_of_val(&self.others[..])
+            + self.ascii_entries * size_of::<(DocumentId, u64)>()
     }
 
-    /// `None` without documents.
-    pub(crate) fn finish(self) -> Result<Option<Built>> {
-        if self.is_empty {
-            return Ok(None);
+    pub(crate) fn finish(mut self) -> Writer {
+        self.end_group();
+        // An entry whose lower half is beyond the documents stands for all documents of an ASCII pair.
+        let documents = self.rows.len();
+        for (pair, _) in self.ascii.iter().enumerate().filter(|(_, groups)| !groups.is_empty()) {
+            let [first, second] = [pair / ASCII, pair % ASCII].map(|code| char::from(code as u8));
+            if is_term(first, second) {
+                self.others.push(u64::from(terms::of_pair(first, second)) << 32 | (documents + pair) as u64);
+            }
         }
-        Ok(Some(Built { index: self.writer.finalize()?, directory: self.directory }))
+        self.others.sort_unstable();
+        let mut writer = Writer::new(&self.rows);
+        let mut ids = Vec::new();
+        for entries in self.others.chunk_by(|one, other| one >> 32 == other >> 32) {
+            ids.clear();
+            for id in entries.iter().map(|entry| *entry as DocumentId) {
+                match (id as usize).checked_sub(documents) {
+                    Some(pair) => self.add_ids(pair, &mut ids),
+                    None => ids.push(id),
+                }
+            }
+            if entries.len() > 1 {
+                ids.sort_unstable();
+                ids.dedup();
+            }
+            writer.add((entries[0] >> 32) as Term, &ids);
+        }
+        writer
     }
+
+    fn add_ids(&self, pair: usize, ids: &mut Vec<DocumentId>) {
+        for (first, mut bits) in self.ascii[pair].iter().copied() {
+            while bits != 0 {
+                ids.push(first + bits.trailing_zeros());
+                bits &= bits - 1;
+            }
+        }
+    }
+}
+
+fn is_term(first: char, second: char) -> bool {
+    !first.is_whitespace() && !second.is_whitespace()
 }

@@ -2,12 +2,7 @@
 //!
 //! Invariants: parts are sorted by position and do not overlap. One caller at a time adds, merges or filters them.
 
-use crate::{
-    Builder, Error, Part, Result, Span,
-    builder::{Built, settings},
-    file::{self, Files, Header},
-    part::{Place, Segment},
-};
+use crate::{Builder, Error, Part, Result, Span, file::Header, merge::merge, part::Place, segment::Writer};
 use parking_lot::Mutex;
 use std::{
     cmp::Reverse,
@@ -21,14 +16,8 @@ use std::{
         atomic::{AtomicU64, Ordering},
     },
 };
-use tantivy::{
-    BitSet,
-    directory::{OwnedBytes, RamDirectory},
-    fastfield::{AliveBitSet, write_alive_bitset},
-    indexer::merge_filtered_segments,
-};
 
-/// Parts are merged up to this size, in bytes. A merge needs about as much memory.
+/// Parts are merged up to this size, in bytes. A merge needs two to three times as much memory.
 pub const MAX_PART: u64 = 32 << 20;
 /// Size of the index in memory if the directory cannot be written, in bytes.
 const MAX_MEMORY: u64 = 128 << 20;
@@ -129,6 +118,7 @@ impl Index {
         let mut parts = self.parts.lock();
         let Some(place) = parts.iter().position(|known| Arc::ptr_eq(known, part)) else { return };
         self.discarded.fetch_add(1, Ordering::Relaxed);
+        part.retire();
         if let Place::File(path) = &parts.remove(place).place {
             // See `remove_unused`.
             let _ = remove(path);
@@ -146,7 +136,7 @@ impl Index {
     /// # Errors
     /// If the part cannot be written.
     pub fn add(&self, span: Span, documents: Builder) -> Result<()> {
-        self.put(span, documents.finish()?)
+        self.put(span, documents.finish())
     }
 
     /// The adjacent parts that are most worth merging into one of at most `size` bytes. The largest is at most half of them, so a document is
@@ -172,32 +162,18 @@ impl Index {
     pub fn merge(&self, parts: &[Arc<Part>]) -> Result<()> {
         let (Some(first), Some(end)) = (parts.first(), parts.last()) else { return Ok(()) };
         let last = parts.iter().rev().find_map(|part| part.span().last);
-        let mut segments = Vec::new();
-        for part in parts {
-            segments.extend(part.segment().inspect_err(|_| self.discard(part))?.map(|of| (of, None)));
-        }
-        self.put(Span { after: first.span().after, upto: end.span().upto, last }, merged(segments)?)
+        let (merged, _) = merge(parts, |_| true).inspect_err(|_| {
+            parts.iter().filter(|part| part.verify().is_err()).for_each(|part| self.discard(part));
+        })?;
+        self.put(Span { after: first.span().after, upto: end.span().upto, last }, merged)
     }
 
     /// Writes a part again with only the documents at these ascending positions. No trace of the others remains in it. If that fails, or
     /// the part lacks one of the positions, it is discarded.
     pub fn retain(&self, part: &Arc<Part>, seqs: &[u64]) {
         let filter = || -> Result<()> {
-            let segment = part.segment()?.ok_or(Error::Damaged)?;
-            let mut kept = BitSet::with_max_value(segment.reader.max_doc());
-            for document in 0..segment.reader.max_doc() {
-                if segment.seq.first(document).is_some_and(|seq| seqs.binary_search(&seq).is_ok()) {
-                    kept.insert(document);
-                }
-            }
-            if kept.len() != seqs.len() {
-                return Err(Error::Damaged);
-            }
-            let mut bytes = Vec::new();
-            write_alive_bitset(&kept, &mut bytes)?;
-            let alive = AliveBitSet::open(OwnedBytes::new(bytes));
-            let built = if seqs.is_empty() { None } else { merged(vec![(segment, Some(alive))])? };
-            self.put(part.span(), built)
+            let (kept, count) = merge(std::slice::from_ref(part), |seq| seqs.binary_search(&seq).is_ok())?;
+            if count == seqs.len() { self.put(part.span(), kept) } else { Err(Error::Damaged) }
         };
         if filter().is_err() {
             self.discard(part);
@@ -221,10 +197,12 @@ impl Index {
     }
 
     /// Stores a part in place of those in its range.
-    fn put(&self, span: Span, built: Option<Built>) -> Result<()> {
-        let (header, files) = file::pack(span, built)?;
+    fn put(&self, span: Span, writer: Writer) -> Result<()> {
+        let (layout, segment) = writer.finish()?;
+        let header = Header::new(span, layout, &segment);
         let is_replaced = |part: &Arc<Part>| part.span().after < span.upto && span.after < part.span().upto;
-        let place = match self.write(&header, &files) {
+        self.parts().into_iter().filter(is_replaced).for_each(|part| part.retire());
+        let place = match self.write(&header, &segment) {
             Ok(path) => Place::File(path),
             Err(Error::Io(error))
                 if matches!(error.kind(), ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem) =>
@@ -237,7 +215,7 @@ impl Index {
                 if used + header.size() > MAX_MEMORY {
                     return Err(Error::ReadOnly);
                 }
-                Place::Memory(files)
+                Place::Memory(segment)
             }
             Err(error) => return Err(error),
         };
@@ -257,32 +235,19 @@ impl Index {
         Ok(())
     }
 
-    fn write(&self, header: &Header, files: &Files) -> Result<PathBuf> {
+    fn write(&self, header: &Header, segment: &[u8]) -> Result<PathBuf> {
         DirBuilder::new().recursive(true).mode(0o700).create(&self.directory)?;
         let disk = rustix::fs::statvfs(&self.directory).map_err(io::Error::from)?;
         if disk.f_bavail.saturating_mul(disk.f_frsize) < self.reserve.saturating_add(header.size()) {
             return Err(Error::Full);
         }
-        let (path, start) = (self.path(header.span), header.encode()?);
+        let path = self.path(header.span);
         let unfinished = path.with_extension(UNFINISHED);
-        let written = create(&unfinished).and_then(|mut file| {
-            file.write_all(&start)?;
-            files.0.iter().try_for_each(|(_, bytes)| file.write_all(bytes.as_slice()))?;
+        let written = create(&unfinished).and_then(|file| {
+            header.write(segment, file)?;
             fs::rename(&unfinished, &path)
         });
         written.inspect_err(|_| drop(remove(&unfinished)))?;
         Ok(path)
     }
-}
-
-/// One segment with the documents of these segments that their filters include. `None` without segments.
-fn merged(segments: Vec<(Arc<Segment>, Option<AliveBitSet>)>) -> Result<Option<Built>> {
-    if segments.is_empty() {
-        return Ok(None);
-    }
-    let (segments, filters): (Vec<_>, Vec<_>) =
-        segments.into_iter().map(|(of, filter)| (of.segment.clone(), filter)).unzip();
-    let directory = RamDirectory::create();
-    let index = merge_filtered_segments(&segments, settings(), filters, directory.clone())?;
-    Ok(Some(Built { index, directory }))
 }

@@ -1,16 +1,22 @@
 //! The search index. It returns the log positions of messages that may match. The caller checks who may see them.
 //!
-//! An [`Index`] consists of [`Part`]s. Each covers a range of the log, never changes, and is one file with one segment of tantivy. What no
+//! An [`Index`] consists of [`Part`]s. Each covers a range of the log, never changes, and is one file. What no
 //! part covers is a *gap*. A part that is missing or damaged is a gap, too, so no write has to be durable.
 //!
 //! Nothing here starts a thread: the caller decides when work is done.
 
 mod builder;
 mod file;
-mod grams;
 mod index;
+mod lists;
+mod merge;
+mod pages;
 mod part;
 mod query;
+mod segment;
+mod terms;
+#[cfg(test)]
+mod tests;
 
 pub use builder::{Builder, Document};
 pub use index::{Index, MAX_PART};
@@ -32,9 +38,6 @@ pub enum Error {
     /// A file cannot be used.
     #[error(transparent)]
     Io(#[from] std::io::Error),
-    /// The library has failed.
-    #[error(transparent)]
-    Library(#[from] tantivy::TantivyError),
 }
 
 /// A result with this crate's error.

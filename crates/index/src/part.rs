@@ -1,14 +1,16 @@
-//! A part of the index. Its segment is verified and opened when it is first needed.
+//! A part of the index. Its file is open only while it is read.
 
-use crate::{
-    Error, Result,
-    builder::COLUMNS,
-    file::{Files, Header},
-};
-use parking_lot::Mutex;
+use crate::{Result, file::Header, pages::Pages, segment::Reader};
 use serde::{Deserialize, Serialize};
-use std::{ops::RangeInclusive, path::PathBuf, sync::Arc};
-use tantivy::{SegmentReader, fastfield::Column};
+use std::{
+    fs::File,
+    ops::RangeInclusive,
+    path::{Path, PathBuf},
+    sync::{Arc, OnceLock},
+};
+
+/// Bytes that [`Part::verify`] reads at a time.
+const STEP: usize = 1 << 20;
 
 /// A range of the log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,39 +23,23 @@ pub struct Span {
     pub last: Option<(u64, u64)>,
 }
 
-pub(crate) struct Segment {
-    pub segment: tantivy::Segment,
-    pub reader: SegmentReader,
-    pub seq: Column<u64>,
-    pub time: Column<u64>,
-    pub at: Column<u64>,
-}
-
-impl Segment {
-    pub fn open(files: Files) -> Result<Self> {
-        let segment = tantivy::Index::open(files)?.searchable_segments()?.pop().ok_or(Error::Damaged)?;
-        let reader = SegmentReader::open(&segment)?;
-        let [seq, time, at] = COLUMNS.map(|name| reader.fast_fields().u64(name));
-        Ok(Self { segment, reader, seq: seq?, time: time?, at: at? })
-    }
-}
-
 /// Where the segment of a part is.
 pub(crate) enum Place {
     File(PathBuf),
-    Memory(Files),
+    Memory(Vec<u8>),
 }
 
 /// The documents of a range of the log.
 pub struct Part {
     pub(crate) header: Header,
     pub(crate) place: Place,
-    opened: Mutex<Option<Arc<Segment>>>,
+    /// See [`Self::retire`].
+    retired: OnceLock<Arc<File>>,
 }
 
 impl Part {
     pub(crate) fn new(header: Header, place: Place) -> Arc<Self> {
-        Arc::new(Self { header, place, opened: Mutex::new(None) })
+        Arc::new(Self { header, place, retired: OnceLock::new() })
     }
 
     /// The range that it covers.
@@ -65,7 +51,7 @@ impl Part {
     /// The number of its documents.
     #[must_use]
     pub const fn documents(&self) -> usize {
-        self.header.documents as usize
+        self.header.layout.documents as usize
     }
 
     /// Its size in bytes.
@@ -77,19 +63,52 @@ impl Part {
     /// The range of its documents' [`time`](crate::Document::time).
     #[must_use]
     pub const fn times(&self) -> &RangeInclusive<u64> {
-        &self.header.time
+        &self.header.layout.time
     }
 
-    /// `None` if it has no documents.
-    pub(crate) fn segment(&self) -> Result<Option<Arc<Segment>>> {
-        let mut opened = self.opened.lock();
-        if opened.is_none() && self.documents() > 0 {
-            let files = match &self.place {
-                Place::File(path) => self.header.map(path)?,
-                Place::Memory(files) => files.clone(),
-            };
-            *opened = Some(Arc::new(Segment::open(files)?));
+    /// Its file. `None` if it is in memory.
+    #[must_use]
+    pub fn path(&self) -> Option<&Path> {
+        match &self.place {
+            Place::File(path) => Some(path),
+            Place::Memory(_) => None,
         }
-        Ok(opened.clone())
+    }
+
+    /// Reads all of it.
+    ///
+    /// # Errors
+    /// If it is damaged. [Discard](crate::Index::discard) it then.
+    pub fn verify(&self) -> Result<()> {
+        let mut pages = self.pages()?;
+        let size = self.header.layout.size as usize;
+        for start in (0..size).step_by(STEP) {
+            pages.read(start..size.min(start + STEP))?;
+        }
+        match self.path().map(Header::read) {
+            Some(Err(error)) if self.retired.get().is_none() => Err(error),
+            _ => Ok(()),
+        }
+    }
+
+    /// Keeps the file open for running searches. Call it before the file is deleted or replaced.
+    pub(crate) fn retire(&self) {
+        if let Some(Ok(file)) = self.path().map(File::open) {
+            self.retired.get_or_init(|| Arc::new(file));
+        }
+    }
+
+    fn pages(&self) -> Result<Pages<'_>> {
+        let opened = match &self.place {
+            Place::File(path) => File::open(path),
+            Place::Memory(bytes) => return Ok(Pages::Memory(bytes)),
+        };
+        // If the part is not retired now, the path was still its own.
+        let file = self.retired.get().cloned().map_or_else(|| opened.map(Arc::new), Ok)?;
+        self.header.pages(file)
+    }
+
+    pub(crate) fn reader(&self) -> Result<Reader<'_>> {
+        Ok(Reader::new(&self.header.layout, self.pages()?))
     }
 }

@@ -2,15 +2,11 @@
 
 use crate::{
     Part, Result,
-    builder::{KEYS, TEXT},
-    grams,
-    part::Segment,
+    lists::{self, Bitmap, DocumentId},
+    segment::{List, Reader},
+    terms,
 };
 use std::ops::RangeInclusive;
-use tantivy::{
-    BitSet, DocId, DocSet, TERMINATED, Term, postings::SegmentPostings, query::BitSetDocSet,
-    schema::IndexRecordOption::Basic,
-};
 
 /// Only this many terms of the words are looked up in each document: the rarest ones.
 const MAX_TERMS: usize = 16;
@@ -55,92 +51,98 @@ impl Part {
     /// # Errors
     /// If the part cannot be read. [Discard](crate::Index::discard) it then.
     pub fn candidates(&self, query: &Query) -> Result<Vec<Candidate>> {
-        let at = &self.header.at;
+        let at = &self.header.layout.at;
         let overlaps = |scope: &&Scope| scope.at.start() <= at.end() && at.start() <= scope.at.end();
         let scopes: Vec<_> = query.scopes.iter().filter(overlaps).collect();
-        let segment = if scopes.is_empty() { None } else { self.segment()? };
-        let Some(segment) = segment else { return Ok(Vec::new()) };
-        let Some(conditions) = conditions(&segment, query)? else { return Ok(Vec::new()) };
-        if scopes.len() >= MANY_SCOPES
-            && let Some([rarest]) = conditions.first().map(Vec::as_slice)
-        {
-            let few = scopes.len() / SCOPES_PER_CANDIDATE;
-            let found = matching(&segment, rarest.clone(), conditions.clone(), few);
-            if found.len() < few {
-                return Ok(found);
-            }
+        if scopes.is_empty() {
+            return Ok(Vec::new());
         }
-        let documents = BitSetDocSet::from(in_scopes(&segment, &scopes, at)?);
-        Ok(matching(&segment, documents, conditions, usize::MAX))
-    }
-}
-
-/// The first `limit` documents that meet the conditions.
-fn matching(
-    segment: &Segment,
-    mut documents: impl DocSet,
-    mut conditions: Vec<Vec<SegmentPostings>>,
-    limit: usize,
-) -> Vec<Candidate> {
-    let mut found = Vec::new();
-    while documents.doc() != TERMINATED && found.len() < limit {
-        let document = documents.doc();
-        if conditions.iter_mut().all(|any| any.iter_mut().any(|postings| has(postings, document)))
-            && let (Some(time), Some(seq)) = (segment.time.first(document), segment.seq.first(document))
-        {
-            found.push(Candidate { time, seq });
-        }
-        documents.advance();
-    }
-    found
-}
-
-/// Documents have to be asked for in ascending order.
-fn has(postings: &mut SegmentPostings, document: DocId) -> bool {
-    postings.doc() <= document && postings.seek(document) == document
-}
-
-/// A candidate is in one of the postings of each condition. `None` if no document can be one.
-fn conditions(segment: &Segment, query: &Query) -> Result<Option<Vec<Vec<SegmentPostings>>>> {
-    let (text, keys) = (segment.reader.inverted_index(TEXT)?, segment.reader.inverted_index(KEYS)?);
-    let (mut terms, mut conditions) = (Vec::new(), Vec::new());
-    for gram in query.words.iter().flat_map(|word| grams::of_word(word)) {
-        let Some(term) = text.get_term_info(&Term::from_field_text(TEXT, gram))? else { return Ok(None) };
-        terms.push(term);
-    }
-    terms.sort_by_key(|term| (term.doc_freq, term.postings_range.start));
-    terms.dedup();
-    for term in terms.iter().take(MAX_TERMS) {
-        conditions.push(vec![text.read_postings_from_terminfo(term, Basic)?]);
-    }
-    for list in &query.keys {
-        let mut any = Vec::new();
-        for key in list {
-            any.extend(keys.read_postings(&Term::from_field_u64(KEYS, *key), Basic)?);
-        }
-        if any.is_empty() {
-            return Ok(None);
-        }
-        conditions.push(any);
-    }
-    Ok(Some(conditions))
-}
-
-/// `all`: the range of `at` in the segment.
-fn in_scopes(segment: &Segment, scopes: &[&Scope], all: &RangeInclusive<u64>) -> Result<BitSet> {
-    let keys = segment.reader.inverted_index(KEYS)?;
-    let mut documents = BitSet::with_max_value(segment.reader.max_doc());
-    for Scope { key, at } in scopes.iter().copied() {
-        let Some(mut postings) = keys.read_postings(&Term::from_field_u64(KEYS, *key), Basic)? else {
-            continue;
+        let mut reader = self.reader()?;
+        let conditions = conditions(&mut reader, query)?;
+        let documents = match matching_without_scopes(&mut reader, &conditions, scopes.len())? {
+            Some(few) => few.into_iter().map(|id| (id, at)).collect(),
+            None => matching(&mut reader, &conditions, &scopes)?,
         };
-        let is_whole = at.contains(all.start()) && at.contains(all.end());
-        while postings.doc() != TERMINATED {
-            if is_whole || segment.at.first(postings.doc()).is_some_and(|time| at.contains(&time)) {
-                documents.insert(postings.doc());
+        let mut found = Vec::new();
+        for (id, period) in documents {
+            let row = reader.row(id)?;
+            if period.contains(&row.at) {
+                found.push(Candidate { time: row.time, seq: row.seq });
             }
-            postings.advance();
+        }
+        found.dedup();
+        Ok(found)
+    }
+}
+
+/// A candidate is in one of these lists.
+type Condition = Vec<List>;
+
+/// The conditions of the words and keys, the most selective one first.
+fn conditions(reader: &mut Reader<'_>, query: &Query) -> Result<Vec<Condition>> {
+    let mut lists = Vec::new();
+    for term in query.words.iter().flat_map(|word| terms::of_word(word)) {
+        let Some(list) = reader.find(term)? else { return Ok(vec![Condition::new()]) };
+        lists.push(list);
+    }
+    lists.sort_by_key(|list| (list.len(), list.start));
+    lists.dedup();
+    let mut conditions: Vec<_> = lists.into_iter().take(MAX_TERMS).map(|list| vec![list]).collect();
+    for keys in &query.keys {
+        let lists = keys.iter().filter_map(|key| reader.find(terms::of_key(*key)).transpose());
+        conditions.push(lists.collect::<Result<_>>()?);
+    }
+    conditions.sort_by_key(|lists| lists.iter().map(List::len).sum::<usize>());
+    Ok(conditions)
+}
+
+fn meeting(reader: &mut Reader<'_>, condition: &Condition) -> Result<Bitmap> {
+    let documents = reader.layout.documents;
+    let mut found = Bitmap::empty(documents);
+    for list in condition {
+        found.add(reader.list(list.clone())?, documents);
+    }
+    Ok(found)
+}
+
+/// The documents that meet the conditions, if checking them is cheaper than looking up this number of scopes.
+fn matching_without_scopes(
+    reader: &mut Reader<'_>,
+    conditions: &[Condition],
+    scopes: usize,
+) -> Result<Option<Vec<DocumentId>>> {
+    match conditions {
+        [first, ..] if first.is_empty() => Ok(Some(Vec::new())),
+        [first, others @ ..] if scopes >= MANY_SCOPES => {
+            let mut found = meeting(reader, first)?;
+            for condition in others {
+                found.intersect(&meeting(reader, condition)?);
+            }
+            Ok(Some(found.ids()).filter(|ids| ids.len() < scopes / SCOPES_PER_CANDIDATE))
+        }
+        _ => Ok(None),
+    }
+}
+
+/// The documents that have the key of a scope and meet the conditions, in ascending order. Each comes with the period of its scope.
+fn matching<'a>(
+    reader: &mut Reader<'_>,
+    conditions: &[Condition],
+    scopes: &[&'a Scope],
+) -> Result<Vec<(DocumentId, &'a RangeInclusive<u64>)>> {
+    let documents = reader.layout.documents;
+    let mut found = Vec::new();
+    for scope in scopes {
+        if let Some(list) = reader.find(terms::of_key(scope.key))? {
+            lists::decode(reader.list(list)?, documents, |id| found.push((id, &scope.at)));
         }
     }
-    Ok(documents)
+    for condition in conditions {
+        if !found.is_empty() {
+            let meeting = meeting(reader, condition)?;
+            found.retain(|(id, _)| meeting.contains(*id));
+        }
+    }
+    found.sort_by_key(|(id, _)| *id);
+    Ok(found)
 }

@@ -93,9 +93,39 @@ export class SearchNode {
     return Math.max(0, ...this.parts().map((path) => Number(/(\d+)\.part$/.exec(path)[1])));
   }
 
-  /** Whether the files have the term of a character with four bytes. The dictionary stores its last bytes backwards, each with a mark. */
+  /** Whether the files have the term of a character. See crates/index/src/terms.rs. */
   hasTerm(character) {
-    const [, , third, fourth] = Buffer.from(character);
-    return this.parts().some((path) => readFileSync(path).includes(Buffer.from([fourth, 0x80, third, 0xc0])));
+    const term = Number(BigInt.asUintN(64, BigInt(character.codePointAt(0)) * 0x9e3779b97f4a7c15n) >> 32n);
+    return this.parts().some((path) => termsOf(readFileSync(path)).includes(term));
   }
+}
+
+/** Returns a function that reads the next LEB128 number. */
+function numbers(bytes, at) {
+  return () => {
+    let value = 0;
+    for (let factor = 1; ; factor *= 128) {
+      value += (bytes[at] & 127) * factor;
+      if (bytes.readUInt8(at++) < 128) return value;
+    }
+  };
+}
+
+/** The dictionary of a part. See file.rs, pages.rs and segment.rs in crates/index/src. */
+function termsOf(file) {
+  const header = numbers(file, 16);
+  const [size, buckets] = [header(), header()];
+  const pages = [];
+  for (let at = 16 + file.readUInt32LE(8); at < file.length; at += 1028) pages.push(file.subarray(at, at + 1024));
+  const segment = Buffer.concat(pages, size);
+  const next = numbers(segment, segment.readUInt32LE(size - 4 * (buckets + 1)));
+  const terms = [];
+  for (let bucket = 0; bucket < buckets; bucket++) {
+    const [, count] = [next(), next()];
+    for (let n = 0, term = 0; n < count; n++) {
+      const [difference] = [next(), next()];
+      terms.push((term += difference));
+    }
+  }
+  return terms;
 }

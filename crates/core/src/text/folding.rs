@@ -35,7 +35,7 @@ const fn is_mark(c: char) -> bool {
     is_accent || is_hebrew || is_arabic
 }
 
-/// What people type for a lower-case letter that Unicode does not decompose.
+/// What people type for a lower-case letter or a sign that Unicode does not decompose.
 const fn plain_letters(c: char) -> Option<&'static str> {
     Some(match c {
         'æ' => "ae",
@@ -46,6 +46,9 @@ const fn plain_letters(c: char) -> Option<&'static str> {
         'œ' => "oe",
         'ŧ' => "t",
         'þ' => "th",
+        // Phones replace the apostrophe and the quotation mark while people type.
+        '‘' | '’' | 'ʼ' => "'",
+        '“' | '”' => "\"",
         // Alef wasla and alef.
         '\u{671}' => "\u{627}",
         _ => return None,

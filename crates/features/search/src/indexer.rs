@@ -125,12 +125,12 @@ impl Indexer {
 
     /// Indexes a range of the log, or its beginning.
     fn fill(&mut self, view: View<'_>, after: Seq, upto: Seq) -> Result<()> {
-        let (mut builder, mut span) = (Builder::new()?, Span { after, upto: after, last: None });
+        let (mut builder, mut span) = (Builder::default(), Span { after, upto: after, last: None });
         while span.upto < upto && (span.upto == after || builder.memory() < MAX_MEMORY) {
             let page = view.store.log(span.upto, upto, PAGE, PAGE_BYTES)?;
             for (seq, item) in &page {
                 if let Some(searched) = Searched::of(item) {
-                    builder.add(&searched.document(*seq))?;
+                    builder.add(&searched.document(*seq));
                 }
             }
             span.last = page.last().map(|(seq, item)| last(*seq, item)).or(span.last);

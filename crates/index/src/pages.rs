@@ -1,0 +1,91 @@
+//! Stores a segment in pages that each end with a CRC-32. Every read checks its pages, so damage never changes a result silently.
+//!
+//! Files are not mapped into memory: a disk error or a truncation would then end the process.
+
+use crate::{Error, Result};
+use std::{
+    fs::File,
+    io::{self, Write},
+    ops::Range,
+    os::unix::fs::FileExt as _,
+    sync::Arc,
+};
+
+/// Bytes of a segment in one page. Searches read few bytes in many places, so pages are small.
+const CONTENT: usize = 1_024;
+const PAGE: usize = CONTENT + 4;
+
+/// `salt` identifies the part, so that an intact page from another place is refused.
+fn checksum(salt: u32, page: usize, content: &[u8]) -> [u8; 4] {
+    (crc32fast::hash(content) ^ salt ^ page as u32).to_le_bytes()
+}
+
+/// The size of the pages of a segment of `size` bytes.
+pub(crate) fn stored_size(size: usize) -> usize {
+    size + size.div_ceil(CONTENT) * (PAGE - CONTENT)
+}
+
+pub(crate) fn write(segment: &[u8], salt: u32, out: &mut impl Write) -> io::Result<()> {
+    for (page, content) in segment.chunks(CONTENT).enumerate() {
+        out.write_all(content)?;
+        out.write_all(&checksum(salt, page, content))?;
+    }
+    Ok(())
+}
+
+/// The bytes of a segment.
+#[derive(Clone)]
+pub(crate) enum Pages<'a> {
+    Memory(&'a [u8]),
+    File(InFile),
+}
+
+#[derive(Clone)]
+pub(crate) struct InFile {
+    file: Arc<File>,
+    /// The offset of the first page in the file.
+    offset: u64,
+    size: usize,
+    salt: u32,
+    /// The content of the pages that were read last, and its offset in the segment.
+    buffer: Vec<u8>,
+    start: usize,
+}
+
+impl Pages<'_> {
+    pub fn of_file(file: Arc<File>, offset: u64, size: usize, salt: u32) -> Self {
+        Self::File(InFile { file, offset, size, salt, buffer: Vec::new(), start: 0 })
+    }
+
+    pub fn read(&mut self, range: Range<usize>) -> Result<&[u8]> {
+        match self {
+            Self::Memory(bytes) => bytes.get(range).ok_or(Error::Damaged),
+            Self::File(file) if range.start > range.end || range.end > file.size => Err(Error::Damaged),
+            Self::File(file) => {
+                if range.start < file.start || range.end > file.start + file.buffer.len() {
+                    file.fill(range.start / CONTENT..range.end.div_ceil(CONTENT))?;
+                }
+                Ok(&file.buffer[range.start - file.start..range.end - file.start])
+            }
+        }
+    }
+}
+
+impl InFile {
+    fn fill(&mut self, pages: Range<usize>) -> Result<()> {
+        let start = pages.start * PAGE;
+        let mut stored = vec![0; stored_size(self.size).min(pages.end * PAGE) - start];
+        self.file.read_exact_at(&mut stored, self.offset + start as u64)?;
+        self.buffer.clear();
+        self.start = pages.start * CONTENT;
+        for (page, bytes) in pages.zip(stored.chunks(PAGE)) {
+            match bytes.split_last_chunk() {
+                Some((content, sum)) if *sum == checksum(self.salt, page, content) => {
+                    self.buffer.extend_from_slice(content);
+                }
+                _ => return Err(Error::Damaged),
+            }
+        }
+        Ok(())
+    }
+}

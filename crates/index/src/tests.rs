@@ -1,0 +1,103 @@
+use crate::{Builder, Document, Index, Query, Result, Scope, Span};
+use proptest::{collection::vec, prelude::*};
+use std::{fs, path::Path};
+
+fn document(seq: u64, text: &str) -> Document {
+    Document { seq, time: seq * 1_000, at: seq, keys: vec![u64::MAX - seq % 3], text: text.into() }
+}
+
+/// An index with a part for each `size` texts.
+fn index(directory: &Path, texts: &[String], size: usize) -> Index {
+    let index = Index::new(directory.into(), 0);
+    for (after, texts) in (0..).step_by(size).zip(texts.chunks(size)) {
+        let mut builder = Builder::default();
+        (after + 1..).zip(texts).for_each(|(seq, text)| builder.add(&document(seq, text)));
+        index.add(Span { after, upto: after + texts.len() as u64, last: None }, builder).unwrap();
+    }
+    index
+}
+
+/// Searches the documents from 5 on whose position is a multiple of 3.
+fn query(word: &str) -> Query {
+    Query {
+        words: vec![word.into()],
+        scopes: vec![Scope { key: u64::MAX, at: 5..=u64::MAX }],
+        keys: Vec::new(),
+    }
+}
+
+fn found(index: &Index, word: &str) -> Result<Vec<u64>> {
+    let mut seqs = Vec::new();
+    for part in index.parts() {
+        for candidate in part.candidates(&query(word))? {
+            assert_eq!(candidate.time, candidate.seq * 1_000);
+            seqs.push(candidate.seq);
+        }
+    }
+    Ok(seqs)
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(24))]
+
+    #[test]
+    fn one_or_two_characters_find_exactly_their_documents(
+        texts in vec("[a-f 北京é😀]{0,9}", 1..1_500),
+        words in vec("[a-g北京é😀]{1,2}", 20),
+        size in 60..700_usize,
+    ) {
+        let directory = tempfile::tempdir().unwrap();
+        let index = index(directory.path(), &texts, size);
+        let check = |kept: &[u64]| {
+            for word in &words {
+                let matches = |seq: &u64| *seq >= 5 && seq.is_multiple_of(3) && texts[*seq as usize - 1].contains(word);
+                assert_eq!(found(&index, word).unwrap(), kept.iter().copied().filter(matches).collect::<Vec<_>>());
+            }
+        };
+        let mut kept: Vec<_> = (1..=texts.len() as u64).collect();
+        check(&kept);
+        index.merge(&index.parts()).unwrap();
+        check(&kept);
+        kept.retain(|seq| seq % 2 == 0);
+        index.retain(&index.parts()[0], &kept);
+        index.load();
+        check(&kept);
+    }
+}
+
+fn numbers() -> Vec<String> {
+    (1..=2_000).map(|number| format!("message {number}")).collect()
+}
+
+#[test]
+fn damage_to_a_file_in_use_is_an_error_or_changes_no_result() {
+    let directory = tempfile::tempdir().unwrap();
+    let index = index(directory.path(), &numbers(), 2_000);
+    let part = &index.parts()[0];
+    let path = part.path().unwrap();
+    let whole = fs::read(path).unwrap();
+    let expected = found(&index, "12").unwrap();
+    assert!(part.verify().is_ok());
+    for at in (0..whole.len()).step_by(211) {
+        let mut flipped = whole.clone();
+        flipped[at] ^= 1;
+        for damaged in [flipped, whole[..at].to_vec(), [&whole[..at], &vec![0; whole.len() - at]].concat()] {
+            fs::write(path, damaged).unwrap();
+            assert!(part.verify().is_err(), "{at}");
+            assert!(found(&index, "12").ok().is_none_or(|found| found == expected), "{at}");
+        }
+    }
+}
+
+#[test]
+fn a_running_search_still_reads_a_part_that_was_replaced() {
+    let directory = tempfile::tempdir().unwrap();
+    let index = index(directory.path(), &numbers(), 1_000);
+    let first = index.parts().remove(0);
+    index.merge(&index.parts()).unwrap();
+    let merged = index.parts().remove(0);
+    index.retain(&merged, &[]);
+    for part in [first, merged] {
+        assert_eq!(part.candidates(&query("123")).unwrap()[0].seq, 123);
+    }
+}
