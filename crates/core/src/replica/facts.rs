@@ -76,6 +76,11 @@ impl Replica {
                 self.unconfirmed.dismissed = self.unconfirmed.dismissed.max(fact.at);
                 self.rooms.close_room(turn, group, fact.at);
                 self.streams.dismissed(turn.steady, group.conversation(), fact.at);
+                // A session that began between the record of a final dismissal and this fact has not read that record.
+                for user in self.sessions.members_at(group, fact.at) {
+                    self.sessions.doubt(user, key);
+                    self.unconfirmed.due.insert(key.clone());
+                }
             }
             FactKey::Record(Table::FINAL_DISMISSALS, ..) => {
                 self.unconfirmed.dismissed = self.unconfirmed.dismissed.max(fact.at);

@@ -21,11 +21,14 @@ const RECENT_DISMISSALS: usize = 512;
 impl Sessions {
     /// Adds the groups that were read for a new session. Returns `false` if the user's sessions have to begin again.
     pub(super) fn load_groups(&mut self, turn: &mut Turn, user: UserId, read: &Memberships) -> bool {
-        let is_right = self.users.get_mut(&user).is_some_and(|of| of.load(read));
+        let mut is_right = self.users.get_mut(&user).is_some_and(|of| of.load(read));
         // The read may have been too early for these.
         if let Some(user) = self.users.get_mut(&user).filter(|user| !user.groups.is_empty()) {
             for (group, dismissals) in &self.dismissals {
                 if let Some(access) = user.groups.get_mut(group) {
+                    // A read without the last dismissal may also lack the final ones.
+                    is_right &=
+                        dismissals.last <= access.dismissed || !access.changes.was_member(dismissals.last);
                     access.dismiss(dismissals);
                 }
             }
@@ -87,6 +90,15 @@ impl Sessions {
         }
         self.dismissals.push_front((id, dismissals));
         self.dismissals.truncate(RECENT_DISMISSALS);
+    }
+
+    /// The connected users who count as members of a group at this time.
+    pub fn members_at(&self, group: &GroupKey, at: Timestamp) -> Vec<UserId> {
+        let id = group.conversation();
+        let access = |user: &UserId| self.users.get(user)?.groups.get(&id);
+        self.members(id)
+            .filter(|user| access(user).is_some_and(|access| access.changes.was_member(at)))
+            .collect()
     }
 
     /// A fact was stored or read.

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::account;
-use crate::log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, Table};
+use crate::log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, Table, dismissal};
 use std::sync::Arc;
 
 const SESSION: SessionId = SessionId(1);
@@ -289,5 +289,32 @@ fn a_removal_ends_sessions_and_refuses_new_ones_even_if_it_arrives_after_it_was_
             _ => None,
         });
         assert_eq!(welcomed.collect::<Vec<_>>(), if is_undone { vec![3] } else { vec![] });
+    }
+}
+
+#[test]
+fn a_final_dismissal_ends_a_membership_if_the_node_restarts_between_its_two_facts() {
+    for is_final in [false, true] {
+        let group = GroupKey::new(Kind::Group, user("club"));
+        let (mut east, mut west) = (Node::new(false), Author::new(WEST.0));
+        let now = east.now.millis();
+        let mut items = vec![west.membership("ann", "club", now - 9, true)];
+        items.extend(
+            is_final.then(|| west.fact(dismissal::key(&group, WEST), now - 8, Some(dismissal::value(None)))),
+        );
+        east.store.append(&Batch { items, ..Batch::default() }).unwrap();
+        east = Node::start(east.store, Options::alone(NodeId(1)));
+        east.link(WEST, Vector::new());
+        east.feed(east.open(SESSION));
+
+        let effects = east.hear_all(vec![
+            west.fact(
+                FactKey::Group(GroupSetting::Dismissed, group),
+                now - 7,
+                Some(FactValue::Time(east.now)),
+            ),
+            west.message("bo", Kind::Group, "club", now, "in the new group"),
+        ]);
+        assert_eq!(effects.iter().any(|effect| matches!(effect, Effect::Entry(..))), !is_final);
     }
 }
