@@ -21,17 +21,17 @@ impl<K, const EACH: usize> Default for Permits<K, EACH> {
 impl<K: Eq + Hash, const EACH: usize> Permits<K, EACH> {
     /// Waits for a permit of this key. Callers get theirs in the order of their calls.
     pub async fn acquire(&self, key: K) -> OwnedSemaphorePermit {
-        self.semaphore(key).acquire_owned().await.expect("the semaphore is never closed")
+        self.acquire_many(key, 1).await
+    }
+
+    /// Waits for `count` permits of this key.
+    pub async fn acquire_many(&self, key: K, count: u32) -> OwnedSemaphorePermit {
+        self.semaphore(key).acquire_many_owned(count).await.expect("the semaphore is never closed")
     }
 
     /// A permit of this key, if one is free.
     pub fn try_acquire(&self, key: K) -> Option<OwnedSemaphorePermit> {
-        self.try_acquire_many(key, 1)
-    }
-
-    /// `count` permits of this key, if that many are free.
-    pub fn try_acquire_many(&self, key: K, count: u32) -> Option<OwnedSemaphorePermit> {
-        self.semaphore(key).try_acquire_many_owned(count).ok()
+        self.semaphore(key).try_acquire_owned().ok()
     }
 
     fn semaphore(&self, key: K) -> Arc<Semaphore> {

@@ -29,6 +29,8 @@ const MAX_OF_SESSION: usize = 128;
 const KIB_OF_USER: usize = 1_024;
 /// A larger request counts as this size, so that it fits beside the user's polls.
 const KIB_OF_REQUEST: usize = 768;
+/// How long a request waits for the user's earlier ones.
+const SHARE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Time for the network and the other node, in addition to the `wait` of the request.
 const MARGIN: Duration = Duration::from_secs(5);
 /// Largest response, in bytes. A session's outbox holds at most four times `limits.outbox`, and 64 MiB is the largest value of
@@ -92,7 +94,8 @@ pub(crate) async fn forward(
 ) -> Option<Outcome> {
     let bytes = if let PollRequest::Send { message, .. } = request { message.len() } else { 0 };
     let kib = KIB_OF_REQUEST.min(1 + bytes / 1_024);
-    let Some(share) = edge.peers.requests.of_users.try_acquire_many(user.into(), kib as u32) else {
+    let share = edge.peers.requests.of_users.acquire_many(user.into(), kib as u32);
+    let Ok(share) = tokio::time::timeout(SHARE_TIMEOUT, share).await else {
         return Some(Err(busy()));
     };
     // A task of its own, because the request stays in the link's queue if its client disconnects.

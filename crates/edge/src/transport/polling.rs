@@ -186,7 +186,9 @@ pub fn pay_for_repeat(session: &Session, response: &[u8]) -> Result<(), ClientEr
 pub fn create_sid(node: NodeId, user: &UserKey, secret: &str) -> Result<String, getrandom::Error> {
     let mut random = [0; 16];
     getrandom::fill(&mut random)?;
-    let tag = hex::encode(&Purpose::Poll.sign(secret, format!("user {}", user.id()))[..USER_TAG.len() / 2]);
+    let tag = hex::encode(
+        &Purpose::Poll.sign(secret, format!("user {} {}", user.app(), user.id()))[..USER_TAG.len() / 2],
+    );
     let text = format!("{node}{tag}{:032x}", u128::from_be_bytes(random));
     let signature = Purpose::Poll.sign(secret, &text);
     Ok(text + &hex::encode(&signature[..SIGNATURE]))

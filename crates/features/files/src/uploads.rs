@@ -14,6 +14,7 @@ use super::{
 };
 use hongyan_core::files::{Digest, Record};
 use hongyan_core::model::UserKey;
+use scopeguard::ScopeGuard;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -103,11 +104,11 @@ impl Files {
             drop(claim);
             index.admit(&self.config, id, &stored)?;
         }
-        let created = self.write_new(id, &mut stored).await;
-        if created.is_err() {
-            self.index.lock().set(id, None);
-        }
-        created.map(|()| stored)
+        // The quota is also freed if the client disconnects meanwhile.
+        let admitted = scopeguard::guard(id, |id| self.index.lock().set(id, None));
+        self.write_new(id, &mut stored).await?;
+        ScopeGuard::into_inner(admitted);
+        Ok(stored)
     }
 
     async fn write_new(&self, id: FileId, stored: &mut Stored) -> Result<()> {
