@@ -91,8 +91,10 @@ fn is_in_history_only(world: &World, user: &UserKey, item: &Item, message: &Mess
         in_group().filter(|(_, _, at, joined)| *joined && *at <= message.at).map(|change| &change.2).max();
     let is_dismissed = world.dismissed.get(&message.to).is_some_and(|at| *at > message.at)
         || world.final_dismissals.get(&message.to) > joined;
-    // The user has left this group, and more groups than a node looks at.
-    let left: BTreeSet<_> = own().filter(|change| !change.3).map(|change| &change.1).collect();
+    // The user has left this group, and more groups than a node looks at. A final dismissal ends a membership without a leave.
+    let has_ended =
+        |(_, group, at, joined): &&Joined| !joined || world.final_dismissals.get(group) > Some(at);
+    let left: BTreeSet<_> = own().filter(has_ended).map(|change| &change.1).collect();
     let has_left = in_group().any(|(_, _, at, joined)| !joined && *at > message.at);
 
     in_group().any(is_unknown) || is_dismissed || has_left && left.len() > RECENTLY_LEFT

@@ -145,7 +145,7 @@ fn clusters_satisfy_the_invariants_with_readers() {
 
 #[test]
 fn clusters_satisfy_the_invariants_in_trouble() {
-    check_seeds(run_troubled, 5, &[195, 1_080]);
+    check_seeds(run_troubled, 5, &[195, 1_080, 1_799_120_560, 1_799_136_580]);
 }
 
 #[test]
