@@ -179,7 +179,7 @@ fn names(view: View<'_>, table: Table) -> Result<BTreeSet<Arc<str>>> {
         for (key, fact) in page {
             match &key {
                 FactKey::Record(of, _, name) if *of == table => {
-                    names.extend(fact.value.map(|_| name.clone()))
+                    names.extend(fact.value.map(|_| name.clone()));
                 }
                 _ => return Ok(names),
             }

@@ -115,7 +115,7 @@ fn setting(name: &str) -> Option<u64> {
 }
 
 /// Seeds of faults that were fixed.
-const FIXED: [u64; 10] = [
+const FIXED: [u64; 11] = [
     3_006_502,
     20_029_344,
     30_073_333,
@@ -126,6 +126,7 @@ const FIXED: [u64; 10] = [
     60_139_150,
     14_957,
     1_798_762_430,
+    1_799_176_630,
 ];
 
 #[test]
@@ -150,7 +151,7 @@ fn clusters_satisfy_the_invariants_in_trouble() {
 
 #[test]
 fn clusters_satisfy_the_invariants_with_imports() {
-    check_seeds(run_with_imports, 7, &[1_798_687_747, 1_798_740_212, 1_798_748_206]);
+    check_seeds(run_with_imports, 7, &[1_798_687_747, 1_798_740_212, 1_798_748_206, 1_799_129_981]);
 }
 
 #[test]

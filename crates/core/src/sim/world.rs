@@ -290,7 +290,13 @@ impl World {
 
     /// Whether nodes may have deleted this message.
     pub fn is_old(&self, id: MessageId) -> bool {
-        self.accepted.get(&id).is_some_and(|message| message.at <= self.trimmed)
+        let Some(message) = self.accepted.get(&id) else { return false };
+        // In a shared store, the next checkpoint can come from an earlier batch of another node. The age then counts from the
+        // message's own time, however long it has waited for its batch.
+        let has_expired = |item: &Arc<Item>| !item.is_imported() && item.at() < self.trimmed;
+        message.at <= self.trimmed
+            || self.nodes.iter().any(|node| node.shares_store)
+                && message.items.iter().all(|copy| has_expired(&self.numbers[copy]))
     }
 
     // Nodes.
