@@ -74,6 +74,7 @@ services:
       HONGYAN_NODE: node-1
       HONGYAN_MESH_ADVERTISE: node-1:7400
     volumes:
+      - node-1:/data
       - type: volume
         source: certs
         target: /certs
@@ -88,6 +89,7 @@ services:
       HONGYAN_NODE: node-2
       HONGYAN_MESH_ADVERTISE: node-2:7400
     volumes:
+      - node-2:/data
       - type: volume
         source: certs
         target: /certs
@@ -102,6 +104,7 @@ services:
       HONGYAN_NODE: node-3
       HONGYAN_MESH_ADVERTISE: node-3:7400
     volumes:
+      - node-3:/data
       - type: volume
         source: certs
         target: /certs
@@ -152,3 +155,6 @@ volumes:
   database:
   authority:
   certs:
+  node-1:
+  node-2:
+  node-3:

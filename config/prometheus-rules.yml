@@ -55,6 +55,17 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} cannot read its store"
+      - alert: HongyanStoreDamaged
+        expr: hongyan_store_damaged_files > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The store of {{ $labels.instance }} is damaged"
+      - alert: HongyanBackupFails
+        expr: hongyan_backup_problems > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A backup of {{ $labels.instance }} is late, has failed or is damaged"
       - alert: HongyanSlowDisk
         expr: histogram_quantile(0.99, rate(hongyan_store_commit_duration_seconds_bucket[5m])) > 0.25
         for: 10m

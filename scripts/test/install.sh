@@ -19,6 +19,7 @@ step_debian() {
     { command -v psql || ls /usr/lib/postgresql/*/bin/psql; } >/dev/null 2>&1 || missing+=(postgresql-client)
     command -v pgbouncer >/dev/null || [ -x /usr/sbin/pgbouncer ] || missing+=(pgbouncer)
     command -v nginx >/dev/null || [ -x /usr/sbin/nginx ] || missing+=(nginx-light)
+    command -v restic >/dev/null || missing+=(restic)
     command -v faketime >/dev/null || missing+=(faketime)
     command -v objdump >/dev/null || missing+=(binutils)
     # The examples of the tutorial, and tests/vendor.

@@ -9,8 +9,7 @@ use std::path::PathBuf;
 /// Options of `hongyan backup`.
 #[derive(Debug, Args)]
 pub(super) struct Arguments {
-    /// New directory for the copy. The node writes it, so its user needs the permission. To restore the copy, stop the node
-    /// and use this directory as its data directory
+    /// New directory for the copy. The node writes it, so its user needs the permission. `hongyan restore` restores it
     directory: PathBuf,
 }
 

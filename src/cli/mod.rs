@@ -20,15 +20,18 @@ mod invite;
 mod local_node;
 mod migrate;
 mod operator;
+mod progress;
 mod push;
 mod reload;
 mod repair;
+mod restore;
 mod secrets;
 mod serve;
 mod shown;
 mod status;
 mod token;
 mod user;
+mod verify;
 mod webhooks;
 mod why;
 
@@ -98,6 +101,10 @@ enum Command {
     Push(push::Command),
     /// Write a copy of the local node's data to a new directory, while the node runs
     Backup(backup::Arguments),
+    /// Verify a backup, and copy it into an empty data directory
+    Restore(restore::Arguments),
+    /// Read all data of the local node, and name the damaged files. The exit code is 1 if there are any
+    Verify,
     /// Copy the messages of another store, for example from files to a database
     Import(import::Arguments),
     /// Import the users, groups and messages of RongCloud into the running local node
@@ -217,6 +224,8 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
         Command::Webhooks(arguments) => webhooks::run(&arguments, &loaded.config),
         Command::Push(command) => push::run(&command, &loaded.config),
         Command::Backup(arguments) => backup::run(&arguments, &loaded.config),
+        Command::Restore(arguments) => restore::run(&arguments, &loaded.config),
+        Command::Verify => verify::run(&loaded.config),
         Command::Import(arguments) => import::run(&arguments, &loaded.config),
         Command::Migrate(command) => migrate::run(&command, &loaded.config),
         Command::Repair(arguments) => repair::run(&arguments, &loaded.config),

@@ -3,11 +3,18 @@
 //! After the repair, the node can get the dropped data from its peers. The output explains how.
 
 use super::output;
-use anyhow::{Context as _, bail};
+use crate::node::upkeep;
+use anyhow::{Context as _, bail, ensure};
 use clap::Args;
 use hongyan_config::Config;
 use hongyan_store::{Finding, Options};
-use std::path::Path;
+
+const REFILL: &str = "The node restarts and copies all data again as soon as a verified peer has all of its data. See: hongyan status";
+/// A repaired node does not request dropped items again, because its version vector still covers them.
+const NEXT_STEPS: &str = "
+The node can start again, but the dropped data is missing. It can include bans, sign-outs, recalls and erasures: repeat those of that time.
+Other nodes may still have it. To get it back, run `hongyan repair --refill` and start this node.
+In a cluster, `hongyan status` reports the loss. If no node has the data, run: hongyan repair --accept-loss";
 
 /// Options of `hongyan repair`.
 #[derive(Debug, Args)]
@@ -18,6 +25,9 @@ pub(super) struct Arguments {
     /// Accept the data loss of an earlier repair, so that status no longer reports it. Works while the node runs
     #[arg(long, conflicts_with = "dry_run")]
     accept_loss: bool,
+    /// Let the node replace its store with a copy from its peers, as soon as a verified one has all its data. Works while the node runs
+    #[arg(long, conflicts_with_all = ["dry_run", "accept_loss"])]
+    refill: bool,
 }
 
 pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
@@ -29,17 +39,32 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         bail!("{} does not exist. Set the data directory with --data or --config", store.display());
     }
     if arguments.accept_loss {
-        let was_reported = hongyan_store::accept_loss(&store)?;
+        let was_reported =
+            hongyan_store::accept_loss(&store)? | hongyan_store::accept_loss(&upkeep::old_store(config))?;
         let result = if was_reported { "the loss is no longer reported" } else { "no loss is reported" };
         return Ok(output::line(result)?);
     }
+    if arguments.refill {
+        ensure!(
+            config.mesh.listen.is_some(),
+            "--refill needs other nodes, but mesh.listen is off. Name the configuration with --config"
+        );
+        if hongyan_store::is_open(&store) {
+            upkeep::request_refill(config)?;
+            return Ok(output::line(REFILL)?);
+        }
+    }
     if !arguments.dry_run {
+        hongyan_backup::adopt(&config.data)?;
         let reserve = (config.store.reserve as u64) << 20;
         let options = Options { reserve, ..Options::default() };
         let report = hongyan_store::repair(&store, &options).context("the repair has failed")?;
         output::line(&report.to_string())?;
-        if report.resumed || !report.findings.is_empty() {
-            output::line(&next_steps(&store))?;
+        if arguments.refill {
+            upkeep::request_refill(config)?;
+            output::line(&format!("\n{REFILL}\nStart the node now."))?;
+        } else if (report.resumed || !report.findings.is_empty()) && hongyan_store::is_incomplete(&store) {
+            output::line(NEXT_STEPS)?;
         }
         return Ok(());
     }
@@ -52,20 +77,4 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         1 => bail!("1 file is damaged. Nothing was changed"),
         n => bail!("{n} files are damaged. Nothing was changed"),
     }
-}
-
-/// How to get the dropped data back from other nodes.
-///
-/// A repaired node might not request dropped items again, because its version vector still covers them. A node without data
-/// requests all items. `apps.toml` is not part of the store, so only the store's directory must be deleted.
-fn next_steps(store: &Path) -> String {
-    format!(
-        "
-The node can start again, but the dropped data is missing. Other nodes may still have it. To get it back:
-  1. Start this node and wait until `hongyan status` shows that other nodes have all of its data.
-  2. Stop this node and delete {}
-  3. Start this node again. It copies all data from the other nodes.
-In a cluster, `hongyan status` reports the loss until then. If no node has the data, run: hongyan repair --accept-loss",
-        store.display()
-    )
 }

@@ -6,7 +6,7 @@ use super::{
     reload::Reloader,
     secrets,
 };
-use crate::node::Node;
+use crate::node::{Node, Restart, upkeep};
 use anyhow::Context as _;
 use clap::Args;
 use futures_util::FutureExt as _;
@@ -14,6 +14,8 @@ use hongyan_config::{self as config, App, Config, Loaded, Sources, apps_file, lo
 use std::{
     io::{self, IsTerminal as _},
     net::{SocketAddr, TcpListener},
+    os::unix::process::CommandExt as _,
+    process::Command,
     thread,
     time::Duration,
 };
@@ -48,6 +50,7 @@ pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> an
         ..loaded.config.clone()
     };
     logging::start(&config.log)?;
+    upkeep::prepare(&config)?;
     let apps = load_apps(&config)?;
     if apps.is_empty() {
         warn!(
@@ -85,9 +88,22 @@ pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> an
     let reloader = Reloader::new(sources, loaded.config);
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     let runtime = runtime.context("cannot start the runtime")?;
-    let result = runtime.block_on(serve(config, &apps, &reloader, arguments.with_parent));
+    let result = runtime.block_on(serve(config.clone(), &apps, &reloader, arguments.with_parent));
     runtime.shutdown_timeout(EXIT_TIMEOUT);
-    result
+    let Some(restart) = result.as_ref().err().and_then(|error| error.downcast_ref::<Restart>()) else {
+        return result;
+    };
+    if let Err(error) = restart.prepare(&config) {
+        error!(%error, "cannot move the damaged store aside");
+    }
+    Err(start_again()).context("cannot start the node again")
+}
+
+/// Replaces this process with a new node. Returns only if that fails.
+fn start_again() -> io::Error {
+    // With this flag, the node would serve from its empty store.
+    let mut arguments = std::env::args_os().filter(|argument| argument != "--authoritative");
+    Command::new(arguments.next().unwrap_or_default()).args(arguments).exec()
 }
 
 /// The default admin address, or another port if a program such as Prometheus uses it.
@@ -154,7 +170,10 @@ async fn serve(config: Config, apps: &[App], reloader: &Reloader, with_parent: b
     tokio::pin!(work);
     loop {
         tokio::select! {
-            result = &mut work => return result,
+            result = &mut work => return match result {
+                Err(error) if is_stopping && error.is::<Restart>() => Ok(()),
+                result => result,
+            },
             signal = next_signal(&mut terminate, &mut interrupt) => {
                 if is_stopping {
                     eprintln!("hongyan: received a second signal ({signal}), stopping immediately");

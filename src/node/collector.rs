@@ -10,13 +10,11 @@ use super::{
     incomplete::{self, Incomplete},
     lifecycle::{Drain, Lifecycle},
     status::{Database, Link, Peer, State, Status, Summary},
-    storage::Storage,
+    upkeep::Upkeep,
 };
-use crate::{
-    admin::{BEHIND, Operations},
-    services::Services,
-};
+use crate::{admin::Operations, services::Services};
 use futures_util::{FutureExt as _, future::BoxFuture};
+use hongyan_backup::Sharing;
 use hongyan_config::Config;
 use hongyan_console::Problem;
 use hongyan_core::{model::NodeId, store::StoreError};
@@ -54,10 +52,9 @@ pub(super) struct Collector {
     started: Instant,
     skew: Mutex<ClockSkew>,
     names: Mutex<Names>,
-    store: Storage,
+    upkeep: Arc<Upkeep>,
     apps: Arc<Differences>,
     incomplete: Arc<Incomplete>,
-    data: PathBuf,
     disk_hangs: AtomicBool,
     database: Mutex<Option<Database>>,
 }
@@ -69,7 +66,7 @@ impl Collector {
         edge: &Arc<Edge>,
         services: &Arc<Services>,
         mesh: Option<&MeshHandle>,
-        store: &Storage,
+        upkeep: &Arc<Upkeep>,
         (apps, incomplete): (&Arc<Differences>, &Arc<Incomplete>),
     ) -> Self {
         Self {
@@ -84,10 +81,9 @@ impl Collector {
             started: Instant::now(),
             skew: Mutex::default(),
             names: Mutex::default(),
-            store: store.clone(),
+            upkeep: upkeep.clone(),
             apps: apps.clone(),
             incomplete: incomplete.clone(),
-            data: config.data.clone(),
             disk_hangs: AtomicBool::new(false),
             database: Mutex::default(),
         }
@@ -135,6 +131,7 @@ impl Collector {
         let files = self.services.files.status();
         let incomplete = self.incomplete.peers();
         let has_copies = self.incomplete.are_peers_whole()
+            && !self.upkeep.scrub.is_refilling()
             && files.as_ref().is_some_and(|files| files.counts.is_replicated());
         let replicated = self.mesh.as_ref().and(hub.as_ref()).map(|hub| hub.replicated && has_copies);
         let (members, peers) =
@@ -180,6 +177,8 @@ impl Collector {
             webhooks: self.services.webhooks.status(),
             push: self.services.push.status(),
             files: files.filter(|files| files.counts.total > 0),
+            scrub: self.upkeep.scrub.status(),
+            backup: self.upkeep.schedule.as_ref().map(|schedule| schedule.status()),
             nodes,
         };
         let mut found = Problems::default();
@@ -206,6 +205,9 @@ impl Collector {
             "nodes_differ",
             findings.iter().map(|(node, findings)| incomplete::difference(*node, findings, name)),
         );
+        found.0.extend(self.upkeep.problems());
+        let damaged = |node| format!("{} has a damaged store. Run hongyan status there", names.get(node));
+        found.extend("damaged", self.incomplete.damaged_peers().into_iter().map(damaged));
         found.extend("push", status.push.iter().flat_map(hongyan_push::PushStatus::problems));
         found.extend("apps_differ", self.apps.problems(&self.node, |node| names.get(node)));
         found.extend("task", self.services.failures.problems(&self.node));
@@ -227,6 +229,10 @@ impl Collector {
 impl hongyan_console::Node for Collector {
     fn report(&self) -> BoxFuture<'_, (Value, Vec<Problem>)> {
         self.examine().map(|(status, problems)| (json!(status), problems)).boxed()
+    }
+
+    fn verify(&self) -> BoxFuture<'_, anyhow::Result<Vec<String>>> {
+        self.upkeep.scrub.verify().boxed()
     }
 
     fn name(&self, node: NodeId) -> String {
@@ -255,18 +261,8 @@ impl Operations for Collector {
     }
 
     async fn backup(&self, directory: PathBuf) -> Result<(), String> {
-        if self.state() == State::Starting {
-            return Err("the node is starting, and may lack data. Try again when it is ready".into());
-        }
-        let is_current = self.hub.catch_up().await;
-        let (store, data, to) = (self.store.clone(), self.data.clone(), directory.clone());
-        let written = tokio::task::spawn_blocking(move || store.backup(&data, &to)).await;
-        written.unwrap_or_else(|_| Err("the backup has panicked, see the log of the node".into()))?;
-        self.services.files.backup(&directory).await?;
-        if !is_current {
-            return Err(BEHIND.into());
-        }
-        Ok(())
+        let lacks = self.upkeep.backups.write(directory, Sharing::Data, 0).await;
+        lacks.map_err(|error| format!("{error:#}"))?.map_or(Ok(()), Err)
     }
 
     async fn forget(&self, nodes: Vec<String>) -> Result<(), String> {

@@ -1,9 +1,9 @@
-//! Finds the nodes that have lost items in a repair, and describes those that differ from another node.
+//! Finds the nodes that have lost items in a repair or have a damaged store, and describes those that differ from another node.
 //!
 //! The version vector of such a node still covers the lost items. Its peers therefore never send them again, and would count the node
 //! as a full copy.
 
-use futures_util::future::join_all;
+use futures_util::future::{join, join_all};
 use hongyan_config::Config;
 use hongyan_core::model::NodeId;
 use hongyan_hub::{
@@ -24,6 +24,8 @@ use std::{
 
 /// The answer is whether the store of the other node is incomplete.
 const SERVICE: Service = Service(3);
+/// The answer is whether it is damaged.
+const DAMAGED: Service = Service(6);
 const INTERVAL: Duration = Duration::from_secs(2);
 const TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -36,6 +38,8 @@ pub(super) struct Incomplete {
     own: Arc<AtomicBool>,
     /// The peers that have last reported an incomplete store.
     peers: Mutex<BTreeSet<NodeId>>,
+    is_damaged: Arc<AtomicBool>,
+    damaged_peers: Mutex<BTreeSet<NodeId>>,
 }
 
 impl Incomplete {
@@ -45,16 +49,27 @@ impl Incomplete {
         let is_repaired = hongyan_store::is_incomplete(&store);
         let agreement = Agreement::new(hub, calls, config.retention.messages, is_repaired);
         let own = Arc::new(AtomicBool::new(is_repaired));
-        let answer = own.clone();
-        calls.answer(SERVICE, move |_: NodeId, (): ()| std::future::ready(answer.load(Ordering::Relaxed)));
-        Arc::new(Self { store, agreement, calls: calls.clone(), own, peers: Mutex::default() })
+        let is_damaged = Arc::<AtomicBool>::default();
+        for (service, answer) in [(SERVICE, own.clone()), (DAMAGED, is_damaged.clone())] {
+            calls
+                .answer(service, move |_: NodeId, (): ()| std::future::ready(answer.load(Ordering::Relaxed)));
+        }
+        Arc::new(Self {
+            store,
+            agreement,
+            calls: calls.clone(),
+            own,
+            peers: Mutex::default(),
+            is_damaged,
+            damaged_peers: Mutex::default(),
+        })
     }
 
     /// Asks the linked nodes, and notices when an operator accepts the loss. Never returns.
     pub async fn run(self: Arc<Self>) {
         loop {
             tokio::time::sleep(INTERVAL).await;
-            join_all(self.calls.linked().into_iter().map(|node| self.ask(node))).await;
+            self.ask_peers().await;
             if self.is_own() {
                 let store = self.store.clone();
                 let marked = tokio::task::spawn_blocking(move || hongyan_store::is_incomplete(&store)).await;
@@ -63,13 +78,30 @@ impl Incomplete {
         }
     }
 
-    async fn ask(&self, node: NodeId) {
-        let Ok(is_incomplete) = self.calls.call(node, SERVICE, &(), TIMEOUT).await else { return };
-        if is_incomplete {
-            self.peers.lock().insert(node);
+    /// Asks the linked nodes now.
+    pub async fn ask_peers(&self) {
+        let ask =
+            |node| join(self.ask(node, SERVICE, &self.peers), self.ask(node, DAMAGED, &self.damaged_peers));
+        join_all(self.calls.linked().into_iter().map(ask)).await;
+    }
+
+    async fn ask(&self, node: NodeId, service: Service, concerned: &Mutex<BTreeSet<NodeId>>) {
+        let Ok(is_concerned) = self.calls.call(node, service, &(), TIMEOUT).await else { return };
+        if is_concerned {
+            concerned.lock().insert(node);
         } else {
-            self.peers.lock().remove(&node);
+            concerned.lock().remove(&node);
         }
+    }
+
+    /// Tells other nodes whether the store of this one is damaged.
+    pub fn set_damaged(&self, is_damaged: bool) {
+        self.is_damaged.store(is_damaged, Ordering::Relaxed);
+    }
+
+    /// The linked nodes whose store is damaged.
+    pub fn damaged_peers(&self) -> Vec<NodeId> {
+        self.calls.linked().into_iter().filter(|node| self.damaged_peers.lock().contains(node)).collect()
     }
 
     /// Whether the store of this node is incomplete.
@@ -85,8 +117,13 @@ impl Incomplete {
 
     /// Whether no linked node is known to lack data, so that each counts as a copy.
     pub fn are_peers_whole(&self) -> bool {
+        !self.has_peer_with_gap() && self.damaged_peers().is_empty()
+    }
+
+    /// Whether a linked node lacks items that its version vector covers.
+    pub fn has_peer_with_gap(&self) -> bool {
         let findings = self.agreement.findings();
-        self.peers().is_empty() && !self.calls.linked().iter().any(|node| findings.contains_key(node))
+        !self.peers().is_empty() || self.calls.linked().iter().any(|node| findings.contains_key(node))
     }
 }
 
@@ -94,7 +131,7 @@ impl Incomplete {
 pub(super) fn problem(node: &str) -> String {
     format!(
         "{node} has lost data in a repair or a restore, and other nodes can copy the gap. Replace the stores that lack it, as \
-         docs/operations.md describes for repairs and for snapshots. If no node has the data, run there: hongyan repair --accept-loss"
+         docs/damage.md describes. If no node has the data, run there: hongyan repair --accept-loss"
     )
 }
 

@@ -24,10 +24,12 @@ mod storage;
 #[cfg(test)]
 mod tests;
 mod tls;
+pub(crate) mod upkeep;
 mod written;
 
 pub use lifecycle::Drain;
 pub(crate) use storage::Storage;
+pub use upkeep::Restart;
 
 use crate::{admin::access::AccessFile, assets::Assets, services::Services};
 use anyhow::{Context as _, anyhow};
@@ -47,7 +49,7 @@ use hongyan_hub::{
     peer_calls::PeerCalls,
     supervisor::Supervisor,
 };
-use hongyan_mesh::{Events, Mesh};
+use hongyan_mesh::{Events, Mesh, MeshHandle};
 use hongyan_rong as rong;
 use hongyan_server::api;
 use hongyan_support::listen;
@@ -119,11 +121,15 @@ impl Node {
         let (settings, counted) = (config.clone(), metrics.clone());
         let store = tokio::task::spawn_blocking(move || Storage::open(&settings, &counted)).await??;
         check_clock(store.store()).await?;
+        // Such a node must never begin a new, empty cluster.
+        let awaits_refill = upkeep::is_refilling(&config) && !store.store().state()?.complete;
+        let required =
+            (awaits_refill && !config.authoritative).then(|| upkeep::old_vector(&config)).transpose()?;
         let tracker = TaskTracker::new();
         let peers = match config.mesh_options(metrics.mesh.clone()) {
             Some(options) => {
                 let (mesh, events) = Mesh::bind(options)?;
-                let peers = peers::Peers::new(mesh.handle());
+                let peers = peers::Peers::new(mesh.handle(), !awaits_refill);
                 Some(MeshParts { mesh, events, peers })
             }
             None => None,
@@ -131,7 +137,9 @@ impl Node {
         let written = Written::load(&config, peers.is_some());
         let options = HubOptions {
             replica: replica::Options {
-                founders: peers.is_some().then(|| founders(&config.mesh)),
+                founders: peers
+                    .is_some()
+                    .then(|| if awaits_refill { usize::MAX } else { founders(&config.mesh) }),
                 replicated: config.replication.acks > 0,
                 pending: config.limits.pending,
                 window: config.limits.outbox,
@@ -139,6 +147,7 @@ impl Node {
                 store: store.shared_id(),
                 store_created: peers.as_ref().map(|_| store.created(&config)).unwrap_or_default(),
                 written: written.as_ref().map(|written| written.items()).unwrap_or_default(),
+                required: required.unwrap_or_default(),
                 ..replica::Options::alone(NodeId::of(&config.node))
             },
             links: peers.as_ref().map(|parts| parts.peers.clone() as Arc<dyn Links>),
@@ -146,6 +155,7 @@ impl Node {
             authoritative: config.authoritative,
         };
         let (hub, ended) = Hub::start(store.store(), options, metrics.clone(), &tracker).await?;
+        retention::hide_expired(&hub, (config.retention.messages, config.retention.unsent)).await;
         let calls = peers.as_ref().map(|parts| PeerCalls::new(parts.mesh.handle())).unwrap_or_default();
         let services = Services::new(&config, &hub, &apps, calls)?;
         let reloaded = watch::Sender::new(config.clone());
@@ -203,7 +213,7 @@ impl Node {
     /// Serves until `stop`, then drains and shuts down.
     ///
     /// # Errors
-    /// If the store, the state machine or a background task has failed.
+    /// If the store, the state machine or a background task has failed. [`Restart`] if the node has stopped in order to heal.
     pub async fn run(self, stop: CancellationToken) -> anyhow::Result<()> {
         let Self {
             config,
@@ -246,6 +256,7 @@ impl Node {
         let all_apps = ClusterApps::start(&config, &hub, replace_apps).await?;
         let differences = Differences::new(&all_apps, &services.calls);
         let incomplete = Incomplete::new(&config, &hub, &services.calls);
+        let upkeep = upkeep::Upkeep::new(&config, &services, &store, &incomplete, &stop);
         services.load().await?;
         let (api, documents) = services.server_api(api::Options::from_config(&config));
         let handle = peers.as_ref().map(|parts| parts.mesh.handle());
@@ -255,7 +266,7 @@ impl Node {
             &edge,
             &services,
             handle.as_ref(),
-            &store,
+            &upkeep,
             (&differences, &incomplete),
         ));
         let purge = purge::Purge::new(&config, &services, &store);
@@ -307,6 +318,7 @@ impl Node {
         }
         tasks.spawn("streams", &hub, hongyan_hub::streams::run);
         tasks.spawn("purge", &purge, purge::Purge::run);
+        upkeep.tasks(&mut tasks);
         console.tasks(&mut tasks);
         let (age, unsent) = (config.retention.messages, config.retention.unsent);
         tasks.spawn("retention", &hub, move |hub| retention::run(hub, age, unsent));
@@ -416,11 +428,20 @@ impl Node {
         if let Some(remaining) = lifecycle::remaining(&hub, &edge, mesh.is_some()).await {
             lifecycle.end_drain(Drain { replicated: remaining.replicated && has_copies, ..remaining }).await;
         }
-        if let Some(mesh) = &mesh {
-            mesh.leave().await;
+        // A node that heals needs its links until after its last write.
+        let healing =
+            upkeep.healing.as_ref().filter(|healing| healing.is_draining() && !lifecycle.is_requested());
+        let leave = || OptionFuture::from(mesh.as_ref().map(MeshHandle::leave));
+        if healing.is_none() {
+            leave().await;
         }
         hub.stop().await;
         let finished = tokio::time::timeout(STORE_TIMEOUT, ended).await;
+        let mut restart = None;
+        if let Some(healing) = healing {
+            restart = healing.confirm().await;
+            leave().await;
+        }
         stop_mesh.cancel();
         if mesh.is_some() {
             let _ = tokio::time::timeout(LINKS_TIMEOUT, mesh_ended.cancelled()).await;
@@ -430,7 +451,8 @@ impl Node {
         save_written().await;
         match finished {
             Ok(Ok(DriverEnd::Stopped)) => {
-                failed.map_or(Ok(()), |task| Err(anyhow!(task).context("the node has stopped")))
+                let failure = failed.map(|task| anyhow!(task).context("the node has stopped"));
+                failure.or(restart.map(Into::into)).map_or(Ok(()), Err)
             }
             Ok(Ok(DriverEnd::StoreFailed(error))) => {
                 Err(anyhow!(error).context("the store has failed during the shutdown"))

@@ -24,13 +24,15 @@ const CLUSTER_INTERVAL: Duration = Duration::from_secs(1);
 /// The mesh, as the hub and the edge use it.
 pub(super) struct Peers {
     mesh: MeshHandle,
+    /// Whether this node may begin a new cluster with its seeds.
+    may_found: bool,
     /// Generation of the current link with each node.
     links: RwLock<HashMap<NodeId, u64>>,
 }
 
 impl Peers {
-    pub(super) fn new(mesh: MeshHandle) -> Arc<Self> {
-        Arc::new(Self { mesh, links: RwLock::default() })
+    pub(super) fn new(mesh: MeshHandle, may_found: bool) -> Arc<Self> {
+        Arc::new(Self { mesh, may_found, links: RwLock::default() })
     }
 
     /// Passes events on until the mesh or the hub stops.
@@ -46,7 +48,7 @@ impl Peers {
         let (mut founders, mut epochs) = (None, 0);
         loop {
             let seeds = self.mesh.other_seeds();
-            if founders.replace(seeds) != Some(seeds) {
+            if self.may_found && founders.replace(seeds) != Some(seeds) {
                 hub.set_founders(seeds).await;
             }
             if let Some(status) = hub.status().await {

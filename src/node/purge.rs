@@ -6,7 +6,7 @@ use futures_util::future::join_all;
 use hongyan_config::Config;
 use hongyan_core::{
     log::Vector,
-    model::{Timestamp, UserKey},
+    model::{NodeId, Timestamp, UserKey},
     replica::Request,
     store::{Change, Note, Result as StoreResult, Store, compact, forget_attributes},
 };
@@ -17,6 +17,7 @@ use tokio::sync::Mutex;
 const SERVICE: Service = Service(1);
 /// Longest time between two checks whether a purge is due.
 const CHECK: Duration = Duration::from_secs(3_600);
+const LINK_TIME: Duration = Duration::from_secs(30);
 /// Longest duration of a purge on another node.
 const TIMEOUT: Duration = Duration::from_secs(86_400);
 /// Superseded facts stay in a shared store for this long, in microseconds, until the other nodes have read them.
@@ -29,7 +30,7 @@ type Report = (String, Result<(), String>);
 pub(super) struct Purge {
     services: Arc<Services>,
     storage: Storage,
-    name: String,
+    config: Config,
     every: Duration,
     /// See `retention.messages` and `retention.unsent`.
     retention: (Duration, Duration),
@@ -39,6 +40,14 @@ pub(super) struct Purge {
 /// Changes whenever something may have been deleted.
 fn mark(store: &dyn Store) -> StoreResult<u64> {
     store.state().map(|state| state.seq + state.trimmed)
+}
+
+/// The time until this node checks whether a purge is due. The nodes divide each `period` evenly, so that they purge at different times.
+fn until_turn(node: NodeId, others: &[NodeId], period: Duration, now: Timestamp) -> Duration {
+    let period = (period.as_micros() as u64).max(1);
+    let place = others.iter().filter(|other| **other < node).count() as u64;
+    let turn = period * place / (others.len() as u64 + 1);
+    Duration::from_micros((period + turn - now.0 % period) % period)
 }
 
 fn record(store: &dyn Store, at: Timestamp, mark: u64) -> StoreResult<()> {
@@ -57,7 +66,7 @@ impl Purge {
         let this = Arc::new(Self {
             services: services.clone(),
             storage: storage.clone(),
-            name: config.node.clone(),
+            config: config.clone(),
             every: config.retention.purge,
             retention: (config.retention.messages, config.retention.unsent),
             running: Mutex::new(()),
@@ -77,7 +86,7 @@ impl Purge {
         // The search index follows the store. Without a request, it has its own schedule.
         let purged = self.purge().await.and(self.services.search.purge().await);
         let purged = purged.and(self.services.files.sweep_bucket().await.map_err(Into::into));
-        (self.name.clone(), purged.map_err(|error| format!("{error:#}")))
+        (self.config.node.clone(), purged.map_err(|error| format!("{error:#}")))
     }
 
     /// Purges a shared store again. Names and other facts that were erased just now can only be deleted after [`SHARED`].
@@ -125,6 +134,10 @@ impl Purge {
     async fn purge(&self) -> anyhow::Result<()> {
         let (_alone, hub) = (self.running.lock().await, &self.services.hub);
         anyhow::ensure!(hub.is_ready(), "it has not caught up with the other nodes yet");
+        anyhow::ensure!(
+            !super::upkeep::is_refilling(&self.config),
+            "it still has its old store. See: hongyan status"
+        );
         self.services.api.erasure.sweep().await?;
         hub.call(UserKey::of_cluster(), Request::Purge).await?;
         self.services.webhooks.remove_erased().await?;
@@ -154,7 +167,11 @@ impl Purge {
     /// Purges when it is due. Never returns.
     pub async fn run(self: Arc<Self>) {
         while !self.every.is_zero() {
-            tokio::time::sleep(CHECK.min(self.every / 4)).await;
+            let Services { hub, calls, .. } = &*self.services;
+            // The links, which decide the turn, are up by then.
+            tokio::time::sleep(LINK_TIME.min(self.every / 8)).await;
+            tokio::time::sleep(until_turn(hub.node(), &calls.linked(), CHECK.min(self.every / 4), hub.now()))
+                .await;
             let (now, every) =
                 (self.services.hub.now(), u64::try_from(self.every.as_micros()).unwrap_or(u64::MAX));
             let is_due = self.services.hub.read(move |view| {
@@ -172,5 +189,19 @@ impl Purge {
             }
         }
         std::future::pending::<()>().await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn three_nodes_purge_twenty_minutes_apart() {
+        let five_past = Timestamp::from_millis((7 * 60 + 5) * 60_000);
+        let minutes = |node, others: [u32; 2]| {
+            until_turn(NodeId(node), &others.map(NodeId), CHECK, five_past).as_secs() / 60
+        };
+        assert_eq!([minutes(3, [8, 5]), minutes(5, [3, 8]), minutes(8, [5, 3])], [55, 15, 35]);
     }
 }

@@ -9,7 +9,7 @@ use hongyan_core::{
 use hongyan_hub::{Hub, follow};
 use std::time::Duration;
 
-/// Longest time between two runs, and before the first one.
+/// Longest time between two runs.
 const INTERVAL: Duration = Duration::from_secs(600);
 /// Runs per retention period. A message waits for one run to get a checkpoint, and for another one after it has expired.
 const RUNS: u32 = 8;
@@ -30,8 +30,12 @@ pub(super) async fn run(hub: Hub, age: Duration, unsent: Duration) {
         (INTERVAL, SUPERSEDED)
     };
     let (mut is_busy, mut expired) = (false, None);
+    if expires {
+        let _ = tokio::time::timeout(interval, follow::ready(&hub)).await;
+    } else {
+        tokio::time::sleep(interval).await;
+    }
     loop {
-        tokio::time::sleep(if is_busy { PAUSE } else { interval }).await;
         let now = hub.now();
         if !is_busy {
             expired = Expired::at(&hub, now, (age, unsent)).await;
@@ -47,7 +51,16 @@ pub(super) async fn run(hub: Hub, age: Duration, unsent: Duration) {
             tracing::error!(%error, "cannot delete old items. The node tries again later");
             false
         });
+        tokio::time::sleep(if is_busy { PAUSE } else { interval }).await;
     }
+}
+
+/// Hides what has expired while the node was stopped, because deleting it can take long. Call it before the node serves.
+pub(super) async fn hide_expired(hub: &Hub, retention: (Duration, Duration)) {
+    let Some(Expired { before, upto }) = Expired::at(hub, hub.now(), retention).await else { return };
+    hub.erasing().hide_expired(before, upto);
+    // This checkpoint gets the time of the newest item. With today's, the last items would stay for another period.
+    let _ = hub.read(|view| Ok(view.store.write_checkpoint(Timestamp::ZERO))).await;
 }
 
 /// The messages that have expired, and that no webhook or notification needs.

@@ -47,6 +47,12 @@ pub struct Status {
     /// The uploaded files on the disks of the cluster. Omitted if there are none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub files: Option<hongyan_files::FilesStatus>,
+    /// The search for damage.
+    #[serde(default)]
+    pub scrub: ScrubStatus,
+    /// The scheduled backups. Omitted without `backup.to`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backup: Option<BackupStatus>,
     /// The progress of the drain, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drain: Option<Drain>,
@@ -72,6 +78,37 @@ pub struct Status {
     pub nodes: Vec<Peer>,
     /// One sentence for each problem.
     pub problems: Vec<String>,
+}
+
+/// The search for damage in the files of a node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScrubStatus {
+    /// When the node last finished reading its whole store, in seconds since 1970.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub finished: Option<u64>,
+    /// The progress of `hongyan verify`, while it runs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verifying: Option<Progress>,
+}
+
+/// How much of some data was read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Progress {
+    /// The bytes so far.
+    pub bytes: u64,
+    /// All bytes.
+    pub total: u64,
+}
+
+/// The newest complete scheduled backup. Both fields are omitted until there is one.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BackupStatus {
+    /// Its time, in seconds since 1970.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at: Option<u64>,
+    /// Where it is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub directory: Option<String>,
 }
 
 /// The phase of a node.

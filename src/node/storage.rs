@@ -1,19 +1,13 @@
 //! The store of a node: files of its own, or a database that it shares with other nodes.
 
-use hongyan_config::{self as config, Config, apps_file};
+use hongyan_config::Config;
 use hongyan_core::{
     model::Timestamp,
-    store::{Indexer, Result, Store, StoreError},
+    store::{Indexer, Result, Store},
 };
 use hongyan_hub::metrics::Metrics;
 use hongyan_store::{Embedded, Inspection, Options, Postgres, Usage};
-use std::{
-    fs::{self, DirBuilder},
-    io,
-    os::unix::fs::DirBuilderExt as _,
-    path::{Path, PathBuf},
-    sync::Arc,
-};
+use std::{fs, path::Path, sync::Arc};
 
 /// The store of a node.
 #[derive(Clone)]
@@ -50,6 +44,7 @@ impl Storage {
             ..Options::default()
         };
         metrics.disk_reserve.set(settings.reserve << 20);
+        hongyan_backup::adopt(&config.data)?;
         let store = Embedded::open(config.store_directory(), &options)?;
         store.observe_commits(observe);
         Ok(Self::Embedded(Arc::new(store)))
@@ -109,41 +104,12 @@ impl Storage {
         }
     }
 
-    /// Copies the data directory `data`, including the open store, to the new directory `to`. Blocks.
-    pub fn backup(&self, data: &Path, to: &Path) -> Result<(), String> {
-        let Self::Embedded(store) = self else {
-            return Err(
-                "the messages are in the database of store.url. Use its tools, such as pg_dump. Without a bucket, also copy the directory files in the data directories".into()
-            );
-        };
-        if !to.is_absolute() {
-            return Err(format!("{} is not an absolute path", to.display()));
+    /// `None` for a database.
+    pub const fn embedded(&self) -> Option<&Arc<Embedded>> {
+        match self {
+            Self::Embedded(store) => Some(store),
+            Self::Postgres(_) => None,
         }
-        let failed = |error: io::Error| {
-            let advice = match error.kind() {
-                io::ErrorKind::ReadOnlyFilesystem | io::ErrorKind::PermissionDenied => {
-                    ". The node writes the backup. With the systemd unit, it can write below /var/lib/hongyan-backup"
-                }
-                io::ErrorKind::NotFound => ". Its parent directory has to exist for the node",
-                _ => "",
-            };
-            format!("{}: {}{advice}", to.display(), hongyan_pem::describe_io(&error))
-        };
-        DirBuilder::new().mode(0o700).create(to).map_err(failed)?;
-        let apps = apps_file::path(data);
-        let copied = if apps.exists() {
-            fs::copy(&apps, apps_file::path(to)).map_err(failed).map(drop)
-        } else {
-            Ok(())
-        };
-        let directory: PathBuf = config::store_directory(to);
-        let result =
-            copied.and_then(|()| store.backup(&directory).map_err(|error: StoreError| error.to_string()));
-        if result.is_err() {
-            // It contains nothing else.
-            let _ = fs::remove_dir_all(to);
-        }
-        result
     }
 }
 

@@ -10,6 +10,7 @@ import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { environment } from '../../sdk/js/test/support/real-node.js';
 import { Backend, binary, eventually } from './support/backend.js';
+import { withPlainBlocks } from './support/tables.js';
 
 const cluster = new Cluster(binary, ['east', 'west']);
 const backends = [];
@@ -211,7 +212,7 @@ test('with a key file, the store has no secrets, and a node without the key is r
   const files = readdirSync(data(west), { recursive: true })
     .map((name) => join(data(west), name))
     .filter((path) => statSync(path).isFile());
-  const stored = Buffer.concat(files.map((path) => readFileSync(path)));
+  const stored = Buffer.concat(files.map((path) => withPlainBlocks(readFileSync(path))));
   assert.deepEqual([stored.includes('{"encrypted":'), stored.includes(secret)], [true, false]);
   assert.equal(await code(backend(west, 'bank', secret)), 1001);
   await west.kill();

@@ -39,7 +39,7 @@
 /**
  * @typedef {{node: string, address: string, region: string, link: string, rtt_ms?: number, loss?: number, via?: string}} Peer
  * @typedef {{node: string, items?: number, more: boolean, seconds: number}} Backlog
- * @typedef {{region: string, state: string, sessions: number, version: string, uptime: number, nodes: Peer[], backlog: Backlog[]}} Status
+ * @typedef {{region: string, state: string, sessions: number, version: string, uptime: number, nodes: Peer[], backlog: Backlog[], backup?: {at?: number}}} Status
  * @typedef {{now: number, node: string, nodes: {name: string, status?: Status, problems: {kind: string, text: string}[]}[]}} Overview
  * @typedef {{at: number, sessions: number, messages: number, latency?: number, used: number, free: number}} Sample
  * @typedef {{from: number, to: number, step: number, nodes: {name: string, samples: Sample[]}[]}} History

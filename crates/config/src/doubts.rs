@@ -38,6 +38,17 @@ pub fn mistakes(config: &Config, apps: &[App]) -> Vec<String> {
             "push.contact has no effect, because Apple would refuse it. Use a mail address or an https:// URL on a public domain".into(),
         );
     }
+    if config.backup.is_on() && !config.store.url.is_empty() {
+        found.push(
+            "backup.to cannot back up the database of store.url. Use its own tools, see docs/backups.md"
+                .into(),
+        );
+    } else if config.backup.is_on() && matches!(config.backup.to.try_exists(), Ok(false)) {
+        found.push(format!(
+            "backup.to = {} does not exist. Create it for the node's user",
+            config.backup.to.display()
+        ));
+    }
     if config.data.starts_with("~") {
         found.push("data begins with ~, which only a shell replaces. Write the whole path".into());
     }

@@ -8,6 +8,7 @@
 pub mod app_settings;
 mod apps;
 pub mod apps_file;
+mod backup;
 mod base_url;
 pub mod console;
 mod contact;
@@ -35,6 +36,7 @@ mod validate;
 pub mod webhooks;
 
 pub use apps::{App, is_name, merged};
+pub use backup::BackupConfig;
 pub use base_url::BaseUrl;
 pub use doubts::{ignored_variables, mistakes, open_admin_routes, overridden};
 pub use files::{FilesConfig, KeyScope};
@@ -111,6 +113,8 @@ pub struct Config {
     pub push: PushConfig,
     /// Memory and disk space of the store.
     pub store: StoreConfig,
+    /// Scheduled backups.
+    pub backup: BackupConfig,
     /// Uploaded files.
     pub files: FilesConfig,
     /// The console.
@@ -153,6 +157,7 @@ impl Default for Config {
             search: SearchConfig::default(),
             push: PushConfig::default(),
             store: StoreConfig::default(),
+            backup: BackupConfig::default(),
             files: FilesConfig::default(),
             console: console::ConsoleConfig::default(),
             log: LogConfig::default(),

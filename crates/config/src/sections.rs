@@ -290,6 +290,11 @@ pub struct StoreConfig {
     pub reserve: usize,
     /// File with the key that encrypts the apps of the cluster in the store. Empty: they are not encrypted.
     pub key_file: PathBuf,
+    /// How often the node reads its store and its search index to find damage, in days. 0..=36,500, 0: never.
+    #[serde(with = "formats::days")]
+    pub scrub: Duration,
+    /// Whether a node with a damaged store copies it again from a verified peer by itself.
+    pub heal: bool,
 }
 
 impl Default for StoreConfig {
@@ -302,6 +307,8 @@ impl Default for StoreConfig {
             journal_size: 256,
             reserve: 1_024,
             key_file: PathBuf::new(),
+            scrub: Duration::from_secs(7 * 86_400),
+            heal: true,
         }
     }
 }

@@ -68,6 +68,8 @@ pub trait Node: Send + Sync {
     fn report(&self) -> BoxFuture<'_, (Value, Vec<Problem>)>;
     /// The name of a node, or its id if the name is unknown.
     fn name(&self, node: NodeId) -> String;
+    /// Reads all its data. Returns a line for each damaged file.
+    fn verify(&self) -> BoxFuture<'_, anyhow::Result<Vec<String>>>;
 }
 
 /// The stores of all nodes.

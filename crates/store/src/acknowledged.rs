@@ -100,6 +100,35 @@ pub(crate) enum Found {
     Unreadable,
 }
 
+/// The turn of the newest slot, and its content.
+fn read_slots(file: &File, path: &Path) -> Result<(u64, Found)> {
+    let mut newest: Option<(u64, Acknowledged)> = None;
+    for slot in [0, 1] {
+        let mut bytes = [0; LEN];
+        match file.read_exact_at(&mut bytes, slot * SLOT) {
+            Ok(()) => newest = newest.into_iter().chain(decode(&bytes)).max_by_key(|(turn, _)| *turn),
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {}
+            Err(error) => return Err(io_error(path)(error)),
+        }
+    }
+    let found = match newest {
+        Some((_, record)) => Found::Record(record),
+        None if file.metadata().map_err(io_error(path))?.len() == 0 => Found::New,
+        None => Found::Unreadable,
+    };
+    Ok((newest.map_or(0, |(turn, _)| turn), found))
+}
+
+/// Reads the record of the store in `directory` without a lock. Needs no permission to write.
+pub(crate) fn read(directory: &Path) -> Result<Found> {
+    let path = directory.join(FILE);
+    match File::open(&path) {
+        Ok(file) => read_slots(&file, &path).map(|(_, found)| found),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Found::New),
+        Err(error) => Err(io_error(&path)(error)),
+    }
+}
+
 impl AckFile {
     /// Opens and locks the file, and creates it if it is missing.
     pub(crate) fn open(directory: &Path) -> Result<(Self, Found)> {
@@ -112,21 +141,8 @@ impl AckFile {
             Err(TryLockError::WouldBlock) => return Err(StoreError::Locked { path: directory.into() }),
             Err(TryLockError::Error(error)) => return Err(io_error(&path)(error)),
         }
-        let mut newest: Option<(u64, Acknowledged)> = None;
-        for slot in [0, 1] {
-            let mut bytes = [0; LEN];
-            match file.read_exact_at(&mut bytes, slot * SLOT) {
-                Ok(()) => newest = newest.into_iter().chain(decode(&bytes)).max_by_key(|(turn, _)| *turn),
-                Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {}
-                Err(error) => return Err(io_error(&path)(error)),
-            }
-        }
-        let found = match newest {
-            Some((_, record)) => Found::Record(record),
-            None if file.metadata().map_err(io_error(&path))?.len() == 0 => Found::New,
-            None => Found::Unreadable,
-        };
-        let (turn, record) = newest.unwrap_or_default();
+        let (turn, found) = read_slots(&file, &path)?;
+        let record = if let Found::Record(record) = found { record } else { Acknowledged::default() };
         Ok((Self { file, directory: directory.into(), turn, record, synced: Instant::now(), path }, found))
     }
 

@@ -7,6 +7,7 @@ use crate::{
         self, BATCH_KEY, BatchHeader, BatchId, FACT_LOG, GROUPS, KEYSPACES, LAST_BATCH_KEY, LOG, LastBatches,
         List, ListChange, MAX_KEY, NOTES, STATE_KEY,
     },
+    deleted::Content,
     embedded::malformed,
     lists, options,
     pending::Ingester,
@@ -63,6 +64,11 @@ impl Writer {
     /// The last acknowledged batch.
     pub(crate) const fn record(&self) -> Acknowledged {
         *self.acks.record()
+    }
+
+    /// Refuses all further writes.
+    pub(crate) const fn fail(&mut self) {
+        self.failed = true;
     }
 
     /// Records the recalls among changes that were written.
@@ -167,6 +173,9 @@ impl<'a> Rows<'a> {
             self.put(FACT_LOG, &seq.to_be_bytes(), &value);
         } else {
             self.put(LOG, &seq.to_be_bytes(), &value);
+            if seq <= self.last_item {
+                self.deletes(Content::Messages);
+            }
             if seq >= self.last_item {
                 // After a restart, `check` finds the last batch in the tables by the last row of `log`.
                 (self.last_item, self.last_batches[LOG]) = (seq, self.id.number);
@@ -181,6 +190,18 @@ impl<'a> Rows<'a> {
         Ok(())
     }
 
+    /// Records that the batch deletes or replaces content.
+    pub(crate) fn deletes(&mut self, content: Content) {
+        self.mark(content.deleted_key(), self.id.number);
+    }
+
+    /// Adds the number of a batch to `meta`, once for each key.
+    pub(crate) fn mark(&mut self, key: &'static [u8], batch: u64) {
+        if self.meta.iter().all(|(known, _)| *known != key) {
+            self.meta.push((key, batch.to_be_bytes().into()));
+        }
+    }
+
     /// Adds a row of zeros that nobody reads, see [`crate::purge`].
     pub(crate) fn padding(&mut self, bytes: usize) {
         self.bytes += bytes as u64;
@@ -189,7 +210,15 @@ impl<'a> Rows<'a> {
 
     /// Adds changes, and what they change in the lists. `view` is the store before them.
     pub(crate) fn changes(&mut self, view: &View<'_>, changes: &[Change]) -> Result<()> {
-        changes.iter().try_for_each(|change| self.change(change))?;
+        for change in changes {
+            if let Change::LogDeleted(seq) = change
+                && let Some(content) =
+                    view.items(&[*seq])?.pop().flatten().and_then(|item| Content::of(&item))
+            {
+                self.deletes(content);
+            }
+            self.change(change)?;
+        }
         lists::update(view, changes, self)
     }
 

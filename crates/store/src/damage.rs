@@ -2,14 +2,18 @@
 
 use crate::{
     Embedded, Options,
-    check::{Finding, Fix, is_list},
+    check::Finding,
+    codec::Malformed,
+    embedded::malformed,
     error::{engine_error, io_error, write_error},
     manifest::{self, BadFile},
 };
-use fjall::Database;
+use fjall::{Database, Keyspace};
 use hongyan_core::store::{Result, StoreError};
+use hongyan_support::{disk, pace::Pace};
 use parking_lot::Mutex;
 use std::{
+    collections::BTreeMap,
     panic::AssertUnwindSafe,
     path::{Path, PathBuf},
 };
@@ -58,60 +62,72 @@ fn unknown(path: &Path, what: &str) -> StoreError {
 
 /// Reads all tables of all keyspaces and returns the damaged ones.
 pub(crate) fn damaged_tables(path: &Path) -> Vec<Finding> {
-    let mut found = Vec::new();
-    let Ok(directories) = std::fs::read_dir(path.join("keyspaces")) else {
-        return found;
+    let damage = |table: &manifest::Table| {
+        let bad = table.verify(&Pace::default()).ok()??;
+        Some(Finding::in_keyspace(bad, table.directory()))
     };
-    let mut directories: Vec<PathBuf> = directories.flatten().map(|entry| entry.path()).collect();
-    directories.sort();
-    for directory in directories {
-        let Ok(manifest) = manifest::manifest(&directory) else {
-            continue;
-        };
-        for BadFile { file, what } in manifest.damaged() {
-            // The engine may have merged and deleted it in the meantime.
-            let exists = manifest::manifest(&directory)
-                .is_ok_and(|manifest| manifest.tables().any(|table| table.path == file));
-            let id = file.file_name().and_then(|id| id.to_str()?.parse().ok());
-            if let (true, Some(id)) = (exists, id) {
-                let directory = directory.clone();
-                let (fix, lost) = if is_list(&directory) {
-                    (
-                        Fix::Keyspace { directory },
-                        "nothing, because the engine's list of keyspaces can be restored",
-                    )
-                } else {
-                    (Fix::Table { directory, id }, "the content of this table")
-                };
-                found.push(Finding { file, what: format!("{what}; lost: {lost}"), lost: None, fix });
-            }
-        }
-    }
-    found
+    manifest::all_tables(path).iter().filter_map(damage).collect()
 }
 
-/// The damaged table that an open store has found.
+/// The damage that an open store has met.
 #[derive(Default)]
-pub(crate) struct Damage(Mutex<Option<Finding>>);
+pub(crate) struct Damage {
+    /// The table that errors name.
+    table: Mutex<Option<Finding>>,
+    /// See [`Embedded::take_damage`].
+    untaken: Mutex<BTreeMap<PathBuf, String>>,
+}
+
+impl Damage {
+    pub(crate) fn record(&self, BadFile { file, what }: BadFile) {
+        self.untaken.lock().insert(file, what);
+    }
+
+    pub(crate) fn take(&self) -> Vec<BadFile> {
+        std::mem::take(&mut *self.untaken.lock())
+            .into_iter()
+            .map(|(file, what)| BadFile { file, what })
+            .collect()
+    }
+
+    fn recorded(&self, error: StoreError) -> StoreError {
+        if let StoreError::Damaged { file, what, .. } = error.clone() {
+            self.record(BadFile { file, what });
+        }
+        error
+    }
+}
 
 impl Embedded {
+    /// Converts the error of a row that cannot be decoded.
+    pub(crate) fn malformed(&self, keyspace: &Keyspace, error: Malformed) -> StoreError {
+        self.damage.recorded(malformed(keyspace, error))
+    }
+
     /// Converts an engine error from reading. The first error about damaged data reads all tables to find the damaged file.
     /// Concurrent errors do not wait for this.
     pub(crate) fn read_error(&self, error: fjall::Error) -> StoreError {
         if !is_damage(&error) {
+            if let fjall::Error::Io(error) | fjall::Error::Storage(fjall::LsmError::Io(error)) = &error
+                && !disk::is_passing(error)
+            {
+                self.damage
+                    .record(BadFile { file: self.path.clone(), what: format!("a read has failed: {error}") });
+            }
             return engine_error(&self.path, error);
         }
-        let Some(mut known) = self.damage.0.try_lock() else {
+        let Some(mut known) = self.damage.table.try_lock() else {
             return StoreError::Damaged {
                 file: self.path.clone(),
                 what: error.to_string(),
                 advice: "The node is looking for the damaged file and will name it in the next error".into(),
             };
         };
-        if known.is_none() {
+        if known.as_ref().is_none_or(|known| self.tables().iter().all(|table| table.path != known.file)) {
             *known = damaged_tables(&self.path).into_iter().next();
         }
-        known.as_ref().map_or_else(|| unknown(&self.path, &error.to_string()), Finding::error)
+        self.damage
+            .recorded(known.as_ref().map_or_else(|| unknown(&self.path, &error.to_string()), Finding::error))
     }
 
     /// Converts the error of an ingestion. It writes tables, and reads those that it merges.
@@ -121,6 +137,13 @@ impl Embedded {
 
     /// Converts an engine error from writing.
     pub(crate) fn write_error(&self, error: fjall::Error) -> StoreError {
+        // A merge in the background fails at a damaged table, and the engine does not say so.
+        if matches!(error, fjall::Error::Poisoned)
+            && !self.space.is_exhausted()
+            && let Some(finding) = damaged_tables(&self.path).first()
+        {
+            return self.damage.recorded(finding.error());
+        }
         write_error(&self.path, error, self.space.is_exhausted())
     }
 }

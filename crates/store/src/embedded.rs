@@ -10,11 +10,13 @@ use crate::{
         self, BATCH_KEY, CHECKPOINTS, Decoded, FACT_LOG, KEYSPACES, LAST_BATCH_KEY, LOG, LastBatches, List,
         Malformed, RECALLS, STATE_KEY,
     },
+    creation,
     damage::{Damage, explain, open_engine},
     error::io_error,
     format, options,
     pending::{Ingester, Pending},
     repair,
+    snapshot::SNAPSHOTS,
     space::Space,
 };
 use fjall::{Database, Keyspace};
@@ -26,6 +28,7 @@ use hongyan_core::{
         Store, StoreError, Stored, Summary, SummaryChange,
     },
 };
+use hongyan_support::disk;
 use parking_lot::{Mutex, RwLock};
 use std::{
     ops::RangeInclusive,
@@ -51,6 +54,8 @@ pub struct Embedded {
     /// See [`Options::memtable`].
     pub(crate) memtable: u64,
     pub(crate) damage: Damage,
+    /// Each snapshot holds this for reading.
+    pub(crate) snapshots: RwLock<()>,
     pub(crate) commits: OnceLock<Box<CommitObserver>>,
     pub(crate) state: RwLock<State>,
     /// The engine's sequence number after the last complete batch, see [`Self::view`].
@@ -67,9 +72,10 @@ impl Embedded {
     /// unreadable; nothing is changed then. Other errors if files cannot be read or written.
     pub fn open(path: impl AsRef<Path>, options: &Options) -> Result<Self> {
         let path = path.as_ref().to_path_buf();
-        create_directory(&path)?;
+        disk::create_directory(&path).map_err(io_error(&path))?;
         let (acks, found) = AckFile::open(&path)?;
         format::check(&path)?;
+        creation::prepare(&path, &found).map_err(io_error(&path))?;
         let check = check::check(&path, &found, &repair::accepted(&path)?)?;
         if let Some(finding) = check.findings.first() {
             return Err(finding.error());
@@ -85,6 +91,7 @@ impl Embedded {
     /// Starts the engine on files that were checked, and upgrades them.
     pub(crate) fn start(path: PathBuf, options: &Options, mut acks: AckFile, check: &Check) -> Result<Self> {
         format::upgrade(&path)?;
+        disk::remove(&path.join(SNAPSHOTS)).map_err(io_error(&path))?;
         let torn =
             check.torn.as_ref().map(|(journal, bytes)| repair::truncate(journal, bytes)).transpose()?;
         let db = open_engine(&path, options)?;
@@ -124,6 +131,7 @@ impl Embedded {
         let mut ingester = Ingester::new(pending.clone(), db.clone(), &keyspaces);
         ingester.recover(&path, &meta, &mut last_batches)?;
         acks.set(check.highest, last_batches, false)?;
+        creation::finish(&path).map_err(io_error(&path))?;
         if let Some(torn) = torn {
             // The store has opened, so the removed end of the journal is not needed. It contains no acknowledged data.
             let _ = std::fs::remove_file(torn);
@@ -146,6 +154,7 @@ impl Embedded {
             backpressure: Backpressure::new(options.memtable),
             memtable: options.memtable,
             damage: Damage::default(),
+            snapshots: RwLock::default(),
             commits: OnceLock::new(),
             state: RwLock::new(state),
             writer: Mutex::new(Writer::new(newest_recall.unwrap_or_default(), last_item, acks, ingester)),
@@ -199,11 +208,6 @@ fn read_state(path: &Path, meta: &Keyspace, keyspaces: &[Keyspace]) -> Result<St
         }
     }
     Ok(state)
-}
-
-fn create_directory(path: &Path) -> Result<()> {
-    use std::os::unix::fs::DirBuilderExt;
-    std::fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(io_error(path))
 }
 
 /// The error for a row that cannot be decoded although its checksum is correct.

@@ -3,8 +3,9 @@
 //! A store with an older format is upgraded when it is opened. One with a newer format is not opened. An upgrade
 //! that rewrites rows only requests a rebuild. The version rises first, so that older programs never open rows that are half converted.
 
-use crate::{error::io_error, manifest};
+use crate::{error::io_error, options};
 use hongyan_core::store::{Result, StoreError};
+use hongyan_support::disk;
 use std::{fs, io::ErrorKind, path::Path};
 
 /// Name of the file with the version.
@@ -30,12 +31,22 @@ const UPGRADES: &[Upgrade] = &[
     |_| Ok(()),
     // Format 6 can contain the items and facts of feature level 4. An older version would ignore revocations among them.
     |_| Ok(()),
+    // Format 7 has compressed tables, which an older version cannot read.
+    options::compress_new_tables,
 ];
+
+/// The version that this program writes.
+pub(crate) const CURRENT: usize = UPGRADES.len();
+
+/// The content of [`FILE`].
+pub(crate) fn content(version: usize) -> String {
+    format!("{version}\n")
+}
 
 /// The store will rebuild its derived rows when it is opened next.
 pub(crate) fn request_rebuild(directory: &Path) -> Result<()> {
     let path = directory.join(REBUILD);
-    manifest::replace(&path, &[]).map_err(io_error(&path))
+    disk::replace(&path, &[]).map_err(io_error(&path))
 }
 
 pub(crate) fn needs_rebuild(directory: &Path) -> bool {
@@ -53,6 +64,16 @@ pub(crate) fn check(directory: &Path) -> Result<()> {
     version(directory, UPGRADES).map(drop)
 }
 
+/// Whether the file has the version that this program writes.
+pub(crate) fn is_current(directory: &Path) -> bool {
+    version(directory, UPGRADES).is_ok_and(|version| version == CURRENT)
+}
+
+/// Whether the store is from a version whose backups have a manifest.
+pub(crate) fn has_manifests(directory: &Path) -> Result<bool> {
+    Ok(version(directory, UPGRADES)? >= 7)
+}
+
 /// Whether `meta` can contain redo records, see [`crate::pending`].
 pub(crate) fn has_records(directory: &Path) -> Result<bool> {
     Ok(version(directory, UPGRADES)? >= 5)
@@ -68,11 +89,11 @@ pub(crate) fn upgrade(directory: &Path) -> Result<()> {
 
 fn version(directory: &Path, upgrades: &[Upgrade]) -> Result<usize> {
     let path = directory.join(FILE);
-    let version = match fs::read_to_string(&path) {
-        Ok(text) => text.trim().parse().map_err(|_| StoreError::Damaged {
+    let version = match fs::read(&path) {
+        Ok(text) => String::from_utf8_lossy(&text).trim().parse().map_err(|_| StoreError::Damaged {
             file: path.clone(),
             what: "it does not contain the version of the format".into(),
-            advice: format!("This program writes version {}. Restore a backup", upgrades.len()),
+            advice: format!("If this version of Hongyan has used the store last, write {} into the file. Otherwise restore a backup", upgrades.len()),
         })?,
         Err(error) if error.kind() == ErrorKind::NotFound => 0,
         Err(error) => return Err(io_error(&path)(error)),
@@ -87,7 +108,7 @@ fn upgrade_with(directory: &Path, upgrades: &[Upgrade]) -> Result<()> {
     let (path, version) = (directory.join(FILE), version(directory, upgrades)?);
     for (from, upgrade) in upgrades.iter().enumerate().skip(version) {
         upgrade(directory)?;
-        manifest::replace(&path, format!("{}\n", from + 1).as_bytes()).map_err(io_error(&path))?;
+        disk::replace(&path, content(from + 1).as_bytes()).map_err(io_error(&path))?;
         if version > 0 {
             tracing::info!(
                 version = from + 1,
@@ -107,18 +128,18 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let (path, version) = (directory.path(), || fs::read_to_string(directory.path().join(FILE)).unwrap());
         upgrade(path).unwrap();
-        assert_eq!(version(), "6\n");
+        assert_eq!(version(), "7\n");
         let second: Upgrade = |path| fs::write(path.join("second"), "").map_err(io_error(path));
         let fails: Upgrade = |_| Err(StoreError::Full);
         let later = [UPGRADES, &[second, fails]].concat();
         assert!(matches!(upgrade_with(path, &later), Err(StoreError::Full)));
         // The next attempt continues with the step that has failed.
-        assert_eq!((version().as_str(), path.join("second").exists()), ("7\n", true));
+        assert_eq!((version().as_str(), path.join("second").exists()), ("8\n", true));
         let error = upgrade(path).unwrap_err().to_string();
         assert!(
-            error.contains("has format 7, but this version of Hongyan supports only formats up to 6"),
+            error.contains("has format 8, but this version of Hongyan supports only formats up to 7"),
             "{error}"
         );
-        assert_eq!(version(), "7\n");
+        assert_eq!(version(), "8\n");
     }
 }

@@ -3,7 +3,6 @@
 use crate::{
     Embedded,
     codec::{List, Position, inbox_position},
-    embedded::malformed,
     pending::Query,
 };
 use fjall::Readable as _;
@@ -72,7 +71,7 @@ impl Embedded {
         std::iter::from_fn(move || if reverse { rows.next_back() } else { rows.next() }).map(move |row| {
             let (key, value) = row.into_inner().map_err(|error| self.read_error(error))?;
             let row = list.position(&key).and_then(|position| Ok((position, list.row(position, &value)?)));
-            row.map_err(|error| malformed(keyspace, error))
+            row.map_err(|error| self.malformed(keyspace, error))
         })
     }
 }

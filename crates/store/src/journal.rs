@@ -8,6 +8,7 @@
 
 use crate::codec::{self, BATCH_KEY, BatchHeader, HEADER_LEN, HEADER_MAGIC};
 use std::{
+    cmp::Ordering,
     fs::File,
     io::{self, Read},
     ops::Range,
@@ -59,6 +60,14 @@ struct Batch {
 /// Length of the batch at the start of `data`, its sequence number, and its header if the checksum is correct. `None` if
 /// there is no batch.
 fn batch(data: &[u8]) -> Option<(usize, u64, Option<BatchHeader>)> {
+    batch_with_rows(data, |_, _, _| {})
+}
+
+/// Like [`batch`]. Passes keyspace, key and value of each row that is no deletion to `each`, before the checksum is known.
+fn batch_with_rows<'a>(
+    data: &'a [u8],
+    mut each: impl FnMut(u64, &'a [u8], &'a [u8]),
+) -> Option<(usize, u64, Option<BatchHeader>)> {
     let mut at = START;
     let start = data.get(..START)?;
     if start[0] != 1 {
@@ -80,6 +89,9 @@ fn batch(data: &[u8]) -> Option<(usize, u64, Option<BatchHeader>)> {
         if i == 0 && &body[..key] == BATCH_KEY {
             header = codec::read_header(&body[key..]).ok();
         }
+        if item[1] == 0 {
+            each(u64::from_le_bytes(item[3..11].try_into().ok()?), &body[..key], &body[key..]);
+        }
         at = end;
     }
     let end = data.get(at..at + END)?;
@@ -88,6 +100,30 @@ fn batch(data: &[u8]) -> Option<(usize, u64, Option<BatchHeader>)> {
     }
     let sum = xxhash_rust::xxh3::xxh3_64(&data[START..at]).to_le_bytes();
     Some((at + END, seqno, header.filter(|_| end[1..9] == sum)))
+}
+
+/// The keys and values that a journal without damage writes to a keyspace, in order.
+pub(crate) fn rows(mut data: &[u8], keyspace: u64) -> Vec<(&[u8], &[u8])> {
+    let mut rows = Vec::new();
+    while let Some((len, ..)) =
+        batch_with_rows(data, |of, key, value| rows.extend((of == keyspace).then_some((key, value))))
+    {
+        data = &data[len..];
+    }
+    rows
+}
+
+/// A journal without the batches after the number `last`.
+pub(crate) fn up_to(data: &[u8], last: u64) -> &[u8] {
+    let mut at = 0;
+    while let Some((len, _, Some(header))) = batch(&data[at..]) {
+        match header.id.number.cmp(&last) {
+            Ordering::Less => at += len,
+            Ordering::Equal => return &data[..at + len],
+            Ordering::Greater => return &data[..at],
+        }
+    }
+    data
 }
 
 /// The bytes of a journal without the zeros at its end, which are often tens of megabytes.

@@ -11,17 +11,19 @@
 //!
 //! | module | purpose |
 //! | --- | --- |
-//! | `embedded` | opens the store |
+//! | `embedded`, `creation` | open the store |
 //! | `append`, `summaries`, `trim` | write |
 //! | `read`, `history` | read |
 //! | `pending` | rows of `history` and `inbox` that are not in tables yet |
 //! | `lists` | each user's groups, and users by name |
 //! | `codec` | keys and values as bytes |
 //! | `options`, `backpressure`, `rotation`, `retired`, `space` | settings, limits for memory and disk |
-//! | `format`, `rebuild`, `backup` | versions of the format, upgrades, copies of the store |
+//! | `format`, `rebuild` | versions of the format, upgrades |
+//! | `snapshot`, `backup`, `verify` | copy and check the store while it is in use |
+//! | `purge`, `deleted` | remove deleted content from the files |
 //! | `acknowledged`, `check`, `journal`, `manifest` | find missing and damaged data before the engine can truncate its files |
 //! | `postgres` | the store in a database |
-//! | `damage`, `repair`, `reindex` | name damaged files, drop unreadable data, and restore the index |
+//! | `damage`, `repair`, `salvage`, `reindex` | name damaged files, drop unreadable data, and restore the index |
 
 mod acknowledged;
 mod append;
@@ -29,7 +31,9 @@ mod backpressure;
 mod backup;
 mod check;
 mod codec;
+mod creation;
 mod damage;
+mod deleted;
 mod embedded;
 mod error;
 mod format;
@@ -48,14 +52,20 @@ mod reindex;
 mod repair;
 mod retired;
 mod rotation;
+mod salvage;
+mod snapshot;
 mod space;
 mod summaries;
 mod trim;
+mod verify;
 
 pub use check::{Finding, LostBatches};
 pub use embedded::Embedded;
+pub use manifest::Table;
 pub use options::Options;
-pub use outside::{check_format, is_open};
+pub use outside::{check_format, exists, has_manifests, is_open};
 pub use postgres::{Inspection, Postgres, Schema};
-pub use repair::{RepairReport, accept_loss, inspect, is_incomplete, mark_incomplete, repair};
+pub use repair::{
+    RepairReport, accept_loss, inspect, inspect_backup, is_incomplete, mark_incomplete, repair,
+};
 pub use space::{Standbys, Usage};

@@ -4,27 +4,57 @@
 //! manifest `v<number>` (an sfa archive; its section `tables` lists levels, runs, and the id and XXH3 of each table) and
 //! `tables/<id>` (lsm-tree 3.1, `version/persist.rs`).
 
+use crate::codec::KEYSPACES;
+pub(crate) use hongyan_backup::Damage as BadFile;
+use hongyan_support::{
+    disk::{self, replace},
+    pace::Pace,
+};
 use std::{
-    fs::File,
-    io::{self, Read},
+    io,
     path::{Path, PathBuf},
 };
-use xxhash_rust::xxh3::{Xxh3, xxh3_128};
+use xxhash_rust::xxh3::xxh3_128;
 
-/// A missing or damaged file.
-#[derive(Debug)]
-pub(crate) struct BadFile {
-    pub(crate) file: PathBuf,
-    pub(crate) what: String,
+/// The engine numbers keyspaces in the order of their creation: its own list, `meta`, and then [`KEYSPACES`].
+const FIRST_KEYSPACE: usize = 2;
+
+/// A file with sorted rows. It never changes.
+#[derive(Clone, Debug)]
+pub struct Table {
+    pub(crate) id: u64,
+    /// Where it is.
+    pub path: PathBuf,
+    pub(crate) sum: u128,
+    global_seqno: u64,
 }
 
-/// One table of a manifest.
-#[derive(Clone, Debug)]
-pub(crate) struct Table {
-    pub(crate) id: u64,
-    pub(crate) path: PathBuf,
-    sum: u128,
-    global_seqno: u64,
+/// The engine's number for the keyspace with this index in [`KEYSPACES`].
+pub(crate) const fn number_of(index: usize) -> u64 {
+    (FIRST_KEYSPACE + index) as u64
+}
+
+/// The index in [`KEYSPACES`] of the keyspace in a directory.
+pub(crate) fn index_of(directory: &Path) -> Option<usize> {
+    (0..KEYSPACES.len()).find(|index| directory.ends_with(number_of(*index).to_string()))
+}
+
+/// The directories of all keyspaces of a store.
+pub(crate) fn directories(store: &Path) -> impl Iterator<Item = PathBuf> {
+    (0..number_of(KEYSPACES.len())).map(move |number| store.join("keyspaces").join(number.to_string()))
+}
+
+/// The tables that the readable manifests of a store list, in the order of their paths.
+pub(crate) fn all_tables(store: &Path) -> Vec<Table> {
+    let manifests = directories(store).filter_map(|directory| latest(&directory).ok());
+    let mut tables: Vec<_> = manifests.flat_map(|manifest| manifest.levels).flatten().flatten().collect();
+    tables.sort_by(|one, other| one.path.cmp(&other.path));
+    tables
+}
+
+/// Like [`parsed`], for a keyspace whose manifest the engine may be replacing.
+fn latest(directory: &Path) -> Result<Manifest, BadFile> {
+    parsed(directory).or_else(|_| parsed(directory))
 }
 
 /// The tables of a keyspace by level and run.
@@ -39,11 +69,7 @@ fn read(file: &Path) -> Result<Vec<u8>, BadFile> {
 }
 
 fn unreadable(file: &Path, error: &io::Error) -> BadFile {
-    let what = match error.kind() {
-        io::ErrorKind::NotFound => "the file is missing".into(),
-        _ => format!("the file cannot be read: {error}"),
-    };
-    BadFile { file: file.into(), what }
+    BadFile { file: file.into(), what: disk::unreadable(error) }
 }
 
 /// Reads and checks the manifest of a keyspace. All tables have to exist.
@@ -61,7 +87,8 @@ pub(crate) fn manifest(directory: &Path) -> Result<Manifest, BadFile> {
     Ok(manifest)
 }
 
-fn parsed(directory: &Path) -> Result<Manifest, BadFile> {
+/// Reads and checks the manifest of a keyspace, but not its tables.
+pub(crate) fn parsed(directory: &Path) -> Result<Manifest, BadFile> {
     let current = directory.join("current");
     let pointer = read(&current)?;
     let damaged = |file: &Path, what: &str| BadFile { file: file.into(), what: what.into() };
@@ -129,12 +156,12 @@ impl Manifest {
 
     /// Missing and damaged tables. Reads all of them.
     pub(crate) fn damaged(&self) -> Vec<BadFile> {
-        self.tables().filter_map(|table| table.check().err()).collect()
+        self.tables().filter_map(|table| table.verify(&Pace::default()).ok()?).collect()
     }
 }
 
-/// Removes the table `id` from the keyspace in `directory`: writes a new manifest and updates `current`.
-pub(crate) fn remove_table(directory: &Path, id: u64) -> io::Result<()> {
+/// Gives the table `id` of the keyspace in `directory` a new checksum, or removes it: writes a new manifest and updates `current`.
+pub(crate) fn replace_table(directory: &Path, id: u64, sum: Option<u128>) -> io::Result<()> {
     use io::Write;
     let bad = || io::Error::other("the manifest has an unknown or invalid format");
     let manifest = parsed(directory).map_err(|bad| io::Error::other(bad.what))?;
@@ -142,7 +169,7 @@ pub(crate) fn remove_table(directory: &Path, id: u64) -> io::Result<()> {
     let mut writer = sfa::Writer::from_writer(io::Cursor::new(Vec::new()));
     for (name, mut section) in sections(&manifest.path, &bytes).ok_or_else(bad)? {
         if name == b"tables" {
-            section = encode(&manifest.levels, id);
+            section = encode(&manifest.levels, id, sum);
         }
         writer.start(name)?;
         writer.write_all(&section)?;
@@ -157,12 +184,12 @@ pub(crate) fn remove_table(directory: &Path, id: u64) -> io::Result<()> {
     replace(&directory.join("current"), &pointer)
 }
 
-fn encode(levels: &[Vec<Vec<Table>>], without: u64) -> Vec<u8> {
+fn encode(levels: &[Vec<Vec<Table>>], id: u64, sum: Option<u128>) -> Vec<u8> {
     let mut out = vec![levels.len() as u8];
     for level in levels {
         let runs: Vec<Vec<&Table>> = level
             .iter()
-            .map(|run| run.iter().filter(|table| table.id != without).collect())
+            .map(|run| run.iter().filter(|table| table.id != id || sum.is_some()).collect())
             .filter(|run: &Vec<_>| !run.is_empty())
             .collect();
         out.push(runs.len() as u8);
@@ -171,7 +198,7 @@ fn encode(levels: &[Vec<Vec<Table>>], without: u64) -> Vec<u8> {
             for table in run {
                 out.extend_from_slice(&table.id.to_le_bytes());
                 out.push(0);
-                out.extend_from_slice(&table.sum.to_le_bytes());
+                out.extend_from_slice(&sum.filter(|_| table.id == id).unwrap_or(table.sum).to_le_bytes());
                 out.extend_from_slice(&table.global_seqno.to_le_bytes());
             }
         }
@@ -180,31 +207,24 @@ fn encode(levels: &[Vec<Vec<Table>>], without: u64) -> Vec<u8> {
 }
 
 impl Table {
-    /// Compares the file with its checksum.
-    pub(crate) fn check(&self) -> Result<(), BadFile> {
-        let failed = |error: io::Error| unreadable(&self.path, &error);
-        let mut file = File::open(&self.path).map_err(failed)?;
-        let (mut hash, mut buffer) = (Xxh3::new(), vec![0; 1 << 20]);
-        loop {
-            match file.read(&mut buffer).map_err(failed)? {
-                0 => break,
-                len => hash.update(&buffer[..len]),
-            }
-        }
-        if hash.digest128() == self.sum {
-            return Ok(());
-        }
-        Err(BadFile { file: self.path.clone(), what: "its checksum is wrong".into() })
+    /// The directory of its keyspace.
+    pub(crate) fn directory(&self) -> &Path {
+        self.path.ancestors().nth(2).unwrap_or(&self.path)
     }
-}
 
-/// Replaces a file atomically. After a power failure, it has either the old or the new content.
-pub(crate) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    use io::Write;
-    let new = path.with_extension("new");
-    let mut file = File::create(&new)?;
-    file.write_all(bytes)?;
-    file.sync_all()?;
-    std::fs::rename(&new, path)?;
-    path.parent().map_or(Ok(()), |directory| File::open(directory)?.sync_all())
+    /// Reads the file, and compares it with its checksum. A table that the engine has merged and deleted is not damaged.
+    ///
+    /// # Errors
+    /// If the work was stopped, or the process lacks memory or file descriptors.
+    pub fn verify(&self, pace: &Pace) -> io::Result<Option<BadFile>> {
+        let damage = match disk::checksum(&self.path, pace) {
+            Ok(sum) if sum == self.sum => return Ok(None),
+            Ok(_) => BadFile { file: self.path.clone(), what: "its checksum is wrong".into() },
+            Err(error) if disk::is_passing(&error) => return Err(error),
+            Err(error) => unreadable(&self.path, &error),
+        };
+        let is_merged =
+            latest(self.directory()).is_ok_and(|manifest| manifest.tables().all(|table| table.id != self.id));
+        Ok((!is_merged).then_some(damage))
+    }
 }

@@ -1,11 +1,13 @@
 //! Settings of the store and of the engine.
 
+use crate::{codec::KEYSPACES, error::engine_error, manifest};
 use fjall::{
-    Database, DatabaseBuilder, KeyspaceCreateOptions,
+    AbstractTree as _, CompressionType, Database, DatabaseBuilder, KeyspaceCreateOptions,
     compaction::Leveled,
     config::{BlockSizePolicy, BloomConstructionPolicy, CompressionPolicy, FilterPolicy, FilterPolicyEntry},
 };
-use hongyan_core::store::Indexer;
+use hongyan_core::store::{Indexer, Result};
+use lsm_tree::{SequenceNumberCounter, coding::Encode as _};
 use std::{path::Path, sync::Arc};
 
 /// Settings of [`Embedded`](crate::Embedded).
@@ -54,6 +56,8 @@ impl Options {
             .worker_threads(1)
             .cache_size(self.cache)
             .max_journaling_size(self.journals.max(64 << 20))
+            // `journal` reads them, and they are deleted soon.
+            .journal_compression(CompressionType::None)
             // Each append syncs the journal itself.
             .manual_journal_persist(true)
     }
@@ -74,7 +78,7 @@ pub(crate) fn merging() -> Arc<Leveled> {
 pub(crate) fn keyspace(name: &str, memtable: u64) -> KeyspaceCreateOptions {
     let options = KeyspaceCreateOptions::default()
         .max_memtable_size(memtable_size(name, memtable))
-        .data_block_compression_policy(CompressionPolicy::disabled())
+        .data_block_compression_policy(CompressionPolicy::all(CompressionType::Lz4))
         .index_block_compression_policy(CompressionPolicy::disabled());
     match name {
         // Tables do not overlap, so the engine moves them to the last level without merging. Nearly all lookups are for rows
@@ -94,6 +98,60 @@ pub(crate) fn keyspace(name: &str, memtable: u64) -> KeyspaceCreateOptions {
             let filter = FilterPolicyEntry::Bloom(BloomConstructionPolicy::BitsPerKey(10.0));
             options.filter_policy(FilterPolicy::all(filter))
         }
+        // Its rows are deleted soon.
+        "meta" => options.data_block_compression_policy(CompressionPolicy::disabled()),
         _ => options,
+    }
+}
+
+/// The key and value in the engine's list of keyspaces that turn on compression for one of [`KEYSPACES`].
+pub(crate) fn compression_row(keyspace: usize) -> (Vec<u8>, Vec<u8>) {
+    let number = manifest::number_of(keyspace).to_be_bytes();
+    // A policy with one entry applies to all levels.
+    let policy = [&[1][..], &CompressionType::Lz4.encode_into_vec()].concat();
+    ([&b"c"[..], &number, b"data_block_compression_policy"].concat(), policy)
+}
+
+/// Turns on compression for the keyspaces of an existing store. The engine has no call for this, so it changes the engine's list of keyspaces
+/// (fjall 3.1, `meta_keyspace.rs`).
+pub(crate) fn compress_new_tables(store: &Path) -> Result<()> {
+    let list = store.join("keyspaces/0");
+    if !list.join("current").exists() {
+        return Ok(());
+    }
+    let write = || {
+        let seqno = SequenceNumberCounter::default();
+        let tree = lsm_tree::Config::new(&list, seqno.clone(), SequenceNumberCounter::default()).open()?;
+        seqno.set(tree.get_highest_seqno().map_or(0, |highest| highest + 1));
+        let mut table = tree.ingestion()?;
+        for (key, policy) in (0..KEYSPACES.len()).map(compression_row) {
+            table.write(key, policy)?;
+        }
+        table.finish()
+    };
+    write().map_err(|error: lsm_tree::Error| engine_error(&list, error.into()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_keyspaces_of_an_old_store_get_compression() {
+        let directory = tempfile::tempdir().unwrap();
+        let plain =
+            || KeyspaceCreateOptions::default().data_block_compression_policy(CompressionPolicy::disabled());
+        let compressed = || {
+            let db = Database::builder(directory.path()).open().unwrap();
+            let keyspaces = ["meta"].iter().chain(&KEYSPACES).map(|name| db.keyspace(name, plain).unwrap());
+            keyspaces
+                .filter(|of| of.tree.tree_config().data_block_compression_policy[0] == CompressionType::Lz4)
+                .count()
+        };
+        assert_eq!(compressed(), 0);
+        for _ in 0..2 {
+            compress_new_tables(directory.path()).unwrap();
+            assert_eq!(compressed(), KEYSPACES.len());
+        }
     }
 }

@@ -20,3 +20,18 @@ pub fn is_open(directory: &Path) -> bool {
     let lock = File::open(directory.join("lock"));
     lock.is_ok_and(|file| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)))
 }
+
+/// Whether the store in `directory` is from a version whose backups have a manifest.
+///
+/// # Errors
+/// As for [`check_format`].
+pub fn has_manifests(directory: &Path) -> Result<bool> {
+    crate::format::has_manifests(directory)
+}
+
+/// Whether a store was created in `directory`, even if it is damaged.
+#[must_use]
+pub fn exists(directory: &Path) -> bool {
+    let has_journal = crate::acknowledged::newest_journal(directory).is_ok_and(|newest| newest.is_some());
+    has_journal || ["version", "keyspaces"].iter().any(|name| directory.join(name).exists())
+}

@@ -5,10 +5,11 @@
 
 use crate::{
     Embedded,
-    acknowledged::journal_number,
     append::Rows,
-    codec::{self, FACT_LOG, FACTS, GROUPS, LOG},
+    codec::{self, LOG},
+    deleted::Content,
     error::io_error,
+    snapshot::SNAPSHOTS,
     space::Purpose,
 };
 use fjall::Keyspace;
@@ -19,6 +20,7 @@ use hongyan_core::{
         index::{is_placeholder, placeholder},
     },
 };
+use hongyan_support::disk;
 use std::{
     fs,
     ops::{
@@ -28,8 +30,6 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// The keyspaces that contain users' texts. `groups` has the list of names.
-const WITH_TEXTS: [usize; 4] = [LOG, FACT_LOG, FACTS, GROUPS];
 /// The engine begins a new journal only when the current one has 64 MB. A purge fills it with rows of this size.
 const PADDING: usize = 1 << 20;
 const JOURNAL: u64 = 64 << 20;
@@ -39,28 +39,65 @@ const ROWS: usize = 2_000;
 const WAIT: Duration = Duration::from_secs(120);
 
 impl Embedded {
-    /// Removes everything that was erased, recalled or deleted before the call from all files. Reads and appends continue. The log is
-    /// written again, so this needs free space of its size.
+    /// Removes everything that was erased, recalled or deleted before the call from all files. Reads and appends continue. If a message
+    /// was deleted, the log is written again, which needs free space of its size.
     ///
     /// # Errors
     /// [`StoreError::Full`] if there is not enough space. Other errors if files cannot be read or written.
     pub fn purge(&self) -> Result<()> {
-        let largest = WITH_TEXTS.iter().map(|index| self.keyspaces[*index].disk_space()).max().unwrap_or(0);
+        let mut contents = Vec::new();
+        for content in Content::ALL {
+            contents.extend(self.needs_purge(content)?.then_some(content));
+        }
+        let keyspaces: Vec<_> = contents
+            .iter()
+            .flat_map(|content| content.keyspaces())
+            .map(|index| &self.keyspaces[*index])
+            .collect();
+        let Some(largest) = keyspaces.iter().map(|keyspace| keyspace.disk_space()).max() else {
+            return Ok(());
+        };
         self.space.check(largest + 2 * JOURNAL, Purpose::Store)?;
-        self.replace_trimmed()?;
-        let newest = self.journals()?.into_iter().max();
+        let (mut batch, trimmed) = self.position();
+        if contents.contains(&Content::Messages) {
+            self.replace_trimmed(trimmed)?;
+            // The placeholders count as deletions. What was trimmed meanwhile needs another purge.
+            batch =
+                Some(self.position()).filter(|(_, now)| *now == trimmed).map_or(batch, |(batch, _)| batch);
+        }
+        self.replace_journals()?;
+        self.replace_tables(&keyspaces)?;
+        {
+            let _no_snapshot = self.snapshots.write();
+            disk::remove(&self.path.join(SNAPSHOTS)).map_err(io_error(&self.path))?;
+        }
+        self.set_purged(&contents, batch)
+    }
+
+    /// The number of the last batch, and how far the log was trimmed then.
+    fn position(&self) -> (u64, Seq) {
+        let writer = self.writer.lock();
+        (writer.record().batch.number, self.state.read().trimmed)
+    }
+
+    pub(crate) fn replace_journals(&self) -> Result<()> {
+        let journals = || self.journals().map_err(io_error(&self.path));
+        let newest = journals()?.into_iter().max();
         self.wait("begin a new journal", || {
             (0..8).try_for_each(|_| self.pad(PADDING))?;
             self.flush(&self.meta)?;
-            Ok(self.journals()?.into_iter().max() > newest)
+            Ok(journals()?.into_iter().max() > newest)
         })?;
         self.wait("delete the old journals", || {
             self.keyspaces.iter().try_for_each(|keyspace| self.flush(keyspace))?;
             self.collect()?;
-            Ok(self.journals()?.into_iter().min() > newest)
-        })?;
+            Ok(journals()?.into_iter().min() > newest)
+        })
+    }
+
+    fn replace_tables(&self, keyspaces: &[&Keyspace]) -> Result<()> {
         let mut old = Vec::new();
-        for keyspace in WITH_TEXTS.iter().map(|index| &self.keyspaces[*index]).chain([&self.meta]) {
+        for keyspace in keyspaces.iter().copied().chain([&self.meta]) {
             let tables = keyspace.path().join("tables");
             old.extend(fs::read_dir(&tables).map_err(io_error(&tables))?.flatten().map(|table| table.path()));
             // A merge keeps the values that a running read may need.
@@ -68,7 +105,7 @@ impl Embedded {
             self.wait("finish reads", || {
                 self.collect().map(|()| self.db.supervisor.snapshot_tracker.get_seqno_safe_to_gc() >= written)
             })?;
-            keyspace.major_compact().map_err(|error| self.write_error(error))?;
+            keyspace.major_compact().map_err(|error| self.ingestion_error(error))?;
         }
         self.wait("delete the old tables", || {
             self.collect().map(|()| old.iter().all(|table| !table.exists()))
@@ -76,8 +113,8 @@ impl Embedded {
     }
 
     /// Trimming hides the rows of `log`, and drops only whole tables. This replaces the remaining ones with placeholders.
-    fn replace_trimmed(&self) -> Result<()> {
-        let (mut after, trimmed): (Seq, Seq) = (0, self.state.read().trimmed);
+    fn replace_trimmed(&self, trimmed: Seq) -> Result<()> {
+        let mut after = 0;
         while after < trimmed {
             let mut changes = Vec::new();
             let (from, upto) = (after.to_be_bytes(), trimmed.to_be_bytes());
@@ -99,11 +136,6 @@ impl Embedded {
         Ok(())
     }
 
-    fn journals(&self) -> Result<Vec<u64>> {
-        let files = fs::read_dir(&self.path).map_err(io_error(&self.path))?;
-        Ok(files.flatten().filter_map(|file| journal_number(&file.path())).collect())
-    }
-
     fn pad(&self, bytes: usize) -> Result<()> {
         let mut writer = self.writer.lock();
         let mut rows = Rows::new(self, &writer, Timestamp::ZERO, 0, 0);
@@ -111,13 +143,13 @@ impl Embedded {
         rows.commit(&mut writer, Purpose::Delete)
     }
 
-    fn flush(&self, keyspace: &Keyspace) -> Result<()> {
+    pub(crate) fn flush(&self, keyspace: &Keyspace) -> Result<()> {
         keyspace.rotate_memtable().map_err(|error| self.write_error(error))?;
         self.wait("write a table", || Ok(keyspace.sealed_memtable_count() == 0))
     }
 
     /// Lets the engine delete the files that it no longer needs. It does so when it replaces a memtable.
-    fn collect(&self) -> Result<()> {
+    pub(crate) fn collect(&self) -> Result<()> {
         self.pad(0)?;
         self.flush(&self.meta)
     }

@@ -6,7 +6,6 @@ use crate::{
     codec::{
         self, CHECKPOINTS, Decoded, FACT_LOG, FACTS, GROUPS, LOG, MEMBERS, Malformed, RECALLS, SUMMARIES,
     },
-    embedded::malformed,
 };
 use fjall::{Readable, Slice, Snapshot};
 use hongyan_core::{
@@ -71,7 +70,7 @@ impl View<'_> {
     ) -> Result<Option<T>> {
         let keyspace = &self.store.keyspaces[keyspace];
         let value = self.snapshot.get(keyspace, key).map_err(|error| self.store.read_error(error))?;
-        value.map(|value| decode(&value)).transpose().map_err(|error| malformed(keyspace, error))
+        value.map(|value| decode(&value)).transpose().map_err(|error| self.store.malformed(keyspace, error))
     }
 
     /// Passes the rows of a range to `each` until it returns `Break`.
@@ -88,7 +87,7 @@ impl View<'_> {
             let row = if reverse { rows.next_back() } else { rows.next() };
             let Some(row) = row else { return Ok(()) };
             let (key, value) = row.into_inner().map_err(|error| self.store.read_error(error))?;
-            if each(&key, &value).map_err(|error| malformed(keyspace, error))?.is_break() {
+            if each(&key, &value).map_err(|error| self.store.malformed(keyspace, error))?.is_break() {
                 return Ok(());
             }
         }
@@ -106,7 +105,7 @@ impl View<'_> {
         rows.into_iter().flatten().map(move |row| {
             let (key, value) = row.into_inner().map_err(|error| self.store.read_error(error))?;
             let item = codec::read_seq(&key).and_then(|seq| Ok((seq, codec::read_log(&value)?)));
-            item.map_err(|error| malformed(&self.store.keyspaces[keyspace], error))
+            item.map_err(|error| self.store.malformed(&self.store.keyspaces[keyspace], error))
         })
     }
 

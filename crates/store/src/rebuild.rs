@@ -106,7 +106,7 @@ impl Embedded {
     }
 
     /// Passes the rows from the key `from` on, and before the key `end`, to `each`. Writes the rows that it adds.
-    fn rewrite(
+    pub(crate) fn rewrite(
         &self,
         keyspace: usize,
         from: &[u8],

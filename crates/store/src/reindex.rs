@@ -3,9 +3,9 @@
 use crate::{
     Embedded,
     append::{Rows, Tables},
-    codec::{self, LOG},
+    codec::{self, FACT_LOG, GROUPS, LOG, SUMMARIES},
     error::io_error,
-    manifest,
+    journal, manifest,
     space::Purpose,
 };
 use hongyan_core::{
@@ -13,6 +13,7 @@ use hongyan_core::{
     model::Timestamp,
     store::{Batch, Change, Note, Result, Seq, State, Stored},
 };
+use hongyan_support::disk;
 use std::{
     fs,
     io::ErrorKind,
@@ -36,7 +37,7 @@ const REQUEST: &str = "reindex";
 pub(crate) fn request(directory: &Path, first: u64) -> Result<()> {
     let first = requested(directory)?.map_or(first, |earlier| earlier.min(first));
     let path = directory.join(REQUEST);
-    manifest::replace(&path, format!("{first}\n").as_bytes()).map_err(io_error(&path))
+    disk::replace(&path, format!("{first}\n").as_bytes()).map_err(io_error(&path))
 }
 
 /// The first batch of an unfinished [`request`]. An invalid file stands for all batches.
@@ -54,9 +55,60 @@ impl Embedded {
     pub(crate) fn reindex_requested(&self) -> Result<()> {
         let Some(first) = requested(&self.path)? else { return Ok(()) };
         tracing::info!("indexing the log again after a repair");
+        if first < u64::MAX {
+            self.recover_from_journals()?;
+            self.forget_upkeep()?;
+        }
         self.reindex(first)?;
         let path = self.path.join(REQUEST);
         fs::remove_file(&path).map_err(io_error(&path))
+    }
+
+    /// Writes the items again that a lost block had, if a journal still has them.
+    fn recover_from_journals(&self) -> Result<()> {
+        let mut numbers = self.journals().map_err(io_error(&self.path))?;
+        // The newest version of an item comes first.
+        numbers.sort_unstable_by(|one, other| other.cmp(one));
+        for number in numbers {
+            let path = self.path.join(format!("{number}.jnl"));
+            let bytes = match journal::bytes(&path) {
+                Err(error) if error.kind() == ErrorKind::NotFound => continue,
+                bytes => bytes.map_err(io_error(&path))?,
+            };
+            for index in [LOG, FACT_LOG] {
+                for rows in journal::rows(&bytes, manifest::number_of(index)).rchunks(ITEMS) {
+                    self.write_missing(index, rows)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn write_missing(&self, index: usize, rows: &[(&[u8], &[u8])]) -> Result<()> {
+        let keyspace = &self.keyspaces[index];
+        let mut changes = Vec::new();
+        for (key, value) in rows {
+            if !keyspace.contains_key(key).map_err(|error| self.read_error(error))? {
+                let change =
+                    codec::read_seq(key).and_then(|seq| Ok(Change::Log(seq, codec::read_log(value)?)));
+                changes.push(change.map_err(|error| self.malformed(keyspace, error))?);
+            }
+        }
+        self.write_deletions(&changes)
+    }
+
+    /// Lets the node repeat its erasures, deletions and purges, and derive the summaries again. The lost rows may have been their results.
+    fn forget_upkeep(&self) -> Result<()> {
+        self.forget_purges()?;
+        let remove = |keyspace, from: &[u8], end: Option<&[u8]>| {
+            self.rewrite(keyspace, from, end, |key, _, rows| {
+                rows.remove(keyspace, key);
+                Ok(())
+            })
+        };
+        let notes = Note::all_upkeep();
+        remove(GROUPS, &codec::note_key(&notes.start.0), Some(&codec::note_key(&notes.end.0)))?;
+        remove(SUMMARIES, &[0, 0], None)
     }
 
     /// Indexes the items that were written by the batch `first` or later. The rows are the same as those that were lost.

@@ -6,9 +6,10 @@ use crate::{
     check::{self, Accepted, Check, Finding, Fix},
     damage,
     error::io_error,
-    format, journal, manifest, reindex,
+    format, journal, reindex, salvage,
 };
 use hongyan_core::store::{Result, StoreError};
+use hongyan_support::disk;
 use std::{
     fmt,
     fs::{self, File},
@@ -53,7 +54,7 @@ pub fn is_incomplete(path: &Path) -> bool {
 /// # Errors
 /// If the directory cannot be written.
 pub fn mark_incomplete(path: &Path) -> Result<()> {
-    manifest::replace(&path.join(INCOMPLETE), &[]).map_err(io_error(path))
+    disk::replace(&path.join(INCOMPLETE), &[]).map_err(io_error(path))
 }
 
 /// Removes the marker that [`is_incomplete`] checks, and returns whether it existed. A node may be using the store.
@@ -73,7 +74,7 @@ pub fn accept_loss(path: &Path) -> Result<bool> {
 pub(crate) fn truncate(path: &Path, bytes: &Range<usize>) -> Result<PathBuf> {
     let data = fs::read(path).map_err(io_error(path))?;
     let kept = path.with_extension("torn");
-    manifest::replace(&kept, data.get(bytes.clone()).unwrap_or_default()).map_err(io_error(&kept))?;
+    disk::replace(&kept, data.get(bytes.clone()).unwrap_or_default()).map_err(io_error(&kept))?;
     let file = File::options().write(true).open(path).map_err(io_error(path))?;
     file.set_len(bytes.start as u64).and_then(|()| file.sync_all()).map_err(io_error(path))?;
     Ok(kept)
@@ -114,7 +115,40 @@ impl fmt::Display for RepairReport {
 /// [`StoreError::Locked`] if a node is running, other errors if files cannot be read.
 pub fn inspect(path: &Path) -> Result<Vec<Finding>> {
     let (_lock, found) = open_existing(path)?;
-    Ok(check_all(path, &found, &accepted(path)?)?.findings)
+    let mut findings = check_all(path, &found, &accepted(path)?)?.findings;
+    add_losses(&mut findings)?;
+    Ok(findings)
+}
+
+/// Finds all damage in the store of a backup. Reads all data, and needs no permission to write.
+///
+/// # Errors
+/// If files cannot be read, or a newer version has written them.
+pub fn inspect_backup(path: &Path) -> Result<Vec<Finding>> {
+    let mut findings = check::check_copy(path)?;
+    add_damaged_tables(path, &mut findings);
+    Ok(findings)
+}
+
+/// Adds to the findings in keyspaces what is lost with them. Returns whether any finding loses something.
+fn add_losses(findings: &mut [Finding]) -> Result<bool> {
+    let mut loses = false;
+    for finding in findings {
+        let loss = match &finding.fix {
+            Fix::Table { directory, .. } => {
+                salvage::loss_of_table(directory, &finding.file).map_err(io_error(&finding.file))?
+            }
+            Fix::Keyspace { directory } if check::is_list(directory) => None,
+            Fix::Keyspace { directory } => salvage::loss_of_keyspace(directory),
+            Fix::Marker | Fix::Accept | Fix::Journal => {
+                loses |= finding.lost.is_some() || finding.fix == Fix::Journal;
+                continue;
+            }
+        };
+        loses |= loss.is_some();
+        finding.what += &format!("; lost: {}", loss.as_deref().unwrap_or("nothing"));
+    }
+    Ok(loses)
 }
 
 fn open_existing(path: &Path) -> Result<(AckFile, Found)> {
@@ -126,20 +160,23 @@ fn open_existing(path: &Path) -> Result<(AckFile, Found)> {
 
 fn check_all(path: &Path, found: &Found, accepted: &Accepted) -> Result<Check> {
     let mut check = check::check(path, found, accepted)?;
-    for finding in damage::damaged_tables(path) {
-        if !check.findings.iter().any(|known| known.file == finding.file) {
-            check.findings.push(finding);
-        }
-    }
+    add_damaged_tables(path, &mut check.findings);
     Ok(check)
 }
 
-/// Makes the store in the data directory `path` usable again without the lost data. Intact batches and tables stay, and the
+fn add_damaged_tables(path: &Path, findings: &mut Vec<Finding>) {
+    for finding in damage::damaged_tables(path) {
+        if !findings.iter().any(|known| known.file == finding.file) {
+            findings.push(finding);
+        }
+    }
+}
+
+/// Makes the store in the data directory `path` usable again without the lost data. Intact batches and blocks stay, and the
 /// original damaged files are kept. Items that are still in the log are indexed again. A second repair changes nothing. If a repair is
 /// interrupted, the next one or the next start completes it.
 ///
-/// Older versions of rows reappear if a removed table contained the newer ones, for example a message before it was
-/// recalled.
+/// A lost block can reveal older versions of its rows, so all recalls and erasures are applied again.
 ///
 /// # Errors
 /// [`StoreError::Locked`] if a node is running, [`StoreError::Damaged`] if the store still does not open, other errors if files
@@ -148,7 +185,7 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
     let mut report = RepairReport::default();
     for _ in 0..MAX_ROUNDS {
         let (mut acks, found) = open_existing(path)?;
-        let check = check_all(path, &found, &accepted(path)?)?;
+        let mut check = check_all(path, &found, &accepted(path)?)?;
         if check.findings.is_empty() {
             if reindex::requested(path)?.is_some() {
                 report.resumed = report.findings.is_empty();
@@ -156,6 +193,7 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
             }
             return Ok(report);
         }
+        let loses = add_losses(&mut check.findings)?;
         // The fixes remove all signs of the damage, so the requests come first. If the repair is interrupted, the next repair or start
         // carries them out. The lists need a rebuild, because they may lack rows or have outdated ones.
         format::request_rebuild(path)?;
@@ -165,7 +203,7 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
             None => new_directory(&path.join(DAMAGED)).map_err(io_error(path))?,
         };
         report.damaged = Some(damaged.clone());
-        if first_lost(&check.findings) < u64::MAX {
+        if loses {
             mark_incomplete(path)?;
         }
         for (i, finding) in check.findings.iter().enumerate() {
@@ -223,7 +261,7 @@ fn accept(directory: &Path, findings: &[Finding]) -> io::Result<()> {
             text += &format!("{} {} {}\n", lost.first, lost.last, finding.file.display());
         }
     }
-    if text.len() == before { Ok(()) } else { manifest::replace(&path, text.as_bytes()) }
+    if text.len() == before { Ok(()) } else { disk::replace(&path, text.as_bytes()) }
 }
 
 /// A new path in the directory `damaged` for the original of a file.
@@ -242,37 +280,25 @@ fn fix(root: &Path, damaged: &Path, finding: &Finding) -> io::Result<()> {
             }
             // Without any journal, the engine (fjall 3.1) does not restore its sequence number, and hides all tables.
             if journal_number(file).is_some() && newest_journal(root)?.is_none() {
-                return manifest::replace(file, &[]);
+                return disk::replace(file, &[]);
             }
             Ok(())
         }
-        Fix::Marker => manifest::replace(file, b"FJL\x03"),
+        Fix::Marker => disk::replace(file, b"FJL\x03"),
         Fix::Journal => {
             let data = fs::read(file)?;
-            manifest::replace(&original(root, damaged, file), &data)?;
+            disk::replace(&original(root, damaged, file), &data)?;
             let (runs, _) = journal::read(&data);
             let intact: Vec<u8> = runs.into_iter().flat_map(|run| data[run.bytes].to_vec()).collect();
-            manifest::replace(file, &intact)
+            disk::replace(file, &intact)
         }
-        Fix::Table { directory, id } => {
-            // The whole keyspace may have been removed because of another finding.
-            if !directory.join("current").exists() {
-                return Ok(());
-            }
-            manifest::remove_table(directory, *id)?;
-            if file.exists() { fs::rename(file, original(root, damaged, file)) } else { Ok(()) }
-        }
+        Fix::Table { directory, id } => salvage::table(directory, *id, &original(root, damaged, file)),
         Fix::Keyspace { directory } => {
             if check::is_list(directory) {
                 return restore_list(root, damaged);
             }
-            if directory.exists() {
-                fs::rename(directory, original(root, damaged, directory))?;
-            }
-            // Without an empty keyspace in its place, the engine would also ignore the keyspace's rows in the journals.
-            let counter = lsm_tree::SequenceNumberCounter::default;
-            let created = lsm_tree::Config::new(directory, counter(), counter()).open();
-            created.map(drop).map_err(io::Error::other)
+            let new = root.join(format!("salvaged-{}", directory.file_name().unwrap_or_default().display()));
+            salvage::keyspace(directory, &new, &original(root, damaged, directory))
         }
     }
 }

@@ -59,9 +59,7 @@ impl Space {
 
     /// Free disk space in bytes.
     pub(crate) fn free(&self) -> Result<u64> {
-        let stat =
-            rustix::fs::statvfs(&self.directory).map_err(|error| io_error(&self.directory)(error.into()))?;
-        let free = stat.f_bavail.saturating_mul(stat.f_frsize);
+        let free = hongyan_support::disk::free(&self.directory).map_err(io_error(&self.directory))?;
         self.measured.store(free, Ordering::Relaxed);
         Ok(free)
     }

@@ -10,13 +10,14 @@ use crate::{
     Embedded,
     append::Rows,
     codec::{self, CHECKPOINTS, LOG},
+    deleted::Content,
     read::View,
     space::Purpose,
 };
 use hongyan_core::{
     log::Body,
     model::Timestamp,
-    store::{Change, Checkpoint, Result, Seq, index::is_kept},
+    store::{Change, Checkpoint, Result, Seq, Space, index::is_kept},
 };
 use lsm_tree::AbstractTree;
 use std::ops::{
@@ -33,6 +34,30 @@ const MAX_CHECKPOINTS: usize = 256;
 
 impl Embedded {
     pub(crate) fn trim_log(&self, before: Timestamp, limit: usize) -> Result<bool> {
+        let trimmed = self.state.read().trimmed;
+        let more = self.trim_items(before, limit)?;
+        if matches!(self.space.left(), Space::Reserve | Space::Exhausted) {
+            self.free_space(!more && self.state.read().trimmed > trimmed)?;
+        }
+        Ok(more)
+    }
+
+    /// Lets the engine delete dropped tables, and with `is_last` old journals, too. By itself, it waits for new messages, which a full
+    /// node refuses.
+    fn free_space(&self, is_last: bool) -> Result<()> {
+        // The memtables have to fit.
+        if is_last && self.space.check(self.db.write_buffer_size(), Purpose::Delete).is_ok() {
+            self.keyspaces.iter().try_for_each(|keyspace| self.flush(keyspace))?;
+            let trimmed = self.state.read().trimmed;
+            self.drop_tables(trimmed)?;
+        }
+        if is_last || self.keyspaces[LOG].tree.version_free_list_len() > 0 {
+            self.collect()?;
+        }
+        Ok(())
+    }
+
+    fn trim_items(&self, before: Timestamp, limit: usize) -> Result<bool> {
         let mut writer = self.writer.lock();
         let mut state = self.state.read().clone();
         let view = self.writer_view(&writer);
@@ -51,6 +76,9 @@ impl Embedded {
             let valid = if let Body::Fact(key, _) = &item.body { view.fact(key)? } else { None };
             if is_kept(item, valid.as_ref()) {
                 continue;
+            }
+            if !item.id.series.facts {
+                rows.deletes(Content::Messages);
             }
             let mut changes = self.indexer.deletion(*seq, item, &previous);
             changes.retain(|change| item.id.series.facts || !matches!(change, Change::LogDeleted(_)));

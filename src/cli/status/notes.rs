@@ -3,6 +3,7 @@
 use super::duration;
 use crate::node::status::{Backlog, MANY_EPOCHS, Status};
 use hongyan_core::log::MAX_ENTRIES;
+use hongyan_support::calendar;
 
 /// A linked node reports every second what it has, so it may seem to lack items of this age, in seconds.
 const REPORT_TIME: f64 = 1.5;
@@ -30,6 +31,12 @@ pub(super) fn all(status: &Status) -> Vec<String> {
             "Warning: the cluster has {epochs} of at most {MAX_ENTRIES} epochs, see docs/operations.md."
         ));
     }
+    let time = |seconds: u64| format!("{} UTC", calendar::format(seconds.cast_signed()));
+    notes.extend(status.backup.as_ref().map(|backup| match backup.at.zip(backup.directory.as_ref()) {
+        Some((at, directory)) => format!("Last complete backup: {}, in {directory}.", time(at)),
+        None => "No scheduled backup is complete yet.".into(),
+    }));
+    notes.extend(status.scrub.finished.map(|at| format!("Last check for damage: {}.", time(at))));
     notes.extend(status.files.iter().flat_map(hongyan_files::FilesStatus::notes));
     notes.extend(status.push.iter().flat_map(hongyan_push::PushStatus::notes));
     notes.extend(status.database.map(|database| database.to_string()));

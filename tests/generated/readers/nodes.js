@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { COMPARED, alarmIn } from '../../services/support/agreement.js';
+import { withPlainBlocks } from '../../services/support/tables.js';
 import { POSTGRES } from '../../services/support/webhooks.js';
 import { filesBelow, readIfPresent } from '../cluster/disk.js';
 import { markerOf, marksIn } from '../model/markers.js';
@@ -44,7 +45,7 @@ export const NODES = [
       if (![...model.texts.values()].some((text) => text.isPurged)) return;
       const places = cluster.nodes
         .flatMap((node) => filesBelow(node.disk.path))
-        .map((path) => [path, marksIn(readIfPresent(path) ?? '').map(markerOf)]);
+        .map((path) => [path, marksIn(withPlainBlocks(readIfPresent(path) ?? Buffer.alloc(0))).map(markerOf)]);
       const dump = cluster.database ? markersInDatabase(cluster.database) : [];
       for (const [path, markers] of places.filter(([, some]) => some.length > 0)) checkPurged(check, path, markers);
       if (cluster.database) checkPurged(check, 'the database', dump, (text) => ITEMS.includes(text.role));

@@ -9,6 +9,7 @@ import { PushService } from './push.js';
 import { RongClient } from './rong-client.js';
 import { Users } from './users.js';
 import { Nodes, Receiver } from './webhooks.js';
+import { withPlainBlocks } from './tables.js';
 
 const SETTINGS = { 'push.allow_hosts': '127.0.0.1', 'push.delay': 0.5, 'store.reserve': 16, 'files.reserve': 16 };
 
@@ -55,11 +56,11 @@ export function marksIn(bytes) {
   return [...found].sort();
 }
 
-/** The same for the files below a directory. The store does not compress its tables. */
+/** The same for the files below a directory. */
 export function marksBelow(directory) {
   const read = (file) => {
     try {
-      return marksIn(readFileSync(join(file.parentPath, file.name)));
+      return marksIn(withPlainBlocks(readFileSync(join(file.parentPath, file.name))));
     } catch (error) {
       assert.equal(error.code, 'ENOENT');
       return [];

@@ -35,6 +35,7 @@ const OF_A_PEER = {
   link_refused: /^link to (\S+) refused/u,
   silent_peer: /^(\S+) is linked/u,
   behind: /^(\S+) lacks/u,
+  damaged: /^(\S+) /u,
   nodes_differ: /^(\S+) lacks/u,
 };
 const OF_NO_NODE = ['clock', 'epochs', 'apps_differ'];

@@ -233,6 +233,15 @@ export const en = {
   'problem.incomplete': 'A node has lost data',
   'problem.incomplete.advice':
     'If another node has the data, delete the store of this one, so that it copies everything. Otherwise run “hongyan repair --accept-loss” on it.',
+  'problem.damaged': 'The store is damaged',
+  'problem.damaged.advice':
+    'Check the disk. In a cluster, the node copies its data again from an intact node. Otherwise, restore a backup, or stop the node and run hongyan repair.',
+  'problem.backup': 'A backup needs attention',
+  'problem.backup.advice':
+    'Check that the directory of backup.to exists, can be written and has free space. The node tries again by itself. Delete damaged backups.',
+  'column.backup': 'Last backup',
+  'backup.off': 'Not scheduled',
+  'backup.none': 'None yet',
   'problem.nodes_differ': 'The data of the nodes differs',
   'problem.nodes_differ.advice':
     'Wait until no node has a backlog. Then stop all nodes that lack data, move their stores aside, and start them. If all nodes lack data, first read “Nodes differ” in docs/operations.md.',

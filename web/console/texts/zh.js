@@ -224,6 +224,14 @@ export const zh = {
   'problem.incomplete': '节点数据缺失',
   'problem.incomplete.advice':
     '如果其他节点数据完整，可删除该节点的存储让它重新同步；否则在该节点上运行 hongyan repair --accept-loss。',
+  'problem.damaged': '存储文件已损坏',
+  'problem.damaged.advice':
+    '请检查磁盘。集群中的节点会从完好的节点重新复制数据；单节点请从备份恢复，或停止节点后运行 hongyan repair。',
+  'problem.backup': '备份异常',
+  'problem.backup.advice': '请确认 backup.to 目录存在、可写且空间充足。节点会自动重试。已损坏的备份请手动删除。',
+  'column.backup': '最近备份',
+  'backup.off': '未开启',
+  'backup.none': '暂无',
   'problem.nodes_differ': '节点数据不一致',
   'problem.nodes_differ.advice':
     '等所有节点都没有积压后，停止全部缺少数据的节点，移走其存储目录，再重新启动。如果每个节点都缺少数据，请先查阅 docs/operations.md 的“Nodes differ”一节。',

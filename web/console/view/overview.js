@@ -4,7 +4,7 @@
 
 import { fill, h, morph } from '../../view/dom.js';
 import { call } from '../api.js';
-import { duration, hasText, listOf, millis, number, percent, t, term, timeOfDay } from '../language.js';
+import { dateTime, duration, hasText, listOf, millis, number, percent, t, term, timeOfDay } from '../language.js';
 import { linksOf, linkTone, nodesOf, nodeTone, problemsOf } from '../model/cluster.js';
 import { poll } from '../parts/poll.js';
 import { badge, bdi, card, errorNote, heading, hint, note, table } from '../parts/layout.js';
@@ -117,6 +117,12 @@ function problem({ kind, concerned, details }) {
   return h('div', { class: 'problem' }, h('h3', {}, title), items.length > 0 && h('ul', {}, items), advice);
 }
 
+/** @param {{ at?: number } | undefined} backup its time is in seconds */
+function lastBackup(backup) {
+  if (!backup) return t('backup.off');
+  return backup.at === undefined ? t('backup.none') : dateTime(backup.at * 1000);
+}
+
 /** @param {ClusterNode[]} nodes */
 function nodeTable(nodes) {
   const columns = [
@@ -126,6 +132,7 @@ function nodeTable(nodes) {
     t('chart.sessions'),
     t('column.uptime'),
     t('column.version'),
+    t('column.backup'),
   ];
   const rows = nodes.map((node) => {
     const { name, region, state, status } = node;
@@ -136,6 +143,7 @@ function nodeTable(nodes) {
       status && number(status.sessions),
       status && duration(status.uptime),
       status?.version,
+      status && lastBackup(status.backup),
     ];
   });
   return card(t('nodes'), table(columns, rows));

@@ -22,6 +22,12 @@ pub(super) async fn purge(call: &Call, _: Nothing) -> Result {
     Ok(json!({ "lines": lines }))
 }
 
+pub(super) async fn verify(call: &Call, _: Nothing) -> Result {
+    let node = call.parts.node.upgrade().ok_or_else(|| Code::Busy.because("the node is shutting down"))?;
+    let lines = node.verify().await.map_err(|error| Code::Failed.because(format_args!("{error:#}")))?;
+    Ok(json!({ "lines": lines }))
+}
+
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Question {

@@ -142,6 +142,7 @@ operations! {
     "apps.list": Command, Node, No, commands::list_apps;
     "apps.change": Command, Node, Itself, commands::change_app;
     "purge": Command, Node, Change, commands::purge;
+    "verify": Command, Node, No, commands::verify;
     "why": Command, AnyApp, Itself, commands::why;
 }
 

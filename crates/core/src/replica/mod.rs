@@ -118,6 +118,8 @@ pub struct Options {
     pub store_created: Timestamp,
     /// Items that this node has written before, by a record outside the store. If the store lacks some, it has returned to an older state.
     pub written: Vector,
+    /// Items of a store that this node has given up. It serves nobody until it has them again.
+    pub required: Vector,
     /// A deliberate bug, for the simulator.
     pub fault: Option<Fault>,
 }
@@ -136,6 +138,7 @@ impl Options {
             store: None,
             store_created: Timestamp::ZERO,
             written: Vector::new(),
+            required: Vector::new(),
             fault: None,
         }
     }
@@ -217,6 +220,14 @@ impl Replica {
         clock.observe(state.latest, state.latest);
         Self {
             writer: Writer::new(&options, state, now),
+            replication: Replication::new(
+                (node, store),
+                founders,
+                options.required.clone(),
+                state,
+                now,
+                fault,
+            ),
             friends_only: std::collections::BTreeSet::new(),
             options,
             clock,
@@ -226,7 +237,6 @@ impl Replica {
             sent: sent::Sent::new(state.latest),
             // A shared store is a replicated database.
             acknowledgements: Acknowledgements::new(replicated && store.is_none()),
-            replication: Replication::new((node, store), founders, state, now, fault),
             online: Online::new(node),
             rooms: Rooms::new(node, room_rate),
             streams: streaming::Streams::default(),

@@ -113,13 +113,16 @@ impl Replication {
     pub fn new(
         (node, store): (NodeId, Option<u64>),
         founders: Option<usize>,
+        required: Vector,
         state: &State,
         now: Timestamp,
         fault: Option<Fault>,
     ) -> Self {
         let joining = match founders {
             None => Joining::Done,
-            Some(_) => Joining::Behind { goals: BTreeMap::new(), heard: now, complete: state.complete },
+            Some(_) => {
+                Joining::Behind { goals: BTreeMap::new(), heard: now, complete: state.complete, required }
+            }
         };
         Self {
             node,

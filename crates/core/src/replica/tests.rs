@@ -507,6 +507,17 @@ fn old_copy() -> (MemoryStore, Vector) {
 }
 
 #[test]
+fn a_node_that_has_given_up_its_store_does_not_serve_with_less() {
+    for (required, is_ready) in [(Vector::new(), true), (old_copy().1, false)] {
+        let options = Options { founders: Some(1), required, ..Options::alone(NodeId(1)) };
+        let mut east = Node::start(MemoryStore::new(Indexer::default()), options);
+        east.link(WEST, Vector::new());
+        east.wait(4_000_000);
+        assert_eq!(east.replica.is_ready(), is_ready);
+    }
+}
+
+#[test]
 fn a_node_that_has_skipped_lost_items_reports_it() {
     for is_lost in [false, true] {
         let (store, lost) = old_copy();

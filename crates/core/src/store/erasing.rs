@@ -1,5 +1,6 @@
 //! Makes a store obey [erasures](Table::ERASURES) at once: it hides erased items from readers, and does not write those that arrive
-//! later, for example from a node that was away. [`Erasing::sweep`] then removes those that are stored.
+//! later, for example from a node that was away. [`Erasing::sweep`] then removes those that are stored. In the same way, it hides what has
+//! expired while the node was stopped, until retention has deleted it.
 
 use super::{
     Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Indexer, Note, Result, Row, Seq, State, Store,
@@ -13,7 +14,7 @@ use crate::{
 use std::{
     collections::BTreeMap,
     ops::RangeInclusive,
-    sync::{Arc, PoisonError, RwLock, RwLockReadGuard},
+    sync::{Arc, OnceLock, PoisonError, RwLock, RwLockReadGuard},
 };
 
 /// Erasures that are read at a time.
@@ -27,6 +28,8 @@ type Erased = Map<UserId, Timestamp>;
 pub struct Erasing {
     store: Arc<dyn Store>,
     erased: RwLock<Erased>,
+    /// See [`Self::hide_expired`].
+    expired: OnceLock<(Timestamp, Seq)>,
 }
 
 /// The result of a step of the sweep.
@@ -71,13 +74,27 @@ impl Erasing {
             erased.extend(page.iter().map_while(|(key, fact)| Some((key.erases()?, fact.at))));
             match page.last() {
                 Some((last, _)) if erased.len() - before == PAGE => after = last.clone(),
-                _ => return Ok(Self { store, erased: RwLock::new(erased) }),
+                _ => return Ok(Self { store, erased: RwLock::new(erased), expired: OnceLock::new() }),
             }
         }
     }
 
     fn erased(&self) -> RwLockReadGuard<'_, Erased> {
         self.erased.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Hides the messages up to the position `upto` that are from before the time `before`. Only the first call has an effect.
+    pub fn hide_expired(&self, before: Timestamp, upto: Seq) {
+        self.expired.get_or_init(|| (before, upto));
+    }
+
+    fn has_expired(&self, seq: Seq, item: &Item) -> bool {
+        let has_text = match &item.body {
+            Body::Message(_) | Body::Recall(_) => true,
+            Body::Amendment(of) => !of.change.is_personal(),
+            Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Event(_) | Body::Unreadable => false,
+        };
+        has_text && self.expired.get().is_some_and(|(before, upto)| seq <= *upto && item.at() < *before)
     }
 
     /// When a user was last erased.
@@ -236,7 +253,8 @@ impl Store for Erasing {
     fn items(&self, seqs: &[Seq]) -> Result<Vec<Option<Arc<Item>>>> {
         let mut items = self.store.items(seqs)?;
         let erased = self.erased();
-        for item in &mut items {
+        for (seq, item) in seqs.iter().zip(&mut items) {
+            item.take_if(|item| self.has_expired(*seq, item));
             item.take_if(|item| !item.id.series.facts && item.is_erased(|user| erased.get(&user).copied()));
         }
         Ok(items)

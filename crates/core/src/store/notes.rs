@@ -56,6 +56,12 @@ impl Note {
         Self([&[5][..], &user.0.to_be_bytes(), &at.0.to_be_bytes()].concat())
     }
 
+    /// The note of [`Self::compacted`], and all of [`Self::swept`].
+    #[must_use]
+    pub fn all_upkeep() -> std::ops::Range<Self> {
+        Self::compacted()..Self(vec![6])
+    }
+
     /// When deleted content was last purged from the store's files, and the sum of [`State::seq`](super::State::seq) and
     /// [`State::trimmed`](super::State::trimmed) at that time.
     #[must_use]

@@ -3,16 +3,17 @@
 //! Invariant: a backup gets only bytes that match their checksums.
 
 use super::{
-    Code, FileError, FileId, Files, Result,
+    Code, FileError, FileId, Files,
+    checksums::Checksums,
     disk::{self, create_directory},
-    record::State,
     shares::Payer,
-    source::{self, Source, blocking},
+    source::{self, blocking},
 };
+use hongyan_backup::Writer;
 use std::{
     collections::BTreeSet,
     fs::{self, File},
-    io::{self, Write as _},
+    io,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -58,70 +59,79 @@ pub fn import(from: &Path, to: &Path) -> io::Result<usize> {
     Ok(ids.len())
 }
 
+/// Why a file is not in a backup.
+enum Failure {
+    /// It has no good copy. The backup continues.
+    File(FileError),
+    /// The backup cannot be written.
+    Backup(hongyan_backup::Error),
+}
+
+impl From<FileError> for Failure {
+    fn from(error: FileError) -> Self {
+        Self::File(error)
+    }
+}
+
+/// Runs a step of a backup.
+async fn write<T: Send + 'static>(
+    writer: &Arc<Writer>,
+    step: impl FnOnce(&Writer) -> hongyan_backup::Result<T> + Send + 'static,
+) -> Result<T, Failure> {
+    let writer = writer.clone();
+    blocking(move || Ok(step(&writer))).await?.map_err(Failure::Backup)
+}
+
 impl Files {
-    /// Adds all files on the disks of the cluster to the backup in `directory`.
+    /// Adds all files on the disks of the cluster to a backup. If some have no good copy, returns a text that begins with [`INCOMPLETE`].
     ///
     /// # Errors
-    /// A text that begins with [`INCOMPLETE`], if some could not be added.
-    pub async fn backup(self: &Arc<Self>, directory: &Path) -> std::result::Result<(), String> {
-        if !*self.loaded.borrow() {
-            self.wait_for_index().await.map_err(|error| format!("{INCOMPLETE}the files: {error}"))?;
-        }
-        let root = disk::directory(directory);
-        let ids = self.index.lock().select(|entry| entry.state == State::Complete && !entry.in_bucket);
+    /// If the backup cannot be written.
+    pub async fn backup(self: &Arc<Self>, writer: &Arc<Writer>) -> hongyan_backup::Result<Option<String>> {
+        let ids = match self.on_disks().await {
+            Ok(ids) => ids,
+            Err(error) => return Ok(Some(format!("{INCOMPLETE}the files: {error}"))),
+        };
         let (mut failed, mut first) = (0, None);
         for id in ids.iter().copied() {
-            let Err(error) = self.add_to_backup(id, root.clone()).await else { continue };
-            if !self.live(id).await.is_err_and(|error| error.code == Code::Gone) {
-                failed += 1;
-                first.get_or_insert((id, error));
+            match self.add_to_backup(id, writer).await {
+                Err(Failure::Backup(error)) => return Err(error),
+                Err(Failure::File(error)) if !self.is_gone(id).await => {
+                    failed += 1;
+                    first.get_or_insert((id, error));
+                }
+                Ok(()) | Err(Failure::File(_)) => {}
             }
         }
-        if let Some((id, error)) = first {
-            return Err(format!("{INCOMPLETE}{failed} of {} files, such as {id}: {error}", ids.len()));
-        }
-        blocking(move || Ok(sync(&root, &ids)?))
-            .await
-            .map_err(|error| format!("{INCOMPLETE}the files: {error}"))
+        Ok(first
+            .map(|(id, error)| format!("{INCOMPLETE}{failed} of {} files, such as {id}: {error}", ids.len())))
     }
 
-    async fn add_to_backup(self: &Arc<Self>, id: FileId, root: PathBuf) -> Result<()> {
+    async fn add_to_backup(self: &Arc<Self>, id: FileId, writer: &Arc<Writer>) -> Result<(), Failure> {
         let size = self.live(id).await?.size;
-        let reader = self.reader(id, size).await?;
-        let (from, to) = (self.disk.path(id), root.clone());
-        let is_added =
-            reader.is_good_here().await && blocking(move || Ok(duplicate(&from, &to, id)?)).await.is_ok();
-        if !is_added {
-            write(reader.stream(0..size, Payer::Node), root, id).await?;
+        let checksums = self.checksums(id, size).await?;
+        let name = disk::path(&disk::directory(Path::new("")), id);
+        let original = self.disk.path(id);
+        let begun = write(writer, move |writer| {
+            let is_right = |link: &Path, _| {
+                checksums.is_some_and(|right| Checksums::of_path(link).is_ok_and(|read| read == *right))
+            };
+            if writer.share(&name, &original, is_right)? { Ok(None) } else { writer.begin(&name).map(Some) }
+        });
+        if let Some(mut file) = begun.await? {
+            let mut bytes = self.reader(id, size).await?.stream(0..size, Payer::Node);
+            while let Some(chunk) = source::batch(&mut bytes).await? {
+                file = write(writer, move |_| file.write(&chunk).map(|()| file)).await?;
+            }
+            write(writer, |writer| writer.add(file)).await?;
         }
         if self.copies.keeper.lock().is_disputed(id.0) {
             return Err(FileError::new(
                 Code::Unavailable,
                 "its copies differ, so the one in the backup may be wrong",
-            ));
+            )
+            .into());
         }
         Ok(())
     }
-}
-
-/// Writes a file into the directory `root`. After a failure, nothing of it is left.
-async fn write(mut bytes: Source<'static>, root: PathBuf, id: FileId) -> Result<()> {
-    let path = disk::path(&root, id);
-    let partial = path.with_extension("partial");
-    let (created, renamed) = (partial.clone(), partial.clone());
-    let written = async {
-        let create =
-            move || create_directory(&disk::shard(&root, id.shard())).and_then(|()| File::create(created));
-        let mut file = blocking(move || Ok(create()?)).await?;
-        while let Some(chunk) = source::batch(&mut bytes).await? {
-            file = blocking(move || Ok(file.write_all(&chunk).map(|()| file)?)).await?;
-        }
-        blocking(move || Ok(file.sync_all().and_then(|()| fs::rename(renamed, path))?)).await
-    };
-    let written = written.await;
-    if written.is_err() {
-        // The first error is the one to report.
-        let _ = blocking(move || Ok(fs::remove_file(partial)?)).await;
-    }
-    written
 }

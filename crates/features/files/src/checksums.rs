@@ -91,6 +91,12 @@ impl Checksums {
         Ok(Self { size, sums: compute(file, 0..size, block_size(size))? })
     }
 
+    /// Reads the whole file with this path. Blocks.
+    pub fn of_path(path: &std::path::Path) -> io::Result<Self> {
+        let file = File::open(path)?;
+        Self::of(&file, file.metadata()?.len())
+    }
+
     fn bytes(&self) -> Vec<u8> {
         self.sums.iter().flat_map(|sum| sum.to_be_bytes()).collect()
     }

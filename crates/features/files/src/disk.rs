@@ -17,14 +17,18 @@ use super::{
 use hongyan_config::Config;
 use hongyan_core::files::{CopyState, Digest, Readings, Stamp};
 use hongyan_core::model::Timestamp;
-use hongyan_support::permits::Permits;
+pub(super) use hongyan_support::disk::create_directory;
+use hongyan_support::{
+    disk::{absent_is_ok, free, is_passing},
+    permits::Permits,
+};
 use parking_lot::{Mutex, RwLock};
 use rustix::{fs::FallocateFlags, io::Errno};
 use std::{
     collections::BTreeSet,
-    fs::{self, DirBuilder, File, Metadata, OpenOptions},
+    fs::{self, File, Metadata, OpenOptions},
     io::{self, ErrorKind},
-    os::unix::fs::{DirBuilderExt as _, FileExt as _, MetadataExt as _},
+    os::unix::fs::{FileExt as _, MetadataExt as _},
     path::{Path, PathBuf},
     str::FromStr,
     sync::{Arc, atomic::AtomicUsize},
@@ -127,8 +131,7 @@ impl Disk {
     /// Free bytes. Blocks.
     pub fn free(&self) -> Result<u64> {
         let existing = self.root.ancestors().find(|path| path.exists()).unwrap_or(Path::new("."));
-        let stat = rustix::fs::statvfs(existing).map_err(io::Error::from)?;
-        Ok(stat.f_bavail.saturating_mul(stat.f_frsize))
+        Ok(free(existing)?)
     }
 
     /// Fails if `bytes` more would take space that messages need. Blocks.
@@ -292,9 +295,9 @@ impl Disk {
 
     /// A copy that cannot be opened is damaged, unless the process lacks descriptors or memory.
     fn note_failure(&self, id: FileId, error: &io::Error) {
-        let is_passing =
-            matches!(Errno::from_io_error(error), Some(Errno::MFILE | Errno::NFILE | Errno::NOMEM));
-        if !is_passing && let Ok(metadata) = fs::metadata(self.path(id)) {
+        if !is_passing(error)
+            && let Ok(metadata) = fs::metadata(self.path(id))
+        {
             self.note(id, stamp(&metadata), None, self.now());
         }
     }
@@ -382,11 +385,6 @@ pub(super) fn list(root: &Path) -> io::Result<Vec<FileId>> {
     Ok(ids)
 }
 
-/// Creates a directory and its parents, for this user only.
-pub(super) fn create_directory(path: &Path) -> io::Result<()> {
-    DirBuilder::new().recursive(true).mode(0o700).create(path)
-}
-
 /// The names in a directory that can be parsed. Empty if it does not exist.
 fn names<T: FromStr>(directory: &Path) -> io::Result<Vec<T>> {
     let entries = match fs::read_dir(directory) {
@@ -398,8 +396,4 @@ fn names<T: FromStr>(directory: &Path) -> io::Result<Vec<T>> {
         names.extend(entry?.file_name().to_str().and_then(|name| name.parse::<T>().ok()));
     }
     Ok(names)
-}
-
-fn absent_is_ok(result: io::Result<()>) -> io::Result<()> {
-    result.or_else(|error| if error.kind() == ErrorKind::NotFound { Ok(()) } else { Err(error) })
 }

@@ -14,7 +14,7 @@
 //! | `vendor`, `keys`, `blocks`, `form`, `anonymous` | uploads in one request: RongCloud's upload script and the server API |
 //! | `peers`, `reader` | files on other nodes; reads that check their bytes |
 //! | `copies`, `tasks`, `status` | the driver of [`hongyan_core::files`], which decides about copies and their repair |
-//! | `removal`, `erasure`, `backup`, `check` | deletion and expiry; the commands for operators |
+//! | `removal`, `erasure`, `backup`, `verify`, `check` | deletion and expiry; the commands for operators |
 //!
 //! Invariants: a record exists before its bytes, and is complete only after they and their checksums are durable. Bytes are deleted
 //! because their record was removed or two other nodes have good copies, never because a record is unknown. A complete file never changes.
@@ -51,6 +51,7 @@ mod status;
 mod tasks;
 mod uploads;
 mod vendor;
+mod verify;
 mod xml;
 
 pub use backup::{INCOMPLETE, import};

@@ -196,14 +196,20 @@ impl<'a> Candidates<'a> {
                     self.known.extend(found.into_iter().filter(|of| of.time <= newest && of.seq <= end));
                 }
                 Err(error) => {
-                    tracing::warn!(%error, "cannot read a part of the search index. The node builds it again");
-                    self.index.discard(&part);
+                    discard(self.index, &part, &error);
                     self.is_incomplete = true;
                 }
             }
         }
         batch.iter().map(|of| of.seq).collect()
     }
+}
+
+/// Removes a part that cannot be read.
+pub(super) fn discard(index: &Index, part: &Arc<Part>, error: &hongyan_index::Error) {
+    let path = part.path().map(|path| path.display().to_string());
+    tracing::warn!(%error, path, "cannot read a part of the search index. The node builds it again");
+    index.discard(part);
 }
 
 /// See [`Search::find`](super::Search::find).

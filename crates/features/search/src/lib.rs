@@ -19,9 +19,12 @@ use hongyan_hub::Hub;
 use hongyan_interfaces::search::{Cursor, Found, SearchRequest, Searcher};
 
 use hongyan_index::Index;
+use hongyan_support::{disk, pace::Pace};
 use indexer::Indexer;
 use parking_lot::Mutex;
 use std::{
+    io,
+    path::PathBuf,
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -118,6 +121,33 @@ impl Search {
         purge.await?
     }
 
+    /// The size of the index in bytes.
+    #[must_use]
+    pub fn size(&self) -> u64 {
+        self.index.parts().iter().map(|part| part.size()).sum()
+    }
+
+    /// Reads the whole index, and returns its damaged files. They are built again. Blocks.
+    ///
+    /// # Errors
+    /// If the work was stopped, or the process lacks memory or file descriptors.
+    pub fn verify(&self, pace: &Pace) -> io::Result<Vec<PathBuf>> {
+        let mut damaged = Vec::new();
+        for part in self.index.parts() {
+            let began = Instant::now();
+            match part.verify() {
+                Ok(()) => {}
+                Err(hongyan_index::Error::Io(error)) if disk::is_passing(&error) => return Err(error),
+                Err(error) => {
+                    find::discard(&self.index, &part, &error);
+                    damaged.extend(part.path().map(PathBuf::from));
+                }
+            }
+            pace.rest(part.size(), began)?;
+        }
+        Ok(damaged)
+    }
+
     /// Keeps the index up to date. Never returns.
     pub async fn run(self: Arc<Self>) {
         let _running = self.signals.run();
@@ -159,7 +189,7 @@ impl Search {
             let (parts, metrics) = (self.index.parts(), &self.metrics);
             let gaps = Index::gaps(&parts, trimmed, self.hub.end());
             metrics.search_unindexed.set(gaps.iter().map(|(after, upto)| upto - after).sum::<u64>() as usize);
-            metrics.search_index_size.set(parts.iter().map(|part| part.size()).sum::<u64>() as usize);
+            metrics.search_index_size.set(self.size() as usize);
         };
         measure();
         let more = self.indexer.lock().step(view, trimmed, self.hub.now());

@@ -13,7 +13,7 @@
 //! An unreadable end of the newest journal is not damage if it was never acknowledged. Crashes leave such an end, see
 //! [`Check::torn`].
 //!
-//! Checking the content of tables means reading all data. This happens only after an error, and before a repair.
+//! Checking the content of tables means reading all data. A start does not do that.
 
 mod journals;
 
@@ -46,9 +46,9 @@ pub(crate) enum Fix {
     Marker,
     /// Keeps only the intact batches of the journal.
     Journal,
-    /// Removes the table from the manifest of its keyspace.
+    /// Keeps only the intact blocks of the table.
     Table { directory: PathBuf, id: u64 },
-    /// Replaces the keyspace by an empty one.
+    /// Replaces a keyspace whose manifest is lost.
     Keyspace { directory: PathBuf },
     /// Changes no data, only records that the loss was accepted.
     Accept,
@@ -80,7 +80,7 @@ impl fmt::Display for LostBatches {
 }
 
 /// A time as date in UTC.
-fn date(at: Timestamp) -> String {
+pub(crate) fn date(at: Timestamp) -> String {
     if at == Timestamp::ZERO {
         return "the creation of the store".into();
     }
@@ -104,11 +104,15 @@ impl Finding {
         StoreError::Damaged {
             file: self.file.clone(),
             what: self.what.clone(),
-            advice: "Nothing was changed. If other nodes have the data, move the data directory away and start again: the node \
-                     copies everything from them. Otherwise restore a backup, or run `hongyan repair` to continue without the \
-                     lost data"
-                .into(),
+advice: "Nothing was changed. If other nodes have the data, run `hongyan repair --refill`. Otherwise restore a backup, or \
+                     run `hongyan repair` to continue with what can be read".into(),
         }
+    }
+}
+
+impl From<Finding> for BadFile {
+    fn from(Finding { file, what, .. }: Finding) -> Self {
+        Self { file, what }
     }
 }
 
@@ -154,7 +158,7 @@ pub(crate) fn check(directory: &Path, found: &Found, accepted: &Accepted) -> Res
     }
     let mut tables = check.tables(&directory.join("keyspaces"));
     if let Some(tables) = &mut tables
-        && format::has_records(directory)?
+        && (format::has_records(directory)? || is_compressed(directory))
     {
         for index in BUFFERED {
             tables.keyspaces[index] = tables.keyspaces[index].max(tables.meta);
@@ -162,6 +166,15 @@ pub(crate) fn check(directory: &Path, found: &Found, accepted: &Accepted) -> Res
     }
     check.journals(directory, &journals, &record, tables.as_ref(), accepted);
     Ok(check)
+}
+
+/// Checks a backup or a snapshot, except for the content of its tables. It is never a new store.
+pub(crate) fn check_copy(directory: &Path) -> Result<Vec<Finding>> {
+    let found = match acknowledged::read(directory)? {
+        Found::New | Found::Unreadable => Found::Unreadable,
+        found @ Found::Record(_) => found,
+    };
+    Ok(check(directory, &found, &crate::repair::accepted(directory)?)?.findings)
 }
 
 /// Whether the engine has ever written a table.
@@ -247,26 +260,35 @@ fn keyspace_names(list: &Path) -> Result<Vec<(String, u64)>, String> {
     })
 }
 
+/// Whether the store compresses its tables. It then has format 7 or later, even if the file with the version is damaged.
+fn is_compressed(store: &Path) -> bool {
+    let (key, policy) = crate::options::compression_row(0);
+    let stored = read_tables(&store.join("keyspaces/0"), |tree| tree.get(&key, lsm_tree::SeqNo::MAX));
+    stored.ok().flatten().is_some_and(|stored| *stored == *policy)
+}
+
 /// Whether this is the directory of the engine's list of keyspaces. The engine deletes keyspaces that are not in it, so
 /// no part of the list can be dropped.
 pub(crate) fn is_list(directory: &Path) -> bool {
     directory.file_name().is_some_and(|name| name == "0")
 }
 
-impl Check {
-    fn bad_file(&mut self, bad: BadFile, keyspace: &str, directory: &Path) {
-        let BadFile { file, what } = bad;
+impl Finding {
+    /// The finding for a file of the keyspace in `directory`.
+    pub(crate) fn in_keyspace(BadFile { file, what }: BadFile, directory: &Path) -> Self {
         let id = file.strip_prefix(directory.join("tables")).ok().and_then(|id| id.to_str()?.parse().ok());
         let directory = directory.to_path_buf();
-        let (fix, lost) = match id {
-            _ if is_list(&directory) => {
-                (Fix::Keyspace { directory }, "nothing, because the list can be restored")
-            }
-            Some(id) => (Fix::Table { directory, id }, "the content of this table"),
-            None => (Fix::Keyspace { directory }, "all of its tables"),
+        let fix = match id {
+            Some(id) if !is_list(&directory) => Fix::Table { directory, id },
+            _ => Fix::Keyspace { directory },
         };
-        let what = format!("{what}; lost from keyspace {keyspace}: {lost}");
-        self.findings.push(Finding { file, what, lost: None, fix });
+        Self { file, what, lost: None, fix }
+    }
+}
+
+impl Check {
+    fn bad_file(&mut self, bad: BadFile, directory: &Path) {
+        self.findings.push(Finding::in_keyspace(bad, directory));
     }
 
     /// The last batches in the tables, if all manifests are intact.
@@ -274,7 +296,7 @@ impl Check {
         let mut tables = InTables::default();
         let list = keyspaces.join("0");
         if let Err(bad) = manifest::manifest(&list) {
-            self.bad_file(bad, "list", &list);
+            self.bad_file(bad, &list);
             return None;
         }
         let names = match keyspace_names(&list) {
@@ -283,7 +305,7 @@ impl Check {
                 let damaged =
                     manifest::manifest(&list).map(|manifest| manifest.damaged()).unwrap_or_default();
                 let bad = damaged.into_iter().next().unwrap_or(BadFile { file: list.clone(), what });
-                self.bad_file(bad, "list", &list);
+                self.bad_file(bad, &list);
                 return None;
             }
         };
@@ -291,7 +313,7 @@ impl Check {
             KEYSPACES.iter().chain(&["meta"]).find(|known| !names.iter().any(|(name, _)| name == *known));
         if let Some(name) = missing {
             let what = format!("keyspace {name} is missing in the engine's list");
-            self.bad_file(BadFile { file: list.clone(), what }, "list", &list);
+            self.bad_file(BadFile { file: list.clone(), what }, &list);
             return None;
         }
         let before = self.findings.len();
@@ -300,7 +322,7 @@ impl Check {
             let manifest = match manifest::manifest(&directory) {
                 Ok(manifest) => manifest,
                 Err(bad) => {
-                    self.bad_file(bad, &name, &directory);
+                    self.bad_file(bad, &directory);
                     continue;
                 }
             };
@@ -312,7 +334,7 @@ impl Check {
                     if damaged.is_empty() {
                         damaged.push(BadFile { file: directory.clone(), what });
                     }
-                    damaged.into_iter().for_each(|bad| self.bad_file(bad, &name, &directory));
+                    damaged.into_iter().for_each(|bad| self.bad_file(bad, &directory));
                 }
             }
         }

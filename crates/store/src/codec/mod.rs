@@ -18,6 +18,7 @@
 //! | `meta` | `batch` | [`BatchHeader`] of the last batch |
 //! | | `state` | end of the log |
 //! | | `redo`, number of a batch (8) | its changes of `history` and `inbox`, until these are in tables |
+//! | | `deleted …`, `purged …` | number of a batch (8), see [`crate::deleted`] |
 //! | | `padding` | zeros, with which a purge fills a journal |
 //! | all but `log` and `meta` | one zero byte | the last batch that wrote to this keyspace |
 //!

@@ -221,8 +221,11 @@ fn a_backup_and_a_purge_keep_pending_rows() {
     chat.talk(&store, 6);
     store.ingest();
     chat.talk(&store, 6);
-    store.backup(&backup).unwrap();
-    chat.check(&open(&backup));
+    let writer =
+        hongyan_backup::Writer::create(&backup, hongyan_backup::Sharing::Data, None, Default::default())
+            .unwrap();
+    store.backup(&writer, "db".as_ref()).unwrap();
+    chat.check(&open(&backup.join("db")));
     // A purge deletes the journals, so the records are only in tables afterwards.
     store.purge().unwrap();
     drop(store);

@@ -1,6 +1,6 @@
 //! Copies of a store that is in use, and stores with other formats.
 
-use crate::support::{PER_BATCH, batch, numbers, of_batches};
+use crate::support::{PER_BATCH, back_up, batch, numbers, of_batches};
 use hongyan_core::store::{Store, StoreError};
 use hongyan_store::{Embedded, Options};
 use std::{
@@ -54,8 +54,8 @@ fn a_backup_under_load_contains_everything_that_was_acknowledged_before() {
             let place = if round % 3 == 2 { memory.path() } else { directory.path() };
             let backup = place.join(format!("backup-{round}"));
             let before = acknowledged.load(Ordering::Acquire);
-            store.backup(&backup).unwrap();
-            restore(&backup, before);
+            back_up(&store, &backup).unwrap();
+            restore(&backup.join("db"), before);
             fs::remove_dir_all(&backup).unwrap();
         }
         done.store(true, Ordering::Release);
@@ -72,8 +72,8 @@ fn an_existing_directory_is_not_overwritten() {
     let directory = tempfile::tempdir().unwrap();
     let store = Embedded::open(directory.path().join("data"), &options()).unwrap();
     fs::create_dir(directory.path().join("backup")).unwrap();
-    assert!(store.backup(&directory.path().join("backup")).is_err());
-    assert!(store.backup(&directory.path().join("no/parent")).is_err());
+    assert!(back_up(&store, &directory.path().join("backup")).is_err());
+    assert!(back_up(&store, &directory.path().join("no/parent")).is_err());
     assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 2);
 }
 
@@ -86,8 +86,8 @@ fn a_store_without_a_version_is_upgraded_and_a_newer_one_is_refused() {
     let format = directory.path().join("format");
     fs::remove_file(&format).unwrap();
     assert_eq!(numbers(&Embedded::open(directory.path(), &options()).unwrap()).unwrap(), of_batches([1]));
-    assert_eq!(fs::read_to_string(&format).unwrap(), "6\n");
-    fs::write(&format, "7\n").unwrap();
+    assert_eq!(fs::read_to_string(&format).unwrap(), "7\n");
+    fs::write(&format, "8\n").unwrap();
     let refused = [
         Embedded::open(directory.path(), &options()).err(),
         hongyan_store::repair(directory.path(), &options()).err(),

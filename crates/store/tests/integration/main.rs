@@ -3,6 +3,7 @@
 mod backup;
 mod conformance;
 mod damage;
+mod every_file;
 mod kill;
 mod ports;
 mod postgres;
@@ -11,6 +12,7 @@ mod postgres_operations;
 mod postgres_pooler;
 mod postgres_server;
 mod postgres_upgrade;
+mod purge;
 mod readers;
 mod scale;
 mod support;

@@ -8,7 +8,7 @@ use hongyan_core::{
 use std::{
     fs,
     path::{Path, PathBuf},
-    sync::Arc,
+    sync::{Arc, LazyLock},
 };
 
 /// Messages per batch.
@@ -19,10 +19,12 @@ const BEGIN: u64 = 1_800_000_000_000_000;
 /// Message `number`, from ann to bo.
 pub fn message(number: u64, size: usize) -> Arc<Item> {
     let at = Timestamp(BEGIN + number * 1_000);
-    // Bytes that differ everywhere, so that damage to any page is noticed.
-    let period: String = (0..26).map(|i| (b'a' + ((i * 7 + number * 13) % 26) as u8) as char).collect();
-    let mut text = period.repeat(size.div_ceil(period.len()));
-    text.truncate(size);
+    // Bytes that differ everywhere, so that damage to any page is noticed, and tables do not shrink.
+    static LETTERS: LazyLock<String> = LazyLock::new(|| {
+        let mut random = Random(1);
+        (0..1 << 19).map(|_| char::from(b'a' + random.below(26) as u8)).collect()
+    });
+    let text = &LETTERS[(number * 10_007) as usize % (1 << 18)..][..size];
     let message = Message {
         cid: MessageId(MessageId::at(at).0 | u128::from(number)),
         kind: Kind::Private,
@@ -30,7 +32,7 @@ pub fn message(number: u64, size: usize) -> Arc<Item> {
         to: "bo".into(),
         at,
         class: "RC:TxtMsg".into(),
-        content: Content::from_text(&text, usize::MAX).unwrap(),
+        content: Content::from_text(text, usize::MAX).unwrap(),
         flags: Flags(3),
         push: None,
         only: std::sync::Arc::default(),
@@ -95,6 +97,13 @@ fn read(store: &dyn Store) -> Result<(Vec<u64>, Vec<Seq>, Index)> {
 /// Numbers of the messages in these batches.
 pub fn of_batches(batches: impl IntoIterator<Item = u64>) -> Vec<u64> {
     batches.into_iter().flat_map(|number| (number - 1) * PER_BATCH..number * PER_BATCH).collect()
+}
+
+/// Writes a backup, as `hongyan backup` does.
+pub fn back_up(store: &hongyan_store::Embedded, to: &Path) -> hongyan_backup::Result<()> {
+    let writer = hongyan_backup::Writer::create(to, hongyan_backup::Sharing::Data, None, Arc::default())?;
+    store.backup(&writer, "db".as_ref())?;
+    writer.finish(hongyan_backup::Header::default())
 }
 
 /// Copies a directory.

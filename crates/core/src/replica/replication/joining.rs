@@ -24,13 +24,15 @@ pub(super) enum Joining {
         heard: Timestamp,
         /// Whether this node's store had already caught up before this start.
         complete: bool,
+        /// See [`Options::required`](crate::replica::Options::required).
+        required: Vector,
     },
 }
 
 impl Replication {
     /// Lets this node serve users once it has caught up, has found no complete peer after a restart, or starts a new cluster.
     pub(super) fn join(&mut self, turn: &Turn, writer: &mut Writer) {
-        let Joining::Behind { goals, heard, complete } = &self.joining else { return };
+        let Joining::Behind { goals, heard, complete, required } = &self.joining else { return };
         // A full node cannot get the messages. With a complete disk, it is merely behind.
         let skips_messages = *complete && writer.space != Space::Free;
         let is_reached = |item: ItemId| writer.stored.covers(item) || skips_messages && !item.series.facts;
@@ -41,7 +43,7 @@ impl Replication {
             && writer.accepted().is_empty()
             && self.links.len() >= self.founders
             && self.links.values().all(is_new);
-        if !(caught_up || alone || founds) {
+        if !(caught_up || alone || founds) || !writer.stored.includes(required) {
             return;
         }
         let is_uncertain = !(caught_up && self.have_all_reported(writer))

@@ -1,0 +1,165 @@
+//! Turns a backup into a data directory.
+//!
+//! A data directory is often a mount point, so it cannot be prepared elsewhere and renamed. Instead, it has a marker until it is whole.
+
+use crate::{Error, MANIFEST, Manifest, NewFile, Result, UNFINISHED, at, copy::sync_directories};
+use hongyan_support::{disk, pace::Pace};
+use std::{
+    fs::{self, File},
+    io,
+    os::unix::fs::{MetadataExt as _, chown},
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+/// What a backup has of a data directory.
+pub const CONTENT: [&str; 3] = ["apps.toml", "db", "files"];
+const LOCK: &str = "db/lock";
+const RESTORING: &str = "restore.unfinished";
+
+/// A restore in progress. What it has written is deleted unless it is finished.
+pub struct Restore {
+    data: PathBuf,
+    pace: Arc<Pace>,
+    /// The locked directory.
+    lock: File,
+}
+
+/// The parts of [`CONTENT`] that a directory has.
+fn content(directory: &Path) -> impl Iterator<Item = PathBuf> {
+    CONTENT.iter().map(|name| directory.join(name)).filter(|path| path.exists())
+}
+
+/// Whether a node has used a directory as its data directory. Backups lack this file.
+#[must_use]
+pub fn was_opened(data: &Path) -> bool {
+    data.join(LOCK).exists()
+}
+
+fn is_empty_directory(path: &Path) -> bool {
+    fs::read_dir(path).is_ok_and(|mut entries| entries.next().is_none())
+}
+
+/// Deletes [`CONTENT`], but not its directories themselves, which can be mount points or symbolic links.
+fn clear(data: &Path) -> io::Result<()> {
+    for path in content(data) {
+        if path.is_dir() {
+            fs::read_dir(&path)?.try_for_each(|entry| disk::remove(&entry?.path()))?;
+            disk::sync(&path)?;
+        } else {
+            fs::remove_file(path)?;
+        }
+    }
+    disk::sync(data)
+}
+
+impl Restore {
+    /// Refuses a data directory with other data than that of an interrupted restore.
+    pub fn check_target(data: &Path) -> Result<()> {
+        // Nodes of release 0.3 ignore the marker.
+        let is_interrupted = data.join(RESTORING).exists() && !was_opened(data);
+        match content(data).find(|path| !is_empty_directory(path)) {
+            Some(found) if !is_interrupted => Err(Error::Refused(format!(
+                "{} exists, and a restore overwrites nothing. Stop the node and move its data directory aside, or name an empty one with --data",
+                found.display()
+            ))),
+            _ => Ok(()),
+        }
+    }
+
+    /// Begins a restore into `data`, or begins an interrupted one again.
+    pub fn begin(data: &Path, pace: Arc<Pace>) -> Result<Self> {
+        disk::create_directory(data).map_err(at(data))?;
+        let lock = File::open(data).map_err(at(data))?;
+        if matches!(lock.try_lock(), Err(fs::TryLockError::WouldBlock)) {
+            return Err(Error::Refused(format!("another restore is writing to {}", data.display())));
+        }
+        Self::check_target(data)?;
+        clear(data).map_err(at(data))?;
+        File::create(data.join(RESTORING)).and_then(|_| disk::sync(data)).map_err(at(data))?;
+        Ok(Self { data: data.into(), pace, lock })
+    }
+
+    /// Copies the files of a manifest, and verifies both the originals and the copies.
+    pub fn copy(&self, manifest: &Manifest) -> Result<()> {
+        manifest.each(|entry| self.copy_file(&manifest.directory, &entry.name, Some(entry.sum)))
+    }
+
+    /// Copies a backup that has no manifest.
+    pub fn copy_unlisted(&self, backup: &Path) -> Result<()> {
+        let mut copy = |path: &Path| match path.strip_prefix(backup) {
+            Ok(name) if !path.is_dir() && name != LOCK => {
+                self.copy_file(backup, name, None).map_err(io::Error::other)
+            }
+            _ => Ok(()),
+        };
+        content(backup)
+            .try_for_each(|top| disk::walk(&top, &mut copy))
+            .map_err(|error| error.downcast().unwrap_or_else(at(backup)))
+    }
+
+    fn copy_file(&self, backup: &Path, name: &Path, expected: Option<u128>) -> Result<()> {
+        let mut file = NewFile::create(self.data.join(name), &self.pace, None)?;
+        file.copy(&backup.join(name), expected)?;
+        file.finish().map(drop)
+    }
+
+    /// Lets a node start with the directory. If root has written the files, they get the directory's owner.
+    pub fn finish(self) -> Result<()> {
+        let marker = self.data.join(RESTORING);
+        let owner = self.lock.metadata().map_err(at(&self.data))?;
+        let is_root = fs::metadata(&marker).map_err(at(&marker))?.uid() == 0;
+        for top in content(&self.data) {
+            if is_root && owner.uid() != 0 {
+                disk::walk(&top, &mut |path| chown(path, Some(owner.uid()), Some(owner.gid())))
+                    .map_err(at(&top))?;
+            }
+            sync_directories(&top)?;
+        }
+        let finish = || {
+            disk::sync(&self.data)?;
+            // The parent can be closed to this user, who then has not created the directory.
+            let _ = disk::sync_parent(&self.data);
+            fs::remove_file(&marker)?;
+            disk::sync(&self.data)
+        };
+        finish().map_err(at(&self.data))
+    }
+}
+
+impl Drop for Restore {
+    fn drop(&mut self) {
+        // The marker stays, so that a node does not start empty after a failed restore. The next restore tries again.
+        if self.data.join(RESTORING).exists() {
+            let _ = clear(&self.data);
+        }
+    }
+}
+
+/// Call this before a node uses a data directory. Refuses half a backup or restore, and syncs a backup that was copied there.
+pub fn adopt(data: &Path) -> Result<()> {
+    let shown = data.display();
+    if data.join(RESTORING).exists() {
+        return Err(Error::Refused(format!(
+            "a restore into {shown} has not finished. Run hongyan restore again, or empty this directory"
+        )));
+    }
+    if data.join(UNFINISHED).exists() {
+        return Err(Error::Refused(format!(
+            "{shown} is a backup that was not finished. Restore another one"
+        )));
+    }
+    let is_backup = data.join(MANIFEST).exists();
+    if is_backup && !data.join("db").exists() {
+        return Err(Error::Refused(format!(
+            "{shown} is a copy of a backup without its directory db. Restore it again"
+        )));
+    }
+    if is_backup || data.join("db/version").exists() && !was_opened(data) {
+        content(data).try_for_each(|top| disk::walk(&top, &mut disk::sync).map_err(at(&top)))?;
+        // The node is about to change the files.
+        disk::remove(&data.join(MANIFEST)).and_then(|()| disk::sync(data)).map_err(at(data))?;
+        let _ = disk::sync_parent(data);
+    }
+    Ok(())
+}

@@ -1,0 +1,89 @@
+//! Which keyspaces have deleted content in their files, so that a purge can skip the others.
+//!
+//! For each kind of content, `meta` has the last batch that deleted some, and the batch up to which it was purged. Without the second
+//! number, as after an upgrade, a purge is needed.
+
+use crate::{
+    Embedded,
+    append::Rows,
+    codec::{self, FACT_LOG, FACTS, GROUPS, LOG},
+    space::Purpose,
+};
+use hongyan_core::{
+    log::{Body, Fact, FactKey, FactValue, Item},
+    model::Timestamp,
+    store::Result,
+};
+
+/// A kind of content with texts of users.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Content {
+    Messages,
+    Facts,
+}
+
+impl Content {
+    pub const ALL: [Self; 2] = [Self::Messages, Self::Facts];
+
+    /// What the deletion of an item leaves in the files. `None` for the facts without texts that nodes replace all the time.
+    pub fn of(item: &Item) -> Option<Self> {
+        match &item.body {
+            Body::Fact(FactKey::Record(..), Fact { value: Some(FactValue::Vector(_)), .. }) => None,
+            _ if item.id.series.facts => Some(Self::Facts),
+            _ => Some(Self::Messages),
+        }
+    }
+
+    /// `groups` has the list of names.
+    pub const fn keyspaces(self) -> &'static [usize] {
+        match self {
+            Self::Messages => &[LOG],
+            Self::Facts => &[FACT_LOG, FACTS, GROUPS],
+        }
+    }
+
+    pub const fn deleted_key(self) -> &'static [u8] {
+        match self {
+            Self::Messages => b"deleted messages",
+            Self::Facts => b"deleted facts",
+        }
+    }
+
+    const fn purged_key(self) -> &'static [u8] {
+        match self {
+            Self::Messages => b"purged messages",
+            Self::Facts => b"purged facts",
+        }
+    }
+}
+
+impl Embedded {
+    pub(crate) fn needs_purge(&self, content: Content) -> Result<bool> {
+        let batch = |key| {
+            let value = self.meta.get(key).map_err(|error| self.read_error(error))?;
+            value
+                .map(|value| codec::read_seq(&value))
+                .transpose()
+                .map_err(|error| self.malformed(&self.meta, error))
+        };
+        let purged = batch(content.purged_key())?;
+        Ok(purged.is_none() || batch(content.deleted_key())? > purged)
+    }
+
+    /// What was deleted up to this batch has left the files.
+    pub(crate) fn set_purged(&self, contents: &[Content], batch: u64) -> Result<()> {
+        self.write_marks(|rows| contents.iter().for_each(|content| rows.mark(content.purged_key(), batch)))
+    }
+
+    /// Lets the next purge write everything again.
+    pub(crate) fn forget_purges(&self) -> Result<()> {
+        self.write_marks(|rows| Content::ALL.into_iter().for_each(|content| rows.deletes(content)))
+    }
+
+    fn write_marks(&self, add: impl FnOnce(&mut Rows<'_>)) -> Result<()> {
+        let mut writer = self.writer.lock();
+        let mut rows = Rows::new(self, &writer, Timestamp::ZERO, 0, 0);
+        add(&mut rows);
+        rows.commit(&mut writer, Purpose::Delete)
+    }
+}

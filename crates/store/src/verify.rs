@@ -1,0 +1,71 @@
+//! Looks for damage in a store while it is in use.
+
+use crate::{
+    Embedded, Table,
+    acknowledged::{self, Found},
+    check::check_copy,
+    format, manifest,
+};
+use hongyan_backup::Damage;
+use hongyan_core::store::Result;
+use std::{fs::File, path::Path};
+
+impl Embedded {
+    /// Checks everything except the content of tables, as the next start would.
+    ///
+    /// # Errors
+    /// If files cannot be read or linked.
+    pub fn verify_structure(&self) -> Result<Vec<Damage>> {
+        let snapshot = self.snapshot()?;
+        let findings = check_copy(&snapshot.path)?.into_iter();
+        let mut found: Vec<_> =
+            findings.map(|finding| self.in_original(&snapshot.path, finding.into())).collect();
+        // A snapshot has new versions of these two files.
+        let has_record = matches!(acknowledged::read(&self.path)?, Found::Record(_));
+        let has_format = format::is_current(&self.path);
+        for (name, is_right) in [(acknowledged::FILE, has_record), (format::FILE, has_format)] {
+            let what = "it is missing or unreadable; nothing is lost".into();
+            found.extend((!is_right).then(|| Damage { file: self.path.join(name), what }));
+        }
+        Ok(found)
+    }
+
+    /// If a journal is among the damaged files, this saves its rows from memory to tables, and begins a new journal.
+    ///
+    /// # Errors
+    /// If that fails. The store then refuses writes, because the next start might not find them.
+    pub fn rescue(&self, found: &[Damage]) -> Result<()> {
+        let is_journal = |file: &Path| acknowledged::journal_number(file).is_some();
+        if !found.iter().any(|damage| is_journal(&damage.file)) {
+            return Ok(());
+        }
+        // The engine fails if it cannot delete a journal.
+        for journal in
+            found.iter().map(|damage| &damage.file).filter(|file| is_journal(file) && !file.exists())
+        {
+            let _ = File::create_new(journal);
+        }
+        let flush =
+            || self.keyspaces.iter().chain([&self.meta]).try_for_each(|keyspace| self.flush(keyspace));
+        flush().and_then(|()| self.replace_journals()).or_else(|error| {
+            self.writer.lock().fail();
+            flush().and(Err(error))
+        })
+    }
+
+    /// The current tables, in the order of their paths.
+    #[must_use]
+    pub fn tables(&self) -> Vec<Table> {
+        manifest::all_tables(&self.path)
+    }
+
+    /// The damage that reads and backups have met since the last call. The path is that of a directory if the file is not known.
+    pub fn take_damage(&self) -> Vec<Damage> {
+        self.damage.take()
+    }
+
+    /// Names the file of this store for damage in a copy of it.
+    pub(crate) fn in_original(&self, copy: &Path, Damage { file, what }: Damage) -> Damage {
+        Damage { file: self.path.join(file.strip_prefix(copy).unwrap_or(&file)), what }
+    }
+}

@@ -1,0 +1,141 @@
+//! Reads and writes whole files and directories. All functions block.
+#![expect(clippy::missing_errors_doc, reason = "every function fails if the file system does")]
+
+use crate::pace::Pace;
+use rustix::io::Errno;
+use std::{
+    fs::{self, DirBuilder, File},
+    io::{self, ErrorKind, Write as _},
+    os::unix::fs::{DirBuilderExt as _, FileExt as _},
+    path::Path,
+    time::Instant,
+};
+use xxhash_rust::xxh3::Xxh3;
+
+/// Bytes that are read at a time.
+pub const CHUNK: usize = 256 << 10;
+/// Direct reads need this alignment of buffer, offset and length.
+const ALIGNMENT: usize = 4_096;
+
+/// Reads a file from the disk, and not from the page cache, where the file system allows it. The cache can hide damage.
+pub struct Uncached {
+    file: File,
+    buffer: Vec<u8>,
+    offset: u64,
+}
+
+impl Uncached {
+    /// Opens a file.
+    pub fn open(path: &Path) -> io::Result<Self> {
+        let file = File::open(path)?;
+        set_direct(&file, true);
+        Ok(Self { file, buffer: vec![0; CHUNK + ALIGNMENT], offset: 0 })
+    }
+
+    /// The next bytes. Empty at the end.
+    pub fn read(&mut self) -> io::Result<&[u8]> {
+        let start = self.buffer.as_ptr().align_offset(ALIGNMENT);
+        let buffer = &mut self.buffer[start..start + CHUNK];
+        let count = match self.file.read_at(buffer, self.offset) {
+            Err(error) if error.kind() == ErrorKind::InvalidInput => {
+                set_direct(&self.file, false);
+                self.file.read_at(buffer, self.offset)?
+            }
+            read => read?,
+        };
+        self.offset += count as u64;
+        Ok(&buffer[..count])
+    }
+}
+
+#[cfg(target_os = "linux")]
+fn set_direct(file: &File, is_direct: bool) {
+    use rustix::fs::{OFlags, fcntl_setfl};
+    // If this fails, reads use the cache.
+    let _ = fcntl_setfl(file, if is_direct { OFlags::DIRECT } else { OFlags::empty() });
+}
+
+#[cfg(not(target_os = "linux"))]
+fn set_direct(_: &File, _: bool) {}
+
+/// The XXH3-128 of what the disk has of a file.
+pub fn checksum(path: &Path, pace: &Pace) -> io::Result<u128> {
+    let mut file = Uncached::open(path)?;
+    let mut hash = Xxh3::new();
+    loop {
+        let began = Instant::now();
+        let bytes = file.read()?;
+        if bytes.is_empty() {
+            return Ok(hash.digest128());
+        }
+        hash.update(bytes);
+        pace.rest(bytes.len() as u64, began)?;
+    }
+}
+
+/// Whether a read has failed because of this process. That says nothing about the file.
+#[must_use]
+pub fn is_passing(error: &io::Error) -> bool {
+    error.kind() == ErrorKind::Interrupted
+        || matches!(Errno::from_io_error(error), Some(Errno::MFILE | Errno::NFILE | Errno::NOMEM))
+}
+
+/// Why a file cannot be read, for an operator.
+#[must_use]
+pub fn unreadable(error: &io::Error) -> String {
+    match error.kind() {
+        ErrorKind::NotFound => "the file is missing".into(),
+        _ => format!("the file cannot be read: {error}"),
+    }
+}
+
+/// Replaces a file atomically. After a power failure, it has either the old or the new content.
+pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let new = path.with_extension("new");
+    let mut file = File::create(&new)?;
+    file.write_all(bytes)?;
+    file.sync_all()?;
+    fs::rename(&new, path)?;
+    sync_parent(path)
+}
+
+/// Makes it durable that a name exists, or no longer does.
+pub fn sync_parent(path: &Path) -> io::Result<()> {
+    std::path::absolute(path)?.parent().map_or(Ok(()), sync)
+}
+
+/// Makes a file, or the names in a directory, durable.
+pub fn sync(path: &Path) -> io::Result<()> {
+    File::open(path)?.sync_all()
+}
+
+/// Passes a file to `each`, or everything below a directory and then the directory itself.
+pub fn walk(path: &Path, each: &mut dyn FnMut(&Path) -> io::Result<()>) -> io::Result<()> {
+    if path.is_dir() {
+        for entry in fs::read_dir(path)? {
+            walk(&entry?.path(), each)?;
+        }
+    }
+    each(path)
+}
+
+/// Creates a directory and its parents, for this user only.
+pub fn create_directory(path: &Path) -> io::Result<()> {
+    DirBuilder::new().recursive(true).mode(0o700).create(path)
+}
+
+/// Deletes a file or a whole directory, if it exists.
+pub fn remove(path: &Path) -> io::Result<()> {
+    absent_is_ok(if path.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) })
+}
+
+/// Ignores the error that a file does not exist.
+pub fn absent_is_ok(result: io::Result<()>) -> io::Result<()> {
+    result.or_else(|error| if error.kind() == ErrorKind::NotFound { Ok(()) } else { Err(error) })
+}
+
+/// The free bytes of the disk that has this path.
+pub fn free(path: &Path) -> io::Result<u64> {
+    let disk = rustix::fs::statvfs(path)?;
+    Ok(disk.f_bavail.saturating_mul(disk.f_frsize))
+}

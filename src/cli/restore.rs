@@ -1,0 +1,142 @@
+//! `hongyan restore`: verify a backup, and copy it into an empty data directory.
+
+use super::{output, progress};
+use crate::node::status::Progress;
+use anyhow::{Context as _, bail, ensure};
+use clap::Args;
+use hongyan_backup::{Damage, MANIFEST, Manifest, Restore, UNFINISHED, Verifier};
+use hongyan_config::{Config, store_directory};
+use hongyan_support::{calendar, pace::Pace};
+use indicatif::HumanBytes;
+use std::{
+    fs,
+    os::unix::fs::MetadataExt as _,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+/// A restore reads each byte three times: to verify the backup, to copy it, and to verify the copy.
+const PASSES: u64 = 3;
+
+/// Options of `hongyan restore`.
+#[derive(Debug, Args)]
+pub(super) struct Arguments {
+    /// Directory of the backup
+    backup: PathBuf,
+    /// Only verify the backup. The exit code is 1 if it is damaged or not complete
+    #[arg(long)]
+    dry_run: bool,
+}
+
+pub(super) fn run(Arguments { backup, dry_run }: &Arguments, config: &Config) -> anyhow::Result<()> {
+    if !dry_run {
+        ensure!(
+            config.store.url.is_empty(),
+            "the messages are in the database of store.url. Restore it with its own tools, see docs/backups.md"
+        );
+        Restore::check_target(&config.data)?;
+    }
+    let manifest = manifest(backup)?;
+    let pace = Arc::new(Pace::default());
+    let total = manifest.as_ref().map(|manifest| manifest.header.bytes * if *dry_run { 1 } else { PASSES });
+    let work = || {
+        let damage = verify(backup, manifest.as_ref(), &pace)?;
+        if damage.is_empty() && !dry_run {
+            copy(backup, manifest.as_ref(), config, &pace).context("nothing was restored")?;
+        }
+        anyhow::Ok(damage)
+    };
+    let damage = progress::show(|| Some(Progress { bytes: pace.bytes(), total: total? }), work)?;
+    damage.iter().try_for_each(|damage| output::line(&damage.to_string()))?;
+    ensure!(
+        damage.is_empty(),
+        "the backup is damaged, and nothing was restored. Use another one, or see docs/backups.md"
+    );
+
+    output::line(&describe(backup, manifest.as_ref())?)?;
+    if let Some(lacks) = manifest.and_then(|manifest| manifest.header.lacks) {
+        ensure!(!dry_run, "it can be restored, but it is not complete: {lacks}");
+        output::line(&format!("Warning: {lacks}."))?;
+    }
+    if *dry_run {
+        return Ok(output::line("It can be restored.")?);
+    }
+    Ok(output::line(&format!(
+        "It was restored into {}. Start the node.\nLater erasures, recalls, bans, sign-outs and new secrets are undone, unless other nodes have them. Repeat them.",
+        config.data.display()
+    ))?)
+}
+
+/// `None` for a backup of release 0.3 or earlier.
+fn manifest(backup: &Path) -> anyhow::Result<Option<Manifest>> {
+    let shown = backup.display();
+    let entries = fs::read_dir(backup).with_context(|| format!("cannot read {shown}"))?;
+    ensure!(!backup.join(UNFINISHED).exists(), "the backup {shown} was not finished. Use another one");
+    if backup.join(MANIFEST).exists() {
+        return Ok(Some(Manifest::read(backup).context("the backup cannot be verified")?));
+    }
+    let store = store_directory(backup);
+    if !hongyan_store::exists(&store) {
+        match entries.flatten().map(|entry| entry.path()).filter(|path| path.join(MANIFEST).exists()).max() {
+            Some(inner) => {
+                bail!("{shown} is not a backup, but it contains some, such as {}", inner.display())
+            }
+            None => bail!("{shown} is not a backup: it has neither {MANIFEST} nor a store in db"),
+        }
+    }
+    ensure!(
+        !hongyan_store::is_open(&store),
+        "a node is running in {shown}. Make a backup of it with: hongyan backup"
+    );
+    ensure!(
+        !hongyan_store::has_manifests(&store)?,
+        "{} is missing. This is a data directory, or a backup that is damaged. See docs/backups.md",
+        backup.join(MANIFEST).display()
+    );
+    Ok(None)
+}
+
+fn verify(backup: &Path, manifest: Option<&Manifest>, pace: &Pace) -> anyhow::Result<Vec<Damage>> {
+    let store = store_directory(backup);
+    let Some(manifest) = manifest else {
+        Config { data: backup.into(), ..Config::default() }.all_apps()?;
+        return Ok(hongyan_store::inspect_backup(&store)?.into_iter().map(Damage::from).collect());
+    };
+    let damage = Verifier::new(pace).verify(manifest)?;
+    if damage.is_empty() {
+        hongyan_store::check_format(&store)?;
+    }
+    Ok(damage)
+}
+
+fn copy(
+    backup: &Path,
+    manifest: Option<&Manifest>,
+    config: &Config,
+    pace: &Arc<Pace>,
+) -> hongyan_backup::Result<()> {
+    let restore = Restore::begin(&config.data, pace.clone())?;
+    match manifest {
+        Some(manifest) => restore.copy(manifest)?,
+        None => restore.copy_unlisted(backup)?,
+    }
+    restore.finish()
+}
+
+fn describe(backup: &Path, manifest: Option<&Manifest>) -> anyhow::Result<String> {
+    let store = store_directory(backup);
+    let repaired =
+        if hongyan_store::is_incomplete(&store) { " Its store had lost data in a repair." } else { "" };
+    let Some(Manifest { header, files, .. }) = manifest else {
+        let time = calendar::format(store.join("acknowledged").metadata()?.mtime());
+        return Ok(format!(
+            "The backup is from release 0.3 or earlier, and its files are dated {time} UTC. Its store is intact.{repaired}\nIt has no manifest, so only a running node can verify its uploaded files: hongyan verify"
+        ));
+    };
+    let time = calendar::format(header.at.cast_signed());
+    Ok(format!(
+        "The backup of the node {} from {time} UTC is intact: {files} files, {}.{repaired}",
+        header.node,
+        HumanBytes(header.bytes)
+    ))
+}

@@ -1,0 +1,46 @@
+//! `hongyan verify`: let the running node read all its data.
+
+use super::{http, operator, output, progress, status};
+use anyhow::{Context as _, bail};
+use hongyan_config::Config;
+use serde_json::json;
+
+pub(super) fn run(config: &Config) -> anyhow::Result<()> {
+    let data = config.data.display();
+    if config.data.join(hongyan_backup::MANIFEST).exists() {
+        bail!("{data} is a backup. Verify it with: hongyan restore --dry-run {data}");
+    }
+    let store = config.store_directory();
+    if config.store.url.is_empty() && hongyan_store::exists(&store) && !hongyan_store::is_open(&store) {
+        return verify_stopped(config);
+    }
+    let address = http::connect_address(operator::access(config)?.address);
+    let measure = || status::fetch(address).ok()?.scrub.verifying;
+    let mut result = progress::show(measure, || operator::run(config, "verify", &json!({})))?;
+    let lines: Vec<String> =
+        serde_json::from_value(result["lines"].take()).context("the node's response is invalid")?;
+    report(&lines)?;
+    Ok(output::line(if status::fetch(address)?.database.is_none() && config.store.url.is_empty() {
+        "No damage was found in the store, the search index and the uploaded files on this disk."
+    } else {
+        "No damage was found in the search index and the uploaded files on this disk. The database was not verified: use its own tools."
+    })?)
+}
+
+fn verify_stopped(config: &Config) -> anyhow::Result<()> {
+    let findings = hongyan_store::inspect(&config.store_directory())?;
+    let damage = findings.into_iter().map(|finding| hongyan_backup::Damage::from(finding).to_string());
+    report(&damage.chain(config.all_apps().err().map(|error| error.to_string())).collect::<Vec<_>>())?;
+    Ok(output::line(
+        "No damage was found in the store. The search index and the uploaded files were not verified: that needs the running node.",
+    )?)
+}
+
+fn report(lines: &[String]) -> anyhow::Result<()> {
+    lines.iter().try_for_each(|line| output::line(line))?;
+    match lines.len() {
+        0 => Ok(()),
+        1 => bail!("1 problem found. See docs/damage.md"),
+        count => bail!("{count} problems found. See docs/damage.md"),
+    }
+}

@@ -1,0 +1,134 @@
+//! Writes a backup of the running node: for `hongyan backup`, and for the schedule.
+
+use super::{PAUSE_FACTOR, apps::AppsFile, blocking, now, refill};
+use crate::{admin::BEHIND, node::storage::Storage, services::Services};
+use anyhow::{Context as _, anyhow, ensure};
+use hongyan_backup::{Error, Header, Reserve, Sharing, Writer};
+use hongyan_config::{Config, apps_file, store_directory};
+use hongyan_core::store::Store as _;
+use hongyan_store::Embedded;
+use hongyan_support::pace::Pace;
+use std::{
+    io::ErrorKind,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+/// A backup leaves this much space in addition to `store.reserve`, for the messages that arrive until it is deleted. In MiB.
+const MARGIN: u64 = 16;
+
+pub(in crate::node) struct Backups {
+    config: Config,
+    services: Arc<Services>,
+    storage: Storage,
+    apps: Arc<AppsFile>,
+}
+
+impl Backups {
+    pub(super) fn new(
+        config: &Config,
+        services: &Arc<Services>,
+        storage: &Storage,
+        apps: &Arc<AppsFile>,
+    ) -> Arc<Self> {
+        Arc::new(Self {
+            config: config.clone(),
+            services: services.clone(),
+            storage: storage.clone(),
+            apps: apps.clone(),
+        })
+    }
+
+    /// Whether the node has finished starting. Until then, it may lack data.
+    pub(super) fn has_started(&self) -> bool {
+        self.services.hub.is_ready() || self.services.hub.is_suspended()
+    }
+
+    pub(super) fn store(&self) -> anyhow::Result<&Arc<Embedded>> {
+        self.storage.embedded().context(
+            "the messages are in the database of store.url. Use its tools, such as pg_dump. Without a bucket, also copy the directory files in the data directories",
+        )
+    }
+
+    /// Writes a backup to the new directory `to`. Returns what it lacks. After an error, nothing of it is left.
+    pub async fn write(
+        self: &Arc<Self>,
+        to: PathBuf,
+        sharing: Sharing,
+        chain: u8,
+    ) -> anyhow::Result<Option<String>> {
+        let Services { hub, files, .. } = &*self.services;
+        ensure!(self.has_started(), "the node is starting, and may lack data. Try again when it is ready");
+        let at = now();
+        let is_current = hub.catch_up().await && !hub.has_gap();
+        let missing = blocking(self, |this| this.missing()).await?;
+        let (pace, _stop) = Pace::guarded(PAUSE_FACTOR);
+        let writer = blocking(self, move |this| this.write_store(&to, sharing, pace)).await?;
+        let lacks = files.backup(&writer).await;
+        // Also after a failure, because deleting the backup blocks.
+        blocking(&self.config.node, move |node| {
+            let lacks = lacks.map_err(explain)?.or(missing).or_else(|| (!is_current).then(|| BEHIND.into()));
+            let version = env!("CARGO_PKG_VERSION").into();
+            writer
+                .finish(Header { node, version, at, bytes: 0, lacks: lacks.clone(), chain })
+                .map_err(explain)?;
+            anyhow::Ok(lacks)
+        })
+        .await
+    }
+
+    /// What the node had, and a backup would lack. Blocks.
+    fn missing(&self) -> anyhow::Result<Option<String>> {
+        let config = &self.config;
+        let stored = self.store()?.state()?.vector;
+        if refill::is_refilling(config) && !refill::old_vector(config).is_ok_and(|old| stored.includes(&old))
+        {
+            return Ok(Some(format!("some data is only in {}", refill::old_store(config).display())));
+        }
+        Ok(self.apps.check())
+    }
+
+    /// Begins a backup with the store and the apps. Blocks.
+    fn write_store(&self, to: &Path, sharing: Sharing, pace: Arc<Pace>) -> anyhow::Result<Arc<Writer>> {
+        let store = self.store()?;
+        let data = &self.config.data;
+        ensure!(to.is_absolute(), "{} is not an absolute path", to.display());
+        let parent = to.parent().and_then(|parent| parent.canonicalize().ok()).unwrap_or_default();
+        let contains_it =
+            |name: &&str| data.join(name).canonicalize().is_ok_and(|own| parent.starts_with(own));
+        ensure!(
+            !hongyan_backup::CONTENT.iter().any(contains_it),
+            "{} is inside the data that it would copy",
+            to.display()
+        );
+        // A node does not start with a damaged file of apps.
+        self.config.all_apps()?;
+
+        let reserve =
+            Reserve { data: data.clone(), bytes: (self.config.store.reserve as u64 + MARGIN) << 20 };
+        let writer = Writer::create(to, sharing, Some(reserve), pace).map_err(explain)?;
+        let top = Path::new("");
+        store.backup(&writer, &store_directory(top)).map_err(explain)?;
+        if apps_file::path(data).exists() {
+            writer.copy(&apps_file::path(top), &apps_file::path(data), None).map_err(explain)?;
+        }
+        Ok(Arc::new(writer))
+    }
+}
+
+pub(super) fn explain(error: Error) -> anyhow::Error {
+    match error {
+        Error::Io(path, error) => {
+            let advice = match error.kind() {
+                ErrorKind::ReadOnlyFilesystem | ErrorKind::PermissionDenied => {
+                    ". The node writes the backup. With the systemd unit, it can write below /var/lib/hongyan-backup"
+                }
+                ErrorKind::NotFound => ". The directory for backups has to exist for the node",
+                _ => "",
+            };
+            anyhow!("{}: {}{advice}", path.display(), hongyan_pem::describe_io(&error))
+        }
+        Error::Damaged(damage) => anyhow!("a file is damaged: {damage}. See docs/damage.md"),
+        Error::Refused(why) => anyhow!(why),
+    }
+}

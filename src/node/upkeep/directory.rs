@@ -1,0 +1,27 @@
+//! What a node checks before it uses its data directory.
+
+use anyhow::bail;
+use hongyan_config::{Config, store_directory};
+use std::{fs, path::PathBuf};
+
+/// Refuses a restore that is unfinished or in the wrong place, and makes a copied backup durable. Blocks.
+pub(crate) fn prepare(config: &Config) -> anyhow::Result<()> {
+    hongyan_backup::adopt(&config.data)?;
+    if !config.store.url.is_empty() || hongyan_store::exists(&config.store_directory()) {
+        return Ok(());
+    }
+    let mut directories =
+        fs::read_dir(&config.data).into_iter().flatten().flatten().map(|entry| entry.path());
+    let is_backup =
+        |path: &PathBuf| hongyan_store::exists(&store_directory(path)) && !hongyan_backup::was_opened(path);
+    let Some(backup) = directories.find(is_backup) else { return Ok(()) };
+    if config.mesh.listen.is_some() {
+        tracing::warn!(backup = %backup.display(), "the node starts without data, although its data directory contains a backup");
+        return Ok(());
+    }
+    bail!(
+        "{data} has no store, but contains the backup {backup}. To use it, run: hongyan restore {backup}. To start without data, move it away",
+        data = config.data.display(),
+        backup = backup.display()
+    )
+}

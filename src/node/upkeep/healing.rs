@@ -1,0 +1,262 @@
+//! Replaces a damaged store with a copy from the other nodes.
+//!
+//! 1. A peer reads its whole store, and vouches that it is intact and has everything that this node has.
+//! 2. This node drains. After its last write, the peer vouches again.
+//! 3. The node moves its store aside, starts again, and copies everything like a new node.
+//! 4. It verifies the new store, and deletes the old one.
+//!
+//! Invariant: a node that is damaged, or about to give up its store, vouches for nothing. Two nodes therefore never empty each other.
+
+use super::{
+    blocking,
+    refill::{self, Restart},
+    scrub::Scrub,
+};
+use crate::{node::incomplete::Incomplete, services::Services};
+use anyhow::{Result, anyhow, bail, ensure};
+use hongyan_config::Config;
+use hongyan_core::{log::Vector, model::NodeId, store::Store as _};
+use hongyan_hub::peer_calls::Service;
+use hongyan_store::Embedded;
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use std::{os::unix::fs::MetadataExt as _, sync::Arc, time::Duration};
+use tokio::time::{Instant, sleep};
+use tokio_util::sync::CancellationToken;
+
+/// Takes a [`Question`]. Answers with `Result<(), String>`.
+const VOUCH: Service = Service(7);
+/// Longest time for a peer to read its store.
+const VERIFY_TIMEOUT: Duration = Duration::from_secs(86_400);
+/// How long a peer waits for items that are on their way.
+const ARRIVAL_TIME: Duration = Duration::from_secs(10);
+const INTERVAL: Duration = Duration::from_secs(2);
+/// Each refill uses an epoch, so a broken disk must not cause many.
+const AT_MOST_EVERY: Duration = Duration::from_secs(86_400);
+
+#[derive(Serialize, Deserialize)]
+struct Question {
+    /// What the asking node has.
+    vector: Vector,
+    /// For how long it keeps messages.
+    retention: Duration,
+    /// Whether the peer has to read its whole store.
+    verifies: bool,
+}
+
+pub(in crate::node) struct Healing {
+    config: Config,
+    services: Arc<Services>,
+    store: Arc<Embedded>,
+    scrub: Arc<Scrub>,
+    incomplete: Arc<Incomplete>,
+    stop: CancellationToken,
+    /// The peer that has vouched.
+    source: Mutex<Option<NodeId>>,
+    /// Why the last attempt has failed.
+    obstacle: Mutex<Option<String>>,
+}
+
+impl Healing {
+    /// Answers other nodes from now on.
+    pub(super) fn new(
+        config: &Config,
+        services: &Arc<Services>,
+        store: &Arc<Embedded>,
+        scrub: &Arc<Scrub>,
+        incomplete: &Arc<Incomplete>,
+        stop: &CancellationToken,
+    ) -> Arc<Self> {
+        let this = Arc::new(Self {
+            config: config.clone(),
+            services: services.clone(),
+            store: store.clone(),
+            scrub: scrub.clone(),
+            incomplete: incomplete.clone(),
+            stop: stop.clone(),
+            source: Mutex::default(),
+            obstacle: Mutex::default(),
+        });
+        let weak = Arc::downgrade(&this);
+        services.calls.answer(VOUCH, move |_, question: Question| {
+            let this = weak.upgrade();
+            async move {
+                let this = this.ok_or("a peer is shutting down")?;
+                this.vouch(&question).await.map_err(|why| format!("{} {why:#}", this.config.node))
+            }
+        });
+        this
+    }
+
+    pub(super) fn problem(&self) -> Option<String> {
+        self.obstacle.lock().clone()
+    }
+
+    fn retention(&self) -> Duration {
+        Some(self.config.retention.messages).filter(|age| !age.is_zero()).unwrap_or(Duration::MAX)
+    }
+
+    fn vector(&self) -> Result<Vector> {
+        Ok(self.store.state()?.vector)
+    }
+
+    /// Fails unless this node's store counts as a full copy.
+    fn require_whole(&self) -> Result<()> {
+        let hub = &self.services.hub;
+        ensure!(!self.scrub.is_damaged(), "has a damaged store");
+        ensure!(!self.incomplete.is_own(), "has lost data in a repair");
+        ensure!(
+            !self.incomplete.agreement.findings().contains_key(&hub.node()),
+            "lacks data that another node has"
+        );
+        ensure!(hub.is_ready(), "has not caught up yet");
+        Ok(())
+    }
+
+    async fn vouch(&self, question: &Question) -> Result<()> {
+        let require_staying = || {
+            let is_leaving =
+                refill::is_requested(&self.config) || self.is_draining() || self.stop.is_cancelled();
+            self.require_whole()?;
+            ensure!(!is_leaving, "is about to stop or to replace its store");
+            ensure!(!refill::is_refilling(&self.config), "has not finished healing");
+            Ok(())
+        };
+        require_staying()?;
+        ensure!(self.retention() >= question.retention, "keeps messages for a shorter time");
+        let deadline = Instant::now() + ARRIVAL_TIME;
+        while !self.vector()?.includes(&question.vector) {
+            ensure!(Instant::now() < deadline, "lacks some of its data");
+            sleep(INTERVAL / 20).await;
+        }
+        if question.verifies {
+            self.scrub.verify_store().await?;
+        }
+        require_staying()
+    }
+
+    /// Returns what the peer has vouched for.
+    async fn ask(&self, peer: NodeId, verifies: bool) -> Result<Vector> {
+        let question = Question { vector: self.vector()?, retention: self.retention(), verifies };
+        let timeout = if verifies { VERIFY_TIMEOUT } else { 2 * ARRIVAL_TIME };
+        match self.services.calls.call::<_, Result<(), String>>(peer, VOUCH, &question, timeout).await {
+            Ok(answer) => answer.map(|()| question.vector).map_err(|why| anyhow!(why)),
+            Err(_) => bail!("a peer does not answer, runs an older version, or uses a database"),
+        }
+    }
+
+    /// Never returns.
+    pub async fn run(self: Arc<Self>) {
+        let (node, mut was_refilling) = (&self.config.node, true);
+        loop {
+            sleep(INTERVAL).await;
+            let is_refilling = refill::is_refilling(&self.config);
+            if std::mem::replace(&mut was_refilling, is_refilling) && !is_refilling {
+                // An operator may have deleted the old store.
+                self.scrub.publish();
+            }
+            let obstacle = if is_refilling {
+                let old = refill::old_store(&self.config);
+                self.finish().await.err().map(|why| {
+                    format!(
+                        "{node} keeps its old store in {}, because it {why:#}. See docs/damage.md",
+                        old.display()
+                    )
+                })
+            } else {
+                self.begin()
+                    .await
+                    .err()
+                    .map(|why| format!("{node} cannot replace its store with that of a peer: {why:#}"))
+            };
+            *self.obstacle.lock() = obstacle;
+        }
+    }
+
+    /// Begins the drain if the store has to be replaced, and a peer vouches.
+    async fn begin(&self) -> Result<()> {
+        let is_requested = refill::is_requested(&self.config);
+        if self.stop.is_cancelled() || !(is_requested || self.config.store.heal && self.scrub.is_damaged()) {
+            return Ok(());
+        }
+        let is_recent = refill::since_last_attempt(&self.config).is_some_and(|time| time < AT_MOST_EVERY);
+        ensure!(
+            is_requested || !is_recent,
+            "it has tried that within the last day. Check its disk, then run: hongyan repair --refill"
+        );
+        self.require_room().await?;
+        let mut refusals = Vec::new();
+        for peer in self.services.calls.linked() {
+            self.require_no_gaps().await?;
+            if let Err(why) = self.ask(peer, true).await {
+                refusals.push(why.to_string());
+                continue;
+            }
+            self.require_no_gaps().await?;
+            if !self.stop.is_cancelled() {
+                *self.source.lock() = Some(peer);
+                refill::record_attempt(&self.config).inspect_err(|_| *self.source.lock() = None)?;
+                tracing::warn!(%peer, "a verified peer has all data of this node. The node restarts, and replaces its store");
+                self.stop.cancel();
+            }
+            return Ok(());
+        }
+        ensure!(!refusals.is_empty(), "no node is linked");
+        bail!(refusals.join("; "))
+    }
+
+    /// A new store copies from all linked nodes.
+    async fn require_no_gaps(&self) -> Result<()> {
+        self.incomplete.ask_peers().await;
+        ensure!(
+            !self.incomplete.has_peer_with_gap(),
+            "a linked node lacks data, and a new store could copy that gap"
+        );
+        Ok(())
+    }
+
+    async fn require_room(&self) -> Result<()> {
+        let store = self.config.store_directory();
+        let is_plain = !store.is_symlink() && store.metadata()?.dev() == self.config.data.metadata()?.dev();
+        ensure!(is_plain, "{} is a mount point or a link, and cannot be moved aside", store.display());
+        let usage = blocking(&self.store, |store| store.usage()).await?;
+        let needed = (usage.used >> 20) + self.config.store.reserve as u64;
+        ensure!(usage.free >= Some(needed << 20), "it needs {needed} MiB of free disk space");
+        Ok(())
+    }
+
+    /// Whether the node drains in order to heal.
+    pub fn is_draining(&self) -> bool {
+        self.source.lock().is_some()
+    }
+
+    /// Asks the peer again. Call it after the last write.
+    pub async fn confirm(&self) -> Option<Restart> {
+        let peer = (*self.source.lock())?;
+        let confirmed =
+            self.ask(peer, false).await.inspect_err(|why| tracing::error!(%why, "the node keeps its store"));
+        Some(Restart { confirmed: confirmed.ok() })
+    }
+
+    /// Deletes the old store once the new one has everything, and is intact.
+    async fn finish(&self) -> Result<()> {
+        self.require_whole()?;
+        let old =
+            refill::old_vector(&self.config).map_err(|why| anyhow!("does not know what that had: {why}"))?;
+        ensure!(self.vector()?.includes(&old), "has not copied all of its data yet");
+        // Nobody knows which items the repair has dropped, and a peer that was behind has copied that gap.
+        ensure!(
+            !hongyan_store::is_incomplete(&refill::old_store(&self.config)),
+            "had lost data in a repair, which its peers may lack too. If all nodes are linked and none differs, run there: hongyan repair --accept-loss"
+        );
+        self.require_no_gaps()
+            .await
+            .map_err(|_| anyhow!("may have copied the gap of a node that lacks data"))?;
+        self.scrub.verify_store().await?;
+        self.require_whole()?;
+        blocking(&self.config, |config| refill::finish(&config)).await?;
+        self.scrub.publish();
+        tracing::info!("the store is healed");
+        Ok(())
+    }
+}

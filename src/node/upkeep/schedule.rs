@@ -1,0 +1,201 @@
+//! Makes a backup every `backup.every`, verifies the earlier ones, and deletes old ones. The backups themselves are its only record.
+
+use super::{
+    PAUSE_FACTOR,
+    backups::{Backups, explain},
+    blocking,
+    metrics::Metrics,
+    now,
+};
+use crate::node::status::BackupStatus;
+use hongyan_backup::{Member, Series, State};
+use hongyan_config::Config;
+use hongyan_support::{calendar, disk, pace::Pace};
+use parking_lot::Mutex;
+use std::{fs, sync::Arc, time::Duration};
+use tokio::time::sleep;
+
+/// The file in the store with the id of its series. A new or restored store has another one, so it never deletes the backups of the old one.
+const ID: &str = "backup-id";
+const TICK: Duration = Duration::from_secs(1);
+/// How often the backups are listed.
+const LIST_EVERY: Duration = Duration::from_secs(60);
+/// The first and the longest time until a failed backup is repeated.
+const RETRY: [Duration; 2] = [Duration::from_secs(60), Duration::from_secs(3_600)];
+/// A backup is late after half of `backup.every`, but not before this many seconds.
+const MIN_GRACE: u64 = 60;
+
+#[derive(Default)]
+struct Known {
+    /// Newest first.
+    members: Vec<Member>,
+    /// Why the last attempt has failed.
+    failure: Option<String>,
+}
+
+pub(in crate::node) struct Schedule {
+    config: Config,
+    backups: Arc<Backups>,
+    metrics: Arc<Metrics>,
+    started: u64,
+    known: Mutex<Known>,
+}
+
+impl Known {
+    /// The newest backup that can be restored.
+    fn newest(&self) -> Option<&Member> {
+        self.members.iter().find(|member| member.is_usable())
+    }
+
+    /// Times are in seconds. `started`: when the node has started.
+    fn problems(&self, node: &str, every: u64, started: u64, now: u64) -> Vec<String> {
+        let mut problems =
+            Vec::from_iter(self.failure.iter().map(|why| format!("the backup of {node} has failed: {why}")));
+        let due = self.newest().map_or(started, |newest| newest.at + every);
+        if now > due + MIN_GRACE.max(every / 2) {
+            problems.push(format!(
+                "the backup of {node} is late. It was due at {} UTC",
+                calendar::format(due.cast_signed())
+            ));
+        }
+        if let Some(Member { path, state: State::Lacking(what), .. }) = self.newest() {
+            problems.push(format!("{} is not complete: {what}", path.display()));
+        }
+        for Member { path, state, .. } in &self.members {
+            if let State::Damaged(what) = state {
+                problems.push(format!(
+                    "the backup {} is damaged: {what}. Check its disk, and delete it",
+                    path.display()
+                ));
+            }
+        }
+        problems
+    }
+}
+
+impl Schedule {
+    pub(super) fn new(config: &Config, backups: &Arc<Backups>, metrics: &Arc<Metrics>) -> Arc<Self> {
+        Arc::new(Self {
+            config: config.clone(),
+            backups: backups.clone(),
+            metrics: metrics.clone(),
+            started: now(),
+            known: Mutex::default(),
+        })
+    }
+
+    /// `backup.every`, but at least the resolution of the names.
+    fn every(&self) -> Duration {
+        self.config.backup.every.max(TICK)
+    }
+
+    pub fn status(&self) -> BackupStatus {
+        let known = self.known.lock();
+        let last = known.members.iter().find(|member| member.state == State::Complete);
+        BackupStatus {
+            at: last.map(|last| last.at),
+            directory: last.map(|last| last.path.display().to_string()),
+        }
+    }
+
+    pub(super) fn problems(&self) -> Vec<String> {
+        self.known.lock().problems(&self.config.node, self.every().as_secs(), self.started, now())
+    }
+
+    /// Never returns.
+    pub async fn run(self: Arc<Self>) {
+        // Beside the backups, so that the metrics also show one that hangs.
+        let publish = async {
+            loop {
+                self.metrics.backed_up.set(self.status().at.unwrap_or_default() as usize);
+                self.metrics.backup_problems.set(self.problems().len());
+                sleep(TICK).await;
+            }
+        };
+        tokio::join!(publish, self.back_up_when_due());
+    }
+
+    async fn back_up_when_due(self: &Arc<Self>) {
+        let mut retry = RETRY[0];
+        loop {
+            let pause =
+                if self.backups.has_started() { LIST_EVERY.min(self.every() / 4).max(TICK) } else { TICK };
+            let failure = self.attempt().await.err().map(|error| format!("{error:#}"));
+            self.known.lock().failure.clone_from(&failure);
+            if let Some(error) = failure {
+                tracing::error!(error, "a scheduled backup has failed. The node tries again");
+                sleep(retry.min(self.every())).await;
+                retry = RETRY[1].min(2 * retry);
+            } else {
+                retry = RETRY[0];
+                sleep(pause).await;
+            }
+        }
+    }
+
+    async fn attempt(self: &Arc<Self>) -> anyhow::Result<()> {
+        self.backups.store()?;
+        let series = blocking(self, |this| this.series()).await?;
+        let state = (self.clone(), series.clone());
+        let members = blocking(&state, |(this, series)| this.list(&series)).await?;
+        let is_due = self
+            .known
+            .lock()
+            .newest()
+            .is_none_or(|newest| newest.at.abs_diff(now()) >= self.every().as_secs());
+        if !is_due || !self.backups.has_started() {
+            return Ok(());
+        }
+        // Only unfinished ones. The others go after a new backup, when their state is known.
+        blocking(&members, |members| Series::rotate(&members, usize::MAX).map_err(explain)).await?;
+        let (path, chain, sharing) = series.next(&members, now());
+        let lacks = self.backups.write(path.clone(), sharing, chain).await?;
+        tracing::info!(directory = %path.display(), lacks, "a scheduled backup was written");
+        let (pace, _stop) = Pace::guarded(PAUSE_FACTOR);
+        blocking(&state, move |(this, series)| {
+            Series::verify(&members, &pace).map_err(explain)?;
+            Series::rotate(&this.list(&series)?, this.config.backup.keep).map_err(explain)?;
+            this.list(&series).map(drop)
+        })
+        .await
+    }
+
+    /// Blocks.
+    fn series(&self) -> anyhow::Result<Series> {
+        let file = self.config.store_directory().join(ID);
+        let stored = match fs::read(&file) {
+            Err(error) if disk::is_passing(&error) => return Err(error.into()),
+            read => read.ok().and_then(|id| u32::from_str_radix(std::str::from_utf8(&id).ok()?, 16).ok()),
+        };
+        let id = format!("{:08x}", stored.map_or_else(getrandom::u32, Ok)?);
+        if stored.is_none() {
+            disk::replace(&file, id.as_bytes())?;
+        }
+        Ok(Series {
+            directory: std::path::absolute(&self.config.backup.to)?,
+            id: format!("{}-{id}", self.config.node),
+        })
+    }
+
+    /// Lists the backups, also for the status. Blocks.
+    fn list(&self, series: &Series) -> anyhow::Result<Vec<Member>> {
+        let members = series.list(now()).map_err(explain)?;
+        self.known.lock().members.clone_from(&members);
+        Ok(members)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backup_is_late_after_half_a_period() {
+        let problems = |now| Known::default().problems("east", 86_400, 60, now);
+        assert_eq!(problems(60 + 43_200), [""; 0]);
+        assert_eq!(
+            problems(61 + 43_200),
+            ["the backup of east is late. It was due at 1970-01-01 00:01:00 UTC"]
+        );
+    }
+}

@@ -1,0 +1,339 @@
+//! Reads the store and the search index to find damage before a user does: every `store.scrub`, and for `hongyan verify`.
+//!
+//! Invariant: a finding stays, also across restarts, until a later check of its file succeeds or the store no longer has that file.
+
+use super::{PAUSE_FACTOR, apps::AppsFile, blocking, metrics::Metrics, now, refill};
+use crate::{
+    node::{
+        incomplete::Incomplete,
+        status::{Progress, ScrubStatus},
+        storage::Storage,
+    },
+    services::Services,
+};
+use hongyan_backup::Damage;
+use hongyan_config::Config;
+use hongyan_store::{Embedded, Table};
+use hongyan_support::{disk, pace::Pace};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::BTreeMap,
+    fs,
+    path::{Path, PathBuf},
+    sync::{
+        Arc, Weak,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::{Duration, Instant},
+};
+use tokio::time::sleep;
+
+const FILE: &str = "scrub.json";
+/// A scrub works for a tenth of the time.
+const SCRUB_PAUSE_FACTOR: u32 = 9;
+const TICK: Duration = Duration::from_secs(1);
+/// No scrub begins this soon after a start.
+const START_DELAY: Duration = Duration::from_secs(60);
+/// How often damaged files are read again, and a failed scrub is repeated.
+const AGAIN: Duration = Duration::from_secs(600);
+/// The status names at most this many files. `hongyan verify` names all.
+const MAX_PROBLEMS: usize = 5;
+
+/// The content of [`FILE`]. It is in the store's directory, so a new store has a new one. Its paths are relative to that directory.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+struct Record {
+    /// When the last scrub ended, in seconds since 1970.
+    finished: Option<u64>,
+    /// The last table that the current scrub has read.
+    reached: Option<PathBuf>,
+    damage: BTreeMap<PathBuf, String>,
+    /// A read has failed, and no damaged file explains it. The next whole scrub clears it.
+    failed_read: Option<String>,
+}
+
+/// Which tables a check reads.
+#[derive(Clone, Copy, PartialEq)]
+enum Tables {
+    All,
+    /// Those that the current scrub has not reached.
+    Remaining,
+    Damaged,
+}
+
+pub(in crate::node) struct Scrub {
+    config: Config,
+    /// The directory of the store, or the data directory of a node with a database.
+    directory: PathBuf,
+    services: Arc<Services>,
+    store: Option<Arc<Embedded>>,
+    incomplete: Arc<Incomplete>,
+    apps: Arc<AppsFile>,
+    metrics: Arc<Metrics>,
+    is_refilling: AtomicBool,
+    record: Mutex<Record>,
+    /// What the file has. Held during writes, which must not delay the status.
+    saved: Mutex<Record>,
+    /// Why the last scrub has failed.
+    failure: Mutex<Option<String>>,
+    /// The pace and the total bytes of the latest `hongyan verify`.
+    verifying: Mutex<(Weak<Pace>, u64)>,
+}
+
+impl Scrub {
+    pub(super) fn new(
+        config: &Config,
+        services: &Arc<Services>,
+        storage: &Storage,
+        incomplete: &Arc<Incomplete>,
+        apps: &Arc<AppsFile>,
+        metrics: &Arc<Metrics>,
+    ) -> Arc<Self> {
+        let store = storage.embedded().cloned();
+        let directory = if store.is_some() { config.store_directory() } else { config.data.clone() };
+        // Without a record, a scrub is due and finds the damage again.
+        let record: Record =
+            serde_json::from_slice(&fs::read(directory.join(FILE)).unwrap_or_default()).unwrap_or_default();
+        let this = Self {
+            config: config.clone(),
+            directory,
+            services: services.clone(),
+            store,
+            incomplete: incomplete.clone(),
+            apps: apps.clone(),
+            metrics: metrics.clone(),
+            saved: Mutex::new(record.clone()),
+            record: Mutex::new(record),
+            is_refilling: AtomicBool::new(false),
+            failure: Mutex::default(),
+            verifying: Mutex::default(),
+        };
+        this.publish();
+        Arc::new(this)
+    }
+
+    /// Whether a file of the store is known to be damaged.
+    pub fn is_damaged(&self) -> bool {
+        !self.record.lock().damage.is_empty()
+    }
+
+    /// Whether the node still has the store that it is replacing.
+    pub fn is_refilling(&self) -> bool {
+        self.is_refilling.load(Ordering::Relaxed)
+    }
+
+    pub fn status(&self) -> ScrubStatus {
+        let (pace, total) = self.verifying.lock().clone();
+        let verifying = pace.upgrade().map(|pace| Progress { bytes: pace.bytes(), total });
+        ScrubStatus { finished: self.record.lock().finished, verifying }
+    }
+
+    fn damage(&self) -> Vec<Damage> {
+        let damage = self.record.lock().damage.clone();
+        damage.into_iter().map(|(file, what)| Damage { file: self.directory.join(file), what }).collect()
+    }
+
+    pub(super) fn problems(&self) -> Vec<String> {
+        let node = &self.config.node;
+        let damage = self.damage();
+        let named = damage.iter().take(MAX_PROBLEMS);
+        let mut problems: Vec<_> =
+            named.map(|damage| format!("{node} has a damaged file: {damage}. See docs/damage.md")).collect();
+        if damage.len() > MAX_PROBLEMS {
+            problems
+                .push(format!("{node} has {} damaged files. List them with: hongyan verify", damage.len()));
+        }
+        problems.extend(
+            self.record
+                .lock()
+                .failed_read
+                .iter()
+                .map(|why| format!("{node} could not read its store: {why}. Check its disk")),
+        );
+        problems.extend(
+            self.failure.lock().iter().map(|why| format!("{node} cannot check its store for damage: {why}")),
+        );
+        problems
+    }
+
+    /// Updates the metrics, and what other nodes are told.
+    pub(super) fn publish(&self) {
+        self.update(|_| {});
+    }
+
+    /// Changes the record, and publishes it. Blocks if it has changed.
+    fn update(&self, change: impl FnOnce(&mut Record)) {
+        let mut saved = self.saved.lock();
+        let mut record = self.record.lock().clone();
+        change(&mut record);
+        self.record.lock().clone_from(&record);
+        let has_failed = record.failed_read.is_some() || self.failure.lock().is_some();
+        let is_refilling = refill::is_refilling(&self.config);
+        self.is_refilling.store(is_refilling, Ordering::Relaxed);
+        self.metrics.damaged.set(record.damage.len().max((has_failed || is_refilling).into()));
+        self.metrics.scrubbed.set(record.finished.unwrap_or_default() as usize);
+        self.incomplete.set_damaged(!record.damage.is_empty() || is_refilling);
+        if *saved != record {
+            match serde_json::to_vec(&record)
+                .map_err(Into::into)
+                .and_then(|json| disk::replace(&self.directory.join(FILE), &json))
+            {
+                Ok(()) => *saved = record,
+                Err(error) => tracing::debug!(%error, "cannot store the progress of the scrub"),
+            }
+        }
+    }
+
+    fn name(&self, path: &Path) -> PathBuf {
+        path.strip_prefix(&self.directory).unwrap_or(path).into()
+    }
+
+    fn add(&self, record: &mut Record, Damage { file, what }: Damage) {
+        if record.damage.insert(self.name(&file), what.clone()).is_none() {
+            tracing::error!(file = %file.display(), what, "a file of the store is damaged. See: hongyan status");
+        }
+    }
+
+    /// Checks the structure of the store and some tables. Blocks.
+    fn check_store(&self, which: Tables, pace: &Pace) -> anyhow::Result<()> {
+        let Some(store) = &self.store else { return Ok(()) };
+        let before = self.record.lock().clone();
+        let mut found = store.verify_structure()?;
+        if !found.is_empty() {
+            // The engine can shorten a journal while it is read.
+            found = store.verify_structure()?;
+        }
+        if let Err(error) = store.rescue(&found) {
+            tracing::error!(%error, "cannot replace a damaged journal. The store accepts no more writes");
+        }
+        let tables: BTreeMap<_, Table> =
+            store.tables().into_iter().map(|table| (self.name(&table.path), table)).collect();
+        self.update(|record| {
+            record.damage.retain(|name, _| {
+                tables.contains_key(name) || found.iter().any(|damage| self.name(&damage.file) == *name)
+            });
+            found.into_iter().for_each(|damage| self.add(record, damage));
+        });
+        let is_wanted = |name: &PathBuf| match which {
+            Tables::All => true,
+            Tables::Remaining => Some(name) > before.reached.as_ref(),
+            Tables::Damaged => before.damage.contains_key(name),
+        };
+        for (name, table) in tables.into_iter().filter(|(name, _)| is_wanted(name)) {
+            let damage = table.verify(pace)?;
+            self.update(|record| {
+                match damage {
+                    Some(damage) => self.add(record, damage),
+                    None => drop(record.damage.remove(&name)),
+                }
+                if which == Tables::Remaining {
+                    record.reached = Some(name);
+                }
+            });
+        }
+        Ok(())
+    }
+
+    /// Reads the store and the index to their end. Returns the damaged files of the index. Blocks.
+    fn scrub(&self, which: Tables, pace: &Pace) -> anyhow::Result<Vec<PathBuf>> {
+        let is_whole = which == Tables::All || self.record.lock().reached.is_none();
+        self.check_store(which, pace)?;
+        let parts = self.services.search.verify(pace)?;
+        *self.failure.lock() = None;
+        self.update(|record| {
+            record.finished = Some(now());
+            record.reached = None;
+            record.failed_read.take_if(|_| is_whole);
+        });
+        Ok(parts)
+    }
+
+    /// Reads the whole store now. [`Self::is_damaged`] has the result.
+    pub async fn verify_store(self: &Arc<Self>) -> anyhow::Result<()> {
+        let (pace, _stop) = Pace::guarded(PAUSE_FACTOR);
+        blocking(self, move |this| this.check_store(Tables::All, &pace)).await
+    }
+
+    /// Reads all data of the node now. Returns a line for each damaged file.
+    pub async fn verify(self: &Arc<Self>) -> anyhow::Result<Vec<String>> {
+        let Services { files, search, .. } = &*self.services;
+        let (pace, _stop) = Pace::guarded(PAUSE_FACTOR);
+        let tables = blocking(&self.store, |store| {
+            let tables = store.iter().flat_map(|store| store.tables());
+            anyhow::Ok(tables.filter_map(|table| Some(table.path.metadata().ok()?.len())).sum::<u64>())
+        });
+        let total = tables.await? + search.size() + files.bytes_on_disks().await.unwrap_or_default();
+        *self.verifying.lock() = (Arc::downgrade(&pace), total);
+
+        let parts =
+            blocking(&(self.clone(), pace.clone()), |(this, pace)| this.scrub(Tables::All, &pace)).await?;
+        let mut lines: Vec<_> = self.damage().iter().map(ToString::to_string).collect();
+        lines.extend(parts.iter().map(|part| {
+            format!("{}: it was damaged. The node builds it again; nothing is lost", part.display())
+        }));
+        lines.extend(self.apps.check());
+        match files.verify(&pace).await {
+            Ok(found) => lines.extend(found.iter().map(ToString::to_string)),
+            Err(error) => lines.push(format!("the uploaded files cannot be verified: {error}")),
+        }
+        Ok(lines)
+    }
+
+    /// Never returns.
+    pub async fn run(self: Arc<Self>) {
+        tokio::join!(self.follow_damage(), self.scrub_when_due());
+    }
+
+    /// Records the damage that reads meet, and notices when it is gone.
+    async fn follow_damage(self: &Arc<Self>) {
+        let Some(store) = &self.store else { return };
+        let (pace, _stop) = Pace::guarded(PAUSE_FACTOR);
+        let state = (self.clone(), pace);
+        let mut next_check = Instant::now();
+        loop {
+            let met = store.take_damage();
+            let is_due = self.is_damaged() && Instant::now() >= next_check;
+            if is_due || !met.is_empty() {
+                let work = blocking(&state, move |(this, pace)| {
+                    this.update(|record| met.into_iter().for_each(|damage| this.note_read(record, damage)));
+                    if is_due { this.check_store(Tables::Damaged, &pace) } else { Ok(()) }
+                });
+                // The findings stay.
+                let _ = work.await;
+            }
+            if is_due {
+                next_check = Instant::now() + AGAIN;
+            }
+            sleep(TICK).await;
+        }
+    }
+
+    fn note_read(&self, record: &mut Record, damage: Damage) {
+        if damage.file.is_dir() {
+            record.failed_read = Some(damage.what);
+        } else {
+            self.add(record, damage);
+        }
+    }
+
+    async fn scrub_when_due(self: &Arc<Self>) {
+        let every = self.config.store.scrub;
+        let at_most_every = |time: Duration| if every.is_zero() { time } else { time.min(every).max(TICK) };
+        let (pace, _stop) = Pace::guarded(SCRUB_PAUSE_FACTOR);
+        let state = (self.clone(), pace);
+        sleep(at_most_every(START_DELAY)).await;
+        loop {
+            let Record { finished, reached, failed_read, .. } = self.record.lock().clone();
+            let is_old = reached.is_some() || finished.is_none_or(|at| at.abs_diff(now()) >= every.as_secs());
+            if is_old && !every.is_zero() || failed_read.is_some() {
+                let scrub = blocking(&state, |(this, pace)| this.scrub(Tables::Remaining, &pace));
+                if let Err(error) = scrub.await {
+                    tracing::error!(%error, "cannot check the store for damage. The node tries again");
+                    *self.failure.lock() = Some(error.to_string());
+                    self.metrics.damaged.set(self.damage().len().max(1));
+                }
+            }
+            sleep(at_most_every(AGAIN)).await;
+        }
+    }
+}

@@ -1,0 +1,39 @@
+/** The tables of an embedded store. They are compressed, so a search of their raw bytes would miss texts. */
+
+import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import lz4 from 'lz4js';
+
+/** The header of a block (lsm-tree 3.1): magic, type, checksum, the stored and the plain length, and its own checksum. */
+const MAGIC = Buffer.from('LSM\x03');
+const HEADER = 33;
+
+/** The bytes of a file, followed by the content of its compressed blocks. */
+export function withPlainBlocks(bytes) {
+  const parts = [bytes];
+  for (let at = 0; at + HEADER <= bytes.length && MAGIC.equals(bytes.subarray(at, at + MAGIC.length));) {
+    const [stored, plain] = [bytes.readUInt32LE(at + 21), Buffer.alloc(bytes.readUInt32LE(at + 25))];
+    at += HEADER;
+    // A compressed block begins with literals, whose number is in the upper half of the first byte.
+    const isCompressed = bytes[at - HEADER + MAGIC.length] === 0 && bytes[at] >= 16;
+    if (isCompressed && at + stored <= bytes.length) lz4.decompressBlock(bytes, plain, at, stored, 0);
+    parts.push(plain);
+    at += stored;
+  }
+  return parts.length > 1 ? Buffer.concat(parts) : bytes;
+}
+
+/** The largest table of the log in a data directory or a backup. */
+export function logTable(data) {
+  const directory = join(data, 'db/keyspaces/2/tables');
+  const tables = readdirSync(directory).map((name) => join(directory, name));
+  return tables.sort((one, other) => statSync(other).size - statSync(one).size)[0];
+}
+
+/** Flips a bit in the first third of a file, or flips it back. Returns the path. */
+export function flipBit(path) {
+  const bytes = readFileSync(path);
+  bytes[Math.floor(bytes.length / 3)] ^= 1;
+  writeFileSync(path, bytes, { flag: 'r+' });
+  return path;
+}
