@@ -1,0 +1,120 @@
+/** Backups of real nodes, through to a restored chat. The recipes are those of docs/backups.md. */
+
+import assert from 'node:assert/strict';
+import { execFile, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, test } from 'node:test';
+import { promisify } from 'node:util';
+import { start, succeeds } from './support/features.js';
+import { TEXTS, fails, readChat, writeChat } from './support/stored-chat.js';
+import { flipBit, logTable } from './support/tables.js';
+import { eventually } from './support/users.js';
+import { BINARY, POSTGRES, postgres } from './support/webhooks.js';
+
+const MANUAL = readFileSync(new URL('../../docs/backups.md', import.meta.url), 'utf8');
+const RECIPES = [...MANUAL.matchAll(/```sh\n(.*?)```/gs)].map(([, script]) => script);
+
+/** Runs the script of the manual that contains `words`, with its paths moved into the test's directory. */
+function follow(words, node, variables) {
+  const { directory } = node.group;
+  const paths = {
+    '/var/lib/hongyan': node.data,
+    '/var/lib/hongyan-backup': directory,
+    '/var/tmp/hongyan': join(directory, 'fetched'),
+    '/etc/hongyan': join(node.data, 'apps.toml'),
+  };
+  const script = RECIPES.find((recipe) => recipe.includes(words)).replace(
+    /\/(var\/\w+|etc)\/hongyan(-backup)?/g,
+    (path) => paths[path],
+  );
+  const PATH = [dirname(BINARY), POSTGRES, process.env.PATH].filter(Boolean).join(':');
+  const env = { PATH, HONGYAN_DATA: node.data, HONGYAN_ADMIN_LISTEN: new URL(node.admin).host, ...variables };
+  return promisify(execFile)('sh', ['-ec', script], { cwd: directory, env });
+}
+
+async function lose(node) {
+  await node.stop();
+  rmSync(node.data, { recursive: true });
+}
+
+async function restoresChat(node, backup) {
+  assert.match(await succeeds(node, 'restore', backup), /node east from \d{4}-.* is intact/);
+  assert.ok(existsSync(join(node.data, 'apps.toml')));
+  await node.start();
+  assert.deepEqual(await readChat(node), TEXTS);
+}
+
+describe('backups', { concurrency: true }, () => {
+  test('a restore refuses existing data and a damaged backup', async (t) => {
+    const { node, directory } = await start(t);
+    const backup = join(directory, 'backup');
+    await writeChat(node);
+    await succeeds(node, 'backup', backup);
+    await node.publish('ann', 'bo', 'later');
+    await fails(node, 'restore', backup);
+    assert.equal((await readChat(node)).at(-1), 'later');
+
+    await lose(node);
+    const table = flipBit(logTable(backup));
+    for (const flags of [['--dry-run'], []])
+      assert.ok((await fails(node, 'restore', ...flags, backup)).includes(table));
+    assert.equal(existsSync(join(node.data, 'db')), false);
+    flipBit(table);
+    await restoresChat(node, backup);
+  });
+
+  test('a backup without the apps is not complete', async (t) => {
+    const { node, directory } = await start(t);
+    await succeeds(node, 'verify');
+    rmSync(join(node.data, 'apps.toml'));
+    for (const command of [['backup', join(directory, 'backup')], ['verify'], ['status']])
+      assert.match(await fails(node, ...command), /apps\.toml: it had apps/);
+  });
+
+  test('the schedule reports a failure, recovers, and deletes only its own old backups', async (t) => {
+    const { node, directory } = await start(t);
+    const to = join(directory, 'scheduled');
+    await writeChat(node);
+    await node.stop();
+    node.settings = { 'backup.to': to, 'backup.every': 2 / 86_400, 'backup.keep': 2 };
+    await node.start();
+    await eventually(async () => (await node.metric('hongyan_backup_problems')) > 0);
+    assert.match(await fails(node, 'status'), /the backup of east has failed/);
+
+    mkdirSync(to);
+    await succeeds(node, 'backup', join(to, 'manual'));
+    const newest = async () => (await node.status()).backup.directory;
+    const first = await eventually(newest);
+    await eventually(() => !existsSync(first), 60_000);
+    assert.equal(await node.metric('hongyan_backup_problems'), 0);
+    const last = await newest();
+    await lose(node);
+    assert.ok(readdirSync(to).includes('manual') && readdirSync(to).length >= 3);
+    await restoresChat(node, last);
+  });
+
+  test('the recipe for restic', { skip: spawnSync('restic', ['version']).error && 'restic is missing' }, async (t) => {
+    const { node, directory } = await start(t);
+    const env = { HOME: directory, RESTIC_REPOSITORY: join(directory, 'site'), RESTIC_PASSWORD: 'only-a-test' };
+    await writeChat(node);
+    await promisify(execFile)('restic', ['init'], { env: { PATH: process.env.PATH, ...env } });
+    await follow('restic backup', node, env);
+    await lose(node);
+    await follow('restic restore', node, env);
+    await restoresChat(node, join(directory, 'fetched', directory, 'outgoing'));
+  });
+
+  test('the recipe for PostgreSQL', { skip: !POSTGRES && 'PostgreSQL is missing' }, async (t) => {
+    const [old, empty] = [await postgres(t), await postgres(t)];
+    const { node } = await start(t, { settings: () => ({ 'store.url': old }) });
+    await writeChat(node);
+    await follow('pg_dump', node, { URL: old });
+    await lose(node);
+    await follow('pg_restore', node, { URL: empty });
+    assert.ok(existsSync(join(node.data, 'apps.toml')));
+    node.settings = { 'store.url': empty };
+    await node.start();
+    assert.deepEqual(await readChat(node), TEXTS);
+  });
+});
