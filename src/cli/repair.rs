@@ -8,13 +8,9 @@ use anyhow::{Context as _, bail, ensure};
 use clap::Args;
 use hongyan_config::Config;
 use hongyan_store::{Finding, Options};
+use std::path::Path;
 
 const REFILL: &str = "The node restarts and copies all data again as soon as a verified peer has all of its data. See: hongyan status";
-/// A repaired node does not request dropped items again, because its version vector still covers them.
-const NEXT_STEPS: &str = "
-The node can start again, but the dropped data is missing. It can include bans, sign-outs, recalls and erasures: repeat those of that time.
-Other nodes may still have it. To get it back, run `hongyan repair --refill` and start this node.
-In a cluster, `hongyan status` reports the loss. If no node has the data, run: hongyan repair --accept-loss";
 
 /// Options of `hongyan repair`.
 #[derive(Debug, Args)]
@@ -64,7 +60,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
             upkeep::request_refill(config)?;
             output::line(&format!("\n{REFILL}\nStart the node now."))?;
         } else if (report.resumed || !report.findings.is_empty()) && hongyan_store::is_incomplete(&store) {
-            output::line(NEXT_STEPS)?;
+            output::line(&next_steps(&store))?;
         }
         return Ok(());
     }
@@ -77,4 +73,23 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         1 => bail!("1 file is damaged. Nothing was changed"),
         n => bail!("{n} files are damaged. Nothing was changed"),
     }
+}
+
+/// How to get the dropped data back from other nodes.
+///
+/// A repaired node might not request dropped items again, because its version vector still covers them. A node without data
+/// requests all items. `apps.toml` is not part of the store, so only the store's directory must be deleted.
+fn next_steps(store: &Path) -> String {
+    format!(
+        "
+The node can start again, but the dropped data is missing. It can include bans, sign-outs, recalls and erasures: repeat those of that time.
+If this is your only node, start it, and ignore the rest.
+
+In a cluster, other nodes may still have the data. To get it back, run `hongyan repair --refill` and start this node. Or by hand:
+  1. Start this node and wait until `hongyan status` shows that other nodes have all of its data.
+  2. Stop this node and delete {}
+  3. Start this node again. It copies all data from the other nodes.
+`hongyan status` reports the loss until then. If no node has the data, run: hongyan repair --accept-loss",
+        store.display()
+    )
 }
