@@ -292,11 +292,13 @@ impl World {
     pub fn is_old(&self, id: MessageId) -> bool {
         let Some(message) = self.accepted.get(&id) else { return false };
         // In a shared store, the next checkpoint can come from an earlier batch of another node. The age then counts from the
-        // message's own time, however long it has waited for its batch.
-        let has_expired = |item: &Arc<Item>| !item.is_imported() && item.at() < self.trimmed;
-        message.at <= self.trimmed
-            || self.nodes.iter().any(|node| node.shares_store)
-                && message.items.iter().all(|copy| has_expired(&self.numbers[copy]))
+        // message's own time, however long it has waited for its batch. A minute is added, so that a slow clock excuses nothing.
+        let has_expired = |item: &Arc<Item>| {
+            self.nodes.iter().any(|node| node.id == item.id.series.node && node.shares_store)
+                && !item.is_imported()
+                && item.at() < self.trimmed.minus(60_000_000)
+        };
+        message.at <= self.trimmed || message.items.iter().all(|copy| has_expired(&self.numbers[copy]))
     }
 
     // Nodes.
