@@ -165,8 +165,9 @@ impl AckFile {
 
     fn write(&mut self, sync: bool) -> Result<()> {
         if sync {
-            self.record.journal =
-                newest_journal(&self.directory).map_err(io_error(&self.directory))?.unwrap_or_default();
+            self.record.journal = newest_journal(&self.directory)
+                .map_err(io_error(&self.directory))?
+                .unwrap_or(self.record.journal);
         }
         self.turn += 1;
         let slot = encode(self.turn, &self.record);

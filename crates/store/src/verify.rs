@@ -34,23 +34,26 @@ impl Embedded {
     ///
     /// # Errors
     /// If that fails. The store then refuses writes, because the next start might not find them.
-    pub fn rescue(&self, found: &[Damage]) -> Result<()> {
+    pub fn rescue(&self, found: &mut [Damage]) -> Result<()> {
         let is_journal = |file: &Path| acknowledged::journal_number(file).is_some();
         if !found.iter().any(|damage| is_journal(&damage.file)) {
             return Ok(());
         }
         // The engine fails if it cannot delete a journal.
-        for journal in
-            found.iter().map(|damage| &damage.file).filter(|file| is_journal(file) && !file.exists())
-        {
-            let _ = File::create_new(journal);
+        if self.journals().is_ok_and(|journals| journals.is_empty()) {
+            let _ = File::create_new(self.path.join(format!("{}.jnl", self.writer.lock().record().journal)));
         }
         let flush =
             || self.keyspaces.iter().chain([&self.meta]).try_for_each(|keyspace| self.flush(keyspace));
         flush().and_then(|()| self.replace_journals()).or_else(|error| {
             self.writer.lock().fail();
             flush().and(Err(error))
-        })
+        })?;
+        for damage in found.iter_mut().filter(|damage| is_journal(&damage.file)) {
+            damage.what =
+                "a journal was damaged or missing. The node has saved its content from memory".into();
+        }
+        Ok(())
     }
 
     /// The current tables, in the order of their paths.

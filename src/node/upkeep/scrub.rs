@@ -203,7 +203,7 @@ impl Scrub {
             // The engine can shorten a journal while it is read.
             found = store.verify_structure()?;
         }
-        if let Err(error) = store.rescue(&found) {
+        if let Err(error) = store.rescue(&mut found) {
             tracing::error!(%error, "cannot replace a damaged journal. The store accepts no more writes");
         }
         let tables: BTreeMap<_, Table> =

@@ -118,10 +118,13 @@ impl Check {
     /// Reports acknowledged batches that are missing at the end of the journals.
     fn end(&mut self, directory: &Path, journals: &[Journal], record: &Acknowledged, accepted: &Accepted) {
         let wanted = lower(accepted, record.batch.number);
-        if self.last.number >= wanted {
+        // Not the last batch in the tables of `meta`, which can be ahead of those of other keyspaces.
+        let intact =
+            journals.iter().flat_map(|journal| &journal.runs).last().map_or(self.last, |run| run.last.id);
+        if intact.number >= wanted {
             return;
         }
-        let (first, after) = (self.last.number + 1, self.last.at);
+        let (first, after) = (intact.number + 1, intact.at);
         let lost = LostBatches { first, last: wanted, after, upto: record.batch.at };
         let (file, why, fix) = match (missing(journals, record.journal), journals.last()) {
             (None, Some(journal)) => {

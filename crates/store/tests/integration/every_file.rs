@@ -158,11 +158,23 @@ fn a_running_store_saves_the_rows_of_a_damaged_journal() {
             Some(size) => fs::File::options().write(true).open(&journal).unwrap().set_len(size).unwrap(),
             None => fs::remove_file(&journal).unwrap(),
         }
-        store.rescue(&store.verify_structure().unwrap()).unwrap();
+        store.rescue(&mut store.verify_structure().unwrap()).unwrap();
         store.append(&batch(BATCHES, SIZE)).unwrap();
         drop(store);
         assert_eq!(numbers(&Embedded::open(&path, &options()).unwrap()).unwrap(), of_batches(1..=BATCHES));
     }
+}
+
+#[test]
+fn a_store_opens_after_the_repair_of_a_journal_that_ends_before_its_tables() {
+    let directory = tempfile::tempdir().unwrap();
+    let store = backup(directory.path()).join("db");
+    fs::File::options().write(true).open(store.join("1.jnl")).unwrap().set_len(545).unwrap();
+    repair(&store, &options()).unwrap();
+    assert_eq!(
+        remaining(&Embedded::open(&store, &options()).unwrap()).unwrap().len(),
+        of_batches(1..=BATCHES - 5).len()
+    );
 }
 
 #[test]
