@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFile, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, test } from 'node:test';
 import { promisify } from 'node:util';
@@ -92,6 +92,20 @@ describe('backups', { concurrency: true }, () => {
     await lose(node);
     assert.ok(readdirSync(to).includes('manual') && readdirSync(to).length >= 3);
     await restoresChat(node, last);
+  });
+
+  test('rotation keeps the last copy of an app', async (t) => {
+    const { node, directory } = await start(t);
+    await node.stop();
+    node.settings = { 'backup.to': directory, 'backup.every': 1 / 86_400, 'backup.keep': 1 };
+    await node.start();
+    const newest = async () => (await node.status()).backup.directory;
+    await eventually(newest);
+    writeFileSync(join(node.data, 'apps.toml'), '# cut here');
+    const [, kept] = await eventually(async () => /the backup (\S+) is kept/.exec((await node.command('status')).text));
+    const seen = await newest();
+    await eventually(() => !existsSync(seen));
+    assert.match(readFileSync(join(kept, 'apps.toml'), 'utf8'), /secret/);
   });
 
   test('the recipe for restic', { skip: spawnSync('restic', ['version']).error && 'restic is missing' }, async (t) => {

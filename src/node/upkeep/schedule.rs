@@ -9,10 +9,10 @@ use super::{
 };
 use crate::node::status::BackupStatus;
 use hongyan_backup::{Member, Series, State};
-use hongyan_config::Config;
+use hongyan_config::{Config, apps_file};
 use hongyan_support::{calendar, disk, pace::Pace};
 use parking_lot::Mutex;
-use std::{fs, sync::Arc, time::Duration};
+use std::{collections::BTreeSet, fs, path::PathBuf, sync::Arc, time::Duration};
 use tokio::time::sleep;
 
 /// The file in the store with the id of its series. A new or restored store has another one, so it never deletes the backups of the old one.
@@ -29,6 +29,8 @@ const MIN_GRACE: u64 = 60;
 struct Known {
     /// Newest first.
     members: Vec<Member>,
+    /// Those that rotation leaves, because `apps.toml` may have lost an app by accident.
+    with_lost_apps: Vec<PathBuf>,
     /// Why the last attempt has failed.
     failure: Option<String>,
 }
@@ -61,6 +63,9 @@ impl Known {
         if let Some(Member { path, state: State::Lacking(what), .. }) = self.newest() {
             problems.push(format!("{} is not complete: {what}", path.display()));
         }
+        problems.extend(self.with_lost_apps.iter().map(|path| {
+            format!("the backup {} is kept, because its apps.toml has an app that {node} no longer has. Copy that app back, or delete the backup", path.display())
+        }));
         for Member { path, state, .. } in &self.members {
             if let State::Damaged(what) = state {
                 problems.push(format!(
@@ -154,7 +159,9 @@ impl Schedule {
         let (pace, _stop) = Pace::guarded(PAUSE_FACTOR);
         blocking(&state, move |(this, series)| {
             Series::verify(&members, &pace).map_err(explain)?;
-            Series::rotate(&this.list(&series)?, this.config.backup.keep).map_err(explain)?;
+            let mut members = this.list(&series)?;
+            members.retain(|member| !this.known.lock().with_lost_apps.contains(&member.path));
+            Series::rotate(&members, this.config.backup.keep).map_err(explain)?;
             this.list(&series).map(drop)
         })
         .await
@@ -180,8 +187,24 @@ impl Schedule {
     /// Lists the backups, also for the status. Blocks.
     fn list(&self, series: &Series) -> anyhow::Result<Vec<Member>> {
         let members = series.list(now()).map_err(explain)?;
-        self.known.lock().members.clone_from(&members);
+        let with_lost_apps = self.with_lost_apps(&members);
+        let mut known = self.known.lock();
+        (known.members, known.with_lost_apps) = (members.clone(), with_lost_apps);
         Ok(members)
+    }
+
+    /// The backups beyond `backup.keep` that have the last copy of an app. Blocks.
+    fn with_lost_apps(&self, members: &[Member]) -> Vec<PathBuf> {
+        let mut keys: BTreeSet<_> = self.config.all_apps().into_iter().flatten().map(|app| app.key).collect();
+        let mut found = Vec::new();
+        for (place, member) in members.iter().filter(|member| member.is_usable()).enumerate() {
+            let before = keys.len();
+            keys.extend(apps_file::load(&member.path).into_iter().flatten().map(|app| app.key));
+            if keys.len() > before && place >= self.config.backup.keep {
+                found.push(member.path.clone());
+            }
+        }
+        found
     }
 }
 
