@@ -104,16 +104,19 @@ impl Files {
             drop(claim);
             index.admit(&self.config, id, &stored)?;
         }
-        // The quota is also freed if the client disconnects meanwhile.
-        let admitted = scopeguard::guard(id, |id| self.index.lock().set(id, None));
-        self.write_new(id, &mut stored).await?;
-        ScopeGuard::into_inner(admitted);
-        Ok(stored)
+        let created = self.write_new(id, &mut stored).await;
+        if created.is_err() {
+            self.index.lock().set(id, None);
+        }
+        created.map(|()| stored)
     }
 
     async fn write_new(&self, id: FileId, stored: &mut Stored) -> Result<()> {
         let Some(bucket) = &self.bucket else { return self.write(id, Some(&*stored)).await };
+        // Frees the quota if the client disconnects meanwhile. Not during the write, whose record can still be stored.
+        let admitted = scopeguard::guard(id, |id| self.index.lock().set(id, None));
         let upload = self.in_share(stored, bucket.begin(id)).await?;
+        ScopeGuard::into_inner(admitted);
         stored.place = Place::Bucket(upload.clone());
         let written = self.write(id, Some(&*stored)).await;
         if written.is_err() {
