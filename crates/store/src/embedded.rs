@@ -60,6 +60,8 @@ pub struct Embedded {
     pub(crate) state: RwLock<State>,
     /// The engine's sequence number after the last complete batch, see [`Self::view`].
     pub(crate) complete: AtomicU64,
+    /// The highest number that [`Self::journals`] has seen. The engine does not tell which journal it writes.
+    pub(crate) newest_journal: AtomicU64,
     /// Dropped last, because it holds the lock of the data directory.
     pub(crate) writer: Mutex<Writer>,
 }
@@ -146,6 +148,7 @@ impl Embedded {
             space: Space::new(&path, options.reserve),
             path,
             complete: AtomicU64::new(db.visible_seqno()),
+            newest_journal: AtomicU64::new(0),
             db,
             keyspaces,
             meta,

@@ -12,7 +12,7 @@ use crate::{
     snapshot::SNAPSHOTS,
     space::Purpose,
 };
-use fjall::Keyspace;
+use fjall::{Keyspace, PersistMode};
 use hongyan_core::{
     model::Timestamp,
     store::{
@@ -157,6 +157,8 @@ impl Embedded {
     fn wait(&self, what: &str, mut is_done: impl FnMut() -> Result<bool>) -> Result<()> {
         let (started, mut pause) = (Instant::now(), Duration::from_millis(5));
         while !is_done()? {
+            // Fails if a thread of the engine has crashed.
+            self.db.persist(PersistMode::Buffer).map_err(|error| self.write_error(error))?;
             if started.elapsed() > WAIT {
                 let path = self.path.display();
                 return Err(StoreError::Unavailable(format!(

@@ -81,7 +81,10 @@ impl Embedded {
     /// The numbers of the journals.
     pub(crate) fn journals(&self) -> io::Result<Vec<u64>> {
         let files = fs::read_dir(&self.path)?;
-        files.filter_map(|file| file.map(|file| journal_number(&file.path())).transpose()).collect()
+        let numbers = files.filter_map(|file| file.map(|file| journal_number(&file.path())).transpose());
+        let numbers = numbers.collect::<io::Result<Vec<_>>>()?;
+        self.newest_journal.fetch_max(numbers.iter().copied().max().unwrap_or(0), Ordering::Relaxed);
+        Ok(numbers)
     }
 }
 

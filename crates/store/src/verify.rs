@@ -8,7 +8,7 @@ use crate::{
 };
 use hongyan_backup::Damage;
 use hongyan_core::store::Result;
-use std::{fs::File, path::Path};
+use std::{fs::File, path::Path, sync::atomic::Ordering};
 
 impl Embedded {
     /// Checks everything except the content of tables, as the next start would.
@@ -40,8 +40,11 @@ impl Embedded {
             return Ok(());
         }
         // The engine fails if it cannot delete a journal.
-        if self.journals().is_ok_and(|journals| journals.is_empty()) {
-            let _ = File::create_new(self.path.join(format!("{}.jnl", self.writer.lock().record().journal)));
+        let newest = self.writer.lock().record().journal.max(self.newest_journal.load(Ordering::Relaxed));
+        if self.journals().is_ok_and(|journals| journals.len() < self.db.journal_count()) {
+            for number in (0..=newest).rev().take(self.db.journal_count()) {
+                let _ = File::create_new(self.path.join(format!("{number}.jnl")));
+            }
         }
         let flush =
             || self.keyspaces.iter().chain([&self.meta]).try_for_each(|keyspace| self.flush(keyspace));

@@ -152,8 +152,11 @@ fn a_running_store_saves_the_rows_of_a_damaged_journal() {
         let store = Embedded::open(&path, &options()).unwrap();
         for number in 1..BATCHES {
             store.append(&batch(number, SIZE)).unwrap();
+            if number == 1 {
+                store.purge().unwrap();
+            }
         }
-        let journal = path.join("0.jnl");
+        let journal = path.join("1.jnl");
         match kept {
             Some(size) => fs::File::options().write(true).open(&journal).unwrap().set_len(size).unwrap(),
             None => fs::remove_file(&journal).unwrap(),
