@@ -6,8 +6,8 @@ use crate::{
     honest::Chat,
     in_background,
 };
-use serde_json::json;
-use std::{fs, process::Command, time::Duration};
+use serde_json::{Value, json};
+use std::{fs, process::Command, sync::LazyLock, time::Duration};
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
@@ -38,6 +38,18 @@ impl Drop for Disk {
     }
 }
 
+/// The store compresses its tables, so a repeated letter would not fill the disk.
+fn incompressible_message() -> Value {
+    static NOISE: LazyLock<String> = LazyLock::new(|| {
+        let mut bytes = vec![0; 100_000];
+        getrandom::fill(&mut bytes).unwrap();
+        bytes.iter().map(|byte| char::from(b'#' + byte % 56)).collect()
+    });
+    let mut message = message("eve", 0);
+    message["content"] = NOISE.as_str().into();
+    message
+}
+
 /// Sends a message. Returns whether it was refused as busy.
 async fn is_refused(device: &mut Device) -> bool {
     let r = device.send_request(text_message("friend", "hi")).await;
@@ -61,7 +73,7 @@ fn a_full_disk() {
     let mut ann = runtime.block_on(node.device("ann", "web").connect());
     runtime.block_on(ann.say("friend", "before"));
     let stop = CancellationToken::new();
-    let attack = async || repeat(&node, "mallory", |_| message("eve", 100_000)).await;
+    let attack = async || repeat(&node, "mallory", |_| incompressible_message()).await;
     std::thread::scope(|scope| {
         scope.spawn(|| in_background(&attack, &stop));
         // Also if something panics, because the scope waits for the thread.

@@ -26,7 +26,8 @@ fn run(program: &str, arguments: &[&str]) -> Option<(bool, String)> {
 
 #[tokio::test]
 async fn rules_dashboard_and_runbook_use_existing_metrics() {
-    let text = TestNode::with_config(|_| {}).await.hub.metrics().render();
+    let node = TestNode::with_config(|config| config.admin_listen = "127.0.0.1:0".parse().ok()).await;
+    let text = node.admin("GET /metrics").await.text().to_owned();
     let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split(' ').next());
     let known: BTreeSet<_> = types.collect();
     let mut used = 0;
