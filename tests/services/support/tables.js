@@ -8,19 +8,22 @@ import lz4 from 'lz4js';
 const MAGIC = Buffer.from('LSM\x03');
 const HEADER = 33;
 
-/** The bytes of a file, followed by the content of its compressed blocks. */
+/** The bytes of a file, with the content of its compressed blocks in their place. */
 export function withPlainBlocks(bytes) {
-  const parts = [bytes];
-  for (let at = 0; at + HEADER <= bytes.length && MAGIC.equals(bytes.subarray(at, at + MAGIC.length));) {
-    const [stored, plain] = [bytes.readUInt32LE(at + 21), Buffer.alloc(bytes.readUInt32LE(at + 25))];
+  const parts = [];
+  let at = 0;
+  while (at + HEADER <= bytes.length && MAGIC.equals(bytes.subarray(at, at + MAGIC.length))) {
+    const [stored, size] = [bytes.readUInt32LE(at + 21), bytes.readUInt32LE(at + 25)];
     at += HEADER;
     // A compressed block begins with literals, whose number is in the upper half of the first byte.
-    const isCompressed = bytes[at - HEADER + MAGIC.length] === 0 && bytes[at] >= 16;
-    if (isCompressed && at + stored <= bytes.length) lz4.decompressBlock(bytes, plain, at, stored, 0);
+    const isCompressed = stored !== size || (bytes[at - HEADER + MAGIC.length] === 0 && bytes[at] >= 16);
+    const block = bytes.subarray(at, at + stored);
+    const plain = isCompressed && block.length === stored ? Buffer.alloc(size) : block;
+    if (plain !== block) lz4.decompressBlock(block, plain, 0, stored, 0);
     parts.push(plain);
     at += stored;
   }
-  return parts.length > 1 ? Buffer.concat(parts) : bytes;
+  return parts.length > 0 ? Buffer.concat([...parts, bytes.subarray(at)]) : bytes;
 }
 
 /** The largest table of the log in a data directory or a backup. */
