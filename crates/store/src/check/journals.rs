@@ -195,6 +195,12 @@ impl Check {
                 lost,
                 Fix::Journal,
             );
+        } else if let Some(empty) =
+            journals.iter().find(|journal| first.is_none() && journal.number == record.journal)
+        {
+            let why =
+                format!("its content, an earlier journal, or tables of the keyspaces {names} are missing");
+            self.lost(&empty.path, &why, lost, Fix::Accept);
         } else {
             let number = journals.first().map_or(record.journal, |journal| journal.number.saturating_sub(1));
             let why = format!("the file, an earlier one, or tables of the keyspaces {names} are missing");

@@ -181,6 +181,14 @@ fn a_store_opens_after_the_repair_of_a_journal_that_ends_before_its_tables() {
 }
 
 #[test]
+fn an_emptied_journal_is_named() {
+    let directory = tempfile::tempdir().unwrap();
+    let store = backup(directory.path()).join("db");
+    fs::write(store.join("1.jnl"), []).unwrap();
+    assert_eq!(inspect(&store).unwrap()[0].file, store.join("1.jnl"));
+}
+
+#[test]
 fn a_backup_names_its_damage() {
     let directory = tempfile::tempdir().unwrap();
     let backup = backup(directory.path());
