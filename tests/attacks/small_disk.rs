@@ -13,7 +13,7 @@ use tokio_util::sync::CancellationToken;
 
 /// Size of the disk, and of a file that is deleted later, in MiB.
 const SIZE: usize = 1_024;
-const OTHER_FILE: usize = 512;
+const OTHER_FILE: usize = 640;
 /// In MiB.
 const RESERVE: usize = 128;
 
