@@ -151,7 +151,7 @@ impl Schedule {
         if !is_due || !self.backups.has_started() {
             return Ok(());
         }
-        // Only unfinished ones. The others go after a new backup, when their state is known.
+        // Deletes only unfinished backups. Old ones are deleted after a new backup has succeeded.
         blocking(&members, |members| Series::rotate(&members, usize::MAX).map_err(explain)).await?;
         let (path, chain, sharing) = series.next(&members, now());
         let lacks = self.backups.write(path.clone(), sharing, chain).await?;

@@ -1,4 +1,4 @@
-//! The files in `hongyan verify`. In the background, the [`Keeper`](hongyan_core::files::Keeper) has them read once a week.
+//! Checks the uploaded files for `hongyan verify`. The [`Keeper`](hongyan_core::files::Keeper) schedules the weekly check.
 
 use super::{Code, FileId, Files, Result, record::State};
 use hongyan_backup::Damage;
