@@ -97,20 +97,13 @@ describe('the element', () => {
     );
     const { page } = di;
     await di.message('First').waitFor();
-    const look = await di
-      .message('First')
-      .locator('.text')
-      .evaluate((el) => {
-        const { fontSize, fontFamily, textTransform, letterSpacing, direction } = getComputedStyle(el.parentElement);
-        return [
-          fontSize,
-          fontFamily,
-          textTransform,
-          letterSpacing,
-          direction,
-          getComputedStyle(el.getRootNode().querySelector('#send')).backgroundColor,
-        ];
-      });
+    // In one step, because the row is replaced when the sender's name arrives.
+    const look = await di.run(({ shadowRoot }) => {
+      const bubble = shadowRoot.querySelector('.bubble .text').parentElement;
+      const { fontSize, fontFamily, textTransform, letterSpacing, direction } = getComputedStyle(bubble);
+      const { backgroundColor } = getComputedStyle(shadowRoot.querySelector('#send'));
+      return [fontSize, fontFamily, textTransform, letterSpacing, direction, backgroundColor];
+    });
     assert.deepEqual(look, ['15px', 'monospace', 'none', 'normal', 'ltr', 'rgb(255, 179, 217)']);
     assert.deepEqual(
       await Promise.all(['#side', '#back', '#record', '#attach', '#emoji'].map((id) => page.locator(id).isVisible())),

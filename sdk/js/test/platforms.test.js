@@ -145,6 +145,8 @@ describe('on other platforms', { skip: !binary && 'TEST_HONGYAN is not set' }, (
         const first = await connected();
         await peer.send(toUser('before'));
         await until(() => first.texts().length === 1);
+        // AsyncStorage is written in the background, and unsent messages go first.
+        await until(() => [...phone.storage.keys()].some((key) => /^hongyan:seen\d/.test(key)), 'its id is stored');
         phone.online = false;
         phone.cut();
         first.one.send(toPeer('waiting'));
