@@ -191,6 +191,16 @@ impl Collector {
         }
         let wrong_clock = self.skew.lock().update(hub.skewed, Instant::now());
         found.0.extend(problems(&status, wrong_clock).0);
+        // The advice of these would be wrong. The problems below name the cause.
+        found.0.retain(|problem| match problem.kind {
+            "starting" => !self.upkeep.scrub.is_refilling(),
+            "behind" => hub.held.is_empty() && !self.upkeep.scrub.is_damaged(),
+            _ => true,
+        });
+        found.extend(
+            "incomplete",
+            hub.held.iter().map(|peer| incomplete::held(&self.node, &names.get(*peer))),
+        );
         found.extend("store_refuses", hub.refusing.iter().map(|node| {
             format!("{} refuses messages, because its store is full or does not respond. Run hongyan status there", names.get(*node))
         }));
@@ -249,6 +259,7 @@ impl Operations for Collector {
             (State::Ready, None) => Ok(()),
             (State::Ready, Some(error)) => Err(format!("the store refuses writes: {error}")),
             (State::Starting, _) => Err(start_problem(&status)
+                .filter(|_| !self.upkeep.scrub.is_refilling())
                 .unwrap_or_else(|| "starting: copying missing data from other nodes".into())),
             (State::Draining | State::Failed, _) => {
                 Err(self.lifecycle.unready().unwrap_or("shutting down").into())

@@ -5,7 +5,7 @@
 
 use futures_util::future::{join, join_all};
 use hongyan_config::Config;
-use hongyan_core::model::NodeId;
+use hongyan_core::{model::NodeId, replica::Input};
 use hongyan_hub::{
     Hub,
     agreement::{Agreement, Findings},
@@ -33,6 +33,7 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) struct Incomplete {
     /// The directory of the embedded store.
     store: PathBuf,
+    hub: Hub,
     pub agreement: Arc<Agreement>,
     calls: PeerCalls,
     own: Arc<AtomicBool>,
@@ -56,6 +57,7 @@ impl Incomplete {
         }
         Arc::new(Self {
             store,
+            hub: hub.clone(),
             agreement,
             calls: calls.clone(),
             own,
@@ -67,15 +69,23 @@ impl Incomplete {
 
     /// Asks the linked nodes, and notices when an operator accepts the loss. Never returns.
     pub async fn run(self: Arc<Self>) {
-        loop {
-            tokio::time::sleep(INTERVAL).await;
-            self.ask_peers().await;
-            if self.is_own() {
+        let accept_loss = async {
+            while self.is_own() {
+                tokio::time::sleep(INTERVAL).await;
                 let store = self.store.clone();
                 let marked = tokio::task::spawn_blocking(move || hongyan_store::is_incomplete(&store)).await;
                 self.own.store(marked.unwrap_or(true), Ordering::Relaxed);
             }
-        }
+            // It fails only during a shutdown.
+            let _ = self.hub.submit(vec![Input::LossAccepted]).await;
+        };
+        let ask = async {
+            loop {
+                tokio::time::sleep(INTERVAL).await;
+                self.ask_peers().await;
+            }
+        };
+        tokio::join!(accept_loss, ask);
     }
 
     /// Asks the linked nodes now.
@@ -130,8 +140,16 @@ impl Incomplete {
 /// The sentence that `hongyan status` shows for a node with an incomplete store.
 pub(super) fn problem(node: &str) -> String {
     format!(
-        "{node} has lost data in a repair or a restore, and other nodes can copy the gap. Replace the stores that lack it, as \
-         docs/damage.md describes. If no node has the data, run there: hongyan repair --accept-loss"
+        "{node} has lost data in a repair or a restore. To get it from other nodes, run there: hongyan repair --refill. If no \
+         node has the data, run there: hongyan repair --accept-loss. See docs/damage.md"
+    )
+}
+
+/// The sentence that `hongyan status` shows while a repaired node sends nothing to a peer.
+pub(super) fn held(node: &str, peer: &str) -> String {
+    format!(
+        "{node} sends {peer} no data, because {peer} is behind and would copy the gap of the repair. It has to catch up from \
+         the other nodes first. Start those that are away, or run for a lost one: hongyan forget NODE"
     )
 }
 
@@ -141,7 +159,7 @@ pub(super) fn difference(node: NodeId, findings: &Findings, name: impl Fn(NodeId
     let holders = if holders.is_empty() { "another node".into() } else { holders.join(", ") };
     let consequence = if findings.has_gap { ", and serves nobody" } else { "" };
     format!(
-        "{} lacks data of {holders} for good{consequence}. Wait until no node has a backlog. Then stop all nodes that lack data, move \
+        "{} lacks data of {holders} for good{consequence}. Wait until no node has a backlog, and a minute more. Then stop all nodes that lack data, move \
          their stores aside, and start them. If all nodes lack data, see \"Nodes differ\" in docs/operations.md first",
         name(node)
     )

@@ -148,6 +148,8 @@ impl Node {
                 store_created: peers.as_ref().map(|_| store.created(&config)).unwrap_or_default(),
                 written: written.as_ref().map(|written| written.items()).unwrap_or_default(),
                 required: required.unwrap_or_default(),
+                is_repaired: store.embedded().is_some()
+                    && hongyan_store::is_incomplete(&config.store_directory()),
                 ..replica::Options::alone(NodeId::of(&config.node))
             },
             links: peers.as_ref().map(|parts| parts.peers.clone() as Arc<dyn Links>),

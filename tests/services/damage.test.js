@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { meshSettings, setFlags } from '../../sdk/js/test/support/node-process.js';
 import { start, succeeds } from './support/features.js';
-import { TEXTS, fails, readChat, writeChat } from './support/stored-chat.js';
+import { TEXTS, fails, readChat, sendChat, writeChat } from './support/stored-chat.js';
 import { flipBit, logTable } from './support/tables.js';
 import { eventually } from './support/users.js';
 
@@ -76,5 +76,23 @@ describe('damage', { concurrency: true }, () => {
     await succeeds(east, 'repair', '--accept-loss');
     await healed(east);
     assert.deepEqual(await readChat(east), TEXTS);
+  });
+
+  test('a peer that is behind does not copy the gap of a repair', async (t) => {
+    const [east, west, north] = (await start(t, { count: 3 })).nodes;
+    await north.stop();
+    await sendChat(east);
+    await eventually(async () => (await readChat(west)).length === TEXTS.length);
+    await west.stop();
+    // It writes the table, although it cannot reach the others.
+    await fails(east, 'purge');
+    await east.stop();
+    flipBit(logTable(east.data));
+    await succeeds(east, 'repair');
+    await Promise.all([east.start(), north.start()]);
+    await reports(east, /east sends north no data/);
+    await west.start();
+    await eventually(async () => (await readChat(north)).length === TEXTS.length, 60_000);
+    await eventually(async () => !/sends north no data/.test((await east.status()).problems));
   });
 });

@@ -73,4 +73,8 @@ pub enum Fault {
     NoHorizon,
     /// A late join is not compared with the dismissals of its group.
     TrustLateJoin,
+    /// A repaired node sends its log to a peer that is behind.
+    SpreadGap,
+    /// A node that has given up its store serves before it has that data again.
+    ServeBeforeRefill,
 }

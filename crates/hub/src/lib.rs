@@ -188,6 +188,8 @@ pub struct HubStatus {
     pub store: Option<String>,
     /// The linked nodes whose stores refuse messages.
     pub refusing: Vec<NodeId>,
+    /// The linked nodes that get no items from this one, because they would copy the gaps of its repair.
+    pub held: Vec<NodeId>,
     /// Number of timestamps from other nodes that were more than 5 s ahead, because a clock is wrong.
     pub skewed: u64,
     /// The feature level of the cluster.

@@ -17,12 +17,17 @@ async function asUser(node, name, work) {
   }
 }
 
-/** Ann sends the texts to Bo. In an embedded store, a purge then moves them from the journals into tables. */
-export async function writeChat(node) {
+/** Ann sends the texts to Bo. */
+export async function sendChat(node) {
   await asUser(node, 'ann', async (ann) => {
     const send = (content) => ann.send({ kind: 1, target: 'bo', type: 'RC:TxtMsg', content: { content } });
     for (let at = 0; at < TEXTS.length; at += 50) await Promise.all(TEXTS.slice(at, at + 50).map(send));
   });
+}
+
+/** Sends the texts. In an embedded store, a purge then moves them from the journals into tables. */
+export async function writeChat(node) {
+  await sendChat(node);
   if (!node.group.settings['store.url']) await succeeds(node, 'purge');
 }
 

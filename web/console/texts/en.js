@@ -232,7 +232,7 @@ export const en = {
   'problem.clock.advice': 'Synchronise the clocks of all machines, for example with “timedatectl set-ntp true”.',
   'problem.incomplete': 'A node has lost data',
   'problem.incomplete.advice':
-    'If another node has the data, delete the store of this one, so that it copies everything. Otherwise run “hongyan repair --accept-loss” on it.',
+    'If another node has the data, run “hongyan repair --refill” on the repaired node. Otherwise run “hongyan repair --accept-loss” on it.',
   'problem.damaged': 'The store is damaged',
   'problem.damaged.advice':
     'Check the disk. In a cluster, the node copies its data again from an intact node. Otherwise, restore a backup, or stop the node and run hongyan repair.',

@@ -223,7 +223,7 @@ export const zh = {
   'problem.clock.advice': '同步所有服务器的时间，例如运行 timedatectl set-ntp true。',
   'problem.incomplete': '节点数据缺失',
   'problem.incomplete.advice':
-    '如果其他节点数据完整，可删除该节点的存储让它重新同步；否则在该节点上运行 hongyan repair --accept-loss。',
+    '如果其他节点数据完整，请在修复过的节点上运行 hongyan repair --refill；否则在该节点上运行 hongyan repair --accept-loss。',
   'problem.damaged': '存储文件已损坏',
   'problem.damaged.advice':
     '请检查磁盘。集群中的节点会从完好的节点重新复制数据；单节点请从备份恢复，或停止节点后运行 hongyan repair。',

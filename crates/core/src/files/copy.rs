@@ -38,7 +38,7 @@ impl CopyState {
 }
 
 /// The metadata of a copy in the file system.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Stamp {
     /// In bytes.
     pub size: u64,
@@ -52,7 +52,7 @@ struct Reading {
     digest: Option<Digest>,
 }
 
-/// The latest reading of each copy on this disk. A restart loses them.
+/// The latest reading of each copy on this disk.
 #[derive(Default)]
 pub struct Readings(BTreeMap<Id, Reading>);
 

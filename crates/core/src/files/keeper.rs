@@ -32,7 +32,7 @@ pub struct Options {
     pub node: NodeId,
     /// How long a node can be away before its copies are replaced.
     pub repair_delay: Duration,
-    /// The id after which the reading of copies begins. With a random one, a node that restarts often still reads all of them.
+    /// The id after which the reading of copies begins.
     pub first: Id,
     /// A deliberate bug, for the simulator.
     pub fault: Option<Fault>,

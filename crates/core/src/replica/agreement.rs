@@ -42,6 +42,12 @@ impl Replica {
         Some(self.replication.linked().filter(compares).collect())
     }
 
+    /// The peers that get no items from this node, because they would copy the gaps of its repair.
+    #[must_use]
+    pub fn held(&self) -> Vec<NodeId> {
+        self.replication.held().collect()
+    }
+
     /// Whether this node writes its items into this series.
     #[must_use]
     pub fn continues(&self, series: Series) -> bool {

@@ -120,6 +120,8 @@ pub struct Options {
     pub written: Vector,
     /// Items of a store that this node has given up. It serves nobody until it has them again.
     pub required: Vector,
+    /// Whether a repair may have dropped items that the vector of the store covers.
+    pub is_repaired: bool,
     /// A deliberate bug, for the simulator.
     pub fault: Option<Fault>,
 }
@@ -139,6 +141,7 @@ impl Options {
             store_created: Timestamp::ZERO,
             written: Vector::new(),
             required: Vector::new(),
+            is_repaired: false,
             fault: None,
         }
     }
@@ -215,19 +218,12 @@ impl Replica {
     /// A node that starts at `now` with a log that ends at `state`.
     #[must_use]
     pub fn new(options: Options, state: &State, now: Timestamp) -> Self {
-        let Options { node, founders, replicated, window, room_rate, store, fault, .. } = options;
+        let Options { node, replicated, window, room_rate, store, fault, .. } = options;
         let mut clock = Clock::default();
         clock.observe(state.latest, state.latest);
         Self {
             writer: Writer::new(&options, state, now),
-            replication: Replication::new(
-                (node, store),
-                founders,
-                options.required.clone(),
-                state,
-                now,
-                fault,
-            ),
+            replication: Replication::new(&options, state, now),
             friends_only: std::collections::BTreeSet::new(),
             options,
             clock,
@@ -296,6 +292,7 @@ impl Replica {
             }
             Input::Frame(from, frame) => self.frame(turn, from, frame),
             Input::Gap => self.writer.has_gap = true,
+            Input::LossAccepted => self.replication.accept_loss(),
             Input::Tick => self.tick(turn),
         }
     }

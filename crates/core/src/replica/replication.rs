@@ -10,12 +10,14 @@
 //! Invariant: a peer gets an item only after all facts that were stored before it here (rule 2), because every stream
 //! contains the facts of all nodes in the order of the log.
 
+mod elsewhere;
 mod facts_only;
 mod joining;
 mod known;
+mod repaired;
 
 use super::{
-    Effect, Fault, Frame, Have, Source, StreamPage, Turn,
+    Effect, Fault, Frame, Have, Options, Source, StreamPage, Turn,
     checks::{NewEpochs, WRONG_CLOCK, check, is_ahead},
     presence::select,
     recent::Recent,
@@ -34,8 +36,6 @@ use std::{
     sync::Arc,
 };
 
-/// After this time, an item that this node still lacks is requested from another peer that has it. In microseconds.
-const STALLED: u64 = 2_000_000;
 /// How often this node reports new items to a peer, in microseconds. Items of the peer are acknowledged at once.
 const REPORT_EVERY: u64 = 1_000_000;
 /// Streams that a peer can request per second. Each costs a read.
@@ -60,6 +60,8 @@ struct Link {
     told: Option<(Timestamp, Told)>,
     /// A report is due, because the peer waits for it.
     owes: bool,
+    /// Whether the peer gets no items for now, see [`repaired`].
+    is_held: bool,
     /// Whether the peer uses the same store.
     shares_store: bool,
     /// Bytes of commits sent to the peer since its last report.
@@ -107,17 +109,13 @@ pub(super) struct Replication {
     new_epochs: NewEpochs,
     /// Whether this node requests only facts, because it refuses messages.
     facts_only: bool,
+    /// Covers the items that a repair may have dropped.
+    doubtful: Vector,
 }
 
 impl Replication {
-    pub fn new(
-        (node, store): (NodeId, Option<u64>),
-        founders: Option<usize>,
-        required: Vector,
-        state: &State,
-        now: Timestamp,
-        fault: Option<Fault>,
-    ) -> Self {
+    pub fn new(options: &Options, state: &State, now: Timestamp) -> Self {
+        let Options { node, store, founders, required, is_repaired, fault, .. } = options.clone();
         let joining = match founders {
             None => Joining::Done,
             Some(_) => {
@@ -139,6 +137,7 @@ impl Replication {
             lacking: map(),
             new_epochs: NewEpochs::default(),
             facts_only: false,
+            doubtful: if is_repaired { state.vector.clone() } else { Vector::new() },
         }
     }
 
@@ -165,7 +164,7 @@ impl Replication {
         let full = self
             .links
             .values()
-            .filter(|link| link.refuses && !uses_reserve && !link.have.covers(item))
+            .filter(|link| (link.is_held || link.refuses && !uses_reserve) && !link.have.covers(item))
             .count();
         (self.links.len() - full, copies)
     }
@@ -205,7 +204,8 @@ impl Replication {
             turn.effects.retain(|effect| !is_stale(effect));
         }
         writer.forget_peer(peer);
-        self.links.insert(peer, Link::default());
+        let is_held = !self.doubtful.is_empty() && self.fault != Some(Fault::SpreadGap);
+        self.links.insert(peer, Link { is_held, ..Link::default() });
         self.known.insert(peer);
         self.met.insert(peer);
         self.linked_changed(turn, writer);
@@ -333,19 +333,6 @@ impl Replication {
         writer.enqueue((peer, source), items, skipped);
     }
 
-    /// The authors of these series deliver them again, so other peers no longer have to send them.
-    fn withdraw(&mut self, turn: &mut Turn, delivered: &[Series], writer: &mut Writer) {
-        // A stream that is behind but delivers has not stalled.
-        self.lacking.retain(|series, _| !delivered.contains(series));
-        for (peer, link) in self.links.iter_mut().filter(|(_, link)| !link.asked.is_empty()) {
-            let before = link.asked.len();
-            link.asked.retain(|series| !delivered.contains(series));
-            if link.asked.len() < before {
-                link.request(turn, *peer, Source::Others, writer);
-            }
-        }
-    }
-
     /// Checks that a peer may send `items` and report those that `skipped` covers as deleted.
     fn check_items(
         &mut self,
@@ -412,6 +399,7 @@ impl Replication {
         if self.store.is_some() {
             self.select(turn, writer);
         }
+        self.release(turn, writer);
         self.join(turn, writer);
     }
 
@@ -457,8 +445,14 @@ impl Replication {
         owing.into_iter().for_each(|peer| self.report(turn, peer, writer));
     }
 
+    /// Whether the peer can catch up by copying from this node.
+    const fn is_complete_for(&self, link: &Link, writer: &Writer) -> bool {
+        self.is_ready() && !writer.has_gap && !link.is_held
+    }
+
     fn report(&mut self, turn: &mut Turn, peer: NodeId, writer: &Writer) {
-        let (complete, refuses) = (self.is_ready() && !writer.has_gap, writer.refuses());
+        let complete = self.links.get(&peer).is_some_and(|link| self.is_complete_for(link, writer));
+        let refuses = writer.refuses();
         let linked: BTreeSet<_> = self.links.keys().copied().collect();
         let Some(link) = self.links.get_mut(&peer) else { return };
         link.owes = false;
@@ -473,9 +467,10 @@ impl Replication {
     pub fn tick(&mut self, turn: &mut Turn, writer: &mut Writer) {
         self.join(turn, writer);
         self.follow_store(turn, writer);
+        self.release(turn, writer);
         let is_due = |link: &Link| {
             link.told.as_ref().is_none_or(|(at, (stored, complete, refuses))| {
-                (*complete, *refuses) != (self.is_ready() && !writer.has_gap, writer.refuses())
+                (*complete, *refuses) != (self.is_complete_for(link, writer), writer.refuses())
                     || turn.steady.since(*at) >= REPORT_EVERY && *stored != writer.stored
             })
         };
@@ -486,46 +481,10 @@ impl Replication {
         }
     }
 
-    /// Requests items that have been missing for [`STALLED`] from another peer that has them.
-    fn request_elsewhere(&mut self, turn: &mut Turn, writer: &mut Writer) {
-        // Queued items are not missing: they only wait for the disk.
-        let received = writer.received();
-        // Per series: the newest item that this node lacks, and the peer that has it. Every stream contains all facts.
-        let mut missing: BTreeMap<Series, (u64, NodeId)> = BTreeMap::new();
-        for (peer, link) in &self.links {
-            let is_missing = |item: &ItemId| {
-                let Series { node: author, facts, .. } = item.series;
-                !facts && author != *peer && !received.covers(*item) && self.is_responsible(author, *peer)
-            };
-            for item in link.have.items().filter(is_missing) {
-                let best = missing.entry(item.series).or_default();
-                *best = (item.number, *peer).max(*best);
-            }
-        }
-        self.lacking.retain(|series, _| missing.contains_key(series));
-        let mut changed = BTreeSet::new();
-        for (series, (newest, peer)) in missing {
-            let (since, first) = self.lacking.entry(series).or_insert((turn.steady, newest));
-            if received.get(series) >= *first {
-                // The items that were missing have arrived, so the stream makes progress: restart the timer.
-                (*since, *first) = (turn.steady, newest);
-            }
-            if turn.steady.since(*since) > STALLED
-                && let Some(link) = self.links.get_mut(&peer)
-                && link.asked.insert(series)
-            {
-                changed.insert(peer);
-            }
-        }
-        for (peer, link) in self.links.iter_mut().filter(|(peer, _)| changed.contains(peer)) {
-            link.request(turn, *peer, Source::Others, writer);
-        }
-    }
-
     /// Sends what the windows allow.
     pub fn advance(&mut self, turn: &mut Turn, recent: &Recent, stored: &Vector) {
         let passes_facts = self.fault != Some(Fault::OwnFactsOnly);
-        for (peer, link) in &mut self.links {
+        for (peer, link) in self.links.iter_mut().filter(|(_, link)| !link.is_held) {
             let Link { own, others, have, .. } = link;
             let to = Receiver { peer: *peer, source: Source::Own, have, passes_facts };
             own.advance(turn, to, recent, stored);

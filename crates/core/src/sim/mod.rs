@@ -5,7 +5,7 @@
 //!
 //! Each seed has a plain run. Every third seed also has a *moderated* one, with more groups and the events of `moderation`.
 //! Every fourth seed also has one with `readers` of the log, and every fifth a *troubled* one, with the events of `trouble`.
-//! Every sixth has one with `contacts`, every seventh one with `imports`, and every eighth one with `snapshots`.
+//! Every sixth has one with `contacts`, every seventh one with `imports`, every eighth one with `snapshots`, and every ninth one with `repairs`.
 //!
 //! * `SIM_SEED=n` replays one run.
 //! * `SIM_RUNS=n` sets the number of runs, 2,000 by default. `SIM_FIRST=n` sets the first seed.
@@ -23,6 +23,7 @@ mod moderation;
 mod node;
 mod planted;
 mod readers;
+mod repairs;
 mod rng;
 mod scenarios;
 mod snapshots;
@@ -162,6 +163,11 @@ fn clusters_satisfy_the_invariants_with_contacts() {
 #[test]
 fn clusters_satisfy_the_invariants_with_snapshots() {
     check_seeds(run_with_snapshots, 8, &[1_798_711_512]);
+}
+
+#[test]
+fn clusters_satisfy_the_invariants_with_repairs() {
+    check_seeds(repairs::run, 9, &[]);
 }
 
 /// Runs every `step`-th seed, and the `fixed` ones.

@@ -42,6 +42,10 @@ pub struct Node {
     pub backups: Vec<MemoryStore>,
     /// Whether its disk was replaced.
     pub has_lost_disk: bool,
+    /// See [`Options::is_repaired`].
+    pub is_repaired: bool,
+    /// See [`Options::required`].
+    pub required: Vector,
     pub fault: Option<Fault>,
     pub founders: Option<usize>,
     pub halted: Option<&'static str>,
@@ -74,6 +78,8 @@ impl Node {
             known_space: Space::Free,
             backups: Vec::new(),
             has_lost_disk: false,
+            is_repaired: false,
+            required: Vector::new(),
             fault,
             founders,
             halted: None,
@@ -92,8 +98,14 @@ impl Node {
         self.known_space = Space::Free;
         self.started = now.plus(self.ahead);
         let store = self.shares_store.then_some(1);
-        let options =
-            Options { founders: self.founders, store, fault: self.fault, ..Options::alone(self.id) };
+        let options = Options {
+            founders: self.founders,
+            store,
+            is_repaired: self.is_repaired,
+            required: self.required.clone(),
+            fault: self.fault,
+            ..Options::alone(self.id)
+        };
         let mut replica = Replica::new(options, &state, now.plus(self.ahead));
         if self.store.notes_of(&[Note::gap()]).unwrap()[0].is_some() {
             replica.handle(&mut Turn::new(now), Input::Gap);

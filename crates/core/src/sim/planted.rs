@@ -1,8 +1,8 @@
 //! Faults that are planted on purpose. An invariant that does not find its fault checks nothing.
 
 use super::{
-    Failure, run, run_moderated, run_troubled, run_with_contacts, run_with_imports, run_with_readers,
-    run_with_snapshots,
+    Failure, repairs, run, run_moderated, run_troubled, run_with_contacts, run_with_imports,
+    run_with_readers, run_with_snapshots,
 };
 use crate::replica::Fault;
 
@@ -20,6 +20,8 @@ const PLANTED: &[(&str, Fault, Run, u64)] = &[
     ("R1:", Fault::StaleFrames, run_troubled, 0),
     ("R1:", Fault::TrustExtension, run, 0),
     ("R2:", Fault::AnswerEarly, run, 0),
+    ("R2:", Fault::SpreadGap, repairs::run, 0),
+    ("R2:", Fault::ServeBeforeRefill, repairs::run, 0),
     ("R3:", Fault::ContinueNumbers, run, 207),
     ("R4:", Fault::NewestCheckpoint, run, 0),
     ("R4:", Fault::ForgetKnown, run, 0),

@@ -245,7 +245,7 @@ impl World {
         std::iter::once(Input::LinkUp(peer)).chain(level).collect()
     }
 
-    fn unlink(&mut self, a: NodeId, b: NodeId) {
+    pub fn unlink(&mut self, a: NodeId, b: NodeId) {
         if self.links.remove(&(a, b)).is_none() {
             return;
         }

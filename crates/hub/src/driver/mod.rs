@@ -313,6 +313,7 @@ impl Driver {
             items: self.replica.position().seq,
             store: self.store_problem(),
             refusing: self.replica.refusing_peers(),
+            held: self.replica.held(),
             skewed: self.replica.skewed(),
             level: self.replica.level(),
             outdated: self.replica.outdated(),

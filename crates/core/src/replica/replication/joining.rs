@@ -43,7 +43,8 @@ impl Replication {
             && writer.accepted().is_empty()
             && self.links.len() >= self.founders
             && self.links.values().all(is_new);
-        if !(caught_up || alone || founds) || !writer.stored.includes(required) {
+        let is_refilled = writer.stored.includes(required) || self.fault == Some(Fault::ServeBeforeRefill);
+        if !(caught_up || alone || founds) || !is_refilled {
             return;
         }
         let is_uncertain = !(caught_up && self.have_all_reported(writer))
