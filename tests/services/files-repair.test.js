@@ -1,7 +1,7 @@
 /** Lost and damaged copies: what is served and backed up, how they are replaced, and what the status says. */
 
 import assert from 'node:assert/strict';
-import { appendFileSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, test } from 'node:test';
 import { until } from '../../sdk/js/test/support/clients.js';
@@ -107,6 +107,19 @@ describe('copies of files', { concurrency: 3 }, () => {
       () => files.every(({ url, bytes }) => hasBytes(a, url, bytes) && hasBytes(b, url, bytes)),
       'the copies are replaced',
     );
+  });
+
+  test('a restart does not forget a damaged copy', async (t) => {
+    const [a] = await startCluster(t, ['a']);
+    // The node needs a second to find this again.
+    const { url } = await randomFile(a, 16 * MIB);
+    flip(a, url, 15 * MIB);
+    await assert.rejects(download(url));
+    await soon(() => existsSync(join(a.data, 'files-scrub.json')), 'the finding is stored');
+    await restart(a);
+    let files;
+    await soon(async () => ({ files } = await statusOf(a)) && files?.unconfirmed === 0, 'the copies are counted');
+    assert.equal(files.damaged, 1);
   });
 
   test('a part that has changed on disk before the end of its upload has to be sent again', async (t) => {

@@ -44,10 +44,10 @@ pub(super) struct Copies {
 }
 
 impl Copies {
-    pub fn new(config: &Config) -> Self {
+    /// `first`: the file after which the reading of copies begins.
+    pub fn new(config: &Config, first: FileId) -> Self {
         let node = NodeId::of(&config.node);
-        let options =
-            Options { node, repair_delay: config.files.repair_delay, first: FileId::random().0, fault: None };
+        let options = Options { node, repair_delay: config.files.repair_delay, first: first.0, fault: None };
         Self {
             options,
             keeper: Mutex::new(Keeper::new(options)),

@@ -307,6 +307,14 @@ impl Disk {
         self.readings.lock().note(id.0, stamp, digest, began)
     }
 
+    /// Whether the copy with this stamp was replaced or deleted.
+    pub async fn has_changed(&self, id: FileId, known: Stamp) -> bool {
+        match tokio::fs::metadata(self.path(id)).await {
+            Ok(metadata) => stamp(&metadata) != known,
+            Err(error) => error.kind() == ErrorKind::NotFound,
+        }
+    }
+
     /// The state of the copy of a file of `size` bytes. Blocks.
     fn state(&self, id: FileId, size: u64) -> CopyState {
         let stamp = match fs::metadata(self.path(id)) {

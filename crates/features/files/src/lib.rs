@@ -44,6 +44,7 @@ mod reader;
 mod record;
 mod removal;
 mod routes;
+mod scrub;
 mod shares;
 mod source;
 mod spool;
@@ -95,6 +96,7 @@ pub struct Files {
     shares: shares::Shares,
     checksums_in_use: checksums::InUse,
     copies: copies::Copies,
+    scrub: scrub::Scrub,
     blocks: blocks::Blocks,
     /// Bytes of forms whose token has not arrived yet.
     anonymous: anonymous::Budget,
@@ -110,6 +112,10 @@ impl Files {
         disk.remove_spools();
         // Half of the threads for reads stay free for chat.
         let reads = std::thread::available_parallelism().map_or(1, usize::from).max(2);
+        let scrub = scrub::Scrub::load(&config.data);
+        for (id, stamp) in scrub.damaged() {
+            disk.note(id, stamp, None, disk.now());
+        }
         let files = Arc::new(Self {
             config: config.files.clone(),
             node: NodeId::of(&config.node),
@@ -124,7 +130,8 @@ impl Files {
             locks: Permits::default(),
             shares: shares::Shares::default(),
             checksums_in_use: checksums::InUse::default(),
-            copies: copies::Copies::new(config),
+            copies: copies::Copies::new(config, scrub.reached()),
+            scrub,
             blocks: blocks::Blocks::default(),
             anonymous: anonymous::Budget::default(),
         });
@@ -141,6 +148,8 @@ impl Files {
             self.follow_erasures(),
             self.expire_regularly(),
             self.keep_copies(),
+            self.reread_damaged(),
+            self.scrub.save(),
             self.watch_cluster()
         );
     }

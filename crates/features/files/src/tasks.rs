@@ -31,7 +31,11 @@ impl Files {
                 tracing::info!(path = %self.disk.path(id).display(), "a file was restored from its other copies");
                 Ok(())
             }
-            Task::Read => self.read_copy(id, size).await.map(drop),
+            Task::Read => {
+                let read = self.read_copy(id, size).await;
+                self.scrub.reach(id);
+                read.map(drop)
+            }
             Task::Verify(node, digest) => {
                 if self.digest_at(node, id, size).await? == digest {
                     Ok(())
@@ -102,7 +106,11 @@ impl Files {
     fn note_reading(&self, id: FileId, stamp: Stamp, digest: Option<Digest>, began: Timestamp) {
         let checksum = self.copies.keeper.lock().record(id.0).and_then(|record| record.checksum);
         let is_damaged = digest.is_none() || checksum.is_some_and(|checksum| digest != Some(checksum));
-        if self.disk.note(id, stamp, digest, began) && is_damaged {
+        if !self.disk.note(id, stamp, digest, began) {
+            return;
+        }
+        self.scrub.note(id, is_damaged.then_some(stamp));
+        if is_damaged {
             tracing::error!(path = %self.disk.path(id).display(), "the copy of a file is damaged. Check the disk");
             self.tell(Input::Changed(id.0));
         }

@@ -1,0 +1,100 @@
+//! Lets the weekly check of the copies continue after a restart, with the damage that it has found.
+
+use super::{FileId, Files, source::blocking};
+use hongyan_core::files::{Id, Input, Stamp};
+use hongyan_support::disk;
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+    time::Duration,
+};
+use tokio::time::{Instant, sleep};
+
+const FILE: &str = "files-scrub.json";
+const TICK: Duration = Duration::from_millis(250);
+/// How often the position is stored. Damage is stored at once.
+const SAVE_EVERY: Duration = Duration::from_secs(60);
+/// How often damaged copies are read again. The error of a disk can pass.
+const AGAIN: Duration = Duration::from_secs(86_400);
+
+/// The content of [`FILE`].
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+struct Record {
+    /// The last file that the check has read.
+    reached: Option<Id>,
+    damaged: BTreeMap<Id, Stamp>,
+}
+
+pub(super) struct Scrub {
+    path: PathBuf,
+    record: Mutex<Record>,
+}
+
+impl Scrub {
+    /// Without a readable record, the check begins anywhere, and finds the damage again.
+    pub fn load(data: &Path) -> Self {
+        let path = data.join(FILE);
+        let record = serde_json::from_slice(&std::fs::read(&path).unwrap_or_default()).unwrap_or_default();
+        Self { path, record: Mutex::new(record) }
+    }
+
+    pub fn reached(&self) -> FileId {
+        self.record.lock().reached.map_or_else(FileId::random, FileId)
+    }
+
+    pub fn reach(&self, id: FileId) {
+        self.record.lock().reached = Some(id.0);
+    }
+
+    pub fn damaged(&self) -> Vec<(FileId, Stamp)> {
+        self.record.lock().damaged.iter().map(|(id, stamp)| (FileId(*id), *stamp)).collect()
+    }
+
+    /// Records the stamp of a damaged copy. `None`: the copy is good or gone.
+    pub fn note(&self, id: FileId, damaged: Option<Stamp>) {
+        match damaged {
+            Some(stamp) => self.record.lock().damaged.insert(id.0, stamp),
+            None => self.record.lock().damaged.remove(&id.0),
+        };
+    }
+
+    /// Stores the changes. Never returns.
+    pub async fn save(&self) {
+        let (mut saved, mut at) = (self.record.lock().clone(), Instant::now());
+        loop {
+            sleep(TICK).await;
+            let (path, record) = (self.path.clone(), self.record.lock().clone());
+            if record.damaged == saved.damaged && (record == saved || at.elapsed() < SAVE_EVERY) {
+                continue;
+            }
+            let write = move || disk::replace(&path, &serde_json::to_vec(&record)?).map(|()| record);
+            match blocking(|| Ok(write())).await {
+                Ok(Ok(record)) => (saved, at) = (record, Instant::now()),
+                _ => sleep(SAVE_EVERY).await,
+            }
+        }
+    }
+}
+
+impl Files {
+    /// Reads the damaged copies again: after a start, and then every day. Never returns.
+    pub(super) async fn reread_damaged(&self) {
+        // The sender outlives this call.
+        let _ = self.loaded.subscribe().wait_for(|is_loaded| *is_loaded).await;
+        loop {
+            for (id, stamp) in self.scrub.damaged() {
+                let record = self.copies.keeper.lock().record(id.0);
+                if self.disk.has_changed(id, stamp).await {
+                    self.scrub.note(id, None);
+                } else if let Some(record) = record
+                    && self.read_copy(id, record.size).await.is_ok()
+                {
+                    self.tell(Input::Changed(id.0));
+                }
+            }
+            sleep(AGAIN).await;
+        }
+    }
+}
