@@ -8,11 +8,12 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createWriteStream, readFileSync } from 'node:fs';
+import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { BINARY, KEY, Nodes, postgres } from '../../tests/services/support/webhooks.js';
+import { memory } from './support/api-load.js';
 import { options, report } from './support/webhooks.js';
 
 const settings = options({
@@ -44,15 +45,6 @@ function* lines(first, count) {
       const timestamp = BEGIN + Math.floor((n / messages) * PERIOD);
       return `${JSON.stringify({ appId: KEY, fromUserId: `user${from}`, ...target, classname: 'RC:TxtMsg', content, timestamp, msgUID: `ID-${n}` })}\n`;
     }).join('');
-  }
-}
-
-/** The memory of a process that is not a cache of files, in MiB. @param {number | undefined} pid */
-function memory(pid) {
-  try {
-    return Number(/RssAnon:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) / 1024;
-  } catch {
-    return 0;
   }
 }
 

@@ -3,6 +3,8 @@
  *
  *     TEST_HONGYAN=target/release/hongyan node scripts/bench/search.js [--messages 200000] [--groups 10000] [--searches 40] [--rounds 3] [--seconds 1.5]
  *
+ * `--baseline PATH` gives another program the same texts, and the same searches and reads of history in turns.
+ *
  * Three texts in five are Chinese. Words follow Zipf's law, and a text has 30 characters on average. Half of the messages are private, the others go to
  * `--groups` groups. The *typical* user is in 30 of them, the *heavy* user in all. The node builds the index for the existing data.
  *
@@ -10,16 +12,26 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { callMany, cpuTime, openSession, percentile, report, sendFrame, startNode } from './support/api-load.js';
+import {
+  callMany,
+  idle,
+  memory,
+  messageId,
+  openSession,
+  percentile,
+  report,
+  sendFrame,
+  startNode,
+} from './support/api-load.js';
 
 const SENDERS = 32;
 const RECEIVERS = 5000;
 const WINDOW = 64;
-const defaults = { messages: '200000', groups: '10000', searches: '40', rounds: '3', seconds: '1.5' };
+const defaults = { messages: '200000', groups: '10000', searches: '40', rounds: '3', seconds: '1.5', baseline: '' };
 const { values } = parseArgs({
   options: Object.fromEntries(
     Object.entries(defaults).map(([name, value]) => [name, { type: 'string', default: value }]),
@@ -42,14 +54,15 @@ const latin = Array.from({ length: 30_000 }, () =>
 const some = (words, count) => Array.from({ length: count }, () => words[zipf(words.length)]);
 const sentence = () => (random(5) < 3 ? some(chinese, 2 + random(17)).join('') : some(latin, 2 + random(11)).join(' '));
 
-const node = await startNode();
-const directory = join(node.directory, 'data/search');
-const files = () => (existsSync(directory) ? readdirSync(directory) : []).filter((name) => name.endsWith('.part'));
+/** @typedef {Awaited<ReturnType<typeof startNode>>} Node */
 
-/** @param {boolean} enabled @param {boolean} [pin] whether it runs on one core from its start */
-async function restart(enabled, pin = false) {
+const nodes = [await startNode(), ...(values.baseline ? [await startNode(false, `${values.baseline}`)] : [])];
+const indexOf = (/** @type {Node} */ node) => join(node.directory, 'data/search');
+
+/** @param {Node} node @param {boolean} enabled @param {boolean} [pin] whether it runs on one core from its start */
+async function restart(node, enabled, pin = false) {
   await node.kill();
-  rmSync(directory, { recursive: true, force: true });
+  rmSync(indexOf(node), { recursive: true, force: true });
   Object.assign(node.environment, { HONGYAN_SEARCH_ENABLED: String(enabled), HONGYAN_LIMITS_READ_TIME: '0' });
   // A child inherits the cores of this process.
   const taskset = (/** @type {string[]} */ ...cores) =>
@@ -61,8 +74,8 @@ async function restart(enabled, pin = false) {
   await started;
 }
 
-/** Sends messages until `next` returns none. @param {(sender: number) => object | undefined} next @returns {Promise<number>} messages per second */
-async function load(next) {
+/** Sends messages until `next` returns none. @param {Node} node @param {(sender: number) => object | undefined} next @returns {Promise<number>} messages per second */
+async function load(node, next) {
   const senders = await Promise.all(Array.from({ length: SENDERS }, (_, n) => openSession(node, 'a', `sender${n}`)));
   const start = performance.now();
   let done = 0;
@@ -89,8 +102,8 @@ async function load(next) {
   return rate;
 }
 
-/** @param {string} user */
-async function searcher(user) {
+/** @param {Node} node @param {string} user */
+async function searcher(node, user) {
   const session = await openSession(node, 'a', user);
   const ask = (/** @type {object} */ query) =>
     new Promise((resolve, reject) => {
@@ -118,8 +131,21 @@ const queries = {
   'word and group': () => ({ text: some(chinese, 1)[0], kind: 3, target: `g${random(Math.min(30, groups))}` }),
 };
 
-try {
-  await restart(false);
+/** A page of a group's history, at any time since the start of the load. @param {number} group @param {number[]} period @param {number} share */
+function historyPage(group, [from, to], share) {
+  return {
+    t: 'history',
+    kind: 3,
+    target: `g${group}`,
+    limit: 20,
+    before: messageId(Math.floor(from + (to - from) * share)),
+  };
+}
+
+/** Writes the messages, and builds their index. Returns when the writing has begun and ended. @param {Node} node */
+async function fill(node) {
+  await restart(node, false);
+  seed = 2;
   const members = (/** @type {number} */ n) =>
     `userId=sender${n % SENDERS}&userId=heavy${n < 30 ? '&userId=typical' : ''}`;
   await callMany(
@@ -130,46 +156,81 @@ try {
     32,
   );
   let left = messages;
-  const rate = await load((sender) => {
+  const began = Date.now();
+  const rate = await load(node, (sender) => {
     if (left-- <= 0) return undefined;
     const group = sender + SENDERS * zipf(Math.max(1, Math.floor(groups / SENDERS)));
     if (left % 2 && group < groups) return { ...sendFrame(`g${group}`, sentence()), kind: 3 };
     return sendFrame(random(500) ? `user${random(RECEIVERS)}` : 'typical', sentence());
   });
   console.log(`${messages} messages written in ${(messages / rate).toFixed(0)} s`);
+  const period = [began, Date.now()];
 
-  await restart(true);
-  const [start, users] = [performance.now(), { typical: await searcher('typical'), heavy: await searcher('heavy') }];
-  while ((await users.typical.ask({ text: 'x', limit: 1 })).indexing) await sleep(500);
+  await restart(node, true);
+  const [start, user] = [performance.now(), await searcher(node, 'typical')];
+  while ((await user.ask({ text: 'x', limit: 1 })).indexing) await sleep(500);
   console.log(`index built in ${((performance.now() - start) / 1000).toFixed(0)} s`);
-  for (let cpu = -Infinity; cpuTime(node) - cpu > 100_000; await sleep(1000)) cpu = cpuTime(node); // merges
-  const size = files().reduce((sum, name) => sum + statSync(join(directory, name)).size, 0);
+  await idle(node);
+  const files = readdirSync(indexOf(node)).filter((name) => name.endsWith('.part'));
+  const size = files.reduce((sum, name) => sum + statSync(join(indexOf(node), name)).size, 0);
   console.log(
-    `index: ${(size / 1e6).toFixed(1)} MB in ${files().length} files, ${(size / messages).toFixed(0)} bytes per message`,
+    `index: ${(size / 1e6).toFixed(1)} MB in ${files.length} files, ${(size / messages).toFixed(0)} bytes per message`,
   );
-  console.log(
-    `first search, which verifies the files: ${(await users.typical.time({ text: '\u{1f9ed}' })).toFixed(0)} ms\nminimum / median / maximum`,
-  );
-  for (const [name, user] of Object.entries(users)) {
-    const all = [];
-    for (const [kind, query] of Object.entries(queries)) {
-      const times = [];
-      while (times.length < (name === 'heavy' ? searches / 4 : searches)) times.push(await user.time(query()));
-      report(`${name} user, ${kind}, ms`, times, 1);
-      all.push(...times);
+  console.log(`first search: ${(await user.time({ text: '\u{1f9ed}' })).toFixed(0)} ms`);
+  console.log(`memory of the node: ${memory(node.process.pid).toFixed(0)} MiB`);
+  user.close();
+  return period;
+}
+
+/** @param {string} label @param {number[][]} times of each node */
+function reportP95(label, times) {
+  const [own, other] = times.map((all) => percentile(all, 0.95));
+  const baseline = other ? `; baseline ${other.toFixed(2)} ms; ratio ${(own / other).toFixed(2)}` : '';
+  console.log(`${label}: p95 ${own.toFixed(2)} ms${baseline}`);
+}
+
+/** @param {string} name @param {number} count of each kind of search @param {number[][]} periods from `fill` */
+async function measureReads(name, count, periods) {
+  const users = await Promise.all(nodes.map((node) => searcher(node, name)));
+  const [all, pages] = [0, 1].map(() => nodes.map(() => /** @type {number[]} */ ([])));
+  for (const [kind, next] of Object.entries(queries)) {
+    for (const query of Array.from({ length: count }, next))
+      for (const [n, user] of users.entries()) all[n].push(await user.time(query));
+    reportP95(
+      `  ${kind}`,
+      all.map((times) => times.slice(-count)),
+    );
+  }
+  reportP95(`${name} user, all searches`, all);
+  for (let page = 0; page < 20 * count; page++) {
+    const [group, share] = [random(name === 'heavy' ? groups : Math.min(30, groups)), random(1e6) / 1e6];
+    for (const [n, user] of users.entries()) {
+      const start = performance.now();
+      await user.ask(historyPage(group, periods[n], share));
+      pages[n].push(performance.now() - start);
     }
-    console.log(`${name} user: p95 ${percentile(all, 0.95).toFixed(1)} ms`);
-    user.close();
+  }
+  reportP95(`${name} user, history`, pages);
+  for (const user of users) user.close();
+}
+
+try {
+  const periods = [];
+  for (const one of nodes) periods.push(await fill(one));
+  for (let round = 0; round < rounds; round++) {
+    await measureReads('typical', searches, periods);
+    await measureReads('heavy', Math.ceil(searches / 4), periods);
   }
 
+  const [node] = nodes;
   const [texts, rates] = [Array.from({ length: 10_000 }, sentence), []];
   for (let round = 0; round < rounds; round++) {
     const pair = {};
     for (const enabled of round % 2 ? [true, false] : [false, true]) {
-      await restart(enabled, true);
+      await restart(node, enabled, true);
       // The time begins when the senders are connected.
       const run = (/** @type {number} */ ms, end = 0) =>
-        load(() => {
+        load(node, () => {
           end ||= performance.now() + ms;
           return performance.now() < end
             ? sendFrame(`user${random(RECEIVERS)}`, texts[random(texts.length)])
@@ -192,5 +253,5 @@ try {
       rates.map((pair) => pair.true / pair.false),
     );
 } finally {
-  await node.remove();
+  for (const node of nodes) await node.remove();
 }

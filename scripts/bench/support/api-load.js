@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { RealNode } from '../../../sdk/js/test/support/real-node.js';
 import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
 
@@ -36,6 +37,20 @@ export async function startNode(pin = false, program = process.env.TEST_HONGYAN 
 export function cpuTime(node) {
   const fields = readFileSync(`/proc/${node.process.pid}/stat`, 'utf8').split(') ')[1].split(' ');
   return (Number(fields[11]) + Number(fields[12])) * 10_000;
+}
+
+/** Waits until a node has finished its merges and its index. @param {RealNode} node */
+export async function idle(node) {
+  for (let cpu = -Infinity; cpuTime(node) - cpu > 50_000; await sleep(1000)) cpu = cpuTime(node);
+}
+
+/** The memory of a process that is not a cache of files, in MiB. @param {number | undefined} pid */
+export function memory(pid) {
+  try {
+    return Number(/RssAnon:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) / 1024;
+  } catch {
+    return 0;
+  }
 }
 
 /**
@@ -122,14 +137,19 @@ export async function openSession(node, app, user, hello = {}) {
 
 let requests = 0;
 
+/** @param {number} ms @param {number} [number] @returns {string} the id of a message of that time */
+export function messageId(ms, number = 0) {
+  const time = [...ms.toString(32).padStart(10, '0')].map((digit) => CROCKFORD[parseInt(digit, 32)]).join('');
+  return time + `${number}`.padStart(16, '0');
+}
+
 /** @param {string} target @param {string} text @returns {object} the frame of a new private message */
 export function sendFrame(target, text) {
-  const time = [...Date.now().toString(32).padStart(10, '0')].map((digit) => CROCKFORD[parseInt(digit, 32)]).join('');
   requests += 1;
   return {
     t: 'send',
     r: requests,
-    id: time + `${requests}`.padStart(16, '0'),
+    id: messageId(Date.now(), requests),
     kind: 1,
     target,
     type: 'RC:TxtMsg',

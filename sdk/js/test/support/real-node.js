@@ -37,6 +37,7 @@ export async function callApi(url, path, fields) {
 export class RealNode extends NodeProcess {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-sdk-'));
   url = '';
+  adminListen = 'off';
 
   /** @param {string} binary @param {Record<string, string>} [settings] environment variables */
   constructor(binary, settings = {}) {
@@ -47,7 +48,7 @@ export class RealNode extends NodeProcess {
 
   async start() {
     const listen = this.url ? new URL(this.url).host : `127.0.0.1:${await freePort()}`;
-    const flags = ['--listen', listen, '--admin-listen', 'off', '--data', join(this.directory, 'data'), '--dev-login=true'];
+    const flags = ['--listen', listen, '--admin-listen', this.adminListen, '--data', join(this.directory, 'data'), '--dev-login=true'];
     this.url = await this.launch(this.binary, flags, { env: this.environment }).listening();
   }
 
