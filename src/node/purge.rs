@@ -83,9 +83,17 @@ impl Purge {
     }
 
     async fn report(&self) -> Report {
+        let is_current = self.services.hub.catch_up().await;
         // The search index follows the store. Without a request, it has its own schedule.
         let purged = self.purge().await.and(self.services.search.purge().await);
         let purged = purged.and(self.services.files.sweep_bucket().await.map_err(Into::into));
+        let purged = purged.and_then(|()| {
+            anyhow::ensure!(
+                is_current,
+                "it is behind other nodes, and may lack erasures. See: hongyan status"
+            );
+            Ok(())
+        });
         (self.config.node.clone(), purged.map_err(|error| format!("{error:#}")))
     }
 
