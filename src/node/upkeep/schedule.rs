@@ -12,11 +12,15 @@ use hongyan_backup::{Member, Series, State};
 use hongyan_config::{Config, apps_file};
 use hongyan_support::{calendar, disk, pace::Pace};
 use parking_lot::Mutex;
-use std::{collections::BTreeSet, fs, path::PathBuf, sync::Arc, time::Duration};
+use std::{
+    collections::BTreeSet, fs, os::unix::fs::MetadataExt as _, path::PathBuf, sync::Arc, time::Duration,
+};
 use tokio::time::sleep;
 
 /// The file in the store with the id of its series. A new or restored store has another one, so it never deletes the backups of the old one.
 const ID: &str = "backup-id";
+/// The file in the store with the mount point of the disk that has the backups.
+const MOUNT: &str = "backup-mount";
 const TICK: Duration = Duration::from_secs(1);
 /// How often the backups are listed.
 const LIST_EVERY: Duration = Duration::from_secs(60);
@@ -187,10 +191,30 @@ impl Schedule {
     /// Lists the backups, also for the status. Blocks.
     fn list(&self, series: &Series) -> anyhow::Result<Vec<Member>> {
         let members = series.list(now()).map_err(explain)?;
+        self.require_mounted(series)?;
         let with_lost_apps = self.with_lost_apps(&members);
         let mut known = self.known.lock();
         (known.members, known.with_lost_apps) = (members.clone(), with_lost_apps);
         Ok(members)
+    }
+
+    /// Without its disk, a mount point is an empty directory on another one. Blocks.
+    fn require_mounted(&self, series: &Series) -> anyhow::Result<()> {
+        let (file, target) = (self.config.store_directory().join(MOUNT), series.directory.canonicalize()?);
+        let device = target.metadata()?.dev();
+        let is_on_it = |path: &&std::path::Path| path.metadata().is_ok_and(|found| found.dev() == device);
+        let mount = target.ancestors().take_while(is_on_it).last().unwrap_or(&target);
+        let known = PathBuf::from(fs::read_to_string(&file).unwrap_or_default());
+        anyhow::ensure!(
+            known == mount || !(target.starts_with(&known) && known.starts_with(mount)),
+            "the disk at {} is no longer mounted. If that is intended, delete {}",
+            known.display(),
+            file.display()
+        );
+        if known != mount {
+            disk::replace(&file, mount.as_os_str().as_encoded_bytes())?;
+        }
+        Ok(())
     }
 
     /// The backups beyond `backup.keep` that have the last copy of an app. Blocks.
