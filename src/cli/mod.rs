@@ -197,11 +197,17 @@ pub fn main() -> ExitCode {
 
 fn run(arguments: Arguments) -> anyhow::Result<()> {
     let sources = arguments.settings.sources();
-    let loaded = config::load(&sources)?;
+    let mut loaded = config::load(&sources)?;
     if matches!(arguments.command, None | Some(Command::Serve(_) | Command::Check)) {
         for warning in loaded.former_keys().into_iter().chain(config::ignored_variables(&sources)) {
             eprintln!("hongyan: warning: {warning}");
         }
+    } else if loaded.origins.contains_key("data")
+        && !loaded.origins.contains_key("admin_listen")
+        && let Ok(access) = operator::access(&loaded.config)
+    {
+        // The default address can be that of another node.
+        loaded.config.admin_listen = Some(access.address);
     }
     match arguments.command.unwrap_or_else(|| Command::Serve(serve::Arguments::default())) {
         Command::Serve(arguments) => serve::run(&arguments, loaded, sources),

@@ -65,7 +65,14 @@ pub(super) fn post_to(
     let response = match access(config).ok().filter(|access| http::connect_address(access.address) == address)
     {
         Some(access) => post(&access, timeout, path, &[]),
-        None => http::post_within(timeout, address, path, &[], &[]),
+        None => http::post_within(timeout, address, path, &[], &[]).inspect(|_| {
+            if hongyan_store::exists(&config.store_directory()) {
+                eprintln!(
+                    "Warning: the node at {address} is not that of the data directory {}.",
+                    config.data.display()
+                );
+            }
+        }),
     };
     response.with_context(|| unreachable(address))
 }
