@@ -5,7 +5,9 @@
  * `needs` and `isSlow` are as for operations.
  */
 
-import { truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { filesBelow } from './cluster/disk.js';
 import { RESERVE_MIB } from './cluster/node.js';
 import { YES } from './model/logic.js';
 import { CONDITIONS } from './model/visibility.js';
@@ -53,6 +55,26 @@ const DAMAGES = {
   'cut short': (path, file) => truncateSync(path, file.bytes.length >> 1),
   overwritten: (path) => writeFileSync(path, 'damage', { flag: 'r+' }),
 };
+
+/** Damages the log of a node, which has to replace its store while a user writes. */
+async function heal(step, node) {
+  // That moves the log into a table.
+  await purge(step, node);
+  const { path } = node.disk;
+  // A node heals only once a day.
+  rmSync(join(path, 'healed'), { force: true });
+  const logged = node.output.length;
+  node.state = 'down';
+  node.starts += 1;
+  await keepWriting(step, async () => {
+    filesBelow(join(path, 'db/keyspaces/2/tables')).forEach(DAMAGES.overwritten);
+    if ((await node.command('verify')).code !== 1) step.violation('verify misses a damaged table', node.name);
+    const isHealed = () =>
+      node.output.includes('the store is healed', logged) && !existsSync(join(path, 'db-replaced'));
+    if (!(await repeat(step.options.recovery, isHealed))) step.violation('a node does not heal', node.lastWords);
+  });
+  node.state = 'healthy';
+}
 
 export const FAILURES = [
   {
@@ -129,5 +151,6 @@ export const FAILURES = [
     },
   },
   { name: 'erase and purge', needs: ({ cluster }) => !cluster.database, run: purge },
+  { name: 'damage the store', isSlow: true, needs: ({ cluster }) => !cluster.database, run: heal },
   { name: 'erase and purge the database', isSlow: true, needs: ({ cluster }) => Boolean(cluster.database), run: purge },
 ];

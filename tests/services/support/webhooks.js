@@ -91,6 +91,7 @@ function toml(value) {
 class HookNode extends NodeProcess {
   /** Settings that only this node has. */
   settings = {};
+  program = BINARY;
 
   constructor(group, name, [port, adminPort, meshPort]) {
     super();
@@ -139,7 +140,7 @@ class HookNode extends NodeProcess {
       ...settings,
       ...this.settings,
     };
-    return this.launch(BINARY, [...this.#flags(), ...setFlags(all)]);
+    return this.launch(this.program, [...this.#flags(), ...setFlags(all)]);
   }
 
   #flags() {
@@ -153,7 +154,7 @@ class HookNode extends NodeProcess {
   /** Runs a command of the program for this node. */
   command(...args) {
     return new Promise((resolve) =>
-      execFile(BINARY, [...this.#flags(), ...args], (error, out, err) =>
+      execFile(this.program, [...this.#flags(), ...args], (error, out, err) =>
         resolve({ code: error?.code ?? 0, text: out + err }),
       ),
     );

@@ -1,0 +1,68 @@
+/** The store and the backups of an earlier release. `scripts/test-upgrade.sh` sets `TEST_SINCE_LEVEL_3` to its program. */
+
+import assert from 'node:assert/strict';
+import { cpSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { succeeds } from './support/features.js';
+import { TEXTS, readChat, sendChat } from './support/stored-chat.js';
+import { BINARY, Nodes } from './support/webhooks.js';
+
+const old = process.env.TEST_SINCE_LEVEL_3;
+const skip = !old && 'scripts/test-upgrade.sh runs this';
+const ROUNDS = 30;
+
+/** A node of the earlier release, with the chat once in its tables and once in its journal. */
+async function oldNode(t) {
+  const group = new Nodes();
+  t.after(() => group.remove());
+  const [node] = await group.start(1, {}, {}, ([one]) => (one.program = old));
+  await sendChat(node);
+  await succeeds(node, 'purge');
+  await sendChat(node);
+  return node;
+}
+
+async function assertWhole(node) {
+  assert.deepEqual(await readChat(node), [...TEXTS, ...TEXTS]);
+  await succeeds(node, 'verify');
+}
+
+test('an upgrade survives kills at any time', { skip }, async (t) => {
+  const node = await oldNode(t);
+  const original = join(node.group.directory, 'original');
+  await node.stop();
+  cpSync(node.data, original, { recursive: true });
+  node.program = BINARY;
+  const began = performance.now();
+  await node.start();
+  const duration = performance.now() - began;
+  for (let round = 0; round < ROUNDS; round++) {
+    await node.stop();
+    rmSync(node.data, { recursive: true });
+    cpSync(original, node.data, { recursive: true });
+    for (const share of [round / ROUNDS, 1 - round / ROUNDS]) {
+      node.spawn();
+      await sleep(1.2 * share * duration);
+      await node.stop();
+    }
+    await node.start();
+    await assertWhole(node);
+  }
+});
+
+test('its backup is restored', { skip }, async (t) => {
+  const node = await oldNode(t);
+  const backup = join(node.group.directory, 'backup');
+  await succeeds(node, 'backup', backup);
+  node.program = BINARY;
+  const ways = [() => succeeds(node, 'restore', backup), () => cpSync(backup, node.data, { recursive: true })];
+  for (const restore of ways) {
+    await node.stop();
+    rmSync(node.data, { recursive: true });
+    await restore();
+    await node.start();
+    await assertWhole(node);
+  }
+});
