@@ -8,8 +8,9 @@ use anyhow::{Context as _, bail, ensure};
 use clap::Args;
 use hongyan_config::Config;
 use hongyan_store::{Finding, Options};
-use std::path::Path;
+use std::{os::unix::fs::MetadataExt as _, path::Path};
 
+const ACCEPTED: &str = "the loss is no longer reported";
 const REFILL: &str = "The node restarts and copies all data again as soon as a verified peer has all of its data. See: hongyan status";
 
 /// Options of `hongyan repair`.
@@ -18,7 +19,7 @@ pub(super) struct Arguments {
     /// Only list damaged files, without changing them. The exit code is 1 if there are any
     #[arg(long)]
     dry_run: bool,
-    /// Accept the data loss of an earlier repair, so that status no longer reports it. Works while the node runs
+    /// Accept the data loss of an earlier repair, or a lost apps.toml or store, so that status no longer reports it. Works while the node runs
     #[arg(long, conflicts_with = "dry_run")]
     accept_loss: bool,
     /// Let the node replace its store with a copy from its peers, as soon as a verified one has all its data. Works while the node runs
@@ -27,8 +28,14 @@ pub(super) struct Arguments {
 }
 
 pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
+    // A node with a database can lose its apps, too.
+    let had_lost_file = arguments.accept_loss && upkeep::accept_loss(config)?;
     if !config.store.url.is_empty() {
-        bail!("the messages are in the database of store.url, not in files. Use the tools of the database");
+        ensure!(
+            had_lost_file,
+            "the messages are in the database of store.url, not in files. Use the tools of the database"
+        );
+        return Ok(output::line(ACCEPTED)?);
     }
     let store = config.store_directory();
     if !store.exists() {
@@ -37,7 +44,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     if arguments.accept_loss {
         let was_reported =
             hongyan_store::accept_loss(&store)? | hongyan_store::accept_loss(&upkeep::old_store(config))?;
-        let result = if was_reported { "the loss is no longer reported" } else { "no loss is reported" };
+        let result = if was_reported || had_lost_file { ACCEPTED } else { "no loss is reported" };
         return Ok(output::line(result)?);
     }
     if arguments.refill {
@@ -51,11 +58,28 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         }
     }
     if !arguments.dry_run {
+        if config.data.join(hongyan_backup::MANIFEST).exists() {
+            let data = config.data.display();
+            ensure!(
+                !hongyan_store::inspect_backup(&store)?.is_empty(),
+                "{data} is a backup, and its store is intact. Verify all of it with: hongyan restore --dry-run {data}"
+            );
+            output::line(&format!(
+                "{data} was a backup. From now on, it can only be used as a data directory."
+            ))?;
+        }
         hongyan_backup::adopt(&config.data)?;
         let reserve = (config.store.reserve as u64) << 20;
         let options = Options { reserve, ..Options::default() };
         let report = hongyan_store::repair(&store, &options).context("the repair has failed")?;
         output::line(&report.to_string())?;
+        let owner = store.metadata()?.uid();
+        if (report.resumed || !report.findings.is_empty()) && owner != rustix::process::geteuid().as_raw() {
+            eprintln!(
+                "Warning: the new files belong to you. Before a start, run: chown -R {owner} {}",
+                store.display()
+            );
+        }
         if arguments.refill {
             upkeep::request_refill(config)?;
             output::line(&format!("\n{REFILL}\nStart the node now."))?;

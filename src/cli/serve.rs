@@ -118,7 +118,7 @@ fn or_free_port(address: SocketAddr) -> SocketAddr {
 /// Loads the apps. In local mode, creates one if there are none.
 fn load_apps(config: &Config) -> anyhow::Result<Vec<App>> {
     let apps = config.all_apps()?;
-    if config.local && apps.is_empty() {
+    if config.local && apps.is_empty() && !upkeep::has_lost_apps(config) {
         apps_file::create(&config.data, None, None, "Created at the first start")?;
         return Ok(config.all_apps()?);
     }

@@ -216,7 +216,12 @@ impl Collector {
             findings.iter().map(|(node, findings)| incomplete::difference(*node, findings, name)),
         );
         found.0.extend(self.upkeep.problems());
-        let damaged = |node| format!("{} has a damaged store. Run hongyan status there", names.get(node));
+        let damaged = |node| {
+            format!(
+                "{} has a damaged store, or has not finished replacing it. Run hongyan status there",
+                names.get(node)
+            )
+        };
         found.extend("damaged", self.incomplete.damaged_peers().into_iter().map(damaged));
         found.extend("push", status.push.iter().flat_map(hongyan_push::PushStatus::problems));
         found.extend("apps_differ", self.apps.problems(&self.node, |node| names.get(node)));

@@ -140,7 +140,7 @@ impl Incomplete {
 /// The sentence that `hongyan status` shows for a node with an incomplete store.
 pub(super) fn problem(node: &str) -> String {
     format!(
-        "{node} has lost data in a repair or a restore. To get it from other nodes, run there: hongyan repair --refill. If no \
+        "{node} has lost data in a repair or a restore, and sends nothing to nodes that lack this data. To get it from other nodes, run there: hongyan repair --refill. If no \
          node has the data, run there: hongyan repair --accept-loss. See docs/damage.md"
     )
 }
@@ -149,7 +149,8 @@ pub(super) fn problem(node: &str) -> String {
 pub(super) fn held(node: &str, peer: &str) -> String {
     format!(
         "{node} sends {peer} no data, because {peer} is behind and would copy the gap of the repair. It has to catch up from \
-         the other nodes first. Start those that are away, or run for a lost one: hongyan forget NODE"
+         the other nodes first. Start those that are away, or run for a lost one: hongyan forget NODE. If \
+         all of them are repaired too, run on one: hongyan repair --accept-loss"
     )
 }
 

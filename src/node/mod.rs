@@ -148,8 +148,7 @@ impl Node {
                 store_created: peers.as_ref().map(|_| store.created(&config)).unwrap_or_default(),
                 written: written.as_ref().map(|written| written.items()).unwrap_or_default(),
                 required: required.unwrap_or_default(),
-                is_repaired: store.embedded().is_some()
-                    && hongyan_store::is_incomplete(&config.store_directory()),
+                doubtful: store.embedded().map(|store| store.doubtful()).unwrap_or_default(),
                 ..replica::Options::alone(NodeId::of(&config.node))
             },
             links: peers.as_ref().map(|parts| parts.peers.clone() as Arc<dyn Links>),
@@ -451,6 +450,9 @@ impl Node {
         background.cancel();
         tasks.shutdown().await;
         save_written().await;
+        if matches!(finished, Ok(Ok(DriverEnd::Stopped))) {
+            let _ = tokio::time::timeout(STORE_TIMEOUT, upkeep.scrub.check_journals()).await;
+        }
         match finished {
             Ok(Ok(DriverEnd::Stopped)) => {
                 let failure = failed.map(|task| anyhow!(task).context("the node has stopped"));

@@ -51,6 +51,7 @@ describe('backups', { concurrency: true }, () => {
     const backup = join(directory, 'backup');
     await writeChat(node);
     await succeeds(node, 'backup', backup);
+    await assert.rejects(promisify(execFile)(BINARY, ['--data', backup, 'repair']), /its store is intact/);
     await node.publish('ann', 'bo', 'later');
     await fails(node, 'restore', backup);
     assert.equal((await readChat(node)).at(-1), 'later');
@@ -92,6 +93,25 @@ describe('backups', { concurrency: true }, () => {
     await lose(node);
     assert.ok(readdirSync(to).includes('manual') && readdirSync(to).length >= 3);
     await restoresChat(node, last);
+  });
+
+  test('the schedule does not continue in an empty mount point', async (t) => {
+    const { node, directory } = await start(t);
+    const to = join(directory, 'disk');
+    mkdirSync(to);
+    if (spawnSync('mount', ['-t', 'tmpfs', 'tmpfs', to]).status !== 0) return t.skip('it needs the right to mount');
+    try {
+      await node.stop();
+      node.settings = { 'backup.to': to };
+      await node.start();
+      await eventually(async () => (await node.status()).backup.directory);
+    } finally {
+      await node.stop();
+      spawnSync('umount', ['--lazy', to]);
+    }
+    await node.start();
+    await eventually(async () => /is no longer mounted/.test((await node.status()).problems));
+    assert.deepEqual(readdirSync(to), []);
   });
 
   test('rotation keeps the last copy of an app', async (t) => {

@@ -1,7 +1,7 @@
 /** Real nodes with a flipped bit in their store. */
 
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { meshSettings, setFlags } from '../../sdk/js/test/support/node-process.js';
@@ -14,9 +14,9 @@ const damagedFiles = (node) => node.metric('hongyan_store_damaged_files');
 const reports = (node, pattern) => eventually(async () => pattern.test((await node.command('status')).text), 60_000);
 const healed = (node) => eventually(() => node.log.includes('the store is healed'), 90_000);
 
-/** Two nodes that both have the chat in a table. */
-async function pair(t, settings) {
-  const { nodes } = await start(t, { count: 2, settings });
+/** Nodes that all have the chat in a table. */
+async function cluster(t, settings, count = 2) {
+  const { nodes } = await start(t, { count, settings });
   await writeChat(nodes[0]);
   await eventually(async () => (await readChat(nodes[1])).length === TEXTS.length);
   await succeeds(nodes[1], 'purge');
@@ -39,15 +39,67 @@ describe('damage', { concurrency: true }, () => {
     }
 
     await node.stop();
-    await succeeds(node, 'repair');
+    assert.match(await fails(node, '--set', 'store.reserve=1000000', 'repair'), /needs 1000000 MiB/);
+    assert.match(await succeeds(node, 'repair'), /lost: up to/);
     await node.start();
     const left = await readChat(node);
     assert.ok(left.length > 0.8 * TEXTS.length && left.length < TEXTS.length, `${left.length}`);
     await eventually(async () => (await damagedFiles(node)) === 0);
   });
 
+  test('a journal that is deleted or damaged while the node runs loses nothing', async (t) => {
+    const { node } = await start(t);
+    const store = join(node.data, 'db');
+    const journal = () =>
+      join(
+        store,
+        readdirSync(store).find((name) => name.endsWith('.jnl')),
+      );
+    await node.publish('ann', 'bo', 'deleted');
+    rmSync(journal());
+    await eventually(() => node.log.includes('has saved its content from memory'), 60_000);
+    await node.stop();
+    await node.start();
+    await node.publish('ann', 'bo', 'damaged');
+    writeFileSync(journal(), 'damage', { flag: 'r+' });
+    await node.stop('SIGTERM');
+    await node.start();
+    assert.deepEqual(await readChat(node), ['deleted', 'damaged']);
+  });
+
+  test('a store or apps that are lost while the node is stopped are reported until that is accepted', async (t) => {
+    const { node } = await start(t);
+    node.configure = () => {};
+    for (const name of ['db', 'apps.toml']) {
+      await succeeds(node, 'verify');
+      await node.stop();
+      rmSync(join(node.data, name), { recursive: true });
+      await node.start();
+      assert.ok((await fails(node, 'status')).includes(join(node.data, name)));
+      assert.equal(await damagedFiles(node), 1);
+      await succeeds(node, 'repair', '--accept-loss');
+      await eventually(async () => (await damagedFiles(node)) === 0);
+    }
+  });
+
+  test('a repaired node sends to a peer that has the dropped data, and never confirms a healing', async (t) => {
+    const [east, west, north] = await cluster(t, undefined, 3);
+    await Promise.all([west.stop(), north.stop()]);
+    await east.publish('ann', 'bo', 'later');
+    await east.stop();
+    flipBit(logTable(east.data));
+    await succeeds(east, 'repair');
+    await Promise.all([east.start(), west.start()]);
+    await eventually(async () => (await readChat(west)).at(-1) === 'later');
+    await succeeds(east, 'repair', '--accept-loss');
+    await eventually(async () => !/east has lost data/.test((await west.status()).problems));
+    flipBit(logTable(west.data));
+    await fails(west, 'verify');
+    await reports(west, /west cannot replace its store.*(east has lost data in a repair|a linked node lacks data)/);
+  });
+
   test('a node heals from its peer', async (t) => {
-    const [east] = await pair(t);
+    const [east] = await cluster(t);
     flipBit(logTable(east.data));
     await fails(east, 'verify');
     await healed(east);
@@ -57,7 +109,7 @@ describe('damage', { concurrency: true }, () => {
   });
 
   test('a node keeps its store while its peer has damage that nobody had noticed', async (t) => {
-    const [east, west] = await pair(t);
+    const [east, west] = await cluster(t);
     const tables = [east, west].map((node) => flipBit(logTable(node.data)));
     await fails(east, 'verify');
     await reports(east, /east cannot replace its store.*west has a damaged store/);
@@ -66,7 +118,7 @@ describe('damage', { concurrency: true }, () => {
   });
 
   test('a refill brings back what a repair has dropped', async (t) => {
-    const [east] = await pair(t, () => ({ 'store.heal': false }));
+    const [east] = await cluster(t, () => ({ 'store.heal': false }));
     await east.stop();
     flipBit(logTable(east.data));
     const mesh = meshSettings(east, east.group.nodes, join(east.group.directory, 'certs'));
@@ -91,6 +143,7 @@ describe('damage', { concurrency: true }, () => {
     await succeeds(east, 'repair');
     await Promise.all([east.start(), north.start()]);
     await reports(east, /east sends north no data/);
+    assert.match(await fails(east, 'purge'), /north: not purged: it is behind/);
     await west.start();
     await eventually(async () => (await readChat(north)).length === TEXTS.length, 60_000);
     await eventually(async () => !/sends north no data/.test((await east.status()).problems));

@@ -40,6 +40,7 @@ mod format;
 mod history;
 mod journal;
 mod lists;
+mod loss;
 mod manifest;
 mod options;
 mod outside;
@@ -61,11 +62,10 @@ mod verify;
 
 pub use check::{Finding, LostBatches};
 pub use embedded::Embedded;
+pub use loss::{accept_loss, has_lost_items, is_incomplete};
 pub use manifest::Table;
 pub use options::Options;
 pub use outside::{check_format, exists, has_manifests, is_open};
 pub use postgres::{Inspection, Postgres, Schema};
-pub use repair::{
-    RepairReport, accept_loss, inspect, inspect_backup, is_incomplete, mark_incomplete, repair,
-};
+pub use repair::{RepairReport, inspect, inspect_backup, repair};
 pub use space::{Standbys, Usage};

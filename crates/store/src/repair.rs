@@ -6,9 +6,9 @@ use crate::{
     check::{self, Accepted, Check, Finding, Fix},
     damage,
     error::io_error,
-    format, journal, reindex, salvage,
+    format, journal, loss, reindex, salvage,
 };
-use hongyan_core::store::{Result, StoreError};
+use hongyan_core::store::{Result, Seq, StoreError};
 use hongyan_support::disk;
 use std::{
     fmt,
@@ -20,8 +20,6 @@ use std::{
 
 /// File with the batches whose loss was accepted: one line for each range, with its first and last number.
 pub(crate) const LOST: &str = "lost-batches";
-/// Marker file that a repair creates if it may have dropped items. [`accept_loss`] removes it.
-pub(crate) const INCOMPLETE: &str = "incomplete";
 /// Directory for damaged files.
 const DAMAGED: &str = "damaged";
 /// Maximum number of rounds. Each can reveal further damage, for example if the last batch of a keyspace was in a removed table.
@@ -41,33 +39,6 @@ pub(crate) fn accepted(directory: &Path) -> Result<Vec<(u64, u64)>> {
         (1 <= first && first <= last).then_some((first, last))
     };
     Ok(text.lines().filter_map(line).collect())
-}
-
-/// Whether the store in `path` may lack items, after a repair or a restore. Its version vector still covers them.
-#[must_use]
-pub fn is_incomplete(path: &Path) -> bool {
-    path.join(INCOMPLETE).exists()
-}
-
-/// Creates the marker that [`is_incomplete`] checks.
-///
-/// # Errors
-/// If the directory cannot be written.
-pub fn mark_incomplete(path: &Path) -> Result<()> {
-    disk::replace(&path.join(INCOMPLETE), &[]).map_err(io_error(path))
-}
-
-/// Removes the marker that [`is_incomplete`] checks, and returns whether it existed. A node may be using the store.
-///
-/// # Errors
-/// If the directory cannot be written.
-pub fn accept_loss(path: &Path) -> Result<bool> {
-    let marker = path.join(INCOMPLETE);
-    match fs::remove_file(&marker) {
-        Ok(()) => Ok(true),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
-        Err(error) => Err(io_error(&marker)(error)),
-    }
 }
 
 /// Truncates a journal at an unreadable end that was never acknowledged. Returns the file that contains the removed bytes.
@@ -130,25 +101,27 @@ pub fn inspect_backup(path: &Path) -> Result<Vec<Finding>> {
     Ok(findings)
 }
 
-/// Adds to the findings in keyspaces what is lost with them. Returns whether any finding loses something.
-fn add_losses(findings: &mut [Finding]) -> Result<bool> {
-    let mut loses = false;
+/// Adds to the findings in keyspaces what is lost with them. Returns the position before which all lost items were, or `None` if nothing is lost.
+fn add_losses(findings: &mut [Finding]) -> Result<Option<Seq>> {
+    let mut before = None;
     for finding in findings {
         let loss = match &finding.fix {
             Fix::Table { directory, .. } => {
                 salvage::loss_of_table(directory, &finding.file).map_err(io_error(&finding.file))?
             }
             Fix::Keyspace { directory } if check::is_list(directory) => None,
-            Fix::Keyspace { directory } => salvage::loss_of_keyspace(directory),
+            Fix::Keyspace { directory } => salvage::loss_of_keyspace(directory).map(|what| (what, Seq::MAX)),
             Fix::Marker | Fix::Accept | Fix::Journal => {
-                loses |= finding.lost.is_some() || finding.fix == Fix::Journal;
+                before =
+                    before.max((finding.lost.is_some() || finding.fix == Fix::Journal).then_some(Seq::MAX));
                 continue;
             }
         };
-        loses |= loss.is_some();
-        finding.what += &format!("; lost: {}", loss.as_deref().unwrap_or("nothing"));
+        let (what, end) = loss.unzip();
+        before = before.max(end);
+        finding.what += &format!("; lost: {}", what.as_deref().unwrap_or("nothing"));
     }
-    Ok(loses)
+    Ok(before)
 }
 
 fn open_existing(path: &Path) -> Result<(AckFile, Found)> {
@@ -183,6 +156,27 @@ fn add_damaged_tables(path: &Path, findings: &mut Vec<Finding>) {
 /// cannot be read or written.
 pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
     let mut report = RepairReport::default();
+    match repair_into(&mut report, path, options) {
+        Ok(()) => Ok(report),
+        Err(error) if report.findings.is_empty() => Err(error),
+        Err(error) => Err(StoreError::Damaged {
+            file: path.into(),
+            what: format!("{error}. Before that, the repair has dropped this:\n{report}"),
+            advice: "Run it again, or restore a backup".into(),
+        }),
+    }
+}
+
+/// Indexing the log again needs this space, and comes after the files are changed.
+fn require_space(path: &Path, options: &Options) -> Result<()> {
+    if disk::free(path).map_err(io_error(path))? >= options.reserve {
+        return Ok(());
+    }
+    let reserve = options.reserve >> 20;
+    Err(StoreError::Failed(format!("a repair needs {reserve} MiB of free disk space (store.reserve)")))
+}
+
+fn repair_into(report: &mut RepairReport, path: &Path, options: &Options) -> Result<()> {
     for _ in 0..MAX_ROUNDS {
         let (mut acks, found) = open_existing(path)?;
         let mut check = check_all(path, &found, &accepted(path)?)?;
@@ -191,9 +185,10 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
                 report.resumed = report.findings.is_empty();
                 Embedded::start(path.into(), options, acks, &check)?;
             }
-            return Ok(report);
+            return Ok(());
         }
-        let loses = add_losses(&mut check.findings)?;
+        require_space(path, options)?;
+        let lost_before = add_losses(&mut check.findings)?;
         // The fixes remove all signs of the damage, so the requests come first. If the repair is interrupted, the next repair or start
         // carries them out. The lists need a rebuild, because they may lack rows or have outdated ones.
         format::request_rebuild(path)?;
@@ -203,8 +198,8 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
             None => new_directory(&path.join(DAMAGED)).map_err(io_error(path))?,
         };
         report.damaged = Some(damaged.clone());
-        if loses {
-            mark_incomplete(path)?;
+        if let Some(before) = lost_before {
+            loss::record(path, before)?;
         }
         for (i, finding) in check.findings.iter().enumerate() {
             let is_done = matches!(finding.fix, Fix::Keyspace { .. })
@@ -220,11 +215,7 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
         }
         report.findings.extend(check.findings);
     }
-    Err(StoreError::Damaged {
-        file: path.into(),
-        what: format!("it still does not open after this repair:\n{report}"),
-        advice: "Restore a backup".into(),
-    })
+    Err(StoreError::Failed("it still does not open".into()))
 }
 
 /// Number of the first batch that may have lost rows. `u64::MAX` if no rows are lost.

@@ -9,6 +9,7 @@ use crate::{
     manifest,
     pending::BUFFERED,
 };
+use hongyan_core::store::Seq;
 use hongyan_support::disk;
 use lsm_tree::{
     AbstractTree as _, CompressionType, InternalValue, SeqNo, SequenceNumberCounter,
@@ -102,8 +103,8 @@ fn is_derived(directory: &Path) -> bool {
     manifest::index_of(directory).is_some_and(|index| ![LOG, FACT_LOG, CHECKPOINTS].contains(&index))
 }
 
-/// What is lost with a damaged table of the keyspace in `directory`. `None`: nothing.
-pub(crate) fn loss_of_table(directory: &Path, table: &Path) -> io::Result<Option<String>> {
+/// What is lost with a damaged table of the keyspace in `directory`, and before which position of the log. `None`: nothing.
+pub(crate) fn loss_of_table(directory: &Path, table: &Path) -> io::Result<Option<(String, Seq)>> {
     let holes = read_table(table, |_| Ok(()))?;
     if holes.is_empty() || is_derived(directory) {
         return Ok(None);
@@ -111,12 +112,15 @@ pub(crate) fn loss_of_table(directory: &Path, table: &Path) -> io::Result<Option
     let kind = match manifest::index_of(directory) {
         Some(LOG) => "messages, recalls or read marks",
         Some(FACT_LOG) => "settings or memberships",
-        _ => return Ok(Some("no message, but devices can get some twice or only in the history".into())),
+        _ => {
+            return Ok(Some(("no message, but devices can get some twice or only in the history".into(), 0)));
+        }
     };
     let mut ranges: Vec<_> = holes.iter().take(MAX_RANGES).map(|hole| hole.describe(kind)).collect();
     ranges
         .extend((holes.len() > MAX_RANGES).then(|| format!("and {} more ranges", holes.len() - MAX_RANGES)));
-    Ok(Some(ranges.join(", ")))
+    let end = holes.last().and_then(|hole| codec::read_seq(&hole.before.as_ref()?.key.user_key).ok());
+    Ok(Some((ranges.join(", "), end.unwrap_or(Seq::MAX))))
 }
 
 /// What is lost with the manifest of the keyspace in `directory`. `None`: nothing.

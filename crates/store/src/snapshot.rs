@@ -8,7 +8,7 @@ use crate::{
     Embedded,
     acknowledged::{self, Acknowledged, journal_number},
     error::io_error,
-    format, manifest, repair,
+    format, loss, manifest, repair,
 };
 use hongyan_core::store::Result;
 use hongyan_support::disk::{self, absent_is_ok};
@@ -49,7 +49,7 @@ impl Embedded {
     fn link(&self, to: &Path) -> io::Result<u64> {
         let keyspaces: Vec<_> = manifest::directories(&self.path).zip(manifest::directories(to)).collect();
         keyspaces.iter().try_for_each(|(_, to)| disk::create_directory(&to.join("tables")))?;
-        for name in ["version", repair::LOST, repair::INCOMPLETE] {
+        for name in ["version", repair::LOST, loss::INCOMPLETE, loss::ACCEPTED] {
             absent_is_ok(fs::hard_link(self.path.join(name), to.join(name)))?;
         }
         fs::write(to.join(format::FILE), format::content(format::CURRENT))?;

@@ -8,7 +8,9 @@ use crate::{
 };
 use hongyan_backup::Damage;
 use hongyan_core::store::Result;
-use std::{fs::File, path::Path, sync::atomic::Ordering};
+use std::{
+    collections::BTreeMap, fs::File, os::unix::fs::MetadataExt as _, path::Path, sync::atomic::Ordering,
+};
 
 impl Embedded {
     /// Checks everything except the content of tables, as the next start would.
@@ -28,6 +30,17 @@ impl Embedded {
             found.extend((!is_right).then(|| Damage { file: self.path.join(name), what }));
         }
         Ok(found)
+    }
+
+    /// Whether a journal seems to be deleted or cut. It reads no file. `sizes` is kept from one call to the next.
+    pub fn misses_journal(&self, sizes: &mut BTreeMap<u64, u64>) -> bool {
+        let expected = self.db.journal_count();
+        let Ok(journals) = self.journals() else { return false };
+        // The length of a journal includes space that is not written yet.
+        let size = |number| Some((number, self.path.join(format!("{number}.jnl")).metadata().ok()?.blocks()));
+        let before = std::mem::replace(sizes, journals.into_iter().filter_map(size).collect());
+        sizes.len() < expected.min(self.db.journal_count())
+            || sizes.iter().any(|(number, size)| Some(size) < before.get(number))
     }
 
     /// If a journal is among the damaged files, this saves its rows from memory to tables, and begins a new journal.

@@ -85,6 +85,7 @@ pub fn is_passing(error: &io::Error) -> bool {
 pub fn unreadable(error: &io::Error) -> String {
     match error.kind() {
         ErrorKind::NotFound => "the file is missing".into(),
+        ErrorKind::PermissionDenied => format!("the file cannot be read: {error}. Check its owner first"),
         _ => format!("the file cannot be read: {error}"),
     }
 }

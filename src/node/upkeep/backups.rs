@@ -1,6 +1,6 @@
 //! Writes a backup of the running node: for `hongyan backup`, and for the schedule.
 
-use super::{PAUSE_FACTOR, apps::AppsFile, blocking, now, refill};
+use super::{PAUSE_FACTOR, blocking, inventory::Inventory, now, refill};
 use crate::{admin::BEHIND, node::storage::Storage, services::Services};
 use anyhow::{Context as _, anyhow, ensure};
 use hongyan_backup::{Error, Header, Reserve, Sharing, Writer};
@@ -21,7 +21,7 @@ pub(in crate::node) struct Backups {
     config: Config,
     services: Arc<Services>,
     storage: Storage,
-    apps: Arc<AppsFile>,
+    inventory: Arc<Inventory>,
 }
 
 impl Backups {
@@ -29,13 +29,13 @@ impl Backups {
         config: &Config,
         services: &Arc<Services>,
         storage: &Storage,
-        apps: &Arc<AppsFile>,
+        inventory: &Arc<Inventory>,
     ) -> Arc<Self> {
         Arc::new(Self {
             config: config.clone(),
             services: services.clone(),
             storage: storage.clone(),
-            apps: apps.clone(),
+            inventory: inventory.clone(),
         })
     }
 
@@ -85,7 +85,7 @@ impl Backups {
         {
             return Ok(Some(format!("some data is only in {}", refill::old_store(config).display())));
         }
-        Ok(self.apps.check())
+        Ok(self.inventory.check())
     }
 
     /// Begins a backup with the store and the apps. Blocks.
@@ -97,8 +97,8 @@ impl Backups {
         let contains_it =
             |name: &&str| data.join(name).canonicalize().is_ok_and(|own| parent.starts_with(own));
         ensure!(
-            !hongyan_backup::CONTENT.iter().any(contains_it),
-            "{} is inside the data that it would copy",
+            !hongyan_backup::CONTENT.iter().chain(&["search"]).any(contains_it),
+            "{} is inside the data of the node",
             to.display()
         );
         // A node does not start with a damaged file of apps.

@@ -7,6 +7,11 @@ use std::{fs, path::PathBuf};
 /// Refuses a restore that is unfinished or in the wrong place, and makes a copied backup durable. Blocks.
 pub(crate) fn prepare(config: &Config) -> anyhow::Result<()> {
     hongyan_backup::adopt(&config.data)?;
+    if hongyan_store::is_incomplete(&config.store_directory()) {
+        tracing::warn!(
+            "a repair has dropped data, which can include bans, sign-outs, recalls and erasures. See docs/damage.md"
+        );
+    }
     if !config.store.url.is_empty() || hongyan_store::exists(&config.store_directory()) {
         return Ok(());
     }
@@ -14,7 +19,12 @@ pub(crate) fn prepare(config: &Config) -> anyhow::Result<()> {
         fs::read_dir(&config.data).into_iter().flatten().flatten().map(|entry| entry.path());
     let is_backup =
         |path: &PathBuf| hongyan_store::exists(&store_directory(path)) && !hongyan_backup::was_opened(path);
-    let Some(backup) = directories.find(is_backup) else { return Ok(()) };
+    let Some(backup) = directories.find(is_backup) else {
+        if config.mesh.listen.is_none() {
+            super::inventory::note_new_store(config)?;
+        }
+        return Ok(());
+    };
     if config.mesh.listen.is_some() {
         tracing::warn!(backup = %backup.display(), "the node starts without data, although its data directory contains a backup");
         return Ok(());

@@ -104,7 +104,8 @@ impl Healing {
     fn require_whole(&self) -> Result<()> {
         let hub = &self.services.hub;
         ensure!(!self.scrub.is_damaged(), "has a damaged store");
-        ensure!(!self.incomplete.is_own(), "has lost data in a repair");
+        // Also after `--accept-loss`, because a peer may have the last copy of that data.
+        ensure!(!hongyan_store::has_lost_items(&self.config.store_directory()), "has lost data in a repair");
         ensure!(
             !self.incomplete.agreement.findings().contains_key(&hub.node()),
             "lacks data that another node has"
@@ -244,10 +245,10 @@ impl Healing {
         let old =
             refill::old_vector(&self.config).map_err(|why| anyhow!("does not know what that had: {why}"))?;
         ensure!(self.vector()?.includes(&old), "has not copied all of its data yet");
-        // Nobody knows which items the repair has dropped, and a peer that was behind has copied that gap.
+        // Nobody knows which items the repair has dropped, so only this node may have had them.
         ensure!(
             !hongyan_store::is_incomplete(&refill::old_store(&self.config)),
-            "had lost data in a repair, which its peers may lack too. If all nodes are linked and none differs, run there: hongyan repair --accept-loss"
+            "had lost data in a repair, which its peers may lack too. If all nodes have been linked for two minutes and none differs, run there: hongyan repair --accept-loss"
         );
         self.require_no_gaps()
             .await

@@ -6,7 +6,7 @@ hongyan_support::metrics! {
     pub(super) struct Metrics;
 
     damaged: Gauge = Gauge::new(),
-        "hongyan_store_damaged_files", "Files of the store that are damaged, or whose check has failed.";
+        "hongyan_store_damaged_files", "Files of the store that are damaged, or whose check has failed. A lost apps.toml or store counts, too.";
     scrubbed: Gauge = Gauge::new(),
         "hongyan_scrub_timestamp_seconds", "When the node last finished reading its whole store. 0: never.";
     backed_up: Gauge = Gauge::new(),

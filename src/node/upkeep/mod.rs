@@ -1,15 +1,16 @@
 //! Keeps the data of a node safe: finds damage, heals it from a peer, and makes backups.
 
-mod apps;
 mod backups;
 mod directory;
 mod healing;
+mod inventory;
 mod metrics;
 mod refill;
 mod schedule;
 mod scrub;
 
 pub(crate) use directory::prepare;
+pub(crate) use inventory::{accept_loss, has_lost_apps, lost_file};
 pub use refill::Restart;
 pub(super) use refill::{is_refilling, old_vector};
 pub(crate) use refill::{old_store, request as request_refill};
@@ -27,7 +28,7 @@ const PAUSE_FACTOR: u32 = 1;
 
 pub(super) struct Upkeep {
     node: String,
-    apps: Arc<apps::AppsFile>,
+    inventory: Arc<inventory::Inventory>,
     pub scrub: Arc<scrub::Scrub>,
     pub backups: Arc<backups::Backups>,
     /// `None` without `backup.to`.
@@ -46,18 +47,17 @@ impl Upkeep {
         stop: &CancellationToken,
     ) -> Arc<Self> {
         let metrics: Arc<metrics::Metrics> = services.hub.metrics().add();
-        let apps = apps::AppsFile::new(config);
-        let scrub = scrub::Scrub::new(config, services, storage, incomplete, &apps, &metrics);
-        let backups = backups::Backups::new(config, services, storage, &apps);
+        let inventory = inventory::Inventory::new(config);
+        let scrub = scrub::Scrub::new(config, services, storage, incomplete, &inventory, &metrics);
+        let backups = backups::Backups::new(config, services, storage, &inventory);
         let schedule = config.backup.is_on().then(|| schedule::Schedule::new(config, &backups, &metrics));
         let store = storage.embedded().filter(|_| config.mesh.listen.is_some());
         let healing =
             store.map(|store| healing::Healing::new(config, services, store, &scrub, incomplete, stop));
-        Arc::new(Self { node: config.node.clone(), apps, scrub, backups, schedule, healing })
+        Arc::new(Self { node: config.node.clone(), inventory, scrub, backups, schedule, healing })
     }
 
     pub fn tasks(&self, tasks: &mut Supervisor) {
-        tasks.spawn("apps file", &self.apps, apps::AppsFile::run);
         tasks.spawn("scrub", &self.scrub, scrub::Scrub::run);
         if let Some(schedule) = &self.schedule {
             tasks.spawn("backups", schedule, schedule::Schedule::run);
@@ -72,7 +72,11 @@ impl Upkeep {
             .scrub
             .problems()
             .into_iter()
-            .chain(self.apps.problem().map(|what| format!("{} has a damaged file: {what}", self.node)))
+            .chain(
+                self.inventory
+                    .problem()
+                    .map(|what| format!("{} has a damaged or lost file: {what}", self.node)),
+            )
             .chain(self.healing.as_ref().and_then(|healing| healing.problem()));
         let backups = self.schedule.iter().flat_map(|schedule| schedule.problems());
         damage

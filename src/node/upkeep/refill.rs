@@ -32,10 +32,8 @@ pub(super) fn is_requested(config: &Config) -> bool {
     request_file(config).exists()
 }
 
-/// Each request causes at most one restart.
 pub(super) fn record_attempt(config: &Config) -> io::Result<()> {
-    disk::replace(&attempt_file(config), &[])?;
-    disk::remove(&request_file(config))
+    disk::replace(&attempt_file(config), &[])
 }
 
 pub(super) fn since_last_attempt(config: &Config) -> Option<Duration> {
@@ -83,6 +81,8 @@ impl Restart {
     /// # Errors
     /// If the data directory cannot be written. The store then stays.
     pub fn prepare(&self, config: &Config) -> io::Result<()> {
+        // Each request causes at most one restart.
+        disk::remove(&request_file(config))?;
         let Some(vector) = &self.confirmed else { return Ok(()) };
         let store = config.store_directory();
         disk::replace(&store.join(COVERED), vector.to_string().as_bytes())?;

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a finding stays, also across restarts, until a later check of its file succeeds or the store no longer has that file.
 
-use super::{PAUSE_FACTOR, apps::AppsFile, blocking, metrics::Metrics, now, refill};
+use super::{PAUSE_FACTOR, blocking, inventory::Inventory, metrics::Metrics, now, refill};
 use crate::{
     node::{
         incomplete::Incomplete,
@@ -59,6 +59,7 @@ enum Tables {
     /// Those that the current scrub has not reached.
     Remaining,
     Damaged,
+    None,
 }
 
 pub(in crate::node) struct Scrub {
@@ -68,7 +69,7 @@ pub(in crate::node) struct Scrub {
     services: Arc<Services>,
     store: Option<Arc<Embedded>>,
     incomplete: Arc<Incomplete>,
-    apps: Arc<AppsFile>,
+    inventory: Arc<Inventory>,
     metrics: Arc<Metrics>,
     is_refilling: AtomicBool,
     record: Mutex<Record>,
@@ -86,7 +87,7 @@ impl Scrub {
         services: &Arc<Services>,
         storage: &Storage,
         incomplete: &Arc<Incomplete>,
-        apps: &Arc<AppsFile>,
+        inventory: &Arc<Inventory>,
         metrics: &Arc<Metrics>,
     ) -> Arc<Self> {
         let store = storage.embedded().cloned();
@@ -100,7 +101,7 @@ impl Scrub {
             services: services.clone(),
             store,
             incomplete: incomplete.clone(),
-            apps: apps.clone(),
+            inventory: inventory.clone(),
             metrics: metrics.clone(),
             saved: Mutex::new(record.clone()),
             record: Mutex::new(record),
@@ -170,7 +171,8 @@ impl Scrub {
         let has_failed = record.failed_read.is_some() || self.failure.lock().is_some();
         let is_refilling = refill::is_refilling(&self.config);
         self.is_refilling.store(is_refilling, Ordering::Relaxed);
-        self.metrics.damaged.set(record.damage.len().max((has_failed || is_refilling).into()));
+        let damaged = record.damage.len() + usize::from(self.inventory.problem().is_some());
+        self.metrics.damaged.set(damaged.max((has_failed || is_refilling).into()));
         self.metrics.scrubbed.set(record.finished.unwrap_or_default() as usize);
         self.incomplete.set_damaged(!record.damage.is_empty() || is_refilling);
         if *saved != record {
@@ -218,6 +220,7 @@ impl Scrub {
             Tables::All => true,
             Tables::Remaining => Some(name) > before.reached.as_ref(),
             Tables::Damaged => before.damage.contains_key(name),
+            Tables::None => false,
         };
         for (name, table) in tables.into_iter().filter(|(name, _)| is_wanted(name)) {
             let damage = table.verify(pace)?;
@@ -254,6 +257,13 @@ impl Scrub {
         blocking(self, move |this| this.check_store(Tables::All, &pace)).await
     }
 
+    /// Saves the content of a damaged journal while it is still in memory. Call it after the last write, too.
+    pub async fn check_journals(self: &Arc<Self>) {
+        if let Err(error) = blocking(self, |this| this.check_store(Tables::None, &Pace::default())).await {
+            tracing::warn!(%error, "cannot check the journals of the store");
+        }
+    }
+
     /// Reads all data of the node now. Returns a line for each damaged file.
     pub async fn verify(self: &Arc<Self>) -> anyhow::Result<Vec<String>> {
         let Services { files, search, .. } = &*self.services;
@@ -271,7 +281,7 @@ impl Scrub {
         lines.extend(parts.iter().map(|part| {
             format!("{}: it was damaged. The node builds it again; nothing is lost", part.display())
         }));
-        lines.extend(self.apps.check());
+        lines.extend(self.inventory.check());
         match files.verify(&pace).await {
             Ok(found) => lines.extend(found.iter().map(ToString::to_string)),
             Err(error) => lines.push(format!("the uploaded files cannot be verified: {error}")),
@@ -281,7 +291,12 @@ impl Scrub {
 
     /// Never returns.
     pub async fn run(self: Arc<Self>) {
-        tokio::join!(self.follow_damage(), self.scrub_when_due());
+        tokio::join!(
+            self.follow_damage(),
+            self.watch_journals(),
+            self.scrub_when_due(),
+            self.inventory.watch(|| self.publish())
+        );
     }
 
     /// Records the damage that reads meet, and notices when it is gone.
@@ -303,6 +318,19 @@ impl Scrub {
             }
             if is_due {
                 next_check = Instant::now() + AGAIN;
+            }
+            sleep(TICK).await;
+        }
+    }
+
+    async fn watch_journals(self: &Arc<Self>) {
+        let Some(store) = &self.store else { return };
+        let state = (store.clone(), Arc::new(Mutex::default()));
+        loop {
+            let is_missing =
+                blocking(&state, |(store, sizes)| anyhow::Ok(store.misses_journal(&mut sizes.lock())));
+            if is_missing.await.unwrap_or_default() {
+                self.check_journals().await;
             }
             sleep(TICK).await;
         }

@@ -93,13 +93,14 @@ impl Call {
         Ok(json!({ "user": self.user_json(user).await?, "unreachable": self.unreachable().await }))
     }
 
-    /// The names of the nodes that are not linked.
+    /// The names of the nodes that are not linked, or get no data from this one.
     pub(super) async fn unreachable(&self) -> Vec<String> {
-        let (known, linked) = (
-            self.hub.status().await.unwrap_or_default().backlog,
-            self.hub.linked().await.unwrap_or_default(),
-        );
-        let away = known.into_iter().filter(|(node, _)| !linked.contains(node));
+        let status = self.hub.status().await.unwrap_or_default();
+        let linked = self.hub.linked().await.unwrap_or_default();
+        let away = status
+            .backlog
+            .into_iter()
+            .filter(|(node, _)| !linked.contains(node) || status.held.contains(node));
         away.map(|(node, _)| self.parts.node_name(node)).collect()
     }
 }

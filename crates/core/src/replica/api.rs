@@ -99,7 +99,7 @@ pub enum Input {
     /// A peer has items of this node's current series that the store lacks, although its vector covers them. The node then serves nobody,
     /// because it may lack a ban. It still sends its peers what only it has.
     Gap,
-    /// An operator has given up what a repair has dropped, see [`Options::is_repaired`](super::Options::is_repaired).
+    /// An operator has given up what a repair has dropped, see [`Options::doubtful`](super::Options::doubtful).
     LossAccepted,
     /// Time has passed.
     Tick,

@@ -120,8 +120,8 @@ pub struct Options {
     pub written: Vector,
     /// Items of a store that this node has given up. It serves nobody until it has them again.
     pub required: Vector,
-    /// Whether a repair may have dropped items that the vector of the store covers.
-    pub is_repaired: bool,
+    /// Covers the items that a repair may have dropped. The vector of the store covers them, too.
+    pub doubtful: Vector,
     /// A deliberate bug, for the simulator.
     pub fault: Option<Fault>,
 }
@@ -141,7 +141,7 @@ impl Options {
             store_created: Timestamp::ZERO,
             written: Vector::new(),
             required: Vector::new(),
-            is_repaired: false,
+            doubtful: Vector::new(),
             fault: None,
         }
     }

@@ -109,13 +109,13 @@ pub(super) struct Replication {
     new_epochs: NewEpochs,
     /// Whether this node requests only facts, because it refuses messages.
     facts_only: bool,
-    /// Covers the items that a repair may have dropped.
+    /// See [`Options::doubtful`].
     doubtful: Vector,
 }
 
 impl Replication {
     pub fn new(options: &Options, state: &State, now: Timestamp) -> Self {
-        let Options { node, store, founders, required, is_repaired, fault, .. } = options.clone();
+        let Options { node, store, founders, required, doubtful, fault, .. } = options.clone();
         let joining = match founders {
             None => Joining::Done,
             Some(_) => {
@@ -137,7 +137,7 @@ impl Replication {
             lacking: map(),
             new_epochs: NewEpochs::default(),
             facts_only: false,
-            doubtful: if is_repaired { state.vector.clone() } else { Vector::new() },
+            doubtful,
         }
     }
 
@@ -164,7 +164,7 @@ impl Replication {
         let full = self
             .links
             .values()
-            .filter(|link| (link.is_held || link.refuses && !uses_reserve) && !link.have.covers(item))
+            .filter(|link| link.refuses && !uses_reserve && !link.have.covers(item))
             .count();
         (self.links.len() - full, copies)
     }

@@ -42,8 +42,8 @@ pub struct Node {
     pub backups: Vec<MemoryStore>,
     /// Whether its disk was replaced.
     pub has_lost_disk: bool,
-    /// See [`Options::is_repaired`].
-    pub is_repaired: bool,
+    /// See [`Options::doubtful`].
+    pub doubtful: Vector,
     /// See [`Options::required`].
     pub required: Vector,
     pub fault: Option<Fault>,
@@ -78,7 +78,7 @@ impl Node {
             known_space: Space::Free,
             backups: Vec::new(),
             has_lost_disk: false,
-            is_repaired: false,
+            doubtful: Vector::new(),
             required: Vector::new(),
             fault,
             founders,
@@ -101,7 +101,7 @@ impl Node {
         let options = Options {
             founders: self.founders,
             store,
-            is_repaired: self.is_repaired,
+            doubtful: self.doubtful.clone(),
             required: self.required.clone(),
             fault: self.fault,
             ..Options::alone(self.id)

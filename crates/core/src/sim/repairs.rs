@@ -5,7 +5,7 @@ use super::{
     world::{Failure, World},
 };
 use crate::{
-    log::ItemId,
+    log::{ItemId, Vector},
     model::NodeId,
     replica::Fault,
     store::{Batch, MemoryStore, Store as _},
@@ -76,12 +76,15 @@ impl World {
         let state = self.nodes[at].store.state().unwrap();
         let mut items: Vec<_> = self.nodes[at].log().into_iter().map(|(_, item)| item).collect();
         let first = self.rng.below(items.len() + 1);
-        items.drain(first..items.len().min(first + 8));
+        let end = items.len().min(first + 8);
+        // A repair does not always know where its gap ends.
+        let known = if self.rng.chance(500) { end } else { items.len() };
+        items[..known].iter().for_each(|item| self.nodes[at].doubtful.add(item.id));
+        items.drain(first..end);
         let store = MemoryStore::new(INDEXER);
         let batch = Batch { at: self.now, items, skipped: state.vector, complete: true, nodes: state.nodes };
         store.append(&batch).unwrap();
         self.replace_disk(at, Some(store));
-        self.nodes[at].is_repaired = true;
         self.nodes[at].start(self.now);
     }
 
@@ -90,7 +93,7 @@ impl World {
         self.crash(at);
         self.replace_disk(at, None);
         let node = &mut self.nodes[at];
-        (node.is_repaired, node.required, node.founders) = (false, required, Some(usize::MAX));
+        (node.doubtful, node.required, node.founders) = (Vector::new(), required, Some(usize::MAX));
         node.start(self.now);
         self.replicate_until("R1: a refill does not end", |world| world.nodes[at].is_ready())?;
         let node = &self.nodes[at];

@@ -1,0 +1,77 @@
+//! Records that a repair may have dropped items. The version vector of the store still covers them.
+
+use crate::{Embedded, error::io_error};
+use hongyan_core::{
+    log::{ItemId, Vector},
+    store::{Result, Seq, Store as _},
+};
+use hongyan_support::disk;
+use std::{fs, io, path::Path};
+
+/// The marker of a loss. It has the position in the log before which the items were, if that is known.
+pub(crate) const INCOMPLETE: &str = "incomplete";
+/// Its name after [`accept_loss`].
+pub(crate) const ACCEPTED: &str = "accepted-loss";
+/// Items and bytes that are read after the last gap.
+const PAGE: (usize, usize) = (4_096, 16 << 20);
+
+/// Whether the store in `path` may lack items, and no operator has accepted that.
+#[must_use]
+pub fn is_incomplete(path: &Path) -> bool {
+    path.join(INCOMPLETE).exists()
+}
+
+/// Whether the store in `path` may lack items.
+#[must_use]
+pub fn has_lost_items(path: &Path) -> bool {
+    is_incomplete(path) || path.join(ACCEPTED).exists()
+}
+
+/// Ends [`is_incomplete`], and returns whether it was true. A node may be using the store.
+///
+/// # Errors
+/// If the directory cannot be written.
+pub fn accept_loss(path: &Path) -> Result<bool> {
+    match fs::rename(path.join(INCOMPLETE), path.join(ACCEPTED)) {
+        Ok(()) => Ok(true),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
+        Err(error) => Err(io_error(path)(error)),
+    }
+}
+
+/// Records that items before this position may be lost.
+pub(crate) fn record(path: &Path, before: Seq) -> Result<()> {
+    let before = before.max(lost_before(path).unwrap_or_default());
+    disk::replace(&path.join(INCOMPLETE), format!("{before}\n").as_bytes()).map_err(io_error(path))
+}
+
+fn lost_before(path: &Path) -> Option<Seq> {
+    let read = || fs::read_to_string(path.join(INCOMPLETE)).ok()?.strip_suffix('\n')?.parse().ok();
+    is_incomplete(path).then(|| read().unwrap_or(Seq::MAX))
+}
+
+impl Embedded {
+    /// Covers all items that repairs may have dropped, and few later ones. Empty unless the store [is incomplete](is_incomplete).
+    #[must_use]
+    pub fn doubtful(&self) -> Vector {
+        let Some(before) = lost_before(&self.path) else { return Vector::new() };
+        self.vector_before(before).unwrap_or_else(|_| self.state.read().vector.clone())
+    }
+
+    fn vector_before(&self, seq: Seq) -> Result<Vector> {
+        let state = self.state()?;
+        if seq > state.seq {
+            return Ok(state.vector);
+        }
+        let next = self.checkpoint(seq + self.indexer.checkpoint_every)?;
+        let later = if next.seq >= seq { next.vector } else { state.vector };
+        let intact = self.log(seq.saturating_sub(1), state.seq, PAGE.0, PAGE.1)?;
+        let mut vector = Vector::new();
+        for ItemId { series, number } in later.items() {
+            let first = intact.iter().find(|(_, item)| item.id.series == series);
+            let number = first.map_or(number, |(_, item)| number.min(item.id.number.saturating_sub(1)));
+            vector.add(ItemId { series, number });
+        }
+        Ok(vector)
+    }
+}
