@@ -4,6 +4,7 @@
 pub(crate) type DocumentId = u32;
 
 /// A set of the documents of a part.
+#[derive(Clone)]
 pub(crate) struct Bitmap(Vec<u8>);
 
 fn bitmap_len(documents: u32) -> usize {
@@ -34,18 +35,52 @@ pub(crate) fn encode(ids: &[DocumentId], documents: u32, out: &mut Vec<u8>) {
 }
 
 /// Passes the ids of an encoded list to `each`, in ascending order.
-pub(crate) fn decode(list: &[u8], documents: u32, mut each: impl FnMut(DocumentId)) {
+pub(crate) fn decode(list: &[u8], documents: u32, each: impl FnMut(DocumentId)) {
     if list.len() == bitmap_len(documents) {
         return each_bit(list, each);
     }
-    let mut id = 0_u32;
-    let mut shift = 0;
-    for byte in list {
-        id = id.wrapping_add(u32::from(byte & 0x7f).wrapping_shl(shift));
-        shift += 7;
-        if byte & 0x80 == 0 {
-            each(id);
-            shift = 0;
+    Differences { rest: list, id: 0 }.for_each(each);
+}
+
+/// The ids of a list that is stored as differences.
+struct Differences<'a> {
+    rest: &'a [u8],
+    /// The last id that was passed.
+    id: DocumentId,
+}
+
+impl Iterator for Differences<'_> {
+    type Item = DocumentId;
+
+    fn next(&mut self) -> Option<DocumentId> {
+        let mut shift = 0;
+        loop {
+            let byte = self.rest.split_off_first()?;
+            self.id = self.id.wrapping_add(u32::from(byte & 0x7f).wrapping_shl(shift));
+            if byte & 0x80 == 0 {
+                return Some(self.id);
+            }
+            shift += 7;
+        }
+    }
+}
+
+impl Differences<'_> {
+    /// The next id that is at least `wanted`. It passes eight short differences at a time.
+    fn seek(&mut self, wanted: DocumentId) -> Option<DocumentId> {
+        loop {
+            while let Some((eight, rest)) = self.rest.split_first_chunk::<8>()
+                && u64::from_le_bytes(*eight) & 0x8080_8080_8080_8080 == 0
+                && let id = self.id.wrapping_add(eight.iter().copied().map(u32::from).sum())
+                && id < wanted
+            {
+                *self = Self { rest, id };
+            }
+            for _ in 0..8 {
+                if self.next()? >= wanted {
+                    return Some(self.id);
+                }
+            }
         }
     }
 }
@@ -68,7 +103,7 @@ impl Bitmap {
         Self(vec![0; bitmap_len(documents)])
     }
 
-    fn insert(&mut self, id: DocumentId) {
+    pub fn insert(&mut self, id: DocumentId) {
         if let Some(byte) = self.0.get_mut(id as usize / 8) {
             *byte |= 1 << (id % 8);
         }
@@ -83,8 +118,29 @@ impl Bitmap {
         }
     }
 
+    /// Keeps only the documents of an encoded list. This is fastest if the set has few.
+    pub fn keep(&mut self, list: &[u8]) {
+        if list.len() == self.0.len() {
+            return self.0.iter_mut().zip(list).for_each(|(byte, other)| *byte &= other);
+        }
+        let mut listed = Differences { rest: list, id: 0 };
+        let mut next = listed.next();
+        for id in self.ids() {
+            if next.is_some_and(|next| next < id) {
+                next = listed.seek(id);
+            }
+            if next != Some(id) {
+                self.0[id as usize / 8] &= !(1 << (id % 8));
+            }
+        }
+    }
+
     pub fn intersect(&mut self, other: &Self) {
-        self.0.iter_mut().zip(&other.0).for_each(|(byte, other)| *byte &= other);
+        self.keep(&other.0);
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.iter().fold(0, |all, byte| all | byte) == 0
     }
 
     pub fn contains(&self, id: DocumentId) -> bool {
@@ -95,5 +151,22 @@ impl Bitmap {
         let mut ids = Vec::new();
         each_bit(&self.0, |id| ids.push(id));
         ids
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::{collection::btree_set, proptest};
+
+    proptest! {
+        #[test]
+        fn a_set_keeps_exactly_the_ids_of_a_list(own in btree_set(0..4_000_u32, 0..300), listed in btree_set(0..4_000_u32, 0..600)) {
+            let (mut set, mut list) = (Bitmap::empty(4_000), Vec::new());
+            own.iter().for_each(|id| set.insert(*id));
+            encode(&Vec::from_iter(listed.clone()), 4_000, &mut list);
+            set.keep(&list);
+            assert_eq!(set.ids(), Vec::from_iter(&own & &listed));
+        }
     }
 }

@@ -14,6 +14,10 @@ use std::{
 /// Bytes of a segment in one page. Searches read few bytes in many places, so pages are small.
 const CONTENT: usize = 1_024;
 const PAGE: usize = CONTENT + 4;
+/// A read that skips at most this many pages after the last one counts as sequential.
+const NEAR: usize = 3;
+/// Sequential reads double in size up to this number of pages.
+const MAX_AHEAD: usize = 32;
 
 /// `salt` identifies the part, so that an intact page from another place is refused.
 fn checksum(salt: u32, page: usize, content: &[u8]) -> [u8; 4] {
@@ -72,7 +76,11 @@ impl Pages<'_> {
 }
 
 impl InFile {
-    fn fill(&mut self, pages: Range<usize>) -> Result<()> {
+    fn fill(&mut self, mut pages: Range<usize>) -> Result<()> {
+        let (first, count) = (self.start / CONTENT, self.buffer.len() / CONTENT);
+        if (first..=first + count + NEAR).contains(&pages.start) {
+            pages.end = pages.end.max(pages.start + MAX_AHEAD.min(2 * count));
+        }
         let start = pages.start * PAGE;
         let mut stored = vec![0; stored_size(self.size).min(pages.end * PAGE) - start];
         self.file.read_exact_at(&mut stored, self.offset + start as u64)?;

@@ -11,7 +11,7 @@ use std::ops::RangeInclusive;
 /// Only this many terms of the words are looked up in each document: the rarest ones.
 const MAX_TERMS: usize = 16;
 /// With this many scopes, they are ignored if few documents meet the other conditions.
-const MANY_SCOPES: usize = 64;
+const MANY_SCOPES: usize = 8;
 /// Looking up this many scopes takes as long as the caller needs to check a candidate.
 const SCOPES_PER_CANDIDATE: usize = 8;
 
@@ -59,12 +59,8 @@ impl Part {
         }
         let mut reader = self.reader()?;
         let conditions = conditions(&mut reader, query)?;
-        let documents = match matching_without_scopes(&mut reader, &conditions, scopes.len())? {
-            Some(few) => few.into_iter().map(|id| (id, at)).collect(),
-            None => matching(&mut reader, &conditions, &scopes)?,
-        };
         let mut found = Vec::new();
-        for (id, period) in documents {
+        for (id, period) in matching(&mut reader, &conditions, scopes)? {
             let row = reader.row(id)?;
             if period.contains(&row.at) {
                 found.push(Candidate { time: row.time, seq: row.seq });
@@ -105,44 +101,80 @@ fn meeting(reader: &mut Reader<'_>, condition: &Condition) -> Result<Bitmap> {
     Ok(found)
 }
 
-/// The documents that meet the conditions, if checking them is cheaper than looking up this number of scopes.
-fn matching_without_scopes(
-    reader: &mut Reader<'_>,
-    conditions: &[Condition],
-    scopes: usize,
-) -> Result<Option<Vec<DocumentId>>> {
-    match conditions {
-        [first, ..] if first.is_empty() => Ok(Some(Vec::new())),
-        [first, others @ ..] if scopes >= MANY_SCOPES => {
-            let mut found = meeting(reader, first)?;
-            for condition in others {
-                found.intersect(&meeting(reader, condition)?);
-            }
-            Ok(Some(found.ids()).filter(|ids| ids.len() < scopes / SCOPES_PER_CANDIDATE))
+/// Removes the documents that fail a condition.
+fn restrict(reader: &mut Reader<'_>, found: &mut Bitmap, conditions: &[Condition]) -> Result<()> {
+    for condition in conditions {
+        match &condition[..] {
+            _ if found.is_empty() => break,
+            [list] => found.keep(reader.list(list.clone())?),
+            _ => found.intersect(&meeting(reader, condition)?),
         }
-        _ => Ok(None),
+    }
+    Ok(())
+}
+
+/// Documents in ascending order. Each comes with the period of its scope.
+type Matching<'a> = Vec<(DocumentId, &'a RangeInclusive<u64>)>;
+
+/// The documents that meet the conditions and have the key of a scope. Many scopes are ignored if checking the documents is cheaper.
+fn matching<'a>(
+    reader: &mut Reader<'a>,
+    conditions: &[Condition],
+    scopes: Vec<&'a Scope>,
+) -> Result<Matching<'a>> {
+    match conditions {
+        [first, ..] if first.is_empty() => Ok(Vec::new()),
+        [first, others @ ..] if scopes.len() >= MANY_SCOPES => {
+            let mut met = meeting(reader, first)?;
+            restrict(reader, &mut met, others)?;
+            let ids = met.ids();
+            if ids.len() < scopes.len() / SCOPES_PER_CANDIDATE {
+                return Ok(ids.into_iter().map(|id| (id, &reader.layout.at)).collect());
+            }
+            Ok(InScopes::read(reader, scopes)?.among(&met))
+        }
+        _ => {
+            let scoped = InScopes::read(reader, scopes)?;
+            let mut met = scoped.always.clone();
+            scoped.sometimes.iter().for_each(|(id, _)| met.insert(*id));
+            restrict(reader, &mut met, conditions)?;
+            Ok(scoped.among(&met))
+        }
     }
 }
 
-/// The documents that have the key of a scope and meet the conditions, in ascending order. Each comes with the period of its scope.
-fn matching<'a>(
-    reader: &mut Reader<'_>,
-    conditions: &[Condition],
-    scopes: &[&'a Scope],
-) -> Result<Vec<(DocumentId, &'a RangeInclusive<u64>)>> {
-    let documents = reader.layout.documents;
-    let mut found = Vec::new();
-    for scope in scopes {
-        if let Some(list) = reader.find(terms::of_key(scope.key))? {
-            lists::decode(reader.list(list)?, documents, |id| found.push((id, &scope.at)));
+/// The documents that have the key of a scope.
+struct InScopes<'a> {
+    /// The period of the part.
+    at: &'a RangeInclusive<u64>,
+    /// Those whose scope covers that period.
+    always: Bitmap,
+    sometimes: Matching<'a>,
+}
+
+impl<'a> InScopes<'a> {
+    fn read(reader: &mut Reader<'a>, mut scopes: Vec<&'a Scope>) -> Result<Self> {
+        let (at, documents) = (&reader.layout.at, reader.layout.documents);
+        let mut this = Self { at, always: Bitmap::empty(documents), sometimes: Vec::new() };
+        // In the order of the file.
+        scopes.sort_by_cached_key(|scope| terms::of_key(scope.key));
+        for scope in scopes {
+            let Some(list) = reader.find(terms::of_key(scope.key))? else { continue };
+            if scope.at.contains(at.start()) && scope.at.contains(at.end()) {
+                this.always.add(reader.list(list)?, documents);
+            } else {
+                lists::decode(reader.list(list)?, documents, |id| this.sometimes.push((id, &scope.at)));
+            }
         }
+        Ok(this)
     }
-    for condition in conditions {
-        if !found.is_empty() {
-            let meeting = meeting(reader, condition)?;
-            found.retain(|(id, _)| meeting.contains(*id));
-        }
+
+    fn among(self, met: &Bitmap) -> Matching<'a> {
+        let Self { at, mut always, sometimes: mut found } = self;
+        always.intersect(met);
+        found.retain(|(id, _)| met.contains(*id));
+        found.extend(always.ids().into_iter().map(|id| (id, at)));
+        found.sort_by_key(|(id, _)| *id);
+        found
     }
-    found.sort_by_key(|(id, _)| *id);
-    Ok(found)
 }

@@ -70,6 +70,21 @@ fn numbers() -> Vec<String> {
 }
 
 #[test]
+fn many_scopes_miss_no_document() {
+    let directory = tempfile::tempdir().unwrap();
+    let index = index(directory.path(), &numbers(), 1_000);
+    let with_many = |word| {
+        let mut query = query(word);
+        query.scopes.extend((1_000..1_100).map(|key| Scope { key, at: 0..=u64::MAX }));
+        let candidates = index.parts().into_iter().flat_map(|part| part.candidates(&query).unwrap());
+        candidates.map(|candidate| candidate.seq).collect::<Vec<_>>()
+    };
+    assert_eq!(with_many("3"), found(&index, "3").unwrap());
+    // The scopes are ignored for a rare word.
+    assert_eq!(with_many("1234"), [1_234]);
+}
+
+#[test]
 fn damage_to_a_file_in_use_is_an_error_or_changes_no_result() {
     let directory = tempfile::tempdir().unwrap();
     let index = index(directory.path(), &numbers(), 2_000);
