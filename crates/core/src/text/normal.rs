@@ -7,7 +7,8 @@ use unicode_normalization::char::decompose_compatible;
 /// The normalised form of a text.
 #[must_use]
 pub fn normalise(text: &str) -> String {
-    if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+    // Without an early exit, many bytes are checked at a time.
+    if text.bytes().fold(true, |all, byte| all & matches!(byte, b'\t'..=b'\r' | b' '..=b'~')) {
         return text.to_ascii_lowercase();
     }
     let mut out = String::with_capacity(text.len());
