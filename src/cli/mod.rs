@@ -195,19 +195,24 @@ pub fn main() -> ExitCode {
     }
 }
 
+impl Command {
+    const fn uses_admin_listen(&self) -> bool {
+        use Command::{Backup, Drain, Forget, Health, Push, Status, Webhooks};
+        matches!(self, Backup(_) | Drain(_) | Forget(_) | Health | Push(_) | Status(_) | Webhooks(_))
+    }
+}
+
 fn run(arguments: Arguments) -> anyhow::Result<()> {
+    let names_data = arguments.settings.data.is_some();
     let sources = arguments.settings.sources();
     let mut loaded = config::load(&sources)?;
     if matches!(arguments.command, None | Some(Command::Serve(_) | Command::Check)) {
         for warning in loaded.former_keys().into_iter().chain(config::ignored_variables(&sources)) {
             eprintln!("hongyan: warning: {warning}");
         }
-    } else if loaded.origins.contains_key("data")
-        && !loaded.origins.contains_key("admin_listen")
-        && let Ok(access) = operator::access(&loaded.config)
-    {
-        // The default address can be that of another node.
-        loaded.config.admin_listen = Some(access.address);
+    }
+    if arguments.command.as_ref().is_some_and(Command::uses_admin_listen) {
+        operator::select_node(&mut loaded, names_data)?;
     }
     match arguments.command.unwrap_or_else(|| Command::Serve(serve::Arguments::default())) {
         Command::Serve(arguments) => serve::run(&arguments, loaded, sources),

@@ -3,7 +3,7 @@
 use super::{UsageError, http};
 use crate::admin::access::{self, Access};
 use anyhow::{Context as _, bail};
-use hongyan_config::Config;
+use hongyan_config::{Config, Loaded};
 use hongyan_console::{Code, Error};
 use hongyan_core::model::UserKey;
 use serde_json::{Value, json};
@@ -34,6 +34,27 @@ pub(super) fn access(config: &Config) -> anyhow::Result<Access> {
     let read = Access::read(&config.data)
         .with_context(|| format!("cannot read admin.json in {}", config.data.display()));
     read?.with_context(|| no_node(config))
+}
+
+/// Whether the data directory has an embedded store that no node uses.
+pub(super) fn is_stopped(config: &Config) -> bool {
+    let store = config.store_directory();
+    config.store.url.is_empty() && hongyan_store::exists(&store) && !hongyan_store::is_open(&store)
+}
+
+/// If only the data directory is set, takes the admin address of its node. The default one can be that of another node.
+///
+/// `is_flag`: whether `--data` names the directory. A configuration is also used where its data directory is not visible.
+pub(super) fn select_node(Loaded { config, origins, .. }: &mut Loaded, is_flag: bool) -> anyhow::Result<()> {
+    if origins.contains_key("data") && !origins.contains_key("admin_listen") {
+        match Access::read(&config.data) {
+            Ok(_) if is_stopped(config) => bail!(no_node(config)),
+            Ok(Some(access)) => config.admin_listen = Some(access.address),
+            Ok(None) if is_flag => bail!(no_node(config)),
+            Ok(None) | Err(_) => {}
+        }
+    }
+    Ok(())
 }
 
 /// The account that runs the command, for the audit log.

@@ -10,8 +10,7 @@ pub(super) fn run(config: &Config) -> anyhow::Result<()> {
     if config.data.join(hongyan_backup::MANIFEST).exists() {
         bail!("{data} is a backup. Verify it with: hongyan restore --dry-run {data}");
     }
-    let store = config.store_directory();
-    if config.store.url.is_empty() && hongyan_store::exists(&store) && !hongyan_store::is_open(&store) {
+    if operator::is_stopped(config) {
         return verify_stopped(config);
     }
     let address = http::connect_address(operator::access(config)?.address);

@@ -65,6 +65,16 @@ describe('backups', { concurrency: true }, () => {
     await restoresChat(node, backup);
   });
 
+  test('--data alone selects its node, and no other', async (t) => {
+    const { node, directory } = await start(t);
+    const backUp = (data) => promisify(execFile)(BINARY, ['--data', data, 'backup', join(directory, 'backup')]);
+    await assert.rejects(backUp(join(directory, 'wrong')), /no node with admin_listen is running/);
+    assert.match((await backUp(node.data)).stdout, /is complete/);
+    await node.stop('SIGTERM');
+    const webhooks = promisify(execFile)(BINARY, ['--set', `data=${node.data}`, 'webhooks']);
+    await assert.rejects(webhooks, /no node with admin_listen is running/);
+  });
+
   test('a backup without the apps is not complete', async (t) => {
     const { node, directory } = await start(t);
     await succeeds(node, 'verify');
