@@ -3,17 +3,17 @@
  *
  *     TEST_HONGYAN=target/release/hongyan node scripts/bench/upkeep.js [--messages 5000000] [--rate 2000] [--rounds 3] [--seconds 5]
  *
- * It measures with a tenth of the messages, and then with all. Their texts have 200 bytes. Each job is followed by `--seconds` of chat alone.
+ * It measures with a tenth of the messages, and then with all. Their texts have 200 bytes. Each job follows `--seconds` of chat alone.
  * A refused message ends the benchmark.
  */
 
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { freePort } from '../../sdk/js/test/support/ports.js';
-import { idle, memory, openSession, percentile, report, sendFrame, startNode } from './support/api-load.js';
+import { idle, memory, messageId, openSession, percentile, report, sendFrame, startNode } from './support/api-load.js';
 import { options } from './support/webhooks.js';
 
 const PAIRS = 20;
@@ -21,6 +21,9 @@ const { messages, rate, rounds, seconds } = options({ messages: 5_000_000, rate:
 const node = await startNode();
 const backups = join(node.directory, 'backups');
 node.adminListen = `127.0.0.1:${await freePort()}`;
+
+// An error in a session does not reach `finally`.
+process.on('exit', () => node.process.kill('SIGKILL'));
 
 /** @param {string[]} words */
 function command(...words) {
@@ -36,15 +39,17 @@ async function restart(hasSchedule = false) {
   await node.end('SIGTERM');
   rmSync(backups, { recursive: true, force: true });
   mkdirSync(backups);
+  execFileSync('sync', ['--file-system', backups]);
   Object.assign(node.environment, { HONGYAN_STORE_SCRUB: '0', HONGYAN_BACKUP_TO: hasSchedule ? backups : '' });
   await node.start();
   if (!hasSchedule) await idle(node);
 }
 
-/** Sends messages at `rate` until `stop` is called. */
+/** Sends messages at `rate` until `stop` is called, which returns their times. */
 async function startChat() {
+  const run = Date.now();
   const open = (/** @type {string} */ role) =>
-    Promise.all(Array.from({ length: PAIRS }, (_, n) => openSession(node, 'b', `${role}${node.process.pid}-${n}`)));
+    Promise.all(Array.from({ length: PAIRS }, (_, n) => openSession(node, 'b', `${role}${run}-${n}`)));
   const [senders, receivers] = [await open('sender'), await open('receiver')];
   /** From send to receive, ms. @type {number[]} */
   const times = [];
@@ -52,7 +57,7 @@ async function startChat() {
     receiver.onFrame = ({ t, m }) =>
       void (t === 'msg' && times.push(performance.now() - parseFloat(m.content.content)));
   const frame = (/** @type {number} */ n) =>
-    sendFrame(`receiver${node.process.pid}-${n}`, `${performance.now()} `.padEnd(200, 'and so on '));
+    sendFrame(`receiver${run}-${n}`, `${performance.now()} `.padEnd(200, 'and so on '));
   const began = performance.now();
   let sent = 0;
   const timer = setInterval(() => {
@@ -62,16 +67,19 @@ async function startChat() {
   const stop = () => {
     clearInterval(timer);
     for (const session of [...senders, ...receivers]) session.close();
+    return times;
   };
   await sleep(500);
-  return { times, stop };
+  times.length = 0;
+  return { stop };
 }
 
 /** A purge would skip a log without deletions. */
 async function recall() {
   const session = await openSession(node, 'b', 'ann');
-  const message = sendFrame('bo', 'wrong');
-  for (const frame of [message, { ...message, t: 'recall', type: undefined, content: undefined }]) {
+  const id = messageId(Date.now());
+  const message = { ...sendFrame('bo', 'wrong'), id };
+  for (const frame of [message, { t: 'recall', r: 1, kind: 1, target: 'bo', cid: id }]) {
     await new Promise((resolve) => {
       session.onFrame = ({ t }) => void (t === 'ok' && resolve(undefined));
       session.send([frame]);
@@ -92,21 +100,22 @@ const JOBS = {
 
 /** @param {string} job @returns {Promise<Record<string, number>>} */
 async function measure(job) {
-  await restart(job === 'scheduled backup');
-  const { times, stop } = await startChat();
+  await restart();
+  const alone = await startChat();
+  await sleep(seconds * 1000);
+  const usual = percentile(alone.stop(), 0.99);
+  if (job === 'scheduled backup') await restart(true);
+  const chat = await startChat();
   let peak = 0;
   const timer = setInterval(() => (peak = Math.max(peak, memory(node.process.pid))), 20);
   const began = performance.now();
-  times.length = 0;
   await JOBS[job]().finally(() => clearInterval(timer));
-  const [took, during] = [(performance.now() - began) / 1000, times.splice(0)];
-  await sleep(seconds * 1000);
-  stop();
+  const [took, during] = [(performance.now() - began) / 1000, chat.stop()];
   if (during.length === 0) throw new Error(`${job} has ended at once. Raise --messages`);
   return {
     seconds: took,
-    'p99 without it, ms': percentile(times, 0.99),
-    'ratio of the p99': percentile(during, 0.99) / percentile(times, 0.99),
+    'p99 without it, ms': usual,
+    'ratio of the p99': percentile(during, 0.99) / usual,
     'slowest message, ms': percentile(during, 1),
     'memory of the node, MiB': peak,
   };

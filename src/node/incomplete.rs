@@ -47,9 +47,9 @@ impl Incomplete {
     /// Answers other nodes from now on.
     pub fn new(config: &Config, hub: &Hub, calls: &PeerCalls) -> Arc<Self> {
         let store = config.store_directory();
-        let is_repaired = hongyan_store::is_incomplete(&store);
+        let is_repaired = hongyan_store::has_lost_items(&store);
         let agreement = Agreement::new(hub, calls, config.retention.messages, is_repaired);
-        let own = Arc::new(AtomicBool::new(is_repaired));
+        let own = Arc::new(AtomicBool::new(hongyan_store::is_incomplete(&store)));
         let is_damaged = Arc::<AtomicBool>::default();
         for (service, answer) in [(SERVICE, own.clone()), (DAMAGED, is_damaged.clone())] {
             calls

@@ -52,6 +52,7 @@ mod rebuild;
 mod reindex;
 mod repair;
 mod retired;
+mod rewriting;
 mod rotation;
 mod salvage;
 mod snapshot;

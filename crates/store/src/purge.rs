@@ -9,6 +9,7 @@ use crate::{
     codec::{self, LOG},
     deleted::Content,
     error::io_error,
+    rewriting::{with_slow_deletion, with_small_syncs},
     snapshot::SNAPSHOTS,
     space::Purpose,
 };
@@ -65,8 +66,11 @@ impl Embedded {
             batch =
                 Some(self.position()).filter(|(_, now)| *now == trimmed).map_or(batch, |(batch, _)| batch);
         }
-        self.replace_journals()?;
-        self.replace_tables(&keyspaces)?;
+        let journals = self.journals().map_err(io_error(&self.path))?;
+        let journals: Vec<_> =
+            journals.iter().map(|number| self.path.join(format!("{number}.jnl"))).collect();
+        with_slow_deletion(&self.path, &journals, || self.replace_journals())?;
+        keyspaces.into_iter().chain([&self.meta]).try_for_each(|keyspace| self.replace_tables(keyspace))?;
         {
             let _no_snapshot = self.snapshots.write();
             disk::remove(&self.path.join(SNAPSHOTS)).map_err(io_error(&self.path))?;
@@ -95,20 +99,21 @@ impl Embedded {
         })
     }
 
-    fn replace_tables(&self, keyspaces: &[&Keyspace]) -> Result<()> {
-        let mut old = Vec::new();
-        for keyspace in keyspaces.iter().copied().chain([&self.meta]) {
-            let tables = keyspace.path().join("tables");
-            old.extend(fs::read_dir(&tables).map_err(io_error(&tables))?.flatten().map(|table| table.path()));
-            // A merge keeps the values that a running read may need.
-            let written = self.db.visible_seqno();
-            self.wait("finish reads", || {
-                self.collect().map(|()| self.db.supervisor.snapshot_tracker.get_seqno_safe_to_gc() >= written)
-            })?;
-            keyspace.major_compact().map_err(|error| self.ingestion_error(error))?;
-        }
-        self.wait("delete the old tables", || {
-            self.collect().map(|()| old.iter().all(|table| !table.exists()))
+    fn replace_tables(&self, keyspace: &Keyspace) -> Result<()> {
+        let tables = keyspace.path().join("tables");
+        let old: Vec<_> =
+            fs::read_dir(&tables).map_err(io_error(&tables))?.flatten().map(|table| table.path()).collect();
+        // A merge keeps the values that a running read may need.
+        let written = self.db.visible_seqno();
+        self.wait("finish reads", || {
+            self.collect().map(|()| self.db.supervisor.snapshot_tracker.get_seqno_safe_to_gc() >= written)
+        })?;
+        with_slow_deletion(&self.path, &old, || {
+            with_small_syncs(&tables, || keyspace.major_compact())
+                .map_err(|error| self.ingestion_error(error))?;
+            self.wait("delete the old tables", || {
+                self.collect().map(|()| old.iter().all(|table| !table.exists()))
+            })
         })
     }
 
@@ -136,7 +141,7 @@ impl Embedded {
         Ok(())
     }
 
-    fn pad(&self, bytes: usize) -> Result<()> {
+    pub(crate) fn pad(&self, bytes: usize) -> Result<()> {
         let mut writer = self.writer.lock();
         let mut rows = Rows::new(self, &writer, Timestamp::ZERO, 0, 0);
         rows.padding(bytes);

@@ -111,6 +111,7 @@ fn add_losses(findings: &mut [Finding]) -> Result<Option<Seq>> {
             }
             Fix::Keyspace { directory } if check::is_list(directory) => None,
             Fix::Keyspace { directory } => salvage::loss_of_keyspace(directory).map(|what| (what, Seq::MAX)),
+            Fix::Derive => continue,
             Fix::Marker | Fix::Accept | Fix::Journal => {
                 before =
                     before.max((finding.lost.is_some() || finding.fix == Fix::Journal).then_some(Seq::MAX));
@@ -265,7 +266,7 @@ fn original(root: &Path, damaged: &Path, file: &Path) -> PathBuf {
 fn fix(root: &Path, damaged: &Path, finding: &Finding) -> io::Result<()> {
     let file = &finding.file;
     match &finding.fix {
-        Fix::Accept => {
+        Fix::Accept | Fix::Derive => {
             if file.is_file() {
                 return fs::copy(file, original(root, damaged, file)).map(drop);
             }

@@ -5,7 +5,7 @@
 
 use crate::{
     check::date,
-    codec::{self, CHECKPOINTS, FACT_LOG, LOG},
+    codec::{self, FACT_LOG, LOG, NOT_DERIVED},
     manifest,
     pending::BUFFERED,
 };
@@ -100,7 +100,7 @@ fn read_table(path: &Path, mut each: impl FnMut(InternalValue) -> io::Result<()>
 
 /// Whether a repair derives all rows of the keyspace in `directory` from the log again.
 fn is_derived(directory: &Path) -> bool {
-    manifest::index_of(directory).is_some_and(|index| ![LOG, FACT_LOG, CHECKPOINTS].contains(&index))
+    manifest::index_of(directory).is_some_and(|index| !NOT_DERIVED.contains(&index))
 }
 
 /// What is lost with a damaged table of the keyspace in `directory`, and before which position of the log. `None`: nothing.

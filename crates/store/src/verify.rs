@@ -9,7 +9,11 @@ use crate::{
 use hongyan_backup::Damage;
 use hongyan_core::store::Result;
 use std::{
-    collections::BTreeMap, fs::File, os::unix::fs::MetadataExt as _, path::Path, sync::atomic::Ordering,
+    collections::BTreeMap,
+    fs::{File, Metadata},
+    os::unix::fs::MetadataExt as _,
+    path::Path,
+    sync::atomic::Ordering,
 };
 
 impl Embedded {
@@ -32,15 +36,21 @@ impl Embedded {
         Ok(found)
     }
 
-    /// Whether a journal seems to be deleted or cut. It reads no file. `sizes` is kept from one call to the next.
-    pub fn misses_journal(&self, sizes: &mut BTreeMap<u64, u64>) -> bool {
+    /// Whether a journal seems to be deleted, cut or replaced. It reads no file. `seen` is kept from one call to the next.
+    pub fn misses_journal(&self, seen: &mut BTreeMap<u64, Metadata>) -> bool {
         let expected = self.db.journal_count();
         let Ok(journals) = self.journals() else { return false };
+        let look = |number| Some((number, self.path.join(format!("{number}.jnl")).metadata().ok()?));
+        let before = std::mem::replace(seen, journals.into_iter().filter_map(look).collect());
+        let both = || seen.iter().filter_map(|(number, now)| Some((before.get(number)?, now)));
+        if both().any(|(before, now)| before.ino() != now.ino()) {
+            // An exact copy is intact until it lacks a batch. If this write fails, so do the others.
+            let _ = self.pad(0);
+            return true;
+        }
         // The length of a journal includes space that is not written yet.
-        let size = |number| Some((number, self.path.join(format!("{number}.jnl")).metadata().ok()?.blocks()));
-        let before = std::mem::replace(sizes, journals.into_iter().filter_map(size).collect());
-        sizes.len() < expected.min(self.db.journal_count())
-            || sizes.iter().any(|(number, size)| Some(size) < before.get(number))
+        seen.len() < expected.min(self.db.journal_count())
+            || both().any(|(before, now)| now.blocks() < before.blocks())
     }
 
     /// If a journal is among the damaged files, this saves its rows from memory to tables, and begins a new journal.

@@ -6,7 +6,7 @@ use rustix::io::Errno;
 use std::{
     fs::{self, DirBuilder, File},
     io::{self, ErrorKind, Write as _},
-    os::unix::fs::{DirBuilderExt as _, FileExt as _},
+    os::unix::fs::{DirBuilderExt as _, FileExt as _, MetadataExt as _},
     path::Path,
     time::Instant,
 };
@@ -90,6 +90,31 @@ pub fn unreadable(error: &io::Error) -> String {
     }
 }
 
+/// Like [`remove`], but frees the space of large files in steps with pauses. Freeing it at once delays the syncs of other files.
+///
+/// Nobody may still need such a file through an open handle. Files with another name stay whole.
+pub fn remove_slowly(path: &Path) -> io::Result<()> {
+    const STEP: u64 = 1 << 20;
+    match fs::symlink_metadata(path) {
+        Ok(found) if found.is_dir() => {
+            fs::read_dir(path)?.try_for_each(|entry| remove_slowly(&entry?.path()))?
+        }
+        Ok(found) if found.is_file() && found.len() > STEP => {
+            let Ok(file) = File::options().write(true).open(path) else { return remove(path) };
+            // Without a name, it cannot get another link.
+            fs::remove_file(path)?;
+            let is_unused = file.metadata()?.nlink() == 0;
+            for steps in (0..found.len() / STEP).rev().filter(|_| is_unused) {
+                let began = Instant::now();
+                file.set_len(steps * STEP)?;
+                std::thread::sleep(began.elapsed());
+            }
+        }
+        _ => {}
+    }
+    remove(path)
+}
+
 /// Replaces a file atomically. After a power failure, it has either the old or the new content.
 pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let new = path.with_extension("new");
@@ -139,4 +164,24 @@ pub fn absent_is_ok(result: io::Result<()>) -> io::Result<()> {
 pub fn free(path: &Path) -> io::Result<u64> {
     let disk = rustix::fs::statvfs(path)?;
     Ok(disk.f_bavail.saturating_mul(disk.f_frsize))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_slow_removal_leaves_files_whole_that_have_another_name() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = |name| directory.path().join(name);
+        fs::create_dir(path("old")).unwrap();
+        for name in ["linked", "target", "old/alone"] {
+            fs::write(path(name), vec![1; 3 << 20]).unwrap();
+        }
+        fs::hard_link(path("linked"), path("old/hard")).unwrap();
+        std::os::unix::fs::symlink(path("target"), path("old/symbolic")).unwrap();
+        remove_slowly(&path("old")).unwrap();
+        assert!(!path("old").exists());
+        assert_eq!(["linked", "target"].map(|name| path(name).metadata().unwrap().len()), [3 << 20; 2]);
+    }
 }

@@ -211,7 +211,7 @@ impl Healing {
         self.incomplete.ask_peers().await;
         ensure!(
             !self.incomplete.has_peer_with_gap(),
-            "a linked node lacks data, and a new store could copy that gap"
+            "a linked node lacks data, and a new store could copy that gap. See \"Nodes differ\" in docs/operations.md"
         );
         Ok(())
     }

@@ -5,7 +5,7 @@ use super::{
     Path, Timestamp,
 };
 use crate::{
-    codec::BatchHeader,
+    codec::{BatchHeader, NOT_DERIVED},
     journal::{Journal, Unreadable},
 };
 
@@ -181,6 +181,7 @@ impl Check {
             names.push(name);
         }
         let Some((lost, names)) = lost else { return true };
+        let is_derived = !NOT_DERIVED.iter().any(|index| names.contains(&KEYSPACES[*index]));
         let names = names.join(", ");
         let damaged =
             journals.iter().find(|journal| match (journal.runs.first(), journal.unreadable.first()) {
@@ -204,7 +205,13 @@ impl Check {
         } else {
             let number = journals.first().map_or(record.journal, |journal| journal.number.saturating_sub(1));
             let why = format!("the file, an earlier one, or tables of the keyspaces {names} are missing");
-            self.lost(&directory.join(format!("{number}.jnl")), &why, lost, Fix::Accept);
+            let file = directory.join(format!("{number}.jnl"));
+            if is_derived {
+                let what = format!("{why}; lost: nothing, because a repair derives their rows from the log");
+                self.findings.push(Finding { file, what, lost: Some(lost), fix: Fix::Derive });
+            } else {
+                self.lost(&file, &why, lost, Fix::Accept);
+            }
         }
         false
     }

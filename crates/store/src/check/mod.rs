@@ -52,6 +52,8 @@ pub(crate) enum Fix {
     Keyspace { directory: PathBuf },
     /// Changes no data, only records that the loss was accepted.
     Accept,
+    /// The same, but the log has all items of these batches.
+    Derive,
 }
 
 /// Batches that are missing.

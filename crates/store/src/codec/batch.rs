@@ -27,6 +27,8 @@ pub(crate) const RECALLS: usize = 6;
 pub(crate) const CHECKPOINTS: usize = 7;
 pub(crate) const SUMMARIES: usize = 8;
 pub(crate) const FACT_LOG: usize = 9;
+/// A repair derives the rows of all other keyspaces from the log again.
+pub(crate) const NOT_DERIVED: [usize; 3] = [LOG, FACT_LOG, CHECKPOINTS];
 /// Tables that have no keyspace of their own, see `lists`.
 pub(crate) const SECOND_ROWS: usize = 10;
 pub(crate) const NOTES: usize = 11;

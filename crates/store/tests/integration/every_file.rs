@@ -3,8 +3,12 @@
 use crate::support::{Random, back_up, batch, copy, files, numbers, of_batches, remaining};
 use hongyan_backup::{Manifest, Verifier};
 use hongyan_core::{
+    log::{FactKey, FactValue},
     model::Kind,
-    store::{Batch, Store, StoreError, conformance::Author},
+    store::{
+        Batch, Store, StoreError,
+        conformance::{Author, user},
+    },
 };
 use hongyan_store::{Embedded, Options, inspect, is_incomplete, repair};
 use hongyan_support::{disk, pace::Pace};
@@ -142,6 +146,33 @@ fn a_running_store_names_its_damage_and_a_backup_of_it_fails_or_is_whole() {
             whole(path);
         }
     });
+}
+
+#[test]
+fn a_lost_table_of_facts_counts_as_no_loss() {
+    let directory = tempfile::tempdir().unwrap();
+    let (path, key) = (directory.path(), FactKey::Name(user("ann")));
+    let store = Embedded::open(path, &options()).unwrap();
+    let items = vec![Author::new(1).fact(key.clone(), 1, Some(FactValue::Text("Ann".into())))];
+    store.append(&Batch { items, ..Batch::default() }).unwrap();
+    store.purge().unwrap();
+    drop(store);
+    files(&path.join("keyspaces/5/tables"), "").iter().for_each(|table| fs::remove_file(table).unwrap());
+    let report = repair(path, &options()).unwrap();
+    assert!(!report.findings.is_empty() && !is_incomplete(path), "{report}");
+    assert!(Embedded::open(path, &options()).unwrap().fact(&key).unwrap().is_some());
+}
+
+#[test]
+fn a_running_store_notices_that_a_copy_has_replaced_its_journal() {
+    let directory = tempfile::tempdir().unwrap();
+    let store = Embedded::open(directory.path(), &options()).unwrap();
+    let (journal, mut seen) = (directory.path().join("0.jnl"), std::collections::BTreeMap::new());
+    store.append(&batch(1, SIZE)).unwrap();
+    assert!(!store.misses_journal(&mut seen));
+    disk::replace(&journal, &fs::read(&journal).unwrap()).unwrap();
+    assert!(store.misses_journal(&mut seen));
+    assert_eq!(store.verify_structure().unwrap()[0].file, journal);
 }
 
 #[test]

@@ -1,0 +1,80 @@
+//! Keeps the disk responsive while a purge replaces large files.
+//!
+//! The engine syncs a new table only at its end, and deletes old files while it holds a lock that commits need. Each takes 50 ms or more per file.
+
+use crate::snapshot::SNAPSHOTS;
+use hongyan_core::store::Result;
+use hongyan_support::disk;
+use std::{
+    fs::{self, File},
+    path::{Path, PathBuf},
+    sync::mpsc::{self, RecvTimeoutError},
+    thread,
+    time::Duration,
+};
+
+const SYNC_EVERY: Duration = Duration::from_millis(2);
+/// Syncs between two listings of the tables.
+const SYNCS: usize = 10;
+/// The table that is being written is among this many with the highest numbers.
+const NEWEST: usize = 4;
+
+/// Runs `work`, and meanwhile syncs the growing files in the directory `tables` in small steps.
+pub(crate) fn with_small_syncs<T>(tables: &Path, work: impl FnOnce() -> T) -> T {
+    thread::scope(|scope| {
+        let (_running, ended) = mpsc::channel::<()>();
+        scope.spawn(move || {
+            loop {
+                let mut files = newest(tables);
+                for _ in 0..SYNCS {
+                    if ended.recv_timeout(SYNC_EVERY) != Err(RecvTimeoutError::Timeout) {
+                        return;
+                    }
+                    for (file, synced) in &mut files {
+                        if std::mem::replace(synced, length(file)) != *synced {
+                            // The engine's own sync reports an error, too: it has opened the file earlier.
+                            let _ = file.sync_data();
+                        }
+                    }
+                }
+            }
+        });
+        work()
+    })
+}
+
+fn length(file: &File) -> u64 {
+    file.metadata().map_or(0, |found| found.len())
+}
+
+/// The newest tables, with their lengths.
+fn newest(tables: &Path) -> Vec<(File, u64)> {
+    let entries = fs::read_dir(tables).into_iter().flatten().flatten();
+    let mut numbers: Vec<u64> =
+        entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok()).collect();
+    numbers.sort_unstable();
+    let open = |number: &u64| {
+        let file = File::open(tables.join(number.to_string())).ok()?;
+        let length = length(&file);
+        Some((file, length))
+    };
+    numbers.iter().rev().take(NEWEST).filter_map(open).collect()
+}
+
+/// Runs `work`, in which the engine deletes these files. Links keep them until its end, and their space is then freed in small steps.
+pub(crate) fn with_slow_deletion(
+    store: &Path,
+    files: &[PathBuf],
+    work: impl FnOnce() -> Result<()>,
+) -> Result<()> {
+    let links = store.join(SNAPSHOTS).join("purged");
+    // Without a link, the engine frees the space itself.
+    let _ = disk::create_directory(&links);
+    for (number, file) in files.iter().enumerate() {
+        let _ = fs::hard_link(file, links.join(number.to_string()));
+    }
+    let result = work();
+    // A purge ends by deleting all snapshots, and reports that error. After a failure, the engine may still use a file that has no other name.
+    let _ = if result.is_ok() { disk::remove_slowly(&links) } else { disk::remove(&links) };
+    result
+}
