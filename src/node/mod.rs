@@ -447,12 +447,13 @@ impl Node {
         if mesh.is_some() {
             let _ = tokio::time::timeout(LINKS_TIMEOUT, mesh_ended.cancelled()).await;
         }
-        background.cancel();
-        tasks.shutdown().await;
-        save_written().await;
+        // While the admin address still responds, because `hongyan drain` waits only for that.
         if matches!(finished, Ok(Ok(DriverEnd::Stopped))) {
             let _ = tokio::time::timeout(STORE_TIMEOUT, upkeep.scrub.check_journals()).await;
         }
+        background.cancel();
+        tasks.shutdown().await;
+        save_written().await;
         match finished {
             Ok(Ok(DriverEnd::Stopped)) => {
                 let failure = failed.map(|task| anyhow!(task).context("the node has stopped"));

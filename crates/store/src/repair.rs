@@ -159,7 +159,7 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
     let mut report = RepairReport::default();
     match repair_into(&mut report, path, options) {
         Ok(()) => Ok(report),
-        Err(error) if report.findings.is_empty() => Err(error),
+        Err(error) if report.findings.is_empty() || !loss::is_incomplete(path) => Err(error),
         Err(error) => Err(StoreError::Damaged {
             file: path.into(),
             what: format!("{error}. Before that, the repair has dropped this:\n{report}"),
@@ -168,7 +168,7 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
     }
 }
 
-/// Indexing the log again needs this space, and comes after the files are changed.
+/// Indexing the log again needs this space, and comes after data is dropped.
 fn require_space(path: &Path, options: &Options) -> Result<()> {
     if disk::free(path).map_err(io_error(path))? >= options.reserve {
         return Ok(());
@@ -188,8 +188,10 @@ fn repair_into(report: &mut RepairReport, path: &Path, options: &Options) -> Res
             }
             return Ok(());
         }
-        require_space(path, options)?;
         let lost_before = add_losses(&mut check.findings)?;
+        if lost_before.is_some() {
+            require_space(path, options)?;
+        }
         // The fixes remove all signs of the damage, so the requests come first. If the repair is interrupted, the next repair or start
         // carries them out. The lists need a rebuild, because they may lack rows or have outdated ones.
         format::request_rebuild(path)?;

@@ -97,7 +97,7 @@ pub fn remove_slowly(path: &Path) -> io::Result<()> {
     const STEP: u64 = 1 << 20;
     match fs::symlink_metadata(path) {
         Ok(found) if found.is_dir() => {
-            fs::read_dir(path)?.try_for_each(|entry| remove_slowly(&entry?.path()))?
+            fs::read_dir(path)?.try_for_each(|entry| remove_slowly(&entry?.path()))?;
         }
         Ok(found) if found.is_file() && found.len() > STEP => {
             let Ok(file) = File::options().write(true).open(path) else { return remove(path) };
