@@ -47,8 +47,13 @@ export const holds = (page, expression) => until(expression, () => page.evaluate
 
 /** Runs an action of a message's menu. @param {import('playwright-core').Locator} message @param {string} name */
 export async function act(message, name) {
-  await message.locator('.bubble').dispatchEvent('contextmenu', { clientX: 150, clientY: 300 });
-  await message.page().getByRole('menuitem', { name, exact: true }).click();
+  const item = message.page().getByRole('menuitem', { name, exact: true });
+  // The menu of a message has fewer actions until the message is sent.
+  await until(`the menu has "${name}"`, async () => {
+    await message.locator('.bubble').dispatchEvent('contextmenu', { clientX: 150, clientY: 300 });
+    return (await item.count()) > 0;
+  });
+  await item.click();
 }
 
 /** Calls `shot`, and checks that axe-core finds nothing and that the page fits. @param {Person} person @param {string} name */
