@@ -476,6 +476,13 @@ impl Replication {
         };
         let due: Vec<_> = self.links.iter().filter(|(_, link)| is_due(link)).map(|(peer, _)| *peer).collect();
         due.into_iter().for_each(|peer| self.report(turn, peer, writer));
+        let passes_facts = self.fault != Some(Fault::OwnFactsOnly);
+        for (peer, Link { own, others, have, .. }) in self.links.iter_mut().filter(|(_, link)| !link.refuses)
+        {
+            let to = Receiver { peer: *peer, source: Source::Own, have, passes_facts };
+            own.review(to, &writer.stored);
+            others.review(Receiver { source: Source::Others, ..to }, &writer.stored);
+        }
         if self.fault != Some(Fault::OwnStreamOnly) {
             self.request_elsewhere(turn, writer);
         }

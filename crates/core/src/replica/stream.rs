@@ -144,6 +144,17 @@ impl Stream {
         }
     }
 
+    /// Reports the end of the log again if the peer lacks something that is not on its way. The vector of this node can grow without
+    /// an item, when another node reports that one as deleted.
+    pub fn review(&mut self, to: Receiver<'_>, stored: &Vector) {
+        let Some(want) = self.want.as_ref().filter(|_| self.in_flight.is_empty()) else { return };
+        let is_missing =
+            |item: ItemId| self.contains(to, item.series) && !want.covers(item) && !to.have.covers(item);
+        if stored.items().any(is_missing) {
+            self.complete = false;
+        }
+    }
+
     /// Whether the peer has asked for this series.
     fn contains(&self, to: Receiver<'_>, series: Series) -> bool {
         series.facts && to.passes_facts || self.author == Some(series.node) || self.series.contains(&series)

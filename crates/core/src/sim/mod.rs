@@ -167,7 +167,7 @@ fn clusters_satisfy_the_invariants_with_snapshots() {
 
 #[test]
 fn clusters_satisfy_the_invariants_with_repairs() {
-    check_seeds(repairs::run, 9, &[]);
+    check_seeds(repairs::run, 9, &[1_799_318_477, 1_799_322_752, 1_799_336_045, 1_799_340_680]);
 }
 
 /// Runs every `step`-th seed, and the `fixed` ones.

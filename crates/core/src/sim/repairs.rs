@@ -117,6 +117,6 @@ impl World {
             self.exchange();
             self.halted()?;
         }
-        Err(failure.into())
+        Err(format!("{failure}: {}", self.unsettled()))
     }
 }

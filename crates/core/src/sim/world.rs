@@ -597,7 +597,7 @@ impl World {
         frames.any(|frame| matches!(frame, Frame::Presence(_)))
     }
 
-    fn unsettled(&self) -> String {
+    pub fn unsettled(&self) -> String {
         let node = |node: &Node| {
             let state = node.store.state().unwrap_or_default();
             format!(
