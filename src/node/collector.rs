@@ -191,7 +191,7 @@ impl Collector {
         }
         let wrong_clock = self.skew.lock().update(hub.skewed, Instant::now());
         found.0.extend(problems(&status, wrong_clock).0);
-        // The advice of these would be wrong. The problems below name the cause.
+        // Drops symptoms of damage, whose usual advice would be wrong. The cause is reported below.
         found.0.retain(|problem| match problem.kind {
             "starting" => !self.upkeep.scrub.is_refilling(),
             "behind" => hub.held.is_empty() && !self.upkeep.scrub.is_damaged(),

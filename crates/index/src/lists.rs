@@ -66,7 +66,7 @@ impl Iterator for Differences<'_> {
 }
 
 impl Differences<'_> {
-    /// The next id that is at least `wanted`. It passes eight short differences at a time.
+    /// The next id that is at least `wanted`. Skips eight one-byte differences at a time.
     fn seek(&mut self, wanted: DocumentId) -> Option<DocumentId> {
         loop {
             while let Some((eight, rest)) = self.rest.split_first_chunk::<8>()

@@ -101,7 +101,7 @@ pub fn inspect_backup(path: &Path) -> Result<Vec<Finding>> {
     Ok(findings)
 }
 
-/// Adds to the findings in keyspaces what is lost with them. Returns the position before which all lost items were, or `None` if nothing is lost.
+/// Appends the loss to the text of each finding in a keyspace. Returns the position at which the last gap ends, or `None` if nothing is lost.
 fn add_losses(findings: &mut [Finding]) -> Result<Option<Seq>> {
     let mut before = None;
     for finding in findings {

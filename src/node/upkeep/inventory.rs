@@ -1,4 +1,4 @@
-//! Notices that `apps.toml` or the whole store is lost. A node works without them, so it records that it had them.
+//! Notices that `apps.toml` or the whole store is lost. A node can start without them, so marker files record that they existed.
 //!
 //! | path in the data directory | meaning |
 //! | --- | --- |
