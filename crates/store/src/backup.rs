@@ -48,15 +48,25 @@ fn add_files(snapshot: &Path, last_batch: u64, writer: &Writer, top: &Path) -> R
         let name = top.join(file.strip_prefix(snapshot).unwrap_or(&file));
         let expected = sums.get(&file).copied();
         if journal_number(&file).is_some() {
-            // Always a copy, because the engine truncates journals when it opens a store.
-            let bytes =
-                journal::bytes(&file).map_err(|error| Damage { what: disk::unreadable(&error), file })?;
-            let mut copy = writer.begin(&name)?;
-            copy.write(journal::up_to(&bytes, last_batch))?;
-            writer.add(copy)?;
+            copy_journal(&file, last_batch, writer, &name)?;
         } else if expected.is_none() || !writer.share(&name, &file, |_, sum| Some(sum) == expected)? {
             writer.copy(&name, &file, expected)?;
         }
     }
     Ok(())
+}
+
+/// A journal is never shared, because the engine truncates journals when it opens a store.
+fn copy_journal(file: &Path, last_batch: u64, writer: &Writer, name: &Path) -> Result<()> {
+    let damage = |error| Damage { what: disk::unreadable(&error), file: file.into() };
+    let mut parts = journal::Parts::open(file).map_err(damage)?;
+    let mut copy = writer.begin(name)?;
+    while let Some(part) = parts.next().map_err(damage)? {
+        let end = journal::end_of(part, last_batch);
+        copy.write(&part[..end.unwrap_or(part.len())])?;
+        if end.is_some() {
+            break;
+        }
+    }
+    writer.add(copy)
 }

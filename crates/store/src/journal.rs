@@ -7,10 +7,11 @@
 //! a [`BatchHeader`]. It has a magic number and a checksum of its own, and can thus be found among damaged bytes.
 
 use crate::codec::{self, BATCH_KEY, BatchHeader, HEADER_LEN, HEADER_MAGIC};
+use hongyan_support::disk::CHUNK;
 use std::{
     cmp::Ordering,
     fs::File,
-    io::{self, Read},
+    io::{self, Read, Take},
     ops::Range,
     os::unix::fs::FileExt,
     path::{Path, PathBuf},
@@ -113,24 +114,24 @@ pub(crate) fn rows(mut data: &[u8], keyspace: u64) -> Vec<(&[u8], &[u8])> {
     rows
 }
 
-/// A journal without the batches after the number `last`.
-pub(crate) fn up_to(data: &[u8], last: u64) -> &[u8] {
+/// Where the batches up to the number `last` end in a part of a journal. `None` if they can continue after it.
+pub(crate) fn end_of(data: &[u8], last: u64) -> Option<usize> {
     let mut at = 0;
     while let Some((len, _, Some(header))) = batch(&data[at..]) {
         match header.id.number.cmp(&last) {
             Ordering::Less => at += len,
-            Ordering::Equal => return &data[..at + len],
-            Ordering::Greater => return &data[..at],
+            Ordering::Equal => return Some(at + len),
+            Ordering::Greater => return Some(at),
         }
     }
-    data
+    None
 }
 
-/// The bytes of a journal without the zeros at its end, which are often tens of megabytes.
-pub(crate) fn bytes(path: &Path) -> io::Result<Vec<u8>> {
+/// Opens a journal without the zeros at its end, which are often tens of megabytes.
+fn open(path: &Path) -> io::Result<Take<File>> {
     let file = File::open(path)?;
     let mut end = file.metadata()?.len();
-    let mut block = vec![0; 256 << 10];
+    let mut block = vec![0; CHUNK];
     while end > 0 {
         let start = end.saturating_sub(block.len() as u64);
         let part = &mut block[..(end - start) as usize];
@@ -141,9 +142,58 @@ pub(crate) fn bytes(path: &Path) -> io::Result<Vec<u8>> {
             break;
         }
     }
-    let mut bytes = Vec::with_capacity(end as usize);
-    file.take(end).read_to_end(&mut bytes)?;
+    Ok(file.take(end))
+}
+
+/// The bytes of a journal without the zeros at its end.
+pub(crate) fn bytes(path: &Path) -> io::Result<Vec<u8>> {
+    let mut file = open(path)?;
+    let mut bytes = Vec::with_capacity(file.limit() as usize);
+    file.read_to_end(&mut bytes)?;
     Ok(bytes)
+}
+
+/// Reads a journal in small parts that consist of intact batches. From the first damage on, the rest is one part.
+pub(crate) struct Parts<R> {
+    source: R,
+    /// The fewest bytes that are read at a time.
+    step: usize,
+    buffer: Vec<u8>,
+    /// The length of the previous part, with which the buffer begins.
+    returned: usize,
+}
+
+impl Parts<Take<File>> {
+    pub(crate) fn open(path: &Path) -> io::Result<Self> {
+        Ok(Self { source: open(path)?, step: CHUNK, buffer: Vec::new(), returned: 0 })
+    }
+}
+
+impl<R: Read> Parts<R> {
+    /// `None` at the end.
+    pub(crate) fn next(&mut self) -> io::Result<Option<&[u8]>> {
+        self.buffer.drain(..std::mem::take(&mut self.returned));
+        while self.returned == 0 {
+            let wanted = self.step.max(self.buffer.len()) as u64;
+            if self.source.by_ref().take(wanted).read_to_end(&mut self.buffer)? == 0 {
+                self.returned = self.buffer.len();
+                break;
+            }
+            while let Some((len, _, Some(_))) = batch(&self.buffer[self.returned..]) {
+                self.returned += len;
+            }
+        }
+        Ok(Some(&self.buffer[..self.returned]).filter(|part| !part.is_empty()))
+    }
+
+    /// Like [`read`].
+    pub(crate) fn read(mut self) -> io::Result<(Vec<Run>, Vec<Unreadable>)> {
+        let mut reader = Reader::default();
+        while let Some(part) = self.next()? {
+            reader.add(part);
+        }
+        Ok(reader.finish())
+    }
 }
 
 /// Largest difference between the sequence numbers of two adjacent batches. The engine itself uses only a few in between.
@@ -151,48 +201,75 @@ const MAX_STEP: u64 = 1 << 20;
 
 /// Reads a whole journal. Accepts any bytes.
 pub(crate) fn read(data: &[u8]) -> (Vec<Run>, Vec<Unreadable>) {
-    let (mut batches, mut unreadable): (Vec<Batch>, Vec<Unreadable>) = (Vec::new(), Vec::new());
-    let mut at = 0;
-    while at < data.len() {
-        if let Some((len, seqno, Some(header))) = batch(&data[at..]) {
-            let bytes = at..at + len;
-            at += len;
-            // Sequence numbers increase. If this one fits only the batch before the previous one, the previous one is damaged.
-            let follows = |before: Option<&Batch>| {
-                before.is_none_or(|before| before.seqno < seqno && seqno - before.seqno < MAX_STEP)
-            };
-            if !follows(batches.last()) {
-                let before = batches.len().checked_sub(2).and_then(|i| batches.get(i));
-                if !follows(before) {
-                    unreadable.push(Unreadable { bytes, headers: vec![header] });
-                    continue;
-                }
-                if let Some(Batch { bytes, header, .. }) = batches.pop() {
-                    unreadable.push(Unreadable { bytes, headers: vec![header] });
-                }
+    let mut reader = Reader::default();
+    reader.add(data);
+    reader.finish()
+}
+
+#[derive(Default)]
+struct Reader {
+    /// The length of the parts so far.
+    offset: usize,
+    runs: Vec<Run>,
+    /// The sequence number of the last batch in `runs`.
+    seqno: Option<u64>,
+    /// The batch after it. The next one can show that its sequence number is damaged.
+    pending: Option<Batch>,
+    unreadable: Vec<Unreadable>,
+}
+
+impl Reader {
+    fn add(&mut self, part: &[u8]) {
+        let mut at = 0;
+        while at < part.len() {
+            let start = self.offset + at;
+            if let Some((len, seqno, Some(header))) = batch(&part[at..]) {
+                self.add_batch(Batch { bytes: start..start + len, header, seqno });
+                at += len;
+                continue;
             }
-            batches.push(Batch { bytes, header, seqno });
-            continue;
+            let end = at + without_zeros(&part[at..]);
+            if end == at {
+                break;
+            }
+            let (next, headers) = resume(&part[..end], at);
+            self.unreadable.push(Unreadable { bytes: start..self.offset + next, headers });
+            at = next;
         }
-        let end = at + without_zeros(&data[at..]);
-        if end == at {
-            break;
-        }
-        let (next, headers) = resume(&data[..end], at);
-        unreadable.push(Unreadable { bytes: at..next, headers });
-        at = next;
+        self.offset += part.len();
     }
-    let mut runs: Vec<Run> = Vec::new();
-    for Batch { bytes, header, .. } in batches {
-        match runs.last_mut() {
+
+    /// Sequence numbers increase. If this one fits only the batch before the previous one, the previous one is damaged.
+    fn add_batch(&mut self, batch: Batch) {
+        let seqno = batch.seqno;
+        let follows =
+            |before: Option<u64>| before.is_none_or(|before| before < seqno && seqno - before < MAX_STEP);
+        if follows(self.pending.as_ref().map(|pending| pending.seqno)) {
+            self.accept_pending();
+            self.pending = Some(batch);
+            return;
+        }
+        let damaged = if follows(self.seqno) { self.pending.replace(batch) } else { Some(batch) };
+        self.unreadable
+            .extend(damaged.map(|Batch { bytes, header, .. }| Unreadable { bytes, headers: vec![header] }));
+    }
+
+    fn accept_pending(&mut self) {
+        let Some(Batch { bytes, header, seqno }) = self.pending.take() else { return };
+        self.seqno = Some(seqno);
+        match self.runs.last_mut() {
             Some(run) if run.bytes.end == bytes.start && run.last.id.number + 1 == header.id.number => {
                 (run.bytes.end, run.last) = (bytes.end, header);
             }
-            _ => runs.push(Run { bytes, first: header, last: header }),
+            _ => self.runs.push(Run { bytes, first: header, last: header }),
         }
     }
-    unreadable.sort_by_key(|part| part.bytes.start);
-    (runs, unreadable)
+
+    fn finish(mut self) -> (Vec<Run>, Vec<Unreadable>) {
+        self.accept_pending();
+        self.unreadable.sort_by_key(|part| part.bytes.start);
+        (self.runs, self.unreadable)
+    }
 }
 
 /// Length of `data` without the zeros at its end.
@@ -247,6 +324,10 @@ mod tests {
     /// Reads a journal and checks that its parts are in order and do not overlap.
     fn check(bytes: &[u8]) -> (Vec<Run>, Vec<Unreadable>) {
         let (runs, unreadable) = read(bytes);
+        for step in [1, 500] {
+            let parts = Parts { source: bytes, step, buffer: Vec::new(), returned: 0 };
+            assert_eq!(parts.read().unwrap(), (runs.clone(), unreadable.clone()));
+        }
         let mut parts: Vec<_> = runs.iter().map(|run| &run.bytes).collect();
         parts.extend(unreadable.iter().map(|part| &part.bytes));
         parts.sort_by_key(|part| part.start);

@@ -1,6 +1,6 @@
 //! Writes a backup of the running node: for `hongyan backup`, and for the schedule.
 
-use super::{PAUSE_FACTOR, blocking, inventory::Inventory, now, refill};
+use super::{blocking, inventory::Inventory, now, refill};
 use crate::{admin::BEHIND, node::storage::Storage, services::Services};
 use anyhow::{Context as _, anyhow, ensure};
 use hongyan_backup::{Error, Header, Reserve, Sharing, Writer};
@@ -16,6 +16,8 @@ use std::{
 
 /// A backup leaves this much space in addition to `store.reserve`, for the messages that arrive until it is deleted. In MiB.
 const MARGIN: u64 = 16;
+/// A backup also writes and syncs, so it makes longer pauses than a check.
+const PAUSE_FACTOR: u32 = 3;
 
 pub(in crate::node) struct Backups {
     config: Config,

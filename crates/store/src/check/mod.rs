@@ -22,7 +22,7 @@ use crate::{
     codec::{self, BATCH_KEY, BatchId, Decoded, KEYSPACES, LAST_BATCH_KEY, LOG, LastBatches},
     error::io_error,
     format,
-    journal::{self, Journal},
+    journal::{Journal, Parts},
     manifest::{self, BadFile},
     pending::BUFFERED,
 };
@@ -200,8 +200,7 @@ fn read_journals(directory: &Path) -> Result<Vec<Journal>> {
         }
     }
     let read = |(number, path): (u64, PathBuf)| {
-        let bytes = journal::bytes(&path).map_err(io_error(&path))?;
-        let (runs, unreadable) = journal::read(&bytes);
+        let (runs, unreadable) = Parts::open(&path).and_then(Parts::read).map_err(io_error(&path))?;
         Ok(Journal { path, number, runs, unreadable })
     };
     found.into_iter().map(read).collect()
