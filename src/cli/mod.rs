@@ -204,6 +204,7 @@ impl Command {
 
 fn run(arguments: Arguments) -> anyhow::Result<()> {
     let names_data = arguments.settings.data.is_some();
+    let names_address = arguments.settings.admin_listen.is_some();
     let sources = arguments.settings.sources();
     let mut loaded = config::load(&sources)?;
     if matches!(arguments.command, None | Some(Command::Serve(_) | Command::Check)) {
@@ -213,6 +214,9 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
     }
     if arguments.command.as_ref().is_some_and(Command::uses_admin_listen) {
         operator::select_node(&mut loaded, names_data)?;
+    }
+    if matches!(arguments.command, Some(Command::Backup(_) | Command::Drain(_))) && !names_address {
+        operator::check_identity(&loaded)?;
     }
     match arguments.command.unwrap_or_else(|| Command::Serve(serve::Arguments::default())) {
         Command::Serve(arguments) => serve::run(&arguments, loaded, sources),

@@ -6,8 +6,14 @@ use anyhow::{Context as _, bail};
 use hongyan_config::{Config, Loaded};
 use hongyan_console::{Code, Error};
 use hongyan_core::model::UserKey;
+use serde::Deserialize;
 use serde_json::{Value, json};
-use std::{io, net::SocketAddr, time::Duration};
+use std::{
+    io,
+    net::SocketAddr,
+    path::{Component, Path, PathBuf},
+    time::Duration,
+};
 
 /// Rows that a command requests at a time. The largest ones fit into a response.
 const PAGE: usize = 200;
@@ -55,6 +61,59 @@ pub(super) fn select_node(Loaded { config, origins, .. }: &mut Loaded, is_flag: 
         }
     }
     Ok(())
+}
+
+/// Fails if the node at the admin address has another name or data directory than the configuration. Two configurations can have one address.
+pub(super) fn check_identity(Loaded { config, origins, .. }: &Loaded) -> anyhow::Result<()> {
+    let name = origins.contains_key("node").then_some(&*config.node);
+    let data = origins.contains_key("data").then_some(&*config.data);
+    let Some(address) = config.admin_listen.map(http::connect_address) else { return Ok(()) };
+    // A container has another path for the directory.
+    let is_own = access(config).is_ok_and(|access| http::connect_address(access.address) == address)
+        && !is_stopped(config);
+    let data = data.filter(|_| !is_own);
+    if name.is_none() && data.is_none() {
+        return Ok(());
+    }
+    let status = http::get(address, "/status").with_context(|| unreachable(address))?;
+    match serde_json::from_str::<Identity>(&status.body) {
+        Ok(found) if !found.matches(name, data) => bail!(
+            "the node at {address} is not that of this configuration: it is {}{}. To use it, add --admin-listen {address}",
+            found.node,
+            found
+                .data
+                .map(|data| format!(", with the data directory {}", data.display()))
+                .unwrap_or_default()
+        ),
+        // The command itself reports a server that is not a node.
+        Ok(_) | Err(_) => Ok(()),
+    }
+}
+
+/// What the status of a node says about which node it is.
+#[derive(Deserialize)]
+struct Identity {
+    node: String,
+    data: Option<PathBuf>,
+}
+
+impl Identity {
+    fn matches(&self, name: Option<&str>, data: Option<&Path>) -> bool {
+        name.is_none_or(|name| name == self.node) && data.is_none_or(|data| self.may_use(data))
+    }
+
+    fn may_use(&self, data: &Path) -> bool {
+        let store = hongyan_config::store_directory(data);
+        let has_store = hongyan_store::exists(&store);
+        // Version 0.3 does not report its directory.
+        let Some(own) = &self.data else { return !has_store || hongyan_store::is_open(&store) };
+        // The path can be relative to the node's working directory.
+        let end =
+            data.components().skip_while(|part| matches!(part, Component::CurDir | Component::ParentDir));
+        own.canonicalize().is_ok_and(|own| data.canonicalize().is_ok_and(|data| own == data))
+            || own == data
+            || store.try_exists().is_ok_and(|exists| !exists) && own.ends_with(end.collect::<PathBuf>())
+    }
 }
 
 /// The account that runs the command, for the audit log.
@@ -168,5 +227,25 @@ pub(super) fn note_access(config: &Config, action: &str, user: &UserKey) -> anyh
             Err(error)
         }
         _ => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_has_to_have_the_name_and_the_directory_of_the_configuration() {
+        let found = Identity { node: "eu".into(), data: Some("/srv/eu/data".into()) };
+        for (name, data, matches) in [
+            (Some("eu"), None, true),
+            (Some("us"), None, false),
+            (None, Some("/srv/eu/data/"), true),
+            (None, Some("../eu/data"), true),
+            (Some("eu"), Some("/data"), false),
+            (None, Some("us/data"), false),
+        ] {
+            assert_eq!(found.matches(name, data.map(Path::new)), matches, "{name:?} {data:?}");
+        }
     }
 }

@@ -23,6 +23,9 @@ pub struct Status {
     pub url: String,
     /// Host and port for other nodes. Empty if `mesh.listen` is off.
     pub address: String,
+    /// Its data directory, as an absolute path. Versions before 0.4 omit it.
+    #[serde(default)]
+    pub data: String,
     /// Version of the program.
     pub version: String,
     /// Highest supported version of the protocol between nodes.

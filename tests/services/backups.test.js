@@ -70,6 +70,11 @@ describe('backups', { concurrency: true }, () => {
     const backUp = (data) => promisify(execFile)(BINARY, ['--data', data, 'backup', join(directory, 'backup')]);
     await assert.rejects(backUp(join(directory, 'wrong')), /no node with admin_listen is running/);
     assert.match((await backUp(node.data)).stdout, /is complete/);
+    const { address } = JSON.parse(readFileSync(join(node.data, 'admin.json')));
+    for (const other of ['node=other', `data=${directory}`, `data=${join(directory, 'missing')}`]) {
+      const drain = promisify(execFile)(BINARY, ['--set', `admin_listen=${address}`, '--set', other, 'drain']);
+      await assert.rejects(drain, /is not that of this configuration/);
+    }
     await node.stop('SIGTERM');
     const webhooks = promisify(execFile)(BINARY, ['--set', `data=${node.data}`, 'webhooks']);
     await assert.rejects(webhooks, /no node with admin_listen is running/);

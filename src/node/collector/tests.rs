@@ -45,6 +45,7 @@ fn status(peers: Vec<PeerStatus>, state: State, report: &Report) -> Status {
     let mut status = Status {
         scrub: Default::default(),
         backup: None,
+        data: String::new(),
         node: "eu-1".into(),
         region: "eu".into(),
         url: String::new(),
