@@ -6,11 +6,12 @@
 
 import { webAddress } from '../format.js';
 import { linkAt, linkParts } from './link-finder.js';
+import { emphasisAt, isLiteralBackslash } from './marks.js';
 
 /**
  * A part of a formatted text. `tag` is the name of its element. Only links have `href`; `bare`: the text of the link is its address.
  *
- * @typedef {string | {tag: Tag, children: Part[], href?: string, bare?: boolean, start?: number, align?: string, level?: number}} Part
+ * @typedef {string | {tag: Tag, children: Part[], href?: string, bare?: boolean, start?: number, value?: number, align?: string, level?: number}} Part
  * @typedef {'p' | 'heading' | 'pre' | 'blockquote' | 'ul' | 'ol' | 'li' | 'table' | 'tr' | 'th' | 'td' | 'hr' | 'br' | 'code' | 'em' | 'strong' | 'del' | 'a'} Tag
  */
 
@@ -20,18 +21,17 @@ const BACKTICK = '\x60';
 const MAX_OPEN = 12;
 /** TeX, whose stars, underscores and backslashes are not Markdown. Amounts such as `$5 or $10` are not formulas. */
 const FORMULA =
-  /\$\$[^$]{1,500}\$\$|\$(?!\s)[^$\n\x60]{1,200}(?<!\s)\$(?!\d)|\\\(.{1,200}?\\\)|\\\[(?![\p{L}\p{N} ,.]{0,200}\\\]).{1,500}?\\\]/suy;
+  /\$\$[^$]{1,500}\$\$|\$(?!\s)[^$\n\x60]{1,200}(?<!\s|\*\*)\$(?![\dA-Z{])|\\\(.{1,200}?\\\)|\\\[(?![\p{L}\p{N} ,.]{0,200}\\\]).{1,500}?\\\]/suy;
 /** @type {Record<string, string>} */
 const ENTITIES = { '&lt;': '<', '&gt;': '>', '&amp;': '&', '&quot;': '"', '&#39;': "'", '&nbsp;': '\u00a0' };
 const TOKEN =
   /\$\$?|&(?:lt|gt|amp|quot|#39|nbsp);|\\[!-/:-@[-\x60{-~]|\x60+|\*+|_+|~+|!?\[|\]|<br ?\/?>|<(?=http)|https?:|www\./giu;
 /** The target of a link, with two levels of brackets, and a title. */
 const TARGET =
-  /\( ?(?:<([^<>\n]{0,4000})>|((?:[^\s()<>]|\((?:[^\s()<>]|\([^\s()<>]*\))*\)){0,4000}))(?: "[^"\n]{0,500}")? ?\)/uy;
+  /\( ?(?:<([^<>\n]{0,4000})>|((?:[^\s()<>]|\((?:[^\s()<>]|\([^\s()<>]*\))*\)){0,4000}))(?: "[^"\n]{0,500}"| '[^'\n]{0,500}')? ?\)/uy;
 const UNFINISHED_TARGET = /(?:\([^\s)]{0,4000})?$/uy;
 /** The longest match of that pattern, in UTF-16 code units. */
 const MAX_UNFINISHED_TARGET = 8001;
-const WORD = /[\p{L}\p{N}]/u;
 
 /** Returns a function that finds the next run of as many backticks. Its positions have to increase. @param {string} text */
 function backtickFinder(text) {
@@ -144,13 +144,20 @@ class InlineParser {
     if (formula) this.#at = from + formula.length;
     if (formula || token[0] === '$') this.#add(formula ?? token);
     else if (token[0] === '&') this.#add(ENTITIES[token] ?? token);
-    else if (token[0] === '\\') this.#add(token[1]);
+    else if (token[0] === '\\') this.#escape(token, from);
     else if (token[0] === BACKTICK) this.#code(token);
     else if ('*_~'.includes(token[0])) this.#emphasis(token, from);
     else if (token.endsWith('[')) this.#begin(token, false);
     else if (token === ']') this.#link();
     else if (token.endsWith('>')) this.#add({ tag: 'br', children: [] });
     else this.#address(token, from);
+  }
+
+  /** @param {string} token a backslash and the next character @param {number} from */
+  #escape(token, from) {
+    const isLiteral = isLiteralBackslash(this.text, from);
+    this.#add(token[isLiteral ? 0 : 1]);
+    if (isLiteral) this.#at = from + 1;
   }
 
   /** @param {string} run */
@@ -211,20 +218,15 @@ class InlineParser {
       );
   }
 
-  /** Unlike in CommonMark, punctuation beside a mark does not matter, because Chinese has no spaces to add. @param {string} run @param {number} from */
+  /** @param {string} run @param {number} from */
   #emphasis(run, from) {
-    const before = this.text.charAt(from - 1);
-    const after = this.text.charAt(this.#at);
-    const isMark = run[0] === '~' ? run.length === 2 : run.length <= 3;
-    const canOpen = isMark && /[^\s)\],;]/u.test(after) && !(run[0] === '_' && WORD.test(before));
-    const canClose = isMark && /\S/u.test(before) && !(run[0] === '_' && WORD.test(after));
+    const { isMark, canOpen, canClose } = emphasisAt(this.text, run, from);
     // At the end of a growing text, it can be half of a mark. All that is open is closed there anyway.
-    if (this.isGrowing && isMark && after === '' && !this.#top.isAmbiguous) return;
+    if (this.isGrowing && isMark && this.#at === this.text.length && !this.#top.isAmbiguous) return;
     let left = run.length;
     while (canClose && left > 0) {
-      // In `**a*b*c**`, the inner marks belong together.
-      const fits = (/** @type {Opening} */ { mark, isAmbiguous }) =>
-        mark[0] === run[0] && !((canOpen || isAmbiguous) && mark.length + run.length === 3);
+      // In `**长*宽**`, the single star closes nothing.
+      const fits = (/** @type {Opening} */ { mark }) => mark[0] === run[0] && mark.length + run.length !== 3;
       const depth = this.#open.findLastIndex(fits);
       if (depth < 0) break;
       while (this.#open.length > depth + 1) this.#abandon();

@@ -18,10 +18,12 @@ const FORMULA_ENDS = new Map([
   ['$$', '$$'],
   ['\\[', '\\]'],
 ]);
-const HEADING = /^ {0,3}(#{1,6})(?: +|$)/u;
+const HEADING = /^ {0,3}(#{1,6})(?:[ \t]+|$)/u;
 const RULE = /^ {0,3}([-*_])(?: *\1){2,} *$/u;
-const QUOTE = /^ {0,3}> ?/u;
-const ITEM = /^([ \t]*)(?:[-*+]|(\d{1,9})[.)])(?: {1,4}|\t|$)/u;
+const UNDERLINE = /^ {0,3}(?:={2,}|-{3,}) *$/u;
+/** `>5` and `>=` compare. */
+const QUOTE = /^ {0,3}>(?![\d=]) ?/u;
+const ITEM = /^([ \t]*)(?:[-*+]|(0|[1-9]\d{0,8})[.)])(?: {1,4}|\t|$)/u;
 /** Within a paragraph, this is a year or an amount that ends a sentence. */
 const LARGE_NUMBER = /^\s*\d{3}/u;
 const ALIGNMENT = /^:?-+:?$/u;
@@ -36,6 +38,12 @@ function unindent(line, columns) {
   return line.slice(at);
 }
 
+/** @param {string} line @param {string} fence */
+const closes = (line, fence) => line.trim().startsWith(fence) && !line.trim().replaceAll(fence[0], '');
+
+/** Code, formulas and brackets. */
+const ENCLOSED = /\x60[^\x60]{1,200}\x60|\$(?!\s)[^$]{1,200}(?<!\s)\$|\([^()]{1,200}\)/gu;
+
 /** @param {string} line */
 const cellsOf = (line) =>
   line
@@ -43,6 +51,12 @@ const cellsOf = (line) =>
     .replace(/^\||(?<!\\)\|$/gu, '')
     .split(/(?<!\\)\|/u)
     .map((cell) => cell.trim().replaceAll('\\|', '|'));
+
+/** If a row has too many cells, the bars within `P(A|B)` or code are text. @param {string} line @param {number} columns */
+function rowOf(line, columns) {
+  const cells = cellsOf(line);
+  return cells.length > columns ? cellsOf(line.replace(ENCLOSED, (part) => part.replace(/\\?\|/gu, '\\|'))) : cells;
+}
 
 /**
  * @param {string} text
@@ -103,12 +117,17 @@ class BlockParser {
     return new BlockParser(lines, this.#isOpen, this.depth + 1).parse();
   }
 
-  /** @returns {Part} */
+  /** Whether the next line continues a paragraph. @param {string} line */
+  #continues(line) {
+    return line.trim() !== '' && (!this.#reader() || (ITEM.test(line) && LARGE_NUMBER.test(line)));
+  }
+
+  /** With a line below it, it is a heading. @returns {Part} */
   #paragraph() {
-    const lines = this.#take(
-      (line) => line.trim() && (!this.#reader() || (ITEM.test(line) && LARGE_NUMBER.test(line))),
-    );
-    return { tag: 'p', children: parseInline(lines.map((line) => line.trim()).join('\n'), this.#isOpen) };
+    const lines = [this.lines[this.#at++], ...this.#take((line) => this.#continues(line) && !UNDERLINE.test(line))];
+    const children = parseInline(lines.map((line) => line.trim()).join('\n'), this.#isOpen);
+    if (!UNDERLINE.test(this.lines[this.#at] ?? '')) return { tag: 'p', children };
+    return { tag: 'heading', level: this.lines[this.#at++].includes('=') ? 1 : 2, children };
   }
 
   /** @returns {Part} */
@@ -131,7 +150,7 @@ class BlockParser {
   /** Without a closing fence, it takes all lines. @returns {Part} */
   #code() {
     const [, indent, fence] = FENCE.exec(this.lines[this.#at++]) ?? [];
-    const lines = this.#take((line) => !(line.trim().startsWith(fence) && !line.trim().replaceAll(fence[0], '')));
+    const lines = this.#take((line) => !closes(line, fence) || indentOf(line) >= indentOf(indent) + 4);
     if (this.#isOpen && fence.startsWith(lines.at(-1)?.trim() ?? ' ')) lines.pop();
     this.#at++;
     return { tag: 'pre', children: [lines.map((line) => unindent(line, indentOf(indent))).join('\n')] };
@@ -162,10 +181,12 @@ class BlockParser {
       const [marker, indent, number] = ITEM.exec(first) ?? [''];
       if ((number === undefined) !== (start === undefined)) break;
       this.#at++;
-      const rest = this.#take((line) => !line.trim() || indentOf(line) >= indentOf(indent) + 2);
       const text = first.slice(marker.length).replace(/^\[([ x])\] /iu, (_, tick) => (tick === ' ' ? '☐ ' : '☑ '));
+      const rest = this.#restOfItem(text, indentOf(indent) + 2);
       children.push({
         tag: 'li',
+        // Only a repeated 1 is counted on. Another number can be a year or a rank.
+        value: number === undefined || number === '1' ? undefined : Number(number),
         children: this.#nested([
           text,
           ...rest.map((line) => unindent(line, indentOf(indent) + marker.length - indent.length)),
@@ -173,6 +194,16 @@ class BlockParser {
       });
     }
     return start === undefined ? { tag: 'ul', children } : { tag: 'ol', start: Number(start), children };
+  }
+
+  /** The indented lines of an item, and others that continue its text. @param {string} first @param {number} indent */
+  #restOfItem(first, indent) {
+    let previous = first;
+    return this.#take((line) => {
+      const isAfterText = /^\s*[^\s|#]/u.test(previous) && !FENCE.test(previous);
+      previous = line;
+      return !line.trim() || indentOf(line) >= indent || (isAfterText && !this.#reader());
+    });
   }
 
   /** The row of dashes below the titles can be incomplete while it is being written. */
@@ -190,7 +221,9 @@ class BlockParser {
     const aligns = cellsOf(dashes).map((cell) =>
       !cell.endsWith(':') ? 'start' : cell.startsWith(':') ? 'center' : 'end',
     );
-    const rows = [titles, ...this.#take((line) => line.includes('|'))].map(cellsOf);
+    const isRow = (/** @type {string} */ line) =>
+      line.includes('|') && ![FENCE, HEADING, QUOTE, ITEM].some((start) => start.test(line));
+    const rows = [titles, ...this.#take(isRow)].map((line) => rowOf(line, aligns.length));
     /** @type {(cells: string[], i: number) => Part} */
     const row = (cells, i) => ({
       tag: 'tr',

@@ -56,7 +56,7 @@ test('a link ends before the sentence around it', () => {
 test('Markdown within a line', () => {
   for (const [text, expected] of [
     ['*a* **b** ***c*** _d_ __e__ ~~f~~', 'em(a) strong(b) em(strong(c)) em(d) strong(e) del(f)'],
-    ['**a *b* c** *a **b** c* **a*b*c**', 'strong(a em(b) c) em(a strong(b) c) strong(aem(b)c)'],
+    ['**a *b* c** *a **b** c* **a*b*c**', 'strong(a em(b) c) em(a strong(b) c) strong(a*b*c)'],
     ['**注意：**请看**“这里”**。', 'strong(注意：)请看strong(“这里”)。'],
     ['snake_case_name, 2 * 3 * 4, a ~ b, *open, \\*literal\\*', 'snake_case_name, 2 * 3 * 4, a ~ b, *open, *literal*'],
     ['´*a*´ ´´ a´b ´´ ´open', 'code(*a*) code(a`b) `open'],

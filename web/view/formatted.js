@@ -33,7 +33,7 @@ export function formatted(ui, text, { markdown, growing, mentioned }, people) {
 /** @param {Part} part @param {DrawText} drawText @returns {import('./dom.js').Simple[]} */
 function draw(part, drawText) {
   if (typeof part === 'string') return drawText(part);
-  const { tag, href = '', start, align, level } = part;
+  const { tag, href = '', start, value, align, level } = part;
   const isLiteral = tag === 'code' || tag === 'pre' || tag === 'a';
   const children = part.children.flatMap((child) => draw(child, isLiteral ? (text) => [text] : drawText));
   switch (tag) {
@@ -51,7 +51,7 @@ function draw(part, drawText) {
     case 'td':
       return [h(children.length ? tag : 'td', { class: `align-${align ?? 'start'}` }, children)];
     default:
-      return [h(tag, { start }, children)];
+      return [h(tag, { start, value }, children)];
   }
 }
 

@@ -1,0 +1,63 @@
+/**
+ * Tells the marks of Markdown from the stars, underscores and backslashes of figures, paths and formulas. Pure.
+ *
+ * In doubt, a character stays. Unlike in CommonMark, punctuation beside a mark does not matter, because Chinese has no spaces to add.
+ */
+
+/** Characters on each side that decide. */
+const CONTEXT = 80;
+const WORD_BEFORE = /[\p{L}\p{N}\p{M})\]}）]$/u;
+const WORD_AFTER = /^[\p{L}\p{N}]/u;
+const OPERAND_BEFORE = /[\p{sc=Latin}\p{sc=Greek}\p{N})\]}]$/u;
+const OPERAND_AFTER = /^[\p{sc=Latin}\p{sc=Greek}\p{N}(]/u;
+/** The extension of a file, or the next part of a path. */
+const PATH_AFTER = /^(?:\.[a-z{]|[/\\][a-z\d.])/iu;
+/** Within a call such as `f(*a, **b)`. */
+const ARGUMENTS = /\w\((?:[^()]*, ?)?$/u;
+const SPECIAL_NAME = /^(?:init|main|name|file|all|dict|str|repr|pycache|proto|tests|mocks)__/u;
+/** A drive, a folder or a command of TeX. */
+const BACKSLASH_WORD = /\b[a-z]:\\|^\W*\.\\|%\\|\\[\p{L}\p{N}]/iu;
+
+/** @param {string} text @param {number} from @param {number} to */
+const around = (text, from, to) => [text.slice(Math.max(0, from - CONTEXT), from), text.slice(to, to + CONTEXT)];
+
+/** @param {string} run @param {string} before @param {string} after */
+function canOpen(run, before, after) {
+  if (!/^[^\s)\],;]/u.test(after)) return false;
+  if (run[0] === '_')
+    return !WORD_BEFORE.test(before.slice(-2)) && !/[/\\.]$/u.test(before) && !SPECIAL_NAME.test(after);
+  if (ARGUMENTS.test(before) && /^\w+[,)]/u.test(after)) return false;
+  if (run === '*')
+    return (
+      !WORD_BEFORE.test(before.slice(-2)) &&
+      !/[/\\.^%=+°″$]$|\w["'!|]$/u.test(before.slice(-2)) &&
+      !/^(?:[/=]|\\\w|\.(?!\.))/u.test(after)
+    );
+  if (/[/\\]$/u.test(before) && /^[/\\.]/u.test(after)) return false;
+  // A bold path has its closing mark after a name. A pattern of files has none.
+  if (after[0] === '/' && !/^[^\s*]*[^\s*/]\*\*|^\/\*\*/u.test(after)) return false;
+  return !(OPERAND_BEFORE.test(before.slice(-2)) && (OPERAND_AFTER.test(after) || /^[-+.@]/u.test(after)));
+}
+
+/** @param {string} run @param {string} before @param {string} after */
+function canClose(run, before, after) {
+  if (!/[^\s(]$/u.test(before.slice(-1))) return false;
+  if (run[0] === '_') return !WORD_AFTER.test(after) && !PATH_AFTER.test(after) && after[0] !== '(';
+  if (run === '*') return !OPERAND_AFTER.test(after) && !PATH_AFTER.test(after) && !/[/\\^]$/u.test(before);
+  if (before.endsWith('/') && after[0] === '/') return false;
+  const isPower = OPERAND_BEFORE.test(before.slice(-2)) && /^\d/u.test(after);
+  return !isPower && !(before.endsWith(',') && /^[\w/]/u.test(after));
+}
+
+/** What a run of `*`, `_` or `~` can do. @param {string} text @param {string} run @param {number} from its position */
+export function emphasisAt(text, run, from) {
+  const [before, after] = around(text, from, from + run.length);
+  const isMark = run[0] === '~' ? run.length === 2 : run.length <= 3;
+  return { isMark, canOpen: isMark && canOpen(run, before, after), canClose: isMark && canClose(run, before, after) };
+}
+
+/** Whether a backslash before punctuation belongs to a path or a formula. @param {string} text @param {number} at */
+export function isLiteralBackslash(text, at) {
+  const [before, after] = around(text, at, at);
+  return BACKSLASH_WORD.test(`${before.split(/\s/u).at(-1)}${after.split(/\s/u, 1)[0]}`);
+}
