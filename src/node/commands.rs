@@ -67,7 +67,7 @@ fn operation_of(command: &str, body: &[u8]) -> anyhow::Result<(&'static str, Val
         "erase" => ("users.erase", json!({ "app": app, "user": user, "force": force })),
         "export" => (
             "users.export",
-            json!({ "app": app, "user": user, "force": force, "after": field(body, "page")? }),
+            json!({ "app": app, "user": user, "force": force, "after": field(body, "page")?, "lines": true }),
         ),
         "purge" => ("purge", json!({})),
         _ => bail!("unknown command"),
@@ -78,9 +78,7 @@ fn operation_of(command: &str, body: &[u8]) -> anyhow::Result<(&'static str, Val
 fn as_text(result: &Value) -> String {
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let lines: Vec<_> = match result["items"].as_array() {
-        Some(items) => {
-            std::iter::once(text(&result["next"])).chain(items.iter().map(Value::to_string)).collect()
-        }
+        Some(items) => std::iter::once(text(&result["next"])).chain(items.iter().map(text)).collect(),
         None => result["lines"].as_array().into_iter().flatten().map(text).collect(),
     };
     lines.join("\n")

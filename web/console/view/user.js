@@ -172,8 +172,8 @@ function dataCard(view, user) {
 async function exportUser(view, user) {
   /** @param {unknown} after */
   async function load(after) {
-    const { items, next } = await view.call('users.export', { user: user.id, after });
-    return { rows: items.map((item) => `${JSON.stringify(item)}\n`), next };
+    const { items, next } = await view.call('users.export', { user: user.id, after, lines: true });
+    return { rows: items.map((item) => `${item}\n`), next };
   }
   download(
     `${user.id.replace(/[^\p{L}\p{N}@_-]/gu, '_')}.jsonl`,

@@ -36,7 +36,7 @@ impl Export {
                     NotExported::OtherNode => ApiError::parameter("pageToken", error),
                     NotExported::Store(error) => error.into(),
                 })?;
-        let fields = Fields::none().with("items", items);
+        let fields = Fields::none().with_written("items", &items);
         Ok(next.into_iter().fold(fields, |fields, next| fields.with("pageToken", next.token())))
     }
 }

@@ -2,13 +2,16 @@
 
 use hongyan_core::{
     log::{Amend, Body, GroupKey, Item, MemberSetting, Table},
-    model::{Content, Conversation, UserKey},
+    model::{Content, Conversation, UserKey, json as plain},
     read::{self, Shown, View, records},
     store::{Result as StoreResult, Seq, StoreError},
 };
 use hongyan_hub::Hub;
 use hongyan_interfaces::files::{FileId, FileStore};
-use serde_json::{Map, Value, json};
+use serde_json::{
+    Map, Value, json,
+    value::{RawValue, to_raw_value},
+};
 
 /// Files on a page.
 const FILES: usize = 1_000;
@@ -73,12 +76,13 @@ pub async fn page(
     user: &UserKey,
     place: Place,
     base: &str,
-) -> Result<(Vec<Value>, Option<Place>), NotExported> {
+) -> Result<(Vec<Box<RawValue>>, Option<Place>), NotExported> {
     let (key, store) = (user.clone(), u64::from(hub.node().0));
     match place {
-        Place::Account => {
-            Ok((vec![hub.read(move |view| account(view, &key)).await?], Some(Place::Files(None))))
-        }
+        Place::Account => Ok((
+            vec![object(&hub.read(move |view| account(view, &key)).await?, None)],
+            Some(Place::Files(None)),
+        )),
         Place::Files(after) => {
             let page = files
                 .of_user(user, after, FILES)
@@ -89,7 +93,7 @@ pub async fn page(
                 json!({"type": "file", "name": file.name, "size": file.size, "mediaType": file.media_type, "time": file.at, "url": url})
             });
             Ok((
-                files.collect(),
+                files.map(|file| object(&file, None)).collect(),
                 Some(page.next.map_or(Place::Log(store, 0), |next| Place::Files(Some(next)))),
             ))
         }
@@ -145,7 +149,7 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
     }))
 }
 
-fn written(view: View<'_>, user: &UserKey, mut after: Seq) -> StoreResult<(Vec<Value>, Option<Seq>)> {
+fn written(view: View<'_>, user: &UserKey, mut after: Seq) -> StoreResult<(Vec<Box<RawValue>>, Option<Seq>)> {
     let (reader, mut found, mut bytes) = (view.reader(user)?, Vec::new(), 0);
     for _ in 0..SCANNED / STEP {
         let page = view.store.log(after, view.end.seq, STEP, BYTES)?;
@@ -177,34 +181,56 @@ fn written(view: View<'_>, user: &UserKey, mut after: Seq) -> StoreResult<(Vec<V
     Ok((found, Some(after)))
 }
 
-fn exported(item: &Item) -> Option<Value> {
-    let content = |content: &Content| {
-        // A content with a number such as 1e999 is exported as its text.
-        hongyan_core::model::json::parse(content.json())
-            .unwrap_or_else(|_| String::from_utf8_lossy(content.json()).into())
-    };
-    let (id, time) = (item.concerned().message.to_string(), item.at().millis());
-    match &item.body {
-        Body::Message(of) => Some(json!({
-            "type": "message", "messageUID": id, "time": time, "conversationType": of.kind.number(), "fromUserId": of.from.id(),
-            "targetId": of.to, "objectName": of.class, "content": content(&of.content),
-        })),
-        Body::Recall(of) => Some(
-            json!({"type": "recall", "messageUID": id, "time": time, "userId": of.from.id(), "extra": of.extra}),
-        ),
-        Body::Amendment(of) => {
-            let (kind, value) = match &of.change {
-                Amend::Edit(new) => ("edit", content(new)),
-                Amend::Reaction(emoji, on) => ("reaction", json!({"emoji": emoji, "on": on})),
-                Amend::Expansion(keys) => {
-                    ("expansion", keys.iter().map(|(key, value)| (key.to_string(), json!(value))).collect())
-                }
-                Amend::Hide | Amend::Clear | Amend::Erased => return None,
-            };
-            Some(
-                json!({"type": kind, "messageUID": id, "time": time, "userId": of.by.id(), "content": value}),
-            )
-        }
-        _ => None,
+/// An object with these fields. Its content keeps long numbers as they were written.
+fn object(fields: &Value, content: Option<&Content>) -> Box<RawValue> {
+    #[derive(serde::Serialize)]
+    struct Object<'a> {
+        #[serde(skip_serializing_if = "Option::is_none")]
+        content: Option<Box<RawValue>>,
+        #[serde(flatten)]
+        fields: &'a Value,
     }
+    let content = content.map(|content| String::from_utf8_lossy(content.json())).map(|text| {
+        match plain::parse(&*text) {
+            Ok(_) => RawValue::from_string(plain::compact(&text, usize::MAX)),
+            // A content with a number such as 1e999 is exported as its text.
+            Err(_) => to_raw_value(&text),
+        }
+    });
+    content
+        .transpose()
+        .and_then(|content| to_raw_value(&Object { content, fields }))
+        .expect("an object can be serialised")
+}
+
+fn exported(item: &Item) -> Option<Box<RawValue>> {
+    let mut content = None;
+    let mut fields = match &item.body {
+        Body::Message(of) => {
+            content = Some(&of.content);
+            json!({
+                "type": "message", "conversationType": of.kind.number(), "fromUserId": of.from.id(), "targetId": of.to,
+                "objectName": of.class,
+            })
+        }
+        Body::Recall(of) => json!({"type": "recall", "userId": of.from.id(), "extra": of.extra}),
+        Body::Amendment(of) => match &of.change {
+            Amend::Edit(new) => {
+                content = Some(new);
+                json!({"type": "edit", "userId": of.by.id()})
+            }
+            Amend::Reaction(emoji, on) => {
+                json!({"type": "reaction", "userId": of.by.id(), "content": {"emoji": emoji, "on": on}})
+            }
+            Amend::Expansion(keys) => {
+                let keys: Value = keys.iter().map(|(key, value)| (key.to_string(), json!(value))).collect();
+                json!({"type": "expansion", "userId": of.by.id(), "content": keys})
+            }
+            Amend::Hide | Amend::Clear | Amend::Erased => return None,
+        },
+        _ => return None,
+    };
+    fields["messageUID"] = item.concerned().message.to_string().into();
+    fields["time"] = item.at().millis().into();
+    Some(object(&fields, content))
 }

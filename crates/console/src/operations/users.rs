@@ -28,7 +28,8 @@ const ROWS: usize = 5_000;
 /// Whether the store has any trace of a user. Back ends need not register their users.
 pub(super) fn is_known(view: View<'_>, user: &UserKey) -> StoreResult<bool> {
     let (account, id) = (Account::read(view, user)?, UserId::of(user));
-    Ok(read::profile(view, user)?.registered.is_some()
+    Ok(hongyan_core::contacts::profiles::changed(view, user)?.is_some()
+        || !read::friends::all(view, user)?.is_empty()
         || account.denies(Timestamp::ZERO).is_some()
         || account.valid_from.is_some()
         || !view.store.inbox(id, 0, view.end.seq, 1)?.is_empty()
@@ -309,9 +310,12 @@ pub(super) struct Export {
     /// Whether an unknown user is accepted.
     #[serde(default)]
     force: bool,
+    /// Whether the items are JSON texts, which keep long numbers.
+    #[serde(default)]
+    lines: bool,
 }
 
-pub(super) async fn export(call: &Call, Export { user, after, force }: Export) -> Result {
+pub(super) async fn export(call: &Call, Export { user, after, force, lines }: Export) -> Result {
     let user = Forced { user, force }.user(call).await?;
     let place = after.map_or(Some(Place::Account), |token| Place::parse(&token));
     let place = place.ok_or_else(|| Error::field("after", "is not the `next` of an earlier page"))?;
@@ -319,7 +323,18 @@ pub(super) async fn export(call: &Call, Export { user, after, force }: Export) -
     let base = BaseUrl::configured(&call.parts.config).or_else(|| call.by.base.clone());
     let base = base.as_ref().map_or("", BaseUrl::as_str);
     match export::page(&call.hub, &*call.parts.files, &user, place, base).await {
-        Ok((items, next)) => Ok(json!({ "items": items, "next": next.map(Place::token) })),
+        Ok((items, next)) => {
+            let item = |text: &str| {
+                if lines {
+                    text.into()
+                } else {
+                    hongyan_core::model::json::parse(text).unwrap_or_else(|_| text.into())
+                }
+            };
+            Ok(
+                json!({ "items": items.iter().map(|of| item(of.get())).collect::<Vec<Value>>(), "next": next.map(Place::token) }),
+            )
+        }
         Err(NotExported::Store(error)) => Err(error.into()),
         Err(why @ NotExported::OtherNode) => Err(Error::field("the page", why)),
     }

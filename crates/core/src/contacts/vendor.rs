@@ -6,8 +6,8 @@ use super::{
     profiles::{Details, Field},
 };
 use crate::{model::json, refused::Refused};
-use serde_json::{Map, Value};
-use std::sync::Arc;
+use serde_json::{Map, Value, value::RawValue};
+use std::{collections::BTreeMap, sync::Arc};
 
 /// The values of permissions, at the positions of their numbers.
 const JOINING: [Joining; 4] = [Joining::Owner, Joining::Open, Joining::Managers, Joining::Closed];
@@ -33,11 +33,11 @@ pub fn members(name: &str, text: &str) -> Result<Attributes, Refused> {
     if matches!(text.trim(), "" | "[]" | "null") {
         return Ok(Attributes::new());
     }
-    let Ok(Value::Object(object)) = json::parse(text) else { return Err(invalid()) };
-    let member = |(key, value): (String, Value)| match value {
+    let object: BTreeMap<String, &RawValue> = serde_json::from_str(text).map_err(|_| invalid())?;
+    let member = |(key, raw): (String, &RawValue)| match json::parse(raw.get()).map_err(|_| invalid())? {
         Value::String(text) => Ok((key.into(), text.into())),
         Value::Null => Ok((key.into(), "".into())),
-        Value::Number(_) | Value::Bool(_) => Ok((key.into(), value.to_string().into())),
+        Value::Number(_) | Value::Bool(_) => Ok((key.into(), raw.get().into())),
         Value::Array(_) | Value::Object(_) => Err(invalid()),
     };
     object.into_iter().map(member).collect()

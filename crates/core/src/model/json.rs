@@ -7,7 +7,7 @@ use serde::{
     Deserialize, Deserializer,
     de::{MapAccess, SeqAccess, Visitor},
 };
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, value::RawValue};
 use std::fmt;
 
 /// The value of a JSON text.
@@ -16,6 +16,30 @@ use std::fmt;
 /// If the text is not JSON, is nested too deeply, or has a number or string that Rust cannot represent.
 pub fn parse(text: impl AsRef<[u8]>) -> serde_json::Result<Value> {
     serde_json::from_slice(text.as_ref()).map(|Plain(value)| value)
+}
+
+/// A member of a JSON object as it was written. A [`Value`] would round long numbers.
+#[must_use]
+pub fn member<'a>(object: &'a str, name: &str) -> Option<&'a str> {
+    let members: std::collections::BTreeMap<String, &RawValue> = serde_json::from_str(object).ok()?;
+    members.get(name).map(|value| value.get())
+}
+
+/// Valid JSON without white space, and with its numbers as they were written. String values are cut after `characters`.
+#[must_use]
+pub fn compact(mut text: &str, characters: usize) -> String {
+    let mut compact = String::new();
+    loop {
+        let (other, rest) = text.split_at(text.find('"').unwrap_or(text.len()));
+        compact.extend(other.split_ascii_whitespace());
+        let mut strings = serde_json::Deserializer::from_str(rest).into_iter::<String>();
+        let Some(Ok(mut string)) = strings.next() else { return compact };
+        text = &rest[strings.byte_offset()..];
+        if !text.trim_start().starts_with(':') {
+            string.truncate(string.char_indices().nth(characters).map_or(string.len(), |(at, _)| at));
+        }
+        compact.push_str(&Value::String(string).to_string());
+    }
 }
 
 /// A value in which no key has a special meaning.

@@ -1,7 +1,8 @@
 //! Short forms of large contents, for conversation lists.
 
 use super::{Content, json};
-use serde_json::Value;
+use serde_json::{Value, value::RawValue};
+use std::collections::BTreeMap;
 
 /// Contents up to this size are not shortened, in bytes. No preview is larger than twice this.
 const SMALL: usize = 1_024;
@@ -16,35 +17,31 @@ impl Content {
         if self.json().len() <= SMALL {
             return None;
         }
-        let Ok(mut value) = json::parse(self.json()) else { return Some(Self::empty()) };
-        cut(&mut value);
-        if value.to_string().len() > 2 * SMALL {
-            let mut size = 0;
-            let mut fits = |key: &str, value: &Value| {
-                let more = Value::from(key).to_string().len() + value.to_string().len() + 2;
-                let fits = !value.is_object() && !value.is_array() && size + more < 2 * SMALL;
-                size += if fits { more } else { 0 };
-                fits
-            };
-            match &mut value {
-                Value::Object(fields) => fields.retain(|key, value| fits(key, value)),
-                Value::Array(values) => values.retain(|value| fits("", value)),
-                _ => {}
-            }
+        if json::parse(self.json()).is_err() {
+            return Some(Self::empty());
         }
-        Some(Self::trusted(value.to_string().into()))
+        let short = json::compact(&String::from_utf8_lossy(self.json()), CHARACTERS);
+        let short = if short.len() > 2 * SMALL { flat(&short) } else { Some(short) };
+        Some(short.map_or_else(Self::empty, |short| Self::trusted(short.into())))
     }
 }
 
-fn cut(value: &mut Value) {
-    match value {
-        Value::String(text) => {
-            text.truncate(text.char_indices().nth(CHARACTERS).map_or(text.len(), |(at, _)| at));
-        }
-        Value::Array(values) => values.iter_mut().for_each(cut),
-        Value::Object(fields) => fields.values_mut().for_each(cut),
-        Value::Null | Value::Bool(_) | Value::Number(_) => {}
+/// An object or a list with those plain values that fit.
+fn flat(text: &str) -> Option<String> {
+    let mut size = 0;
+    let mut fits = |key: &str, value: &RawValue| {
+        let more = Value::from(key).to_string().len() + value.get().len() + 2;
+        let fits = !value.get().starts_with(['{', '[']) && size + more < 2 * SMALL;
+        size += if fits { more } else { 0 };
+        fits
+    };
+    if let Ok(mut fields) = serde_json::from_str::<BTreeMap<String, &RawValue>>(text) {
+        fields.retain(|key, value| fits(key, value));
+        return serde_json::to_string(&fields).ok();
     }
+    let mut values: Vec<&RawValue> = serde_json::from_str(text).ok()?;
+    values.retain(|value| fits("", value));
+    serde_json::to_string(&values).ok()
 }
 
 #[cfg(test)]
@@ -56,6 +53,13 @@ mod tests {
         let preview = Content::from_text(&value.to_string(), usize::MAX).unwrap().preview()?;
         assert!(preview.json().len() <= 2 * SMALL);
         Some(serde_json::from_slice(preview.json()).unwrap())
+    }
+
+    #[test]
+    fn a_preview_keeps_long_numbers() {
+        let text = format!(r#"{{"order": 20261226123456789012345, "text": "{}"}}"#, "a".repeat(SMALL));
+        let preview = Content::from_text(&text, usize::MAX).unwrap().preview().unwrap();
+        assert!(preview.text().starts_with(r#"{"order":20261226123456789012345,"text":"aaa"#));
     }
 
     #[test]

@@ -15,6 +15,8 @@ pub(super) struct Answer {
     /// Whether the message may be sent.
     pub passes: bool,
     fields: Value,
+    /// The same as they were written.
+    written: String,
 }
 
 impl Answer {
@@ -24,24 +26,25 @@ impl Answer {
     }
 
     pub fn parse(body: &[u8]) -> Result<Self, Failure> {
-        let fields = json::parse(body.strip_prefix(b"\xef\xbb\xbf").unwrap_or(body)).unwrap_or_default();
+        let body = body.strip_prefix(b"\xef\xbb\xbf").unwrap_or(body);
+        let fields = json::parse(body).unwrap_or_default();
         let passes = flag(&fields["pass"])
             .ok_or_else(|| Failure::new("the answer is not JSON with pass 0, 1 or 2"))?;
-        Ok(Self { passes, fields })
+        Ok(Self { passes, fields, written: String::from_utf8_lossy(body).into_owned() })
     }
 
     /// What the sender of a refused message is told.
     pub fn reason(&self) -> String {
-        let reason = text(&self.fields["extra"]).map(|extra| extra.chars().take(MAX_REASON).collect());
+        let reason = self.text("extra").map(|extra| extra.chars().take(MAX_REASON).collect());
         reason.unwrap_or_else(|| "the application has refused the message".into())
     }
 
     /// Makes the changes that the answer asks for, or says why one is invalid.
     pub fn apply(&self, message: &mut Outgoing, max_content: usize) -> Result<(), String> {
-        if let Some(content) = text(&self.fields["replaceContent"]) {
+        if let Some(content) = self.text("replaceContent") {
             message.content = Content::from_text(&content, max_content).map_err(|error| error.to_string())?;
         }
-        if let Some(push) = text(&self.fields["replacePushContent"]) {
+        if let Some(push) = self.text("replacePushContent") {
             if push.len() > MAX_PUSH {
                 return Err(format!("replacePushContent exceeds {MAX_PUSH} bytes"));
             }
@@ -52,20 +55,20 @@ impl Answer {
         }
         Ok(())
     }
-}
 
-/// Returns a field as text, with an object serialised as JSON. `None` if the field is missing or empty.
-fn text(value: &Value) -> Option<String> {
-    match value {
-        Value::String(text) => Some(text.clone()).filter(|text| !text.is_empty()),
-        Value::Null => None,
-        other => Some(other.to_string()),
+    /// Returns a field as text, with an object serialised as JSON. `None` if the field is missing or empty.
+    fn text(&self, name: &str) -> Option<String> {
+        match &self.fields[name] {
+            Value::String(text) => Some(text.clone()).filter(|text| !text.is_empty()),
+            Value::Null => None,
+            _ => json::member(&self.written, name).map(|text| json::compact(text, usize::MAX)),
+        }
     }
 }
 
 /// Back ends write numbers, strings or booleans. 2 passes, too: RongCloud then skips further checks.
 fn flag(value: &Value) -> Option<bool> {
-    match text(value)?.as_str() {
+    match value.as_str().map_or_else(|| value.to_string(), String::from).as_str() {
         "0" | "false" => Some(false),
         "1" | "2" | "true" => Some(true),
         _ => None,

@@ -7,7 +7,7 @@ use axum::{
     response::Response,
 };
 use serde::ser::{SerializeMap as _, Serializer as _};
-use serde_json::Value;
+use serde_json::{Value, value::RawValue};
 
 /// The format of a response. The extension of the path selects it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,13 +20,16 @@ pub enum Format {
 
 /// The fields of a response, besides `code`.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Fields(Vec<(&'static str, Value)>);
+pub struct Fields(Vec<(&'static str, Value)>, Written);
+
+/// The name and the JSON of a field that is sent as it is written.
+type Written = Option<(&'static str, String)>;
 
 impl Fields {
     /// No fields.
     #[must_use]
     pub const fn none() -> Self {
-        Self(Vec::new())
+        Self(Vec::new(), None)
     }
 
     /// Adds a field.
@@ -34,6 +37,16 @@ impl Fields {
     pub fn with(mut self, name: &'static str, value: impl Into<Value>) -> Self {
         self.0.push((name, value.into()));
         self
+    }
+
+    /// Adds a list whose long numbers stay as they are written. A response can have one.
+    #[must_use]
+    pub fn with_written(self, name: &'static str, items: &[Box<RawValue>]) -> Self {
+        let texts: Vec<_> = items.iter().map(|item| item.get()).collect();
+        let parsed = texts
+            .iter()
+            .map(|text| hongyan_core::model::json::parse(text).unwrap_or_else(|_| (*text).into()));
+        Self(self.with(name, parsed.collect::<Value>()).0, Some((name, format!("[{}]", texts.join(",")))))
     }
 
     /// The field with this name.
@@ -46,21 +59,21 @@ impl Fields {
 /// Encodes the response to a call of `path`.
 #[must_use]
 pub fn respond(format: Format, path: &str, outcome: Result<Fields, ApiError>) -> Response {
-    let (status, fields) = match outcome {
+    let (status, fields, written) = match outcome {
         Ok(fields) => {
             let mut all = vec![("code", 200.into())];
             all.extend(fields.0);
-            (200, all)
+            (200, all, fields.1)
         }
         Err(error) => {
             let (code, status, _) = error.code.numbers();
             let all =
                 vec![("url", path.into()), ("code", code.into()), ("errorMessage", error.message.into())];
-            (status, all)
+            (status, all, None)
         }
     };
     let (media, body) = match format {
-        Format::Json => ("application/json; charset=utf-8", json(&fields)),
+        Format::Json => ("application/json; charset=utf-8", json(&fields, written)),
         Format::Xml => ("text/xml; charset=utf-8", xml(&fields)),
     };
     let mut response = Response::new(Body::from(body));
@@ -69,12 +82,16 @@ pub fn respond(format: Format, path: &str, outcome: Result<Fields, ApiError>) ->
     response
 }
 
-fn json(fields: &[(&str, Value)]) -> Vec<u8> {
+fn json(fields: &[(&str, Value)], written: Written) -> Vec<u8> {
+    let raw = written.and_then(|(name, text)| Some((name, RawValue::from_string(text).ok()?)));
     let mut body = Vec::with_capacity(128);
     let mut serializer = serde_json::Serializer::new(&mut body);
     let written = serializer.serialize_map(Some(fields.len())).and_then(|mut map| {
         for (name, value) in fields {
-            map.serialize_entry(name, value)?;
+            match raw.as_ref().filter(|(of, _)| of == name) {
+                Some((_, raw)) => map.serialize_entry(name, raw)?,
+                None => map.serialize_entry(name, value)?,
+            }
         }
         map.end()
     });

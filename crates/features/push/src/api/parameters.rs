@@ -2,6 +2,7 @@
 
 use crate::{Alert, Audience, Platforms, TagFilter, TagItem};
 use hongyan_core::model::UserKey;
+use hongyan_core::model::json;
 use hongyan_server::api::{
     error::ApiError,
     parameter::{Parameter, Schema},
@@ -25,6 +26,8 @@ const MAX_FIELD: usize = 256;
 pub(crate) struct Object {
     path: String,
     value: Value,
+    /// The same as it was written, with its long numbers.
+    written: String,
 }
 
 impl Parameter for Object {
@@ -38,9 +41,8 @@ impl Parameter for Object {
         if text.len() > max {
             return Err(ApiError::too_long(name, text.len(), max));
         }
-        let value = hongyan_core::model::json::parse(&*text)
-            .map_err(|_| ApiError::parameter(name, "must be a JSON object"))?;
-        Self::new(name.into(), value).map(Some)
+        let value = json::parse(&*text).map_err(|_| ApiError::parameter(name, "must be a JSON object"))?;
+        Ok(Some(Self { written: (*text).into(), ..Self::new(name.into(), value)? }))
     }
 }
 
@@ -48,7 +50,7 @@ impl Object {
     /// `null`, and the empty list that PHP writes for an empty object, have no fields.
     fn new(path: String, value: Value) -> Result<Self, ApiError> {
         if value.is_object() || value.is_null() || value.as_array().is_some_and(Vec::is_empty) {
-            Ok(Self { path, value })
+            Ok(Self { path, value, written: String::new() })
         } else {
             Err(ApiError::parameter(&path, "must be a JSON object"))
         }
@@ -59,12 +61,16 @@ impl Object {
     }
 
     fn object(&self, field: &str) -> Result<Self, ApiError> {
-        Self::new(self.path(field), self.value[field].clone())
+        let written = json::member(&self.written, field).unwrap_or_default().into();
+        Ok(Self { written, ..Self::new(self.path(field), self.value[field].clone())? })
     }
 
     /// A string, or any other value as JSON. Empty if it is missing.
     pub fn text(&self, field: &str, max: usize) -> Result<String, ApiError> {
-        let text = text(&self.value[field]);
+        let value = &self.value[field];
+        let written =
+            (!value.is_string() && !value.is_null()).then(|| json::member(&self.written, field)).flatten();
+        let text = written.map_or_else(|| text(value), |written| json::compact(written, usize::MAX));
         if text.len() > max { Err(ApiError::too_long(&self.path(field), text.len(), max)) } else { Ok(text) }
     }
 
