@@ -28,6 +28,13 @@ pub(super) fn run(loaded: &Loaded, sources: &Sources) -> anyhow::Result<()> {
     for warning in config::overridden(sources).into_iter().chain(caveats.into_iter().flatten()) {
         eprintln!("Warning: {warning}.");
     }
+    for key in hongyan_push::configured_apps(&loaded.config) {
+        if !apps.iter().any(|app| app.key == key) {
+            eprintln!(
+                "Warning: push.per_app has the table [{key}], but this node knows no app with that key."
+            );
+        }
+    }
     let exposed = secrets::exposed(&loaded.config, sources.file.as_deref());
     let names: Vec<_> = exposed.iter().map(|path| path.display().to_string()).collect();
     if !names.is_empty() {

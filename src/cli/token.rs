@@ -64,7 +64,7 @@ pub(super) fn select_app<'a>(apps: &'a [App], key: Option<&str>) -> anyhow::Resu
             anyhow!(UsageError(format!("--app {key}: unknown app. List all apps with: hongyan app list")))
         })?,
         (None, [only]) => only,
-        (None, []) => bail!(UsageError("no apps found. Create one with: hongyan app create".into())),
+        (None, []) => bail!(UsageError("no apps found. Name the node's configuration with --config, or its directory with --data. If it has no app yet, create one with: hongyan app create".into())),
         (None, _) => bail!(UsageError("there are several apps. Select one with --app KEY".into())),
     };
     if app.disabled {

@@ -111,6 +111,12 @@ pub fn check(config: &Config) -> anyhow::Result<()> {
     providers::Providers::new(config).map(drop)
 }
 
+/// The apps that have a table in `push.per_app`. Empty if [`check`] fails.
+#[must_use]
+pub fn configured_apps(config: &Config) -> Vec<String> {
+    providers::Providers::new(config).map(|providers| providers.apps()).unwrap_or_default()
+}
+
 impl Push {
     /// Loads the credentials, and answers the calls of other nodes.
     ///

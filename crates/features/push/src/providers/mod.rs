@@ -195,6 +195,10 @@ impl Providers {
         Ok(Self { webpush: webpush::WebPush::new(config, public), client, common, by_app })
     }
 
+    pub fn apps(&self) -> Vec<String> {
+        self.by_app.keys().cloned().collect()
+    }
+
     fn of(&self, app: &str) -> &Configured {
         self.by_app.get(app).unwrap_or(&self.common)
     }
