@@ -1,5 +1,5 @@
 /**
- * The methods of the SDK, which docs/sdk.md describes. They make requests over a link (link.js).
+ * The methods of the SDK, which docs/sdk-reference.md describes. They make requests over a link (link.js).
  */
 
 import { check } from './arguments.js';
@@ -346,6 +346,19 @@ export class Client extends Emitter {
   async history(kind, target, { before, after, limit } = {}) {
     const { messages, more } = await historyPage(this.#request, { kind, target, before, after, limit });
     return { messages: messages.map((m) => toMessage(m, this.user ?? '')), more };
+  }
+
+  /**
+   * The imported message that had this id in the other service, such as the `referMsgUid` of an imported quote.
+   *
+   * @param {number} kind
+   * @param {string} target
+   * @param {string} oldId
+   * @returns {Promise<Message | null>}
+   */
+  async importedMessage(kind, target, oldId) {
+    const { messages } = await this.#request({ t: 'imported', kind, target, old_id: oldId });
+    return messages.length ? toMessage(messages[0], this.user ?? '') : null;
   }
 
   /**

@@ -65,7 +65,9 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     });
     const list = file(node, ['type,userId,targetId', '1,ann,nobody', 'private,ann,bo']);
     const from = [list, '--from', `http://${vendor.host}`, '--since', `${NOW - 60 * DAY}`, '--rate', '50'];
-    assert.match((await migrate(node, 'messages', from, 1)).text, /code 1001: "wrong key". The import stops here/);
+    const refused = await migrate(node, 'messages', from.slice(0, 3), 1);
+    assert.match(refused.text, /covers the time since \d{4}-.*--since/);
+    assert.match(refused.text, /code 1001: "wrong key". The import stops here/);
     assert.equal(vendor.paths.length, 1);
     const { text, counts } = await migrate(node, 'messages', [...from, '--from-key', 'old-key'], 1);
     assert.deepEqual(counts, { imported: 700, failed: 1 });

@@ -58,6 +58,9 @@ impl Access {
     #[must_use]
     pub fn includes(&self, at: Timestamp) -> bool {
         let Some((changed, is_member)) = self.changes.last() else { return false };
+        if !is_member && self.changes.is_withdrawn() {
+            return false;
+        }
         if !self.is_of_latest_group() {
             return self.changes.was_member(at);
         }

@@ -117,7 +117,7 @@ pub fn denies_token(
 
 /// The key of the fact that a user is deactivated.
 #[must_use]
-pub(crate) fn deactivation(user: &UserKey) -> FactKey {
+pub fn deactivation(user: &UserKey) -> FactKey {
     FactKey::Record(Table::DEACTIVATED, UserKey::of_app(user.app()), user.id().into())
 }
 

@@ -41,6 +41,12 @@ impl OldToken {
         Some(Self { name: hash("hongyan-old-token-name\0"), key: hash("hongyan-old-token-key\0") })
     }
 
+    /// The old token that a text can be, unless it was `verified` as one of ours.
+    #[must_use]
+    pub fn instead_of<T>(verified: &Result<T, TokenError>, text: &str) -> Option<Self> {
+        if matches!(verified, Ok(_) | Err(TokenError::Expired { .. })) { None } else { Self::new(text) }
+    }
+
     /// The key of its record.
     #[must_use]
     pub fn record(&self) -> FactKey {
@@ -67,6 +73,14 @@ impl OldToken {
             .ok()?;
         let json = serde_json::Value::from(STANDARD.encode([&nonce[..], &bytes].concat()));
         Some(FactValue::Text(json.to_string().into()))
+    }
+
+    /// The token for which it stands. `None` if it was not imported.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn read(&self, view: read::View<'_>) -> Result<Option<String>, StoreError> {
+        Ok(view.store.fact(&self.record())?.and_then(|record| self.open(&record)))
     }
 
     /// The token for which it stands, according to its record.
@@ -102,13 +116,9 @@ impl Hub {
         text: &str,
     ) -> Result<Result<(Claims, Secret), TokenError>, StoreError> {
         let verified = apps.verify(text, self.now());
-        if matches!(verified, Ok(_) | Err(TokenError::Expired { .. })) {
-            return Ok(verified);
-        }
-        let Some(old) = OldToken::new(text) else { return Ok(verified) };
-        let token =
-            self.read(move |view| Ok(view.store.fact(&old.record())?.and_then(|record| old.open(&record))));
-        Ok(token.await?.map_or(verified, |token| apps.verify(&token, self.now())))
+        let Some(old) = OldToken::instead_of(&verified, text) else { return Ok(verified) };
+        let token = self.read(move |view| old.read(view)).await?;
+        Ok(token.map_or(verified, |token| apps.verify(&token, self.now())))
     }
 
     /// See [`read::message_id`].

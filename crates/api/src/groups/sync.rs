@@ -105,6 +105,8 @@ impl Plan {
                     1..=FEW_PLACES => plan.nearly_full.push(group.clone()),
                     _ => plan.joins.push(key.clone()),
                 }
+            } else if view.store.member(key.conversation(), user.id())?.is_only_imported() {
+                plan.joins.push(key.clone());
             }
             if name.is_some() && read::group_name(view, &key)?.is_none() {
                 plan.names.push((setting(GroupSetting::Name, group), name.map(FactValue::Text)));

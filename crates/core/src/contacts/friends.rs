@@ -8,7 +8,7 @@ use super::{
     texts,
 };
 use crate::{
-    log::{Hint, Table},
+    log::{Fact, Hint, Table},
     model::{UserId, UserKey},
     read::{
         friends::{Friend, all, are_friends, get, key, remark_key},
@@ -102,6 +102,8 @@ impl Plan<'_> {
             if are_friends(self.view, user, other)? {
                 self.end_friendship(user, other)?;
                 self.event("friend.removed", None, ids([user, other]));
+            } else {
+                self.confirm_removal(key(user, other))?;
             }
         }
         Ok(())
@@ -127,7 +129,7 @@ impl Plan<'_> {
         if !attributes.is_empty() {
             texts::merge(&mut friend.attributes, attributes);
             let known = self.view.store.fact(&key(user, other))?.ok_or_else(strangers)?;
-            self.revise(key(user, other), &friend, known.at);
+            self.revise(key(user, other), &friend, known.at.max(Fact::IMPORTED_UNTIL));
         }
         match remark.map(texts::trimmed) {
             Some("") => self.remove(remark_key(user, other))?,

@@ -167,6 +167,14 @@ impl<'a> Plan<'a> {
         Ok(())
     }
 
+    /// If an import has withdrawn a fact, this removes it for good.
+    pub(super) fn confirm_removal(&mut self, key: FactKey) -> Result<(), Refused> {
+        if self.view.store.fact(&key)?.is_some_and(|known| known.is_imported() && known.value.is_none()) {
+            self.set_after(key, None, Timestamp::ZERO)?;
+        }
+        Ok(())
+    }
+
     /// Writes a record with the time just after `after`. Every ordinary write since then replaces it, even one that this node lacks.
     pub(super) fn revise(&mut self, key: FactKey, value: &impl Serialize, after: Timestamp) {
         self.decision.requests.push((key.user().clone(), Request::Revise(key, encode(value), after)));

@@ -2,7 +2,7 @@
 
 use super::{Adding, Attributes, Plan, Rules, Visibility, Why, plan::record, texts};
 use crate::{
-    log::{FactKey, FactValue, Table},
+    log::{Fact, FactKey, FactValue, Table},
     model::{Timestamp, UserKey},
     read::{View, friends, permissions, records},
     refused::Refused,
@@ -11,7 +11,10 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 /// The names of a user's records.
 const DETAILS: &str = "details";
@@ -147,6 +150,11 @@ impl Details {
         is_visible.then(|| Self::read(view, user)).transpose()
     }
 
+    fn apply(&mut self, change: &Self) {
+        texts::merge(&mut self.fields, &change.fields);
+        texts::merge(&mut self.attributes, &change.attributes);
+    }
+
     /// The handle, if there is one.
     #[must_use]
     pub fn handle(&self) -> Option<&Arc<str>> {
@@ -186,6 +194,59 @@ impl Details {
     pub fn key(user: &UserKey) -> FactKey {
         record(Table::PROFILES, user, DETAILS)
     }
+}
+
+/// The record of a profile.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct Stored {
+    /// The profile.
+    #[serde(flatten)]
+    pub details: Details,
+    /// What was changed here, and stays after an import. `None`: nothing in an imported record, and everything in another one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    edited: Option<Edited>,
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct Edited {
+    fields: BTreeSet<Field>,
+    attributes: BTreeSet<Arc<str>>,
+}
+
+impl Stored {
+    /// The record `known` with those values of an import that were not changed here. `None` if this changes nothing.
+    #[must_use]
+    pub fn imported(known: Option<&Fact>, mut change: Details) -> Option<Self> {
+        let mut stored: Self = known.and_then(records::value).unwrap_or_default();
+        if !known.is_none_or(Fact::is_imported) {
+            let edited = stored.edited.as_ref()?;
+            change.fields.retain(|field, _| !edited.fields.contains(field));
+            change.attributes.retain(|key, _| !edited.attributes.contains(key));
+        }
+        let before = stored.details.clone();
+        stored.details.apply(&change);
+        (stored.details != before).then_some(stored)
+    }
+
+    /// The record with these `details`, after a `change` that was made here.
+    fn edited(known: Option<&Fact>, details: Details, change: &Details) -> Self {
+        let mut edited = match known.filter(|fact| !fact.is_imported()) {
+            Some(fact) => records::value::<Self>(fact).and_then(|stored| stored.edited),
+            None => Some(Edited::default()),
+        };
+        let before: Details = known.and_then(records::value).unwrap_or_default();
+        if let Some(edited) = &mut edited {
+            edited.fields.extend(changed_keys(&before.fields, &change.fields));
+            edited.attributes.extend(changed_keys(&before.attributes, &change.attributes));
+        }
+        Self { details, edited }
+    }
+}
+
+/// A form sends all its fields, also those that the user has left as they were.
+fn changed_keys<K: Ord + Clone>(known: &BTreeMap<K, Arc<str>>, change: &BTreeMap<K, Arc<str>>) -> Vec<K> {
+    let is_changed = |(key, value): &(&K, &Arc<str>)| known.get(key).map_or("", |known| known) != &***value;
+    change.iter().filter(is_changed).map(|(key, _)| key.clone()).collect()
 }
 
 /// A user's choices. `None`: the app's setting applies.
@@ -256,8 +317,7 @@ impl Plan<'_> {
         change.check(self.rules)?;
         let known = Details::read(self.view, user)?;
         let mut new = known.clone();
-        texts::merge(&mut new.fields, &change.fields);
-        texts::merge(&mut new.attributes, &change.attributes);
+        new.apply(change);
         if new == known {
             return Ok(());
         }
@@ -274,7 +334,10 @@ impl Plan<'_> {
         }
         match new.is_empty() {
             true => self.remove(Details::key(user))?,
-            false => self.put(Details::key(user), &new)?,
+            false => {
+                let stored = self.view.store.fact(&Details::key(user))?;
+                self.put(Details::key(user), &Stored::edited(stored.as_ref(), new, change))?;
+            }
         }
         self.profile_changed(user);
         Ok(())

@@ -256,6 +256,12 @@ impl Fact {
     /// Imported facts have times up to this one, so that every other fact with the same key replaces them.
     pub const IMPORTED_UNTIL: Timestamp = Timestamp(999);
 
+    /// Whether an import has written it, and nobody has changed it here.
+    #[must_use]
+    pub const fn is_imported(&self) -> bool {
+        self.at.0 <= Self::IMPORTED_UNTIL.0
+    }
+
     /// The value, if it is a point in time.
     #[must_use]
     pub const fn time(&self) -> Option<Timestamp> {

@@ -1,5 +1,7 @@
 //! Membership in groups.
 
+mod imported;
+
 use crate::model::{ConversationId, Kind, Timestamp, UserKey};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -86,7 +88,7 @@ impl Changes {
     /// The leaves that an import writes do not count.
     #[must_use]
     pub fn term(&self) -> Timestamp {
-        let leave = self.0.iter().rfind(|(at, joined)| !joined && *at > super::Fact::IMPORTED_UNTIL);
+        let leave = self.made_here().iter().rfind(|(_, joined)| !joined);
         leave.map_or(Timestamp::ZERO, |(at, _)| *at)
     }
 

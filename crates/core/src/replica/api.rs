@@ -285,7 +285,7 @@ pub enum Request {
         /// The new content.
         content: Content,
     },
-    /// Leave a group as of an earlier time: that of the user's erasure.
+    /// Leave a group as of an earlier time, such as that of the user's erasure.
     LeaveAt(GroupKey, Timestamp),
     /// Join a group as of an earlier time: that of a membership in another service.
     JoinAt(GroupKey, Timestamp),
@@ -312,6 +312,8 @@ pub enum Request {
     },
     /// Change the fact that has this timestamp. The new one is dated just after it, so a removal on another node always wins.
     Revise(FactKey, FactValue, Timestamp),
+    /// Remove the imported fact that has this timestamp. The removal is dated just after it, so a later import can undo it.
+    Withdraw(FactKey, Timestamp),
     /// Make sure that the cluster has this feature level.
     Level {
         /// The level.

@@ -319,6 +319,10 @@ impl Replica {
                 let fact = Fact { at: replaces.plus(1), value: Some(value.clone()) };
                 return Ok(self.accept(turn, caller, Body::Fact(key.clone(), fact), Answer::Done));
             }
+            Request::Withdraw(key, replaces) => {
+                let fact = Fact { at: replaces.plus(1), value: None };
+                return Ok(self.accept(turn, caller, Body::Fact(key.clone(), fact), Answer::Done));
+            }
             Request::Member { kind, group, joined } => {
                 let at = self.clock.tick(turn.now);
                 let change =

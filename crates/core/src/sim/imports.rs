@@ -66,8 +66,17 @@ impl World {
         let (user, id) = (self.users[self.rng.below(self.users.len())].clone(), self.any_group());
         let group = GroupKey::new(Kind::Group, user.sibling(&id).unwrap());
         let changes = self.nodes[node].store.member(group.conversation(), user.id()).unwrap();
-        if changes.is_empty() || changes.is_member() && changes.iter().all(|(changed, _)| at < changed) {
-            self.feed(node, [Input::Request(Caller::Api(0), user, Request::JoinAt(group, at))]);
-        }
+        let added = match self.rng.below(4) {
+            0 => changes.withdrawal(),
+            kind => changes.import(Some(Timestamp::from_millis(at.millis())), kind == 1),
+        };
+        let request = |(at, joins)| {
+            if joins { Request::JoinAt(group.clone(), at) } else { Request::LeaveAt(group.clone(), at) }
+        };
+        let inputs: Vec<_> = added
+            .into_iter()
+            .map(|change| Input::Request(Caller::Api(0), user.clone(), request(change)))
+            .collect();
+        self.feed(node, inputs);
     }
 }

@@ -138,6 +138,8 @@ pub enum ClientRequest {
         /// Maximum number of messages.
         limit: Option<u64>,
     },
+    /// Reads the imported message that had this id in the other service, as a page.
+    Imported(Conversation, Arc<str>),
     /// Reads a page of messages that begins at a time.
     HistoryAt {
         /// The conversation.

@@ -204,6 +204,7 @@ fn cost(frame: &Decoded) -> Cost {
         | Of::IsBlocked(_)
         | Of::History { .. }
         | Of::HistoryAt { .. }
+        | Of::Imported(..)
         | Of::Conversations { .. }
         | Of::Conversation(..)
         | Of::Unread { .. }
@@ -330,6 +331,9 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
             };
             let (conversation, limit) = (supported(conversation)?, page_size(limit, 20, 100)?);
             return read(session, r, reads::history(session.clone(), conversation, direction, limit));
+        }
+        ClientRequest::Imported(conversation, old_id) => {
+            return read(session, r, reads::imported(session.clone(), supported(conversation)?, old_id));
         }
         ClientRequest::HistoryAt { conversation, time, before, limit } => {
             let (conversation, limit) = (supported(conversation)?, page_size(limit, 20, 100)?);

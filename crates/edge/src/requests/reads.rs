@@ -138,6 +138,20 @@ pub(crate) async fn history_at(
     history(session, conversation, direction, limit).await
 }
 
+pub(crate) async fn imported(session: Arc<Session>, conversation: Conversation, old_id: Arc<str>) -> Result {
+    let (user, now) = (session.client.user.clone(), session.hub.now());
+    let page = session.hub.read(move |view| {
+        let id =
+            read::message_id(view, user.app(), Some(conversation.id(&user)), &old_id)?.unwrap_or_default();
+        let direction = Direction::Before(MessageId(id.0.saturating_add(1)));
+        Ok(history_page(view, &user, &conversation, direction, (1, 0), now)?.map(|mut page| {
+            page.messages.retain(|item| item.concerned().message == id);
+            HistoryPage { next: None, ..page }
+        }))
+    });
+    page.await?.map(Response::History).ok_or_else(not_member)
+}
+
 pub(crate) fn not_member() -> ClientError {
     ClientError::new(Code::NotMember, "the user is not a member of the group")
 }

@@ -62,6 +62,7 @@ fn texts(request: &mut ClientRequest) -> (Option<Conversation>, Vec<Text<'_>>) {
         | Of::IsBlocked(_)
         | Of::History { .. }
         | Of::HistoryAt { .. }
+        | Of::Imported(..)
         | Of::Conversations { .. }
         | Of::Conversation(..)
         | Of::Unread { .. }

@@ -3,7 +3,6 @@
 use crate::batch::{Reason, Sent};
 use hongyan_core::model::{class_flags, json};
 
-pub const RECALL: &str = "RC:RcCmd";
 /// The field of a message that burns after reading.
 const BURNS: &str = "isBurnAfterRead";
 /// The beginnings of further classes that RongCloud's clients do not store: receipts, live locations and commands.

@@ -6,10 +6,10 @@
 //! | module | purpose |
 //! | --- | --- |
 //! | `input` | reads tables, logs and the history query |
-//! | `command` | sends the rows, and reports their outcomes |
+//! | `command` | examines a table, sends the rows, and reports their outcomes |
 //! | `batch` | what the command and the node exchange |
 //! | `contents` | which messages belong in a history |
-//! | `node` | decides what is written, and copies files |
+//! | `node` | decides what is written or withdrawn, compares rows with what users get, and copies files |
 
 pub mod batch;
 pub mod command;

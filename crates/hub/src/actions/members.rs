@@ -52,8 +52,12 @@ impl Hub {
                     continue;
                 }
                 for user in &each {
-                    if hongyan_core::read::access(view, &group, user.id())?.changes.is_member() != joined {
+                    let known = hongyan_core::read::access(view, &group, user.id())?.changes;
+                    // A later import would undo a withdrawal, but not a leave.
+                    if known.is_member() != joined || known.is_withdrawn() && !known.has_left_here() {
                         changes.push((user.clone(), membership(&group, joined)));
+                    } else if let Some(at) = known.confirmation() {
+                        changes.push((user.clone(), Request::LeaveAt(group.clone(), at)));
                     }
                 }
             }

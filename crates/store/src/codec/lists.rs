@@ -62,6 +62,19 @@ pub(crate) fn current_groups(user: &UserKey, after: Option<&Conversation>) -> Be
     ([&[CURRENT], &from[..]].concat(), [&[CURRENT], user.as_str().as_bytes(), &[1]].concat())
 }
 
+/// The current groups of those users of an app who follow `after`.
+pub(crate) fn joined_users(after: &UserKey) -> Between {
+    let end_of = |text: &str| [&[CURRENT], text.as_bytes(), &[1]].concat();
+    (end_of(after.as_str()), end_of(after.app()))
+}
+
+/// The user in a key of the lists of groups.
+pub(crate) fn read_listed_user(key: &[u8]) -> Decoded<UserKey> {
+    let mut parts = key.get(1..).unwrap_or_default().split(|byte| *byte == 0);
+    let mut next = || utf8(parts.next().unwrap_or_default());
+    UserKey::new(next()?, next()?).map_err(|_| Malformed("a key has no user"))
+}
+
 /// The former groups of a user that follow `after` in reverse order.
 pub(crate) fn former_groups(user: &UserKey, after: Option<&GroupOf>) -> Between {
     let key = |of: &GroupOf| list_key(&changes_prefix(user, of.kind, &of.group), (of.changed(), false));

@@ -294,6 +294,16 @@ impl Store for Postgres {
         self.listed_groups(user, codec::current_groups(user, after), false, limit)
     }
 
+    fn joined_users(&self, after: &UserKey, limit: usize) -> Result<Vec<UserKey>> {
+        let (from, end) = codec::joined_users(after);
+        let sql = "select sort from user_groups where sort > $1 and sort < $2 order by sort limit $3";
+        let found = self.query(sql, &[&from, &end, &bounded(limit)])?;
+        found
+            .iter()
+            .map(|row| codec::read_listed_user(row.get(0)).map_err(|error| malformed(codec::GROUPS, error)))
+            .collect()
+    }
+
     fn former_groups(&self, user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Result<Vec<GroupOf>> {
         self.listed_groups(user, codec::former_groups(user, after), true, limit)
     }

@@ -5,12 +5,17 @@ use super::{
     roles::MAX_MANAGERS, text_value,
 };
 use crate::{
-    contacts::{Rules, Why, plan::encode},
+    contacts::{Plan, Rules, Why, plan::encode},
     log::{Fact, FactKey, FactValue, GroupKey},
     model::{Timestamp, UserKey},
     read::View,
     refused::Refused,
+    replica::Request,
+    store::Result as StoreResult,
 };
+
+/// Imported records that are to be removed, with their times.
+pub type Withdrawal = Vec<(FactKey, Timestamp)>;
 
 /// The facts that make a group hosted, for an import to write unless they have changed here. None if the group has got an owner here.
 ///
@@ -53,6 +58,10 @@ pub fn imported(
         {
             return Ok(None);
         }
+        let is_changed = view.store.fact(&key_of(key, name))?.is_some_and(|fact| !fact.is_imported());
+        if is_changed || name == OWNER && known.as_ref().is_some_and(Group::has_passed_on) {
+            return Ok(None);
+        }
         let changes = view.store.member(key.conversation(), user.id())?;
         if !changes.is_member() {
             return Err(
@@ -64,7 +73,8 @@ pub fn imported(
         Ok(Some((key_of(key, name), encode(&appointment))))
     };
     let mut facts: Vec<_> = lists::entries(key, created.time).map(|entry| (entry, encode(&true))).into();
-    let permissions = Permissions::default().with(edit.permissions).records(None);
+    let permissions = known.as_ref().map_or_else(Permissions::default, |group| group.permissions);
+    let permissions = permissions.with(edit.permissions).records(None);
     facts.extend(permissions.into_iter().map(|(name, value)| (key_of(key, &name), value)));
     facts.extend(appoint(OWNER, owner)?);
     for manager in managers.iter().filter(|manager| *manager != owner) {
@@ -74,4 +84,88 @@ pub fn imported(
     facts.push((super::marker(key, super::HOSTED), encode(&true)));
     facts.push((key_of(key, CREATED), encode(&created)));
     Ok(facts)
+}
+
+impl Group {
+    /// Whether the record of a role is that of an import. Version 0.3 has recorded successors with the times of imported facts.
+    fn is_imported_role(&self, name: &str) -> bool {
+        self.records.get(name).is_some_and(Fact::is_imported)
+            && self.value::<Appointment>(name).is_some_and(|of| of.since == self.created.time)
+    }
+
+    /// Whether it has got another owner here.
+    fn has_passed_on(&self) -> bool {
+        self.records.contains_key(OWNER) && (self.has_successor || !self.is_imported_role(OWNER))
+    }
+
+    fn withdrawal<'a>(&self, names: impl IntoIterator<Item = &'a str>) -> Withdrawal {
+        names.into_iter().filter_map(|name| Some((self.record(name), self.records.get(name)?.at))).collect()
+    }
+
+    /// What makes it an ordinary group again. Empty if anything of it was changed here.
+    #[must_use]
+    pub fn withdrawal_of_owner(&self) -> Withdrawal {
+        if self.has_passed_on() || !self.records.values().all(Fact::is_imported) {
+            return Vec::new();
+        }
+        // The group is listed until its last record is removed, so an interrupted withdrawal can be repeated.
+        self.withdrawal(
+            self.records.keys().map(|name| &**name).filter(|name| *name != CREATED).chain([CREATED]),
+        )
+    }
+
+    /// The managers whom an import has appointed. An owner can be one of them, and would be a manager again under another owner.
+    pub fn imported_managers(&self) -> impl Iterator<Item = &str> {
+        let owner = self.owner.iter().filter(|_| !self.has_passed_on());
+        self.managers
+            .iter()
+            .chain(owner)
+            .map(|id| &**id)
+            .filter(|id| self.is_imported_role(&named(MANAGER, id)))
+    }
+
+    /// What ends the role of a manager. Empty unless an import has given it.
+    #[must_use]
+    pub fn withdrawal_of_manager(&self, user: &str) -> Withdrawal {
+        self.withdrawal(Some(&*named(MANAGER, user)).filter(|name| self.is_imported_role(name)))
+    }
+
+    /// What ends the imported roles of a member. `None` if the member has got a role here.
+    #[must_use]
+    pub fn withdrawal_of_roles(&self, user: &str) -> Option<Withdrawal> {
+        let manager = named(MANAGER, user);
+        let mut held = vec![OWNER, &manager];
+        held.retain(|name| self.value::<Appointment>(name).is_some_and(|of| *of.user == *user));
+        held.iter().all(|name| self.is_imported_role(name)).then(|| self.withdrawal(held))
+    }
+}
+
+/// These changes would write nothing, because an import has made them already. They leave a trace, so that no later import undoes them.
+impl Plan<'_> {
+    /// Only for the back end. Members must not protect themselves against a withdrawal.
+    pub(super) fn confirm_member(&mut self, group: &Group, user: &UserKey) -> StoreResult<()> {
+        if self.by.is_none()
+            && !self.is_full()
+            && let Some(at) = self.view.store.member(group.key.conversation(), user.id())?.confirmation()
+        {
+            self.decision.requests.push((user.clone(), Request::LeaveAt(group.key.clone(), at)));
+        }
+        Ok(())
+    }
+
+    pub(super) fn confirm_withdrawal(&mut self, group: &Group, user: &UserKey) -> StoreResult<()> {
+        let changes = self.view.store.member(group.key.conversation(), user.id())?;
+        if changes.is_withdrawn() && !changes.has_left_here() {
+            self.exit(&group.key, user);
+        }
+        Ok(())
+    }
+
+    pub(super) fn confirm_manager(&mut self, group: &Group, user: &UserKey) -> Result<(), Refused> {
+        let name = named(MANAGER, user.id());
+        match group.records.get(&*name).filter(|fact| fact.is_imported() && !self.is_full()) {
+            Some(fact) => self.set_after(group.record(&name), fact.value.clone(), Timestamp::ZERO),
+            None => Ok(()),
+        }
+    }
 }

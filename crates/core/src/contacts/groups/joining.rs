@@ -151,7 +151,10 @@ impl Plan<'_> {
         let (mut states, mut new) = (Vec::new(), Vec::new());
         for user in BTreeSet::from_iter(users) {
             match group.role(self.view, user.id())? {
-                Some(_) => states.push((user.clone(), State::Accepted)),
+                Some(_) => {
+                    self.confirm_member(group, user)?;
+                    states.push((user.clone(), State::Accepted));
+                }
                 None => new.push(user.clone()),
             }
         }

@@ -171,6 +171,13 @@ impl Plan<'_> {
         Ok(())
     }
 
+    /// Ends the invitations and links of users whose memberships an import withdraws.
+    pub fn bar_withdrawn(&mut self, key: &GroupKey, users: &[UserKey]) -> Result<(), Refused> {
+        let Some(group) = Group::read(self.view, key)? else { return Ok(()) };
+        users.iter().try_for_each(|user| self.withdraw_invitations(&group, user))?;
+        self.bar_from_links(&group, users)
+    }
+
     /// Ends the memberships, invitations and links of these users.
     fn shut_out(&mut self, group: &Group, users: &[UserKey], keep: Keep) -> Result<(), Refused> {
         let mut members = Vec::new();
@@ -178,7 +185,10 @@ impl Plan<'_> {
             self.withdraw_invitations(group, user)?;
             match group.role(self.view, user.id())? {
                 Some(_) => members.push(user.clone()),
-                None => self.bar_if_ever_member(group, user)?,
+                None => {
+                    self.bar_if_ever_member(group, user)?;
+                    self.confirm_withdrawal(group, user)?;
+                }
             }
         }
         self.expel(group, &members, keep, true)
@@ -253,7 +263,7 @@ impl Plan<'_> {
         Ok(())
     }
 
-    fn exit(&mut self, key: &GroupKey, user: &UserKey) {
+    pub(super) fn exit(&mut self, key: &GroupKey, user: &UserKey) {
         let leave = Request::Member { kind: key.kind, group: key.key.id().into(), joined: false };
         self.decision.requests.push((user.clone(), leave));
         self.hint_members(key);

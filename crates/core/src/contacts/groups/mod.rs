@@ -16,7 +16,7 @@ mod pins;
 mod roles;
 
 pub use editing::{Edit, TextField};
-pub use importing::imported;
+pub use importing::{Withdrawal, imported};
 pub use joining::{Link, LinkAction};
 pub(super) use lists::with_requests;
 pub use lists::{of_app, of_user, texts_by};
@@ -371,7 +371,8 @@ impl Plan<'_> {
         // Without a record, a successor would lose the group to the first manager whom he or she appoints. A concurrent transfer wins.
         if let Some(owner) = group.owner.as_ref().filter(|_| group.has_successor && !self.is_full()) {
             let appointment = self.appointment(&group, owner)?;
-            let after = group.records.get(OWNER).map_or(Fact::IMPORTED_UNTIL, |fact| fact.at);
+            let after =
+                group.records.get(OWNER).map_or(Timestamp::ZERO, |fact| fact.at).max(Fact::IMPORTED_UNTIL);
             self.succession.push((
                 key.key.clone(),
                 Request::Revise(group.record(OWNER), plan::encode(&appointment), after),

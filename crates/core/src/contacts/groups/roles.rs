@@ -62,7 +62,7 @@ impl Plan<'_> {
         for user in BTreeSet::from_iter(users) {
             match group.role(self.view, user.id())? {
                 Some(Role::Member) => new.push(user),
-                Some(Role::Manager) => {}
+                Some(Role::Manager) => self.confirm_manager(&group, user)?,
                 Some(Role::Owner) => return Err(Why::OwnerAsManager.because("the owner cannot be a manager")),
                 None if self.by.is_some() => group.require_member(self.view, user.id()).map(drop)?,
                 None => strangers.push(user.clone()),
@@ -95,6 +95,9 @@ impl Plan<'_> {
         self.require(&group, Who::Owner, "remove managers")?;
         let managers: BTreeSet<_> =
             users.iter().filter(|user| group.role_of_member(user.id()) == Role::Manager).collect();
+        for user in users.iter().filter(|user| !managers.contains(user)) {
+            self.confirm_removal(group.record(&named(MANAGER, user.id())))?;
+        }
         if managers.is_empty() {
             return Ok(());
         }

@@ -1,33 +1,30 @@
-//! Sends the rows of an input to the node, in batches. One thread reads while another one waits for the node.
+//! The steps of the command: it examines a table, sends its rows, and lists or withdraws what the table lacks.
 
+mod connection;
+mod examination;
+mod outcomes;
+mod rejections;
 mod report;
-
-pub use report::Report;
+mod sending;
+mod terminal;
 
 use crate::{
-    batch::{self, Answer, Row, Settings},
-    input::{Entry, Place, Sink, Stopped},
+    batch::{Field, Made, Mode, Row, Sent, Settings, Task, What},
+    input::{
+        Entry, Options, Sink, Source, Stopped,
+        doubts::{Cause, Doubt},
+        rows::Table,
+    },
 };
-use bytes::Bytes;
-use hongyan_core::log::Vector;
-use hongyan_http::{Client, Options, http::Request};
-use std::{
-    net::SocketAddr,
-    num::NonZeroU32,
-    sync::mpsc,
-    time::{Duration, Instant},
-};
+use connection::Connection;
+use examination::Examination;
+use outcomes::Outcomes;
+use std::{net::SocketAddr, num::NonZeroU32, path::Path};
+use terminal::Terminal;
 use tokio::runtime::Handle;
 
-/// Limits of a batch: its entries, and their size in bytes. With files to copy, batches are smaller, so that progress is visible.
-const ROWS: usize = 2_000;
-const ROWS_WITH_FILES: usize = 100;
-const BYTES: usize = 2 << 20;
-/// A slow input sends a batch after this time.
-const LINGER: Duration = Duration::from_secs(1);
-/// How long a batch is repeated while the node is busy or restarts, and the pause between attempts.
-const PATIENCE: Duration = Duration::from_secs(60);
-const PAUSE: Duration = Duration::from_millis(500);
+/// How many withdrawals are named before the confirmation.
+const NAMED_WITHDRAWALS: usize = 10;
 
 /// How to reach the node.
 #[derive(Clone)]
@@ -38,7 +35,8 @@ pub struct Admin {
     pub header: (&'static str, String),
 }
 
-/// An import.
+/// An import or a verification.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent flags")]
 pub struct Import<'a> {
     /// What the node gets with each batch.
     pub settings: Settings,
@@ -46,130 +44,228 @@ pub struct Import<'a> {
     pub admin: &'a (dyn Fn() -> Result<Admin, String> + Sync),
     /// Most rows per second.
     pub limit: Option<NonZeroU32>,
+    /// Whether it slows down while users chat.
+    pub yields: bool,
+    /// Whether ids that look rounded are right.
+    pub trusts_ids: bool,
+    /// Whether it withdraws without asking.
+    pub is_confirmed: bool,
+    /// Whether the result of a verification is JSON.
+    pub is_json: bool,
+    /// The new file for the rows that fail.
+    pub rejected: Option<&'a Path>,
     /// Runs the requests.
     pub runtime: Handle,
 }
 
-type Entries<T> = Vec<(Place, Entry<T>)>;
-
-/// Why a batch has no answer.
-enum Unanswered {
-    Temporary(String),
-    Refused(String),
+/// How a command has ended.
+pub struct Ending {
+    /// The rest of its standard output.
+    pub summary: Option<String>,
+    /// Why it was not a full success.
+    pub problem: Option<String>,
 }
 
+/// Why a command ends early.
+enum Halt {
+    /// It has changed nothing.
+    Refused(String),
+    /// It can be continued.
+    Interrupted(String),
+}
+
+impl From<String> for Halt {
+    fn from(why: String) -> Self {
+        Self::Interrupted(why)
+    }
+}
+
+/// Passes all entries to a sink.
+type Input<'a, T> = &'a mut dyn FnMut(Sink<'_, T>) -> Result<(), Stopped>;
+
 impl Import<'_> {
-    /// Imports all rows that `input` passes to its sink. Problems and progress go to standard error.
-    pub fn run<T: Row>(&self, input: impl FnOnce(Sink<'_, T>) -> Result<(), Stopped>) -> Report {
-        let (sender, batches) = mpsc::sync_channel(1);
-        let limit = if self.settings.copying.hosts.is_empty() { ROWS } else { ROWS_WITH_FILES };
-        std::thread::scope(|scope| {
-            let worker = scope.spawn(|| self.send_all(batches));
-            let (mut entries, mut bytes, mut began) = (Vec::new(), 0, Instant::now());
-            let read = input(&mut |place, entry| {
-                bytes += if let Entry::Row(row) = &entry { row.size() } else { 0 };
-                entries.push((place, entry));
-                if entries.len() >= limit || bytes >= BYTES || began.elapsed() >= LINGER {
-                    sender.send(std::mem::take(&mut entries)).map_err(|_| Stopped)?;
-                    (bytes, began) = (0, Instant::now());
-                }
-                Ok(())
-            });
-            // An error means that the worker has stopped, which its report says.
-            let _ = sender.send(entries);
-            drop(sender);
-            let mut report = worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic));
-            report.is_incomplete |= read.is_err();
-            report
+    /// Handles the messages of `input`, which is read once.
+    pub fn messages(&self, input: Input<'_, Sent>) -> Ending {
+        self.run(Sent::NAME, &[], &mut |run| run.send(input, None))
+    }
+
+    /// Handles the rows of a table, which can consist of several files.
+    pub fn table<T: Row>(&self, table: &Table<T>, sources: &mut [Source], options: &Options) -> Ending {
+        let input: Input<'_, T> =
+            &mut |sink| sources.iter_mut().try_for_each(|source| table.read(source, options, sink));
+        self.run(T::NAME, &table.names().collect::<Vec<_>>(), &mut |run| {
+            let total = run.examine(input)?;
+            if self.settings.is_complete {
+                return run.complete(input, total);
+            }
+            run.send(input, Some(total))?;
+            if self.settings.mode == Mode::Verify {
+                run.each_extra::<T>(|outcomes, made| outcomes.add_extra(&made))?;
+            }
+            Ok(())
         })
     }
 
-    fn send_all<T: Row>(&self, batches: mpsc::Receiver<Entries<T>>) -> Report {
-        let client = Client::new(Options::default());
-        let mut report = Report::new(T::NAME, self.settings.dry_run);
-        // There is no wait for a node that is not running at the start.
-        if let Err(why) = self.send(&client, T::batch(Vec::new()), Duration::ZERO) {
-            return report.stop(&why);
-        }
-        let (mut stored, mut due) = (Vector::default(), Instant::now());
-        for entries in batches {
-            let (mut rows, mut places) = (Vec::new(), Vec::new());
+    fn run(
+        &self,
+        name: &'static str,
+        columns: &[&'static str],
+        steps: &mut dyn FnMut(&mut Run<'_, '_>) -> Result<(), Halt>,
+    ) -> Ending {
+        let terminal = &Terminal::new();
+        terminal.begin(name, None);
+        let mut outcomes = Outcomes::new(self, terminal, name, columns);
+        let result = Connection::open(self, terminal)
+            .map_err(Halt::Refused)
+            .and_then(|node| steps(&mut Run { import: self, terminal, node, outcomes: &mut outcomes }));
+        terminal.end();
+        outcomes.finish(result.err())
+    }
+}
+
+struct Run<'a, 'b> {
+    import: &'a Import<'a>,
+    terminal: &'a Terminal,
+    node: Connection<'a>,
+    outcomes: &'b mut Outcomes<'a>,
+}
+
+impl Run<'_, '_> {
+    /// Reports the doubts about a table, and returns the number of its rows.
+    fn examine<T: Row>(&mut self, input: Input<'_, T>) -> Result<u64, Halt> {
+        self.terminal.begin("examined", None);
+        let mut examination = Examination::default();
+        let mut total = 0;
+        self.in_batches(input, |run, entries| {
             for (place, entry) in entries {
+                total += u64::from(matches!(entry, Entry::Row(_) | Entry::Decided(_)));
                 match entry {
                     Entry::Row(row) => {
-                        rows.push(row);
-                        places.push((place, None));
+                        run.outcomes.show(&place, &row);
+                        examination.add(&place, &row);
                     }
-                    Entry::Decided(outcome) => places.push((place, Some(outcome))),
-                    Entry::Remark(text) => report.say(&place, &text),
+                    Entry::Decided(_) => {}
+                    Entry::Remark(text) => run.terminal.say(format_args!("{place}: {text}")),
+                    Entry::Doubt(doubt, value) => examination.doubt(doubt, &place, value),
                 }
             }
-            let count = rows.len();
-            std::thread::sleep(due.saturating_duration_since(Instant::now()));
-            due = Instant::now()
-                + self.limit.map_or(Duration::ZERO, |limit| Duration::from_secs(count as u64) / limit.get());
-            let answer = match self.send(&client, T::batch(rows), PATIENCE) {
-                Ok(answer) if answer.outcomes.len() == count => answer,
-                Ok(_) => return report.stop("the answer of the node is incomplete"),
-                Err(why) => return report.stop(&why),
-            };
-            if !answer.stored.includes(&stored) {
-                return report.stop("the node has lost data during the import");
-            }
-            stored = answer.stored;
-            report.add_links(answer.files, answer.other_hosts);
-            let mut outcomes = answer.outcomes.into_iter();
-            for (place, decided) in &mut places {
-                if let Some(outcome) = decided.take().or_else(|| outcomes.next()) {
-                    report.add(place, &outcome);
-                }
-            }
-            if let Some((place, _)) = places.last() {
-                report.show_progress(place);
-            }
+            run.look_up(&mut examination)
+        })?;
+        let mut is_refused = false;
+        for (doubt, cases) in examination.finish() {
+            let is_grave = self.is_grave(doubt.0);
+            self.terminal.say(format_args!("{}: {doubt}{cases}", if is_grave { "error" } else { "warning" }));
+            is_refused |= is_grave;
         }
-        report.clear_progress();
-        report
+        if is_refused { Err(Halt::Refused("the table is refused, see above".into())) } else { Ok(total) }
     }
 
-    /// Repeats the batch while the node is busy, and for `patience` while it is not reachable.
-    fn send(&self, client: &Client, rows: batch::Rows, patience: Duration) -> Result<Answer, String> {
-        let body =
-            Bytes::from(postcard::to_stdvec(&(&self.settings, rows)).map_err(|error| error.to_string())?);
-        let mut failed: Option<Instant> = None;
+    /// Whether such rows could give access to the wrong person.
+    const fn is_grave(&self, cause: Cause) -> bool {
+        match cause {
+            Cause::Deleted | Cause::NoSuchColumn => true,
+            Cause::Merged => !self.import.trusts_ids,
+            // Otherwise, the later row fails.
+            Cause::SharedToken => self.import.settings.moves_tokens,
+            Cause::Status
+            | Cause::Rounded
+            | Cause::Contradiction
+            | Cause::Absent
+            | Cause::EarlyTime
+            | Cause::DamagedText
+            | Cause::LineBreak
+            | Cause::Escape
+            | Cause::Trimmed => false,
+        }
+    }
+
+    fn look_up(&mut self, examination: &mut Examination) -> Result<(), String> {
+        let references = std::mem::take(&mut examination.references);
+        let answer = self.node.ask(&Task::LookUp(references.iter().map(|of| of.id.clone()).collect()))?;
+        for of in answer.absent.into_iter().filter_map(|at| references.get(at)) {
+            examination.doubt(Doubt(Cause::Absent, of.column.into()), &of.place, Field::User(&of.id));
+        }
+        Ok(())
+    }
+
+    /// Passes to `each` what only imports have made, and what the rows that were sent do not have.
+    fn each_extra<T: Row>(&mut self, mut each: impl FnMut(&mut Outcomes<'_>, Made)) -> Result<(), String> {
+        self.terminal.begin("listed", None);
+        let mut after = None;
         loop {
-            let (why, patience) = match self.attempt(client, body.clone()) {
-                Ok(Ok(answer)) => return Ok(answer),
-                Ok(Err(Unanswered::Refused(why))) => return Err(why),
-                Ok(Err(Unanswered::Temporary(why))) => (why, PATIENCE),
-                Err(why) => (why, patience),
-            };
-            if failed.get_or_insert_with(Instant::now).elapsed() >= patience {
-                return Err(why);
+            let page = self.node.ask(&Task::List(T::MAKES, after))?;
+            self.terminal.advance(page.made.len(), None);
+            let mut lacking = page.made;
+            lacking.retain(|made| !self.outcomes.is_in_input(made));
+            // The list has members who stay because of their roles.
+            if T::MAKES == What::Membership && !lacking.is_empty() {
+                lacking = self.node.send(Mode::Verify, &Task::Withdraw(lacking), 0)?.made;
             }
-            std::thread::sleep(PAUSE);
+            lacking.into_iter().for_each(|made| each(self.outcomes, made));
+            after = page.next;
+            if after.is_none() {
+                return Ok(());
+            }
         }
     }
 
-    /// The outer error means that the node is not reachable.
-    fn attempt(&self, client: &Client, body: Bytes) -> Result<Result<Answer, Unanswered>, String> {
-        let Admin { address, header: (name, token) } = (self.admin)()?;
-        let request =
-            Request::post(format!("http://{address}{}", batch::PATH)).header(name, token).body(body);
-        // The node limits the time of each download.
-        let timeout = if self.settings.copying.hosts.is_empty() { PATIENCE } else { Duration::MAX };
-        let sent = client.send(request.map_err(|error| error.to_string())?, timeout, batch::MAX_BYTES);
-        let response =
-            self.runtime.block_on(sent).map_err(|error| format!("the node at {address}: {error}"))?;
-        let text = || String::from_utf8_lossy(response.body()).into_owned();
-        let other_version =
-            || Unanswered::Refused("the node runs another version of Hongyan than this command".into());
-        Ok(match response.status().as_u16() {
-            200 => postcard::from_bytes(response.body()).map_err(|_| other_version()),
-            403 => return Err(text()),
-            404 => Err(other_version()),
-            503 => Err(Unanswered::Temporary(text())),
-            _ => Err(Unanswered::Refused(text())),
-        })
+    /// Imports a complete table, and withdraws what it lacks. A dry run comes first.
+    fn complete<T: Row>(&mut self, input: Input<'_, T>, total: u64) -> Result<(), Halt> {
+        self.outcomes.report.restart(Mode::DryRun);
+        self.send(input, Some(total))?;
+        let counts = &self.outcomes.report.counts;
+        if counts.failed > 0 {
+            return Err(Halt::Refused("a table with failed rows is not complete, see above".into()));
+        }
+        if counts.imported + counts.present == 0 {
+            return Err(Halt::Refused(
+                "the table is empty, or all its rows are left out, so --complete would withdraw everything"
+                    .into(),
+            ));
+        }
+        let mut extra = Vec::new();
+        self.each_extra::<T>(|_, made| extra.push(made))?;
+        self.announce(&extra);
+        if self.import.settings.mode == Mode::DryRun {
+            self.outcomes.report.counts.extra = extra.len() as u64;
+            return Ok(());
+        }
+        if !(extra.is_empty() || self.import.is_confirmed || self.terminal.confirm("Withdraw them?")) {
+            return Err(Halt::Refused(format!(
+                "{} would be withdrawn. Confirm that with --yes",
+                extra.len()
+            )));
+        }
+        self.outcomes.report.restart(Mode::Import);
+        self.send(input, Some(total))?;
+        if self.outcomes.report.counts.failed > 0 {
+            return Err(Halt::Interrupted("rows have failed, so nothing was withdrawn".into()));
+        }
+        Ok(self.withdraw(extra)?)
+    }
+
+    fn announce(&self, extra: &[Made]) {
+        if !extra.is_empty() {
+            self.terminal.say(format_args!("To be withdrawn, because the table lacks them: {}", extra.len()));
+        }
+        for made in extra.iter().take(NAMED_WITHDRAWALS) {
+            self.terminal.say(format_args!("  {made}"));
+        }
+        if extra.len() > NAMED_WITHDRAWALS {
+            self.terminal.say("  and more. --verify lists all");
+        }
+    }
+
+    fn withdraw(&mut self, extra: Vec<Made>) -> Result<(), String> {
+        self.terminal.begin("withdrawn", Some(extra.len() as u64));
+        let mut extra = extra.into_iter();
+        while extra.len() > 0 {
+            let part: Vec<_> = extra.by_ref().take(self.node.batch_size()).collect();
+            let count = part.len();
+            self.outcomes.report.counts.extra +=
+                self.node.send(Mode::Import, &Task::Withdraw(part), count)?.made.len() as u64;
+            self.terminal.advance(count, None);
+        }
+        Ok(())
     }
 }

@@ -1,102 +1,88 @@
-//! Counts the outcomes of an import, and shows its problems and its progress.
+//! Counts the outcomes of an import or a verification.
 
-use crate::{
-    batch::{Outcome, Reason},
-    input::Place,
-};
-use std::{
-    cmp::Reverse,
-    collections::BTreeMap,
-    fmt,
-    io::{IsTerminal as _, Write as _, stderr},
-    time::{Duration, Instant},
-};
-
-/// Time between two lines of progress: on a terminal, and elsewhere.
-const EVERY: [Duration; 2] = [Duration::from_millis(200), Duration::from_secs(5)];
+use crate::batch::{Mode, Outcome, Reason};
+use serde_json::json;
+use std::{cmp::Reverse, collections::BTreeMap, fmt, time::Instant};
 
 /// How many hosts of links are counted, and how many of them the summary names.
 const COUNTED_HOSTS: usize = 10_000;
 const NAMED_HOSTS: usize = 10;
 const OTHERS: &str = "other hosts";
 
-/// The result of an import. Its [`fmt::Display`] form is the summary.
+/// Its [`fmt::Display`] form is the summary.
 #[derive(Debug)]
-pub struct Report {
+pub(super) struct Report {
     /// What the rows are.
     name: &'static str,
-    is_dry_run: bool,
-    read: u64,
-    imported: u64,
-    present: u64,
+    pub mode: Mode,
+    pub counts: Counts,
     left_out: BTreeMap<Reason, u64>,
-    without_file: u64,
-    failed: u64,
     files: u64,
     /// The number of links that were not copied, by host.
     other_hosts: BTreeMap<String, u64>,
-    /// Whether it has stopped before the end of the input.
-    pub(super) is_incomplete: bool,
     began: Instant,
-    shown: Instant,
-    /// Whether the last line of the terminal shows the progress.
-    has_progress: bool,
 }
 
-/// Ignores a closed pipe.
-fn print(text: fmt::Arguments<'_>) {
-    let _ = stderr().write_all(text.to_string().as_bytes());
+#[derive(Debug, Default)]
+pub(super) struct Counts {
+    pub read: u64,
+    pub imported: u64,
+    pub present: u64,
+    pub without_file: u64,
+    pub failed: u64,
+    pub missing: u64,
+    pub different: u64,
+    /// What only imports have made, and the table lacks.
+    pub extra: u64,
 }
 
 impl Report {
-    pub(super) fn new(name: &'static str, is_dry_run: bool) -> Self {
+    pub fn new(name: &'static str, mode: Mode) -> Self {
         Self {
             name,
-            is_dry_run,
-            read: 0,
-            imported: 0,
-            present: 0,
+            mode,
+            counts: Counts::default(),
             left_out: BTreeMap::new(),
-            without_file: 0,
-            failed: 0,
             files: 0,
             other_hosts: BTreeMap::new(),
-            is_incomplete: false,
             began: Instant::now(),
-            shown: Instant::now(),
-            has_progress: false,
         }
     }
 
-    /// Why the import was not a full success.
-    #[must_use]
+    /// Counts again from the beginning, in another mode.
+    pub fn restart(&mut self, mode: Mode) {
+        *self = Self { began: self.began, ..Self::new(self.name, mode) };
+    }
+
+    /// Why it was not a full success.
     pub const fn problem(&self) -> Option<&'static str> {
-        if self.is_incomplete {
-            Some("the import has stopped. Run the same command again to continue it")
-        } else if self.failed + self.without_file > 0 {
-            Some(
+        let Counts { present, without_file, failed, missing, different, extra, .. } = self.counts;
+        match self.mode {
+            Mode::Verify if failed + missing + different + extra > 0 => {
+                Some("the input differs from what users get")
+            }
+            Mode::Verify if present == 0 => Some("the input has nothing to compare"),
+            Mode::Import | Mode::DryRun if failed + without_file > 0 => Some(
                 "there were errors, see above. Correct them and run the command again: it creates no duplicates",
-            )
-        } else {
-            None
+            ),
+            Mode::Import | Mode::DryRun | Mode::Verify => None,
         }
     }
 
-    pub(super) fn add(&mut self, place: &Place, outcome: &Outcome) {
-        self.read += 1;
+    pub fn add(&mut self, outcome: &Outcome) {
+        let counts = &mut self.counts;
+        counts.read += 1;
         match outcome {
-            Outcome::Imported => self.imported += 1,
-            Outcome::WithoutFile(why) => {
-                self.imported += 1;
-                self.without_file += 1;
-                self.say(place, &format!("the message keeps its old link: {why}"));
+            Outcome::Imported => counts.imported += 1,
+            Outcome::WithoutFile(_) => {
+                counts.imported += 1;
+                counts.without_file += 1;
             }
-            Outcome::Present => self.present += 1,
+            Outcome::Present => counts.present += 1,
             Outcome::LeftOut(reason) => *self.left_out.entry(*reason).or_default() += 1,
-            Outcome::Failed(why) => {
-                self.failed += 1;
-                self.say(place, why);
-            }
+            Outcome::Failed(_) => counts.failed += 1,
+            Outcome::Missing(_) => counts.missing += 1,
+            Outcome::Different(_) | Outcome::Recalled(_) => counts.different += 1,
         }
     }
 
@@ -108,64 +94,44 @@ impl Report {
         }
     }
 
-    pub(super) fn say(&mut self, place: &Place, text: &str) {
-        self.clear_progress();
-        print(format_args!("{place}: {text}\n"));
-    }
-
-    pub(super) fn stop(mut self, why: &str) -> Self {
-        self.clear_progress();
-        print(format_args!("hongyan: {why}\n"));
-        Self { is_incomplete: true, ..self }
-    }
-
-    pub(super) fn show_progress(&mut self, place: &Place) {
-        let is_terminal = stderr().is_terminal();
-        if self.shown.elapsed() < EVERY[usize::from(!is_terminal)] {
-            return;
-        }
-        self.clear_progress();
-        let rate = self.read as f64 / self.began.elapsed().as_secs_f64();
-        // A line that wraps could not be replaced.
-        let place = place.to_string();
-        let place = &place[place.ceil_char_boundary(place.len().saturating_sub(if is_terminal {
-            36
-        } else {
-            usize::MAX
-        }))..];
-        let end = if is_terminal { "" } else { "\n" };
-        print(format_args!("{} {}, {rate:.0} per second, at {place}{end}", self.read, self.name));
-        (self.shown, self.has_progress) = (Instant::now(), is_terminal);
-    }
-
-    pub(super) fn clear_progress(&mut self) {
-        if std::mem::take(&mut self.has_progress) {
-            print(format_args!("\r\x1b[K"));
-        }
+    /// The counts of a verification.
+    pub fn json(&self) -> serde_json::Value {
+        let Counts { read, present, failed, missing, different, extra, .. } = self.counts;
+        json!({
+            "read": read, "same": present, "missing": missing, "different": different, "extra": extra,
+            "leftOut": self.left_out.values().sum::<u64>(), "failed": failed,
+        })
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let dry_run = if self.is_dry_run { " Dry run: nothing was changed." } else { "" };
-        write!(
-            f,
-            "Read {} {} in {:.1} s.{dry_run}",
-            self.read,
-            self.name,
-            self.began.elapsed().as_secs_f64()
-        )?;
-        let tense = if self.is_dry_run { "would be " } else { "" };
-        write!(f, "\n{:>10} {tense}imported", self.imported)?;
+        let counts = &self.counts;
+        write!(f, "Read {} {} in {:.1} s.", counts.read, self.name, self.began.elapsed().as_secs_f64())?;
+        let tense = if self.mode == Mode::DryRun { "would be " } else { "" };
+        match self.mode {
+            Mode::Import => write!(f, "\n{:>10} imported", counts.imported)?,
+            Mode::DryRun => {
+                write!(f, " Dry run: nothing was changed.\n{:>10} would be imported", counts.imported)?
+            }
+            Mode::Verify => write!(f, " Nothing was changed.\n{:>10} the same", counts.present)?,
+        }
         let mut line =
             |count: u64, text: &str| if count > 0 { write!(f, "\n{count:>10} {text}") } else { Ok(()) };
-        line(self.present, "already there")?;
+        if self.mode == Mode::Verify {
+            line(counts.missing, "missing")?;
+            line(counts.different, "different")?;
+            line(counts.extra, "extra: imported earlier, and not in the table")?;
+        } else {
+            line(counts.present, "already there")?;
+            line(counts.extra, &format!("{tense}withdrawn"))?;
+        }
         for (reason, count) in &self.left_out {
             line(*count, &format!("left out: {reason}"))?;
         }
         line(self.files, &format!("files {tense}copied"))?;
-        line(self.without_file, "imported without their files")?;
-        line(self.failed, "failed")?;
+        line(counts.without_file, "imported without their files")?;
+        line(counts.failed, "failed")?;
         let mut hosts: Vec<_> = self.other_hosts.iter().filter(|(host, _)| *host != OTHERS).collect();
         hosts.sort_by_key(|(_, count)| Reverse(**count));
         let mut remaining: u64 = self.other_hosts.values().sum();

@@ -15,7 +15,7 @@ const COMMON_PERCENT: u64 = 80;
 pub(super) fn detect(reader: impl Read) -> io::Result<Option<&'static Encoding>> {
     let mut reader = BufReader::new(reader);
     let start = reader.fill_buf()?;
-    let refuse = |why: &str| Err(io::Error::other(format!("{why}. Save it as CSV UTF-8")));
+    let refuse = |why: &str| Err(io::Error::other(format!("{why}. Save it as CSV UTF-8, or see --encoding")));
     if Encoding::for_bom(start).is_some() {
         return Ok(None);
     }
@@ -52,7 +52,11 @@ pub(super) fn detect(reader: impl Read) -> io::Result<Option<&'static Encoding>>
 
 /// The text in UTF-8, without a byte order mark. Invalid UTF-8 stays as it is.
 pub(super) fn decode(reader: impl Read, encoding: Option<&'static Encoding>) -> impl BufRead {
-    let decoded =
-        DecodeReaderBytesBuilder::new().encoding(encoding).utf8_passthru(true).strip_bom(true).build(reader);
+    let decoded = DecodeReaderBytesBuilder::new()
+        .encoding(encoding.filter(|named| *named != encoding_rs::UTF_8))
+        .bom_override(true)
+        .utf8_passthru(true)
+        .strip_bom(true)
+        .build(reader);
     BufReader::with_capacity(1 << 16, decoded)
 }

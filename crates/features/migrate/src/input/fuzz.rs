@@ -1,6 +1,6 @@
 //! The fuzz target of the parsers.
 
-use super::{Entry, Place, encoding, logs::Logs, rows, table, time};
+use super::{Entry, Options, Place, encoding, logs::Logs, rows, table, time};
 use std::io::Cursor;
 
 /// Reads `bytes` as a table, a log, a zip file and a time.
@@ -10,14 +10,20 @@ use std::io::Cursor;
 pub fn input(bytes: &[u8]) {
     let place = Place::of_file("fuzz");
     let (mut last, encoding) = (0, encoding::detect(bytes).unwrap_or_default());
-    let _ = table::read(encoding::decode(bytes, encoding), &place, &rows::USERS, &mut |place, entry| {
-        if !matches!(entry, Entry::Remark(_)) {
-            assert!(place.line == 0 || place.line > last);
-            last = place.line;
-        }
-        Ok(())
-    });
-    let logs = Logs { key: "app".into(), zone: 480 };
+    let _ = table::read(
+        encoding::decode(bytes, encoding),
+        &place,
+        rows::USERS.columns,
+        &Options::default(),
+        &mut |place, entry| {
+            if !matches!(entry, Entry::Remark(_) | Entry::Doubt(..)) {
+                assert!(place.line == 0 || place.line > last);
+                last = place.line;
+            }
+            Ok(())
+        },
+    );
+    let logs = Logs { key: "app".into(), options: Options::default() };
     let _ = logs.read(bytes, &place, &mut |_, _| Ok(()));
     let _ = logs.read_zip(Cursor::new(bytes), &place, &mut |_, _| Ok(()));
     let _ = time::parse(&String::from_utf8_lossy(bytes), 480);

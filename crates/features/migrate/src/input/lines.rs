@@ -5,8 +5,25 @@ use std::io::{self, BufRead};
 /// Longest line, in bytes. It has room for the largest content, written as a JSON string.
 pub(super) const MAX_LINE: usize = 4 << 20;
 
-/// The number of a line, and its text or the reason why it cannot be read.
-pub(super) type Line = (u64, Result<String, String>);
+/// A line, without its end.
+#[derive(Clone)]
+pub(super) struct Line {
+    pub number: u64,
+    /// As much as can be read.
+    pub text: String,
+    /// Why that is not all of it.
+    pub error: Option<String>,
+}
+
+impl Line {
+    pub fn is_blank(&self) -> bool {
+        self.error.is_none() && self.text.trim().is_empty()
+    }
+
+    pub fn checked(&self) -> Result<&str, String> {
+        self.error.clone().map_or(Ok(&self.text), Err)
+    }
+}
 
 pub(super) struct Lines<R> {
     reader: R,
@@ -53,17 +70,20 @@ impl<R: BufRead> Iterator for Lines<R> {
             return None;
         }
         self.number += 1;
-        let text = match self.read() {
-            Ok(None) => return None,
-            Ok(Some(line)) if line.len() > MAX_LINE => {
-                Err(format!("the line exceeds {} MiB", MAX_LINE >> 20))
+        let (bytes, mut error) = match self.read().transpose()? {
+            Ok(line) if line.len() > MAX_LINE => {
+                (line, Some(format!("the line exceeds {} MiB", MAX_LINE >> 20)))
             }
-            Ok(Some(line)) => String::from_utf8(line).map_err(|_| "the line is not valid UTF-8".into()),
+            Ok(line) => (line, None),
             Err(error) => {
                 self.has_failed = true;
-                Err(format!("the rest of the file cannot be read: {error}"))
+                (Vec::new(), Some(format!("the rest of the file cannot be read: {error}")))
             }
         };
-        Some((self.number, text))
+        let text = String::from_utf8(bytes).unwrap_or_else(|invalid| {
+            error.get_or_insert_with(|| "the line is not valid UTF-8".into());
+            String::from_utf8_lossy(invalid.as_bytes()).into_owned()
+        });
+        Some(Line { number: self.number, text, error })
     }
 }

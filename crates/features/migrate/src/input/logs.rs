@@ -1,6 +1,13 @@
 //! Reads RongCloud's hourly logs of messages: one JSON object per line, as text or in a zip or gzip file.
 
-use super::{Entry, Place, Sink, Stopped, encoding, lines::Lines, ranks::Ranks, table::Cell, time};
+use super::{
+    Entry, Options, Place, Sink, Stopped, encoding,
+    lines::Lines,
+    ranks::Ranks,
+    rejected,
+    table::{self, Cell, Column},
+    time,
+};
 use crate::batch::{Outcome, Reason, Sent};
 use flate2::read::MultiGzDecoder;
 use hongyan_core::model::Kind;
@@ -18,18 +25,19 @@ const MAX_FILES: usize = 10_000;
 /// Maximum size of what a zip or gzip file contains, in bytes.
 const MAX_UNPACKED: u64 = 64 << 30;
 
-/// How zip, gzip, 7z, xz, bzip2, zstd and RAR files begin, and the length of the longest of these.
+/// How zip, gzip, 7z, xz, bzip2, zstd and RAR files begin.
 const ARCHIVES: [&[u8]; 7] =
     [b"PK\x03\x04", b"\x1f\x8b", b"7z\xbc\xaf", b"\xfd7zX", b"BZh", b"\x28\xb5\x2f\xfd", b"Rar!"];
-const MAGIC: u64 = 4;
+/// So many bytes tell the kind of a file.
+const MAGIC: u64 = 16;
 
 /// What all logs of an import have in common.
 #[derive(Clone, Debug)]
 pub struct Logs {
     /// The app's key in the other service.
     pub key: String,
-    /// The time zone of `dateTime`, in minutes east of UTC.
-    pub zone: i32,
+    /// The encoding, and the time zone of `dateTime`.
+    pub options: Options,
 }
 
 type Field<'a> = Option<&'a RawValue>;
@@ -222,13 +230,29 @@ impl Logs {
             let why = "it is an archive within another one, or neither zip nor gzip. Unpack it first";
             return sink(place.clone(), Entry::failed(why));
         }
-        let (log, mut ranks) = (encoding::decode(start.as_slice().chain(log), None), Ranks::default());
-        for (number, text) in Lines::new(log) {
-            if text.as_ref().is_ok_and(|text| text.trim().is_empty()) {
-                continue;
-            }
-            let message = text.map_err(Outcome::Failed).and_then(|text| self.line(&text));
-            sink(place.at(number), message.map(|message| ranks.rank(message)).into())?;
+        let log = encoding::decode(start.as_slice().chain(log), self.options.encoding);
+        let mut ranks = Ranks::default();
+        let mut entry = |text: &str| Entry::from(self.line(text).map(|message| ranks.rank(message)));
+        let original = |text| Vec::from_iter(self.options.keeps_originals.then_some(text));
+        if String::from_utf8_lossy(&start).contains(rejected::ERROR) {
+            let columns = [Column { names: &[rejected::LINE], is_required: true }];
+            return table::read(
+                log,
+                place,
+                &columns,
+                &self.options,
+                &mut |place, row| match row.into_row() {
+                    Ok(cells) => sink(
+                        Place { original: original(cells[0].text.clone()), ..place },
+                        entry(&cells[0].text),
+                    ),
+                    Err(other) => sink(place, other),
+                },
+            );
+        }
+        for line in Lines::new(log).filter(|line| !line.is_blank()) {
+            let entry = line.checked().map_or_else(Entry::failed, &mut entry);
+            sink(Place { original: original(line.text), ..place.at(line.number) }, entry)?;
         }
         Ok(())
     }
@@ -246,6 +270,6 @@ impl Logs {
             )
             .into());
         }
-        line.message(self.zone)
+        line.message(self.options.zone)
     }
 }

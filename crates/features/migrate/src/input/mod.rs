@@ -2,19 +2,27 @@
 //!
 //! A bad line becomes an entry with its reason, and reading continues with the next line.
 
+pub(crate) mod doubts;
 mod encoding;
 pub mod fuzz;
 mod lines;
 pub mod logs;
 pub mod query;
 mod ranks;
+pub(crate) mod rejected;
 pub mod rows;
+mod source;
 mod table;
 #[cfg(test)]
 mod tests;
 pub mod time;
 
+pub use encoding_rs::Encoding;
+pub use source::Source;
+pub use table::{Deleted, Filter, Options};
+
 use crate::batch::Outcome;
+use doubts::Doubt;
 use std::{fmt, sync::Arc};
 
 /// Where a row comes from.
@@ -24,15 +32,17 @@ pub struct Place {
     pub file: Arc<str>,
     /// The number of the line. 0: the whole file.
     pub line: u64,
+    /// What the file of rejected rows would get, if there is one: the text of a line that has no cells, and then the cells.
+    pub original: Vec<String>,
 }
 
 impl Place {
-    fn at(&self, line: u64) -> Self {
-        Self { file: self.file.clone(), line }
+    pub(crate) fn at(&self, line: u64) -> Self {
+        Self { file: self.file.clone(), line, original: Vec::new() }
     }
 
     fn of_file(name: impl fmt::Display) -> Self {
-        Self { file: name.to_string().into(), line: 0 }
+        Self { file: name.to_string().into(), line: 0, original: Vec::new() }
     }
 }
 
@@ -54,9 +64,21 @@ pub enum Entry<T> {
     Decided(Outcome),
     /// Something that the operator should know, but that is not an error.
     Remark(String),
+    /// A doubt about the next row, and the value that causes it.
+    Doubt(Doubt, String),
 }
 
 impl<T> Entry<T> {
+    /// Its row, or else the same entry for other rows.
+    fn into_row<U>(self) -> Result<T, Entry<U>> {
+        match self {
+            Self::Row(row) => Ok(row),
+            Self::Decided(outcome) => Err(Entry::Decided(outcome)),
+            Self::Remark(text) => Err(Entry::Remark(text)),
+            Self::Doubt(doubt, value) => Err(Entry::Doubt(doubt, value)),
+        }
+    }
+
     fn failed(why: impl fmt::Display) -> Self {
         Self::Decided(Outcome::Failed(why.to_string()))
     }

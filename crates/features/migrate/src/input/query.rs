@@ -16,7 +16,6 @@ use serde::Deserialize;
 use serde_json::{json, value::RawValue};
 use std::{
     collections::HashSet,
-    path::Path,
     time::{Duration, Instant},
 };
 use tokio::runtime::Handle;
@@ -154,9 +153,14 @@ impl Query {
     ///
     /// # Errors
     /// If `sink` has stopped, or the other service does not answer or refuses the app.
-    pub fn read_file(&mut self, path: &Path, sink: Sink<'_, Sent>) -> Result<(), Stopped> {
-        rows::conversations(path, &mut |place, entry| match entry {
-            Entry::Row(conversation) => match self.read(&conversation, &place, sink) {
+    pub fn read_table(
+        &mut self,
+        table: &mut super::Source,
+        options: &super::Options,
+        sink: Sink<'_, Sent>,
+    ) -> Result<(), Stopped> {
+        rows::CONVERSATIONS.read(table, options, &mut |place, entry| match entry.into_row() {
+            Ok(conversation) => match self.read(&conversation, &place, sink) {
                 Ok(()) => Ok(()),
                 Err(Failure::Conversation(why)) => sink(place, Entry::failed(why)),
                 Err(Failure::Source(why)) => {
@@ -164,8 +168,8 @@ impl Query {
                 }
                 Err(Failure::Stopped) => Err(Stopped),
             },
-            Entry::Decided(outcome) => sink(place, Entry::Decided(outcome)),
-            Entry::Remark(text) => sink(place, Entry::Remark(text)),
+            Err(Entry::Doubt(doubt, _)) => sink(place, Entry::Remark(doubt.to_string())),
+            Err(other) => sink(place, other),
         })
     }
 

@@ -2,10 +2,7 @@
 //!
 //! Other lines do not change a rank, so a message gets the same id from every log and from the query.
 
-use crate::{
-    batch::Sent,
-    contents::{self, RECALL},
-};
+use crate::{batch::Sent, contents};
 use std::{
     collections::HashMap,
     hash::{BuildHasher as _, RandomState},
@@ -25,7 +22,7 @@ pub(super) struct Ranks {
 impl Ranks {
     /// The message with its rank. Recalls and commands take none, because the query does not have them.
     pub fn rank(&mut self, message: Sent) -> Sent {
-        if message.class == RECALL || contents::left_out(&message).is_some() {
+        if message.class == Sent::RECALL || contents::left_out(&message).is_some() {
             return message;
         }
         let Sent { kind, from, to, at, .. } = &message;

@@ -1,13 +1,13 @@
 //! The tables of users, members, profiles, friends, owners and conversations.
 
 use super::{
-    Entry, Sink, Stopped,
+    Entry, Options, Sink, Source, Stopped,
     table::{self, Cell, Column},
     time,
 };
 use crate::batch::{Friend, Member, Owner, Profile, User};
 use hongyan_core::model::{Kind, Timestamp, check_id};
-use std::path::Path;
+use serde_json::value::RawValue;
 
 const fn required(names: &'static [&'static str]) -> Column {
     Column { names, is_required: true }
@@ -17,43 +17,16 @@ const fn optional(names: &'static [&'static str]) -> Column {
     Column { names, is_required: false }
 }
 
-pub(super) const USERS: [Column; 4] = [
-    required(&["userId"]),
-    optional(&["name", "userName"]),
-    optional(&["portraitUri", "portraitUrl", "portrait"]),
-    optional(&["token"]),
-];
-const MEMBERS: [Column; 5] = [
-    required(&["groupId"]),
-    required(&["userId"]),
-    optional(&["groupName"]),
-    optional(&["joinTime", "joinedAt", "joined"]),
-    optional(&["nickname"]),
-];
-const PROFILES: [Column; 3] =
-    [required(&["userId"]), optional(&["userProfile"]), optional(&["userExtProfile"])];
-const FRIENDS: [Column; 5] = [
-    required(&["userId"]),
-    required(&["targetId", "friendId"]),
-    optional(&["remarkName", "remark"]),
-    optional(&["friendExtProfile"]),
-    optional(&["time"]),
-];
-const OWNERS: [Column; 7] = [
-    required(&["groupId"]),
-    required(&["owner"]),
-    optional(&["managers"]),
-    optional(&["groupProfile"]),
-    optional(&["groupExtProfile"]),
-    optional(&["permissions"]),
-    optional(&["createTime"]),
-];
-const CONVERSATIONS: [Column; 3] =
-    [required(&["conversationType", "type"]), required(&["userId"]), required(&["targetId"])];
+/// A kind of table, with rows of the type `T`.
+pub struct Table<T> {
+    pub(super) columns: &'static [Column],
+    row: fn(&mut Cells) -> Result<T, String>,
+}
 
 /// A conversation whose history is queried.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Conversation {
+pub struct Conversation {
+    /// Its kind.
     pub kind: Kind,
     /// The user as whom it is read.
     pub user: String,
@@ -85,107 +58,208 @@ pub(super) fn id(name: &str, cell: Cell) -> Result<String, String> {
             cell.text
         ));
     }
+    if !cell.is_string && cell.text.contains(char::REPLACEMENT_CHARACTER) {
+        return Err(format!("{name} has characters that cannot be read. See --encoding"));
+    }
     if !cell.is_string && cell.text.contains(r"\\") {
         return Err(format!("{name} has two backslashes, as MySQL writes one. Export JSON lines instead"));
     }
     Ok(cell.text)
 }
 
-fn read<const N: usize, T>(
-    path: &Path,
-    columns: &[Column; N],
-    sink: Sink<'_, T>,
-    row: impl Fn([Cell; N]) -> Result<T, String>,
-) -> Result<(), Stopped> {
-    table::read_file(path, columns, &mut |place, entry| {
-        let entry = match entry {
-            Entry::Row(cells) => row(cells).into(),
-            Entry::Decided(outcome) => Entry::Decided(outcome),
-            Entry::Remark(text) => Entry::Remark(text),
-        };
-        sink(place, entry)
-    })
-}
+impl<T> Table<T> {
+    /// The names of its columns.
+    pub fn names(&self) -> impl Iterator<Item = &'static str> {
+        self.columns.iter().map(|column| column.names[0])
+    }
 
-/// Reads a table of users.
-///
-/// # Errors
-/// If `sink` has stopped.
-pub fn users(path: &Path, sink: Sink<'_, User>) -> Result<(), Stopped> {
-    read(path, &USERS, sink, |[user, name, portrait, token]| {
-        Ok(User { id: id("userId", user)?, name: name.text, portrait: portrait.text, token: token.text })
-    })
-}
+    /// Checks the names in [`Options::columns`].
+    ///
+    /// # Errors
+    /// If it has no such column.
+    pub fn check(&self, options: &Options) -> Result<(), String> {
+        let is_known = |name: &str| self.names().any(|known| table::letters(known) == table::letters(name));
+        match options.columns.iter().find(|(name, _)| !is_known(name)) {
+            Some((name, _)) => Err(format!(
+                "--column {name}: the name before = must be one of {}",
+                self.names().collect::<Vec<_>>().join(", ")
+            )),
+            None => Ok(()),
+        }
+    }
 
-/// Reads a table of members. `zone` is that of times without one, in minutes east of UTC.
-///
-/// # Errors
-/// If `sink` has stopped.
-pub fn members(path: &Path, zone: i32, sink: Sink<'_, Member>) -> Result<(), Stopped> {
-    read(path, &MEMBERS, sink, |[group, user, name, joined, nickname]| {
-        let (group, user, joined) =
-            (id("groupId", group)?, id("userId", user)?, optional_time("joinTime", &joined, zone)?);
-        Ok(Member { group, user, name: name.text, joined, nickname: nickname.text })
-    })
-}
-
-fn optional_time(name: &str, cell: &Cell, zone: i32) -> Result<Option<Timestamp>, String> {
-    let is_missing = matches!(&*cell.text, "" | "0")
-        || ["0000-00-00", "1970-01-01"].iter().any(|zero| cell.text.starts_with(zero));
-    (!is_missing).then(|| time::parse(&cell.text, zone)).transpose().map_err(|why| format!("{name} {why}"))
-}
-
-/// Reads a table of profiles.
-///
-/// # Errors
-/// If `sink` has stopped.
-pub fn profiles(path: &Path, sink: Sink<'_, Profile>) -> Result<(), Stopped> {
-    read(path, &PROFILES, sink, |[user, profile, attributes]| {
-        Ok(Profile { user: id("userId", user)?, profile: profile.text, attributes: attributes.text })
-    })
-}
-
-/// Reads a table of friends. `zone` is as for [`members`].
-///
-/// # Errors
-/// If `sink` has stopped.
-pub fn friends(path: &Path, zone: i32, sink: Sink<'_, Friend>) -> Result<(), Stopped> {
-    read(path, &FRIENDS, sink, |[user, other, remark, attributes, since]| {
-        let (user, other, since) =
-            (id("userId", user)?, id("targetId", other)?, optional_time("time", &since, zone)?);
-        Ok(Friend { user, other, remark: remark.text, attributes: attributes.text, since })
-    })
-}
-
-/// Reads a table of hosted groups. `zone` is as for [`members`].
-///
-/// # Errors
-/// If `sink` has stopped.
-pub fn owners(path: &Path, zone: i32, sink: Sink<'_, Owner>) -> Result<(), Stopped> {
-    read(path, &OWNERS, sink, |[group, owner, managers, profile, attributes, permissions, created]| {
-        let split = |_| {
-            managers.text.split(',').map(str::trim).filter(|id| !id.is_empty()).map(String::from).collect()
-        };
-        Ok(Owner {
-            group: id("groupId", group)?,
-            owner: id("owner", owner)?,
-            managers: serde_json::from_str(&managers.text).unwrap_or_else(split),
-            profile: profile.text,
-            attributes: attributes.text,
-            permissions: permissions.text,
-            created: optional_time("createTime", &created, zone)?,
+    pub(crate) fn read(
+        &self,
+        source: &mut Source,
+        options: &Options,
+        sink: Sink<'_, T>,
+    ) -> Result<(), Stopped> {
+        table::read_source(source, self.columns, options, &mut |place, entry| {
+            let row = |cells: Vec<Cell>| {
+                (self.row)(&mut Cells { rest: self.columns.iter().zip(cells), zone: options.zone })
+            };
+            sink(place, entry.into_row().map_or_else(|other| other, |cells| Entry::from(row(cells))))
         })
-    })
+    }
 }
 
-pub(super) fn conversations(path: &Path, sink: Sink<'_, Conversation>) -> Result<(), Stopped> {
-    read(path, &CONVERSATIONS, sink, |[kind, user, target]| {
-        let kind = match &*kind.text.to_lowercase() {
+/// The cells of a row. Each method takes the next one.
+struct Cells {
+    rest: std::iter::Zip<std::slice::Iter<'static, Column>, std::vec::IntoIter<Cell>>,
+    zone: i32,
+}
+
+impl Cells {
+    fn take(&mut self) -> (&'static str, Cell) {
+        self.rest.next().map(|(column, cell)| (column.names[0], cell)).unwrap_or_default()
+    }
+
+    fn text(&mut self) -> String {
+        self.take().1.text
+    }
+
+    fn id(&mut self) -> Result<String, String> {
+        let (name, cell) = self.take();
+        id(name, cell)
+    }
+
+    fn time(&mut self) -> Result<Option<Timestamp>, String> {
+        let (name, Cell { text, .. }) = self.take();
+        let is_missing = matches!(&*text, "" | "0")
+            || ["0000-00-00", "1970-01-01"].iter().any(|zero| text.starts_with(zero));
+        (!is_missing)
+            .then(|| time::parse(&text, self.zone))
+            .transpose()
+            .map_err(|why| format!("{name} {why}"))
+    }
+
+    /// A JSON list, an array of PostgreSQL, or ids with commas.
+    fn ids(&mut self) -> Result<Vec<String>, String> {
+        let (name, Cell { text, .. }) = self.take();
+        let mut ids: Vec<_> = if let Ok(list) = serde_json::from_str::<Vec<&RawValue>>(&text) {
+            let ids = list.into_iter().map(|id| Some(Cell::of_extended_json(id)?.text));
+            ids.collect::<Option<_>>().ok_or_else(|| format!("{name} must be a list of ids"))?
+        } else if let Some(array) = text.strip_prefix('{').and_then(|text| text.strip_suffix('}')) {
+            array_items(array).ok_or_else(|| format!("{name} is not an array of ids"))?
+        } else {
+            text.split(',').map(|id| id.trim().into()).collect()
+        };
+        ids.retain(|id| !id.is_empty());
+        Ok(ids)
+    }
+}
+
+/// PostgreSQL quotes the items of an array like JSON, but only where that is needed.
+fn array_items(mut rest: &str) -> Option<Vec<String>> {
+    let mut items = Vec::new();
+    while !rest.is_empty() {
+        let mut end = rest.find(',').unwrap_or(rest.len());
+        if rest.starts_with('"') {
+            let quoted: &RawValue =
+                serde::Deserialize::deserialize(&mut serde_json::Deserializer::from_str(rest)).ok()?;
+            items.push(Cell::of_json(quoted)?.text);
+            end = quoted.get().len();
+        } else {
+            items.push(Cell::of_csv(&rest[..end]).text);
+        }
+        rest = rest[end..].trim_start_matches(',');
+    }
+    Some(items)
+}
+
+/// Users and their tokens.
+pub const USERS: Table<User> = Table {
+    columns: &[
+        required(&["userId"]),
+        optional(&["name", "userName"]),
+        optional(&["portraitUri", "portraitUrl", "portrait"]),
+        optional(&["token"]),
+    ],
+    row: |cells| {
+        Ok(User { id: cells.id()?, name: cells.text(), portrait: cells.text(), token: cells.text() })
+    },
+};
+
+/// Members of groups.
+pub const MEMBERS: Table<Member> = Table {
+    columns: &[
+        required(&["groupId"]),
+        required(&["userId"]),
+        optional(&["groupName"]),
+        optional(&["joinTime", "joinedAt", "joined"]),
+        optional(&["nickname"]),
+    ],
+    row: |cells| {
+        Ok(Member {
+            group: cells.id()?,
+            user: cells.id()?,
+            name: cells.text(),
+            joined: cells.time()?,
+            nickname: cells.text(),
+        })
+    },
+};
+
+/// Profiles.
+pub const PROFILES: Table<Profile> = Table {
+    columns: &[required(&["userId"]), optional(&["userProfile"]), optional(&["userExtProfile"])],
+    row: |cells| Ok(Profile { user: cells.id()?, profile: cells.text(), attributes: cells.text() }),
+};
+
+/// Friendships.
+pub const FRIENDS: Table<Friend> = Table {
+    columns: &[
+        required(&["userId"]),
+        required(&["targetId", "friendId"]),
+        optional(&["remarkName", "remark"]),
+        optional(&["friendExtProfile"]),
+        optional(&["time"]),
+    ],
+    row: |cells| {
+        Ok(Friend {
+            user: cells.id()?,
+            other: cells.id()?,
+            remark: cells.text(),
+            attributes: cells.text(),
+            since: cells.time()?,
+        })
+    },
+};
+
+/// Hosted groups.
+pub const OWNERS: Table<Owner> = Table {
+    columns: &[
+        required(&["groupId"]),
+        required(&["owner"]),
+        optional(&["managers"]),
+        optional(&["groupProfile"]),
+        optional(&["groupExtProfile"]),
+        optional(&["permissions"]),
+        optional(&["createTime"]),
+    ],
+    row: |cells| {
+        Ok(Owner {
+            group: cells.id()?,
+            owner: cells.id()?,
+            managers: cells.ids()?,
+            profile: cells.text(),
+            attributes: cells.text(),
+            permissions: cells.text(),
+            created: cells.time()?,
+        })
+    },
+};
+
+/// Conversations whose histories are queried.
+pub const CONVERSATIONS: Table<Conversation> = Table {
+    columns: &[required(&["conversationType", "type"]), required(&["userId"]), required(&["targetId"])],
+    row: |cells| {
+        let kind = match &*cells.text().to_lowercase() {
             "1" | "private" => Kind::Private,
             "3" | "group" => Kind::Group,
             "4" | "chatroom" => Kind::Chatroom,
             _ => return Err("conversationType must be 1 (private), 3 (group) or 4 (chatroom)".into()),
         };
-        Ok(Conversation { kind, user: id("userId", user)?, target: id("targetId", target)? })
-    })
-}
+        Ok(Conversation { kind, user: cells.id()?, target: cells.id()? })
+    },
+};

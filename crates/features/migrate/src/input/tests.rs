@@ -1,4 +1,7 @@
-use super::{Entry, Place, Sink, Stopped, fuzz, lines::MAX_LINE, logs::Logs, rows};
+use super::{
+    Deleted, Entry, Filter, Options, Place, Sink, Source, Stopped, fuzz, lines::MAX_LINE, logs::Logs,
+    rejected, rows,
+};
 use crate::batch::{Outcome, Reason, Sent, User};
 use hongyan_core::model::Kind;
 use proptest::prelude::*;
@@ -16,12 +19,20 @@ fn read<T>(
         match entry {
             Entry::Row(row) => rows.push(row),
             Entry::Decided(outcome) => outcomes.push((place.line, outcome)),
-            Entry::Remark(_) => {}
+            Entry::Remark(_) | Entry::Doubt(..) => {}
         }
         Ok(())
     })
     .unwrap();
     (rows, outcomes)
+}
+
+fn options() -> Options {
+    Options { zone: 480, ..Options::default() }
+}
+
+fn table<T>(table: &rows::Table<T>, options: Options) -> impl Fn(&Path, Sink<'_, T>) -> Result<(), Stopped> {
+    move |path, sink| table.read(&mut Source::new(path, Path::new("")), &options, sink)
 }
 
 fn user(id: &str, name: &str) -> User {
@@ -38,7 +49,7 @@ fn assert_failures(outcomes: &[(u64, Outcome)], expected: &[(u64, &str)]) {
 }
 
 fn logs(bytes: impl AsRef<[u8]>) -> (Vec<Sent>, Vec<(u64, Outcome)>) {
-    read(bytes, |path, sink| Logs { key: "app".into(), zone: 480 }.read_file(path, sink))
+    read(bytes, |path, sink| Logs { key: "app".into(), options: options() }.read_file(path, sink))
 }
 
 #[test]
@@ -62,7 +73,7 @@ fn tables_give_the_same_users_however_they_were_saved() {
         "{\"userId\":\"007\",\"name\":\"张三\",\"token\":null}\n\n{\"user_id\":\"bo\",\"name\":\"Bo, 联通\",\"x\":[]}".as_bytes(),
     ] {
         let expected = (vec![user("007", "张三"), user("bo", "Bo, 联通")], Vec::new());
-        assert_eq!(read(bytes, rows::users), expected, "{}", String::from_utf8_lossy(bytes));
+        assert_eq!(read(bytes, table(&rows::USERS, options())), expected, "{}", String::from_utf8_lossy(bytes));
     }
 }
 
@@ -72,7 +83,7 @@ fn a_bad_line_is_reported_and_the_rest_is_read() {
     let text = format!(
         "userId,name\n1.38E+10,a\nann,\"open\nbo,Bo\ncy,\"Cy\"\n1001.0,b\ndi,too,many\nshort\n,c\ned,{long}\n12e45,中\n13800000000,文\n"
     );
-    let (users, outcomes) = read([text.as_bytes(), b"x,\xff\n"].concat(), rows::users);
+    let (users, outcomes) = read([text.as_bytes(), b"x,\xff\n"].concat(), table(&rows::USERS, options()));
     assert_eq!(users, [user("bo", "Bo"), user("cy", "Cy"), user("12e45", "中"), user("13800000000", "文")]);
     assert_failures(
         &outcomes,
@@ -100,7 +111,7 @@ fn a_file_that_cannot_be_understood_is_refused_with_the_cause() {
         (b"[{\"userId\":\"ann\"}]", 0, "JSON array"),
         (b"", 0, "empty"),
     ] {
-        let (users, outcomes) = read(bytes, rows::users);
+        let (users, outcomes) = read(bytes, table(&rows::USERS, options()));
         assert_eq!(users, []);
         assert_failures(&outcomes, &[(line, cause)]);
     }
@@ -115,7 +126,7 @@ CORP\\cy,Cy
 CORP\di,\\o/ "Di"
 CORP\ed,"Ed ""E"""
 "#;
-    let (users, outcomes) = read(text, rows::users);
+    let (users, outcomes) = read(text, table(&rows::USERS, options()));
     assert_eq!(users, [user(r"CORP\di", r#"\\o/ "Di""#), user(r"CORP\ed", r#"Ed "E""#)]);
     assert_failures(&outcomes, &[2, 3, 4].map(|line| (line, "MySQL")));
 }
@@ -133,8 +144,10 @@ fn a_rank_depends_only_on_the_conversation_and_the_millisecond() {
 
 #[test]
 fn json_numbers_keep_all_their_digits() {
-    let (users, outcomes) =
-        read("{\"userId\":123456789012345678901}\n{\"userId\":1.38e10}\n{\"userId\":\"1.0\"}", rows::users);
+    let (users, outcomes) = read(
+        "{\"userId\":123456789012345678901}\n{\"userId\":1.38e10}\n{\"userId\":\"1.0\"}",
+        table(&rows::USERS, options()),
+    );
     assert_eq!(users, [user("123456789012345678901", ""), user("1.0", "")]);
     assert_failures(&outcomes, &[(2, "spreadsheet")]);
 }
@@ -142,7 +155,7 @@ fn json_numbers_keep_all_their_digits() {
 #[test]
 fn members_have_a_time_or_none() {
     let text = "groupId,userId,joinTime\ng,ann,2022-01-21 15:40:00\ng,bo,\ng,cy,21/01/2022\n";
-    let (members, outcomes) = read(text, |path, sink| rows::members(path, 480, sink));
+    let (members, outcomes) = read(text, table(&rows::MEMBERS, options()));
     let times: Vec<_> =
         members.iter().map(|member| member.joined.map(hongyan_core::model::Timestamp::millis)).collect();
     assert_eq!(times, [Some(1_642_750_800_000), None]);
@@ -208,11 +221,104 @@ fn bad_lines_of_a_log_name_their_cause() {
     assert_failures(&logs(gzip.finish().unwrap()).1, &[(0, "Unpack it first")]);
 }
 
+#[test]
+fn no_line_within_a_quoted_value_becomes_a_row() {
+    let long = "\nx,y".repeat(1_000);
+    let text = format!(
+        "userId,name\nann,\"Ann{long}\"\nbo,\"Bo\nx,y\n\",extra\ncy,\"Cy\nx,y\nz \\\"q\\\"\"\ndi,\"Di#\nx,y\n\"\ned,中\nfay,文\n"
+    );
+    let bytes: Vec<_> = text.bytes().map(|byte| if byte == b'#' { 0xff } else { byte }).collect();
+    let (users, outcomes) = read(bytes, table(&rows::USERS, options()));
+    assert_eq!(users, [user("ann", &format!("Ann{long}")), user("ed", "中"), user("fay", "文")]);
+    assert_failures(&outcomes, &[(1_003, "has 3 cells"), (1_006, "to line 1008"), (1_009, "UTF-8")]);
+}
+
+#[test]
+fn a_named_encoding_replaces_the_guess() {
+    for (encoding, name) in [("cp949", "김민수"), ("big5", "王大明"), ("gbk", "郑伟"), ("latin1", "Müller")]
+    {
+        let encoding = Options::encoding_named(encoding);
+        let text = format!("userId,name\nann,{name}\n");
+        let (users, _) =
+            read(encoding.unwrap().encode(&text).0, table(&rows::USERS, Options { encoding, ..options() }));
+        assert_eq!(users, [user("ann", name)]);
+    }
+}
+
+#[test]
+fn columns_are_mapped_and_rows_filtered() {
+    let filter =
+        |column: &str, is_equal, value: &str| Filter { column: column.into(), is_equal, value: value.into() };
+    let options = Options {
+        columns: vec![("userId".into(), "_id".into()), ("name".into(), String::new())],
+        filters: vec![filter("状态", true, "1"), filter("状态", true, "2"), filter("name", false, "")],
+        ..options()
+    };
+    let (users, _) = read(
+        "id,_id,name,状态\n1,a,A,1\n2,b,B,2\n3,c,C,3\n4,d,NULL,1\n",
+        table(&rows::USERS, options.clone()),
+    );
+    assert_eq!(users, [user("a", ""), user("b", "")]);
+    assert_failures(&read("_id,name\na,A\n", table(&rows::USERS, options)).1, &[(1, "no column \"状态\"")]);
+}
+
+#[test]
+fn lists_of_managers_are_read_as_databases_write_them() {
+    for (list, second) in [
+        (r#""7,bo""#, "bo"),
+        ("[7,8]", "8"),
+        (r#"[7,{"$oid":"ab"},null]"#, "ab"),
+        (r#""{7,\"b, \\\"o\",NULL}""#, "b, \"o"),
+    ] {
+        let (owners, _) = read(
+            format!(r#"{{"groupId":"g","owner":"ann","managers":{list}}}"#),
+            table(&rows::OWNERS, options()),
+        );
+        assert_eq!(owners[0].managers, ["7", second]);
+    }
+}
+
+/// `exports/README.md` has the data and the commands.
+#[test]
+fn the_exports_of_real_programs_give_the_same_members() {
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("exports");
+    for name in [
+        "psql.csv",
+        "psql.txt",
+        "psql.jsonl",
+        "mariadb.tsv",
+        "mariadb.txt",
+        "mariadb.jsonl",
+        "calc.csv",
+        "calc-gbk.csv",
+        "calc-utf16.tsv",
+    ] {
+        let options = Options { deleted: Some(Deleted::Skip), ..options() };
+        let (members, outcomes) =
+            read(std::fs::read(directory.join(name)).unwrap(), table(&rows::MEMBERS, options));
+        let seen: Vec<_> = members
+            .iter()
+            .map(|of| (&*of.group, &*of.user, &*of.nickname, of.joined.map(|at| at.0)))
+            .collect();
+        let first = ("007", "1234567890123456789", "张三; \"San\", Jr.", Some(1_642_750_800_000_000));
+        assert_eq!(seen, [first, ("007", "2", "", None)], "{name}");
+        assert!(matches!(outcomes[..], [(_, Outcome::LeftOut(Reason::Deleted))]), "{name}: {outcomes:?}");
+    }
+}
+
 proptest! {
     #[test]
-    fn any_name_survives_quoting(name in "[a-z\"',;|\t 雁]{0,12}", separator in "[,;\t|]") {
+    fn a_rejected_value_is_no_formula_and_is_read_again(name in "[aN0.=+@'\\\\\",\n 雁-]{0,8}") {
+        let line = rejected::line(["", "ann", &super::table::Cell { text: name.clone(), is_string: true }.to_csv()]);
+        prop_assert!(line["\"\",\"ann\",\"".len()..].starts_with(['a', 'N', '雁', '\'', '"']));
+        let text = rejected::line([rejected::ERROR, "userId", "name"]) + &line;
+        prop_assert_eq!(read(text, table(&rows::USERS, options())), (vec![user("ann", &name)], Vec::new()));
+    }
+
+    #[test]
+    fn any_name_survives_quoting(name in "[a-z\"',;|\t\n 雁]{0,12}", separator in "[,;\t|]") {
         let text = format!("userId{separator}name\nann{separator}\"{}\"\n", name.replace('"', "\"\""));
-        prop_assert_eq!(read(text, rows::users), (vec![user("ann", name.trim())], Vec::new()));
+        prop_assert_eq!(read(text, table(&rows::USERS, options())), (vec![user("ann", name.trim())], Vec::new()));
     }
 
     #[test]

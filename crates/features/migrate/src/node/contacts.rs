@@ -1,6 +1,6 @@
 //! Decides what a batch of profiles, friends or owners changes. The rules are those of the server API.
 
-use super::{Plan, Rules};
+use super::{Plan, Rules, Skipped};
 use crate::batch::{Friend, Outcome, Owner, Profile, Reason};
 use hongyan_core::{
     contacts::{
@@ -8,72 +8,29 @@ use hongyan_core::{
         friends::{MAX_FRIENDS, check_notes},
         groups, profiles, vendor,
     },
-    log::{Fact, FactKey, FactValue, GroupKey},
-    model::{Kind, Timestamp, UserId, UserKey},
+    log::{Fact, FactKey, FactValue},
+    model::{Timestamp, UserId, UserKey},
     read::{self, View, friends, records},
-    replica::Refused,
-    store::{Result as StoreResult, StoreError},
+    store::Result as StoreResult,
 };
 use hongyan_server::api::parameter::{MAX_PORTRAIT, MAX_USER_NAME};
 use serde_json::json;
-use std::collections::HashMap;
-
-/// Why a row is not imported.
-enum Skipped {
-    Row(Outcome),
-    /// The whole batch fails.
-    Store(StoreError),
-}
-
-impl From<StoreError> for Skipped {
-    fn from(error: StoreError) -> Self {
-        Self::Store(error)
-    }
-}
-
-impl From<Refused> for Skipped {
-    fn from(why: Refused) -> Self {
-        Self::Row(why.to_string().into())
-    }
-}
-
-impl From<String> for Skipped {
-    fn from(why: String) -> Self {
-        Self::Row(why.into())
-    }
-}
+use std::{collections::HashMap, sync::Arc};
 
 type Facts = Result<Vec<(FactKey, FactValue)>, Skipped>;
 
 /// Plans the facts that `decide` returns for each row.
-fn plan<T>(view: View<'_>, rows: &[T], mut decide: impl FnMut(&Plan, &T) -> Facts) -> StoreResult<Plan> {
+fn plan<T>(view: View<'_>, rows: &[T], mut decide: impl FnMut(&mut Plan, &T) -> Facts) -> StoreResult<Plan> {
     let mut plan = Plan::default();
     for row in rows {
-        let facts = match decide(&plan, row) {
-            Ok(facts) => facts,
-            Err(Skipped::Store(error)) => return Err(error),
-            Err(Skipped::Row(outcome)) => {
-                plan.outcomes.push(outcome);
-                continue;
-            }
-        };
-        let keys: Vec<_> =
-            facts.iter().map(|(key, _)| key.clone()).filter(|key| !plan.facts.contains_key(key)).collect();
-        let stored = view.store.facts_of(&keys)?;
-        plan.facts.extend(keys.into_iter().zip(stored).filter_map(|(key, fact)| Some((key, fact?))));
         plan.add(|plan| {
+            let facts = decide(plan, row)?;
+            plan.load(view, facts.iter().map(|(key, _)| key.clone()).collect())?;
             facts.into_iter().for_each(|(key, value)| plan.set(key, value));
             Ok(())
-        });
+        })?;
     }
     Ok(plan)
-}
-
-impl Plan {
-    /// A fact as it is after the rows so far.
-    fn fact(&self, view: View<'_>, key: &FactKey) -> StoreResult<Option<Fact>> {
-        self.facts.get(key).map_or_else(|| view.store.fact(key), |fact| Ok(Some(fact.clone())))
-    }
 }
 
 pub(super) fn record(value: &impl serde::Serialize) -> FactValue {
@@ -98,37 +55,73 @@ fn past(rules: &Rules, name: &str, time: Option<Timestamp>) -> Result<Option<Tim
 }
 
 fn app_rules(rules: &Rules) -> contacts::Rules {
-    rules.apps.get(&rules.app).map(|app| app.contacts.rules(rules.options.contacts)).unwrap_or_default()
+    rules
+        .apps
+        .get(&rules.settings.app)
+        .map(|app| app.contacts.rules(rules.options.contacts))
+        .unwrap_or_default()
+}
+
+/// The name, the picture and the other values of a row. An empty one of those removes its key.
+pub(super) fn profile_of(
+    rules: &Rules,
+    row: &Profile,
+) -> Result<([Option<Arc<str>>; 2], profiles::Details), Skipped> {
+    let app = app_rules(rules);
+    let mut fields = vendor::members("userProfile", &row.profile)?;
+    let attributes = vendor::members("userExtProfile", &row.attributes)?;
+    fields.retain(|name, value| {
+        !value.is_empty() || profiles::Field::ALL.iter().any(|field| *field.vendor_name() == **name)
+    });
+    let (removals, attributes): (contacts::Attributes, _) =
+        attributes.into_iter().partition(|(_, value)| value.is_empty());
+    let texts = vendor::take_name(&mut fields, [MAX_USER_NAME, MAX_PORTRAIT])?;
+    let mut details = vendor::details(fields, attributes)?;
+    details.check(&app)?;
+    details.attributes.extend(removals);
+    Ok((texts, details))
 }
 
 pub(super) fn of_profiles(view: View<'_>, rules: &Rules, rows: &[Profile]) -> StoreResult<Plan> {
-    let app = app_rules(rules);
     plan(view, rows, |plan, row| {
         let user = user(view, rules, "userId", &row.user)?;
-        let mut fields = vendor::members("userProfile", &row.profile)?;
-        let mut attributes = vendor::members("userExtProfile", &row.attributes)?;
-        fields.retain(|_, value| !value.is_empty());
-        attributes.retain(|_, value| !value.is_empty());
-        let texts = vendor::take_name(&mut fields, [MAX_USER_NAME, MAX_PORTRAIT])?;
-        let details = vendor::details(fields, attributes)?;
-        details.check(&app)?;
-        let keys = [FactKey::Name(user.clone()), FactKey::Portrait(user.clone())];
-        let mut facts: Vec<_> = keys
+        let (texts, details) = profile_of(rules, row)?;
+        let known = plan.fact(view, &profiles::Details::key(&user))?;
+        if !known.as_ref().is_none_or(Fact::is_imported) {
+            plan.doubt();
+        }
+        let handle = details.handle().cloned();
+        if let Some(merged) = profiles::Stored::imported(known.as_ref(), details) {
+            if let Some(handle) = handle.filter(|handle| merged.details.handle() == Some(handle)) {
+                claim(view, plan, &user, &handle)?;
+            }
+            plan.revise(profiles::Details::key(&user), record(&merged));
+        }
+        let keys = [FactKey::Name(user.clone()), FactKey::Portrait(user)];
+        Ok(keys
             .into_iter()
             .zip(texts)
             .filter_map(|(key, text)| Some((key, FactValue::Text(text?))))
-            .collect();
-        if let Some(handle) = details.handle() {
-            let key = profiles::handle_key(user.app(), handle);
-            let holder = plan.fact(view, &key)?.as_ref().and_then(records::value::<String>);
-            if holder.is_some_and(|holder| holder != user.id()) {
-                return Err("uniqueId belongs to another user".to_owned().into());
-            }
-            facts.push((key, record(&user.id())));
-        }
-        facts.extend((!details.is_empty()).then(|| (profiles::Details::key(&user), record(&details))));
-        Ok(facts)
+            .collect())
     })
+}
+
+/// An earlier claim counts only while its user's profile has the handle.
+fn claim(view: View<'_>, plan: &mut Plan, user: &UserKey, handle: &str) -> Result<(), Skipped> {
+    let key = profiles::handle_key(user.app(), handle);
+    let holder = plan.fact(view, &key)?.as_ref().and_then(records::value::<String>);
+    if let Some(holder) = holder.and_then(|id| user.sibling(&id).ok()) {
+        if holder == *user {
+            return Ok(());
+        }
+        let theirs = plan.fact(view, &profiles::Details::key(&holder))?;
+        let theirs: profiles::Details = theirs.as_ref().and_then(records::value).unwrap_or_default();
+        if theirs.handle().is_some_and(|theirs| theirs.eq_ignore_ascii_case(handle)) {
+            return Err("uniqueId belongs to another user".to_owned().into());
+        }
+    }
+    plan.revise(key, record(&user.id()));
+    Ok(())
 }
 
 pub(super) fn of_friends(view: View<'_>, rules: &Rules, rows: &[Friend]) -> StoreResult<Plan> {
@@ -145,7 +138,7 @@ pub(super) fn of_friends(view: View<'_>, rules: &Rules, rows: &[Friend]) -> Stor
         let since = past(rules, "time", row.since)?.unwrap_or(rules.now);
         let halves =
             [plan.fact(view, &friends::key(&one, &other))?, plan.fact(view, &friends::key(&other, &one))?];
-        if halves.iter().flatten().any(|half| half.value.is_none()) {
+        if halves.iter().flatten().any(|half| half.value.is_none() && !half.is_imported()) {
             return Err(Skipped::Row(Outcome::LeftOut(Reason::Unfriended)));
         }
         let [own, theirs] = halves.map(|half| half.as_ref().and_then(records::value::<friends::Friend>));
@@ -178,8 +171,9 @@ pub(super) fn of_friends(view: View<'_>, rules: &Rules, rows: &[Friend]) -> Stor
 
 pub(super) fn of_owners(view: View<'_>, rules: &Rules, rows: &[Owner]) -> StoreResult<Plan> {
     let app = app_rules(rules);
-    plan(view, rows, |_, row| {
-        let key = GroupKey::new(Kind::Group, rules.key("groupId", &row.group)?);
+    plan(view, rows, |plan, row| {
+        let key = rules.group(&row.group)?;
+        plan.doubt();
         if read::dismissed(view, &key)? > Timestamp::ZERO {
             return Err(Skipped::Row(Outcome::LeftOut(Reason::Dismissed)));
         }

@@ -4,7 +4,7 @@
 //! the address guard. A file belongs to the sender of its message. A record remembers the copy, so that a link is copied once.
 
 use super::messages::Step;
-use crate::batch::{Copying, Outcome, Settings};
+use crate::batch::{Copying, Mode, Outcome, Settings};
 use bytes::Bytes;
 use futures_util::{StreamExt as _, stream};
 use hongyan_core::{
@@ -78,7 +78,10 @@ pub(super) fn is_listed(hosts: &[String], url: &Url) -> bool {
 }
 
 /// Passes each string of a content that can be a link to `change`, which returns a replacement. `content` is the user's own text.
-fn replace_links(content: &Content, mut change: impl FnMut(&str) -> Option<String>) -> Option<String> {
+pub(super) fn replace_links(
+    content: &Content,
+    mut change: impl FnMut(&str) -> Option<String>,
+) -> Option<String> {
     let rewritten = json_strings::rewrite(str::from_utf8(content.json()).ok()?, |found| {
         let is_link =
             !found.is_name && !matches!(found.name, "" | "content") && found.text.starts_with("http");
@@ -104,6 +107,11 @@ pub(super) fn other_hosts(listed: &[String], steps: &[Step]) -> BTreeMap<String,
     hosts
 }
 
+/// The name of the record that remembers the copy of a file.
+pub(super) fn record_name(url: &Url) -> String {
+    hex::encode(&Sha256::digest(url.as_str())[..16])
+}
+
 /// The name of a linked file: that beside the link, also in a quote, or else that in the link.
 fn name(message: &Message, link: &str, url: &Url) -> String {
     let content = json::parse(message.content.text()).unwrap_or_default();
@@ -122,7 +130,14 @@ impl<'a> Copier<'a> {
         let allow_hosts = settings.copying.private_hosts.clone();
         let client =
             Client::new(Options { public_only: true, allow_hosts, use_proxy: true, ..Options::default() });
-        Self { hub, files, copying: &settings.copying, is_dry_run: settings.dry_run, max_content, client }
+        Self {
+            hub,
+            files,
+            copying: &settings.copying,
+            is_dry_run: settings.mode != Mode::Import,
+            max_content,
+            client,
+        }
     }
 
     /// The links of a message to the listed hosts.
@@ -183,7 +198,7 @@ impl<'a> Copier<'a> {
 
     async fn copy(&self, owner: &UserKey, name: &str, url: Url) -> Copied {
         let not_now = |error: &dyn std::fmt::Display| NotCopied::NotNow(error.to_string());
-        let record = hex::encode(&Sha256::digest(url.as_str())[..16]);
+        let record = record_name(&url);
         let known = self
             .hub
             .record::<String>(Table::COPIED_FILES, owner, &record)

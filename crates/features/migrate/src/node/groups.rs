@@ -2,23 +2,17 @@
 //!
 //! An imported join has the time of the join in the other service. Every leave here is later, and therefore wins.
 
-use super::{Plan, Rules, check_length};
+use super::{Plan, Rules, Skipped, check_length};
 use crate::batch::{Member, Outcome, Reason};
 use hongyan_core::{
     contacts::groups::MemberDetails,
     log::{Changes, FactKey, FactValue, GroupKey, GroupSetting},
     model::{Kind, Timestamp, UserId, UserKey},
     read::{self, View},
-    replica::Request,
     store::Result as StoreResult,
 };
 use hongyan_server::api::parameter::MAX_GROUP_NAME;
 use std::collections::{HashMap, hash_map::Entry};
-
-/// The time of a join that is before all messages.
-const ALWAYS: Timestamp = Timestamp(1);
-/// The time of the leave that cancels such a join. It comes with every join that has a time, so the order of imports does not matter.
-const CANCELLED: Timestamp = Timestamp(2);
 
 /// What is known of a group.
 struct Group {
@@ -42,8 +36,7 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: &[Member]) -> StoreResul
         let group = match groups.entry(key.clone()) {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(place) => {
-                let name = FactKey::Group(GroupSetting::Name, key.clone());
-                plan.facts.extend(view.store.fact(&name)?.map(|fact| (name, fact)));
+                plan.load(view, vec![FactKey::Group(GroupSetting::Name, key.clone())])?;
                 place.insert(Group {
                     is_dismissed: read::dismissed(view, &key)? > Timestamp::ZERO,
                     is_discussion: read::group_or_discussion(view, key.key.clone())?.kind == Kind::Discussion,
@@ -56,16 +49,13 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: &[Member]) -> StoreResul
             group.changes.insert(user.clone(), view.store.member(key.conversation(), user.id())?);
         }
         if !row.nickname.is_empty() {
-            let key = MemberDetails::key(&key, &user);
-            if !plan.facts.contains_key(&key) {
-                plan.facts.extend(view.store.fact(&key)?.map(|fact| (key, fact)));
-            }
+            plan.load(view, vec![MemberDetails::key(&key, &user)])?;
         }
         let is_erased = view.store.erasure(UserId::of(&user))?.is_some();
         plan.add(|plan| match is_erased {
-            true => Err(Outcome::LeftOut(Reason::Erased)),
+            true => Err(Outcome::LeftOut(Reason::Erased).into()),
             false => add_member(plan, rules, row, (key, user), group),
-        });
+        })?;
     }
     Ok(Plan { groups: groups.into_keys().collect(), ..plan })
 }
@@ -80,23 +70,7 @@ fn check(rules: &Rules, row: &Member) -> Result<(GroupKey, UserKey), String> {
     if row.joined.is_some_and(|joined| joined > rules.now) {
         return Err("joinTime is in the future. Check its time zone, see --timezone".into());
     }
-    Ok((GroupKey::new(Kind::Group, rules.key("groupId", &row.group)?), rules.key("userId", &row.user)?))
-}
-
-/// The joins and leaves that a row adds, in the order in which they are written. A member whom the back end has added here also gets
-/// the imported history.
-fn additions(changes: &Changes, joined: Option<Timestamp>) -> Vec<(Timestamp, bool)> {
-    let has = |change| changes.iter().any(|known| known == change);
-    let Some(joined) = joined else {
-        return if has((CANCELLED, false)) || has((ALWAYS, true)) {
-            Vec::new()
-        } else {
-            vec![(ALWAYS, true)]
-        };
-    };
-    let is_earliest = changes.iter().all(|(at, _)| at <= CANCELLED || joined < at);
-    let join = is_earliest.then_some((joined, true));
-    join.into_iter().chain(Some((CANCELLED, false)).filter(|leave| !has(*leave))).collect()
+    Ok((rules.group(&row.group)?, rules.key("userId", &row.user)?))
 }
 
 fn add_member(
@@ -105,32 +79,33 @@ fn add_member(
     row: &Member,
     (key, user): (GroupKey, UserKey),
     group: &mut Group,
-) -> Result<(), Outcome> {
+) -> Result<(), Skipped> {
     let changes = group.changes.entry(user.clone()).or_default();
     if group.is_discussion {
         return Err("groupId is the id of a discussion".to_owned().into());
     }
     if group.is_dismissed {
-        return Err(Outcome::LeftOut(Reason::Dismissed));
+        return Err(Outcome::LeftOut(Reason::Dismissed).into());
     }
-    let has_left = !changes.is_empty() && !changes.is_member();
-    if changes.is_empty() {
+    let has_left = changes.has_left_here();
+    if !changes.is_member() && !has_left {
         let max = rules.options.max_members;
         if group.size >= max {
             return Err(format!("the group has {max} members already (groups.max_members)").into());
         }
         group.size += 1;
     }
-    // An earlier import can have let a former member see too much.
-    let joined = row.joined.filter(|joined| *joined > CANCELLED);
-    let is_wanted = !has_left || joined.is_some() && changes.was_member(ALWAYS);
-    for (at, joins) in additions(changes, joined).into_iter().filter(|_| is_wanted) {
+    for (at, joins) in changes.import(row.joined, rules.settings.is_complete) {
         changes.add(at, joins);
-        let request = if joins { Request::JoinAt } else { Request::LeaveAt };
-        plan.requests.push((user.clone(), request(key.clone(), at)));
+        plan.change(&key, &user, (at, joins));
+    }
+    if super::compare::history(row.joined, |at| changes.was_member(at)).is_some()
+        || changes.term() > Timestamp::ZERO
+    {
+        plan.doubt();
     }
     if has_left {
-        return Err(Outcome::LeftOut(Reason::Left));
+        return Err(Outcome::LeftOut(Reason::Left).into());
     }
     if !row.nickname.is_empty() {
         plan.set(MemberDetails::key(&key, &user), super::contacts::record(&details(row)));

@@ -6,12 +6,10 @@
 use super::Rules;
 use crate::{
     batch::{Outcome, Reason, Sent},
-    contents::{self, RECALL},
+    contents,
 };
 use hongyan_core::{
-    model::{
-        Clock, Content, ConversationId, Flags, Kind, Marks, Message, OldId, Timestamp, UserId, check_id, json,
-    },
+    model::{Clock, Content, ConversationId, Flags, Kind, Marks, Message, OldId, UserId, check_id},
     read::{self, View},
     store::Result as StoreResult,
 };
@@ -35,7 +33,7 @@ impl From<Outcome> for Step {
     }
 }
 
-const fn is_recalled(message: &Message) -> bool {
+pub(super) const fn is_recalled(message: &Message) -> bool {
     message.flags.has(Flags::RECALLED)
 }
 
@@ -128,14 +126,14 @@ fn recalled(known: &Message, row: &Message) -> Result<Message, Outcome> {
 }
 
 /// Whether an erasure covers the message, whatever its time.
-fn is_erased(view: View<'_>, message: &Message) -> StoreResult<bool> {
+pub(super) fn is_erased(view: View<'_>, message: &Message) -> StoreResult<bool> {
     let is_erased =
         |id: &str| view.store.erasure(UserId::in_app(message.from.app(), id)).map(|at| at.is_some());
     Ok(is_erased(message.from.id())? || message.kind == Kind::System && is_erased(&message.to)?)
 }
 
 /// The message for a row. For a recall, the recalled message as far as the recall tells.
-fn convert(rules: &Rules, mut row: Sent) -> Result<(OldId, Message), Outcome> {
+pub(super) fn convert(rules: &Rules, mut row: Sent) -> Result<(OldId, Message), Outcome> {
     check_id(&row.class).map_err(|bad| format!("the class {bad}"))?;
     if let Some(reason) = contents::left_out(&row) {
         return Err(Outcome::LeftOut(reason));
@@ -146,12 +144,8 @@ fn convert(rules: &Rules, mut row: Sent) -> Result<(OldId, Message), Outcome> {
         return Err("the time is in the future. Check its time zone, see --timezone".to_owned().into());
     }
     let mut flags = Flags::STORED;
-    if row.class == RECALL {
-        let recall =
-            json::parse(&row.content).map_err(|_| "the content of the recall is not JSON".to_owned())?;
-        row.id =
-            recall["messageUId"].as_str().ok_or_else(|| "the recall has no messageUId".to_owned())?.into();
-        let sent = recall["sentTime"].as_u64().filter(|sent| *sent > 0).map(Timestamp::from_millis);
+    if let Some((id, sent)) = row.recalled()? {
+        row.id = id;
         row.at = sent.map_or(row.at, |sent| sent.min(row.at));
         (row.class, row.content) = ("RC:TxtMsg".into(), "{}".into());
         flags = flags.with(Flags::RECALLED, true);
@@ -165,9 +159,13 @@ fn convert(rules: &Rules, mut row: Sent) -> Result<(OldId, Message), Outcome> {
         .with(Flags::DIRECTED, !only.is_empty())
         .with(Flags::NO_SENDER_COPY, row.kind == Kind::System)
         .with(Flags::FROM_SERVER, row.is_from_server || row.kind == Kind::System);
-    let old_id = OldId::of(&rules.app, &row.id);
+    let old_id = OldId::of(&rules.settings.app, &row.id);
     let message = Message {
-        cid: old_id.cid(ConversationId::of(row.kind, &rules.app, from.id(), &row.to), row.at, row.rank),
+        cid: old_id.cid(
+            ConversationId::of(row.kind, &rules.settings.app, from.id(), &row.to),
+            row.at,
+            row.rank,
+        ),
         kind: row.kind,
         from,
         to: row.to.into(),

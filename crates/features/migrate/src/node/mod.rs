@@ -2,29 +2,33 @@
 //!
 //! Invariant: an import replaces nothing that users, back ends or operators have changed, and undoes no removal.
 
+mod compare;
 mod contacts;
 mod files;
 mod groups;
 mod messages;
+mod plan;
+mod seen;
 #[cfg(test)]
 mod tests;
 mod users;
+mod withdrawal;
 
-use crate::batch::{Answer, Outcome, Rows, Sent, Settings};
+use crate::batch::{Answer, Made, Mode, Outcome, Rows, Sent, Settings, Task};
 use files::Copier;
 use hongyan_config::Config;
 use hongyan_core::{
-    log::{Fact, FactKey, FactValue, GroupKey, Vector},
+    log::Vector,
     model::{Message, Timestamp, UserKey},
+    read::View,
     replica::{IMPORT_LEVEL, Refused, Request},
+    store::Result as StoreResult,
 };
-use hongyan_hub::{
-    Hub,
-    apps::{Apps, SharedApps},
-};
+use hongyan_hub::{Author, Hub, apps::SharedApps};
 use hongyan_interfaces::files::FileStore;
 use hongyan_server::api::Options;
-use std::{collections::HashMap, sync::Arc, time::Duration};
+use plan::{Plan, Rules, Skipped, check_length};
+use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::Mutex,
     time::{Instant, sleep},
@@ -35,6 +39,10 @@ const ITEMS: usize = 128;
 /// While the store is behind, a batch waits in steps of the first time, up to the second.
 const PAUSE: Duration = Duration::from_millis(20);
 const LONGEST_PAUSE: Duration = Duration::from_secs(30);
+/// Users count as chatting for this long after a message.
+const CHAT_TIME: Duration = Duration::from_secs(3);
+/// Older nodes would take a withdrawal for a leave, which ends roles and nicknames.
+const WITHDRAWAL_LEVEL: u32 = 4;
 /// How long a node can take to notice an app that was just added to its file.
 const NEW_APP: Duration = Duration::from_secs(3);
 
@@ -58,60 +66,34 @@ pub struct Importer {
     /// See `retention.messages`.
     retention: Duration,
     /// Held during a batch, so that the next one sees its items.
-    turn: Mutex<()>,
+    turn: Mutex<Chat>,
 }
 
-/// What decides about the rows of a batch, besides the store.
-struct Rules {
-    app: String,
-    apps: Arc<Apps>,
-    options: Options,
-    now: Timestamp,
-    /// Older messages have expired.
-    oldest: Timestamp,
-}
-
-impl Rules {
-    fn key(&self, name: &str, id: &str) -> Result<UserKey, String> {
-        UserKey::new(&self.app, id).map_err(|bad| format!("{name} {bad}"))
-    }
-}
-
-/// What has to be written for a batch of rows other than messages.
+/// Notices that users chat.
 #[derive(Default)]
-struct Plan {
-    outcomes: Vec<Outcome>,
-    requests: Vec<(UserKey, Request)>,
-    /// The groups of the members. The back end can dismiss one while they are written.
-    groups: Vec<GroupKey>,
-    /// The facts that were read from the store, or are about to be written.
-    facts: HashMap<FactKey, Fact>,
+struct Chat {
+    /// The messages that sessions had sent and received at the last look, and its time.
+    seen: Option<(u64, Instant)>,
+    changed: Option<Instant>,
 }
 
-impl Plan {
-    /// Sets a fact, unless it has this value or was not set by an import.
-    fn set(&mut self, key: FactKey, value: FactValue) {
-        let known = self.facts.get(&key);
-        let replaces = known.map_or(Timestamp::ZERO, |fact| fact.at);
-        if replaces < Fact::IMPORTED_UNTIL && known.and_then(|fact| fact.value.as_ref()) != Some(&value) {
-            self.facts.insert(key.clone(), Fact { at: replaces.plus(1), value: Some(value.clone()) });
-            self.requests.push((key.user().clone(), Request::Revise(key, value, replaces)));
+impl Chat {
+    /// Returns whether they do.
+    fn observe(&mut self, hub: &Hub) -> bool {
+        let metrics = hub.metrics();
+        let count =
+            metrics.messages_accepted.get() + metrics.entries_sent.get() + metrics.room_messages.get();
+        if let Some((before, at)) = self.seen.replace((count, Instant::now()))
+            && before != count
+        {
+            self.changed = Some(at);
         }
-    }
-
-    /// Adds the outcome of a row. It is imported if `decide` adds a request.
-    fn add(&mut self, decide: impl FnOnce(&mut Self) -> Result<(), Outcome>) {
-        let before = self.requests.len();
-        let decided = decide(self);
-        let done = if self.requests.len() > before { Outcome::Imported } else { Outcome::Present };
-        self.outcomes.push(decided.err().unwrap_or(done));
+        self.changed.is_some_and(|at| at.elapsed() < CHAT_TIME)
     }
 }
 
-/// Checks a text like the server API does. `max` is in characters.
-fn check_length(name: &str, text: &str, max: usize) -> Result<(), String> {
-    if text.chars().count() > max { Err(format!("{name} exceeds {max} characters")) } else { Ok(()) }
-}
+type Planner<T> = fn(View<'_>, &Rules, &[T]) -> StoreResult<Plan>;
+type Comparer<T> = fn(View<'_>, &Rules, &T) -> Result<(), Skipped>;
 
 fn request(message: Message) -> (UserKey, Request) {
     (message.from.clone(), Request::Import(Box::new(message)))
@@ -131,7 +113,7 @@ impl Importer {
             files,
             options: Options::from_config(config),
             retention: config.retention.messages,
-            turn: Mutex::new(()),
+            turn: Mutex::default(),
         })
     }
 
@@ -141,8 +123,8 @@ impl Importer {
     /// If the batch is malformed, its app is unknown, or the node cannot write. Some rows may have been imported.
     pub async fn import(&self, batch: &[u8]) -> Result<Vec<u8>, Error> {
         let malformed = |error| Error::Refused(format!("the batch is malformed: {error}"));
-        let (settings, rows): (Settings, Rows) = postcard::from_bytes(batch).map_err(malformed)?;
-        let _turn = self.turn.lock().await;
+        let (settings, task): (Settings, Task) = postcard::from_bytes(batch).map_err(malformed)?;
+        let mut chat = self.turn.lock().await;
         if let Some(why) = self.hub.why_not_ready() {
             return Err(Error::Busy(why.to_string()));
         }
@@ -153,9 +135,17 @@ impl Importer {
             }
             sleep(PAUSE).await;
         }
+        let needs_all = settings.is_complete || settings.mode == Mode::Verify;
+        if matches!(task, Task::Begin) && needs_all && (self.hub.has_gap() || !self.hub.catch_up().await) {
+            return Err(Error::Busy("it lacks data that other nodes have".into()));
+        }
         let answer = async {
-            let answer = self.run(&settings, rows).await?;
-            Ok(Answer { stored: self.hub.read(|view| Ok(Vector::clone(&view.end.vector))).await?, ..answer })
+            let answer = self.run(self.rules(settings), task).await?;
+            Ok(Answer {
+                has_chat: chat.observe(&self.hub),
+                stored: self.hub.read(|view| Ok(Vector::clone(&view.end.vector))).await?,
+                ..answer
+            })
         };
         match answer.await {
             Ok(answer) => postcard::to_stdvec(&answer).map_err(malformed),
@@ -167,51 +157,129 @@ impl Importer {
         }
     }
 
-    async fn run(&self, settings: &Settings, rows: Rows) -> Result<Answer, Refused> {
-        self.hub
-            .call(UserKey::of_cluster(), Request::Level { level: IMPORT_LEVEL, without: Vec::new() })
-            .await?;
+    fn rules(&self, settings: Settings) -> Arc<Rules> {
+        let now = self.hub.now();
+        let oldest =
+            if self.retention.is_zero() { Timestamp::ZERO } else { now.minus(micros(self.retention)) };
+        Arc::new(Rules { settings, apps: self.apps.now(), options: self.options.clone(), now, oldest })
+    }
+
+    async fn run(&self, rules: Arc<Rules>, task: Task) -> Result<Answer, Refused> {
+        if rules.settings.mode != Mode::Verify {
+            self.hub
+                .require_level(if rules.settings.is_complete { WITHDRAWAL_LEVEL } else { IMPORT_LEVEL })
+                .await?;
+        }
         let deadline = Instant::now() + LONGEST_PAUSE;
         while Instant::now() < deadline && self.hub.read(|view| Ok(view.store.is_behind())).await? {
             sleep(PAUSE).await;
         }
-        let now = self.hub.now();
-        let rules = Rules {
-            app: settings.app.clone(),
-            apps: self.apps.now(),
-            options: self.options.clone(),
-            now,
-            oldest: if self.retention.is_zero() {
-                Timestamp::ZERO
-            } else {
-                now.minus(micros(self.retention))
-            },
-        };
-        let plan = match rows {
-            Rows::Users(rows) => self.hub.read(move |view| users::plan(view, &rules, &rows)).await?,
-            Rows::Members(rows) => self.hub.read(move |view| groups::plan(view, &rules, &rows)).await?,
-            Rows::Profiles(rows) => {
-                self.hub.read(move |view| contacts::of_profiles(view, &rules, &rows)).await?
+        match task {
+            Task::Begin => Ok(Answer::default()),
+            Task::LookUp(ids) => {
+                let absent = self.hub.read(move |view| users::absent(view, &rules, &ids)).await?;
+                Ok(Answer { absent, ..Answer::default() })
             }
-            Rows::Friends(rows) => {
-                self.hub.read(move |view| contacts::of_friends(view, &rules, &rows)).await?
+            Task::List(what, after) => {
+                let (made, next) =
+                    self.hub.read(move |view| withdrawal::list(view, &rules, what, after)).await?;
+                Ok(Answer { made, next, ..Answer::default() })
             }
-            Rows::Owners(rows) => self.hub.read(move |view| contacts::of_owners(view, &rules, &rows)).await?,
-            Rows::Messages(rows) => return self.import_messages(settings, rules, rows).await,
-        };
-        if !settings.dry_run {
-            self.write(plan.requests).await?;
-            self.hub.remove_dismissed(plan.groups).await?;
+            Task::Withdraw(made) => self.withdraw(rules, made).await,
+            Task::Rows(Rows::Users(rows)) => self.table(rules, rows, users::plan, compare::user).await,
+            Task::Rows(Rows::Members(rows)) => self.table(rules, rows, groups::plan, compare::member).await,
+            Task::Rows(Rows::Profiles(rows)) => {
+                self.table(rules, rows, contacts::of_profiles, compare::profile).await
+            }
+            Task::Rows(Rows::Friends(rows)) => {
+                self.table(rules, rows, contacts::of_friends, compare::friend).await
+            }
+            Task::Rows(Rows::Owners(rows)) => {
+                self.table(rules, rows, contacts::of_owners, compare::owner).await
+            }
+            Task::Rows(Rows::Messages(rows)) if rules.settings.mode == Mode::Verify => {
+                self.verify_messages(rules, rows).await
+            }
+            Task::Rows(Rows::Messages(rows)) => self.import_messages(rules, rows).await,
         }
-        Ok(Answer { outcomes: plan.outcomes, ..Answer::default() })
     }
 
-    async fn import_messages(
+    async fn table<T: Send + 'static>(
         &self,
-        settings: &Settings,
-        rules: Rules,
-        rows: Vec<Sent>,
+        rules: Arc<Rules>,
+        rows: Vec<T>,
+        planner: Planner<T>,
+        comparer: Comparer<T>,
     ) -> Result<Answer, Refused> {
+        if rules.settings.mode == Mode::Verify {
+            let outcomes =
+                self.hub.read(move |view| compare::all(view, &rules, rows, planner, comparer)).await?;
+            return Ok(Answer { outcomes, ..Answer::default() });
+        }
+        let (plan, rules, rows) =
+            self.hub.read(move |view| Ok((planner(view, &rules, &rows)?, rules, rows))).await?;
+        let Plan { outcomes, mut doubtful, requests, groups, .. } = plan;
+        let is_written = rules.settings.mode == Mode::Import;
+        if is_written {
+            self.write(requests).await?;
+            self.hub.remove_dismissed(groups).await?;
+        }
+        doubtful.retain(|at| {
+            outcomes[*at] == Outcome::Present || is_written && outcomes[*at] == Outcome::Imported
+        });
+        let differences = self.hub.read(move |view| {
+            let mut differences = Vec::new();
+            for at in doubtful {
+                if let Outcome::Missing(text) | Outcome::Different(text) =
+                    plan::outcome(comparer(view, &rules, &rows[at]), Outcome::Present)?
+                {
+                    differences.push((at, text));
+                }
+            }
+            Ok(differences)
+        });
+        Ok(Answer { outcomes, differences: differences.await?, ..Answer::default() })
+    }
+
+    async fn withdraw(&self, rules: Arc<Rules>, made: Vec<Made>) -> Result<Answer, Refused> {
+        let author = Author::silent(&rules.settings.app);
+        let mode = rules.settings.mode;
+        let withdrawal::Decision { made, requests, hosted } =
+            self.hub.read(move |view| withdrawal::plan(view, &rules, made)).await?;
+        if mode != Mode::Import {
+            return Ok(Answer { made, ..Answer::default() });
+        }
+        self.write(requests).await?;
+        if !hosted.is_empty() {
+            let locked = hosted.keys().map(|group| group.key.clone()).collect();
+            let changed = self.hub.change_contacts(&author, locked, move |plan| {
+                hosted.iter().try_for_each(|(group, users)| {
+                    plan.bar_withdrawn(group, users).and_then(|()| plan.hint_group(group))
+                })
+            });
+            changed.await?;
+        }
+        Ok(Answer { made, ..Answer::default() })
+    }
+
+    async fn verify_messages(&self, rules: Arc<Rules>, rows: Vec<Sent>) -> Result<Answer, Refused> {
+        let mut outcomes = Vec::new();
+        for (mut outcome, copies) in self.hub.read(move |view| seen::all(view, &rules, rows)).await? {
+            for id in copies {
+                if let Err(error) = self.files.info(id).await {
+                    outcome = Outcome::Different(format!(
+                        "the copy of the message's file is gone: {}",
+                        error.message
+                    ));
+                }
+            }
+            outcomes.push(outcome);
+        }
+        Ok(Answer { outcomes, ..Answer::default() })
+    }
+
+    async fn import_messages(&self, rules: Arc<Rules>, rows: Vec<Sent>) -> Result<Answer, Refused> {
+        let settings = &rules.settings.clone();
         let mut steps = self.hub.read(move |view| messages::plan(view, &rules, rows)).await?;
         let (mut files, other_hosts) = (0, files::other_hosts(&settings.copying.hosts, &steps));
         if !settings.copying.hosts.is_empty() {
@@ -220,7 +288,7 @@ impl Importer {
         }
         let (outcomes, messages): (Vec<_>, Vec<_>) =
             steps.into_iter().map(|step| (step.outcome, step.message)).unzip();
-        if !settings.dry_run {
+        if settings.mode == Mode::Import {
             let messages: Vec<_> = messages.into_iter().flatten().map(|message| *message).collect();
             self.write(messages.iter().cloned().map(request).collect()).await?;
             let recalled = self.hub.read(move |view| messages::recalled_meanwhile(view, messages)).await?;

@@ -1,5 +1,5 @@
 use super::{Rules, files::is_listed, messages};
-use crate::batch::{Outcome, Reason, Sent};
+use crate::batch::{Outcome, Reason, Sent, Settings};
 use hongyan_core::{
     log::Body,
     model::{ConversationId, Flags, Kind, MessageId, Timestamp},
@@ -29,8 +29,13 @@ impl Node {
 
     fn import(&mut self, rows: &[Sent]) -> Vec<Outcome> {
         let oldest = Timestamp::from_millis(1_000);
-        let rules =
-            Rules { app: "app".into(), apps: Arc::default(), options: Options::default(), now: NOW, oldest };
+        let rules = Rules {
+            settings: Settings { app: "app".into(), ..Settings::default() },
+            apps: Arc::default(),
+            options: Options::default(),
+            now: NOW,
+            oldest,
+        };
         let steps = messages::plan(View { store: &self.0, end: &self.end() }, &rules, rows.to_vec()).unwrap();
         let items = steps
             .iter()

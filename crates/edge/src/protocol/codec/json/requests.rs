@@ -82,6 +82,7 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
         "blocks" => ClientRequest::Blocks,
         "blocked" => ClientRequest::IsBlocked(text("user")?),
         "history" => history(frame)?,
+        "imported" => ClientRequest::Imported(conversation(frame)?, text("old_id")?),
         "conversations" => ClientRequest::Conversations {
             before: position(frame, "before")?,
             limit: frame.get("limit")?,

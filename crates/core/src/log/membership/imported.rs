@@ -1,0 +1,198 @@
+//! The joins and leaves that imports write. Their times are part of the format. See `docs/decisions/migration.md`.
+//!
+//! An import grants a membership with a join at the original time, which is a whole millisecond, or at [`ALWAYS`]. A leave one microsecond
+//! later cancels this *grant*, and a join at the time of that leave renews it. Every change that is made here is later, and therefore wins.
+
+use super::Changes;
+use crate::model::Timestamp;
+
+/// A time, and whether the user joins.
+type Change = (Timestamp, bool);
+
+/// The time of a join that is before all messages.
+const ALWAYS: Timestamp = Timestamp(1);
+/// It cancels such a join. It comes with every join that has a time, so the order of imports does not matter.
+const CANCELLATION: Change = (Timestamp(2), false);
+/// A leave without an effect on access. It says that the user was also added here.
+const CONFIRMATION: Change = (Timestamp::ZERO, false);
+
+const fn is_whole_millisecond(at: Timestamp) -> bool {
+    at.0.is_multiple_of(1_000)
+}
+
+struct Grant {
+    since: Timestamp,
+    /// The time of its latest change.
+    changed: Timestamp,
+    is_valid: bool,
+}
+
+impl Grant {
+    /// The change that cancels it, or that renews it.
+    const fn reversal(&self) -> Change {
+        if self.is_valid { (self.changed.plus(1), false) } else { (self.changed, true) }
+    }
+}
+
+impl Changes {
+    fn has(&self, change: Change) -> bool {
+        self.0.binary_search(&change).is_ok()
+    }
+
+    /// The grants, oldest first, and the changes that were made here.
+    fn split(&self) -> (Vec<Grant>, &[Change]) {
+        let mut rest = self.0.strip_prefix(&[CONFIRMATION]).unwrap_or(&self.0);
+        let mut grants: Vec<Grant> = Vec::new();
+        while let [change @ (at, joined), later @ ..] = rest {
+            let grant = |since| Grant { since, changed: *at, is_valid: *joined };
+            match grants.last_mut() {
+                None if [(ALWAYS, true), CANCELLATION].contains(change) => grants.push(grant(ALWAYS)),
+                Some(last) if *change == last.reversal() => *last = grant(last.since),
+                Some(_) if *joined && is_whole_millisecond(*at) => grants.push(grant(*at)),
+                None | Some(_) => break,
+            }
+            rest = later;
+        }
+        (grants, rest)
+    }
+
+    /// The changes that no import has made.
+    pub(super) fn made_here(&self) -> &[Change] {
+        self.split().1
+    }
+
+    /// Whether the user is a member only because of imports.
+    #[must_use]
+    pub fn is_only_imported(&self) -> bool {
+        self.is_member() && self.made_here().is_empty() && !self.has(CONFIRMATION)
+    }
+
+    /// Whether an import has withdrawn the membership. The user then sees nothing of the group.
+    #[must_use]
+    pub fn is_withdrawn(&self) -> bool {
+        let (grants, here) = self.split();
+        !grants.is_empty()
+            && !grants.iter().any(|grant| grant.is_valid)
+            && !here.iter().any(|(_, joined)| *joined)
+    }
+
+    /// Whether the user has left the group here, or was removed here.
+    #[must_use]
+    pub fn has_left_here(&self) -> bool {
+        !self.is_member() && !self.made_here().is_empty()
+    }
+
+    /// The time of the leave to write if this member is added here. No import withdraws the membership afterwards.
+    #[must_use]
+    pub fn confirmation(&self) -> Option<Timestamp> {
+        self.is_only_imported().then_some(CONFIRMATION.0)
+    }
+
+    /// The changes that withdraw a membership, if only imports have made it. The user is a member until the last one.
+    #[must_use]
+    pub fn withdrawal(&self) -> Vec<Change> {
+        let grants = if self.is_only_imported() { self.split().0 } else { Vec::new() };
+        grants.iter().filter(|grant| grant.is_valid).map(Grant::reversal).collect()
+    }
+
+    /// The changes that import a membership, in the order in which they are written. A member who was added here also gets the imported history.
+    ///
+    /// * `joined`: a whole millisecond, or `None` for a join before all messages.
+    /// * `can_be_later`: whether it also replaces an earlier imported time.
+    #[must_use]
+    pub fn import(&self, joined: Option<Timestamp>, can_be_later: bool) -> Vec<Change> {
+        let (grants, here) = self.split();
+        let mut valid = grants.iter().filter(|grant| grant.is_valid).map(|grant| grant.since).peekable();
+        // An earlier import without a time can have let a former member see too much.
+        if self.has_left_here() && (joined.is_none() || valid.peek() != Some(&ALWAYS)) {
+            return Vec::new();
+        }
+        let since = match joined.filter(|joined| *joined > CANCELLATION.0) {
+            Some(joined) if can_be_later && self.is_only_imported() => joined,
+            Some(joined) => valid.filter(|since| *since > ALWAYS).fold(joined, Timestamp::min),
+            // An earlier import had a time after the join here.
+            None if grants.len() == 1 && !here.is_empty() && !self.has((ALWAYS, true)) => return Vec::new(),
+            None => valid.next().unwrap_or(ALWAYS),
+        };
+        let first_here = here.first().map_or(Timestamp::MAX, |(at, _)| *at);
+        let mut added = Vec::new();
+        if grants.is_empty() {
+            // Otherwise, that join would look like a grant.
+            added.extend((!here.is_empty() && is_whole_millisecond(first_here)).then_some(CONFIRMATION));
+            added.extend((since > ALWAYS).then_some(CANCELLATION));
+        }
+        added.extend((since < first_here).then_some((since, true)));
+        let is_wrong = |grant: &&Grant| grant.is_valid != (grant.since >= since);
+        let (valid, cancelled): (Vec<_>, Vec<_>) =
+            grants.iter().filter(is_wrong).partition(|grant| grant.is_valid);
+        added.extend(cancelled.into_iter().chain(valid).map(Grant::reversal));
+        added.retain(|change| !self.has(*change));
+        added
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    const HERE: Timestamp = Timestamp(90_007);
+
+    fn apply(changes: &mut Changes, added: impl Fn(&Changes) -> Vec<Change>, written: usize) {
+        for (at, joined) in added(changes).into_iter().take(written) {
+            changes.add(at, joined);
+        }
+    }
+
+    fn seen(changes: &Changes) -> Vec<u64> {
+        (0..6).filter(|ms| changes.was_member(Timestamp::from_millis(*ms).plus(500))).collect()
+    }
+
+    proptest! {
+        #[test]
+        fn imports_and_withdrawals_follow_a_model_also_if_they_are_interrupted(
+            steps in proptest::collection::vec((0..7_u64, any::<bool>(), 0..3_usize), 1..12),
+        ) {
+            let mut changes = Changes::default();
+            let mut since: Option<u64> = None;
+            for (ms, can_be_later, written) in steps {
+                let joined = (ms > 0).then(|| Timestamp::from_millis(ms));
+                let step = |of: &Changes| if ms > 4 { of.withdrawal() } else { of.import(joined, can_be_later) };
+                apply(&mut changes, step, written);
+                apply(&mut changes, step, usize::MAX);
+                since = match (ms, since) {
+                    (5.., _) => None,
+                    (0, Some(known)) => Some(known),
+                    (_, Some(known @ 1..)) if !can_be_later => Some(known.min(ms)),
+                    _ => Some(ms),
+                };
+                prop_assert_eq!(seen(&changes), Vec::from_iter(since.unwrap_or(6)..6), "{:?}", changes);
+                prop_assert_eq!(changes.is_only_imported(), since.is_some());
+                prop_assert_eq!(changes.term(), Timestamp::ZERO);
+                prop_assert_eq!(step(&changes), []);
+            }
+        }
+    }
+
+    #[test]
+    fn what_was_done_here_stays() {
+        let import = |of: &Changes| of.import(Some(Timestamp::from_millis(3)), true);
+        for added_here in [HERE, Timestamp::from_millis(90)] {
+            let mut changes = Changes(vec![(added_here, true)]);
+            apply(&mut changes, import, usize::MAX);
+            assert_eq!(seen(&changes), [3, 4, 5]);
+            assert_eq!(changes.withdrawal(), []);
+        }
+        let mut changes = Changes::default();
+        apply(&mut changes, import, usize::MAX);
+        let mut confirmed = changes.clone();
+        confirmed.add(changes.confirmation().unwrap(), false);
+        assert_eq!(confirmed.withdrawal(), []);
+
+        apply(&mut changes, Changes::withdrawal, usize::MAX);
+        assert!(changes.is_withdrawn());
+        changes.add(HERE, false);
+        assert_eq!(import(&changes), []);
+        assert!(changes.is_withdrawn());
+    }
+}

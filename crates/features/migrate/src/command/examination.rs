@@ -1,0 +1,157 @@
+//! Collects the doubts about a table before any of it is written. It keeps hashes, and no rows.
+
+use crate::{
+    batch::{Field, Row},
+    input::{
+        Place,
+        doubts::{self, Cause, Doubt},
+    },
+};
+use hongyan_core::model::Timestamp;
+use std::{
+    collections::{BTreeMap, HashMap, HashSet},
+    fmt,
+    hash::{BuildHasher as _, RandomState},
+};
+
+/// The lines that are named for each doubt.
+const EXAMPLES: usize = 10;
+/// The beginning of the year 2000.
+const PLAUSIBLE: Timestamp = Timestamp::from_millis(946_684_800_000);
+
+/// How often a doubt has come up, and its first lines.
+#[derive(Default)]
+pub(super) struct Cases {
+    count: usize,
+    examples: Vec<String>,
+}
+
+impl fmt::Display for Cases {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.examples.iter().try_for_each(|example| write!(f, "\n  {example}"))?;
+        match self.count - self.examples.len() {
+            0 => Ok(()),
+            more => write!(f, "\n  and {more} more"),
+        }
+    }
+}
+
+/// The first mention of a user.
+pub(super) struct Reference {
+    pub place: Place,
+    pub column: &'static str,
+    pub id: String,
+}
+
+#[derive(Default)]
+pub(super) struct Examination {
+    /// Those that the node has not looked up yet.
+    pub references: Vec<Reference>,
+    doubts: BTreeMap<Doubt, Cases>,
+    hasher: RandomState,
+    users: HashSet<u64>,
+    /// For each [dependency](Row::DEPENDENCIES) and key, the first value and its position.
+    values: HashMap<u64, (u32, u32)>,
+    /// The last place in each file. A position counts the lines of all files.
+    files: Vec<Place>,
+    /// The lines of all files but the last.
+    earlier_lines: u64,
+    /// The number of long numeric ids in each column.
+    long_ids: BTreeMap<&'static str, usize>,
+}
+
+impl Examination {
+    pub fn doubt(&mut self, doubt: Doubt, place: &Place, value: impl fmt::Display) {
+        let cases = self.doubts.entry(doubt).or_default();
+        cases.count += 1;
+        if cases.examples.len() < EXAMPLES {
+            cases.examples.push(format!("{place}: {value}"));
+        }
+    }
+
+    pub fn add<T: Row>(&mut self, place: &Place, row: &T) {
+        match self.files.last_mut() {
+            Some(last) if last.file == place.file && last.line < place.line => last.line = place.line,
+            last => {
+                self.earlier_lines += last.map_or(0, |last| last.line);
+                self.files.push(place.at(place.line));
+            }
+        }
+        let mut fields = row.fields();
+        fields.retain(|(_, field)| !field.is_empty());
+        for (column, field) in &fields {
+            self.check(place, column, *field);
+        }
+        let field = |name: &&str| fields.iter().find(|(column, _)| column == name).map(|(_, field)| *field);
+        for (key, column) in T::DEPENDENCIES {
+            if let Some(value) = field(column)
+                && let Some(key) = key.iter().map(field).collect::<Option<Vec<_>>>()
+            {
+                self.compare(place, &key, column, value);
+            }
+        }
+    }
+
+    fn check(&mut self, place: &Place, column: &'static str, field: Field<'_>) {
+        if let Field::User(id) = field
+            && self.users.insert(self.hasher.hash_one(id))
+        {
+            self.references.push(Reference { place: place.at(place.line), column, id: id.into() });
+        }
+        let cause = match field {
+            _ if doubts::looks_damaged(field.text()) => Some(Cause::DamagedText),
+            Field::Id(id) | Field::User(id) => doubts::looks_rounded(id).and_then(|is_rounded| {
+                *self.long_ids.entry(column).or_default() += 1;
+                is_rounded.then_some(Cause::Rounded)
+            }),
+            Field::Time(at) => (at < Some(PLAUSIBLE)).then_some(Cause::EarlyTime),
+            Field::Text(_) | Field::Token(_) => None,
+        };
+        if let Some(cause) = cause {
+            self.doubt(Doubt(cause, column.into()), place, field);
+        }
+    }
+
+    /// Compares a value with that of the first row with the same key.
+    fn compare(&mut self, place: &Place, key: &[Field<'_>], column: &str, value: Field<'_>) {
+        let hash = self.hasher.hash_one(value) as u32;
+        let position = (self.earlier_lines + place.line) as u32;
+        let (cause, identity) = match key {
+            [Field::Token(token)] => {
+                let record = hongyan_hub::imported::OldToken::new(token).map(|token| token.record());
+                let Some(record) = record else { return };
+                (Cause::SharedToken, self.hasher.hash_one(record))
+            }
+            _ => (Cause::Contradiction, self.hasher.hash_one((column, key))),
+        };
+        let (first, position) = *self.values.entry(identity).or_insert((hash, position));
+        if first == hash {
+            return;
+        }
+        let is_merged = matches!((cause, value), (Cause::Contradiction, Field::Text(_) | Field::User(_)))
+            && key.iter().any(|id| doubts::may_be_merged(id.text()));
+        let key: Vec<_> = key.iter().map(Field::to_string).collect();
+        let text = format!("{} has {value}, unlike in {}", key.join(", "), self.place_at(position));
+        self.doubt(Doubt(if is_merged { Cause::Merged } else { cause }, column.into()), place, text);
+    }
+
+    fn place_at(&self, position: u32) -> String {
+        let mut line = u64::from(position);
+        for last in &self.files {
+            if line <= last.line {
+                return last.at(line).to_string();
+            }
+            line -= last.line;
+        }
+        "an earlier line".into()
+    }
+
+    /// All doubts, the gravest last.
+    pub fn finish(mut self) -> BTreeMap<Doubt, Cases> {
+        // One in ten ids with 16 digits ends with a zero by chance.
+        self.doubts.retain(|Doubt(cause, column), cases| {
+            *cause != Cause::Rounded || cases.count * 5 > self.long_ids[&**column]
+        });
+        self.doubts
+    }
+}

@@ -1,0 +1,122 @@
+//! Signs that a value does not mean what it says.
+
+use encoding_rs::WINDOWS_1252;
+use std::fmt;
+
+/// A spreadsheet keeps this many digits of a number.
+const SPREADSHEET_DIGITS: usize = 15;
+
+/// Why rows are in doubt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Cause {
+    Status,
+    Rounded,
+    Contradiction,
+    Absent,
+    EarlyTime,
+    DamagedText,
+    LineBreak,
+    Escape,
+    Trimmed,
+    Deleted,
+    Merged,
+    SharedToken,
+    NoSuchColumn,
+}
+
+/// A cause, and the column that it concerns.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Doubt(pub Cause, pub String);
+
+impl fmt::Display for Doubt {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let text = match self.0 {
+            Cause::Status => {
+                "may mark rows as pending or inactive, and is ignored. --where COLUMN=VALUE selects rows"
+            }
+            Cause::Rounded => "has ids that look rounded, as by a spreadsheet. Export it as text",
+            Cause::Contradiction => "has different values for the same id",
+            Cause::Absent => {
+                "names users who are unknown or removed. Import the users first, with the same ids"
+            }
+            Cause::EarlyTime => "has times before the year 2000",
+            Cause::DamagedText => {
+                "has text that looks damaged by a wrong encoding. Export it as UTF-8 (MySQL: utf8mb4), or see --encoding"
+            }
+            Cause::LineBreak => "has values with line breaks. Check that no stray quote has joined rows",
+            Cause::Escape => {
+                "has backslashes that look like the escapes of a database, and stay as they are. JSON lines avoid this"
+            }
+            Cause::Trimmed => "has ids with spaces around them, which are removed. JSON lines keep them",
+            Cause::Deleted => {
+                "marks rows as deleted. --deleted skip leaves them out, and --deleted import imports them"
+            }
+            Cause::Merged => {
+                "has different values for one id that looks rounded or damaged, so strangers would share it. Export the ids as text. If they are right, add --trust-ids"
+            }
+            Cause::SharedToken => "has several users for one token",
+            Cause::NoSuchColumn => "is in no line, although --column or --where names it",
+        };
+        write!(f, "the column {:?} {text}", self.1)
+    }
+}
+
+fn long_number(id: &str) -> Option<f64> {
+    (id.len() > SPREADSHEET_DIGITS && id.bytes().all(|byte| byte.is_ascii_digit()))
+        .then(|| id.parse().ok())?
+}
+
+/// Whether a long number ends with zeros, as spreadsheets and JavaScript write it. `None` for other ids.
+pub fn looks_rounded(id: &str) -> Option<bool> {
+    let number = long_number(id)?;
+    let digits = id.trim_end_matches('0').len();
+    Some(digits <= SPREADSHEET_DIGITS || id.len() > 17 && number.to_string() == id)
+}
+
+/// Whether several ids can have become this one.
+pub fn may_be_merged(id: &str) -> bool {
+    // Python and R print the exact value of a floating-point number.
+    let is_float = || id.len() > 17 && long_number(id).is_some_and(|number| format!("{number:.0}") == id);
+    looks_rounded(id) == Some(true) || is_float() || id.contains(['?', char::REPLACEMENT_CHARACTER])
+}
+
+/// Whether a text has the traces of a wrong encoding.
+pub fn looks_damaged(text: &str) -> bool {
+    if text.is_ascii() {
+        return text == "?" || text.starts_with("??") || text.contains("\"??");
+    }
+    let (latin, _, is_unmappable) = WINDOWS_1252.encode(text);
+    let is_utf8_as_latin = !is_unmappable && str::from_utf8(&latin).is_ok();
+    // As UTF-8, the characters of GBK have two bytes, and are spread over several alphabets.
+    let alphabet = |c: char| u32::from(c) >> 8;
+    let is_gbk_as_utf8 = text.bytes().all(|byte| (0xa1..0xe0).contains(&byte))
+        && text.chars().map(alphabet).min() != text.chars().map(alphabet).max();
+    is_utf8_as_latin
+        || is_gbk_as_utf8
+        || text.contains(char::REPLACEMENT_CHARACTER)
+        || text.contains("锟斤拷")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn damage_is_told_from_ordinary_values() {
+        for text in ["???", "çŽ‹å°\u{8f}æ˜Ž", "MÃ¼ller", "\u{5a3}\u{3b0}", "a\u{fffd}", r#"{"name":"??"}"#]
+        {
+            assert!(looks_damaged(text), "{text}");
+        }
+        for text in ["Who??", "Müller", "王小明", "Анна", "Αλέξης", "É", "😀"] {
+            assert!(!looks_damaged(text), "{text}");
+        }
+        for id in
+            ["1234567890123450000", "1234567890123456800", "1234567890123456768", "1234567890123450", "??"]
+        {
+            assert!(may_be_merged(id), "{id}");
+        }
+        for id in ["1234567890123456789", "1234567890123456", "13800000000", "a234567890123450000"] {
+            assert!(!may_be_merged(id), "{id}");
+        }
+    }
+}

@@ -1,0 +1,154 @@
+//! Finds the columns of an import among those of a table.
+
+use super::marks::Mark;
+use crate::input::rejected;
+use encoding_rs::Encoding;
+
+/// How the operator wants tables to be read.
+#[derive(Clone, Debug, Default)]
+pub struct Options {
+    /// `None`: it is detected.
+    pub encoding: Option<&'static Encoding>,
+    /// Columns of the import, and their names in the table. With an empty name, the column is not read.
+    pub columns: Vec<(String, String)>,
+    /// What a row has to meet.
+    pub filters: Vec<Filter>,
+    /// `None`: the operator has not decided.
+    pub deleted: Option<Deleted>,
+    /// The zone of times without one, in minutes east of UTC.
+    pub zone: i32,
+    /// Whether places get their [originals](crate::input::Place::original).
+    pub keeps_originals: bool,
+}
+
+impl Options {
+    /// The encoding with one of the names that browsers, Windows or MySQL use.
+    #[must_use]
+    pub fn encoding_named(name: &str) -> Option<&'static Encoding> {
+        let label = match &*name.to_lowercase() {
+            "utf8mb4" | "utf-8-sig" => "utf-8",
+            "cp936" => "gbk",
+            "cp949" | "euckr" => "euc-kr",
+            "cp950" => "big5",
+            "cp932" => "shift_jis",
+            "latin-1" => "latin1",
+            _ => name,
+        };
+        Encoding::for_label_no_replacement(label.as_bytes())
+    }
+}
+
+/// What happens to rows that are marked as deleted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Deleted {
+    /// They are left out.
+    Skip,
+    /// They are imported.
+    Import,
+}
+
+/// A condition on a column. Of several values that one column should have, a row needs one.
+#[derive(Clone, Debug)]
+pub struct Filter {
+    /// The name of the column in the table.
+    pub column: String,
+    /// Whether the column has to have the value, or another one.
+    pub is_equal: bool,
+    /// Empty for a missing value.
+    pub value: String,
+}
+
+/// A column of an import.
+pub struct Column {
+    /// Its name, and other names that mean the same.
+    pub names: &'static [&'static str],
+    /// Whether every table needs it. These are the ids.
+    pub is_required: bool,
+}
+
+/// Names are compared by their letters and digits, without regard to case.
+pub fn letters(name: &str) -> String {
+    name.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "")
+}
+
+/// Where the columns are in a row.
+#[derive(Default)]
+pub struct Layout {
+    pub names: Vec<String>,
+    /// For each column of the import.
+    pub positions: Vec<Option<usize>>,
+    pub filters: Vec<(Option<usize>, Filter)>,
+    pub marks: Vec<(usize, Mark)>,
+    /// The names of the columns that nothing reads.
+    pub ignored: Vec<String>,
+    /// The names in the options that it lacks.
+    pub lacking: Vec<String>,
+    /// A name that several columns have.
+    pub ambiguous: Option<String>,
+    /// Whether it is a file of rejected rows, to which the options were applied already.
+    pub is_of_rejected: bool,
+}
+
+impl Layout {
+    pub fn new(names: Vec<String>, columns: &[Column], options: &Options) -> Self {
+        let is_of_rejected = names.iter().any(|name| name == rejected::ERROR);
+        let options = if is_of_rejected { &Options::default() } else { options };
+        let mut this = Self { names, is_of_rejected, ..Self::default() };
+        let known: Vec<_> = this.names.iter().map(|name| letters(name)).collect();
+        for column in columns {
+            let position =
+                match options.columns.iter().rfind(|(own, _)| letters(own) == letters(column.names[0])) {
+                    Some((_, name)) if name.is_empty() => None,
+                    Some((_, name)) => this.find_named(&known, name),
+                    // A column's own name takes precedence over its other names.
+                    None => this.find(&known, &column.names[..1]).or_else(|| this.find(&known, column.names)),
+                };
+            this.positions.push(position);
+        }
+        for filter in &options.filters {
+            let position = this.find_named(&known, &filter.column);
+            this.filters.push((position, filter.clone()));
+        }
+        for (at, name) in known.iter().enumerate().filter(|(at, _)| !this.positions.contains(&Some(*at))) {
+            let filters = || this.filters.iter().filter(|(position, _)| *position == Some(at));
+            // An excluded value decides nothing: the table may spell it differently.
+            if !filters().any(|(_, filter)| filter.is_equal) {
+                this.marks.extend(Mark::of(name).map(|mark| (at, mark)));
+            }
+            let is_read = filters().count() > 0
+                || options.deleted == Some(Deleted::Skip) && this.marks.contains(&(at, Mark::Deleted));
+            if !is_read && !is_of_rejected && !this.names[at].trim().is_empty() {
+                this.ignored.push(this.names[at].clone());
+            }
+        }
+        this
+    }
+
+    /// The column with one of the `wanted` names. `known` has the letters of all names.
+    fn find(&mut self, known: &[String], wanted: &[&str]) -> Option<usize> {
+        let wanted_letters: Vec<_> = wanted.iter().map(|name| letters(name)).collect();
+        let found: Vec<_> = (0..known.len()).filter(|at| wanted_letters.contains(&known[*at])).collect();
+        if found.len() > 1 {
+            self.ambiguous = Some(wanted[0].into());
+        }
+        found.iter().find(|at| self.names[**at] == wanted[0]).or(found.first()).copied()
+    }
+
+    /// The column that an option names. `id` and `_id` can be two.
+    fn find_named(&mut self, known: &[String], name: &str) -> Option<usize> {
+        let exact: Vec<_> = (0..known.len()).filter(|at| self.names[*at].trim() == name).collect();
+        let found = if let [only] = exact[..] { Some(only) } else { self.find(known, &[name]) };
+        self.lacking.extend(found.is_none().then(|| name.into()));
+        found
+    }
+
+    /// Whether a row meets the filters. `value` returns that at a position.
+    pub fn admits(&self, value: impl Fn(usize) -> String) -> bool {
+        let has = |(at, filter): &(Option<usize>, Filter)| at.map(&value).unwrap_or_default() == filter.value;
+        self.filters.iter().all(|entry @ (_, filter)| {
+            let mut alternatives =
+                self.filters.iter().filter(|(_, other)| other.is_equal && other.column == filter.column);
+            if filter.is_equal { alternatives.any(has) } else { !has(entry) }
+        })
+    }
+}

@@ -1,0 +1,115 @@
+//! Columns that change the meaning of a row: they mark it as deleted, pending or inactive.
+
+use crate::input::doubts::Cause;
+
+/// The name of such a column consists of prefixes, a stem and suffixes. Spaces separate the words of these lists.
+const PREFIXES: &str =
+    "is has was if f b gmt date time soft logic logical flag row member user group friend 是否 已 逻辑";
+const SUFFIXES: &str =
+    "at on by time date stamp flag flg status state mark yn ts utc ms group 时间 日期 标记 标志 标识 状态";
+const DELETED: &str = "deleted delete deletion del removed remove removal left leave quit quitted kicked kick exit exited \
+    dismissed dismiss discarded trashed revoked 删除 退出 退群 移除 解散 注销";
+const DOUBTFUL: &str =
+    "pending banned ban blocked disabled archived inactive deactivated expired rejected 禁用 待审核";
+const REQUIRED: &str = "active enabled enable valid approved accepted confirmed member friend 有效 启用";
+/// Values of a status.
+const DELETED_VALUES: &str =
+    "deleted removed kicked left quit exited dismissed 删除 已删除 已退出 已退群 已移除 已解散 已注销";
+const DOUBTFUL_VALUES: &str = "invited requested applying leave";
+/// False and missing values of databases, spreadsheets and languages.
+const UNSET: &str = r#"f false n no off null none nil nan nat - \0 0x00 \x00 b'0' base64:type16:aa== {"type":"buffer","data":[0]} infinity -infinity falsch faux normal active 否 假 正常 未删除"#;
+const UNSET_TIMES: [&str; 7] = ["0000-", "0001-", "1000-", "1900-01-01", "1969-12-31", "1970-01-01", "9999-"];
+
+/// What a column can say about its row.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mark {
+    /// If it is set, the row is deleted.
+    Deleted,
+    /// If it is set, the row may not count.
+    Doubtful,
+    /// Unless it is set, the row may not count.
+    Required,
+    /// The meaning of its values is not known.
+    Status,
+}
+
+fn is_among(words: &str, word: &str) -> bool {
+    words.split(' ').any(|known| known == word)
+}
+
+/// Whether a text consists of at most `count` of these words.
+fn consists_of(text: &str, words: &str, count: u8) -> bool {
+    let mut rests = words.split(' ').filter_map(|word| text.strip_prefix(word));
+    text.is_empty() || count > 0 && rests.any(|rest| consists_of(rest, words, count - 1))
+}
+
+fn is_set(value: &str) -> bool {
+    let is_zero = value.bytes().all(|byte| matches!(byte, b'0' | b'.' | 0));
+    let is_no_time =
+        UNSET_TIMES.iter().any(|start| value.starts_with(start)) || value.contains(r#""valid":false"#);
+    !(is_zero || is_no_time || is_among(UNSET, value))
+}
+
+impl Mark {
+    /// The mark of a column whose name has these letters, in lower case.
+    pub fn of(name: &str) -> Option<Self> {
+        let has_stem = |stems: &str, suffixes: &str| {
+            let mut parts = stems.split(' ').filter_map(|stem| name.split_once(stem));
+            parts.any(|(before, after)| consists_of(before, PREFIXES, 3) && consists_of(after, suffixes, 3))
+        };
+        let ends_with = |words: &str| words.split(' ').any(|word| name.ends_with(word));
+        if has_stem(DELETED, SUFFIXES) || ends_with("isdeleted deletedat delflag") {
+            Some(Self::Deleted)
+        } else if has_stem(DOUBTFUL, SUFFIXES) || name.contains("delet") {
+            Some(Self::Doubtful)
+        } else if ends_with("status state membership 状态") {
+            Some(Self::Status)
+        } else {
+            has_stem(REQUIRED, "at flag").then_some(Self::Required)
+        }
+    }
+
+    /// What a value says about its row. `first` is the value in the first row.
+    pub fn judge(self, value: &str, first: &str) -> Option<Cause> {
+        let lower = value.to_lowercase();
+        match self {
+            Self::Deleted => is_set(&lower).then_some(Cause::Deleted),
+            Self::Doubtful => is_set(&lower).then_some(Cause::Status),
+            Self::Required => (!is_set(&lower)).then_some(Cause::Status),
+            Self::Status if is_among(DELETED_VALUES, &lower) => Some(Cause::Deleted),
+            Self::Status => {
+                let is_doubtful = is_among(DOUBTFUL, &lower) || is_among(DOUBTFUL_VALUES, &lower);
+                (is_doubtful || value != first).then_some(Cause::Status)
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_and_values_tell_whether_a_row_is_deleted() {
+        let judge = |name, value| Mark::of(name)?.judge(value, value);
+        for name in
+            ["isdeleted", "deletedat", "delflag", "gmtdelete", "leftat", "quittime", "是否删除", "misdeleted"]
+        {
+            for value in ["1", "t", "TRUE", "\u{1}", "base64:type16:AQ==", "2024-03-01 08:00:00", "是"] {
+                assert_eq!(judge(name, value), Some(Cause::Deleted), "{name} {value}");
+            }
+            for value in
+                ["", "0", "f", "FALSE", "\0", "\\0", "base64:type16:AA==", "0000-00-00 00:00:00", "否"]
+            {
+                assert_eq!(judge(name, value), None, "{name} {value}");
+            }
+        }
+        for name in ["model", "level", "daysleft", "delivery", "createdat", "role"] {
+            assert_eq!(Mark::of(name), None, "{name}");
+        }
+        assert_eq!(judge("memberstatus", "Kicked"), Some(Cause::Deleted));
+        for (name, value) in [("candelete", "1"), ("status", "pending"), ("isactive", "0")] {
+            assert_eq!(judge(name, value), Some(Cause::Status), "{name}");
+        }
+    }
+}

@@ -1,0 +1,300 @@
+//! Reads a table: CSV as spreadsheets and databases write it, or JSON lines.
+
+mod cell;
+mod csv;
+mod layout;
+mod marks;
+
+pub(super) use cell::Cell;
+pub(super) use layout::{Column, letters};
+pub use layout::{Deleted, Filter, Options};
+
+use super::{
+    Entry, Place, Sink, Source, Stopped,
+    doubts::{Cause, Doubt},
+    encoding,
+    lines::{Line, Lines},
+    rejected,
+};
+use crate::batch::{Field, Outcome, Reason};
+use csv::{Record, Records};
+use layout::Layout;
+use marks::Mark;
+use serde_json::value::RawValue;
+use std::{collections::BTreeMap, io::BufRead};
+
+const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
+/// The header is one of this many first lines that are not empty.
+const MAX_TITLE_LINES: usize = 20;
+/// Maximum number of unknown names in JSON lines that are reported.
+const MAX_IGNORED: usize = 100;
+
+/// Passes the cells of each row of a file to `sink`, in the order of `columns`.
+pub(super) fn read_source(
+    source: &mut Source,
+    columns: &[Column],
+    options: &Options,
+    sink: Sink<'_, Vec<Cell>>,
+) -> Result<(), Stopped> {
+    let place = Place::of_file(source.path.display());
+    let encoding = options.encoding.map_or_else(|| encoding::detect(source.open()?), |named| Ok(Some(named)));
+    match encoding.and_then(|encoding| Ok((source.open()?, encoding))) {
+        Ok((bytes, encoding)) => {
+            if encoding != options.encoding {
+                let remark = "it is not UTF-8, and is read as GBK. For another encoding, such as EUC-KR, add --encoding";
+                sink(place.clone(), Entry::Remark(remark.into()))?;
+            }
+            read(encoding::decode(bytes, encoding), &place, columns, options, sink)
+        }
+        Err(error) => sink(place, Entry::failed(error)),
+    }
+}
+
+pub(super) fn read(
+    text: impl BufRead,
+    place: &Place,
+    columns: &[Column],
+    options: &Options,
+    sink: Sink<'_, Vec<Cell>>,
+) -> Result<(), Stopped> {
+    let mut lines = Lines::new(text).skip_while(Line::is_blank).peekable();
+    let mut reader =
+        Reader { place, columns, options, sink, ignored: Vec::new(), first_values: BTreeMap::new() };
+    match lines.peek().map(|first| first.text.trim()) {
+        None => reader.pass(0, Entry::failed("the file is empty")),
+        Some(first) if first.starts_with('{') => reader.json_lines(lines),
+        Some(first) if first == "[" || first.starts_with("[{") => {
+            reader.pass(0, Entry::failed("it is a JSON array. Convert it to JSON lines: jq -c '.[]' FILE"))
+        }
+        Some(_) => reader.csv(lines),
+    }
+}
+
+struct Reader<'a> {
+    place: &'a Place,
+    columns: &'a [Column],
+    options: &'a Options,
+    sink: Sink<'a, Vec<Cell>>,
+    /// The names that were reported as ignored.
+    ignored: Vec<String>,
+    /// The first value of each column that can mark a row.
+    first_values: BTreeMap<String, String>,
+}
+
+impl Reader<'_> {
+    fn pass(&mut self, line: u64, entry: Entry<Vec<Cell>>) -> Result<(), Stopped> {
+        (self.sink)(self.place.at(line), entry)
+    }
+
+    fn doubt(&mut self, line: u64, cause: Cause, column: &str, value: String) -> Result<(), Stopped> {
+        self.pass(line, Entry::Doubt(Doubt(cause, column.trim().into()), value))
+    }
+
+    /// Reports a line that has no cells.
+    fn refuse(&mut self, line: &Line, why: &str) -> Result<(), Stopped> {
+        let original = Vec::from_iter(self.options.keeps_originals.then(|| line.text.clone()));
+        (self.sink)(Place { original, ..self.place.at(line.number) }, Entry::failed(why))
+    }
+
+    /// Passes a row on. `text` is that of an earlier rejection.
+    fn accept(&mut self, line: u64, cells: Vec<Cell>, text: String) -> Result<(), Stopped> {
+        let mut place = self.place.at(line);
+        if self.options.keeps_originals {
+            place.original = std::iter::once(text).chain(cells.iter().map(Cell::to_csv)).collect();
+        }
+        (self.sink)(place, Entry::Row(cells))
+    }
+
+    fn remark_ignored(&mut self, line: u64, layout: &Layout) -> Result<(), Stopped> {
+        let new = layout.ignored.iter().filter(|name| !self.ignored.contains(name));
+        let new: Vec<_> = new.take(MAX_IGNORED - self.ignored.len()).cloned().collect();
+        if new.is_empty() {
+            return Ok(());
+        }
+        let names: Vec<_> = new.iter().map(|name| format!("{name:?}")).collect();
+        self.ignored.extend(new);
+        self.pass(line, Entry::Remark(format!("these columns are ignored: {}", names.join(", "))))
+    }
+
+    /// Applies filters and marks, and returns whether the row remains. `value` returns that at a position.
+    fn select(
+        &mut self,
+        line: u64,
+        layout: &Layout,
+        value: impl Fn(usize) -> String,
+    ) -> Result<bool, Stopped> {
+        let left_out = |reason| Entry::Decided(Outcome::LeftOut(reason));
+        if !layout.admits(&value) {
+            return self.pass(line, left_out(Reason::Filtered)).map(|()| false);
+        }
+        let marks: Vec<_> =
+            layout.marks.iter().map(|(at, mark)| (&layout.names[*at], *mark, value(*at))).collect();
+        if self.options.deleted == Some(Deleted::Skip)
+            && marks.iter().any(|(_, mark, value)| mark.judge(value, value) == Some(Cause::Deleted))
+        {
+            return self.pass(line, left_out(Reason::Deleted)).map(|()| false);
+        }
+        for (name, mark, value) in marks {
+            let first = self.first_values.entry(name.clone()).or_insert_with(|| value.clone());
+            let is_open = |cause: &Cause| *cause != Cause::Deleted || self.options.deleted.is_none();
+            let Some(cause) = mark.judge(&value, first).filter(is_open) else { continue };
+            let mut shown = Field::Text(&value).to_string();
+            if mark == Mark::Status && *first != value {
+                shown = format!("{shown}, but the first row has {}", Field::Text(first));
+            }
+            self.doubt(line, cause, name, shown)?;
+        }
+        Ok(true)
+    }
+
+    fn json_lines(&mut self, lines: impl Iterator<Item = Line>) -> Result<(), Stopped> {
+        let mut layout = Layout::new(Vec::new(), self.columns, self.options);
+        let mut lacking = layout.lacking.clone();
+        for line in lines.filter(|line| !line.is_blank()) {
+            // The error of the parser could quote a token.
+            let invalid = |error: serde_json::Error| {
+                format!("the line is not a JSON object (column {})", error.column())
+            };
+            let object: BTreeMap<String, &RawValue> =
+                match line.checked().and_then(|text| serde_json::from_str(text).map_err(invalid)) {
+                    Ok(object) => object,
+                    Err(why) => {
+                        self.refuse(&line, &why)?;
+                        continue;
+                    }
+                };
+            if !object.keys().eq(&layout.names) {
+                layout = Layout::new(object.keys().cloned().collect(), self.columns, self.options);
+                lacking.retain(|name| layout.lacking.contains(name));
+                self.remark_ignored(line.number, &layout)?;
+            }
+            self.json_row(&line, &layout, &object.into_values().collect::<Vec<_>>())?;
+        }
+        lacking
+            .iter()
+            .try_for_each(|name| self.doubt(0, Cause::NoSuchColumn, name, "it has no such column".into()))
+    }
+
+    fn json_row(&mut self, line: &Line, layout: &Layout, values: &[&RawValue]) -> Result<(), Stopped> {
+        let value = |at: usize| {
+            Cell::of_extended_json(values[at]).map_or_else(|| values[at].get().into(), |cell| cell.text)
+        };
+        if !self.select(line.number, layout, value)? {
+            return Ok(());
+        }
+        let cell = |(column, at): (&Column, &Option<usize>)| {
+            let Some(value) = at.map(|at| values[at]) else { return Ok(Cell::default()) };
+            let name = column.names[0];
+            // The columns that the server API has as JSON texts can also be objects, and managers can be a list.
+            let is_document = name.ends_with("Profile") || matches!(name, "permissions" | "managers");
+            Cell::of_extended_json(value)
+                .or_else(|| is_document.then(|| Cell { text: value.get().into(), is_string: true }))
+                .ok_or_else(|| format!("{name} must be a string or a number"))
+        };
+        match self.columns.iter().zip(&layout.positions).map(cell).collect() {
+            Ok(cells) => self.accept(line.number, cells, String::new()),
+            Err(why) => self.refuse(line, &why),
+        }
+    }
+
+    /// The separator and the layout, if this line has the required columns.
+    fn header(&self, line: &Line) -> Option<(u8, Layout)> {
+        let with_separator = |separator| {
+            let record = Records::new(std::iter::once(line.clone()), separator).next()?;
+            let layout = Layout::new(record.cells, self.columns, self.options);
+            let mut columns = self.columns.iter().zip(&layout.positions);
+            let has_all = columns.all(|(column, at)| !column.is_required || at.is_some());
+            (has_all && record.line.error.is_none()).then_some((separator, layout))
+        };
+        SEPARATORS.into_iter().rev().filter_map(with_separator).max_by_key(|(_, layout)| layout.names.len())
+    }
+
+    fn csv(&mut self, mut lines: impl Iterator<Item = Line>) -> Result<(), Stopped> {
+        let mut titles = lines.by_ref().filter(|line| !line.is_blank()).take(MAX_TITLE_LINES);
+        let Some((number, (separator, layout))) =
+            titles.find_map(|line| Some((line.number, self.header(&line)?)))
+        else {
+            let names: Vec<_> =
+                self.columns.iter().filter(|of| of.is_required).map(|of| of.names[0]).collect();
+            let why = format!(
+                "none of its first {MAX_TITLE_LINES} lines is a header with the columns {}. For other names, see --column",
+                names.join(", ")
+            );
+            return self.pass(0, Entry::failed(why));
+        };
+        if let Some(name) = &layout.ambiguous {
+            return self.pass(
+                number,
+                Entry::failed(format!("several columns are {name}. Remove all but one, or see --column")),
+            );
+        }
+        if let Some(name) = layout.lacking.first() {
+            return self.pass(
+                number,
+                Entry::failed(format!("it has no column {name:?}, which --column or --where names")),
+            );
+        }
+        self.remark_ignored(number, &layout)?;
+        Records::new(lines, separator).try_for_each(|record| self.csv_row(&record, separator, &layout))
+    }
+
+    fn csv_row(&mut self, record: &Record, separator: u8, layout: &Layout) -> Result<(), Stopped> {
+        let Record { line, cells } = record;
+        let used =
+            |row: &[String]| row.iter().rposition(|cell| !cell.trim().is_empty()).map_or(0, |last| last + 1);
+        if let Some(why) = &line.error {
+            return self.refuse(line, why);
+        }
+        // Files that were joined repeat the header.
+        if *cells == layout.names || used(cells) == 0 {
+            return Ok(());
+        }
+        if layout
+            .positions
+            .iter()
+            .flatten()
+            .filter_map(|at| cells.get(*at))
+            .any(|cell| record.has_lost_quotes(cell))
+        {
+            return self.refuse(line, csv::NOT_CSV);
+        }
+        if cells.len() < used(&layout.names) || used(cells) > layout.names.len() {
+            return self.refuse(
+                line,
+                &format!("the row has {} cells, but the header has {}", cells.len(), layout.names.len()),
+            );
+        }
+        let cell = |at: usize| {
+            let text = cells.get(at).map_or("", |text| text);
+            Cell::of_csv(if layout.is_of_rejected { rejected::value(text) } else { text })
+        };
+        if !self.select(line.number, layout, |at| cell(at).text)? {
+            return Ok(());
+        }
+        for (column, at) in self.columns.iter().zip(&layout.positions) {
+            if let Some(text) = at.and_then(|at| cells.get(at))
+                && let Some(cause) = doubt_of_cell(column, text, separator)
+            {
+                // Further lines can be rows with tokens.
+                let is_secret = column.names[0] == "token" || cause == Cause::LineBreak;
+                let shown = if is_secret { Field::Token(text) } else { Field::Text(text) };
+                self.doubt(line.number, cause, column.names[0], shown.to_string())?;
+            }
+        }
+        let text = layout.names.iter().position(|name| name == rejected::LINE).map(|at| cell(at).text);
+        let row = layout.positions.iter().map(|at| at.map(cell).unwrap_or_default()).collect();
+        self.accept(line.number, row, text.unwrap_or_default())
+    }
+}
+
+fn doubt_of_cell(column: &Column, text: &str, separator: u8) -> Option<Cause> {
+    // Aligned tables pad all values.
+    if column.is_required && separator != b'|' && text.trim() != text {
+        Some(Cause::Trimmed)
+    } else if text.contains('\n') && !text.starts_with(['{', '[']) {
+        Some(Cause::LineBreak)
+    } else {
+        (separator == b'\t' && [r"\\", r"\n", r"\t"].iter().any(|escape| text.contains(escape)))
+            .then_some(Cause::Escape)
+    }
+}

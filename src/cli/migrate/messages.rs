@@ -1,0 +1,148 @@
+//! The options of `hongyan migrate messages`.
+
+use super::options::{Input, Zone};
+use anyhow::{Context as _, bail};
+use clap::Args;
+use hongyan_config::{App, BaseUrl, Config};
+use hongyan_migrate::{
+    batch::{Copying, Field, Outcome, Reason, Sent},
+    command::{Ending, Import},
+    input::{
+        Entry,
+        logs::Logs,
+        query::{Query, Source},
+        rows, time,
+    },
+};
+use hongyan_support::UsageError;
+use std::path::PathBuf;
+
+/// How far the history query reaches back, in microseconds: six months.
+const QUERY_PERIOD: u64 = 184 * 86_400 * 1_000_000;
+
+/// Options of `hongyan migrate messages`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Messages {
+    #[command(flatten)]
+    pub input: Input,
+    #[command(flatten)]
+    zone: Zone,
+    /// Leave out the messages of this class, such as the commands of your application. Can be repeated
+    #[arg(long, value_name = "CLASS")]
+    skip_class: Vec<String>,
+    /// Query this server API. Each FILE is then a table with conversationType, userId and targetId
+    #[arg(long, value_name = "URL", conflicts_with = "rejected")]
+    from: Option<String>,
+    /// The app's key in the other service [default: the same as here]
+    #[arg(long, value_name = "KEY")]
+    from_key: Option<String>,
+    /// A file with the app's secret in the other service [default: the same secret as here]
+    #[arg(long, value_name = "FILE", requires = "from")]
+    from_secret_file: Option<PathBuf>,
+    /// Query the messages from this time on, such as 2026-01-31 [default: six months ago]
+    #[arg(long, value_name = "TIME", requires = "from")]
+    since: Option<String>,
+    /// Queries per second, with --from
+    #[arg(long, value_name = "NUMBER", requires = "from", default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=10_000))]
+    rate: u32,
+    /// Copy the files that messages link to on this host, such as files.example.com or *.example.com. Can be repeated
+    #[arg(long, value_name = "HOST", value_parser = host)]
+    files_from: Vec<String>,
+    /// The same for a host that has a private address or no HTTPS. Can be repeated
+    #[arg(long, value_name = "HOST", value_parser = private_host)]
+    private_files_from: Vec<String>,
+    /// Public address of this service, for the links to copied files [default: files.public_url or mesh.public_url]
+    #[arg(long, value_name = "URL")]
+    url: Option<String>,
+}
+
+fn host(text: &str) -> Result<String, &'static str> {
+    let name = text.strip_prefix("*.").unwrap_or(text);
+    let is_host = !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || "-._:[]".contains(c));
+    is_host
+        .then(|| text.to_lowercase())
+        .ok_or("must be a host without scheme and path, such as files.example.com")
+}
+
+fn private_host(text: &str) -> Result<String, &'static str> {
+    if text.starts_with('*') { Err("must be a single host") } else { host(text) }
+}
+
+impl Messages {
+    fn copying(&self, config: &Config) -> anyhow::Result<Copying> {
+        let hosts = [&self.files_from[..], &self.private_files_from].concat();
+        let invalid = || UsageError("--url must be a URL such as https://im.example.com".into());
+        let given = self.url.as_deref().map(|url| BaseUrl::parse(url).ok_or_else(invalid)).transpose()?;
+        let base = given.or_else(|| BaseUrl::configured(config)).map(|base| base.to_string());
+        if base.is_none() && config.files.public_url.is_empty() && !hosts.is_empty() && !self.input.verify {
+            bail!(UsageError(
+                "the links to copied files need the public address of this service. Name it with --url"
+                    .into()
+            ));
+        }
+        Ok(Copying { hosts, private_hosts: self.private_files_from.clone(), base: base.unwrap_or_default() })
+    }
+
+    fn source(&self, url: &str, key: &str, app: &App, zone: i32) -> anyhow::Result<Source> {
+        let url = BaseUrl::parse(url)
+            .ok_or_else(|| UsageError("--from must be a URL such as https://api.example.com".into()))?;
+        let secret = match &self.from_secret_file {
+            Some(path) => {
+                hongyan_pem::read_text(path).with_context(|| format!("cannot read {}", path.display()))?
+            }
+            None => app.secret.clone(),
+        };
+        let until = hongyan_hub::now();
+        let since = self.since.as_deref().map(|since| time::parse(since, zone)).transpose();
+        let since =
+            since.map_err(|why| UsageError(format!("--since {why}")))?.unwrap_or(until.minus(QUERY_PERIOD));
+        if self.since.is_none() {
+            eprintln!(
+                "The query covers the time since {}. If your plan keeps older messages, add --since.",
+                Field::Time(Some(since))
+            );
+        }
+        Ok(Source {
+            url: url.to_string(),
+            key: key.into(),
+            secret: secret.trim().into(),
+            rate: self.rate,
+            since,
+            until,
+        })
+    }
+
+    pub fn run(&self, mut import: Import<'_>, app: &App, config: &Config) -> anyhow::Result<Ending> {
+        import.settings.copying = self.copying(config)?;
+        let options = self.input.options(self.zone.minutes(config));
+        if self.from.is_none()
+            && !(options.columns.is_empty() && options.filters.is_empty() && options.deleted.is_none())
+        {
+            bail!(UsageError("--column, --where and --deleted apply to tables, not to logs".into()));
+        }
+        rows::CONVERSATIONS.check(&options).map_err(UsageError)?;
+        let logs = Logs { key: self.from_key.clone().unwrap_or_else(|| app.key.clone()), options };
+        let source = self
+            .from
+            .as_deref()
+            .map(|url| self.source(url, &logs.key, app, logs.options.zone))
+            .transpose()?;
+        let mut query = source.map(|source| Query::new(source, import.runtime.clone()));
+        Ok(import.messages(&mut |sink| {
+            let mut sink = |place, entry: Entry<Sent>| match entry {
+                Entry::Row(sent) if self.skip_class.contains(&sent.class) => {
+                    sink(place, Entry::Decided(Outcome::LeftOut(Reason::SkippedClass)))
+                }
+                entry => sink(place, entry),
+            };
+            match &mut query {
+                Some(query) => self
+                    .input
+                    .sources(config)
+                    .iter_mut()
+                    .try_for_each(|table| query.read_table(table, &logs.options, &mut sink)),
+                None => self.input.files.iter().try_for_each(|path| logs.read_file(path, &mut sink)),
+            }
+        }))
+    }
+}
