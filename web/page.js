@@ -275,6 +275,7 @@ export class Page {
       atEnd: () => this.reading.read(),
       ...messageActions(this),
     });
+    store.isFollowing = () => this.thread?.stuck ?? true;
     this.settings = new SettingsView(ui, this.alerts, this.profile, this.host.showDevices, () => actions.ownCard());
     this.composer = new Composer(ui, {
       send: (type, content, options) => this.send(type, content, options),
@@ -313,7 +314,7 @@ export class Page {
     this.rooms.addEventListener('ending', () => this.memory.keepUnsent());
     this.rooms.addEventListener('end', (e) => {
       const { target, reason } = /** @type {CustomEvent} */ (e).detail;
-      ui.toast(t(reason === 'closed' || reason === 'banned' ? `room.${reason}` : 'room.ended', { name: target }));
+      ui.toast(t(reason === 'closed' || reason === 'banned' ? `room.${reason}` : 'room.ended', { name: store.people.peer({ kind: KIND.room, target }).name }));
       if (this.only === keyOf(KIND.room, target)) this.host.roomEnded?.(reason);
       else if (!store.open) this.close();
     });
@@ -507,8 +508,9 @@ export class Page {
 
   /** Scrolls to a message of the open conversation. @param {string} id @param {string} gone shown if there is none */
   show(id, gone) {
-    this.ui.attempt(this.chat.reach(id).then((result) => {
-      if (result === 'found') this.thread?.show(id);
+    this.ui.attempt(this.chat.currentId(id).then(async (current) => {
+      const result = await this.chat.reach(current);
+      if (result === 'found') this.thread?.show(current);
       else if (result === 'gone') this.ui.toast(gone);
     }));
   }

@@ -13,6 +13,16 @@ export default [
   { ignores: ['target/', 'fuzz/target/', 'data/', 'tests/vendor/.python/', '**/dist/', 'sdk/js/*.cjs', ...exempt] },
   js.configs.recommended,
   { languageOptions: { globals: globals.browser }, linterOptions: { reportUnusedDisableDirectives: 'error' } },
+  {
+    files: ['sdk/js/*.js', 'sdk/js/rongimlib/**', 'web/**'],
+    ignores: ['web/console/**', 'web/test/**'],
+    rules: {
+      'no-restricted-properties': [
+        'error',
+        { object: 'Array', property: 'from', message: 'Old libraries of host pages replace it.' },
+      ],
+    },
+  },
   // These run in Node.js. Browser tests also contain functions that run in the page.
   { files: ['scripts/**', 'tests/**', '**/test/**', 'examples/*bot*/**'], languageOptions: { globals: globals.node } },
 ];

@@ -1,5 +1,5 @@
 /**
- * `client.contacts`: cards, friends, the directory and requests. docs/sdk.md describes them.
+ * `client.contacts`: cards, friends, the directory and requests. docs/sdk-reference.md describes them.
  */
 
 import { check } from './arguments.js';
@@ -93,6 +93,11 @@ import { listPage } from './paging.js';
 /** @typedef {{after?: string, limit?: number}} PageOptions `after`: `next` of the previous page */
 
 export class Contacts {
+  /** Vue makes no proxy of an object with a tag. A proxy lacks the private fields. */
+  get [Symbol.toStringTag]() {
+    return 'Contacts';
+  }
+
   #request;
   #settings;
 

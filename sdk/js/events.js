@@ -1,4 +1,4 @@
-/** The types of the SDK's events. docs/sdk.md says when they are emitted. */
+/** The types of the SDK's events. docs/sdk-reference.md says when they are emitted. */
 
 /** @typedef {import('./message.js').Message} Message */
 /** @typedef {import('./errors.js').HongyanError} HongyanError */

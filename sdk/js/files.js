@@ -201,7 +201,7 @@ export class Files {
         if (!part) return;
       }
     };
-    await abortable(Promise.all(Array.from({ length: Math.min(parallel, parts.length) }, work)), signal);
+    await abortable(Promise.all(parts.slice(0, parallel).map(work)), signal);
     if (errors.length > 0) throw errors[0];
   }
 

@@ -1,5 +1,5 @@
 /**
- * `client.hosted`: groups (kind 3) with an owner. docs/sdk.md describes them.
+ * `client.hosted`: groups (kind 3) with an owner. docs/sdk-reference.md describes them.
  */
 
 import { check } from './arguments.js';
@@ -70,6 +70,11 @@ import { listPage } from './paging.js';
  */
 
 export class Hosted {
+  /** Vue makes no proxy of an object with a tag. A proxy lacks the private fields. */
+  get [Symbol.toStringTag]() {
+    return 'Hosted';
+  }
+
   #request;
   #driver;
 

@@ -101,6 +101,6 @@ export function webLocks() {
 export function randomName(prefix) {
   return (
     prefix +
-    Array.from(crypto.getRandomValues(new Uint8Array(8)), (byte) => byte.toString(16).padStart(2, '0')).join('')
+    crypto.getRandomValues(new Uint8Array(8)).reduce((hex, byte) => hex + byte.toString(16).padStart(2, '0'), '')
   );
 }

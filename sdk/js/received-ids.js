@@ -40,7 +40,7 @@ export class ReceivedIds {
 
   clear() {
     this.#hashes.clear();
-    this.#slots = Array.from({ length: SLOTS }, () => ({ turn: 0, hashes: [] }));
+    this.#slots = new Array(SLOTS).fill(0).map(() => ({ turn: 0, hashes: [] }));
     this.#turn = 0;
     this.#changed.clear();
   }
@@ -79,7 +79,7 @@ export class ReceivedIds {
   restore(texts) {
     const newer = [...this.#slots].sort((a, b) => a.turn - b.turn).flatMap(({ hashes }) => hashes);
     this.clear();
-    for (const slot of Array.from(texts, parseSlot)) {
+    for (const slot of [...texts].map(parseSlot)) {
       const index = slot.turn % SLOTS;
       if (slot.turn > this.#slots[index].turn) this.#slots[index] = slot;
     }

@@ -105,7 +105,7 @@ export class Store {
 
   /** @param {string} user @param {string} device @returns {any[]} for `ReceivedIds.restore` */
   receivedIds(user, device) {
-    return Array.from({ length: SLOTS }, (_, slot) => this.#read(this.#key(`seen${slot}`, user, device)));
+    return new Array(SLOTS).fill(0).map((_, slot) => this.#read(this.#key(`seen${slot}`, user, device)));
   }
 
   /** @param {string} user @param {string} device @param {[number, string][]} changes from `ReceivedIds.changes` */

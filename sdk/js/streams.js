@@ -42,6 +42,11 @@ export class Pieces {
 
 /** A message that is being written. See `Hongyan.stream`. */
 export class StreamWriter {
+  /** Vue makes no proxy of an object with a tag. A proxy lacks the private fields. */
+  get [Symbol.toStringTag]() {
+    return 'StreamWriter';
+  }
+
   #head;
   #request;
   #send;

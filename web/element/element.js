@@ -57,7 +57,17 @@ const errorOf = (name, message) => Object.assign(new Error(message), { code: nam
 const Base = /** @type {new () => Listeners & HTMLElement} */ (globalThis.HTMLElement ?? Object);
 
 export class HongyanChat extends Base {
-  static observedAttributes = ['token', 'url', ...ADDRESS_NAMES, 'floating', 'lang', 'theme', 'disable', 'label'];
+  static observedAttributes = [
+    'token',
+    'url',
+    ...ADDRESS_NAMES,
+    'floating',
+    'lang',
+    'theme',
+    'disable',
+    'label',
+    'room-title',
+  ];
 
   /** @type {string | null} */
   #token = null;
@@ -509,6 +519,7 @@ export class HongyanChat extends Base {
       theme: theme === 'dark' || theme === 'auto' ? theme : 'light',
       disable: this.getAttribute('disable') ?? '',
       only: this.#only,
+      roomTitle: this.getAttribute('room-title') ?? '',
       renderers: this.#renderers,
     };
   }

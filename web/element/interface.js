@@ -18,6 +18,7 @@ import { Renderers } from './renderers.js';
  * @property {import('../view/ui.js').Theme} theme
  * @property {string} disable
  * @property {string} only key of the only conversation, or ''
+ * @property {string} roomTitle its name, if it is a chatroom
  * @property {Record<string, import('./types.js').Renderer>} renderers
  *
  * @typedef {object} Place
@@ -36,6 +37,8 @@ export const style = sheet;
 export class Interface {
   /** The settings with which the chat was last drawn. */
   #drawn = '';
+  /** Key of the conversation that was checked last. */
+  #checked = '';
 
   /** @param {Place} place */
   constructor({ element, parent, link, owner, who, signal, host }) {
@@ -60,17 +63,33 @@ export class Interface {
   }
 
   /** @param {Settings} settings */
-  configure({ lang, theme, disable, only, renderers }) {
+  configure({ lang, theme, disable, only, roomTitle, renderers }) {
     const { ui, page } = this;
     ui.disabled = new Set(disable.split(/[\s,]+/u));
     ui.renderers?.use(renderers);
     ui.setTheme(theme);
     ui.texts.use(lang);
     page.showOnly(only);
+    this.#checkReceiver(only);
+    const { people } = page.store;
+    if (parseKey(only).kind === KIND.room && (people.group(only)?.name ?? '') !== roomTitle)
+      people.setGroup(only, { name: roomTitle });
     // Frameworks pass a new object of renderers with each rendering. Drawing again would lose the state of their nodes.
     const drawn = JSON.stringify([disable, Object.keys(renderers)]);
     if (drawn !== this.#drawn) page.renderAll();
     this.#drawn = drawn;
+  }
+
+  /** Warns the developer of an id such as "undefined". It is no error, because a user can be registered later. @param {string} key */
+  async #checkReceiver(key) {
+    const { kind, target } = parseKey(key);
+    if (kind !== KIND.private || key === this.#checked) return;
+    this.#checked = key;
+    const found = await this.page.client.users([target]).catch(() => null);
+    if (found && !found.has(target))
+      console.warn(
+        `hongyan-chat: unknown_user: no user ${JSON.stringify(target)} is registered, so nobody may read this chat`,
+      );
   }
 
   /** @returns {Promise<void>} resolves when the chat is shown */
@@ -99,6 +118,7 @@ export class Interface {
   async open(key) {
     const { page } = this;
     const move = ++page.moves;
+    this.#checkReceiver(key);
     await this.#enter(key);
     if (move !== page.moves) return;
     if (key !== page.store.open) this.ui.closeAll();
@@ -127,6 +147,7 @@ export class Interface {
     const addressed = { ...message, ...parseKey(key) };
     if (addressed.kind === KIND.room) await this.#enter(key);
     const result = client.send(addressed);
+    this.#checkReceiver(key);
     const isStored = !('status' in message && message.status) && !('stored' in message && message.stored === false);
     if (isStored && typeof message.type === 'string' && message.content !== undefined)
       chat.follow({ ...addressed, result });

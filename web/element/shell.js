@@ -79,6 +79,9 @@ export class Shell {
     // On the element, because the chat's own listeners on the root have to come first.
     for (const name of ['keydown', 'keypress', 'keyup'])
       root.host.addEventListener(name, (e) => this.#key(/** @type {KeyboardEvent} */ (e)));
+    // Libraries for smooth scrolling would cancel these, and scroll the page instead.
+    for (const name of ['wheel', 'touchmove'])
+      this.panel.addEventListener(name, (e) => e.stopPropagation(), { passive: true });
   }
 
   /** @param {KeyboardEvent} e */

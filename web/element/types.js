@@ -16,7 +16,7 @@
 /**
  * The attributes, for frameworks that check them.
  *
- * @typedef {Address & {url?: string, token?: string, floating?: boolean, lang?: string, theme?: 'light' | 'dark' | 'auto', disable?: string, label?: string, 'join-url'?: string}} Attributes
+ * @typedef {Address & {url?: string, token?: string, floating?: boolean, lang?: string, theme?: 'light' | 'dark' | 'auto', disable?: string, label?: string, 'join-url'?: string, 'room-title'?: string}} Attributes
  */
 
 /** @typedef {{id: string, name?: string, portrait?: string}} User */

@@ -70,6 +70,12 @@ export class People {
     return had;
   }
 
+  /** Frees the memory of a user who is not shown. @param {string} id */
+  forget(id) {
+    this.#known.delete(id);
+    this.#supplied.delete(id);
+  }
+
   /** @param {Person[]} people */
   remember(people) {
     this.#remembered = new Map(people.map((p) => [p.id, p]));
@@ -232,9 +238,9 @@ export class People {
     return [...this.#groups].filter(([key, { member }]) => member && hasMembers(parseKey(key))).map(([key]) => key);
   }
 
-  /** The groups and discussions of which the user is a member, by name. */
+  /** The groups and discussions of which the user is a member, by name. A search also finds `alias`, the name without a remark. */
   groups() {
-    return this.groupKeys().map((key) => ({ key, ...this.peer(parseKey(key)) })).sort((a, b) => a.name.localeCompare(b.name));
+    return this.groupKeys().map((key) => ({ key, ...this.peer(parseKey(key)), alias: this.group(key)?.name })).sort((a, b) => a.name.localeCompare(b.name));
   }
 
   /** Whether the user has left this group or discussion, or was removed. @param {{key: string, kind: number}} conversation */

@@ -12,7 +12,7 @@ import { isShown } from './content.js';
 import { emptyConversation, keyOf, KIND } from './conversation.js';
 import { mentions } from './mentions.js';
 import { People } from './people.js';
-import { dividerOf, emptyThread, newestId, nextSeq, putMessage, sortThread } from './thread.js';
+import { dividerOf, dropOldest, emptyThread, newestId, nextSeq, putMessage, sortThread } from './thread.js';
 
 /** @typedef {import('./types.js').Message} Message */
 /** @typedef {import('./types.js').Item} Item */
@@ -21,6 +21,8 @@ import { dividerOf, emptyThread, newestId, nextSeq, putMessage, sortThread } fro
 
 /** Messages that are kept of a thread that is not open. */
 const KEPT = 200;
+/** New messages do not make the open thread longer than this. It has room for all unread ones that are loaded. */
+const MAX_OPEN = 4000;
 /** Unread counts end here, as on the server. */
 export const MAX_UNREAD = 1000;
 /** A conversation without unread messages. */
@@ -36,6 +38,8 @@ export class Store extends EventTarget {
   open = '';
   /** Where the list continues on the server; '': all conversations are loaded. */
   nextConversations = '';
+  /** Whether the view follows the newest message of the open conversation. @type {() => boolean} */
+  isFollowing = () => true;
 
   /** @param {'list' | 'thread' | 'people'} part @param {string} [key] */
   #changed(part, key = '') {
@@ -178,11 +182,7 @@ export class Store extends EventTarget {
     if (old?.detached && this.open !== key) this.forgetThread(old.key);
     else if (old && this.open !== key) {
       old.divider = '';
-      const excess = old.items.length - KEPT;
-      if (excess > 0) {
-        old.items.splice(0, excess);
-        old.more = true;
-      }
+      dropOldest(old, KEPT);
     }
     this.open = key;
     this.#changed('list');
@@ -257,6 +257,7 @@ export class Store extends EventTarget {
     if ((!t.detached && (t.loaded || t.loading === 'busy')) || t.items.some((i) => i.id === m.id)) {
       putMessage(t, m);
       sortThread(t);
+      this.#limit(t, c);
     }
     if (isNew) {
       c.last = m;
@@ -271,6 +272,19 @@ export class Store extends EventTarget {
     this.#bothChanged(key);
     if (!counts) return '';
     return isNew ? 'new' : 'late';
+  }
+
+  /** Keeps a busy thread from growing. What it lacks is loaded when the user scrolls there. @param {Thread} t @param {Conversation} c */
+  #limit(t, c) {
+    const isOpen = t.key === this.open;
+    // A page that is being loaded has to adjoin the oldest message.
+    if (t.loading === 'busy' || t.detached) return;
+    if (isOpen && !this.isFollowing()) {
+      if (t.items.length > MAX_OPEN) t.detached = newestId(t);
+      return;
+    }
+    const most = isOpen && c.kind !== KIND.room ? MAX_OPEN : 3 * KEPT;
+    if (t.items.length > most) dropOldest(t, most - KEPT);
   }
 
   // ---- messages of this page ----

@@ -51,6 +51,14 @@ export function sortThread(thread) {
 /** @param {Item} item */
 const place = (item) => item.id || (item.state === 'failed' ? item.after ?? '' : '\uffff');
 
+/** Keeps the newest messages, and those that are not sent. @param {Thread} thread @param {number} kept */
+export function dropOldest(thread, kept) {
+  const excess = thread.items.length - kept;
+  if (excess <= 0) return;
+  thread.items = thread.items.filter((item, at) => at >= excess || item.state !== 'sent');
+  thread.more = true;
+}
+
 /** The newest id. @param {Thread} thread */
 export const newestId = (thread) => thread.items.findLast((i) => i.id)?.id ?? '';
 

@@ -133,6 +133,7 @@
  *   react(message: Message, emoji: string, on: boolean): Promise<unknown>,
  *   deleteForMe(message: Message): Promise<unknown>,
  *   recall(message: Message): Promise<unknown>,
+ *   importedMessage(kind: number, target: string, oldId: string): Promise<Message | null>,
  *   history(kind: number, target: string, options?: {before?: string, after?: string, limit?: number}): Promise<{messages: Message[], more: boolean}>,
  *   searchMessages(query: MessageQuery): Promise<{messages: Message[], more: boolean, next?: string, indexing: boolean}>,
  *   conversations(options?: {limit?: number, before?: string, preview?: boolean}): Promise<{conversations: any[], more: boolean, next?: string}>,

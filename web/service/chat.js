@@ -4,6 +4,7 @@
 
 import { sendOptions } from '../../sdk/js/message.js';
 import { code } from '../errors.js';
+import { isId } from '../format.js';
 import { hasMembers, keyOf, KIND, parseKey } from '../model/conversation.js';
 import { hasAllUnread } from '../model/thread.js';
 
@@ -23,6 +24,7 @@ const PAGE = 30;
 const MAX_PAGE = 100;
 /** A conversation opens with at most this many messages, even if its first unread one is older. */
 const MAX_OPENED = 3000;
+const MESSAGE_ID = /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
 /** Precedes the ids of all messages. */
 const FIRST_ID = '0'.repeat(26);
 /** Conversations per request, and how many are loaded until the user asks for more. */
@@ -281,6 +283,15 @@ export class Chat extends EventTarget {
     }
   }
 
+  /** The id of a message of the open conversation. An imported quote has that of the other service. @param {string} id */
+  async currentId(id) {
+    if (MESSAGE_ID.test(id) || !isId(id)) return id;
+    const { kind, target } = parseKey(this.store.open);
+    // Nodes of 0.3 do not know this request.
+    const found = await this.client.importedMessage(kind, target, id).catch((e) => (code(e) === 'bad_frame' ? null : Promise.reject(e)));
+    return found?.id ?? '';
+  }
+
   /**
    * Makes the thread of the open conversation contain a message. If it is not loaded, the messages around it replace the loaded ones.
    *
@@ -290,7 +301,7 @@ export class Chat extends EventTarget {
   async reach(id) {
     const { store, client } = this;
     const c = store.conversations.get(store.open);
-    if (!c || !/^[0-7][0-9A-HJKMNP-TV-Z]{25}$/.test(id)) return 'gone';
+    if (!c || !MESSAGE_ID.test(id)) return 'gone';
     const { key, kind, target } = c;
     const t = store.thread(key);
     if (t.loaded && t.items.some((i) => i.id === id)) return 'found';

@@ -12,6 +12,8 @@ const BATCH = 100;
 const FRESH = 14_000;
 /** Conversations at the top of the list that count as in view. */
 const LISTED = 30;
+/** The names of so many former senders in chatrooms are kept. */
+const MAX_PASSERS_BY = 1000;
 /** How long a list waits for the names of the application, ms. */
 const SUPPLY_WAIT = 1000;
 
@@ -35,6 +37,8 @@ export class Names extends EventTarget {
   #reused = new Map();
   /** Ids for which the application was asked. @type {Set<string>} */
   #supplied = new Set();
+  /** The users who were requested only for their messages in chatrooms. @type {Set<string>} */
+  #passersBy = new Set();
   #queued = false;
   /** @type {Promise<void> | undefined} */
   #loadingGroups;
@@ -64,20 +68,36 @@ export class Names extends EventTarget {
     const { store } = this;
     if (!store.people.me.id) return; // not connected yet
     const users = new Set();
+    const inRooms = new Set();
     let newGroup = false;
     for (const c of store.conversations.values()) {
       if (c.kind === KIND.private || c.kind === KIND.system) users.add(c.target);
-      if (c.last) for (const user of usersIn(c.last)) users.add(user);
+      if (c.last) for (const user of usersIn(c.last)) (c.kind === KIND.room ? inRooms : users).add(user);
       if (hasMembers(c) && !this.#requestedGroups.has(c.key)) {
         this.#requestedGroups.add(c.key);
         newGroup = true;
       }
     }
-    for (const item of store.threads.get(store.open)?.items ?? []) for (const user of [...usersIn(item), ...reactors(item)]) users.add(user);
+    for (const item of store.threads.get(store.open)?.items ?? []) {
+      for (const user of [...usersIn(item), ...reactors(item)]) (item.kind === KIND.room ? inRooms : users).add(user);
+    }
     if (newGroup) this.loadGroups();
     if (!this.#loadingGroups) this.#nameFormerGroups();
     this.load(users);
+    this.#loadPassersBy(inRooms);
     this.renew();
+  }
+
+  /** A chatroom can have any number of senders, so those whose messages are gone are forgotten. @param {Set<string>} shown */
+  #loadPassersBy(shown) {
+    const unknown = this.#unknown(shown);
+    for (const id of unknown) if (!this.store.people.knows(id)) this.#passersBy.add(id);
+    this.#loadAll(unknown);
+    if (this.#passersBy.size <= shown.size + MAX_PASSERS_BY) return;
+    for (const id of [...this.#passersBy].filter((one) => !shown.has(one))) {
+      for (const table of [this.#passersBy, this.#requested, this.#asked, this.#reused, this.#supplied]) table.delete(id);
+      this.store.people.forget(id);
+    }
   }
 
   /** The server has no names for the groups that the user has left. The notices that the page has loaded can have them. */
@@ -131,8 +151,14 @@ export class Names extends EventTarget {
 
   /** Loads the names and pictures of these users, unless they are known. @param {Iterable<string>} users */
   async load(users) {
-    const unknown = [...users].filter((id) => (this.supply || !this.store.people.knows(id)) && !this.#requested.has(id) && isId(id));
-    await this.#loadAll(unknown);
+    const ids = [...users];
+    for (const id of ids) this.#passersBy.delete(id);
+    await this.#loadAll(this.#unknown(ids));
+  }
+
+  /** @param {Iterable<string>} users */
+  #unknown(users) {
+    return [...users].filter((id) => (this.supply || !this.store.people.knows(id)) && !this.#requested.has(id) && isId(id));
   }
 
   /** @param {string[]} users */

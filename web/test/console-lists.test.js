@@ -126,3 +126,13 @@ test('no cell of a CSV file is a formula', () => {
     assert.equal(toCsv([[text]]), `\ufeff"'${text}"\r\n`);
   assert.equal(toCsv([['a=1']]), '\ufeff"a=1"\r\n');
 });
+
+test('recipients with commas in their names all get their addresses, and no name becomes an id', () => {
+  const both = ['ann@example.org|Lee, Ann', 'bo@example.org|Wu, Bo'];
+  assert.deepEqual(people('Lee, Ann <ann@example.org>; Wu, Bo <bo@example.org>'), both);
+  assert.deepEqual(people("Lee, Ann <ann@example.org>; Sales; 'bo@example.org'"), [
+    both[0],
+    'invalid',
+    'bo@example.org|',
+  ]);
+});

@@ -66,7 +66,7 @@ test("neither an edit nor a quote makes a user's text a notice of the server", (
   );
 });
 
-test('a locked message has no edit in its menu', () => {
+test('a locked message has neither edit nor recall in its menu', () => {
   const labels = (fields) => {
     const [, row] = rowsOf({ items: [{ ...message(1, { mine: true, ...fields }), state: 'sent' }] });
     return actionsOf(ui, row, { canWrite: () => true, canForward: () => true, pinning: () => '' }).map(
@@ -76,7 +76,7 @@ test('a locked message has no edit in its menu', () => {
   assert.ok(labels({}).includes('Edit'));
   assert.deepEqual(
     labels({ locked: true }),
-    labels({}).filter((label) => label !== 'Edit'),
+    labels({}).filter((label) => label !== 'Edit' && label !== 'Recall'),
   );
 });
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { matching } from '../model/mentions.js';
 import { keyOf } from '../model/conversation.js';
 import { annsStore as store, groupMessage, message as msg } from './support/client.js';
 
@@ -228,4 +229,10 @@ test('changes are told with their part and key', () => {
   s.setTyping(BO, 'text');
   s.people.presence('bo', true);
   assert.deepEqual(seen, [`list ${BO}`, `thread ${BO}`, 'people ']);
+});
+
+test('a group with a remark is also found by its name', () => {
+  const { people } = annsStore();
+  people.setGroup('3:g', { name: 'Tennis club', remark: 'Tuesdays' });
+  assert.deepEqual(matching(people.groups(), 'tennis').map(({ name }) => name), ['Tuesdays']);
 });

@@ -10,13 +10,14 @@ import { imageType } from './sniff.js';
 /** @typedef {import('../service/uploads.js').Attachment} Attachment */
 
 /** Longest side and maximum size of a thumbnail, in pixels and bytes. */
-const THUMBNAIL = { side: 480, limit: 20_000 };
+const THUMBNAIL = { side: 480, limit: 20_000, crops: true };
 /** Longest side of a photo within a message, px. */
 const INLINE_SIDE = 1600;
 /** Larger pictures are sent as files, because they would have to be in memory, bytes. */
 const PICTURE_LIMIT = 100_000_000;
 /** Photos for which a browser may not know a media type. */
 const PHOTO_NAME = /\.(?:hei[cf]|hif|avif|jxl|jpe?g|tiff?|dng|cr[23]|nef|arw|raf|orf|rw2)$/iu;
+const VIDEO_NAME = /\.(?:mov|qt|mp4|m4v|3gpp?|3g2|mkv|avi|m2ts|wmv|mpe?g|hevc|insv|lrv)$/iu;
 /** An icon has several sizes and no metadata, so it is sent as it is. */
 const ICON = /^image\/(?:x-icon|vnd\.microsoft\.icon)$/u;
 /** Time for the first frame of a video, ms. */
@@ -34,7 +35,7 @@ export async function prepare(file) {
         : null;
     return converted ?? { ...plainFile(file, file.name), needsConsent: true };
   }
-  if (!file.type.startsWith('video/')) return plainFile(file, file.name);
+  if (!file.type.startsWith('video/') && !VIDEO_NAME.test(file.name)) return plainFile(file, file.name);
   return { ...(await video(file).catch(() => plainFile(file, file.name))), mayHavePlace: true };
 }
 

@@ -47,7 +47,7 @@ export async function loudness(ui, file, needed) {
     return (await levels).map((/** @type {number} */ level) => level / 0x8000);
   }
   const samples = await samplesOf(file);
-  return Array.from({ length: BARS }, (_, i) => {
+  return new Array(BARS).fill(0).map((_, i) => {
     const part = samples.subarray(
       Math.floor((i * samples.length) / BARS),
       Math.floor(((i + 1) * samples.length) / BARS),

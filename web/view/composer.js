@@ -116,7 +116,7 @@ export class Composer {
   open(key, name, draft) {
     const { t } = this.ui;
     this.input.setAttribute('aria-label', t('compose.label', { name }));
-    if (key === this.#key) return;
+    if (key === this.#key) return this.mentions.refresh();
     this.discardRecording();
     this.#key = key;
     this.#setSubject(this.actions.reply(key));

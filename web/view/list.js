@@ -154,7 +154,9 @@ export class ListView {
   #matches(c) {
     const query = fold(this.#query);
     const { message } = this.store.latest(c.key);
-    const shown = [this.#name(c), c.target, c.draft, message ? markedPreview(this.ui, message, this.store.people) : ''];
+    const { people } = this.store;
+    const withoutRemark = c.kind === KIND.private ? people.own(c.target).name : people.group(c.key)?.name ?? '';
+    const shown = [this.#name(c), withoutRemark, c.target, c.draft, message ? markedPreview(this.ui, message, this.store.people) : ''];
     return shown.some((text) => fold(text).includes(query));
   }
 

@@ -15,3 +15,6 @@ export function pictureSource(base64) {
   const type = bytes && imageType(bytes);
   return bytes && type ? `data:${type};base64,${toBase64(bytes)}` : '';
 }
+
+/** Whether a picture would be a thin strip, as a long screenshot is. @param {number} width @param {number} height */
+export const isVeryTall = (width, height) => height > 3 * width;

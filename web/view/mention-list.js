@@ -18,6 +18,8 @@ export class MentionList {
   /** @type {Person[]} */
   #people = [];
   #selected = 0;
+  /** Whether the user is typing a name, and has not closed the list. */
+  #isWanted = false;
   /** The members whom the user has chosen, and the text in which they have these places. @type {import('../model/mentions.js').Mention[]} */
   chosen = [];
   #text = '';
@@ -41,13 +43,8 @@ export class MentionList {
     input.setAttribute('aria-controls', 'mentions');
     input.addEventListener('input', (e) => this.#changed(/** @type {InputEvent} */ (e).data));
     for (const name of ['input', 'click']) input.addEventListener(name, () => this.update());
-    input.addEventListener('input', async () => {
-      if (!this.#query()) return;
-      const known = members().length;
-      await loadMembers();
-      if (members().length !== known && ui.focused === input) this.update();
-    });
-    input.addEventListener('blur', () => this.#show([]));
+    input.addEventListener('input', () => this.#query() && loadMembers());
+    input.addEventListener('blur', () => this.#close());
   }
 
   /** The ids of the chosen members, in the order of the text. A typed name can have become a longer one, such as Bo and Bo Li. */
@@ -61,7 +58,7 @@ export class MentionList {
   setText(text, chosen = []) {
     this.input.value = this.#text = text;
     this.chosen = chosen;
-    this.#show([]);
+    this.#close();
   }
 
   /** @param {string | null} typed */
@@ -75,10 +72,28 @@ export class MentionList {
 
   /** Shows the members that match the text before the cursor. */
   update() {
+    this.#isWanted = Boolean(this.#query());
+    this.#show(this.#matches());
+  }
+
+  /** Members or their names may have been loaded. New messages change their order, which must not move the selection. */
+  refresh() {
+    if (!this.#isWanted) return;
+    const found = this.#matches();
+    const isRenamed = found.some((one) => this.#people.some(({ id, name }) => id === one.id && name !== one.name));
+    if (found.length !== this.#people.length || isRenamed) this.#show(found);
+  }
+
+  #close() {
+    this.#isWanted = false;
+    this.#show([]);
+  }
+
+  #matches() {
     const query = this.#query();
     const found = query ? matching(this.members(), query.query) : [];
     // Everybody comes last, so that nobody notifies all members by mistake.
-    this.#show([...found.filter((p) => p.id !== EVERYBODY).slice(0, MAX), ...found.filter((p) => p.id === EVERYBODY)]);
+    return [...found.filter((p) => p.id !== EVERYBODY).slice(0, MAX), ...found.filter((p) => p.id === EVERYBODY)];
   }
 
   #query() {
@@ -128,7 +143,7 @@ export class MentionList {
     if (e.key === 'ArrowDown') this.#selected = (this.#selected + 1) % n;
     else if (e.key === 'ArrowUp') this.#selected = (this.#selected + n - 1) % n;
     else if ((e.key === 'Enter' && !e.shiftKey) || e.key === 'Tab') this.#choose(this.#people[this.#selected]);
-    else if (e.key === 'Escape') this.#show([]);
+    else if (e.key === 'Escape') this.#close();
     else return false;
     if (e.key.startsWith('Arrow')) this.#render();
     e.preventDefault();

@@ -196,7 +196,7 @@ export function actionsOf(ui, row, actions) {
   if (!item.mine && (hasMembers(item) || item.kind === KIND.room) && actions.hasCards()) add('card', 'person', actions.card);
   if (item.mine && hasMembers(item)) add('readers.show', 'eye', actions.readers);
   if (item.reactions?.length && ui.has('reactions')) add('reactions.show', 'smile', actions.reactors);
-  if (item.mine && ui.has('recall')) add('message.recall', 'undo', actions.recall, true);
+  if (item.mine && !item.locked && ui.has('recall')) add('message.recall', 'undo', actions.recall, true);
   if (item.kind !== KIND.room && ui.has('delete')) add('message.remove', 'trash', actions.remove, true);
   if (canAmend && ui.has('reactions')) list.push(...OFFERED.map((emoji) => ({ label: emoji, run: () => actions.react(item, emoji) })));
   return list;

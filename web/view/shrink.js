@@ -2,6 +2,7 @@
  * Reduces photos to the size of a message or of a thumbnail.
  */
 
+import { isVeryTall } from './media.js';
 import { toBase64 } from './sniff.js';
 
 const SIDES = [1600, 1280, 1024, 800, 640, 480, 320, 240];
@@ -26,14 +27,18 @@ export class PictureError extends Error {
  * Converts a photo to the largest JPEG that fits into the bounds. A picture with transparent parts becomes a PNG.
  *
  * @param {Blob | HTMLVideoElement} file
- * @param {{side: number, limit: number}} bounds pixels and bytes
+ * @param {{side: number, limit: number, crops?: boolean}} bounds pixels and bytes. `crops`: of a very tall picture, only the top is taken
  * @returns {Promise<Picture>}
  * @throws {PictureError}
  */
 export async function shrinkPicture(file, bounds) {
   let bitmap;
   try {
-    bitmap = await createImageBitmap(file);
+    const whole = await createImageBitmap(file);
+    const isCropped = bounds.crops && isVeryTall(whole.width, whole.height);
+    bitmap = isCropped
+      ? await createImageBitmap(whole, 0, 0, whole.width, 2 * whole.width).finally(() => whole.close())
+      : whole;
   } catch {
     throw new PictureError('unreadable');
   }

@@ -9,6 +9,7 @@ import { around, rowsOf } from '../model/rows.js';
 import { firstUnread } from '../model/thread.js';
 import { fill, focusIn, h, icon, morph } from './dom.js';
 import { replyGestures } from './gestures.js';
+import { isVeryTall } from './media.js';
 import { openMenu, pressed } from './menu.js';
 import { actionsOf, createRow, signature, stateOf, updateBubble } from './message.js';
 
@@ -71,6 +72,9 @@ export class ThreadView {
     this.pill = byId('pill', HTMLButtonElement);
     this.log.addEventListener('scroll', () => this.#scrolled(), { passive: true });
     this.log.addEventListener('wheel', (e) => e.deltaY < 0 && !e.ctrlKey && this.log.scrollTop > 0 && (this.stuck = false), { passive: true });
+    this.rows.addEventListener('load', ({ target }) => {
+      if (target instanceof HTMLImageElement) target.classList.toggle('tall', isVeryTall(target.naturalWidth, target.naturalHeight));
+    }, true);
     // Other targets are nodes of the application.
     this.log.addEventListener('keydown', (e) => this.log.contains(/** @type {Node} */ (e.target)) && this.#keydown(e));
     replyGestures(this.rows, (li) => this.#action([...this.#drawn.values()].find((drawn) => drawn.li === li)?.row, 'reply')?.run());

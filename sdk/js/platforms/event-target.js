@@ -23,6 +23,11 @@ export class SimpleEvent {
 }
 
 export class SimpleEventTarget {
+  /** Vue makes no proxy of an object with a tag. A proxy lacks the private fields. */
+  get [Symbol.toStringTag]() {
+    return 'EventTarget';
+  }
+
   /** For each type, its listeners and whether they are called only once. @type {Map<string, Map<Listener, boolean>>} */
   #listeners = new Map();
 

@@ -70,13 +70,35 @@ function personIn(cell) {
   const mail = NAMED_MAIL.exec(cell);
   if (mail) return { id: mail[2], name: unquote(mail[1]) };
   const [, id = cell, name = ''] = ID_AND_CHINESE_NAME.exec(cell) ?? [];
-  return { id, name };
+  return { id: id.replace(/^'(\S+@\S+)'$/u, '$1'), name };
 }
 
-/** The people in a line of a list without titles. @param {string[]} cells */
-function peopleIn(cells) {
+/** The recipients of a mail. A name can have a comma, and a recipient without an address gets no id. @param {string} line */
+function recipientsIn(line) {
+  const people = [];
+  for (const part of line.match(/(?:"[^"]*"|[^;；])+/gu) ?? []) {
+    let names = [];
+    for (const cell of cellsOf(part).filter(Boolean)) {
+      const { id, name } = personIn(cell);
+      names.push(MAIL.test(id) ? name : cell);
+      if (!MAIL.test(id)) continue;
+      people.push({ id, name: names.filter(Boolean).join(', ') });
+      names = [];
+    }
+    if (names.length) people.push({ id: '', name: names.join(', ') });
+  }
+  return people;
+}
+
+/** The people in a line of a list without titles. @param {string[]} cells @param {string} line */
+function peopleIn(cells, line) {
   const people = cells.filter(Boolean).map(personIn);
   if (people.every(({ id }) => MAIL.test(id))) return people;
+  if (
+    cells.some((cell) => NAMED_MAIL.test(cell)) ||
+    (!line.includes('\t') && people.filter(({ id }) => MAIL.test(id)).length > 1)
+  )
+    return recipientsIn(line);
   const [first, second] = cells;
   if (!second) return [personIn(first)];
   return [MAIL.test(second) && !MAIL.test(first) ? { id: second, name: first } : { id: first, name: second }];
@@ -89,13 +111,13 @@ const isValidId = (id) => id !== '' && new TextEncoder().encode(id).length <= MA
 export function parsePeople(text) {
   const lines = text
     .split(/\r\n|[\r\n]/u)
-    .map((line, n) => ({ line: n + 1, cells: cellsOf(line) }))
+    .map((line, n) => ({ line: n + 1, written: line, cells: cellsOf(line) }))
     .filter(({ cells }) => cells.some(Boolean));
   const columns = columnsOf(lines[0]?.cells ?? []);
   /** @type {Row[]} */
   const rows = [];
   const seen = new Set();
-  for (const { line, cells } of lines) {
+  for (const { line, written, cells } of lines) {
     const people = columns
       ? [
           {
@@ -103,7 +125,7 @@ export function parsePeople(text) {
             name: cells[columns.name] || joinNames(cells[columns.first], cells[columns.last]),
           },
         ]
-      : peopleIn(cells);
+      : peopleIn(cells, written);
     for (const person of people) {
       /** @type {Row} */
       const row = { line, ...person };
