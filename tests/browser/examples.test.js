@@ -175,7 +175,9 @@ test('a server can import the element', async () => {
 });
 
 test('each documented event has a type', async () => {
-  const table = /^## Events[^]*?\n\n(\|[^]*?)\n\n/m.exec(await readFile(join(root, 'docs/sdk.md'), 'utf8'))[1];
+  const table = /^## Events[^]*?\n\n(\|[^]*?)\n\n/m.exec(
+    await readFile(join(root, 'docs/sdk-reference.md'), 'utf8'),
+  )[1];
   const documented = [...table.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
   const typed = [...(await readFile(join(root, 'sdk/js/events.js'), 'utf8')).matchAll(/@property .*\} (\w+)$/gm)].map(
     ([, name]) => name,

@@ -81,12 +81,14 @@ for (const [file, sdks] of [
         .join('')
         .replaceAll('conversations.csv', '--rate 1000 $&');
       const { stdout } = await promisify(execFile)('sh', ['-ec', commands], { cwd: node.directory, env });
-      assert.deepEqual(stdout.match(/\d+ (imported|already there)/g), [
+      assert.deepEqual(stdout.match(/\d+ (imported|already there|the same)/g), [
         '2 imported',
         '2 imported',
         '3 imported',
         '1 imported',
         '3 already there',
+        ...['2 the same', '2 the same', '3 the same'],
+        ...['0 imported', '2 already there', '0 imported', '2 already there'],
       ]);
 
       for (const sdk of sdks) {
