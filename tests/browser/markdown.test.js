@@ -136,6 +136,7 @@ test('the intended differences', () => {
   }
   const numbers = (text) => parseMarkdown(text)[0].children.map(({ value }) => value);
   assert.deepEqual(numbers('1998. a\n2004. b'), [1998, 2004]);
+  assert.deepEqual(numbers('2. a\n1. b'), [2, 1]);
 });
 
 const FIGURES =
@@ -150,6 +151,21 @@ test('figures, paths and formulas keep all characters, also beside each other an
     (text) => shown(`*a* **b** ${text} **c**`) !== `a b ${text} c`,
   );
   assert.deepEqual(lost, []);
+  for (const text of [
+    '$$a = b\n- c\n+ d$$',
+    'so \\[ a\n+ b \\]',
+    '\\begin{align}\na \\\\\n- b\n\\end{align}',
+    '$ a \\, \\{x\\} $',
+    'C:\\My App (x86)\\_x',
+    '~\\.ssh',
+    '长**2+宽**2',
+    '张**，李**，王**',
+    '*_test.go and test_*',
+    '>$100',
+    '* * * * * /bin/run',
+  ])
+    assert.equal(shown(text), text);
+  assert.equal(ours('| a | b |\n|-|-|\n| |x| | $\\|x\\|$ |'), 'table(tr(th(a)th(b))tr(td(|x|)td($\\|x\\|$)))');
   assert.equal(
     ours('**30*40*50cm**, **/etc/hosts**, **.env**, **src/**'),
     'p(strong(30*40*50cm), strong(/etc/hosts), strong(.env), strong(src/))',

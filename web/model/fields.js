@@ -182,3 +182,13 @@ export function abridged(content, size) {
     }),
   );
 }
+
+/** Whether JavaScript may have rounded a number of a content. An edit or a copy would store the wrong number. @param {unknown} content */
+export function hasRoundedNumber(content) {
+  const values = [content];
+  for (const value of values) {
+    if (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER) return true;
+    if (typeof value === 'object' && value) for (const inner of Object.values(value)) values.push(inner);
+  }
+  return false;
+}

@@ -21,11 +21,11 @@ const BACKTICK = '\x60';
 const MAX_OPEN = 12;
 /** TeX, whose stars, underscores and backslashes are not Markdown. Amounts such as `$5 or $10` are not formulas. */
 const FORMULA =
-  /\$\$[^$]{1,500}\$\$|\$(?!\s)[^$\n\x60]{1,200}(?<!\s|\*\*)\$(?![\dA-Z{])|\\\(.{1,200}?\\\)|\\\[(?![\p{L}\p{N} ,.]{0,200}\\\]).{1,500}?\\\]/suy;
+  /\$\$[^$]{1,2000}\$\$|\$ (?=[^$\n]{0,200}[\\^])[^$\n]{1,200} \$|\\begin\{.{1,2000}?\\end\{|\$(?!\s|[\d.,]+\*\*\D)[^$\n\x60]{1,200}(?<!\s|\*\*)\$(?![\dA-Z{])|\\\(.{1,200}?\\\)|\\\[(?![\p{L}\p{N} ,.]{0,200}\\\]).{1,500}?\\\]/suy;
 /** @type {Record<string, string>} */
 const ENTITIES = { '&lt;': '<', '&gt;': '>', '&amp;': '&', '&quot;': '"', '&#39;': "'", '&nbsp;': '\u00a0' };
 const TOKEN =
-  /\$\$?|&(?:lt|gt|amp|quot|#39|nbsp);|\\[!-/:-@[-\x60{-~]|\x60+|\*+|_+|~+|!?\[|\]|<br ?\/?>|<(?=http)|https?:|www\./giu;
+  /\$\$?|\\begin\{|&(?:lt|gt|amp|quot|#39|nbsp);|\\[!-/:-@[-\x60{-~]|\x60+|\*+|_+|~+|!?\[|\]|<br ?\/?>|<(?=http)|https?:|www\./giu;
 /** The target of a link, with two levels of brackets, and a title. */
 const TARGET =
   /\( ?(?:<([^<>\n]{0,4000})>|((?:[^\s()<>]|\((?:[^\s()<>]|\([^\s()<>]*\))*\)){0,4000}))(?: "[^"\n]{0,500}"| '[^'\n]{0,500}')? ?\)/uy;
@@ -142,7 +142,7 @@ class InlineParser {
     FORMULA.lastIndex = from;
     const formula = FORMULA.exec(this.text)?.[0];
     if (formula) this.#at = from + formula.length;
-    if (formula || token[0] === '$') this.#add(formula ?? token);
+    if (formula || token[0] === '$' || /^\\b/iu.test(token)) this.#add(formula ?? token);
     else if (token[0] === '&') this.#add(ENTITIES[token] ?? token);
     else if (token[0] === '\\') this.#escape(token, from);
     else if (token[0] === BACKTICK) this.#code(token);

@@ -18,12 +18,14 @@ const FORMULA_ENDS = new Map([
   ['$$', '$$'],
   ['\\[', '\\]'],
 ]);
+const FORMULA_MARKS = [...FORMULA_ENDS, ['\\begin{', '\\end{']];
+const MAX_FORMULA_LINES = 30;
 const HEADING = /^ {0,3}(#{1,6})(?:[ \t]+|$)/u;
 const RULE = /^ {0,3}([-*_])(?: *\1){2,} *$/u;
 const UNDERLINE = /^ {0,3}(?:={2,}|-{3,}) *$/u;
 /** `>5` and `>=` compare. */
-const QUOTE = /^ {0,3}>(?![\d=]) ?/u;
-const ITEM = /^([ \t]*)(?:[-*+]|(0|[1-9]\d{0,8})[.)])(?: {1,4}|\t|$)/u;
+const QUOTE = /^ {0,3}>(?!=|[-+.$¥€£]?\d) ?/u;
+const ITEM = /^([ \t]*)(?:[-+]|\*(?! \*[ /])|(0|[1-9]\d{0,8})[.)])(?: {1,4}|\t|$)/u;
 /** Within a paragraph, this is a year or an amount that ends a sentence. */
 const LARGE_NUMBER = /^\s*\d{3}/u;
 const ALIGNMENT = /^:?-+:?$/u;
@@ -41,8 +43,8 @@ function unindent(line, columns) {
 /** @param {string} line @param {string} fence */
 const closes = (line, fence) => line.trim().startsWith(fence) && !line.trim().replaceAll(fence[0], '');
 
-/** Code, formulas and brackets. */
-const ENCLOSED = /\x60[^\x60]{1,200}\x60|\$(?!\s)[^$]{1,200}(?<!\s)\$|\([^()]{1,200}\)/gu;
+/** Code, formulas, brackets and absolute values. */
+const ENCLOSED = /\x60[^\x60]{1,200}\x60|\$(?!\s)[^$]{1,200}(?<!\s)\$|\([^()]{1,200}\)|(?<= )\|[^\s|]{1,50}\|(?= )/gu;
 
 /** @param {string} line */
 const cellsOf = (line) =>
@@ -50,12 +52,19 @@ const cellsOf = (line) =>
     .trim()
     .replace(/^\||(?<!\\)\|$/gu, '')
     .split(/(?<!\\)\|/u)
-    .map((cell) => cell.trim().replaceAll('\\|', '|'));
+    .map((cell) =>
+      cell
+        .replace(/^[^\S\n]+|(?<![^\S\n])[^\S\n]+$/gu, '')
+        .replace(/\$[^$]{1,200}\$|\\\|/gu, (part) => (part[0] === '$' ? part : '|')),
+    );
 
 /** If a row has too many cells, the bars within `P(A|B)` or code are text. @param {string} line @param {number} columns */
 function rowOf(line, columns) {
   const cells = cellsOf(line);
-  return cells.length > columns ? cellsOf(line.replace(ENCLOSED, (part) => part.replace(/\\?\|/gu, '\\|'))) : cells;
+  if (cells.length <= columns) return cells;
+  // A line has no line break, so one can stand for such a bar.
+  const hidden = line.replace(ENCLOSED, (part) => part.replace(/(?<!\\)\|/gu, '\n'));
+  return cellsOf(hidden).map((cell) => cell.replaceAll('\n', '|'));
 }
 
 /**
@@ -122,9 +131,24 @@ class BlockParser {
     return line.trim() !== '' && (!this.#reader() || (ITEM.test(line) && LARGE_NUMBER.test(line)));
   }
 
+  /** If the last line has left a formula open, reads its other lines. Their signs are no bullets. */
+  #restOfFormula() {
+    const last = this.lines[this.#at - 1];
+    const [, end] =
+      FORMULA_MARKS.find(([from, to]) =>
+        from === to ? last.split(from).length % 2 === 0 : last.lastIndexOf(from) > last.lastIndexOf(to),
+      ) ?? [];
+    if (!end) return [];
+    const next = this.lines.slice(this.#at, this.#at + MAX_FORMULA_LINES);
+    const count = next.findIndex((line) => !line.trim() || line.includes(end)) + 1;
+    return next[count - 1]?.trim() ? this.lines.slice(this.#at, (this.#at += count)) : [];
+  }
+
   /** With a line below it, it is a heading. @returns {Part} */
   #paragraph() {
-    const lines = [this.lines[this.#at++], ...this.#take((line) => this.#continues(line) && !UNDERLINE.test(line))];
+    const lines = [];
+    do lines.push(this.lines[this.#at++], ...this.#restOfFormula());
+    while (this.#continues(this.lines[this.#at] ?? '') && !UNDERLINE.test(this.lines[this.#at]));
     const children = parseInline(lines.map((line) => line.trim()).join('\n'), this.#isOpen);
     if (!UNDERLINE.test(this.lines[this.#at] ?? '')) return { tag: 'p', children };
     return { tag: 'heading', level: this.lines[this.#at++].includes('=') ? 1 : 2, children };
@@ -186,7 +210,7 @@ class BlockParser {
       children.push({
         tag: 'li',
         // Only a repeated 1 is counted on. Another number can be a year or a rank.
-        value: number === undefined || number === '1' ? undefined : Number(number),
+        value: number === undefined || (number === '1' && start === '1') ? undefined : Number(number),
         children: this.#nested([
           text,
           ...rest.map((line) => unindent(line, indentOf(indent) + marker.length - indent.length)),

@@ -16,22 +16,27 @@ const PATH_AFTER = /^(?:\.[a-z{]|[/\\][a-z\d.])/iu;
 const ARGUMENTS = /\w\((?:[^()]*, ?)?$/u;
 const SPECIAL_NAME = /^(?:init|main|name|file|all|dict|str|repr|pycache|proto|tests|mocks)__/u;
 /** A drive, a folder or a command of TeX. */
-const BACKSLASH_WORD = /\b[a-z]:\\|^\W*\.\\|%\\|\\[\p{L}\p{N}]/iu;
+const BACKSLASH_WORD = /\b[a-z]:\\|^\W*\.\\|^~\\|%\\|\\(?:\.\p{L}|__|\*\.\p{L})|\\[\p{L}\p{N}]/iu;
 
 /** @param {string} text @param {number} from @param {number} to */
 const around = (text, from, to) => [text.slice(Math.max(0, from - CONTEXT), from), text.slice(to, to + CONTEXT)];
 
 /** @param {string} run @param {string} before @param {string} after */
 function canOpen(run, before, after) {
-  if (!/^[^\s)\],;]/u.test(after)) return false;
+  if (!/^[^\s)\],;，、；。）]/u.test(after)) return false;
   if (run[0] === '_')
-    return !WORD_BEFORE.test(before.slice(-2)) && !/[/\\.]$/u.test(before) && !SPECIAL_NAME.test(after);
+    return (
+      !WORD_BEFORE.test(before.slice(-2)) &&
+      !/[/\\.]$/u.test(before) &&
+      !SPECIAL_NAME.test(after) &&
+      !(before.endsWith('*') && /^[a-z]+\.[a-z]/u.test(after))
+    );
   if (ARGUMENTS.test(before) && /^\w+[,)]/u.test(after)) return false;
   if (run === '*')
     return (
       !WORD_BEFORE.test(before.slice(-2)) &&
       !/[/\\.^%=+°″$]$|\w["'!|]$/u.test(before.slice(-2)) &&
-      !/^(?:[/=]|\\\w|\.(?!\.))/u.test(after)
+      !/^(?:[/=]|_[a-z]+\.[a-z]|\w+(?:;|, ?\*)|\\\w|\.(?!\.))/u.test(after)
     );
   if (/[/\\]$/u.test(before) && /^[/\\.]/u.test(after)) return false;
   // A bold path has its closing mark after a name. A pattern of files has none.
@@ -45,7 +50,8 @@ function canClose(run, before, after) {
   if (run[0] === '_') return !WORD_AFTER.test(after) && !PATH_AFTER.test(after) && after[0] !== '(';
   if (run === '*') return !OPERAND_AFTER.test(after) && !PATH_AFTER.test(after) && !/[/\\^]$/u.test(before);
   if (before.endsWith('/') && after[0] === '/') return false;
-  const isPower = OPERAND_BEFORE.test(before.slice(-2)) && /^\d/u.test(after);
+  const isBase = OPERAND_BEFORE.test(before.slice(-2)) || /\*\*\d+ ?[-+*/][^*]*$/u.test(before);
+  const isPower = run[0] === '*' && isBase && /^\d/u.test(after);
   return !isPower && !(before.endsWith(',') && /^[\w/]/u.test(after));
 }
 
@@ -59,5 +65,9 @@ export function emphasisAt(text, run, from) {
 /** Whether a backslash before punctuation belongs to a path or a formula. @param {string} text @param {number} at */
 export function isLiteralBackslash(text, at) {
   const [before, after] = around(text, at, at);
-  return BACKSLASH_WORD.test(`${before.split(/\s/u).at(-1)}${after.split(/\s/u, 1)[0]}`);
+  // The names of folders can have spaces.
+  return (
+    /\b[a-z]:\\[\p{L}\p{N} ()\\_-]*[^\s]$/iu.test(before) ||
+    BACKSLASH_WORD.test(`${before.split(/\s/u).at(-1)}${after.split(/\s/u, 1)[0]}`)
+  );
 }

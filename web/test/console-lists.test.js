@@ -130,6 +130,7 @@ test('no cell of a CSV file is a formula', () => {
 test('recipients with commas in their names all get their addresses, and no name becomes an id', () => {
   const both = ['ann@example.org|Lee, Ann', 'bo@example.org|Wu, Bo'];
   assert.deepEqual(people('Lee, Ann <ann@example.org>; Wu, Bo <bo@example.org>'), both);
+  assert.deepEqual(people('To: Lee, Ann (ann@example.org); Wu, Bo <bo@example.org<mailto:bo@example.org>>'), both);
   assert.deepEqual(people("Lee, Ann <ann@example.org>; Sales; 'bo@example.org'"), [
     both[0],
     'invalid',

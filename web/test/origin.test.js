@@ -75,6 +75,10 @@ test('a locked message has neither edit nor recall in its menu', () => {
   };
   assert.ok(labels({}).includes('Edit'));
   assert.deepEqual(
+    labels({ content: { content: 'a', extra: { order: 2 ** 60 } } }),
+    labels({}).filter((label) => label !== 'Edit' && label !== 'Forward'),
+  );
+  assert.deepEqual(
     labels({ locked: true }),
     labels({}).filter((label) => label !== 'Edit' && label !== 'Recall'),
   );

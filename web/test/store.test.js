@@ -232,7 +232,7 @@ test('changes are told with their part and key', () => {
 });
 
 test('a group with a remark is also found by its name', () => {
-  const { people } = annsStore();
+  const { people } = store();
   people.setGroup('3:g', { name: 'Tennis club', remark: 'Tuesdays' });
   assert.deepEqual(matching(people.groups(), 'tennis').map(({ name }) => name), ['Tuesdays']);
 });

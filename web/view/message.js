@@ -5,6 +5,7 @@
 import { bytes, clock, dayLabel, fullTime, hue } from '../format.js';
 import { preview, quoted, reactors, usersIn } from '../model/content.js';
 import { hasMembers, keyOf, KIND } from '../model/conversation.js';
+import { hasRoundedNumber } from '../model/fields.js';
 import { textOf } from '../model/replies.js';
 import { bubbleBody } from './bubble.js';
 import { copyText } from './clipboard.js';
@@ -189,8 +190,9 @@ export function actionsOf(ui, row, actions) {
   } else if (item.upload) add('cancel', 'close', actions.drop);
   if (!isComplete) return list;
   const canAmend = item.kind !== KIND.room && actions.canWrite();
-  if (what.as !== 'unknown' && !item.isAudienceUnknown && actions.canForward()) add('message.forward', 'forward', actions.forward);
-  if (item.mine && what.as === 'text' && canAmend && !item.locked && !item.isAudienceUnknown && ui.has('edit')) add('message.edit', 'compose', actions.edit);
+  const canRepeat = !item.isAudienceUnknown && !hasRoundedNumber(item.content);
+  if (what.as !== 'unknown' && canRepeat && actions.canForward()) add('message.forward', 'forward', actions.forward);
+  if (item.mine && what.as === 'text' && canAmend && !item.locked && canRepeat && ui.has('edit')) add('message.edit', 'compose', actions.edit);
   const pinning = actions.pinning(item);
   if (pinning) add(`message.${pinning}`, 'pushpin', actions.pin);
   if (!item.mine && (hasMembers(item) || item.kind === KIND.room) && actions.hasCards()) add('card', 'person', actions.card);

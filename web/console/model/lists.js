@@ -73,6 +73,13 @@ function personIn(cell) {
   return { id: id.replace(/^'(\S+@\S+)'$/u, '$1'), name };
 }
 
+/** Brings the forms of mail programs into one: without `To:` and `mailto:`, with angle brackets and separators. @param {string} line */
+const plainRecipients = (line) =>
+  line
+    .replace(/^(?:to|cc|bcc|收件人|抄送) ?[:：](?=.*@)|<mailto:[^<>]*>/giu, '')
+    .replace(/[(（]([^\s()（）@]+@[^\s()（）@]+)[)）]/gu, '<$1>')
+    .replace(/(?<=@[\w.-]+) +(?=[\w.+-]+@)/gu, ';');
+
 /** The recipients of a mail. A name can have a comma, and a recipient without an address gets no id. @param {string} line */
 function recipientsIn(line) {
   const people = [];
@@ -111,7 +118,7 @@ const isValidId = (id) => id !== '' && new TextEncoder().encode(id).length <= MA
 export function parsePeople(text) {
   const lines = text
     .split(/\r\n|[\r\n]/u)
-    .map((line, n) => ({ line: n + 1, written: line, cells: cellsOf(line) }))
+    .map((line, n) => ({ line: n + 1, written: plainRecipients(line), cells: cellsOf(line) }))
     .filter(({ cells }) => cells.some(Boolean));
   const columns = columnsOf(lines[0]?.cells ?? []);
   /** @type {Row[]} */
@@ -125,7 +132,7 @@ export function parsePeople(text) {
             name: cells[columns.name] || joinNames(cells[columns.first], cells[columns.last]),
           },
         ]
-      : peopleIn(cells, written);
+      : peopleIn(cellsOf(written), written);
     for (const person of people) {
       /** @type {Row} */
       const row = { line, ...person };

@@ -107,7 +107,7 @@ export function table(columns, rows) {
 export function jsonBlock(text) {
   try {
     const value = JSON.parse(text);
-    if (!/\d{16}/u.test(text)) return h('pre', {}, JSON.stringify(value, null, 2));
+    if (!/[\d.]{16}|\.\d*0\b|\d[eE]/u.test(text)) return h('pre', {}, JSON.stringify(value, null, 2));
   } catch {
     // Not JSON.
   }
