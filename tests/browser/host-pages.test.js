@@ -87,13 +87,11 @@ describe('in a host page, the element', () => {
     );
     await publish('bo', 'ed', 'RC:ImgMsg', { content });
     await until('a wide preview', async () => (await page.locator('.photo img').boundingBox())?.width === 170);
-    await page
-      .locator('#file')
-      .setInputFiles({
-        name: 'IMG_1.MOV',
-        mimeType: 'application/octet-stream',
-        buffer: Buffer.from('\0\0\0\x14ftypqt  '),
-      });
+    await page.locator('#file').setInputFiles({
+      name: 'IMG_1.MOV',
+      mimeType: 'application/octet-stream',
+      buffer: Buffer.from('\0\0\0\x14ftypqt  '),
+    });
     await page.locator('.photo-dialog [role=status]', { hasText: /video/i }).waitFor();
   });
 });

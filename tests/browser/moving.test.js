@@ -65,8 +65,8 @@ for (const [file, sdks] of [
         .replaceAll('my-app', 'test')
         .replaceAll('OLD_KEY', OLD_KEY)
         .replace(/--from https\S+/, `--from ${old.url}`)
-        .replace('TOKEN_OF_ANN', old.tokens.ann)
-        .replace('TOKEN_OF_BO', old.tokens.bo);
+        .replace('THE_OLD_TOKEN_OF_ANN', old.tokens.ann)
+        .replace('THE_OLD_TOKEN_OF_BO', old.tokens.bo);
       for (const [, name, table] of guide.matchAll(/`(\w+\.csv)`.\s+```csv\n(.*?)```/gs))
         node.write(name, table.replace(/^ +/gm, ''));
       node.write('old-secret', `${OLD_SECRET}\n`);

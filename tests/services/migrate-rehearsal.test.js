@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { start } from './support/contacts.js';
 import { succeeds } from './support/features.js';
 import { DAY, file, inGroup, line, migrate } from './support/migrate.js';
+import { eventually } from './support/users.js';
 import { BINARY, POSTGRES, postgres } from './support/webhooks.js';
 
 const NOW = Date.now();
@@ -54,7 +55,7 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
       'unknown or removed',
       'before the year 2000',
       'wrong encoding',
-      'spaces around',
+      'spaces or quotes',
     ])
       assert.match(text, new RegExp(`^warning: .*${doubt}`, 'm'));
     const shown = (await run('users', ['id,token', `007,${token('x')}`], ['--dry-run', '--column', 'userId=id'])).text;
@@ -210,6 +211,56 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
     );
     await run('profiles', [{ userId: 'only', userProfile }]);
     assert.match(await succeeds(node, 'user', 'export', '--app', 'test', '--user', 'only'), /Rome/);
+  });
+
+  test('a withdrawal reaches former members and owners, and later removals hold', async (t) => {
+    const { api, backend, connect, run, verify } = await rehearsal(t);
+    const [, bo, cy] = await connect('ann bo cy di');
+    const [trial, owners] = [members('ann', 'bo', 'cy', 'di'), ['groupId,owner', 'club,ann']];
+    const friends = ['userId,targetId', 'ann,bo', 'ann,di'];
+    await run('groups', trial);
+    await run('owners', owners);
+    await run('friends', friends);
+    await run('messages', [line('old', NOW - DAY, inGroup('club'))]);
+    await backend.call('group/quit', { groupId: 'club', userId: 'cy' });
+    assert.deepEqual(await texts(cy), ['old']);
+    await run('groups', members('bo'), COMPLETE);
+    await run('friends', friends.slice(0, 2), COMPLETE);
+    assert.deepEqual(await texts(cy), []);
+    await bo.ok('hosted_set', { target: 'club', set: { announcement: 'mine' } });
+    await backend.call('group/sync', { userId: 'di', 'group[other]': 'Other' });
+    await backend.call('friend/clean', { userId: 'di' });
+    await run('groups', trial);
+    await run('owners', owners);
+    await run('friends', friends);
+    assert.deepEqual(await api.roles('club'), { ann: 'owner', bo: 'member' });
+    await verify('friends', friends, /"di".*has ended/);
+  });
+
+  test('a device whose token is moved does not go on as the previous user', async (t) => {
+    const { backend, run } = await rehearsal(t);
+    await run('users', ['userId,token', `ann,${token('bo')}`]);
+    const device = await backend.connect('', token('bo'));
+    assert.equal(device.user, 'ann');
+    await run('users', ['userId,token', `bo,${token('bo')}`], ['--move-tokens']);
+    await eventually(() => device.user === 'bo');
+  });
+
+  test('a complete table waits for a node that may know of changes', async (t) => {
+    const {
+      nodes: [east, west],
+      run,
+    } = await rehearsal(t, { count: 2 });
+    await run('groups', members('ann', 'bo'));
+    await east.stop();
+    await west.backend.call('group/join', { groupId: 'club', userId: 'bo' });
+    await west.stop();
+    await east.start();
+    const audit = () => succeeds(east, 'audit');
+    const running = run('groups', members('ann'), COMPLETE);
+    await eventually(async () => (await audit()).includes('complete'));
+    await west.start();
+    assert.equal((await running).counts.withdrawn, undefined);
   });
 
   test('tokens move from a trial app, and rejected rows are imported again', async (t) => {

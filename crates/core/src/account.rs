@@ -132,11 +132,14 @@ pub fn removal(user: &UserKey) -> FactKey {
 /// Nodes store them in this order, so a device that connects again is refused.
 #[must_use]
 pub fn sign_out(user: &UserKey, now: Timestamp) -> [(FactKey, Option<FactValue>); 2] {
-    let end = FactKey::Record(Table::SESSION_ENDS, UserKey::of_app(user.app()), user.id().into());
-    [
-        (FactKey::TokensBefore(user.clone()), Some(FactValue::Time(now))),
-        (end, Some(FactValue::Text("true".into()))),
-    ]
+    [(FactKey::TokensBefore(user.clone()), Some(FactValue::Time(now))), session_end(user)]
+}
+
+/// The fact that makes all devices of a user connect again.
+#[must_use]
+pub fn session_end(user: &UserKey) -> (FactKey, Option<FactValue>) {
+    let key = FactKey::Record(Table::SESSION_ENDS, UserKey::of_app(user.app()), user.id().into());
+    (key, Some(FactValue::Text("true".into())))
 }
 
 /// Identifies a token or an invitation without revealing its user.

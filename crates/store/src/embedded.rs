@@ -311,8 +311,9 @@ impl Store for Embedded {
         self.view().listed_groups(user, codec::current_groups(user, after), false, limit)
     }
 
-    fn joined_users(&self, after: &UserKey, limit: usize) -> Result<Vec<UserKey>> {
-        self.view().list(codec::joined_users(after), false, limit, |key, _| codec::read_listed_user(key))
+    fn joined_users(&self, after: &UserKey, former: bool, limit: usize) -> Result<Vec<UserKey>> {
+        self.view()
+            .list(codec::joined_users(after, former), false, limit, |key, _| codec::read_listed_user(key))
     }
 
     fn former_groups(&self, user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Result<Vec<GroupOf>> {

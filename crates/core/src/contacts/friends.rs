@@ -112,6 +112,9 @@ impl Plan<'_> {
     /// Ends all friendships of a user.
     pub fn clear_friends(&mut self, user: &UserKey) -> Result<(), Refused> {
         let others: Vec<_> = all(self.view, user)?.into_iter().map(|(other, _)| other).collect();
+        records::withdrawn(self.view, Table::FRIENDS, user)?
+            .into_iter()
+            .try_for_each(|key| self.confirm_removal(key))?;
         self.remove_friends(user, &others)
     }
 

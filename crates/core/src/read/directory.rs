@@ -51,6 +51,17 @@ pub(super) fn list(
     limit: usize,
     same: impl Fn(&FactKey) -> bool,
 ) -> Result<Vec<(FactKey, Fact)>> {
+    list_if(view, first, limit, same, |fact| fact.value.is_some())
+}
+
+/// Like [`list`], but for the facts that are wanted, removed or not.
+pub(super) fn list_if(
+    view: View<'_>,
+    first: FactKey,
+    limit: usize,
+    same: impl Fn(&FactKey) -> bool,
+    is_wanted: fn(&Fact) -> bool,
+) -> Result<Vec<(FactKey, Fact)>> {
     let (mut found, mut after, mut rows) = (Vec::new(), first, ROWS[0]);
     loop {
         let page = view.store.facts(&after, rows)?;
@@ -60,7 +71,7 @@ pub(super) fn list(
                 return Ok(found);
             }
             after = key.clone();
-            if fact.value.is_some() {
+            if is_wanted(&fact) {
                 found.push((key, fact));
             }
         }

@@ -2,7 +2,7 @@
 
 use super::{
     View,
-    directory::{ALL, list},
+    directory::{ALL, list, list_if},
 };
 use crate::{
     log::{Fact, FactKey, Table},
@@ -129,4 +129,15 @@ pub fn names(
     let same = |key: &FactKey| matches!(key, FactKey::Record(of, by, name) if *of == table && by == owner && is_wanted(name));
     let found = list(view, FactKey::Record(table, owner.clone(), after.into()), limit, same)?;
     Ok(found.into_iter().filter_map(|(key, _)| key.other().cloned()).collect())
+}
+
+/// The keys of one owner's records that an import has withdrawn.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn withdrawn(view: View<'_>, table: Table, owner: &UserKey) -> Result<Vec<FactKey>> {
+    let same = |key: &FactKey| matches!(key, FactKey::Record(of, by, _) if *of == table && by == owner);
+    let first = FactKey::Record(table, owner.clone(), "".into());
+    let found = list_if(view, first, ALL, same, |fact| fact.value.is_none() && fact.is_imported())?;
+    Ok(found.into_iter().map(|(key, _)| key).collect())
 }

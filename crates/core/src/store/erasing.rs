@@ -290,7 +290,7 @@ impl Store for Erasing {
         facts_of(keys: &[FactKey]) -> Vec<Option<Fact>>;
         names(app: &str, prefix: &str, after: Option<(&str, &str)>, limit: usize) -> Vec<(Arc<str>, Arc<str>)>;
         current_groups(user: &UserKey, after: Option<&Conversation>, limit: usize) -> Vec<GroupOf>;
-        joined_users(after: &UserKey, limit: usize) -> Vec<UserKey>;
+        joined_users(after: &UserKey, former: bool, limit: usize) -> Vec<UserKey>;
         former_groups(user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Vec<GroupOf>;
         summaries_after(user: UserId, after: Option<ConversationId>, limit: usize) -> (Seq, Vec<(ConversationId, Summary)>);
         summaries_of(user: UserId, ids: &[ConversationId]) -> (Seq, Vec<Option<Summary>>);

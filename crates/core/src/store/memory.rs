@@ -204,10 +204,13 @@ impl Store for MemoryStore {
         Ok(groups.map(|(_, kind, group)| tables.group(user, *kind, group)).collect())
     }
 
-    fn joined_users(&self, after: &UserKey, limit: usize) -> Result<Vec<UserKey>> {
+    fn joined_users(&self, after: &UserKey, former: bool, limit: usize) -> Result<Vec<UserKey>> {
         let tables = self.read();
-        let users = tables.current.range((after.clone(), Kind::Private, "".into())..).map(|(user, ..)| user);
-        let later = users.skip_while(|user| *user == after).take_while(|user| user.app() == after.app());
+        let users: Box<dyn Iterator<Item = &UserKey>> = match former {
+            true => Box::new(tables.former.iter().map(|(user, ..)| user)),
+            false => Box::new(tables.current.iter().map(|(user, ..)| user)),
+        };
+        let later = users.skip_while(|user| *user <= after).take_while(|user| user.app() == after.app());
         Ok(later.take(limit).cloned().collect())
     }
 

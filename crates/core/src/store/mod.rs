@@ -311,8 +311,8 @@ pub trait Store: Send + Sync + 'static {
         limit: usize,
     ) -> Result<Vec<GroupOf>>;
 
-    /// The user of each current membership in the app of `after`, in order, after that user. A user with several groups is repeated.
-    fn joined_users(&self, after: &UserKey, limit: usize) -> Result<Vec<UserKey>>;
+    /// The user of each current or else each `former` membership in the app of `after`, in order, after that user. A user with several groups is repeated.
+    fn joined_users(&self, after: &UserKey, former: bool, limit: usize) -> Result<Vec<UserKey>>;
 
     /// The groups that the user has left, ordered by time of leaving, kind and id, in reverse. `after` is the last one of the previous page.
     fn former_groups(&self, user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Result<Vec<GroupOf>>;

@@ -250,7 +250,11 @@ async fn join_or_leave(session: &Arc<Session>, key: &GroupKey, users: &[UserKey]
             ));
         }
         call(session, vec![(user.clone(), Request::MayJoin)]).await?;
-        session.hub.add_members(&author, key, users, session.edge.config.groups.max_members).await?;
+        // Only the back end protects an imported member against a withdrawal.
+        let (group, id) = (key.conversation(), user.clone());
+        if !session.hub.read(move |view| view.store.member(group, id.id())).await?.is_only_imported() {
+            session.hub.add_members(&author, key, users, session.edge.config.groups.max_members).await?;
+        }
     } else {
         session.hub.remove_members(&author, key, users).await?;
     }

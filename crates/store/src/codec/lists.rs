@@ -62,9 +62,9 @@ pub(crate) fn current_groups(user: &UserKey, after: Option<&Conversation>) -> Be
     ([&[CURRENT], &from[..]].concat(), [&[CURRENT], user.as_str().as_bytes(), &[1]].concat())
 }
 
-/// The current groups of those users of an app who follow `after`.
-pub(crate) fn joined_users(after: &UserKey) -> Between {
-    let end_of = |text: &str| [&[CURRENT], text.as_bytes(), &[1]].concat();
+/// The current or the `former` groups of those users of an app who follow `after`.
+pub(crate) fn joined_users(after: &UserKey, former: bool) -> Between {
+    let end_of = |text: &str| [&[if former { FORMER } else { CURRENT }], text.as_bytes(), &[1]].concat();
     (end_of(after.as_str()), end_of(after.app()))
 }
 

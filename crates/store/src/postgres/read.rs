@@ -294,8 +294,8 @@ impl Store for Postgres {
         self.listed_groups(user, codec::current_groups(user, after), false, limit)
     }
 
-    fn joined_users(&self, after: &UserKey, limit: usize) -> Result<Vec<UserKey>> {
-        let (from, end) = codec::joined_users(after);
+    fn joined_users(&self, after: &UserKey, former: bool, limit: usize) -> Result<Vec<UserKey>> {
+        let (from, end) = codec::joined_users(after, former);
         let sql = "select sort from user_groups where sort > $1 and sort < $2 order by sort limit $3";
         let found = self.query(sql, &[&from, &end, &bounded(limit)])?;
         found

@@ -370,9 +370,15 @@ impl Plan<'_> {
         let group = Group::require(self.view, key)?;
         // Without a record, a successor would lose the group to the first manager whom he or she appoints. A concurrent transfer wins.
         if let Some(owner) = group.owner.as_ref().filter(|_| group.has_successor && !self.is_full()) {
-            let appointment = self.appointment(&group, owner)?;
-            let after =
-                group.records.get(OWNER).map_or(Timestamp::ZERO, |fact| fact.at).max(Fact::IMPORTED_UNTIL);
+            let mut appointment = self.appointment(&group, owner)?;
+            let after = match self.view.store.fact(&group.record(OWNER))? {
+                // An import has withdrawn the owner, so the next one may replace the successor.
+                Some(known) if known.is_imported() && known.value.is_none() => {
+                    appointment.since = group.created.time;
+                    known.at
+                }
+                known => known.map_or(Timestamp::ZERO, |fact| fact.at).max(Fact::IMPORTED_UNTIL),
+            };
             self.succession.push((
                 key.key.clone(),
                 Request::Revise(group.record(OWNER), plan::encode(&appointment), after),

@@ -88,10 +88,13 @@ impl Changes {
         self.is_only_imported().then_some(CONFIRMATION.0)
     }
 
-    /// The changes that withdraw a membership, if only imports have made it. The user is a member until the last one.
+    /// The changes that withdraw a membership, if only imports have made it. A former member loses the history.
     #[must_use]
     pub fn withdrawal(&self) -> Vec<Change> {
-        let grants = if self.is_only_imported() { self.split().0 } else { Vec::new() };
+        let (grants, here) = self.split();
+        if self.has(CONFIRMATION) || here.iter().any(|(_, joined)| *joined) {
+            return Vec::new();
+        }
         grants.iter().filter(|grant| grant.is_valid).map(Grant::reversal).collect()
     }
 
@@ -103,8 +106,9 @@ impl Changes {
     pub fn import(&self, joined: Option<Timestamp>, can_be_later: bool) -> Vec<Change> {
         let (grants, here) = self.split();
         let mut valid = grants.iter().filter(|grant| grant.is_valid).map(|grant| grant.since).peekable();
-        // An earlier import without a time can have let a former member see too much.
-        if self.has_left_here() && (joined.is_none() || valid.peek() != Some(&ALWAYS)) {
+        // Of a former member, it only undoes a withdrawal, or adds the time that an earlier import has lacked.
+        let adds_time = joined.is_some() && valid.peek() == Some(&ALWAYS);
+        if self.has_left_here() && !adds_time && !self.is_withdrawn() {
             return Vec::new();
         }
         let since = match joined.filter(|joined| *joined > CANCELLATION.0) {
@@ -189,10 +193,11 @@ mod tests {
         confirmed.add(changes.confirmation().unwrap(), false);
         assert_eq!(confirmed.withdrawal(), []);
 
+        changes.add(HERE, false);
         apply(&mut changes, Changes::withdrawal, usize::MAX);
         assert!(changes.is_withdrawn());
-        changes.add(HERE, false);
-        assert_eq!(import(&changes), []);
-        assert!(changes.is_withdrawn());
+        apply(&mut changes, import, usize::MAX);
+        assert_eq!(seen(&changes), [3, 4, 5]);
+        assert!(changes.has_left_here());
     }
 }

@@ -46,10 +46,12 @@ pub fn groups_are_current_or_former(provider: &mut impl Provider) {
     assert_eq!(current.iter().map(|of| of.changes.iter().count()).collect::<Vec<_>>(), [1, 2, 21]);
     let after = Conversation { kind: Kind::Group, target: "a".into() };
     assert_eq!(store.current_groups(&bo, Some(&after), 1).unwrap(), current[1..2]);
-    let joined = store.joined_users(&crate::model::UserKey::before_all(bo.app()), 9).unwrap();
-    assert_eq!(joined.iter().filter(|user| **user == bo).count(), 3);
-    assert!(store.joined_users(&bo, 9).unwrap().iter().all(|user| *user > bo));
-    assert_eq!(store.joined_users(&crate::model::UserKey::before_all("ap"), 9).unwrap(), []);
+    for (former, count) in [(false, 3), (true, 4)] {
+        let first = |app| store.joined_users(&crate::model::UserKey::before_all(app), former, 99).unwrap();
+        assert_eq!(first(bo.app()).iter().filter(|user| **user == bo).count(), count);
+        assert_eq!(first("ap"), []);
+        assert!(store.joined_users(&bo, former, 9).unwrap().iter().all(|user| *user > bo));
+    }
     let former = store.former_groups(&bo, None, 9).unwrap();
     assert_eq!(ids(&former), ["f", "c", "e", "d"]);
     for (index, after) in former.iter().enumerate() {

@@ -79,6 +79,9 @@ impl<'a> Field<'a> {
 impl fmt::Display for Field<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const SHOWN_CHARACTERS: usize = 100;
+        // Further lines can be other rows, with tokens.
+        let is_end =
+            |(count, (at, character))| (count == SHOWN_CHARACTERS || character == '\n').then_some(at);
         match self {
             Self::Token("") | Self::Time(None) => f.write_str("(none)"),
             Self::Token(text) => write!(f, "*** ({} characters)", text.chars().count()),
@@ -86,8 +89,8 @@ impl fmt::Display for Field<'_> {
                 write!(f, "{} UTC", calendar::format((at.millis() / 1_000).cast_signed()))
             }
             Self::Id(text) | Self::User(text) | Self::Text(text) => {
-                match text.char_indices().nth(SHOWN_CHARACTERS) {
-                    Some((end, _)) => write!(f, "{:?}…", &text[..end]),
+                match text.char_indices().enumerate().find_map(is_end) {
+                    Some(end) => write!(f, "{:?}…", &text[..end]),
                     None => write!(f, "{text:?}"),
                 }
             }
@@ -118,7 +121,7 @@ impl Row for User {
     const NAME: &'static str = "users";
     const MAKES: What = What::User;
     const DEPENDENCIES: &'static [(&'static [&'static str], &'static str)] =
-        &[(&["userId"], "name"), (&["token"], "userId")];
+        &[(&["userId"], "name"), (&["userId"], "token"), (&["token"], "userId")];
 
     fn batch(rows: Vec<Self>) -> Rows {
         Rows::Users(rows)

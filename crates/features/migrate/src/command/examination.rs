@@ -4,7 +4,7 @@ use crate::{
     batch::{Field, Row},
     input::{
         Place,
-        doubts::{self, Cause, Doubt},
+        doubts::{self, Cause, Digits, Doubt},
     },
 };
 use hongyan_core::model::Timestamp;
@@ -24,6 +24,15 @@ const PLAUSIBLE: Timestamp = Timestamp::from_millis(946_684_800_000);
 pub(super) struct Cases {
     count: usize,
     examples: Vec<String>,
+}
+
+impl Cases {
+    fn add(&mut self, place: &Place, value: impl fmt::Display) {
+        self.count += 1;
+        if self.examples.len() < EXAMPLES {
+            self.examples.push(format!("{place}: {value}"));
+        }
+    }
 }
 
 impl fmt::Display for Cases {
@@ -58,15 +67,14 @@ pub(super) struct Examination {
     earlier_lines: u64,
     /// The number of long numeric ids in each column.
     long_ids: BTreeMap<&'static str, usize>,
+    /// Doubts about ids that are [floats](Digits::Float). They count unless the table has intact long ids.
+    of_floats: BTreeMap<Doubt, Cases>,
+    has_intact_ids: bool,
 }
 
 impl Examination {
     pub fn doubt(&mut self, doubt: Doubt, place: &Place, value: impl fmt::Display) {
-        let cases = self.doubts.entry(doubt).or_default();
-        cases.count += 1;
-        if cases.examples.len() < EXAMPLES {
-            cases.examples.push(format!("{place}: {value}"));
-        }
+        self.doubts.entry(doubt).or_default().add(place, value);
     }
 
     pub fn add<T: Row>(&mut self, place: &Place, row: &T) {
@@ -100,9 +108,14 @@ impl Examination {
         }
         let cause = match field {
             _ if doubts::looks_damaged(field.text()) => Some(Cause::DamagedText),
-            Field::Id(id) | Field::User(id) => doubts::looks_rounded(id).and_then(|is_rounded| {
+            Field::Id(id) | Field::User(id) if doubts::looks_formatted(id) => Some(Cause::Formatted),
+            Field::Id(id) | Field::User(id) => doubts::digits(id).and_then(|digits| {
                 *self.long_ids.entry(column).or_default() += 1;
-                is_rounded.then_some(Cause::Rounded)
+                self.has_intact_ids |= digits == Digits::Intact;
+                if digits == Digits::Float {
+                    self.of_floats.entry(Doubt(Cause::Rounded, column.into())).or_default().add(place, field);
+                }
+                (digits == Digits::Rounded).then_some(Cause::Rounded)
             }),
             Field::Time(at) => (at < Some(PLAUSIBLE)).then_some(Cause::EarlyTime),
             Field::Text(_) | Field::Token(_) => None,
@@ -114,6 +127,11 @@ impl Examination {
 
     /// Compares a value with that of the first row with the same key.
     fn compare(&mut self, place: &Place, key: &[Field<'_>], column: &str, value: Field<'_>) {
+        let may_be_merged = || key.iter().any(|id| doubts::may_be_merged(id.text()));
+        // A user can have several tokens.
+        if matches!(value, Field::Token(_)) && !may_be_merged() {
+            return;
+        }
         let hash = self.hasher.hash_one(value) as u32;
         let position = (self.earlier_lines + place.line) as u32;
         let (cause, identity) = match key {
@@ -128,10 +146,14 @@ impl Examination {
         if first == hash {
             return;
         }
-        let is_merged = matches!((cause, value), (Cause::Contradiction, Field::Text(_) | Field::User(_)))
-            && key.iter().any(|id| doubts::may_be_merged(id.text()));
+        let is_name = matches!((cause, value), (Cause::Contradiction, Field::Text(_) | Field::User(_)));
+        let is_merged = is_name && may_be_merged();
+        let is_float = key.iter().any(|id| doubts::digits(id.text()) == Some(Digits::Float));
         let key: Vec<_> = key.iter().map(Field::to_string).collect();
         let text = format!("{} has {value}, unlike in {}", key.join(", "), self.place_at(position));
+        if is_name && is_float {
+            self.of_floats.entry(Doubt(Cause::Merged, column.into())).or_default().add(place, &text);
+        }
         self.doubt(Doubt(if is_merged { Cause::Merged } else { cause }, column.into()), place, text);
     }
 
@@ -152,6 +174,9 @@ impl Examination {
         self.doubts.retain(|Doubt(cause, column), cases| {
             *cause != Cause::Rounded || cases.count * 5 > self.long_ids[&**column]
         });
+        for (doubt, cases) in self.of_floats.into_iter().filter(|_| !self.has_intact_ids) {
+            self.doubts.entry(doubt).or_insert(cases);
+        }
         self.doubts
     }
 }

@@ -169,6 +169,7 @@ impl Run<'_, '_> {
             Cause::SharedToken => self.import.settings.moves_tokens,
             Cause::Status
             | Cause::Rounded
+            | Cause::Formatted
             | Cause::Contradiction
             | Cause::Absent
             | Cause::EarlyTime
@@ -197,8 +198,8 @@ impl Run<'_, '_> {
             self.terminal.advance(page.made.len(), None);
             let mut lacking = page.made;
             lacking.retain(|made| !self.outcomes.is_in_input(made));
-            // The list has members who stay because of their roles.
-            if T::MAKES == What::Membership && !lacking.is_empty() {
+            // The list has members who stay because of their roles, and users who were removed.
+            if matches!(T::MAKES, What::Membership | What::User) && !lacking.is_empty() {
                 lacking = self.node.send(Mode::Verify, &Task::Withdraw(lacking), 0)?.made;
             }
             lacking.into_iter().for_each(|made| each(self.outcomes, made));
@@ -253,6 +254,9 @@ impl Run<'_, '_> {
         }
         if extra.len() > NAMED_WITHDRAWALS {
             self.terminal.say("  and more. --verify lists all");
+        }
+        if extra.first().is_some_and(|made| made.what == What::Membership) {
+            self.terminal.say("Version 0.3 has not recorded if the back end added one of them again. Repeat such calls first.");
         }
     }
 

@@ -83,12 +83,12 @@ impl<'a> Outcomes<'a> {
         self.report.add(&outcome);
         match &outcome {
             Outcome::WithoutFile(why) => {
-                self.terminal.say(format_args!("{place}: the message keeps its old link: {why}"))
+                self.terminal.say(format_args!("{place}: the message keeps its old link: {why}"));
             }
             Outcome::Missing(text) => self.list("missing", Some(&place), text),
             Outcome::Different(text) => self.list("different", Some(&place), text),
             Outcome::Failed(why) if self.report.mode == Mode::Verify => {
-                self.list("failed", Some(&place), why)
+                self.list("failed", Some(&place), why);
             }
             Outcome::Failed(why) => {
                 self.terminal.say(format_args!("{place}: {why}"));

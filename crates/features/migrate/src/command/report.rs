@@ -112,7 +112,7 @@ impl fmt::Display for Report {
         match self.mode {
             Mode::Import => write!(f, "\n{:>10} imported", counts.imported)?,
             Mode::DryRun => {
-                write!(f, " Dry run: nothing was changed.\n{:>10} would be imported", counts.imported)?
+                write!(f, " Dry run: nothing was changed.\n{:>10} would be imported", counts.imported)?;
             }
             Mode::Verify => write!(f, " Nothing was changed.\n{:>10} the same", counts.present)?,
         }

@@ -11,6 +11,7 @@ const SPREADSHEET_DIGITS: usize = 15;
 pub enum Cause {
     Status,
     Rounded,
+    Formatted,
     Contradiction,
     Absent,
     EarlyTime,
@@ -35,6 +36,9 @@ impl fmt::Display for Doubt {
                 "may mark rows as pending or inactive, and is ignored. --where COLUMN=VALUE selects rows"
             }
             Cause::Rounded => "has ids that look rounded, as by a spreadsheet. Export it as text",
+            Cause::Formatted => {
+                "has ids that look like formatted numbers or missing values, and stay as they are"
+            }
             Cause::Contradiction => "has different values for the same id",
             Cause::Absent => {
                 "names users who are unknown or removed. Import the users first, with the same ids"
@@ -47,7 +51,9 @@ impl fmt::Display for Doubt {
             Cause::Escape => {
                 "has backslashes that look like the escapes of a database, and stay as they are. JSON lines avoid this"
             }
-            Cause::Trimmed => "has ids with spaces around them, which are removed. JSON lines keep them",
+            Cause::Trimmed => {
+                "has ids with spaces or quotes around them, which are removed. JSON lines keep them"
+            }
             Cause::Deleted => {
                 "marks rows as deleted. --deleted skip leaves them out, and --deleted import imports them"
             }
@@ -61,23 +67,48 @@ impl fmt::Display for Doubt {
     }
 }
 
-fn long_number(id: &str) -> Option<f64> {
-    (id.len() > SPREADSHEET_DIGITS && id.bytes().all(|byte| byte.is_ascii_digit()))
-        .then(|| id.parse().ok())?
+/// What the digits of a long number tell.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Digits {
+    /// It ends with zeros, as a spreadsheet writes it.
+    Rounded,
+    /// It is a floating-point number, as JavaScript, Python or R write it. Many intact ids are, too.
+    Float,
+    Intact,
 }
 
-/// Whether a long number ends with zeros, as spreadsheets and JavaScript write it. `None` for other ids.
-pub fn looks_rounded(id: &str) -> Option<bool> {
-    let number = long_number(id)?;
-    let digits = id.trim_end_matches('0').len();
-    Some(digits <= SPREADSHEET_DIGITS || id.len() > 17 && number.to_string() == id)
+/// `None` for other ids than long numbers.
+pub fn digits(id: &str) -> Option<Digits> {
+    const FIRST_INEXACT: f64 = (1_u64 << f64::MANTISSA_DIGITS) as f64;
+    let is_long = id.len() > SPREADSHEET_DIGITS && id.bytes().all(|byte| byte.is_ascii_digit());
+    let number: f64 = is_long.then(|| id.parse().ok())??;
+    Some(if id.trim_end_matches('0').len() <= SPREADSHEET_DIGITS {
+        Digits::Rounded
+    } else if number >= FIRST_INEXACT && (number.to_string() == id || format!("{number:.0}") == id) {
+        Digits::Float
+    } else {
+        Digits::Intact
+    })
 }
 
-/// Whether several ids can have become this one.
+fn is_placeholder(id: &str) -> bool {
+    id.starts_with("###")
+        || ["#N/A", "#REF!", "#VALUE!", "null", "undefined", "None", "NaN", "nan", "[object Object]"]
+            .contains(&id)
+}
+
+/// Whether an id looks like `7.0000`, `1 001`, `'007` or `#N/A`.
+pub fn looks_formatted(id: &str) -> bool {
+    let is_number =
+        id.contains(['.', ' ', '\u{a0}']) && !id.contains(|c: char| c.is_alphabetic() || "-_:".contains(c));
+    is_number || id.starts_with('\'') || is_placeholder(id)
+}
+
+/// Whether several ids can have become this one, whatever the other ids of its table are.
 pub fn may_be_merged(id: &str) -> bool {
-    // Python and R print the exact value of a floating-point number.
-    let is_float = || id.len() > 17 && long_number(id).is_some_and(|number| format!("{number:.0}") == id);
-    looks_rounded(id) == Some(true) || is_float() || id.contains(['?', char::REPLACEMENT_CHARACTER])
+    digits(id) == Some(Digits::Rounded)
+        || is_placeholder(id)
+        || id.contains(['?', char::REPLACEMENT_CHARACTER])
 }
 
 /// Whether a text has the traces of a wrong encoding.
@@ -110,9 +141,10 @@ mod tests {
         for text in ["Who??", "Müller", "王小明", "Анна", "Αλέξης", "É", "😀"] {
             assert!(!looks_damaged(text), "{text}");
         }
-        for id in
-            ["1234567890123450000", "1234567890123456800", "1234567890123456768", "1234567890123450", "??"]
-        {
+        for id in ["1234567890123456800", "1234567890123456768", "12345678901234568"] {
+            assert_eq!(digits(id), Some(Digits::Float), "{id}");
+        }
+        for id in ["1234567890123450000", "#N/A", "1234567890123450", "??"] {
             assert!(may_be_merged(id), "{id}");
         }
         for id in ["1234567890123456789", "1234567890123456", "13800000000", "a234567890123450000"] {

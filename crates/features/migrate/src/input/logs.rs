@@ -29,7 +29,7 @@ const MAX_UNPACKED: u64 = 64 << 30;
 const ARCHIVES: [&[u8]; 7] =
     [b"PK\x03\x04", b"\x1f\x8b", b"7z\xbc\xaf", b"\xfd7zX", b"BZh", b"\x28\xb5\x2f\xfd", b"Rar!"];
 /// So many bytes tell the kind of a file.
-const MAGIC: u64 = 16;
+const MAGIC: u64 = 32;
 
 /// What all logs of an import have in common.
 #[derive(Clone, Debug)]

@@ -61,6 +61,10 @@ impl Differences {
 
     fn attributes(&mut self, found: &Attributes, wanted: &Attributes) {
         for (key, wanted) in wanted {
+            // A permission always has a value.
+            if wanted.is_empty() && found.contains_key(key) && !key.ends_with("Perm") {
+                self.0.push(format!("{key} is not empty"));
+            }
             self.text(&key.escape_debug().to_string(), found.get(key).map_or("", |found| found), wanted);
         }
     }
@@ -128,6 +132,11 @@ pub(super) fn member(view: View<'_>, rules: &Rules, row: &Member) -> Result<(), 
     // An open history is the app's choice.
     let is_open = |at| access.open && Some(at) < row.joined;
     differences.0.extend(history(row.joined, |at| access.includes(at) && !is_open(at)).map(String::from));
+    if access.changes.term() > row.joined.unwrap_or(LONG_AGO) && !access.open {
+        differences
+            .0
+            .push("the member has left here for a while, and does not see the messages of that time".into());
+    }
     if !row.nickname.is_empty() {
         differences.text("nickname", &MemberDetails::read(view, &group, &user)?.nickname, &row.nickname);
     }
@@ -164,8 +173,6 @@ pub(super) fn profile(view: View<'_>, rules: &Rules, row: &Profile) -> Result<()
         return Err(missing(subject));
     }
     differences.attributes(&found, &wanted);
-    let kept = wanted.iter().filter(|(key, value)| value.is_empty() && found.contains_key(*key));
-    differences.0.extend(kept.map(|(key, _)| format!("{key} is not empty")));
     differences.of(subject)
 }
 

@@ -17,6 +17,7 @@ use hongyan_server::api::parameter::{MAX_PORTRAIT, MAX_USER_NAME};
 use serde_json::json;
 use std::{collections::HashMap, sync::Arc};
 
+type NameAndPicture = [Option<Arc<str>>; 2];
 type Facts = Result<Vec<(FactKey, FactValue)>, Skipped>;
 
 /// Plans the facts that `decide` returns for each row.
@@ -66,7 +67,7 @@ fn app_rules(rules: &Rules) -> contacts::Rules {
 pub(super) fn profile_of(
     rules: &Rules,
     row: &Profile,
-) -> Result<([Option<Arc<str>>; 2], profiles::Details), Skipped> {
+) -> Result<(NameAndPicture, profiles::Details), Skipped> {
     let app = app_rules(rules);
     let mut fields = vendor::members("userProfile", &row.profile)?;
     let attributes = vendor::members("userExtProfile", &row.attributes)?;
@@ -133,6 +134,7 @@ pub(super) fn of_friends(view: View<'_>, rules: &Rules, rows: &[Friend]) -> Stor
             return Err("userId and targetId are the same".to_owned().into());
         }
         let mut attributes = vendor::members("friendExtProfile", &row.attributes)?;
+        let has_attributes = !attributes.is_empty();
         attributes.retain(|_, value| !value.is_empty());
         check_notes(&app, &row.remark, &attributes)?;
         let since = past(rules, "time", row.since)?.unwrap_or(rules.now);
@@ -159,7 +161,7 @@ pub(super) fn of_friends(view: View<'_>, rules: &Rules, rows: &[Friend]) -> Stor
         let theirs =
             theirs.unwrap_or_else(|| friends::Friend { since, attributes: contacts::Attributes::new() });
         // Without attributes in the row, those that the user has added here stay.
-        let own = own.filter(|_| attributes.is_empty()).unwrap_or(friends::Friend { since, attributes });
+        let own = own.filter(|_| !has_attributes).unwrap_or(friends::Friend { since, attributes });
         let mut facts =
             vec![(friends::key(&one, &other), record(&own)), (friends::key(&other, &one), record(&theirs))];
         facts.extend(

@@ -135,8 +135,13 @@ impl Importer {
             }
             sleep(PAUSE).await;
         }
-        let needs_all = settings.is_complete || settings.mode == Mode::Verify;
-        if matches!(task, Task::Begin) && needs_all && (self.hub.has_gap() || !self.hub.catch_up().await) {
+        let takes_away = settings.is_complete || settings.moves_tokens;
+        if takes_away && !self.is_linked_to_all().await {
+            let why = "--complete and --move-tokens need to know what was changed at all nodes, and one is not linked. See hongyan status";
+            return Err(Error::Busy(why.into()));
+        }
+        let needs_all = takes_away || settings.mode == Mode::Verify && matches!(task, Task::Begin);
+        if needs_all && (self.hub.has_gap() || !self.hub.catch_up().await) {
             return Err(Error::Busy("it lacks data that other nodes have".into()));
         }
         let answer = async {
@@ -155,6 +160,14 @@ impl Importer {
             }
             Err(why) => Err(Error::Refused(why.to_string())),
         }
+    }
+
+    async fn is_linked_to_all(&self) -> bool {
+        let linked = self.hub.linked().await.unwrap_or_default();
+        self.hub
+            .status()
+            .await
+            .is_some_and(|status| status.backlog.iter().all(|(node, _)| linked.contains(node)))
     }
 
     fn rules(&self, settings: Settings) -> Arc<Rules> {

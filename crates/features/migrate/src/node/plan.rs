@@ -2,7 +2,7 @@
 
 use crate::batch::{Outcome, Settings};
 use hongyan_core::{
-    log::{Fact, FactKey, FactValue, GroupKey},
+    log::{Fact, FactKey, FactValue, GroupKey, Table},
     model::{Kind, Timestamp, UserKey},
     read::View,
     replica::{Refused, Request},
@@ -67,14 +67,14 @@ impl Plan {
     pub fn set(&mut self, key: FactKey, value: FactValue) {
         match self.facts.get(&key) {
             Some(known) if known.value.as_ref() == Some(&value) => {}
-            Some(known) if known.at >= Fact::IMPORTED_UNTIL => self.doubt(),
+            Some(known) if !is_replaceable(&key, known) => self.doubt(),
             Some(_) | None => self.revise(key, value),
         }
     }
 
     /// Sets a fact that was loaded. A change that somebody makes at the same time wins.
     pub fn revise(&mut self, key: FactKey, value: FactValue) {
-        let replaces = self.facts.get(&key).map_or(Timestamp::ZERO, |fact| fact.at);
+        let replaces = self.facts.get(&key).map_or(Timestamp::ZERO, |fact| replaced_time(&key, fact.at));
         self.facts.insert(key.clone(), Fact { at: replaces.plus(1), value: Some(value.clone()) });
         self.requests.push((key.user().clone(), Request::Revise(key, value, replaces)));
     }
@@ -98,6 +98,22 @@ impl Plan {
         self.outcomes.push(outcome(decided, done)?);
         Ok(())
     }
+}
+
+/// Version 0.3 dates the change of a friend's attributes one microsecond after the record. Imports therefore take steps of ten there.
+const fn step(key: &FactKey) -> u64 {
+    if matches!(key, FactKey::Record(Table::FRIENDS, ..)) { 10 } else { 1 }
+}
+
+/// The time just before that of the imported fact which replaces one with the time `at`.
+pub(super) const fn replaced_time(key: &FactKey, at: Timestamp) -> Timestamp {
+    at.plus(step(key) - 1)
+}
+
+/// Whether an import has written a fact, and another one can replace it.
+pub(super) fn is_replaceable(key: &FactKey, fact: &Fact) -> bool {
+    replaced_time(key, fact.at) < Fact::IMPORTED_UNTIL
+        && fact.at.0.saturating_sub(1).is_multiple_of(step(key))
 }
 
 /// Checks a text like the server API does. `max` is in characters.

@@ -5,8 +5,9 @@ use crate::batch::{Outcome, Reason, User};
 use hongyan_core::{
     account::{self, Account},
     log::{FactKey, FactValue},
-    model::{UserId, UserKey},
+    model::{Timestamp, UserId, UserKey},
     read::View,
+    replica::Request,
     store::Result as StoreResult,
     token::{self, Claims},
 };
@@ -79,6 +80,7 @@ fn add_token(
     let old = OldToken::new(text).filter(|_| text.is_ascii() && !text.contains(char::is_control));
     let old =
         old.ok_or_else(|| format!("token must have {shortest} to {longest} ASCII characters before any @"))?;
+    let mut previous = None;
     if let Some(record) = plan.facts.get(&old.record()) {
         // Even if its app is disabled or it has expired.
         let stored = old.open(record).unwrap_or_default();
@@ -103,6 +105,12 @@ fn add_token(
         if !rules.settings.moves_tokens {
             return Err(format!("token already belongs to {whose}. --move-tokens moves it").into());
         }
+        if Account::read(view, user)?.is_revoked(view, old.issued())? {
+            return Err("the old tokens of this user were revoked. The user needs a new one"
+                .to_owned()
+                .into());
+        }
+        previous = Some(owner);
     }
     if account::denies_token(view, user, old.issued(), rules.now)?.is_some() {
         plan.doubt();
@@ -112,5 +120,10 @@ fn add_token(
     let sealed =
         rules.apps.secret(&rules.settings.app).and_then(|secret| old.seal(&token::issue(&secret, &claims)));
     plan.set(old.record(), sealed.ok_or_else(|| "the token cannot be encrypted".to_owned())?);
+    // Devices that have connected with the token must not go on as its previous user.
+    if let Some(owner) = previous {
+        let (key, value) = account::session_end(&owner);
+        plan.requests.push((owner, Request::Set { key, value, replaces: Timestamp::ZERO }));
+    }
     Ok(())
 }

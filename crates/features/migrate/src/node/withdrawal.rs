@@ -1,6 +1,9 @@
 //! Lists what only imports have made, and decides what withdraws it.
 
-use super::{Plan, Rules};
+use super::{
+    Plan, Rules,
+    plan::{is_replaceable, replaced_time},
+};
 use crate::batch::{Made, What};
 use hongyan_core::{
     contacts::{
@@ -9,7 +12,7 @@ use hongyan_core::{
         profiles::Details,
     },
     log::{Audience, Fact, FactKey, GroupKey, Hint, Table},
-    model::{Kind, Timestamp, UserKey},
+    model::{Kind, Timestamp, UserId, UserKey},
     read::{self, View, friends, records},
     replica::Request,
     store::Result as StoreResult,
@@ -19,6 +22,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Rows that are read for one page.
 const ROWS: usize = 500;
+/// Precedes a position among the former members.
+const FORMER: &str = "\0";
 
 /// A part of the list, and where it continues.
 type Page = (Vec<Made>, Option<String>);
@@ -28,7 +33,7 @@ pub(super) fn list(view: View<'_>, rules: &Rules, what: What, after: Option<Stri
     let first = after.as_deref().unwrap_or_default();
     match what {
         What::User => users(view, app, first),
-        What::Membership => members(view, &rules.key("", first).unwrap_or_else(|_| UserKey::before_all(app))),
+        What::Membership => members(view, app, first),
         What::Profile => of_records(view, app, Table::PROFILES, first, |user, name| {
             Ok((Details::key(user).other().is_some_and(|details| **details == *name)
                 && !Details::read(view, user)?.is_empty())
@@ -53,16 +58,25 @@ fn users(view: View<'_>, app: &str, after: &str) -> StoreResult<Page> {
     ))
 }
 
-fn members(view: View<'_>, after: &UserKey) -> StoreResult<Page> {
-    let mut users = view.store.joined_users(after, ROWS)?;
+/// Lists the current members, and then the former ones.
+fn members(view: View<'_>, app: &str, after: &str) -> StoreResult<Page> {
+    let is_former = after.starts_with(FORMER);
+    let after =
+        UserKey::new(app, after.trim_start_matches(FORMER)).unwrap_or_else(|_| UserKey::before_all(app));
+    let mut users = view.store.joined_users(&after, is_former, ROWS)?;
     users.dedup();
     let mut made = Vec::new();
     for user in &users {
-        let groups = view.store.current_groups(user, None, usize::MAX)?;
-        let imported = groups.iter().filter(|of| of.kind == Kind::Group && of.changes.is_only_imported());
+        let groups = match is_former {
+            true => view.store.former_groups(user, None, usize::MAX)?,
+            false => view.store.current_groups(user, None, usize::MAX)?,
+        };
+        let imported =
+            groups.iter().filter(|of| of.kind == Kind::Group && !of.changes.withdrawal().is_empty());
         made.extend(imported.map(|of| Made::new(What::Membership, &of.group, user.id())));
     }
-    Ok((made, users.last().map(|last| last.id().into())))
+    let next = users.last().map(|last| format!("{}{}", if is_former { FORMER } else { "" }, last.id()));
+    Ok((made, next.or_else(|| (!is_former).then(|| FORMER.into()))))
 }
 
 /// Lists what `made` returns for the owner and the name of each imported record.
@@ -111,7 +125,8 @@ fn friendship(view: View<'_>, one: &UserKey, other: &UserKey) -> StoreResult<Wit
         friends::key(one, other),
     ];
     let facts = view.store.facts_of(&keys)?;
-    if !facts.iter().flatten().all(Fact::is_imported) {
+    if !keys.iter().zip(&facts).all(|(key, fact)| fact.as_ref().is_none_or(|fact| is_replaceable(key, fact)))
+    {
         return Ok(Vec::new());
     }
     Ok(keys
@@ -135,6 +150,13 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, all: Vec<Made>) -> StoreResult
     let mut former_friends = BTreeSet::new();
     for made in all {
         let Ok(first) = rules.key("", &made.ids[0]) else { continue };
+        // Users are only listed, until the operator has removed them.
+        if made.what == What::User {
+            decision
+                .made
+                .extend((!hongyan_core::account::Account::read(view, &first)?.is_gone()).then_some(made));
+            continue;
+        }
         let second = rules.key("", &made.ids[1]).ok();
         let key = GroupKey::new(Kind::Group, first.clone());
         let group = if made.what == What::Friendship { None } else { Group::read(view, &key)? };
@@ -158,9 +180,11 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, all: Vec<Made>) -> StoreResult
         if facts.is_empty() && leaves.requests.is_empty() {
             continue;
         }
-        decision
-            .requests
-            .extend(facts.into_iter().map(|(key, at)| (key.user().clone(), Request::Withdraw(key, at))));
+        decision.requests.extend(
+            facts.into_iter().map(|(key, at)| {
+                (key.user().clone(), Request::Withdraw(key.clone(), replaced_time(&key, at)))
+            }),
+        );
         decision.requests.extend(leaves.requests);
         if made.what == What::Friendship {
             former_friends.extend(second.into_iter().chain([first]));
@@ -187,6 +211,9 @@ fn membership(
     user: &UserKey,
     leaves: &mut Plan,
 ) -> StoreResult<Withdrawal> {
+    if read::dismissed(view, key)? > Timestamp::ZERO || view.store.erasure(UserId::of(user))?.is_some() {
+        return Ok(Vec::new());
+    }
     let changes = view.store.member(key.conversation(), user.id())?.withdrawal();
     let roles = group.map_or(Some(Vec::new()), |group| group.withdrawal_of_roles(user.id()));
     let Some(mut facts) = roles.filter(|_| !changes.is_empty()) else { return Ok(Vec::new()) };

@@ -4,6 +4,8 @@ use crate::input::lines::{Line, MAX_LINE};
 use csv_core::{ReadRecordResult, Reader, ReaderBuilder};
 
 const NOT_CLOSED: &str = "a quote is not closed in this line";
+pub const JOINED: &str =
+    "a value has a line break, or two stray quotes have joined rows. Export JSON lines instead";
 pub const NOT_CSV: &str =
     "a value has quotes as MySQL writes them, which is not CSV. Export JSON lines instead";
 
@@ -15,6 +17,13 @@ pub struct Record {
 }
 
 impl Record {
+    /// The cell with the first line break, if the first and the last line could also be rows of their own, each with a stray quote.
+    pub fn joint(&self, separator: u8) -> Option<usize> {
+        let (first, last) = (self.line.text.split_once('\n')?.0, self.line.text.rsplit_once('\n')?.1);
+        let is_row = |line: &str| line.split(char::from(separator)).count() == self.cells.len();
+        self.cells.iter().position(|cell| cell.contains('\n')).filter(|_| is_row(first) && is_row(last))
+    }
+
     /// Whether a cell has lost quotes that belong to its text: they were not doubled, or were escaped with a backslash.
     pub fn has_lost_quotes(&self, cell: &str) -> bool {
         let (text, cell) = (&self.line.text, cell.trim());
@@ -129,7 +138,7 @@ impl<I: Iterator<Item = Line>> Iterator for Records<I> {
 fn is_decoration(line: &str) -> bool {
     let count =
         [" rows)", " row)", " 行记录)"].into_iter().find_map(|end| line.strip_prefix('(')?.strip_suffix(end));
-    let is_rule =
-        line.contains("---") && line.len() > 3 && line.bytes().all(|byte| matches!(byte, b'-' | b'+'));
+    let is_rule = (line.starts_with("------") || line.contains("--+"))
+        && line.bytes().all(|byte| matches!(byte, b'-' | b'+'));
     line.is_empty() || is_rule || count.is_some_and(|count| count.parse::<u64>().is_ok())
 }

@@ -91,7 +91,9 @@ pub struct Layout {
 
 impl Layout {
     pub fn new(names: Vec<String>, columns: &[Column], options: &Options) -> Self {
-        let is_of_rejected = names.iter().any(|name| name == rejected::ERROR);
+        let is_of_rejected = names.iter().any(|name| {
+            [rejected::ERROR, rejected::PLACE, rejected::LINE].iter().any(|own| name.contains(own))
+        });
         let options = if is_of_rejected { &Options::default() } else { options };
         let mut this = Self { names, is_of_rejected, ..Self::default() };
         let known: Vec<_> = this.names.iter().map(|name| letters(name)).collect();
@@ -113,10 +115,16 @@ impl Layout {
             let filters = || this.filters.iter().filter(|(position, _)| *position == Some(at));
             // An excluded value decides nothing: the table may spell it differently.
             if !filters().any(|(_, filter)| filter.is_equal) {
-                this.marks.extend(Mark::of(name).map(|mark| (at, mark)));
+                // A query can put the name of its table first.
+                let mark = Mark::of(name).or_else(|| Mark::of(&letters(this.names[at].rsplit('.').next()?)));
+                let is_of_groups = columns[0].names[0] == "groupId";
+                this.marks.extend(mark.map(|mark| {
+                    (at, if mark == Mark::Left && !is_of_groups { Mark::Doubtful } else { mark })
+                }));
             }
             let is_read = filters().count() > 0
-                || options.deleted == Some(Deleted::Skip) && this.marks.contains(&(at, Mark::Deleted));
+                || options.deleted == Some(Deleted::Skip)
+                    && this.marks.iter().any(|(of, mark)| *of == at && mark.can_delete(""));
             if !is_read && !is_of_rejected && !this.names[at].trim().is_empty() {
                 this.ignored.push(this.names[at].clone());
             }
@@ -142,12 +150,26 @@ impl Layout {
         found
     }
 
+    /// The last column that decides anything.
+    pub fn last_read(&self) -> Option<usize> {
+        let filters = self.filters.iter().map(|(at, _)| at);
+        self.positions
+            .iter()
+            .chain(filters)
+            .flatten()
+            .chain(self.marks.iter().map(|(at, _)| at))
+            .max()
+            .copied()
+    }
+
     /// Whether a row meets the filters. `value` returns that at a position.
     pub fn admits(&self, value: impl Fn(usize) -> String) -> bool {
         let has = |(at, filter): &(Option<usize>, Filter)| at.map(&value).unwrap_or_default() == filter.value;
         self.filters.iter().all(|entry @ (_, filter)| {
-            let mut alternatives =
-                self.filters.iter().filter(|(_, other)| other.is_equal && other.column == filter.column);
+            let mut alternatives = self
+                .filters
+                .iter()
+                .filter(|(_, other)| other.is_equal && letters(&other.column) == letters(&filter.column));
             if filter.is_equal { alternatives.any(has) } else { !has(entry) }
         })
     }

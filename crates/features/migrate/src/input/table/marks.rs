@@ -5,26 +5,40 @@ use crate::input::doubts::Cause;
 /// The name of such a column consists of prefixes, a stem and suffixes. Spaces separate the words of these lists.
 const PREFIXES: &str =
     "is has was if f b gmt date time soft logic logical flag row member user group friend 是否 已 逻辑";
-const SUFFIXES: &str =
-    "at on by time date stamp flag flg status state mark yn ts utc ms group 时间 日期 标记 标志 标识 状态";
-const DELETED: &str = "deleted delete deletion del removed remove removal left leave quit quitted kicked kick exit exited \
-    dismissed dismiss discarded trashed revoked 删除 退出 退群 移除 解散 注销";
+const SUFFIXES: &str = "at on by time date stamp flag flg tag out status state mark yn ts utc ms group 时间 日期 标记 标志 标识 状态";
+const DELETED: &str = "deleted delete deletion del removed remove removal destroyed discarded trashed revoked 删除 刪除 移除 注销";
+const LEFT: &str =
+    "left leave leaved quit quitted kicked kick exit exited isout dismissed dismiss 退出 退群 离群 踢出 解散";
 const DOUBTFUL: &str =
     "pending banned ban blocked disabled archived inactive deactivated expired rejected 禁用 待审核";
+/// Alone, these can also be permissions.
+const VERBS: &str = "kick remove dismiss";
 const REQUIRED: &str = "active enabled enable valid approved accepted confirmed member friend 有效 启用";
 /// Values of a status.
-const DELETED_VALUES: &str =
-    "deleted removed kicked left quit exited dismissed 删除 已删除 已退出 已退群 已移除 已解散 已注销";
+const DELETED_VALUES: &str = "deleted delete 退群 removed kicked left quit exited dismissed 删除 已删除 已退出 已退群 已移除 已解散 已注销";
 const DOUBTFUL_VALUES: &str = "invited requested applying leave";
 /// False and missing values of databases, spreadsheets and languages.
-const UNSET: &str = r#"f false n no off null none nil nan nat - \0 0x00 \x00 b'0' base64:type16:aa== {"type":"buffer","data":[0]} infinity -infinity falsch faux normal active 否 假 正常 未删除"#;
-const UNSET_TIMES: [&str; 7] = ["0000-", "0001-", "1000-", "1900-01-01", "1969-12-31", "1970-01-01", "9999-"];
+const UNSET: &str = r#"f false n no off null none nil nan nat na n/a (null) [null] <null> {"$numberdouble":"0.0"} - \0 0x00 \x00 b'0' base64:type16:aa== {"type":"buffer","data":[0]} infinity -infinity falsch faux normal active 否 假 正常 未删除"#;
+const UNSET_TIMES: [&str; 10] = [
+    "0000-",
+    "1970/1/1",
+    "1970/01/01",
+    "-6213",
+    "0001-",
+    "1000-",
+    "1900-01-01",
+    "1969-12-31",
+    "1970-01-01",
+    "9999-",
+];
 
 /// What a column can say about its row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mark {
     /// If it is set, the row is deleted.
     Deleted,
+    /// If it is set, the user has left the group.
+    Left,
     /// If it is set, the row may not count.
     Doubtful,
     /// Unless it is set, the row may not count.
@@ -47,7 +61,8 @@ fn is_set(value: &str) -> bool {
     let is_zero = value.bytes().all(|byte| matches!(byte, b'0' | b'.' | 0));
     let is_no_time =
         UNSET_TIMES.iter().any(|start| value.starts_with(start)) || value.contains(r#""valid":false"#);
-    !(is_zero || is_no_time || is_among(UNSET, value))
+    let is_negated = ["not", "un", "未"].iter().any(|start| value.starts_with(start));
+    !(is_zero || is_negated || is_no_time || is_among(UNSET, value))
 }
 
 impl Mark {
@@ -58,7 +73,11 @@ impl Mark {
             parts.any(|(before, after)| consists_of(before, PREFIXES, 3) && consists_of(after, suffixes, 3))
         };
         let ends_with = |words: &str| words.split(' ').any(|word| name.ends_with(word));
-        if has_stem(DELETED, SUFFIXES) || ends_with("isdeleted deletedat delflag") {
+        if is_among(VERBS, name) {
+            Some(Self::Doubtful)
+        } else if has_stem(LEFT, SUFFIXES) {
+            Some(Self::Left)
+        } else if has_stem(DELETED, SUFFIXES) || ends_with("isdeleted deletedat delflag") {
             Some(Self::Deleted)
         } else if has_stem(DOUBTFUL, SUFFIXES) || name.contains("delet") {
             Some(Self::Doubtful)
@@ -69,11 +88,16 @@ impl Mark {
         }
     }
 
+    /// Whether a column that has this value marks deleted rows.
+    pub fn can_delete(self, value: &str) -> bool {
+        matches!(self, Self::Deleted | Self::Left) || self.judge(value, value) == Some(Cause::Deleted)
+    }
+
     /// What a value says about its row. `first` is the value in the first row.
     pub fn judge(self, value: &str, first: &str) -> Option<Cause> {
         let lower = value.to_lowercase();
         match self {
-            Self::Deleted => is_set(&lower).then_some(Cause::Deleted),
+            Self::Deleted | Self::Left => is_set(&lower).then_some(Cause::Deleted),
             Self::Doubtful => is_set(&lower).then_some(Cause::Status),
             Self::Required => (!is_set(&lower)).then_some(Cause::Status),
             Self::Status if is_among(DELETED_VALUES, &lower) => Some(Cause::Deleted),
@@ -98,9 +122,21 @@ mod tests {
             for value in ["1", "t", "TRUE", "\u{1}", "base64:type16:AQ==", "2024-03-01 08:00:00", "是"] {
                 assert_eq!(judge(name, value), Some(Cause::Deleted), "{name} {value}");
             }
-            for value in
-                ["", "0", "f", "FALSE", "\0", "\\0", "base64:type16:AA==", "0000-00-00 00:00:00", "否"]
-            {
+            for value in [
+                "",
+                "0",
+                "f",
+                "FALSE",
+                "\0",
+                "\\0",
+                "base64:type16:AA==",
+                "0000-00-00 00:00:00",
+                "否",
+                "未退群",
+                "NOT_DELETED",
+                "(NULL)",
+                "1970/1/1 8:00",
+            ] {
                 assert_eq!(judge(name, value), None, "{name} {value}");
             }
         }

@@ -58,8 +58,15 @@ pub(super) fn read(
     sink: Sink<'_, Vec<Cell>>,
 ) -> Result<(), Stopped> {
     let mut lines = Lines::new(text).skip_while(Line::is_blank).peekable();
-    let mut reader =
-        Reader { place, columns, options, sink, ignored: Vec::new(), first_values: BTreeMap::new() };
+    let mut reader = Reader {
+        place,
+        columns,
+        options,
+        sink,
+        ignored: Vec::new(),
+        first_values: BTreeMap::new(),
+        has_marks: false,
+    };
     match lines.peek().map(|first| first.text.trim()) {
         None => reader.pass(0, Entry::failed("the file is empty")),
         Some(first) if first.starts_with('{') => reader.json_lines(lines),
@@ -67,7 +74,12 @@ pub(super) fn read(
             reader.pass(0, Entry::failed("it is a JSON array. Convert it to JSON lines: jq -c '.[]' FILE"))
         }
         Some(_) => reader.csv(lines),
+    }?;
+    if options.deleted == Some(Deleted::Skip) && !reader.has_marks {
+        let warning = "warning: --deleted skip finds no column that marks rows as deleted. If there is one, use --where COLUMN=VALUE";
+        reader.pass(0, Entry::Remark(warning.into()))?;
     }
+    Ok(())
 }
 
 struct Reader<'a> {
@@ -79,6 +91,8 @@ struct Reader<'a> {
     ignored: Vec<String>,
     /// The first value of each column that can mark a row.
     first_values: BTreeMap<String, String>,
+    /// Whether a column is known to mark rows as deleted.
+    has_marks: bool,
 }
 
 impl Reader<'_> {
@@ -127,8 +141,23 @@ impl Reader<'_> {
         if !layout.admits(&value) {
             return self.pass(line, left_out(Reason::Filtered)).map(|()| false);
         }
-        let marks: Vec<_> =
+        let mut marks: Vec<_> =
             layout.marks.iter().map(|(at, mark)| (&layout.names[*at], *mark, value(*at))).collect();
+        // A member who has joined again can still have the time of the leave.
+        let joined =
+            self.columns.iter().zip(&layout.positions).find(|(column, _)| column.names[0] == "joinTime");
+        let time = |text: &str| super::time::parse(text, self.options.zone).ok();
+        let joined = || time(&value((*joined?.1)?));
+        for (name, mark, value) in &mut marks {
+            if *mark == Mark::Left && time(value).is_some_and(|left| Some(left) < joined()) {
+                *mark = Mark::Doubtful;
+            }
+            // In a flag, this value can mean deleted. In a time, it means never.
+            if value == "-1" && ["at", "time"].iter().any(|end| letters(name).ends_with(end)) {
+                value.clear();
+            }
+        }
+        self.has_marks |= marks.iter().any(|(_, mark, value)| mark.can_delete(value));
         if self.options.deleted == Some(Deleted::Skip)
             && marks.iter().any(|(_, mark, value)| mark.judge(value, value) == Some(Cause::Deleted))
         {
@@ -264,6 +293,20 @@ impl Reader<'_> {
                 &format!("the row has {} cells, but the header has {}", cells.len(), layout.names.len()),
             );
         }
+        if let Some(joint) = record.joint(separator).filter(|_| !layout.is_of_rejected) {
+            // Databases write tabs without quoting. Otherwise, only values that are read can go to the wrong row.
+            if separator == b'\t' || layout.last_read() >= Some(joint) && cells.len() > 2 {
+                return self.refuse(line, csv::JOINED);
+            }
+            if !layout.positions.contains(&Some(joint)) {
+                self.doubt(
+                    line.number,
+                    Cause::LineBreak,
+                    layout.names.get(joint).map_or("", |name| name),
+                    "its lines look like rows".into(),
+                )?;
+            }
+        }
         let cell = |at: usize| {
             let text = cells.get(at).map_or("", |text| text);
             Cell::of_csv(if layout.is_of_rejected { rejected::value(text) } else { text })
@@ -273,11 +316,9 @@ impl Reader<'_> {
         }
         for (column, at) in self.columns.iter().zip(&layout.positions) {
             if let Some(text) = at.and_then(|at| cells.get(at))
-                && let Some(cause) = doubt_of_cell(column, text, separator)
+                && let Some(cause) = doubt_of_cell(column, text, &line.text, separator)
             {
-                // Further lines can be rows with tokens.
-                let is_secret = column.names[0] == "token" || cause == Cause::LineBreak;
-                let shown = if is_secret { Field::Token(text) } else { Field::Text(text) };
+                let shown = if column.names[0] == "token" { Field::Token(text) } else { Field::Text(text) };
                 self.doubt(line.number, cause, column.names[0], shown.to_string())?;
             }
         }
@@ -287,9 +328,10 @@ impl Reader<'_> {
     }
 }
 
-fn doubt_of_cell(column: &Column, text: &str, separator: u8) -> Option<Cause> {
+fn doubt_of_cell(column: &Column, text: &str, line: &str, separator: u8) -> Option<Cause> {
+    let has_quotes = || separator == b'\t' && line.contains(&format!("\"{text}\""));
     // Aligned tables pad all values.
-    if column.is_required && separator != b'|' && text.trim() != text {
+    if column.is_required && (separator != b'|' && text.trim() != text || has_quotes()) {
         Some(Cause::Trimmed)
     } else if text.contains('\n') && !text.starts_with(['{', '[']) {
         Some(Cause::LineBreak)
