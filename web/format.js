@@ -96,7 +96,8 @@ export function bytes(n) {
 export function initials(name) {
   const clean = name.trim();
   if (!clean) return '?';
-  const han = [...clean].filter((c) => /\p{Script=Han}/u.test(c));
+  // What follows in brackets is a department or a title.
+  const han = [...clean.split(/(?<=.)[(（]/u)[0]].filter((c) => /\p{Script=Han}/u.test(c));
   if (han.length) return han.slice(-2).join('');
   const words = clean.split(/[\s._\-@]+/u).filter(Boolean);
   const letters = (words.length > 1 ? words.slice(0, 2) : [clean]).map((w) => [...w][0]);

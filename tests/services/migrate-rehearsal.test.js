@@ -4,8 +4,9 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { start } from './support/contacts.js';
+import { start, startWithRelay } from './support/contacts.js';
 import { succeeds } from './support/features.js';
 import { DAY, file, inGroup, line, migrate } from './support/migrate.js';
 import { eventually } from './support/users.js';
@@ -246,20 +247,37 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
     await eventually(() => device.user === 'bo');
   });
 
+  test('an old table does not give a withdrawn member a new group with the same id', async (t) => {
+    const { backend, connect, run } = await rehearsal(t);
+    await run('groups', members('ann', 'bo'));
+    await run('groups', members('ann'), COMPLETE);
+    await backend.call('group/dismiss', { groupId: 'club', userId: 'ann' });
+    await backend.call('group/create', { groupId: 'club', userId: 'cy', groupName: 'Other' });
+    await backend.call('message/group/publish', {
+      fromUserId: 'cy',
+      toGroupId: 'club',
+      objectName: 'RC:TxtMsg',
+      content: '{"content":"secret"}',
+    });
+    await backend.call('group/quit', { groupId: 'club', userId: 'bo' });
+    await run('groups', members('ann', 'bo'));
+    const [bo] = await connect('bo');
+    assert.deepEqual(await texts(bo), []);
+  });
+
   test('a complete table waits for a node that may know of changes', async (t) => {
     const {
       nodes: [east, west],
-      run,
-    } = await rehearsal(t, { count: 2 });
-    await run('groups', members('ann', 'bo'));
-    await east.stop();
+      links,
+    } = await startWithRelay(t);
+    await migrate(east, 'groups', file(east, members('ann', 'bo')));
+    await eventually(async () => (await west.backend.call('group/user/query', { groupId: 'club' })).users.length === 2);
+    links.setCut(east, true);
     await west.backend.call('group/join', { groupId: 'club', userId: 'bo' });
-    await west.stop();
-    await east.start();
-    const audit = () => succeeds(east, 'audit');
-    const running = run('groups', members('ann'), COMPLETE);
-    await eventually(async () => (await audit()).includes('complete'));
-    await west.start();
+    const running = migrate(east, 'groups', [file(east, members('ann')), ...COMPLETE]);
+    // A command that does not wait ends within this time.
+    await Promise.race([running, sleep(2000)]);
+    links.setCut(east, false);
     assert.equal((await running).counts.withdrawn, undefined);
   });
 

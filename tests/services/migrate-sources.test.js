@@ -98,6 +98,16 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     assert.deepEqual(await history(await node.backend.connect('bo'), 1, 'ann'), ['(recalled)']);
   });
 
+  test('a verification finds files that were imported with another --url', async (t) => {
+    const { node } = await start(t);
+    const host = await serve(t, (_, response) => response.end('bytes'));
+    const log = file(node, [line('photo', NOW - DAY, { content: { imageUri: `http://${host.host}/` } })]);
+    await migrate(node, 'messages', [log, '--url', node.url, '--private-files-from', host.host]);
+    await migrate(node, 'messages', [log, '--verify', '--url', node.url]);
+    const { text } = await migrate(node, 'messages', [log, '--verify', '--url', `${node.url}/other`], 1);
+    assert.match(text, /another address/);
+  });
+
   test('files are copied once, and only from listed hosts that pass the guard', async (t) => {
     const { node, users } = await start(t, { settings: () => ({ 'files.max_size': 1 }) });
     const other = await serve(t, (_, response) => response.end('secret'));

@@ -58,12 +58,15 @@ import { markedPreview } from './preview.js';
 
 /** Users are searched this long after the last key, ms. */
 const TYPING = 200;
+/** Conversations that are drawn until the user asks for more. That is more than are loaded at a time. */
+const ROWS = 1250;
 
 export class ListView {
   /** @type {Map<string, {li: HTMLLIElement, sign: string}>} */
   #rows = new Map();
   /** The row that loads older conversations. @type {HTMLLIElement | null} */
   #more = null;
+  #most = ROWS;
   #query = '';
   /** Users that match the query and are not in the list. @type {Person[]} */
   #found = [];
@@ -169,8 +172,8 @@ export class ListView {
     const found = this.#found.filter((p) => !shown.some((c) => c.kind === KIND.private && c.target === p.id));
     const focused = this.ui.focused?.closest('[data-key]')?.getAttribute('data-key');
     const now = Date.now();
-    const rows = shown.map((c) => this.#row(c, now));
-    if (this.store.nextConversations) rows.push(this.#moreRow());
+    const rows = shown.slice(0, this.#most).map((c) => this.#row(c, now));
+    if (this.store.nextConversations || shown.length > this.#most) rows.push(this.#moreRow());
     const groups = this.#query ? matching(this.store.people.groups(), this.#query).filter((g) => !shown.some((c) => c.key === g.key)) : [];
     if (groups.length) rows.push(h('li', { class: 'list-title' }, t('new.groups')), ...groups.map((g) => this.#result(g.key, g, '', () => this.actions.start(g.key))));
     if (found.length) rows.push(h('li', { class: 'list-title' }, t('list.people')), ...found.map((p) => this.#person(p)));
@@ -197,7 +200,13 @@ export class ListView {
 
   #moreRow() {
     const { t } = this.ui;
-    return (this.#more ??= h('li', { class: 'list-more' }, h('button', { type: 'button', class: 'link', onclick: () => this.actions.more() }, t('more'))));
+    return (this.#more ??= h('li', { class: 'list-more' }, h('button', { type: 'button', class: 'link', onclick: () => this.#showMore() }, t('more'))));
+  }
+
+  #showMore() {
+    this.#most += ROWS;
+    if (this.store.nextConversations) this.actions.more();
+    this.render();
   }
 
   #allMessages() {

@@ -1,10 +1,14 @@
 //! What the edge and the server API use.
 
-use super::{Files, source::Source};
+use super::shares::Payer;
+use super::{
+    Files,
+    source::{self, Source},
+};
 use async_trait::async_trait;
 use hongyan_core::model::{Timestamp, UserKey};
 use hongyan_interfaces::files::{FileError, FileId, FileInfo, FilePage, FileStore, UploadToken};
-use std::net::IpAddr;
+use std::{net::IpAddr, sync::Arc};
 
 #[async_trait]
 impl FileStore for Files {
@@ -25,6 +29,13 @@ impl FileStore for Files {
 
     async fn info(&self, id: FileId) -> Result<FileInfo, FileError> {
         Self::info(self, id).await
+    }
+
+    async fn check(self: Arc<Self>, id: FileId) -> Result<(), FileError> {
+        let size = self.live(id).await?.size;
+        let mut bytes = self.reader(id, size).await?.stream(0..size, Payer::Node);
+        while source::batch(&mut bytes).await?.is_some() {}
+        Ok(())
     }
 
     async fn of_user(

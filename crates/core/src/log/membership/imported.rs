@@ -88,13 +88,16 @@ impl Changes {
         self.is_only_imported().then_some(CONFIRMATION.0)
     }
 
-    /// The changes that withdraw a membership, if only imports have made it. A former member loses the history.
+    /// Whether only imports have made the user's first membership. The user can have left since, and joined again.
+    fn began_with_import(&self) -> bool {
+        let (grants, here) = self.split();
+        !grants.is_empty() && !self.has(CONFIRMATION) && here.first().is_none_or(|(_, joined)| !joined)
+    }
+
+    /// The changes that withdraw a membership, if only imports have made it. If it has ended here, the user loses its history.
     #[must_use]
     pub fn withdrawal(&self) -> Vec<Change> {
-        let (grants, here) = self.split();
-        if self.has(CONFIRMATION) || here.iter().any(|(_, joined)| *joined) {
-            return Vec::new();
-        }
+        let grants = if self.began_with_import() { self.split().0 } else { Vec::new() };
         grants.iter().filter(|grant| grant.is_valid).map(Grant::reversal).collect()
     }
 
@@ -105,18 +108,19 @@ impl Changes {
     #[must_use]
     pub fn import(&self, joined: Option<Timestamp>, can_be_later: bool) -> Vec<Change> {
         let (grants, here) = self.split();
-        let mut valid = grants.iter().filter(|grant| grant.is_valid).map(|grant| grant.since).peekable();
-        // Of a former member, it only undoes a withdrawal, or adds the time that an earlier import has lacked.
-        let adds_time = joined.is_some() && valid.peek() == Some(&ALWAYS);
-        if self.has_left_here() && !adds_time && !self.is_withdrawn() {
+        let granted = grants.iter().find(|grant| grant.is_valid).map(|grant| grant.since);
+        let can_be_later = can_be_later && self.began_with_import();
+        // Of a former member, it only undoes a withdrawal, or corrects the time.
+        let corrects_time = joined.is_some() && (can_be_later || granted == Some(ALWAYS));
+        if self.has_left_here() && !corrects_time && !(granted.is_none() && self.began_with_import()) {
             return Vec::new();
         }
         let since = match joined.filter(|joined| *joined > CANCELLATION.0) {
-            Some(joined) if can_be_later && self.is_only_imported() => joined,
-            Some(joined) => valid.filter(|since| *since > ALWAYS).fold(joined, Timestamp::min),
+            Some(joined) if can_be_later || granted == Some(ALWAYS) => joined,
+            Some(joined) => joined.min(granted.unwrap_or(joined)),
             // An earlier import had a time after the join here.
             None if grants.len() == 1 && !here.is_empty() && !self.has((ALWAYS, true)) => return Vec::new(),
-            None => valid.next().unwrap_or(ALWAYS),
+            None => granted.unwrap_or(ALWAYS),
         };
         let first_here = here.first().map_or(Timestamp::MAX, |(at, _)| *at);
         let mut added = Vec::new();
@@ -129,7 +133,7 @@ impl Changes {
         let is_wrong = |grant: &&Grant| grant.is_valid != (grant.since >= since);
         let (valid, cancelled): (Vec<_>, Vec<_>) =
             grants.iter().filter(is_wrong).partition(|grant| grant.is_valid);
-        added.extend(cancelled.into_iter().chain(valid).map(Grant::reversal));
+        added.extend(cancelled.into_iter().chain(valid.into_iter().rev()).map(Grant::reversal));
         added.retain(|change| !self.has(*change));
         added
     }
@@ -199,5 +203,10 @@ mod tests {
         apply(&mut changes, import, usize::MAX);
         assert_eq!(seen(&changes), [3, 4, 5]);
         assert!(changes.has_left_here());
+
+        changes.add(HERE.plus(9), true);
+        apply(&mut changes, Changes::withdrawal, usize::MAX);
+        assert!(seen(&changes).is_empty());
+        assert!(changes.is_member());
     }
 }

@@ -67,8 +67,8 @@ pub(super) struct Examination {
     earlier_lines: u64,
     /// The number of long numeric ids in each column.
     long_ids: BTreeMap<&'static str, usize>,
-    /// Doubts about ids that are [floats](Digits::Float). They count unless the table has intact long ids.
-    of_floats: BTreeMap<Doubt, Cases>,
+    /// Doubts about [floats](Digits::Float), and about several tokens. They count unless the table has intact long ids.
+    unsure: BTreeMap<Doubt, Cases>,
     has_intact_ids: bool,
 }
 
@@ -91,7 +91,10 @@ impl Examination {
             self.check(place, column, *field);
         }
         let field = |name: &&str| fields.iter().find(|(column, _)| column == name).map(|(_, field)| *field);
-        for (key, column) in T::DEPENDENCIES {
+        // A user can have several tokens. They tell people apart only if the names are not read.
+        for (key, column) in
+            T::DEPENDENCIES.iter().filter(|(_, column)| *column != "token" || field(&"name").is_none())
+        {
             if let Some(value) = field(column)
                 && let Some(key) = key.iter().map(field).collect::<Option<Vec<_>>>()
             {
@@ -113,7 +116,7 @@ impl Examination {
                 *self.long_ids.entry(column).or_default() += 1;
                 self.has_intact_ids |= digits == Digits::Intact;
                 if digits == Digits::Float {
-                    self.of_floats.entry(Doubt(Cause::Rounded, column.into())).or_default().add(place, field);
+                    self.unsure.entry(Doubt(Cause::Rounded, column.into())).or_default().add(place, field);
                 }
                 (digits == Digits::Rounded).then_some(Cause::Rounded)
             }),
@@ -128,8 +131,9 @@ impl Examination {
     /// Compares a value with that of the first row with the same key.
     fn compare(&mut self, place: &Place, key: &[Field<'_>], column: &str, value: Field<'_>) {
         let may_be_merged = || key.iter().any(|id| doubts::may_be_merged(id.text()));
-        // A user can have several tokens.
-        if matches!(value, Field::Token(_)) && !may_be_merged() {
+        let is_float = || key.iter().any(|id| doubts::digits(id.text()) == Some(Digits::Float));
+        let is_token = matches!(value, Field::Token(_));
+        if is_token && !may_be_merged() && !is_float() {
             return;
         }
         let hash = self.hasher.hash_one(value) as u32;
@@ -148,11 +152,11 @@ impl Examination {
         }
         let is_name = matches!((cause, value), (Cause::Contradiction, Field::Text(_) | Field::User(_)));
         let is_merged = is_name && may_be_merged();
-        let is_float = key.iter().any(|id| doubts::digits(id.text()) == Some(Digits::Float));
+        let is_unsure = is_token || is_name && is_float();
         let key: Vec<_> = key.iter().map(Field::to_string).collect();
         let text = format!("{} has {value}, unlike in {}", key.join(", "), self.place_at(position));
-        if is_name && is_float {
-            self.of_floats.entry(Doubt(Cause::Merged, column.into())).or_default().add(place, &text);
+        if is_unsure {
+            self.unsure.entry(Doubt(Cause::Merged, column.into())).or_default().add(place, &text);
         }
         self.doubt(Doubt(if is_merged { Cause::Merged } else { cause }, column.into()), place, text);
     }
@@ -174,7 +178,7 @@ impl Examination {
         self.doubts.retain(|Doubt(cause, column), cases| {
             *cause != Cause::Rounded || cases.count * 5 > self.long_ids[&**column]
         });
-        for (doubt, cases) in self.of_floats.into_iter().filter(|_| !self.has_intact_ids) {
+        for (doubt, cases) in self.unsure.into_iter().filter(|_| !self.has_intact_ids) {
             self.doubts.entry(doubt).or_insert(cases);
         }
         self.doubts

@@ -70,7 +70,7 @@ impl fmt::Display for Doubt {
 /// What the digits of a long number tell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Digits {
-    /// It ends with zeros, as a spreadsheet writes it.
+    /// It ends with zeros, as spreadsheets and JavaScript write it.
     Rounded,
     /// It is a floating-point number, as JavaScript, Python or R write it. Many intact ids are, too.
     Float,
@@ -82,19 +82,20 @@ pub fn digits(id: &str) -> Option<Digits> {
     const FIRST_INEXACT: f64 = (1_u64 << f64::MANTISSA_DIGITS) as f64;
     let is_long = id.len() > SPREADSHEET_DIGITS && id.bytes().all(|byte| byte.is_ascii_digit());
     let number: f64 = is_long.then(|| id.parse().ok())??;
-    Some(if id.trim_end_matches('0').len() <= SPREADSHEET_DIGITS {
-        Digits::Rounded
-    } else if number >= FIRST_INEXACT && (number.to_string() == id || format!("{number:.0}") == id) {
-        Digits::Float
-    } else {
-        Digits::Intact
-    })
+    Some(
+        if id.trim_end_matches('0').len() <= SPREADSHEET_DIGITS || id.len() > 17 && number.to_string() == id {
+            Digits::Rounded
+        } else if number >= FIRST_INEXACT && (number.to_string() == id || format!("{number:.0}") == id) {
+            Digits::Float
+        } else {
+            Digits::Intact
+        },
+    )
 }
 
 fn is_placeholder(id: &str) -> bool {
-    id.starts_with("###")
-        || ["#N/A", "#REF!", "#VALUE!", "null", "undefined", "None", "NaN", "nan", "[object Object]"]
-            .contains(&id)
+    id.starts_with('#') && id.ends_with(['#', '!'])
+        || ["#N/A", "2147483647", "null", "undefined", "None", "NaN", "nan", "[object Object]"].contains(&id)
 }
 
 /// Whether an id looks like `7.0000`, `1 001`, `'007` or `#N/A`.
@@ -141,10 +142,10 @@ mod tests {
         for text in ["Who??", "Müller", "王小明", "Анна", "Αλέξης", "É", "😀"] {
             assert!(!looks_damaged(text), "{text}");
         }
-        for id in ["1234567890123456800", "1234567890123456768", "12345678901234568"] {
+        for id in ["1234567890123456768", "12345678901234568"] {
             assert_eq!(digits(id), Some(Digits::Float), "{id}");
         }
-        for id in ["1234567890123450000", "#N/A", "1234567890123450", "??"] {
+        for id in ["1234567890123450000", "1234567890123456800", "#NUM!", "#N/A", "1234567890123450", "??"] {
             assert!(may_be_merged(id), "{id}");
         }
         for id in ["1234567890123456789", "1234567890123456", "13800000000", "a234567890123450000"] {

@@ -235,9 +235,13 @@ fn no_line_within_a_quoted_value_becomes_a_row() {
 
 #[test]
 fn two_stray_quotes_give_nobody_the_token_of_another_row() {
-    for text in
-        ["userId,name,token\nann,\"A,1\nbo,B\",2\n", "userId\tname\tbio\nann\tA\t\"hi\nbo\tB\tbye\"\n"]
-    {
+    for text in [
+        "userId,bio,token\nann,\"A, a,0123456789abcdef\nbo,B\",2\n",
+        "userId,name,token\nann,\"A,\nbo,B\",2\n",
+        "userId,name,token,city\nann,\"A,0123456789abcdef\nbo,B\",2,Rome\n",
+        "userId\tname\ttoken\nann\t\"A\nbo\tB\"\t2\n",
+        "userId\tname\tbio\nann\tA\t\"hi\nbo\tB\tbye\"\n",
+    ] {
         let (users, outcomes) = read(text, table(&rows::USERS, options()));
         assert_eq!(users, []);
         assert_failures(&outcomes, &[(2, "stray quotes")]);
@@ -248,7 +252,7 @@ fn two_stray_quotes_give_nobody_the_token_of_another_row() {
 
 #[test]
 fn a_member_who_has_joined_again_is_not_deleted() {
-    let text = "groupId,userId,joinTime,gm.quit_time\ng,ann,2024-02-01,2024-01-01\ng,bo,2024-02-01,2024-03-01\ng,cy,,-1\n";
+    let text = "groupId,userId,joinTime,gm.quit_time\ng,ann,2024-02-01,2024-01-01\ng,bo,2024-03-01 10:00,2024-03-01\ng,cy,,-1\n";
     let (members, _) =
         read(text, table(&rows::MEMBERS, Options { deleted: Some(Deleted::Skip), ..options() }));
     assert_eq!(members.iter().map(|of| &of.user).collect::<Vec<_>>(), ["ann", "cy"]);

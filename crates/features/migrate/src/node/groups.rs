@@ -84,10 +84,13 @@ fn add_member(
     if group.is_discussion {
         return Err("groupId is the id of a discussion".to_owned().into());
     }
-    if group.is_dismissed {
+    // Those who were members until the dismissal keep its history, which can need a correction.
+    // A withdrawn membership is not renewed: the id can now be that of another group.
+    if group.is_dismissed && (!changes.has_left_here() || changes.withdrawal().is_empty()) {
         return Err(Outcome::LeftOut(Reason::Dismissed).into());
     }
     let has_left = changes.has_left_here();
+    let (was_withdrawn, known) = (changes.is_withdrawn(), changes.clone());
     if !changes.is_member() && !has_left {
         let max = rules.options.max_members;
         if group.size >= max {
@@ -105,7 +108,9 @@ fn add_member(
         plan.doubt();
     }
     if has_left {
-        return Err(Outcome::LeftOut(Reason::Left).into());
+        let is_corrected = *changes != known && (was_withdrawn || rules.settings.is_complete);
+        let reason = if group.is_dismissed { Reason::Dismissed } else { Reason::Left };
+        return if is_corrected { Ok(()) } else { Err(Outcome::LeftOut(reason).into()) };
     }
     if !row.nickname.is_empty() {
         plan.set(MemberDetails::key(&key, &user), super::contacts::record(&details(row)));

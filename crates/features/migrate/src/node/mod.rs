@@ -18,7 +18,7 @@ use crate::batch::{Answer, Made, Mode, Outcome, Rows, Sent, Settings, Task};
 use files::Copier;
 use hongyan_config::Config;
 use hongyan_core::{
-    log::Vector,
+    log::{Audience, Hint, Vector},
     model::{Message, Timestamp, UserKey},
     read::View,
     replica::{IMPORT_LEVEL, Refused, Request},
@@ -136,7 +136,9 @@ impl Importer {
             sleep(PAUSE).await;
         }
         let takes_away = settings.is_complete || settings.moves_tokens;
-        if takes_away && !self.is_linked_to_all().await {
+        let is_due = settings.mode == Mode::Import
+            && (matches!(task, Task::Withdraw(_)) || settings.moves_tokens && matches!(task, Task::Rows(_)));
+        if takes_away && !self.is_linked_to_all().await || is_due && !self.hear_from_all().await {
             let why = "--complete and --move-tokens need to know what was changed at all nodes, and one is not linked. See hongyan status";
             return Err(Error::Busy(why.into()));
         }
@@ -160,6 +162,14 @@ impl Importer {
             }
             Err(why) => Err(Error::Refused(why.to_string())),
         }
+    }
+
+    /// A link that was just cut still counts as up, so all nodes have to confirm a new fact. Returns whether they have.
+    async fn hear_from_all(&self) -> bool {
+        let (key, value) = Hint::Contacts.fact(&Audience::User(UserKey::of_cluster()));
+        self.hub.set(vec![(key, Some(value))]).await.is_ok()
+            && self.hub.settle().await.is_some()
+            && self.is_linked_to_all().await
     }
 
     async fn is_linked_to_all(&self) -> bool {
@@ -276,14 +286,20 @@ impl Importer {
     }
 
     async fn verify_messages(&self, rules: Arc<Rules>, rows: Vec<Sent>) -> Result<Answer, Refused> {
+        let base = rules.settings.copying.base.clone();
         let mut outcomes = Vec::new();
         for (mut outcome, copies) in self.hub.read(move |view| seen::all(view, &rules, rows)).await? {
-            for id in copies {
-                if let Err(error) = self.files.info(id).await {
+            for (id, link) in copies {
+                let address = |link: &str| link.split(&id.to_string()).next().map(String::from);
+                if let Err(error) = self.files.clone().check(id).await {
                     outcome = Outcome::Different(format!(
-                        "the copy of the message's file is gone: {}",
+                        "the copy of the message's file cannot be read: {}",
                         error.message
                     ));
+                } else if !base.is_empty() && address(&link) != address(&self.files.link(id, &base)) {
+                    outcome = Outcome::Different(
+                        "the link to the message's file has another address, see --url".into(),
+                    );
                 }
             }
             outcomes.push(outcome);

@@ -23,12 +23,11 @@ const TOLERANCE: u64 = 1_000_000;
 /// Members that are read at a time.
 const MEMBERS: usize = 16;
 
+/// Copied files, and the links to them.
+type Copies = Vec<(FileId, String)>;
+
 /// The outcome of each row, and the copied files that it needs.
-pub(super) fn all(
-    view: View<'_>,
-    rules: &Rules,
-    rows: Vec<Sent>,
-) -> StoreResult<Vec<(Outcome, Vec<FileId>)>> {
+pub(super) fn all(view: View<'_>, rules: &Rules, rows: Vec<Sent>) -> StoreResult<Vec<(Outcome, Copies)>> {
     let verify = |row| {
         let mut copies = Vec::new();
         Ok((outcome(compare(view, rules, row, &mut copies), Outcome::Present)?, copies))
@@ -36,7 +35,7 @@ pub(super) fn all(
     rows.into_iter().map(verify).collect()
 }
 
-fn compare(view: View<'_>, rules: &Rules, row: Sent, copies: &mut Vec<FileId>) -> Result<(), Skipped> {
+fn compare(view: View<'_>, rules: &Rules, row: Sent, copies: &mut Copies) -> Result<(), Skipped> {
     let id = row.recalled()?.map_or_else(|| row.id.clone(), |(id, _)| id);
     let recall = Made::new(What::Recall, &id, "");
     let missing = |why: &str| Skipped::from(Outcome::Missing(format!("the message {id:?}{why}")));
@@ -150,7 +149,7 @@ fn compare_contents(
     rules: &Rules,
     shown: &Content,
     wanted: &Message,
-    copies: &mut Vec<FileId>,
+    copies: &mut Copies,
 ) -> StoreResult<Option<&'static str>> {
     let mut links = Vec::new();
     replace_links(&wanted.content, |text| {
@@ -168,9 +167,10 @@ fn compare_contents(
             None => {}
         }
     }
-    copies.extend(copied.iter().filter_map(|(id, _)| id.parse::<FileId>().ok()));
     let restored = replace_links(shown, |text| {
-        copied.iter().find(|(id, _)| text.contains(id)).map(|(_, link)| link.clone())
+        let (id, link) = copied.iter().find(|(id, _)| text.contains(id))?;
+        copies.extend(id.parse().ok().map(|id| (id, text.into())));
+        Some(link.clone())
     });
     let (shown, wanted) = (restored.unwrap_or_else(|| shown.text()), wanted.content.text());
     let is_same = shown == wanted

@@ -211,10 +211,13 @@ fn membership(
     user: &UserKey,
     leaves: &mut Plan,
 ) -> StoreResult<Withdrawal> {
-    if read::dismissed(view, key)? > Timestamp::ZERO || view.store.erasure(UserId::of(user))?.is_some() {
+    if view.store.erasure(UserId::of(user))?.is_some() {
         return Ok(Vec::new());
     }
-    let changes = view.store.member(key.conversation(), user.id())?.withdrawal();
+    let known = view.store.member(key.conversation(), user.id())?;
+    let changes = known.withdrawal();
+    // A leave has ended the roles of that membership.
+    let group = group.filter(|_| known.is_only_imported());
     let roles = group.map_or(Some(Vec::new()), |group| group.withdrawal_of_roles(user.id()));
     let Some(mut facts) = roles.filter(|_| !changes.is_empty()) else { return Ok(Vec::new()) };
     changes.into_iter().for_each(|change| leaves.change(key, user, change));

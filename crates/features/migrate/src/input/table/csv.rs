@@ -17,11 +17,10 @@ pub struct Record {
 }
 
 impl Record {
-    /// The cell with the first line break, if the first and the last line could also be rows of their own, each with a stray quote.
-    pub fn joint(&self, separator: u8) -> Option<usize> {
-        let (first, last) = (self.line.text.split_once('\n')?.0, self.line.text.rsplit_once('\n')?.1);
-        let is_row = |line: &str| line.split(char::from(separator)).count() == self.cells.len();
-        self.cells.iter().position(|cell| cell.contains('\n')).filter(|_| is_row(first) && is_row(last))
+    /// Whether its first line could also be a row of its own, with a stray quote.
+    pub fn may_be_joined(&self, separator: u8) -> bool {
+        let first = self.line.text.split_once('\n');
+        first.is_some_and(|(first, _)| first.split(char::from(separator)).count() >= self.cells.len())
     }
 
     /// Whether a cell has lost quotes that belong to its text: they were not doubled, or were escaped with a backslash.

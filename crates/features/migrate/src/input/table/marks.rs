@@ -61,7 +61,9 @@ fn is_set(value: &str) -> bool {
     let is_zero = value.bytes().all(|byte| matches!(byte, b'0' | b'.' | 0));
     let is_no_time =
         UNSET_TIMES.iter().any(|start| value.starts_with(start)) || value.contains(r#""valid":false"#);
-    let is_negated = ["not", "un", "未"].iter().any(|start| value.starts_with(start));
+    let is_negated = ["not", "un", "未"].iter().filter_map(|start| value.strip_prefix(start)).any(|rest| {
+        [DELETED, LEFT].iter().any(|words| is_among(words, rest.trim_start_matches([' ', '_', '-'])))
+    });
     !(is_zero || is_negated || is_no_time || is_among(UNSET, value))
 }
 
@@ -119,7 +121,9 @@ mod tests {
         for name in
             ["isdeleted", "deletedat", "delflag", "gmtdelete", "leftat", "quittime", "是否删除", "misdeleted"]
         {
-            for value in ["1", "t", "TRUE", "\u{1}", "base64:type16:AQ==", "2024-03-01 08:00:00", "是"] {
+            for value in
+                ["1", "unknown", "t", "TRUE", "\u{1}", "base64:type16:AQ==", "2024-03-01 08:00:00", "是"]
+            {
                 assert_eq!(judge(name, value), Some(Cause::Deleted), "{name} {value}");
             }
             for value in [

@@ -18,6 +18,8 @@ use super::{
 };
 use crate::batch::{Field, Outcome, Reason};
 use csv::{Record, Records};
+use hongyan_core::model::Timestamp;
+use hongyan_hub::imported::OLD_TOKEN_LENGTH;
 use layout::Layout;
 use marks::Mark;
 use serde_json::value::RawValue;
@@ -28,6 +30,8 @@ const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 const MAX_TITLE_LINES: usize = 20;
 /// Maximum number of unknown names in JSON lines that are reported.
 const MAX_IGNORED: usize = 100;
+/// In microseconds.
+const DAY: u64 = 86_400_000_000;
 
 /// Passes the cells of each row of a file to `sink`, in the order of `columns`.
 pub(super) fn read_source(
@@ -149,7 +153,11 @@ impl Reader<'_> {
         let time = |text: &str| super::time::parse(text, self.options.zone).ok();
         let joined = || time(&value((*joined?.1)?));
         for (name, mark, value) in &mut marks {
-            if *mark == Mark::Left && time(value).is_some_and(|left| Some(left) < joined()) {
+            // A date without a time stands for its whole day.
+            let span = if value.contains(['-', '/', '年']) && !value.contains(':') { DAY } else { 0 };
+            let is_void =
+                |left: Timestamp| Some(left.plus(span)) < joined() || left.minus(DAY) > hongyan_hub::now();
+            if *mark == Mark::Left && time(value).is_some_and(is_void) && !letters(name).ends_with("by") {
                 *mark = Mark::Doubtful;
             }
             // In a flag, this value can mean deleted. In a time, it means never.
@@ -267,6 +275,22 @@ impl Reader<'_> {
         Records::new(lines, separator).try_for_each(|record| self.csv_row(&record, separator, &layout))
     }
 
+    /// Whether ids or tokens would go to the wrong row, if stray quotes have made the `text` of the cell at `joint`.
+    fn would_mix_rows(&self, layout: &Layout, joint: usize, text: &str, separator: u8) -> bool {
+        let separator = char::from(separator);
+
+        let has_token =
+            text.split([separator, '\n']).any(is_token) || text.contains(&format!("{separator}\n"));
+        let is_at_risk = |(column, at): (&Column, &Option<usize>)| match column.names[0] {
+            "token" => {
+                has_token && (*at >= Some(joint) || at.is_some() && layout.positions.contains(&Some(joint)))
+            }
+            _ => column.is_required && *at >= Some(joint),
+        };
+        // Databases write tabs without quoting.
+        separator == '\t' || self.columns.iter().zip(&layout.positions).any(is_at_risk)
+    }
+
     fn csv_row(&mut self, record: &Record, separator: u8, layout: &Layout) -> Result<(), Stopped> {
         let Record { line, cells } = record;
         let used =
@@ -293,17 +317,19 @@ impl Reader<'_> {
                 &format!("the row has {} cells, but the header has {}", cells.len(), layout.names.len()),
             );
         }
-        if let Some(joint) = record.joint(separator).filter(|_| !layout.is_of_rejected) {
-            // Databases write tabs without quoting. Otherwise, only values that are read can go to the wrong row.
-            if separator == b'\t' || layout.last_read() >= Some(joint) && cells.len() > 2 {
+        if let Some(at) = cells.iter().position(|cell| cell.contains('\n')).filter(|_| !layout.is_of_rejected)
+        {
+            let may_be_joined = record.may_be_joined(separator) || has_cells(&cells[at], separator);
+            if may_be_joined && self.would_mix_rows(layout, at, &cells[at], separator) {
                 return self.refuse(line, csv::JOINED);
             }
-            if !layout.positions.contains(&Some(joint)) {
+            if may_be_joined || layout.last_read() >= Some(at) {
+                let lines = format!("{} lines", line.text.lines().count());
                 self.doubt(
                     line.number,
                     Cause::LineBreak,
-                    layout.names.get(joint).map_or("", |name| name),
-                    "its lines look like rows".into(),
+                    layout.names.get(at).map_or("", |name| name),
+                    lines,
                 )?;
             }
         }
@@ -328,13 +354,21 @@ impl Reader<'_> {
     }
 }
 
+fn is_token(text: &str) -> bool {
+    text.len() >= *OLD_TOKEN_LENGTH.start() && text.bytes().all(|byte| byte.is_ascii_graphic())
+}
+
+/// Whether the text of a cell seems to include further cells.
+fn has_cells(text: &str, separator: u8) -> bool {
+    let mut later = text.lines().flat_map(|line| line.split(char::from(separator)).skip(1));
+    later.any(|part| separator == b'\t' || is_token(part))
+}
+
 fn doubt_of_cell(column: &Column, text: &str, line: &str, separator: u8) -> Option<Cause> {
     let has_quotes = || separator == b'\t' && line.contains(&format!("\"{text}\""));
     // Aligned tables pad all values.
     if column.is_required && (separator != b'|' && text.trim() != text || has_quotes()) {
         Some(Cause::Trimmed)
-    } else if text.contains('\n') && !text.starts_with(['{', '[']) {
-        Some(Cause::LineBreak)
     } else {
         (separator == b'\t' && [r"\\", r"\n", r"\t"].iter().any(|escape| text.contains(escape)))
             .then_some(Cause::Escape)
