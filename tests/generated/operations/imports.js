@@ -7,10 +7,10 @@ import { NO, YES } from '../model/logic.js';
 import { newMessage, store } from './writing.js';
 
 /** Imports rows, as JSON lines. The body of the outcome is the summary. */
-async function migrate(node, kind, rows) {
+async function migrate(node, kind, rows, ...flags) {
   const path = `${node.configuration}.import`;
   writeFileSync(path, rows.map((row) => JSON.stringify(row)).join('\n'));
-  const { code, text } = await node.command('migrate', kind, '--app', APP.key, path);
+  const { code, text } = await node.command('migrate', kind, '--app', APP.key, path, ...flags);
   return code === 0 ? Outcome.ok({ summary: text }) : Outcome.unknown(`exit code ${code}`, { msg: text });
 }
 
@@ -89,6 +89,28 @@ export const IMPORTS = [
       if (!outcome.isOk) return step.violation('a healthy node imports no token', `${outcome}`);
       await step.share(node);
       account.tokens.unshift({ value: row.token, row, account, step, revoked: model.fact('revoked', row.token) });
+    },
+  },
+  {
+    name: 'import and withdraw a friend',
+    weight: 0.5,
+    needs: ({ cluster }) => cluster.healthy.length === cluster.nodes.length,
+    // The model does not change, so the readers find a friend who stays, and any other friendship that is withdrawn.
+    async run(step) {
+      const kept = { userId: 'imported-1', targetId: 'imported-2' };
+      const node = step.node();
+      step.did(
+        `${node} imports a friend of ${step.subject}`,
+        await migrate(node, 'friends', [{ ...kept, userId: step.subject.id }]),
+      );
+      const withdrawn = step.did(
+        `${node} withdraws that friend`,
+        await migrate(node, 'friends', [kept], '--complete', '--yes'),
+      );
+      if (!withdrawn.isOk) return step.violation('a healthy cluster withdraws no friend', `${withdrawn}`);
+      await step.share(node);
+      const verified = await migrate(step.node(), 'friends', [kept], '--verify');
+      if (!verified.isOk) step.violation('a complete table differs after its import', `${verified}`);
     },
   },
 ];

@@ -7,7 +7,8 @@ import { binary } from '../support/backend.js';
 
 const READS = {
   frame: `blocked blocks card contacts conversation conversations directory find friend_remarks groups history hosted
-    hosted_groups hosted_members hosted_pins members profile push_key readers requests room_info search unread users`,
+    hosted_groups hosted_members hosted_pins imported members profile push_key readers requests room_info search unread
+    users`,
   topic: `aliUrl chrmPull minioUrl pullKV pullMsg pullSeAtts pullUS qnUrl qryCHMsg qryGMsg qryMsg qryMsgRead
     qryMsgReadCntBatch qryPMsg qryRLBatch qryRelationFilter qryRelationR qrySMsg qryUnpush queryChrmI s3Url stcUrl`,
   api: `conversation/{attribute,notification,type/notification}/get entrust/{group,joined/group}/query
