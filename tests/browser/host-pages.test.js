@@ -54,6 +54,11 @@ describe('in a host page, the element', () => {
     const log = page.locator('#log');
     const top = () => log.evaluate((element) => element.scrollTop);
     await log.hover();
+    await until('the chat shows its end', () =>
+      log.evaluate((of) => of.scrollHeight - of.scrollTop - of.clientHeight < 2),
+    );
+    // The browser finds the target of a wheel in the frame that it has painted.
+    await page.screenshot();
     const before = await top();
     await page.mouse.wheel(0, -200);
     await until('the chat scrolls', async () => (await top()) < before - 100);
