@@ -20,6 +20,38 @@ async function expectHint(devices, hint, change, read) {
 }
 
 describe('two nodes', { concurrency: true }, () => {
+  test('keep newer texts when one of them cleans up after the authors of the old ones', async (t) => {
+    const { nodes, backend, connect, setCut } = await startWithRelay(t);
+    const [ann, bo] = await connect('ann bo', nodes[0]);
+    const [tablet, cy] = await connect('bo cy', nodes[1]);
+    const target = await bo.create('Club', ['ann']);
+    await bo.ok('hosted_set', { target, set: { permissions: { edit: 'members' } } });
+    await backend.call('chatroom/create_new', { chatroomId: 'live' });
+    for (const one of [ann, bo, tablet, cy]) await becomes(() => one.outcome('room_join', { target: 'live' }), 'ok');
+    const write = async (author, speaker, value) => {
+      await author.ok('hosted_set', { target, set: { name: value, announcement: value } });
+      await author.ok('room_set', { target: 'live', key: 'topic', value, force: true });
+      await speaker.ok('room_set', { target: 'live', key: 'mic', value, force: true, auto_delete: true });
+    };
+    const texts = async (reader) => {
+      const { group } = await reader.ok('hosted', { target });
+      const { attributes } = await reader.ok('room_info', { target: 'live' });
+      return [group.name, group.announcement, ...attributes.map(({ value }) => value)];
+    };
+    await write(ann, cy, 'old');
+    for (const one of [bo, tablet]) await becomes(() => texts(one), Array(4).fill('old'));
+
+    await setCut(true);
+    await write(bo, bo, 'new');
+    const since = Date.now();
+    await cy.ok('room_leave', { target: 'live' });
+    await nodes[1].backend.call('user/erase', { userId: 'ann' });
+    const removals = () => tablet.frames.flatMap((frame) => frame.attributes ?? []).filter(({ value }) => !value);
+    await becomes(() => removals().map(({ at }) => at >= since), [true, true]);
+    await setCut(false);
+    for (const one of [tablet, bo]) await becomes(() => texts(one), Array(4).fill('new'));
+  });
+
   test('send hints to the devices on the other node', async (t) => {
     const {
       nodes: [east, west],

@@ -8,6 +8,8 @@ import { Random } from '../random.js';
 
 /** No list of the test has as many pages. */
 const MAX_PAGES = 2000;
+/** Characters of a response that a finding shows. */
+const MAX_SHOWN = 4000;
 /** During a failure, a node can lack recalls and edits. */
 const ALWAYS_OBEYED = ['acceptance', 'audience', 'erasure'];
 
@@ -107,8 +109,9 @@ export class Check {
     const belongs = ({ field }) =>
       Boolean(field) &&
       records.some((record) => record.every((name, index) => `${name}` === `${field.fact.key[index]}`));
-    const marks = marksIn(JSON.stringify(part ?? null));
-    this.compare(viewer, marks, belongs);
+    const json = JSON.stringify(part ?? null);
+    const marks = marksIn(json);
+    this.compare(viewer, marks, belongs, `${viewer ?? 'the back end'} at ${this.node} in ${json.slice(0, MAX_SHOWN)}`);
     for (const text of marks.map((mark) => this.model.textOf(mark)).filter((one) => one?.field)) {
       const finding = () => ({
         subject: text.marker,

@@ -94,7 +94,7 @@ impl Erasure {
             ))
         });
         let (named, facts, groups, conversations) = found.await?;
-        self.remove_names(&named).await?;
+        self.remove_names(named).await?;
         self.remove(facts).await?;
         let leave = |of: &GroupOf| Request::Member { kind: of.kind, group: of.group.clone(), joined: false };
         let mut requests: Vec<_> = groups.iter().filter(|of| of.changes.is_member()).map(leave).collect();
@@ -125,7 +125,7 @@ impl Erasure {
             Ok((names::named_by(view, &key, erased)?, view.store.groups(&key, usize::MAX)?))
         });
         let (named, groups) = found.await?;
-        self.remove_names(&named).await?;
+        self.remove_names(named).await?;
         let missed = groups.iter().filter(|of| of.changes.joined().is_some_and(|joined| joined <= erased));
         let leave = |of: &GroupOf| {
             Some(Request::LeaveAt(GroupKey::new(of.kind, user.sibling(&of.group).ok()?), erased.plus(1)))
@@ -133,23 +133,26 @@ impl Erasure {
         self.call_all(user, &missed.filter_map(leave).collect::<Vec<_>>()).await
     }
 
-    async fn remove_names(&self, groups: &[GroupKey]) -> Result<(), NotRegistered> {
-        for groups in groups.chunks(BATCH) {
-            // The name becomes empty, because a group without this fact would not exist.
-            let unnamed =
-                |group| (FactKey::Group(GroupSetting::Name, group), Some(FactValue::Text("".into())));
-            self.hub.set(groups.iter().cloned().map(unnamed).collect()).await?;
-        }
-        Ok(())
+    /// A newer name stays, even if this node does not know it yet.
+    async fn remove_names(&self, named: Vec<(GroupKey, Timestamp)>) -> Result<(), NotRegistered> {
+        // The name becomes empty, because a group without this fact would not exist.
+        let unnamed = |(group, at): (GroupKey, _)| {
+            let owner = group.key.clone();
+            (
+                owner,
+                Request::Revise(FactKey::Group(GroupSetting::Name, group), FactValue::Text("".into()), at),
+            )
+        };
+        self.write(named.into_iter().map(unnamed).collect()).await
     }
 
     async fn call_all(&self, user: &UserKey, requests: &[Request]) -> Result<(), NotRegistered> {
+        self.write(requests.iter().map(|request| (user.clone(), request.clone())).collect()).await
+    }
+
+    async fn write(&self, requests: Vec<(UserKey, Request)>) -> Result<(), NotRegistered> {
         for requests in requests.chunks(BATCH) {
-            let answers = self
-                .hub
-                .call_all(requests.iter().map(|request| (user.clone(), request.clone())).collect())
-                .await;
-            answers.into_iter().collect::<Result<Vec<_>, Refused>>()?;
+            self.hub.call_all(requests.to_vec()).await.into_iter().collect::<Result<Vec<_>, Refused>>()?;
         }
         Ok(())
     }
@@ -182,7 +185,9 @@ impl Erasure {
                     self.end_memberships(&user, erased).await?;
                 }
             }
-            self.remove(swept.facts).await?;
+            // Somebody may have replaced these values since, here or on another node.
+            let withdrawal = |(key, at): (FactKey, _)| (key.user().clone(), Request::Withdraw(key, at));
+            self.write(swept.facts.into_iter().map(withdrawal).collect()).await?;
             next = swept.next;
         }
         let store = self.hub.erasing();

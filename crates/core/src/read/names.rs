@@ -20,10 +20,11 @@ pub fn authorship(user: &UserKey, group: &GroupKey, name: &str) -> (FactKey, Opt
 }
 
 /// The current and former groups of a user whose name the user has chosen, at the time `until` or before.
+/// Each comes with the time of its name.
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn named_by(view: View<'_>, user: &UserKey, until: Timestamp) -> Result<Vec<GroupKey>> {
+pub fn named_by(view: View<'_>, user: &UserKey, until: Timestamp) -> Result<Vec<(GroupKey, Timestamp)>> {
     let mut named = Vec::new();
     for of in view.store.groups(user, usize::MAX)? {
         let Ok(group) = user.sibling(&of.group).map(|key| GroupKey::new(of.kind, key)) else { continue };
@@ -38,7 +39,7 @@ pub fn named_by(view: View<'_>, user: &UserKey, until: Timestamp) -> Result<Vec<
         let is_creator =
             of.kind == Kind::Discussion && of.changes.iter().next() == Some((name.at.plus(1), true));
         if is_creator || chosen.is_some_and(|chosen| name.text() == Some(&chosen)) {
-            named.push(group);
+            named.push((group, name.at));
         }
     }
     Ok(named)

@@ -312,7 +312,7 @@ pub enum Request {
     },
     /// Change the fact that has this timestamp. The new one is dated just after it, so a removal on another node always wins.
     Revise(FactKey, FactValue, Timestamp),
-    /// Remove the imported fact that has this timestamp. The removal is dated just after it, so a later import can undo it.
+    /// Remove the fact that has this timestamp. The removal is dated just after it, so every newer value wins, even an imported one.
     Withdraw(FactKey, Timestamp),
     /// Make sure that the cluster has this feature level.
     Level {

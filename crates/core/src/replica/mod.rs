@@ -510,7 +510,8 @@ impl Replica {
             }
             Found::OwnAttributes(room, Ok(attributes)) => {
                 for attribute in attributes {
-                    self.set(turn, FactKey::Attribute(room.clone(), attribute.key), attribute.at);
+                    // Another user may have set it since, here or on another node.
+                    self.remove_fact(FactKey::Attribute(room.clone(), attribute.key), attribute.at.plus(1));
                 }
             }
             Found::Rooms(Ok(page)) => self.close_rooms(turn, page),
@@ -623,14 +624,14 @@ impl Replica {
                 && (is_due || is_informed && self.rooms.members(id, 0, false).0 == 0)
             {
                 self.rooms.report(&room, None, RoomEventKind::Expired);
-                self.set(turn, FactKey::Group(GroupSetting::Created, room), Timestamp::ZERO);
+                let now = self.clock.tick(turn.now);
+                self.remove_fact(FactKey::Group(GroupSetting::Created, room), now);
             }
         }
     }
 
-    /// Removes a fact without being asked. `replaces` is the time of its value.
-    fn set(&mut self, turn: &Turn, key: FactKey, replaces: Timestamp) {
-        let at = self.clock.tick(turn.now).max(replaces.plus(1));
+    /// Removes a fact without being asked.
+    fn remove_fact(&mut self, key: FactKey, at: Timestamp) {
         self.writer.accept(Body::Fact(key, Fact { at, value: None }));
     }
 }

@@ -340,7 +340,12 @@ impl Rooms {
             FactKey::Attribute(room, key) => {
                 let sessions: Vec<_> = self.sessions(room.conversation()).collect();
                 if !sessions.is_empty() {
-                    turn.push(Effect::RoomAttribute(sessions, room.named().target, Attribute::of(key, fact)));
+                    let mut attribute = Attribute::of(key, fact);
+                    // An automatic removal is dated just after the value. Clients get the time of the change.
+                    if fact.value.is_none() {
+                        attribute.at = fact.at.max(turn.now);
+                    }
+                    turn.push(Effect::RoomAttribute(sessions, room.named().target, attribute));
                 }
             }
             FactKey::Group(GroupSetting::Created, room) if fact.value.is_none() => {

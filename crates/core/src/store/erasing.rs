@@ -37,8 +37,8 @@ pub struct Erasing {
 pub struct Swept {
     /// Where the next step begins. `None` at the end of the log.
     pub next: Option<Seq>,
-    /// Personal facts that are still valid. The caller has to remove them.
-    pub facts: Vec<FactKey>,
+    /// Personal facts that are still valid, and their times. The caller has to remove them.
+    pub facts: Vec<(FactKey, Timestamp)>,
     /// Erased users who had joined or named a group, and when they were erased. The node that has erased them may not have known that.
     pub members: BTreeMap<UserKey, Timestamp>,
 }
@@ -154,7 +154,9 @@ impl Erasing {
         let mut checkpoint: Option<Checkpoint> = None;
         for (seq, item) in erased.into_iter().rev() {
             if let Body::Fact(key, fact) = &item.body {
-                swept.facts.extend((self.store.fact(key)?.as_ref() == Some(fact)).then(|| key.clone()));
+                swept
+                    .facts
+                    .extend((self.store.fact(key)?.as_ref() == Some(fact)).then(|| (key.clone(), fact.at)));
                 continue;
             }
             let before = checkpoint
