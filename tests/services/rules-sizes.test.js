@@ -148,6 +148,8 @@ describe('large items', { concurrency: true }, () => {
         );
       writer.close();
       await node.stop('SIGTERM');
+      // Otherwise, the peak includes up to 35 MiB that are free, and that the allocator keeps for later.
+      node.environment = { _RJEM_MALLOC_CONF: 'dirty_decay_ms:0' };
       await node.start();
       const ann = await device(t, node, 'ann');
       await eventually(async () => !(await ann.ok({ t: 'search', text: 'nothing' })).indexing);
@@ -158,7 +160,7 @@ describe('large items', { concurrency: true }, () => {
       assert.equal((await ann.ok({ t: 'search', text: 'large', limit: 1 })).messages.length, 1);
       const [ids, query] = [new Set(), { userId: 'ann', targetId: 'bo', startTime: time + 1, endTime: 0, pageSize: 1 }];
       const first = await backend.call('v3/message/private/query', query);
-      assert.ok(peak() - before < 40, `the reads have needed ${peak() - before} MiB`);
+      assert.ok(peak() - before < 30, `the reads have needed ${peak() - before} MiB`);
       for (
         let page = first;
         page;

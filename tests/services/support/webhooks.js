@@ -140,7 +140,9 @@ class HookNode extends NodeProcess {
       ...settings,
       ...this.settings,
     };
-    return this.launch(this.program, [...this.#flags(), ...setFlags(all)]);
+    return this.launch(this.program, [...this.#flags(), ...setFlags(all)], {
+      env: { ...process.env, ...this.environment },
+    });
   }
 
   #flags() {
