@@ -183,12 +183,19 @@ export function abridged(content, size) {
   );
 }
 
-/** Whether JavaScript may have rounded a number of a content. An edit or a copy would store the wrong number. @param {unknown} content */
-export function hasRoundedNumber(content) {
+/** @param {unknown} content @param {(number: number) => boolean} test */
+function hasNumber(content, test) {
   const values = [content];
   for (const value of values) {
-    if (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER) return true;
+    if (typeof value === 'number' && test(value)) return true;
     if (typeof value === 'object' && value) for (const inner of Object.values(value)) values.push(inner);
   }
   return false;
 }
+
+/** Whether JavaScript may have rounded an integer of a content. An edit or a copy would store the wrong number. @param {unknown} content */
+export const hasRoundedNumber = (content) => hasNumber(content, (value) => Math.abs(value) > Number.MAX_SAFE_INTEGER);
+
+/** Whether a content has a fraction with more than the 15 digits that JavaScript always keeps. @param {unknown} content */
+export const hasLongFraction = (content) =>
+  hasNumber(content, (value) => !Number.isInteger(value) && Number(value.toPrecision(15)) !== value);

@@ -73,6 +73,11 @@ test('a locked message has neither edit nor recall in its menu', () => {
       ({ label }) => label,
     );
   };
+  assert.ok(labels({ content: { content: 'a', price: 19.99, order: 2 ** 52 + 1 } }).includes('Edit'));
+  assert.deepEqual(
+    labels({ content: JSON.parse('{"content":"a","amount":1.234567890123456789}') }),
+    labels({}).filter((label) => label !== 'Edit'),
+  );
   assert.ok(labels({}).includes('Edit'));
   assert.deepEqual(
     labels({ content: { content: 'a', extra: { order: 2 ** 60 } } }),

@@ -5,7 +5,7 @@
 import { bytes, clock, dayLabel, fullTime, hue } from '../format.js';
 import { preview, quoted, reactors, usersIn } from '../model/content.js';
 import { hasMembers, keyOf, KIND } from '../model/conversation.js';
-import { hasRoundedNumber } from '../model/fields.js';
+import { hasLongFraction, hasRoundedNumber } from '../model/fields.js';
 import { textOf } from '../model/replies.js';
 import { bubbleBody } from './bubble.js';
 import { copyText } from './clipboard.js';
@@ -192,7 +192,8 @@ export function actionsOf(ui, row, actions) {
   const canAmend = item.kind !== KIND.room && actions.canWrite();
   const canRepeat = !item.isAudienceUnknown && !hasRoundedNumber(item.content);
   if (what.as !== 'unknown' && canRepeat && actions.canForward()) add('message.forward', 'forward', actions.forward);
-  if (item.mine && what.as === 'text' && canAmend && !item.locked && canRepeat && ui.has('edit')) add('message.edit', 'compose', actions.edit);
+  const canEdit = canAmend && !item.locked && canRepeat && !hasLongFraction(item.content);
+  if (item.mine && what.as === 'text' && canEdit && ui.has('edit')) add('message.edit', 'compose', actions.edit);
   const pinning = actions.pinning(item);
   if (pinning) add(`message.${pinning}`, 'pushpin', actions.pin);
   if (!item.mine && (hasMembers(item) || item.kind === KIND.room) && actions.hasCards()) add('card', 'person', actions.card);
