@@ -108,6 +108,15 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     assert.match(text, /another address/);
   });
 
+  test('an --url that leads elsewhere gets a warning, and fails a verification', async (t) => {
+    const { node } = await start(t);
+    const host = await serve(t, (_, response) => response.end('bytes'));
+    const log = file(node, [line('photo', NOW - DAY, { content: { imageUri: `http://${host.host}/` } })]);
+    const words = [log, '--url', `http://${host.host}`, '--private-files-from', host.host];
+    assert.match((await migrate(node, 'messages', words)).text, /warning: --url: .* answers with 200/);
+    assert.match((await migrate(node, 'messages', [...words, '--verify'], 1)).text, /--url: different: /);
+  });
+
   test('files are copied once, and only from listed hosts that pass the guard', async (t) => {
     const { node, users } = await start(t, { settings: () => ({ 'files.max_size': 1 }) });
     const other = await serve(t, (_, response) => response.end('secret'));

@@ -8,7 +8,7 @@ use hongyan_migrate::{
     batch::{Copying, Field, Outcome, Reason, Sent},
     command::{Ending, Import},
     input::{
-        Entry,
+        Entry, Sink,
         logs::Logs,
         query::{Query, Source},
         rows, time,
@@ -128,7 +128,9 @@ impl Messages {
             .map(|url| self.source(url, &logs.key, app, logs.options.zone))
             .transpose()?;
         let mut query = source.map(|source| Query::new(source, import.runtime.clone()));
-        Ok(import.messages(&mut |sink| {
+        // `files.public_url` takes precedence in the links.
+        let uses_url = self.url.is_some() && config.files.public_url.is_empty();
+        let input = &mut |sink: Sink<'_, Sent>| {
             let mut sink = |place, entry: Entry<Sent>| match entry {
                 Entry::Row(sent) if self.skip_class.contains(&sent.class) => {
                     sink(place, Entry::Decided(Outcome::LeftOut(Reason::SkippedClass)))
@@ -143,6 +145,7 @@ impl Messages {
                     .try_for_each(|table| query.read_table(table, &logs.options, &mut sink)),
                 None => self.input.files.iter().try_for_each(|path| logs.read_file(path, &mut sink)),
             }
-        }))
+        };
+        Ok(import.messages(input, uses_url.then_some(&import.settings.copying.base)))
     }
 }

@@ -51,7 +51,7 @@ pub enum Task {
     Rows(Rows),
     /// List what only imports have made, after an [`Answer::next`]. The list of owners includes managers.
     List(What, Option<String>),
-    /// Withdraw these, unless they were changed here. Only [`Mode::Import`] writes.
+    /// Withdraw the given imported records, except those that were changed in Hongyan. Only [`Mode::Import`] writes.
     Withdraw(Vec<Made>),
 }
 
@@ -107,7 +107,7 @@ impl fmt::Display for Made {
 /// Which linked files are copied.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Copying {
-    /// Their hosts, in lower case: `name`, `name:port` or `*.domain`. Empty: none are copied.
+    /// The hosts to copy from, in lower case: `name`, `name:port` or `*.domain`. Empty: none are copied.
     pub hosts: Vec<String>,
     /// Those of them that are exempt from the address guard.
     pub private_hosts: Vec<String>,

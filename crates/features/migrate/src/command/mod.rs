@@ -1,5 +1,6 @@
 //! The steps of the command: it examines a table, sends its rows, and lists or withdraws what the table lacks.
 
+mod address;
 mod connection;
 mod examination;
 mod outcomes;
@@ -84,9 +85,12 @@ impl From<String> for Halt {
 type Input<'a, T> = &'a mut dyn FnMut(Sink<'_, T>) -> Result<(), Stopped>;
 
 impl Import<'_> {
-    /// Handles the messages of `input`, which is read once.
-    pub fn messages(&self, input: Input<'_, Sent>) -> Ending {
-        self.run(Sent::NAME, &[], &mut |run| run.send(input, None))
+    /// Handles the messages of `input`, which is read once. `url` is the address that the operator has named for copied files.
+    pub fn messages(&self, input: Input<'_, Sent>, url: Option<&str>) -> Ending {
+        self.run(Sent::NAME, &[], &mut |run| {
+            url.map(|url| run.check_address(url)).transpose()?;
+            run.send(input, None)
+        })
     }
 
     /// Handles the rows of a table, which can consist of several files.
@@ -189,7 +193,7 @@ impl Run<'_, '_> {
         Ok(())
     }
 
-    /// Passes to `each` what only imports have made, and what the rows that were sent do not have.
+    /// Calls `each` for every imported record that is unchanged here and missing from the table. Send the table first.
     fn each_extra<T: Row>(&mut self, mut each: impl FnMut(&mut Outcomes<'_>, Made)) -> Result<(), String> {
         self.terminal.begin("listed", None);
         let mut after = None;
