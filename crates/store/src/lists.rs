@@ -4,7 +4,7 @@
 
 use crate::{
     append::Rows,
-    codec::{self, Between, CHANGE_LEN, Decoded, GROUPS, Malformed},
+    codec::{self, Between, CHANGE_LEN, Decoded, GROUPS, MEMBERS, Malformed},
     read::View,
 };
 use hongyan_core::{
@@ -32,18 +32,22 @@ pub(crate) fn list_value(changes: &[(Timestamp, bool)]) -> Vec<u8> {
 
 /// Adds the rows of the lists for the changes of a batch. `view` does not contain the batch.
 pub(crate) fn update(view: &View<'_>, changes: &[Change], rows: &mut Rows<'_>) -> Result<()> {
-    let mut groups: BTreeMap<Vec<u8>, Vec<(Timestamp, bool)>> = BTreeMap::new();
+    let mut groups: BTreeMap<_, Vec<(Timestamp, bool)>> = BTreeMap::new();
     let mut names: BTreeMap<&UserKey, &Fact> = BTreeMap::new();
     for change in changes {
         if let Change::Membership(of) = change {
             let prefix = codec::changes_prefix(&of.user, of.kind, &of.group);
-            groups.entry(prefix).or_default().push((of.at, of.joined));
+            groups
+                .entry((codec::member_prefix(of.conversation(), of.user.id()), prefix))
+                .or_default()
+                .push((of.at, of.joined));
         } else if let Change::Fact(FactKey::Name(user), fact) = change {
             names.insert(user, fact);
         }
     }
-    for (prefix, mut all) in groups {
-        let known = view.latest_changes(&prefix, REPEATED + 1)?;
+    for ((member, prefix), mut all) in groups {
+        // `groups` has the same changes. But the author of a join has just read these rows, so they are in the cache.
+        let known = view.latest_changes(MEMBERS, &member, REPEATED + 1)?;
         let old = known.first().map(|latest| codec::list_key(&prefix, *latest));
         all.extend(known);
         all.sort_unstable();
@@ -68,10 +72,10 @@ fn replace(rows: &mut Rows<'_>, old: Option<Vec<u8>>, new: Option<Vec<u8>>, valu
 }
 
 impl View<'_> {
-    /// The joins and leaves with this [`codec::changes_prefix`], newest first.
-    fn latest_changes(&self, prefix: &[u8], limit: usize) -> Result<Vec<(Timestamp, bool)>> {
+    /// The joins and leaves with this [`codec::changes_prefix`] or [`codec::member_prefix`], newest first.
+    fn latest_changes(&self, keyspace: usize, prefix: &[u8], limit: usize) -> Result<Vec<(Timestamp, bool)>> {
         let (mut found, end) = (Vec::new(), [prefix, &[u8::MAX; CHANGE_LEN]].concat());
-        self.scan(GROUPS, (Included(prefix), Included(&end)), true, |key, _| {
+        self.scan(keyspace, (Included(prefix), Included(&end)), true, |key, _| {
             found.extend(codec::read_changes(&key[prefix.len()..])?.iter());
             Ok(if found.len() == limit { Break(()) } else { Continue(()) })
         })?;
@@ -108,7 +112,8 @@ impl View<'_> {
             Ok::<_, Malformed>(GroupOf { kind, group, changes: codec::read_changes(value)? })
         })?;
         for of in groups.iter_mut().filter(|of| of.changes == Changes::default()) {
-            let all = self.latest_changes(&codec::changes_prefix(user, of.kind, &of.group), usize::MAX)?;
+            let all =
+                self.latest_changes(GROUPS, &codec::changes_prefix(user, of.kind, &of.group), usize::MAX)?;
             all.into_iter().rev().for_each(|(at, joined)| of.changes.add(at, joined));
         }
         Ok(groups)

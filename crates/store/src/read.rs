@@ -219,7 +219,7 @@ impl View<'_> {
     }
 
     pub(crate) fn member(&self, group: ConversationId, user: &str) -> Result<Changes> {
-        let from = [&group.0.to_be_bytes()[..], user.as_bytes(), &[0]].concat();
+        let from = codec::member_prefix(group, user);
         let end = [&group.0.to_be_bytes()[..], user.as_bytes(), &[1]].concat();
         let found = self.changes(MEMBERS, within(&from, &end), 1, |key| codec::read_member(&key[16..]))?;
         Ok(found.into_iter().next().map(|(_, changes)| changes).unwrap_or_default())

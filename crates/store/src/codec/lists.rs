@@ -11,7 +11,7 @@
 use super::{Decoded, Malformed, groups_prefix, utf8};
 use hongyan_core::{
     log::{Changes, Fact},
-    model::{Conversation, Kind, Timestamp, UserKey},
+    model::{Conversation, ConversationId, Kind, Timestamp, UserKey},
     store::{GroupOf, search_name},
 };
 use std::sync::Arc;
@@ -35,6 +35,11 @@ pub(crate) type Between = (Vec<u8>, Vec<u8>);
 /// What the keys of a user's joins and leaves of a group begin with.
 pub(crate) fn changes_prefix(user: &UserKey, kind: Kind, group: &str) -> Vec<u8> {
     [&groups_prefix(user), &[kind.number()][..], group.as_bytes(), &[0]].concat()
+}
+
+/// The same as [`changes_prefix`] for the keyspace `members`.
+pub(crate) fn member_prefix(group: ConversationId, user: &str) -> Vec<u8> {
+    [&group.0.to_be_bytes()[..], user.as_bytes(), &[0]].concat()
 }
 
 /// The key of a group in its user's lists, from its [`changes_prefix`] and its latest change.
