@@ -105,6 +105,24 @@ describe('a node that was away', { concurrency: true }, () => {
     assert.deepEqual(marksBelow(other.data), ['kept']);
   });
 
+  test('removes the second name that an erased user has given to a discussion', async (t) => {
+    const { nodes } = await start(t, { count: 2 });
+    const ann = await device(t, nodes[0], 'ann');
+    const { target } = await ann.ok({ t: 'group_create', name: 'First', users: ['bo'] });
+    const nameFor = async (one) => (await one.ok({ t: 'groups' })).groups[0]?.name;
+    const bo = await device(t, nodes[1], 'bo');
+    await eventually(async () => (await nameFor(bo)) === 'First');
+    await apart(
+      nodes,
+      () => ann.ok({ t: 'group_set', name: 'Second', ...to(target, 2) }),
+      ({ backend }) => backend.call('user/erase', { userId: 'ann' }),
+    );
+    for (const node of nodes) {
+      const reader = await device(t, node, 'bo');
+      await eventually(async () => (await nameFor(reader)) === '');
+    }
+  });
+
   test('removes the memberships and names of an erased user that only it has', async (t) => {
     const { nodes } = await start(t, { count: 2 });
     const join = async (node) => {

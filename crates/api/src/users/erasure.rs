@@ -31,12 +31,12 @@ pub struct Erasure {
     sweeping: Mutex<()>,
 }
 
-/// The personal facts of a user that can be found without reading the log.
+/// The personal facts of a user that can be found without reading the log, except the records of group names.
 fn personal_facts(view: View<'_>, user: &UserKey) -> StoreResult<Vec<FactKey>> {
     let mut keys =
         [FactKey::Name, FactKey::Portrait, FactKey::Registered].map(|key| key(user.clone())).to_vec();
     keys.extend(read::blocks(view, user)?.into_iter().map(|other| FactKey::Blocked(user.clone(), other)));
-    for (table, _) in Table::personal() {
+    for (table, _) in Table::personal().filter(|(table, _)| *table != Table::GROUP_NAMES) {
         keys.extend(
             records::of::<IgnoredAny>(view, table, user)?
                 .into_iter()
@@ -88,13 +88,18 @@ impl Erasure {
         let found = hub.read(move |view| {
             Ok((
                 names::named_by(view, &key, Timestamp::MAX)?,
+                records::of::<IgnoredAny>(view, Table::GROUP_NAMES, &key)?,
                 personal_facts(view, &key)?,
                 view.store.groups(&key, usize::MAX)?,
                 read::all_summaries(view, &key)?,
             ))
         });
-        let (named, facts, groups, conversations) = found.await?;
+        let (named, authorships, facts, groups, conversations) = found.await?;
         self.remove_names(named).await?;
+        // A node that is away can have a newer name by this user. It needs its own record to find that name.
+        let authorships =
+            authorships.into_iter().map(|of| (FactKey::Record(Table::GROUP_NAMES, of.owner, of.name), of.at));
+        self.withdraw(authorships.collect()).await?;
         self.remove(facts).await?;
         let leave = |of: &GroupOf| Request::Member { kind: of.kind, group: of.group.clone(), joined: false };
         let mut requests: Vec<_> = groups.iter().filter(|of| of.changes.is_member()).map(leave).collect();
@@ -146,6 +151,12 @@ impl Erasure {
         self.write(named.into_iter().map(unnamed).collect()).await
     }
 
+    /// Removes the facts with these times. A newer value stays, even if this node does not know it yet.
+    async fn withdraw(&self, facts: Vec<(FactKey, Timestamp)>) -> Result<(), NotRegistered> {
+        let withdrawal = |(key, at): (FactKey, _)| (key.user().clone(), Request::Withdraw(key, at));
+        self.write(facts.into_iter().map(withdrawal).collect()).await
+    }
+
     async fn call_all(&self, user: &UserKey, requests: &[Request]) -> Result<(), NotRegistered> {
         self.write(requests.iter().map(|request| (user.clone(), request.clone())).collect()).await
     }
@@ -185,9 +196,7 @@ impl Erasure {
                     self.end_memberships(&user, erased).await?;
                 }
             }
-            // Somebody may have replaced these values since, here or on another node.
-            let withdrawal = |(key, at): (FactKey, _)| (key.user().clone(), Request::Withdraw(key, at));
-            self.write(swept.facts.into_iter().map(withdrawal).collect()).await?;
+            self.withdraw(swept.facts).await?;
             next = swept.next;
         }
         let store = self.hub.erasing();
