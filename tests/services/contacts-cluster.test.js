@@ -52,6 +52,26 @@ describe('two nodes', { concurrency: true }, () => {
     for (const one of [tablet, bo]) await becomes(() => texts(one), Array(4).fill('new'));
   });
 
+  test('remove the attributes of a user only when he or she is in the room on neither of them', async (t) => {
+    const { nodes, backend, connect } = await start(t, { count: 2 });
+    const [[ann, bo], [tablet, cy]] = [await connect('ann bo', nodes[0]), await connect('ann cy', nodes[1])];
+    const room = { target: 'live' };
+    const keys = async () =>
+      (await backend.call('chatroom/entry/query', { chatroomId: 'live' })).keys.map(({ key }) => key);
+    await backend.call('chatroom/create_new', { chatroomId: 'live' });
+    await becomes(() => tablet.outcome('room_join', { ...room, create: false }), 'ok');
+    for (const one of [ann, bo, cy]) await one.ok('room_join', room);
+    await becomes(async () => (await ann.ok('room_info', room)).total, 3);
+    for (const one of [ann, bo]) await one.ok('room_set', { ...room, key: one.id, value: 'on', auto_delete: true });
+    for (const one of [ann, bo]) await one.ok('room_leave', room);
+    await bo.ok('room_join', room);
+    await eventually(async () => !(await keys()).includes('bo'));
+    assert.deepEqual(await keys(), ['ann']);
+    await ann.ok('room_join', room);
+    await Promise.all([ann, tablet].map((one) => one.ok('room_leave', room)));
+    await becomes(keys, []);
+  });
+
   test('send hints to the devices on the other node', async (t) => {
     const {
       nodes: [east, west],

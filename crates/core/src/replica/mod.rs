@@ -592,7 +592,9 @@ impl Replica {
                     if lost {
                         self.rooms.report(&room, Some(&user), RoomEventKind::Absent);
                     }
-                    turn.push(Effect::Read(Query::OwnAttributes { room, user, left }));
+                    if self.rooms.confirm_leave(&room, &user, left) {
+                        turn.push(Effect::Read(Query::OwnAttributes { room, user, left }));
+                    }
                 }
             }
             self.check_rooms(turn);

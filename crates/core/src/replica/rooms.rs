@@ -89,6 +89,8 @@ pub(super) struct Rooms {
     changed: BTreeSet<(GroupKey, Arc<str>)>,
     /// Who left and when: some of the user's attributes may have to be removed.
     left: Vec<(GroupKey, Arc<str>, Timestamp)>,
+    /// Those of them who are still in the room through another node. They are checked again when they leave there.
+    elsewhere: BTreeMap<(GroupKey, Arc<str>), Timestamp>,
     classes: Map<UserKey, Priority>,
     /// The events of this turn.
     pub events: Vec<RoomEvent>,
@@ -105,6 +107,7 @@ impl Rooms {
             absent: BTreeSet::new(),
             changed: BTreeSet::new(),
             left: Vec::new(),
+            elsewhere: BTreeMap::new(),
             classes: map(),
             events: Vec::new(),
         }
@@ -207,6 +210,23 @@ impl Rooms {
             }
         }
         std::mem::take(&mut self.left)
+    }
+
+    /// Whether a user who has left a room on one node has stayed in it on no node. A later join does not count.
+    pub fn confirm_leave(&mut self, room: &GroupKey, user: &Arc<str>, left: Timestamp) -> bool {
+        let has_stayed = |node: &NodeId| self.joined(*node, room, user).is_some_and(|joined| joined <= left);
+        let (is_here, is_elsewhere) = (has_stayed(&self.node), self.there.keys().any(has_stayed));
+        // The user may have left both nodes at once. Each of them would then leave the attributes to the other one.
+        if is_elsewhere && !is_here {
+            self.elsewhere.insert((room.clone(), user.clone()), left);
+        }
+        !is_here && !is_elsewhere
+    }
+
+    fn left_elsewhere(&mut self, member: &(GroupKey, Arc<str>)) {
+        if let Some(((room, user), left)) = self.elsewhere.remove_entry(member) {
+            self.left.push((room, user, left));
+        }
     }
 
     /// Whether a session is in a room.
@@ -463,6 +483,9 @@ impl Rooms {
             }
         }
         dropped.into_iter().for_each(|room| self.drop_if_empty(room));
+        for change in news.rooms.iter().filter(|change| change.joined.is_none()) {
+            self.left_elsewhere(&(change.room.clone(), change.user.clone()));
+        }
     }
 
     /// Another node has no members any more. Returns them.
@@ -475,6 +498,7 @@ impl Rooms {
             }
             self.drop_if_empty(room);
         }
+        gone.iter().for_each(|member| self.left_elsewhere(member));
         gone
     }
 }
