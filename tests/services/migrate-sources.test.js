@@ -113,8 +113,22 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     const host = await serve(t, (_, response) => response.end('bytes'));
     const log = file(node, [line('photo', NOW - DAY, { content: { imageUri: `http://${host.host}/` } })]);
     const words = [log, '--url', `http://${host.host}`, '--private-files-from', host.host];
-    assert.match((await migrate(node, 'messages', words)).text, /warning: --url: .* answers with 200/);
-    assert.match((await migrate(node, 'messages', [...words, '--verify'], 1)).text, /--url: different: /);
+    assert.match((await migrate(node, 'messages', words)).text, /warning: --url .* answers with 200/);
+    assert.match(
+      (await migrate(node, 'messages', [...words, '--verify'], 1)).text,
+      /failed: --url .* answers with 200/,
+    );
+  });
+
+  test('a verification finds links that lead to another installation', async (t) => {
+    const [{ node }, { node: other }] = await Promise.all([start(t), start(t)]);
+    const host = await serve(t, (_, response) => response.end('bytes'));
+    const log = file(node, [line('photo', NOW - DAY, { content: { imageUri: `http://${host.host}/` } })]);
+    const words = [log, '--url', other.url, '--private-files-from', host.host];
+    await migrate(node, 'messages', words);
+    assert.match((await migrate(node, 'messages', [...words, '--verify'], 1)).text, /copied file answers with 404/);
+    await other.stop();
+    assert.match((await migrate(node, 'messages', [...words, '--verify'], 1)).text, /failed: --url /);
   });
 
   test('files are copied once, and only from listed hosts that pass the guard', async (t) => {

@@ -1,10 +1,7 @@
-//! Checks that the address in the links to copied files leads to Hongyan.
+//! Checks that the address in the links to copied files leads to this service.
 
 use super::Run;
-use crate::{
-    batch::{Mode, Outcome},
-    input::Place,
-};
+use crate::batch::Mode;
 use bytes::Bytes;
 use hongyan_http::{Client, Options, http::Request};
 use std::time::Duration;
@@ -14,29 +11,34 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_ANSWER: usize = 1 << 20;
 
 impl Run<'_, '_> {
-    /// A wrong answer fails a verification. No answer is a warning, because a machine may not reach its own public address.
-    pub(super) fn check_address(&mut self, url: &str) -> Result<(), String> {
+    /// A problem fails a verification. An import only warns, because the address may not be in use yet.
+    pub(super) fn check_address(&mut self, url: &str) {
+        let Err(problem) = self.try_address(url) else { return };
+        let problem = format!("--url may not lead to this service: {problem}");
+        if self.import.settings.mode == Mode::Verify {
+            self.outcomes.add_failed_check(&problem);
+        } else {
+            self.terminal.say(format_args!("warning: {problem}"));
+        }
+    }
+
+    fn try_address(&self, url: &str) -> Result<(), String> {
         let ping = format!("{}/v1/ping", url.trim_end_matches('/'));
-        let request = Request::get(&ping).body(Bytes::new()).map_err(|error| error.to_string())?;
-        let answer =
-            self.import.runtime.block_on(Client::new(Options::default()).send(request, TIMEOUT, MAX_ANSWER));
-        let problem = match answer.map(|response| response.status().as_u16()) {
-            Ok(204) => return Ok(()),
-            Ok(300..400) => format!("{ping} redirects, so the links to copied files were not checked"),
-            Err(error) => {
-                format!("{ping} does not answer, so the links to copied files may not work: {error}")
-            }
-            Ok(status) => {
-                let problem = format!(
-                    "{ping} answers with {status} instead of 204, so the links to copied files do not lead to Hongyan"
-                );
-                if self.import.settings.mode == Mode::Verify {
-                    return self.outcomes.add(Place::of_file("--url"), Outcome::Different(problem));
-                }
-                problem
-            }
-        };
-        self.terminal.say(format_args!("warning: --url: {problem}"));
-        Ok(())
+        match self.status_of(&ping).map_err(|error| format!("{ping}: {error}"))? {
+            204 => {}
+            status => return Err(format!("{ping} answers with {status} instead of 204")),
+        }
+        // The message does not name the link, which gives access to the file. A file in a bucket is redirected.
+        match self.link.as_deref().map(|link| self.status_of(link)).transpose()? {
+            None | Some(200 | 206 | 302 | 307) => Ok(()),
+            Some(status) => Err(format!("the link to a copied file answers with {status}")),
+        }
+    }
+
+    fn status_of(&self, url: &str) -> Result<u16, String> {
+        let request = Request::get(url).header("range", "bytes=0-0").body(Bytes::new());
+        let client = Client::new(Options::default());
+        let sent = client.send(request.map_err(|error| error.to_string())?, TIMEOUT, MAX_ANSWER);
+        Ok(self.import.runtime.block_on(sent).map_err(|error| error.to_string())?.status().as_u16())
     }
 }

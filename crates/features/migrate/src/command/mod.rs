@@ -88,8 +88,12 @@ impl Import<'_> {
     /// Handles the messages of `input`, which is read once. `url` is the address that the operator has named for copied files.
     pub fn messages(&self, input: Input<'_, Sent>, url: Option<&str>) -> Ending {
         self.run(Sent::NAME, &[], &mut |run| {
-            url.map(|url| run.check_address(url)).transpose()?;
-            run.send(input, None)
+            // An import warns before it writes links. A verification first has to find a link.
+            let (before, after) = if self.settings.mode == Mode::Verify { (None, url) } else { (url, None) };
+            before.inspect(|url| run.check_address(url));
+            run.send(input, None)?;
+            after.inspect(|url| run.check_address(url));
+            Ok(())
         })
     }
 
@@ -119,9 +123,9 @@ impl Import<'_> {
         let terminal = &Terminal::new();
         terminal.begin(name, None);
         let mut outcomes = Outcomes::new(self, terminal, name, columns);
-        let result = Connection::open(self, terminal)
-            .map_err(Halt::Refused)
-            .and_then(|node| steps(&mut Run { import: self, terminal, node, outcomes: &mut outcomes }));
+        let result = Connection::open(self, terminal).map_err(Halt::Refused).and_then(|node| {
+            steps(&mut Run { import: self, terminal, node, outcomes: &mut outcomes, link: None })
+        });
         terminal.end();
         outcomes.finish(result.err())
     }
@@ -132,6 +136,8 @@ struct Run<'a, 'b> {
     terminal: &'a Terminal,
     node: Connection<'a>,
     outcomes: &'b mut Outcomes<'a>,
+    /// See [`Answer::link`](crate::batch::Answer::link).
+    link: Option<String>,
 }
 
 impl Run<'_, '_> {

@@ -129,6 +129,12 @@ impl<'a> Outcomes<'a> {
         self.list("extra", None, &format!("{made} was imported earlier, and is not in the table"));
     }
 
+    /// Reports a finding that belongs to no row.
+    pub fn add_failed_check(&mut self, text: &str) {
+        self.report.counts.failed += 1;
+        self.list("failed", None, text);
+    }
+
     /// Prints a finding of a verification.
     fn list(&mut self, kind: &str, place: Option<&Place>, text: &str) {
         if self.import.is_json {

@@ -92,6 +92,7 @@ impl Run<'_, '_> {
         let count = rows.len();
         let answer = self.node.send(self.outcomes.report.mode, &Task::Rows(T::batch(rows)), count)?;
         self.outcomes.report.add_links(answer.files, answer.other_hosts);
+        self.link = self.link.take().or(answer.link);
         let mut outcomes = answer.outcomes.into_iter().enumerate();
         let mut differences = answer.differences.into_iter().peekable();
         for (place, decided) in places {

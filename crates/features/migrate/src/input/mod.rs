@@ -41,7 +41,7 @@ impl Place {
         Self { file: self.file.clone(), line, original: Vec::new() }
     }
 
-    pub(crate) fn of_file(name: impl fmt::Display) -> Self {
+    fn of_file(name: impl fmt::Display) -> Self {
         Self { file: name.to_string().into(), line: 0, original: Vec::new() }
     }
 }

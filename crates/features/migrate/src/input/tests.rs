@@ -246,8 +246,14 @@ fn two_stray_quotes_give_nobody_the_token_of_another_row() {
         assert_eq!(users, []);
         assert_failures(&outcomes, &[(2, "stray quotes")]);
     }
-    let (users, _) = read("userId,name,token\nann,\"Ann\nSales, Oslo\",1\n", table(&rows::USERS, options()));
-    assert_eq!(users, [User { token: "1".into(), ..user("ann", "Ann\nSales, Oslo") }]);
+    for name in ["Ann\nSales, Oslo", "Hello,\nthanks, Bo", "hi,https://example.com/about-me\nbooks,dogs"] {
+        let (users, _) =
+            read(format!("userId,name,token\nann,\"{name}\",1\n"), table(&rows::USERS, options()));
+        assert_eq!(users, [User { token: "1".into(), ..user("ann", name) }]);
+    }
+    let (users, _) =
+        read("name,note,userId\nAnn,\"Welcome, all\nBe kind, please\",ann\n", table(&rows::USERS, options()));
+    assert_eq!(users, [user("ann", "Ann")]);
 }
 
 #[test]

@@ -287,7 +287,7 @@ impl Importer {
 
     async fn verify_messages(&self, rules: Arc<Rules>, rows: Vec<Sent>) -> Result<Answer, Refused> {
         let base = rules.settings.copying.base.clone();
-        let mut outcomes = Vec::new();
+        let mut answer = Answer::default();
         for (mut outcome, copies) in self.hub.read(move |view| seen::all(view, &rules, rows)).await? {
             for (id, link) in copies {
                 let address = |link: &str| link.split(&id.to_string()).next().map(String::from);
@@ -300,11 +300,13 @@ impl Importer {
                     outcome = Outcome::Different(
                         "the link to the message's file has another address, see --url".into(),
                     );
+                } else {
+                    answer.link = Some(link);
                 }
             }
-            outcomes.push(outcome);
+            answer.outcomes.push(outcome);
         }
-        Ok(Answer { outcomes, ..Answer::default() })
+        Ok(answer)
     }
 
     async fn import_messages(&self, rules: Arc<Rules>, rows: Vec<Sent>) -> Result<Answer, Refused> {

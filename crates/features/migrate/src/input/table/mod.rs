@@ -278,14 +278,16 @@ impl Reader<'_> {
     /// Whether ids or tokens would go to the wrong row, if stray quotes have made the `text` of the cell at `joint`.
     fn would_mix_rows(&self, layout: &Layout, joint: usize, text: &str, separator: u8) -> bool {
         let separator = char::from(separator);
-
-        let has_token =
-            text.split([separator, '\n']).any(is_token) || text.contains(&format!("{separator}\n"));
+        // The last line would be the beginning of a row. In prose, a space follows each comma.
+        let last = text.rsplit('\n').next().unwrap_or_default();
+        let begins_row = last.split(separator).skip(1).filter(|cell| !cell.starts_with(' ')).count() >= joint;
+        let has_token = text.split([separator, '\n']).any(is_token)
+            || begins_row && text.contains(&format!("{separator}\n"));
         let is_at_risk = |(column, at): (&Column, &Option<usize>)| match column.names[0] {
             "token" => {
                 has_token && (*at >= Some(joint) || at.is_some() && layout.positions.contains(&Some(joint)))
             }
-            _ => column.is_required && *at >= Some(joint),
+            _ => begins_row && column.is_required && *at >= Some(joint),
         };
         // Databases write tabs without quoting.
         separator == '\t' || self.columns.iter().zip(&layout.positions).any(is_at_risk)
@@ -355,7 +357,9 @@ impl Reader<'_> {
 }
 
 fn is_token(text: &str) -> bool {
-    text.len() >= *OLD_TOKEN_LENGTH.start() && text.bytes().all(|byte| byte.is_ascii_graphic())
+    text.len() >= *OLD_TOKEN_LENGTH.start()
+        && text.bytes().all(|byte| byte.is_ascii_graphic())
+        && !text.contains("://")
 }
 
 /// Whether the text of a cell seems to include further cells.
