@@ -12,7 +12,10 @@ use hongyan_core::{
     store::Result as StoreResult,
 };
 use hongyan_server::api::parameter::MAX_GROUP_NAME;
-use std::collections::{HashMap, hash_map::Entry};
+use std::{
+    collections::{HashMap, HashSet, hash_map::Entry},
+    sync::Arc,
+};
 
 /// What is known of a group.
 struct Group {
@@ -20,11 +23,12 @@ struct Group {
     is_discussion: bool,
     size: usize,
     /// The joins and leaves of the users in this batch.
-    changes: HashMap<UserKey, Changes>,
+    changes: HashMap<Arc<str>, Changes>,
 }
 
 pub(super) fn plan(view: View<'_>, rules: &Rules, rows: &[Member]) -> StoreResult<Plan> {
     let (mut plan, mut groups) = (Plan::default(), HashMap::new());
+    let wanted: HashSet<_> = rows.iter().map(|row| (&*row.group, &*row.user)).collect();
     for row in rows {
         let (key, user) = match check(rules, row) {
             Ok(checked) => checked,
@@ -37,17 +41,20 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: &[Member]) -> StoreResul
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(place) => {
                 plan.load(view, vec![FactKey::Group(GroupSetting::Name, key.clone())])?;
+                // One scan costs less than a read for each row.
+                let all = view.store.members(key.conversation(), "", usize::MAX)?;
                 place.insert(Group {
                     is_dismissed: read::dismissed(view, &key)? > Timestamp::ZERO,
                     is_discussion: read::group_or_discussion(view, key.key.clone())?.kind == Kind::Discussion,
-                    size: read::members(view, &key, "", usize::MAX)?.0.len(),
-                    changes: HashMap::new(),
+                    size: all.iter().filter(|(_, changes)| changes.is_member()).count(),
+                    changes: all
+                        .into_iter()
+                        .filter(|(id, _)| wanted.contains(&(key.key.id(), &**id)))
+                        .collect(),
                 })
             }
         };
-        if !group.changes.contains_key(&user) {
-            group.changes.insert(user.clone(), view.store.member(key.conversation(), user.id())?);
-        }
+
         if !row.nickname.is_empty() {
             plan.load(view, vec![MemberDetails::key(&key, &user)])?;
         }
@@ -80,7 +87,7 @@ fn add_member(
     (key, user): (GroupKey, UserKey),
     group: &mut Group,
 ) -> Result<(), Skipped> {
-    let changes = group.changes.entry(user.clone()).or_default();
+    let changes = group.changes.entry(user.id().into()).or_default();
     if group.is_discussion {
         return Err("groupId is the id of a discussion".to_owned().into());
     }
