@@ -107,6 +107,10 @@ describe('a node that was away', { concurrency: true }, () => {
 
   test('removes the second name that an erased user has given to a discussion', async (t) => {
     const { nodes } = await start(t, { count: 2 });
+    // With these, a sweep takes a while to reach the name.
+    const crowd = Array.from({ length: 900 }, (_, n) => `u${n}`);
+    for (const groupId of 'abcde')
+      await nodes[0].backend.call('group/create', { userId: crowd, groupId, groupName: 'Crowd' });
     const ann = await device(t, nodes[0], 'ann');
     const { target } = await ann.ok({ t: 'group_create', name: 'First', users: ['bo'] });
     const nameFor = async (one) => (await one.ok({ t: 'groups' })).groups[0]?.name;
@@ -119,7 +123,11 @@ describe('a node that was away', { concurrency: true }, () => {
     );
     for (const node of nodes) {
       const reader = await device(t, node, 'bo');
-      await eventually(async () => (await nameFor(reader)) === '');
+      await eventually(async () => {
+        // Further erasures arrive while the first node sweeps.
+        for (let n = 0; n < 20; n++) await nodes[1].backend.call('user/erase', { userId: 'ann' });
+        return (await nameFor(reader)) === '';
+      });
     }
   });
 

@@ -192,7 +192,12 @@ impl Erasure {
             let store = self.hub.erasing();
             let swept = self.hub.read(move |_| store.sweep(after, end, STEP)).await?;
             for (user, erased) in swept.members {
-                if unchecked.remove(&Note::swept(UserId::of(&user), erased)) {
+                // The erasure can be newer than this sweep. The next one would no longer find the records of the user's names.
+                let is_authorship =
+                    |key: &FactKey| matches!(key, FactKey::Record(Table::GROUP_NAMES, of, _) if *of == user);
+                if unchecked.remove(&Note::swept(UserId::of(&user), erased))
+                    || swept.facts.iter().any(|(key, _)| is_authorship(key))
+                {
                     self.end_memberships(&user, erased).await?;
                 }
             }
