@@ -3,8 +3,12 @@
 use super::Run;
 use crate::batch::Mode;
 use bytes::Bytes;
-use hongyan_http::{Client, Options, http::Request};
+use hongyan_http::{
+    Client, Options,
+    http::{Request, Response, header},
+};
 use std::time::Duration;
+use url::Url;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Largest answer that is read, in bytes.
@@ -24,21 +28,31 @@ impl Run<'_, '_> {
 
     fn try_address(&self, url: &str) -> Result<(), String> {
         let ping = format!("{}/v1/ping", url.trim_end_matches('/'));
-        match self.status_of(&ping).map_err(|error| format!("{ping}: {error}"))? {
+        match self.first_byte(&ping).map_err(|error| format!("{ping}: {error}"))?.status().as_u16() {
             204 => {}
             status => return Err(format!("{ping} answers with {status} instead of 204")),
         }
-        // The message does not name the link, which gives access to the file. A file in a bucket is redirected.
-        match self.link.as_deref().map(|link| self.status_of(link)).transpose()? {
-            None | Some(200 | 206 | 302 | 307) => Ok(()),
-            Some(status) => Err(format!("the link to a copied file answers with {status}")),
+        let Some(link) = &self.link else { return Ok(()) };
+        let mut answer = self.first_byte(link)?;
+        // A file in a bucket is redirected.
+        let location = answer
+            .headers()
+            .get(header::LOCATION)
+            .and_then(|to| Url::parse(link).ok()?.join(to.to_str().ok()?).ok());
+        if let Some(location) = location {
+            answer = self.first_byte(location.as_str())?;
+        }
+        match answer.status().as_u16() {
+            206 => Ok(()),
+            // The message does not name the link, which gives access to the file.
+            status => Err(format!("the link to a copied file answers with {status} instead of 206")),
         }
     }
 
-    fn status_of(&self, url: &str) -> Result<u16, String> {
-        let request = Request::get(url).header("range", "bytes=0-0").body(Bytes::new());
+    fn first_byte(&self, url: &str) -> Result<Response<Bytes>, String> {
+        let request = Request::get(url).header(header::RANGE, "bytes=0-0").body(Bytes::new());
         let client = Client::new(Options::default());
         let sent = client.send(request.map_err(|error| error.to_string())?, TIMEOUT, MAX_ANSWER);
-        Ok(self.import.runtime.block_on(sent).map_err(|error| error.to_string())?.status().as_u16())
+        self.import.runtime.block_on(sent).map_err(|error| error.to_string())
     }
 }
