@@ -144,6 +144,11 @@ def level_4_reads(to, kept):
         to.ask(user, "groups")
         to.ask(user, "history", kind=GROUP, target="reused")
     to.say("tim", GROUP, "reused", "a member of the first group")
+    for user in "stays", "returns", "withdrawn":
+        if user in kept.tokens:
+            to.connect(user, BEGINNING)
+            to.ask(user, "groups")
+            to.ask(user, "history", kind=GROUP, target="trial")
     backend = Backend(to.node, EDITION_APP, kept.edition_secret)
     to.exchange_as(backend, "group/user/query", {"groupId": "reused"})
     # Only edition 2 refuses a time in seconds.

@@ -2,7 +2,7 @@
 
 import json
 
-from .clients import Backend, text
+from .clients import GROUP, Backend, text
 from .processes import until
 from .webhooks import WEBHOOK_APP
 
@@ -20,6 +20,8 @@ def write(story, receiver):
     final_dismissals(story)
     waiting_events(story, receiver)
     revocations(story.east)
+    if "--complete" in story.east.run("migrate", "groups", "--help"):
+        withdrawals(story)
 
 
 def edition_2(story):
@@ -82,3 +84,23 @@ def revocations(node):
     node.run("console", "revoke", json.loads(node.run("console", "list", "--json"))["id"])
     node.run("console", "--name", "Revoked with all")
     node.run("console", "revoke", "--all")
+
+
+def withdrawals(story):
+    """An import withdraws two members. The next one brings one of them back."""
+    def migrate(kind, rows, *flags):
+        (story.east.directory / "input").write_text("\n".join(map(json.dumps, rows)))
+        story.east.run("migrate", kind, "--app", EDITION_APP, "input", *flags)
+
+    def members(*users):
+        migrate("groups", [{"groupId": "trial", "userId": user} for user in users], "--complete", "--yes")
+
+    users = "stays", "returns", "withdrawn"
+    api = Backend(story.east, EDITION_APP, story.kept.edition_secret)
+    for user in users:
+        story.kept.tokens[user] = api("user/getToken", userId=user, name=user.title())["token"]
+    members(*users)
+    migrate("messages", [{"fromUserId": "stays", "targetId": "trial", "targetType": GROUP, "classname": "RC:TxtMsg",
+                          "content": {"content": "imported"}, "dateTime": "2019-06-01 08:00:00", "msgUID": "TRIAL-1"}])
+    members("stays")
+    members("stays", "returns")
