@@ -24,7 +24,9 @@ import {
   user,
   variables,
 } from './support/files.js';
+import { start } from './support/features.js';
 import { largeUpload } from './support/large-upload.js';
+import { DAY, file as input, line, migrate } from './support/migrate.js';
 import { S3, noS3 } from './support/s3.js';
 
 describe('a bucket', { skip: noS3 }, () => {
@@ -67,6 +69,17 @@ describe('a bucket', { skip: noS3 }, () => {
     assert.ok(await isInBucket(file.url));
     await ann.deleteFile(file.url);
     assert.deepEqual([await isInBucket(file.url), (await download(file.url)).status], [false, 410]);
+  });
+
+  test('the verification of an import reads its files', async (t) => {
+    const [source, { node }] = await Promise.all([startNode(t), start(t, { settings: () => s3.bucket('moved') })]);
+    const { url } = await apiUpload(source, { name: 'old.bin' }, randomBytes(2 * MIB + 1));
+    const log = input(node, [line('photo', Date.now() - DAY, { content: { imageUri: url } })]);
+    const words = [log, '--url', node.url, '--private-files-from', new URL(url).host];
+    await migrate(node, 'messages', words);
+    await migrate(node, 'messages', [...words, '--verify']);
+    for (const key of await s3.keys('moved')) await s3.request('DELETE', `/moved/${key}`);
+    assert.match((await migrate(node, 'messages', [...words, '--verify'], 1)).text, /file cannot be read/);
   });
 
   test('an erasure leaves no bytes in a bucket with versions', async (t) => {

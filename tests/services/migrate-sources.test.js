@@ -124,12 +124,12 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     const { node } = await start(t);
     const host = await serve(t, ({ url }, response) => {
       if (url.startsWith('/v1/files/')) response.writeHead(302, { location: '/login' }).end();
-      else response.writeHead(url === '/v1/ping' ? 204 : 200).end('bytes');
+      else response.writeHead(url === '/v1/ping' ? 204 : 200).end(url);
     });
     const log = file(node, [line('photo', NOW - DAY, { content: { imageUri: `http://${host.host}/` } })]);
     const words = [log, '--url', `http://${host.host}`, '--private-files-from', host.host];
     await migrate(node, 'messages', words);
-    assert.match((await migrate(node, 'messages', [...words, '--verify'], 1)).text, /copied file answers with 200/);
+    assert.match((await migrate(node, 'messages', [...words, '--verify'], 1)).text, /copied file returns other bytes/);
   });
 
   test('a verification finds links that lead to another installation', async (t) => {

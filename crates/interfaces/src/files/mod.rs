@@ -30,8 +30,8 @@ pub trait FileStore: Send + Sync {
     /// A complete file.
     async fn info(&self, id: FileId) -> Result<FileInfo, FileError>;
 
-    /// Reads all bytes of a file, as a download does.
-    async fn check(self: std::sync::Arc<Self>, id: FileId) -> Result<(), FileError>;
+    /// Reads all bytes of a file, and returns their hash.
+    async fn sha256(self: std::sync::Arc<Self>, id: FileId) -> Result<[u8; 32], FileError>;
 
     /// Up to `limit` complete files of a user.
     async fn of_user(

@@ -203,8 +203,8 @@ pub struct Answer {
     pub has_chat: bool,
     /// Number of files that were copied.
     pub files: u64,
-    /// The link to one of the copied files that a verification has found to be right.
-    pub link: Option<String>,
+    /// The link to one of the copied files that a verification has found to be right, and the SHA-256 of that file.
+    pub link: Option<(String, [u8; 32])>,
     /// The number of links that were not copied because their host is not listed, by host.
     pub other_hosts: BTreeMap<String, u64>,
     /// What the node has stored afterwards. If a later answer covers less, the node has lost data.

@@ -3,21 +3,29 @@
 use super::Run;
 use crate::batch::Mode;
 use bytes::Bytes;
+use futures_util::TryStreamExt as _;
 use hongyan_http::{
-    Client, Options,
+    Client, Incoming, Options,
     http::{Request, Response, header},
 };
-use std::time::Duration;
+use http_body_util::BodyExt as _;
+use sha2::{Digest as _, Sha256};
+use std::{error::Error, time::Duration};
+use tokio::time::timeout;
 use url::Url;
 
-const TIMEOUT: Duration = Duration::from_secs(10);
-/// Largest answer that is read, in bytes.
-const MAX_ANSWER: usize = 1 << 20;
+/// Time until an answer begins, and for the whole check.
+const ANSWER: Duration = Duration::from_secs(10);
+const LONGEST: Duration = Duration::from_secs(300);
+const MAX_REDIRECTS: usize = 5;
+
+type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 impl Run<'_, '_> {
     /// A problem fails a verification. An import only warns, because the address may not be in use yet.
     pub(super) fn check_address(&mut self, url: &str) {
-        let Err(problem) = self.try_address(url) else { return };
+        let checked = async { timeout(LONGEST, check(url, self.link.as_ref())).await? };
+        let Err(problem) = self.import.runtime.block_on(checked) else { return };
         let problem = format!("--url may not lead to this service: {problem}");
         if self.import.settings.mode == Mode::Verify {
             self.outcomes.add_failed_check(&problem);
@@ -25,34 +33,42 @@ impl Run<'_, '_> {
             self.terminal.say(format_args!("warning: {problem}"));
         }
     }
+}
 
-    fn try_address(&self, url: &str) -> Result<(), String> {
-        let ping = format!("{}/v1/ping", url.trim_end_matches('/'));
-        match self.first_byte(&ping).map_err(|error| format!("{ping}: {error}"))?.status().as_u16() {
-            204 => {}
-            status => return Err(format!("{ping} answers with {status} instead of 204")),
-        }
-        let Some(link) = &self.link else { return Ok(()) };
-        let mut answer = self.first_byte(link)?;
-        // A file in a bucket is redirected.
-        let location = answer
-            .headers()
-            .get(header::LOCATION)
-            .and_then(|to| Url::parse(link).ok()?.join(to.to_str().ok()?).ok());
-        if let Some(location) = location {
-            answer = self.first_byte(location.as_str())?;
-        }
-        match answer.status().as_u16() {
-            206 => Ok(()),
-            // The message does not name the link, which gives access to the file.
-            status => Err(format!("the link to a copied file answers with {status} instead of 206")),
+/// No error names the link, which gives access to the file.
+async fn check(url: &str, copy: Option<&(String, [u8; 32])>) -> Result<()> {
+    let client = Client::new(Options::default());
+    let ping = format!("{}/v1/ping", url.trim_end_matches('/'));
+    match get(&client, &ping).await.map_err(|error| format!("{ping}: {error}"))?.status().as_u16() {
+        204 => {}
+        status => return Err(format!("{ping} answers with {status} instead of 204").into()),
+    }
+    let Some((link, expected)) = copy else { return Ok(()) };
+    let answer = get(&client, link).await?;
+    if answer.status() != 200 {
+        return Err(format!("the link to a copied file answers with {}", answer.status().as_u16()).into());
+    }
+    let (mut body, mut hash) = (answer.into_body().into_data_stream(), Sha256::new());
+    while let Some(chunk) = body.try_next().await? {
+        hash.update(chunk);
+    }
+    if hash.finalize()[..] == *expected {
+        Ok(())
+    } else {
+        Err("the link to a copied file returns other bytes".into())
+    }
+}
+
+/// Follows redirects, such as that to a bucket.
+async fn get(client: &Client, url: &str) -> Result<Response<Incoming>> {
+    let mut url = Url::parse(url)?;
+    for _ in 0..=MAX_REDIRECTS {
+        let request = Request::get(url.as_str()).body(hongyan_http::full(Bytes::new()))?;
+        let answer = client.stream(request, ANSWER).await?;
+        match answer.headers().get(header::LOCATION).filter(|_| answer.status().is_redirection()) {
+            Some(location) => url = url.join(location.to_str()?)?,
+            None => return Ok(answer),
         }
     }
-
-    fn first_byte(&self, url: &str) -> Result<Response<Bytes>, String> {
-        let request = Request::get(url).header(header::RANGE, "bytes=0-0").body(Bytes::new());
-        let client = Client::new(Options::default());
-        let sent = client.send(request.map_err(|error| error.to_string())?, TIMEOUT, MAX_ANSWER);
-        self.import.runtime.block_on(sent).map_err(|error| error.to_string())
-    }
+    Err(format!("there are more than {MAX_REDIRECTS} redirects").into())
 }

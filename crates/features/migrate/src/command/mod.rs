@@ -137,7 +137,7 @@ struct Run<'a, 'b> {
     node: Connection<'a>,
     outcomes: &'b mut Outcomes<'a>,
     /// See [`Answer::link`](crate::batch::Answer::link).
-    link: Option<String>,
+    link: Option<(String, [u8; 32])>,
 }
 
 impl Run<'_, '_> {

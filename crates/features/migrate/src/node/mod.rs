@@ -291,17 +291,19 @@ impl Importer {
         for (mut outcome, copies) in self.hub.read(move |view| seen::all(view, &rules, rows)).await? {
             for (id, link) in copies {
                 let address = |link: &str| link.split(&id.to_string()).next().map(String::from);
-                if let Err(error) = self.files.clone().check(id).await {
-                    outcome = Outcome::Different(format!(
-                        "the copy of the message's file cannot be read: {}",
-                        error.message
-                    ));
-                } else if !base.is_empty() && address(&link) != address(&self.files.link(id, &base)) {
-                    outcome = Outcome::Different(
-                        "the link to the message's file has another address, see --url".into(),
-                    );
-                } else {
-                    answer.link = Some(link);
+                match self.files.clone().sha256(id).await {
+                    Err(error) => {
+                        outcome = Outcome::Different(format!(
+                            "the copy of the message's file cannot be read: {}",
+                            error.message
+                        ));
+                    }
+                    Ok(_) if !base.is_empty() && address(&link) != address(&self.files.link(id, &base)) => {
+                        outcome = Outcome::Different(
+                            "the link to the message's file has another address, see --url".into(),
+                        );
+                    }
+                    Ok(hash) => answer.link = Some((link, hash)),
                 }
             }
             answer.outcomes.push(outcome);
