@@ -108,16 +108,14 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     assert.match(text, /another address/);
   });
 
-  test('an --url that leads elsewhere gets a warning, and fails a verification', async (t) => {
-    const { node } = await start(t);
-    const host = await serve(t, (_, response) => response.end('bytes'));
+  test('a files.public_url that leads elsewhere gets a warning, and fails a verification', async (t) => {
+    const host = await serve(t, ({ url }, response) => response.end(url));
+    const { node } = await start(t, { settings: () => ({ 'files.public_url': `http://${host.host}` }) });
     const log = file(node, [line('photo', NOW - DAY, { content: { imageUri: `http://${host.host}/` } })]);
-    const words = [log, '--url', `http://${host.host}`, '--private-files-from', host.host];
-    assert.match((await migrate(node, 'messages', words)).text, /warning: --url .* answers with 200/);
-    assert.match(
-      (await migrate(node, 'messages', [...words, '--verify'], 1)).text,
-      /failed: --url .* answers with 200/,
-    );
+    const setting = ['--set', `files.public_url=http://${host.host}`];
+    const words = [log, ...setting, '--url', node.url, '--private-files-from', host.host];
+    assert.match((await migrate(node, 'messages', words)).text, /warning: .* answers with 200/);
+    assert.match((await migrate(node, 'messages', [...words, '--verify'], 1)).text, /failed: .* other bytes/);
   });
 
   test('a verification does not take a login page for a copied file', async (t) => {
@@ -140,7 +138,7 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     await migrate(node, 'messages', words);
     assert.match((await migrate(node, 'messages', [...words, '--verify'], 1)).text, /copied file answers with 404/);
     await other.stop();
-    assert.match((await migrate(node, 'messages', [...words, '--verify'], 1)).text, /failed: --url /);
+    assert.match((await migrate(node, 'messages', [...words, '--verify'], 1)).text, /failed: .* may not lead/);
   });
 
   test('files are copied once, and only from listed hosts that pass the guard', async (t) => {

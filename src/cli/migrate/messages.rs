@@ -129,7 +129,11 @@ impl Messages {
             .transpose()?;
         let mut query = source.map(|source| Query::new(source, import.runtime.clone()));
         // `files.public_url` takes precedence in the links.
-        let uses_url = self.url.is_some() && config.files.public_url.is_empty();
+        let base = if config.files.public_url.is_empty() {
+            &import.settings.copying.base
+        } else {
+            &config.files.public_url
+        };
         let input = &mut |sink: Sink<'_, Sent>| {
             let mut sink = |place, entry: Entry<Sent>| match entry {
                 Entry::Row(sent) if self.skip_class.contains(&sent.class) => {
@@ -146,6 +150,6 @@ impl Messages {
                 None => self.input.files.iter().try_for_each(|path| logs.read_file(path, &mut sink)),
             }
         };
-        Ok(import.messages(input, uses_url.then_some(&import.settings.copying.base)))
+        Ok(import.messages(input, self.url.is_some().then_some(base)))
     }
 }

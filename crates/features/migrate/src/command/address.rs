@@ -26,7 +26,7 @@ impl Run<'_, '_> {
     pub(super) fn check_address(&mut self, url: &str) {
         let checked = async { timeout(LONGEST, check(url, self.link.as_ref())).await? };
         let Err(problem) = self.import.runtime.block_on(checked) else { return };
-        let problem = format!("--url may not lead to this service: {problem}");
+        let problem = format!("{url} may not lead to this service: {problem}");
         if self.import.settings.mode == Mode::Verify {
             self.outcomes.add_failed_check(&problem);
         } else {
@@ -38,12 +38,13 @@ impl Run<'_, '_> {
 /// No error names the link, which gives access to the file.
 async fn check(url: &str, copy: Option<&(String, [u8; 32])>) -> Result<()> {
     let client = Client::new(Options::default());
-    let ping = format!("{}/v1/ping", url.trim_end_matches('/'));
-    match get(&client, &ping).await.map_err(|error| format!("{ping}: {error}"))?.status().as_u16() {
-        204 => {}
-        status => return Err(format!("{ping} answers with {status} instead of 204").into()),
-    }
-    let Some((link, expected)) = copy else { return Ok(()) };
+    let Some((link, expected)) = copy else {
+        let ping = format!("{}/v1/ping", url.trim_end_matches('/'));
+        return match get(&client, &ping).await?.status().as_u16() {
+            204 => Ok(()),
+            status => Err(format!("/v1/ping answers with {status} instead of 204").into()),
+        };
+    };
     let answer = get(&client, link).await?;
     if answer.status() != 200 {
         return Err(format!("the link to a copied file answers with {}", answer.status().as_u16()).into());
