@@ -89,6 +89,10 @@ impl Ceiling {
             self.window = self.window.saturating_sub((bytes as f64 * DECREASE) as u64);
             return false;
         }
+        // quinn reports a mark of ECN as a loss of zero bytes. A mark is never random (RFC 9002, 7.1).
+        if bytes == 0 {
+            return true;
+        }
         self.excess += bytes as f64 * (1.0 - self.random_loss() - TOLERANCE);
         if self.is_calm(sent) {
             self.calm_lost += bytes;
@@ -108,6 +112,12 @@ impl Ceiling {
             self.calm_lost = 0;
             self.calm_acked = 0;
         }
+    }
+
+    /// Nothing has arrived for several round trips. The ceiling falls to the minimum, and then doubles in each round (RFC 9002, 7.6).
+    pub(super) fn restart(&mut self, now: Instant, mtu: u64) {
+        self.lower(now, 0);
+        self.step = MIN_PACKETS * mtu;
     }
 
     pub(super) fn end_round(&mut self, now: Instant, round: &Round, mtu: u64) {

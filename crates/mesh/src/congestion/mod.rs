@@ -3,7 +3,7 @@
 //! The window is the smaller of two limits. Both follow BBR (draft-ietf-ccwg-bbr):
 //!
 //! * [`Model`] allows twice the product of the measured rate and round trip. This bounds the delay in a long queue.
-//! * [`Ceiling`] falls when more packets are lost than the line loses at random. This bounds the loss at a short queue.
+//! * [`Ceiling`] falls when more packets are lost than the line loses at random, or when a router marks packets (ECN). This bounds the loss at a short queue.
 //!
 //! Unlike BBR, this controller does not set the pacing rate, because quinn fixes it at 1.25 windows per round trip.
 //!
@@ -99,8 +99,10 @@ impl Controller for Window {
         }
     }
 
-    fn on_congestion_event(&mut self, now: Instant, sent: Instant, _: bool, lost: u64) {
-        if self.ceiling.is_congestion(sent, lost, self.mtu) {
+    fn on_congestion_event(&mut self, now: Instant, sent: Instant, is_persistent: bool, lost: u64) {
+        if is_persistent {
+            self.ceiling.restart(now, self.mtu);
+        } else if self.ceiling.is_congestion(sent, lost, self.mtu) {
             // A sender that uses little of its window keeps half of it.
             let used = self.in_flight.saturating_sub(lost).max(self.window() / 2);
             self.ceiling.lower(now, used);

@@ -2,7 +2,9 @@
 
 use crate::{CongestionControl, certs, connect::SERVER_NAME, tls::Tls, transport};
 use bytes::{Bytes, BytesMut};
-use quinn_proto::{Connection, ConnectionHandle, DatagramEvent, Dir, Endpoint, Event, StreamId};
+use quinn_proto::{
+    Connection, ConnectionHandle, DatagramEvent, Dir, EcnCodepoint, Endpoint, Event, StreamId,
+};
 use rand::{RngExt as _, SeedableRng as _, rngs::SmallRng};
 use std::{
     collections::VecDeque,
@@ -31,6 +33,8 @@ pub(super) struct Line {
     pub(super) jitter_ms: f64,
     /// Share of the packets that are lost at random.
     pub(super) loss: f64,
+    /// A packet that waits longer in the queue gets a mark of ECN.
+    pub(super) mark_ms: f64,
 }
 
 /// What has happened during a run.
@@ -42,6 +46,8 @@ pub(super) struct Outcome {
     pub(super) sent_per_fit: f64,
     /// The average wait in the queue.
     pub(super) queue_ms: f64,
+    /// The smallest congestion window of the first link, in bytes.
+    pub(super) smallest_window: u64,
 }
 
 impl Outcome {
@@ -50,13 +56,15 @@ impl Outcome {
     }
 }
 
+type Datagram = (BytesMut, Option<EcnCodepoint>);
+
 /// One direction of the line.
 struct Direction {
     random: SmallRng,
     /// When the queue is empty.
     free_at: Instant,
     /// The time of arrival, the link and the datagram.
-    in_flight: VecDeque<(Instant, usize, BytesMut)>,
+    in_flight: VecDeque<(Instant, usize, Datagram)>,
     fitted: u32,
     overflows: u32,
     waited: Duration,
@@ -75,7 +83,7 @@ impl Direction {
         }
     }
 
-    fn send(&mut self, now: Instant, line: &Line, link: usize, datagram: &[u8]) {
+    fn send(&mut self, now: Instant, line: &Line, link: usize, (datagram, ecn): Datagram) {
         let size = datagram.len() + HEADERS;
         if size > MTU || self.random.random_bool(line.loss) {
             return;
@@ -89,10 +97,12 @@ impl Direction {
         self.waited += wait;
         self.free_at = now + wait + Duration::from_secs_f64(size as f64 * 8.0 / (line.mbit * 1e6));
         let delay = line.rtt_ms / 2.0 + line.jitter_ms * self.random.random::<f64>();
-        self.in_flight.push_back((self.free_at + TICK.mul_f64(delay), link, datagram.into()));
+        let ecn =
+            ecn.map(|ecn| if wait.div_duration_f64(TICK) > line.mark_ms { EcnCodepoint::Ce } else { ecn });
+        self.in_flight.push_back((self.free_at + TICK.mul_f64(delay), link, (datagram, ecn)));
     }
 
-    fn arrived(&mut self, now: Instant) -> Option<(usize, BytesMut)> {
+    fn arrived(&mut self, now: Instant) -> Option<(usize, Datagram)> {
         self.in_flight.front().filter(|(arrival, ..)| *arrival <= now)?;
         self.in_flight.pop_front().map(|(_, link, datagram)| (link, datagram))
     }
@@ -106,8 +116,8 @@ struct End {
 }
 
 impl End {
-    fn receive(&mut self, now: Instant, datagram: BytesMut) {
-        match self.endpoint.handle(now, ADDRESS, None, None, datagram, &mut Vec::new()) {
+    fn receive(&mut self, now: Instant, (datagram, ecn): Datagram) {
+        match self.endpoint.handle(now, ADDRESS, None, ecn, datagram, &mut Vec::new()) {
             Some(DatagramEvent::NewConnection(incoming)) => {
                 self.connection = Some(self.endpoint.accept(incoming, now, &mut Vec::new(), None).unwrap());
             }
@@ -139,7 +149,7 @@ impl End {
         read
     }
 
-    fn transmit(&mut self, now: Instant, mut send: impl FnMut(&[u8])) {
+    fn transmit(&mut self, now: Instant, mut send: impl FnMut(Datagram)) {
         let Some((handle, connection)) = &mut self.connection else { return };
         connection.handle_timeout(now);
         while let Some(event) = connection.poll_endpoint_events() {
@@ -155,8 +165,8 @@ impl End {
             );
         }
         let mut datagram = Vec::new();
-        while connection.poll_transmit(now, 1, &mut datagram).is_some() {
-            send(&datagram);
+        while let Some(transmit) = connection.poll_transmit(now, 1, &mut datagram) {
+            send((datagram[..].into(), transmit.ecn));
             datagram.clear();
         }
     }
@@ -220,7 +230,10 @@ impl Sim {
         self.forward.fitted = 0;
         self.forward.overflows = 0;
         self.forward.waited = Duration::ZERO;
+        let mut smallest_window = u64::MAX;
         for _ in 0..seconds * 1_000 {
+            let (_, sender) = self.links[0].sender.connection.as_ref().unwrap();
+            smallest_window = smallest_window.min(sender.congestion_state().window());
             self.tick((mbit * 1e6 / 8.0 * TICK.as_secs_f64()) as usize, &mut read);
         }
         let Direction { fitted, overflows, waited, .. } = self.forward;
@@ -228,6 +241,7 @@ impl Sim {
             mbit: read.iter().map(|bytes| *bytes as f64 * 8.0 / 1e6 / f64::from(seconds)).collect(),
             sent_per_fit: f64::from(fitted + overflows) / f64::from(fitted),
             queue_ms: waited.as_secs_f64() * 1e3 / f64::from(fitted),
+            smallest_window,
         }
     }
 

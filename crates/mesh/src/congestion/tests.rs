@@ -3,7 +3,8 @@
 use super::sim::{Line, Outcome, Sim};
 use crate::CongestionControl;
 
-const LONG: Line = Line { mbit: 10.0, rtt_ms: 160.0, queue_ms: 160.0, jitter_ms: 0.0, loss: 0.0 };
+const LONG: Line =
+    Line { mbit: 10.0, rtt_ms: 160.0, queue_ms: 160.0, jitter_ms: 0.0, loss: 0.0, mark_ms: f64::INFINITY };
 const SHORT: Line = Line { rtt_ms: 10.0, queue_ms: 20.0, ..LONG };
 const SHORT_QUEUE: Line = Line { queue_ms: 20.0, ..LONG };
 const LONG_QUEUE: Line = Line { queue_ms: 2_000.0, ..LONG };
@@ -89,6 +90,27 @@ fn a_link_recovers_from_an_outage() {
     sim.line = LONG;
     sim.fill(3);
     assert_fills(&mut sim, 5);
+}
+
+#[test]
+fn a_link_begins_with_the_smallest_window_after_persistent_congestion() {
+    let mut sim = Sim::new(LONG);
+    sim.offer(0.1, 2);
+    sim.line.loss = 1.0;
+    sim.offer(0.1, 2);
+    sim.line = LONG;
+    let outcome = sim.offer(0.1, 2);
+    assert!(outcome.smallest_window <= 4 * 1_500, "{outcome:?}");
+    sim.fill(2);
+    assert_fills(&mut sim, 5);
+}
+
+#[test]
+fn marks_of_ecn_keep_a_long_queue_short() {
+    let mut sim = Sim::new(Line { mark_ms: 20.0, ..LONG_QUEUE });
+    sim.fill(10);
+    let outcome = assert_fills(&mut sim, 20);
+    assert!(outcome.queue_ms < 30.0, "{outcome:?}");
 }
 
 #[test]
