@@ -67,6 +67,7 @@ debian() {
     glibc=$(objdump -p "$work/hongyan" | sed -n 's/.*GLIBC_\([0-9.]*\)$/\1/p' | sort -V | tail -1)
     common_files "$root/usr" vendor-completions
     install -D -m 640 -t "$root/etc/hongyan" config/hongyan.toml
+    echo tcp_bbr | install -D -m 644 /dev/stdin "$root/usr/lib/modules-load.d/hongyan.conf"
     mkdir -p "$root/usr/lib/systemd/system"
     sed 's#/usr/local/bin/hongyan#/usr/bin/hongyan#; 1s#Copy it to [^ ]* ##' config/hongyan.service >"$root/usr/lib/systemd/system/hongyan.service"
     install -D -m 755 -t "$root/DEBIAN" scripts/package/debian/*

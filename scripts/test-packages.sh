@@ -63,6 +63,7 @@ install_debian() {
     local command
     overlay_system
     dpkg --install "$work"/packages/*.deb >/dev/null
+    grep -qx tcp_bbr /usr/lib/modules-load.d/hongyan.conf
     read -ra command < <(sed -n 's/^ExecStart=//p' /usr/lib/systemd/system/hongyan.service)
     exchange setpriv --reuid hongyan --regid hongyan --clear-groups "${command[@]}"
 

@@ -31,6 +31,8 @@ pub(super) fn set_options(stream: &TcpStream, stalled: Duration) -> io::Result<(
     #[cfg(target_os = "linux")]
     {
         let socket = socket2::SockRef::from(stream);
+        // BBR stays fast on a line that loses packets. If the kernel lacks it or does not allow it, the default stays.
+        let _ = socket.set_tcp_congestion(b"bbr");
         socket.set_tcp_notsent_lowat(UNSENT)?;
         socket.set_tcp_user_timeout(Some(stalled))?;
     }
@@ -249,6 +251,18 @@ mod tests {
         assert!(to_client < 128 * 1_024, "{to_client}");
         let received = socket2::SockRef::from(&server).recv_buffer_size().unwrap();
         assert!(received <= 256 * 1_024, "{received}");
+    }
+
+    #[cfg(target_os = "linux")]
+    #[tokio::test]
+    async fn a_client_gets_bbr_if_the_kernel_allows_it() {
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
+        let stream = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+        let socket = socket2::SockRef::from(&stream);
+        let expected = if socket.set_tcp_congestion(b"bbr").is_ok() { "bbr" } else { "reno" };
+        socket.set_tcp_congestion(b"reno").unwrap();
+        set_options(&stream, Duration::from_secs(60)).unwrap();
+        assert!(socket.tcp_congestion().unwrap().starts_with(expected.as_bytes()));
     }
 
     #[tokio::test]
