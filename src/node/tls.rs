@@ -79,6 +79,12 @@ impl Tls {
             return Ok(());
         }
         let identity = Identity::load(&self.certificate, &self.key)?;
+        // The files are read again, so a certificate that is valid only later is loaded then.
+        if let Some(problem) = identity.validity_problem()
+            && self.current.read().0.validity_problem().is_none()
+        {
+            anyhow::bail!(problem);
+        }
         let config = server_config(&identity, &self.metrics)?;
         *self.current.write() = (identity, config);
         tracing::info!(certificate = %self.certificate.display(), "TLS certificate loaded");

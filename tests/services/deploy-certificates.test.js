@@ -133,6 +133,30 @@ test(
   },
 );
 
+test('a valid certificate stays in use until the new one is valid', async (t) => {
+  const { machine, own, key } = await withCertificates(t);
+  machine.write('chain', own);
+  machine.write('key', key);
+  await machine.start();
+  machine.write(
+    'ca.cnf',
+    '[ca]\ndefault_ca=own\n[own]\ndatabase=index\nserial=serial\npolicy=any\n[any]\ncommonName=supplied\n',
+  );
+  const renew = (name, seconds) => {
+    const begins = new Date(Date.now() + seconds * 1000).toISOString().replace(/[-:T]|\.\d+/g, '');
+    const signing = '-config ca.cnf -cert ca.pem -keyfile ca.key -md sha256 -rand_serial -outdir .';
+    machine.write('index', '');
+    machine.openssl(`req -new -key own.key -subj /CN=${name} -out next.csr`);
+    machine.write('chain', machine.openssl(`ca -batch ${signing} -in next.csr -notext -days 9 -startdate ${begins}`));
+    machine.process.kill('SIGHUP');
+  };
+  renew('late', 3600);
+  await machine.logged('is not valid before');
+  assert.deepEqual(await served(machine), ['own']);
+  renew('soon', 3);
+  await until(async () => (await served(machine))[0] === 'soon', 'the new certificate is served');
+});
+
 test('SIGHUP loads a certificate from a new path, and token registers names over TLS', async (t) => {
   const { machine, own, key } = await withCertificates(t);
   machine.write('chain', own);
