@@ -91,7 +91,7 @@ fn add_member(
     if group.is_discussion {
         return Err("groupId is the id of a discussion".to_owned().into());
     }
-    // Those who were members until the dismissal keep its history, which can need a correction.
+    // The last members of a dismissed group can still read it, so an import may correct their join times.
     // A withdrawn membership is not renewed: the id can now be that of another group.
     if group.is_dismissed && (!changes.has_left_here() || changes.withdrawal().is_empty()) {
         return Err(Outcome::LeftOut(Reason::Dismissed).into());

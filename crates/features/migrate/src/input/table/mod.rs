@@ -275,7 +275,7 @@ impl Reader<'_> {
         Records::new(lines, separator).try_for_each(|record| self.csv_row(&record, separator, &layout))
     }
 
-    /// Whether ids or tokens would go to the wrong row, if stray quotes have made the `text` of the cell at `joint`.
+    /// Whether an id or a token could belong to another row. `text` is the cell with line breaks, and `joint` is its column.
     fn would_mix_rows(&self, layout: &Layout, joint: usize, text: &str, separator: u8) -> bool {
         let separator = char::from(separator);
         // The last line would be the beginning of a row. In prose, a space follows each comma.
