@@ -11,6 +11,9 @@ use std::fmt;
 pub struct NodeId(pub u32);
 
 impl NodeId {
+    /// The name of a node that was given none.
+    pub const DEFAULT_NAME: &str = "local";
+
     /// The id of the node called `name`.
     #[must_use]
     pub fn of(name: &str) -> Self {

@@ -38,6 +38,8 @@ use std::{
 
 /// How often this node reports new items to a peer, in microseconds. Items of the peer are acknowledged at once.
 const REPORT_EVERY: u64 = 1_000_000;
+/// A known node that has never written anything counts as new if its start takes longer, in microseconds.
+const RESTART_TIME: u64 = 5_000_000;
 /// Streams that a peer can request per second. Each costs a read.
 const MAX_WANTS: u32 = 100;
 /// Maximum number of nodes to remember as known.
@@ -62,6 +64,10 @@ struct Link {
     owes: bool,
     /// Whether the peer gets no items for now, see [`repaired`].
     is_held: bool,
+    /// Whether the peer is a new node that is still copying the log, which can take hours.
+    is_new: bool,
+    /// When the link came up.
+    since: Timestamp,
     /// Whether the peer uses the same store.
     shares_store: bool,
     /// Bytes of commits sent to the peer since its last report.
@@ -119,7 +125,9 @@ impl Replication {
         let joining = match founders {
             None => Joining::Done,
             Some(_) => {
-                Joining::Behind { goals: BTreeMap::new(), heard: now, complete: state.complete, required }
+                // A store with data that was never linked is that of a single node, which had everything.
+                let complete = state.complete || state.nodes.is_empty() && !state.vector.is_empty();
+                Joining::Behind { goals: BTreeMap::new(), heard: now, complete, required }
             }
         };
         Self {
@@ -164,7 +172,9 @@ impl Replication {
         let full = self
             .links
             .values()
-            .filter(|link| link.refuses && !uses_reserve && !link.have.covers(item))
+            .filter(|link| {
+                (link.is_new && link.reported || link.refuses && !uses_reserve) && !link.have.covers(item)
+            })
             .count();
         (self.links.len() - full, copies)
     }
@@ -205,7 +215,8 @@ impl Replication {
         }
         writer.forget_peer(peer);
         let is_held = !self.doubtful.is_empty() && self.fault != Some(Fault::SpreadGap);
-        self.links.insert(peer, Link { is_held, ..Link::default() });
+        let is_new = self.is_ready() && !self.known.contains(&peer);
+        self.links.insert(peer, Link { is_held, is_new, since: turn.steady, ..Link::default() });
         self.known.insert(peer);
         self.met.insert(peer);
         self.linked_changed(turn, writer);
@@ -383,6 +394,8 @@ impl Replication {
         writer.learn(turn, vector.items());
         link.shares_store = self.store.is_some() && store == self.store;
         link.commit_bytes = 0;
+        let may_be_new = link.is_new || turn.steady.since(link.since) > RESTART_TIME;
+        link.is_new = may_be_new && !complete && writer.stored.epochs(peer).next().is_none();
         if link.shares_store && !writer.stored.includes(&vector) {
             writer.request_read();
         }

@@ -8,7 +8,12 @@ impl Replication {
     /// The other nodes of the cluster: those that are linked, and those that have been or have written something, unless they are forgotten.
     pub fn others(&self, writer: &Writer) -> BTreeSet<NodeId> {
         let vectors = self.links.values().map(|link| &link.have).chain([&*writer.stored]);
-        let known = vectors.flat_map(Vector::nodes).chain(self.known.iter().copied());
+        // A single node with the default name can get another one when it is linked.
+        let unnamed = NodeId::of(NodeId::DEFAULT_NAME);
+        let known = vectors
+            .flat_map(Vector::nodes)
+            .filter(|author| *author != unnamed)
+            .chain(self.known.iter().copied());
         let known = known.filter(|node| *node != self.node && !self.forgotten.contains(node));
         known.chain(self.linked()).collect()
     }
