@@ -46,6 +46,8 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("mesh_hello", mesh::fuzz_hello),
     ("mesh_frames", mesh::fuzz_frames),
     ("mesh_members", mesh::fuzz_swim),
+    ("mesh_copies", mesh::fuzz_copies),
+    ("invitation", mesh::trust::fuzz_invitation),
     ("mesh_relay", mesh::fuzz_relay),
     ("edge_frames", frame::fuzz),
     ("node_frames", hub::fuzz_chunk),

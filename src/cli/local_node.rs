@@ -28,7 +28,7 @@ pub(super) fn ping(config: &Config) -> io::Result<()> {
     let address = http::connect_address(config.listen);
     let response = match config.tls_files() {
         None => http::get(address, "/v1/ping")?,
-        Some((certificate, _)) => exchange(address, certificate, "GET /v1/ping HTTP/1.0\r\n\r\n")?,
+        Some((certificate, _)) => exchange(address, &certificate, "GET /v1/ping HTTP/1.0\r\n\r\n")?,
     };
     if response.status == 204 { Ok(()) } else { Err(io::Error::other("another program uses this address")) }
 }
@@ -51,7 +51,7 @@ pub(super) fn call(config: &Config, app: &App, path: &str, form: &[(&str, &str)]
         app.key,
         body.len()
     );
-    exchange(address, certificate, &request)
+    exchange(address, &certificate, &request)
 }
 
 /// Sends a request over TLS. With HTTP/1.0, the response is not chunked and ends with the connection.

@@ -19,6 +19,7 @@ mod import;
 mod invite;
 mod local_node;
 mod migrate;
+mod node;
 mod operator;
 mod progress;
 mod push;
@@ -69,6 +70,9 @@ enum Command {
     Invite(invite::Arguments),
     /// Create a user token for tests
     Token(token::Arguments),
+    /// Add nodes to the cluster, and remove them
+    #[command(subcommand)]
+    Node(node::Command),
     /// Create the certificates that nodes use to authenticate each other
     #[command(subcommand)]
     Certs(certs::Command),
@@ -92,7 +96,7 @@ enum Command {
     Purge,
     /// Drain the local node: move its users to other nodes, then shut down
     Drain(drain::Arguments),
-    /// Remove a lost or drained node from the whole cluster
+    /// Stop waiting for a lost or drained node. Unlike with `node remove`, it can return
     Forget(forget::Arguments),
     /// Show the webhooks of the local node, and send failed events again
     Webhooks(webhooks::Arguments),
@@ -225,6 +229,7 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
         Command::Invite(arguments) => invite::run(&arguments, &loaded.config),
         Command::Token(arguments) => token::run(&arguments, &loaded.config),
         Command::Certs(command) => certs::run(&command, &loaded.config),
+        Command::Node(command) => node::run(&command, &loaded.config, &sources),
         Command::Check => check::run(&loaded, &sources),
         Command::Health => health::run(&loaded.config),
         Command::Status(arguments) => status::run(&arguments, &loaded.config),

@@ -7,7 +7,7 @@ use tracing::{error, info, warn};
 
 /// Reloads the configuration of a node.
 pub(super) struct Reloader {
-    sources: Sources,
+    pub(super) sources: Sources,
     /// The configuration at the start, as it was loaded.
     started: Config,
 }
@@ -45,7 +45,7 @@ impl Reloader {
     fn need_restart(&self, config: &Config) -> Vec<&'static str> {
         let [old, new] = [&self.started, config].map(|config| BTreeSet::from_iter(non_default(config)));
         let mut keys: BTreeSet<_> = old.symmetric_difference(&new).map(|(key, _)| *key).collect();
-        if self.started.tls_files().is_some() && config.tls_files().is_some() {
+        if [&self.started, config].iter().all(|config| !config.tls.certificate.as_os_str().is_empty()) {
             keys.retain(|key| !key.starts_with("tls."));
         }
         // The lists do not contain its password.

@@ -67,8 +67,26 @@ pub(super) fn run(Arguments { backup, dry_run }: &Arguments, config: &Config) ->
     ))?)
 }
 
+/// Restores some files of a backup. Each is verified while it is copied.
+pub(super) fn selected(
+    manifest: &Manifest,
+    backup: &Path,
+    config: &Config,
+    is_selected: &dyn Fn(&Path) -> bool,
+) -> anyhow::Result<()> {
+    hongyan_store::check_format(&store_directory(backup))?;
+    let pace = Arc::new(Pace::default());
+    let work = || {
+        let restore = Restore::begin(&config.data, pace.clone())?;
+        restore.copy_selected(manifest, is_selected)?;
+        restore.finish()
+    };
+    let total = manifest.header.bytes * (PASSES - 1);
+    progress::show(|| Some(Progress { bytes: pace.bytes(), total }), work).context("nothing was restored")
+}
+
 /// `None` for a backup of release 0.3 or earlier.
-fn manifest(backup: &Path) -> anyhow::Result<Option<Manifest>> {
+pub(super) fn manifest(backup: &Path) -> anyhow::Result<Option<Manifest>> {
     let shown = backup.display();
     let entries = fs::read_dir(backup).with_context(|| format!("cannot read {shown}"))?;
     ensure!(!backup.join(UNFINISHED).exists(), "the backup {shown} was not finished. Use another one");

@@ -52,7 +52,7 @@ pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> an
     logging::start(&config.log)?;
     upkeep::prepare(&config)?;
     let apps = load_apps(&config)?;
-    if apps.is_empty() {
+    if apps.is_empty() && !config.managed {
         warn!(
             "no apps found in the configuration. Unless the cluster has one, create one with: hongyan app create"
         );
@@ -118,7 +118,7 @@ fn or_free_port(address: SocketAddr) -> SocketAddr {
 /// Loads the apps. In local mode, creates one if there are none.
 fn load_apps(config: &Config) -> anyhow::Result<Vec<App>> {
     let apps = config.all_apps()?;
-    if config.local && apps.is_empty() && !upkeep::has_lost_apps(config) {
+    if config.local && !config.managed && apps.is_empty() && !upkeep::has_lost_apps(config) {
         apps_file::create(&config.data, None, None, "Created at the first start")?;
         return Ok(config.all_apps()?);
     }
@@ -137,7 +137,8 @@ async fn serve(config: Config, apps: &[App], reloader: &Reloader, with_parent: b
         stop_with_parent(stop.clone())?;
     }
     let work = async {
-        let node = Node::bind(config.clone()).await?;
+        let mut node = Node::bind(config.clone()).await?;
+        node.sources = Some(reloader.sources.clone());
         let (address, admin) = (node.address(), node.admin_address());
         info!(
             %address,

@@ -61,7 +61,12 @@ fn fetch_settled(address: SocketAddr) -> anyhow::Result<Status> {
     loop {
         let status = fetch(address)?;
         let is_new = |peer: &Peer| peer.link == Link::Up && (!peer.member || peer.summary.is_none());
+        // Other nodes can be linking, and a first certificate can be on its way.
+        let is_pending = |text: &String| {
+            ["no link to", "is linked, but", "is requesting one"].iter().any(|part| text.contains(part))
+        };
         let is_starting = status.summary.state == State::Starting
+            || status.problems.iter().any(is_pending)
             || status.nodes.iter().any(|peer| peer.link == Link::Connecting || is_new(peer));
         let counts_copies = status.files.as_ref().is_some_and(|files| files.counts.unconfirmed > 0);
         let waits = (status.uptime < SETTLE_TIME && is_starting)

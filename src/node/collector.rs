@@ -2,13 +2,16 @@
 
 mod forget;
 mod names;
+mod others;
 mod problems;
 #[cfg(test)]
 mod tests;
 
 use super::{
+    acme::Acme,
     incomplete::{self, Incomplete},
     lifecycle::{Drain, Lifecycle},
+    membership::Membership,
     status::{Database, Link, Peer, State, Status, Summary},
     upkeep::Upkeep,
 };
@@ -39,6 +42,15 @@ use std::{
 /// How long the state machine may take to report its state.
 const HUB_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// The parts of a node that find their own problems.
+pub(super) struct Watched {
+    pub upkeep: Arc<Upkeep>,
+    pub apps: Arc<Differences>,
+    pub incomplete: Arc<Incomplete>,
+    pub membership: Arc<Membership>,
+    pub acme: Option<Arc<Acme>>,
+}
+
 /// Collects the status of a node.
 pub(super) struct Collector {
     lifecycle: Arc<Lifecycle>,
@@ -56,6 +68,8 @@ pub(super) struct Collector {
     upkeep: Arc<Upkeep>,
     apps: Arc<Differences>,
     incomplete: Arc<Incomplete>,
+    membership: Arc<Membership>,
+    acme: Option<Arc<Acme>>,
     disk_hangs: AtomicBool,
     database: Mutex<Option<Database>>,
 }
@@ -67,8 +81,7 @@ impl Collector {
         edge: &Arc<Edge>,
         services: &Arc<Services>,
         mesh: Option<&MeshHandle>,
-        upkeep: &Arc<Upkeep>,
-        (apps, incomplete): (&Arc<Differences>, &Arc<Incomplete>),
+        Watched { upkeep, apps, incomplete, membership, acme }: Watched,
     ) -> Self {
         Self {
             lifecycle: lifecycle.clone(),
@@ -83,9 +96,11 @@ impl Collector {
             started: Instant::now(),
             skew: Mutex::default(),
             names: Mutex::default(),
-            upkeep: upkeep.clone(),
-            apps: apps.clone(),
-            incomplete: incomplete.clone(),
+            upkeep,
+            apps,
+            incomplete,
+            membership,
+            acme,
             disk_hangs: AtomicBool::new(false),
             database: Mutex::default(),
         }
@@ -118,6 +133,8 @@ impl Collector {
     fn names(&self, members: &[Arc<Member>], peers: &[PeerStatus], hub: Option<&HubStatus>) -> Names {
         let mut names = self.names.lock();
         names.update(Names::of(self.mesh.as_ref().map(MeshHandle::me).iter().chain(members), peers), hub);
+        let roster = self.membership.roster();
+        names.extend(roster.members().map(|(name, _)| name).chain(&roster.removed));
         names.clone()
     }
 
@@ -155,7 +172,10 @@ impl Collector {
             replicated: self.mesh.is_none() || replicated == Some(true),
             ..Drain::default()
         };
+        let differences = self.membership.settings.differences(|node| names.get(node));
         let mut status = Status {
+            differences: differences.iter().map(|difference| difference.text.clone()).collect(),
+            authority: self.membership.roster().authority.as_ref().map(|authority| authority.holder.clone()),
             node: self.node.clone(),
             region: self.region.clone(),
             url: self.url.clone(),
@@ -229,15 +249,26 @@ impl Collector {
         found.extend("push", status.push.iter().flat_map(hongyan_push::PushStatus::problems));
         found.extend("apps_differ", self.apps.problems(&self.node, |node| names.get(node)));
         found.extend("task", self.services.failures.problems(&self.node));
+        let unequal = differences.iter().filter(|difference| difference.must_be_equal);
+        found.extend(
+            "settings_differ",
+            unequal.map(|difference| format!("{}. Set the same value on all nodes", difference.text)),
+        );
+        found.0.extend(self.membership.problems(&status));
+        found.extend("certificate", self.acme.iter().flat_map(|acme| acme.problems()));
+        // Certificates that renew themselves are reported as soon as that fails.
         let metrics = self.hub.metrics();
         let certificates = [
-            ("tls.certificate", &metrics.tls_certificate_expires),
-            ("mesh.certs", &metrics.mesh.mesh_certificate_expires),
+            self.acme.is_none().then_some(("tls.certificate", &metrics.tls_certificate_expires)),
+            status.authority.is_none().then_some(("mesh.certs", &metrics.mesh.mesh_certificate_expires)),
         ];
         let now = self.hub.now().0 / 1_000_000;
         found.extend(
             "certificate",
-            certificates.iter().filter_map(|(key, expires)| certificate_problem(key, expires.get(), now)),
+            certificates
+                .iter()
+                .flatten()
+                .filter_map(|(key, expires)| certificate_problem(key, expires.get(), now)),
         );
         status.problems = found.texts();
         (status, found.0)
@@ -264,6 +295,9 @@ impl Operations for Collector {
     async fn ready(&self) -> Result<(), String> {
         let status = self.collect().await;
         match (status.summary.state, &status.store_error) {
+            (State::Ready, None) if self.acme.as_ref().is_some_and(|acme| !acme.has_certificate()) => {
+                Err("there is no certificate for tls.domains yet".into())
+            }
             (State::Ready, None) => Ok(()),
             (State::Ready, Some(error)) => Err(format!("the store refuses writes: {error}")),
             (State::Starting, _) => Err(start_problem(&status)
@@ -276,7 +310,7 @@ impl Operations for Collector {
     }
 
     async fn status(&self) -> impl Serialize + Send {
-        self.collect().await
+        self.collect_all().await
     }
 
     async fn backup(&self, directory: PathBuf) -> Result<(), String> {

@@ -15,6 +15,16 @@ use tracing::warn;
 /// How long the process continues after a drain, so that the operator who has requested it can read the result.
 const RESULT_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// Longest drain of a node whose clients and data have nowhere to go.
+const SHORT_DRAIN: Duration = Duration::from_secs(1);
+
+/// Why a node stops by itself.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Interruption {
+    Restart,
+    Removal,
+}
+
 /// The progress of a drain.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drain {
@@ -52,6 +62,7 @@ pub(super) struct Lifecycle {
     result: Mutex<Option<Drain>>,
     stop: CancellationToken,
     result_read: Notify,
+    interruption: Mutex<Option<Interruption>>,
 }
 
 impl Lifecycle {
@@ -63,6 +74,7 @@ impl Lifecycle {
             result: Mutex::default(),
             stop,
             result_read: Notify::new(),
+            interruption: Mutex::default(),
         }
     }
 
@@ -86,6 +98,28 @@ impl Lifecycle {
         self.request.lock().is_some()
     }
 
+    /// Stops the node after a short drain, and starts it again.
+    pub fn restart(&self) {
+        if !self.stop.is_cancelled() {
+            self.interrupt(Interruption::Restart);
+        }
+    }
+
+    /// Stops a node that was removed from its cluster.
+    pub fn stop_now(&self) {
+        self.interrupt(Interruption::Removal);
+    }
+
+    fn interrupt(&self, why: Interruption) {
+        *self.interruption.lock() = Some(why);
+        self.stop.cancel();
+    }
+
+    /// Whether the node starts again after its drain.
+    pub fn restarts(&self) -> bool {
+        *self.interruption.lock() == Some(Interruption::Restart) && !self.is_requested()
+    }
+
     /// The store or the state machine has failed. The process ends.
     pub fn fail(&self) {
         *self.phase.lock() = Phase::Failed;
@@ -93,6 +127,7 @@ impl Lifecycle {
 
     /// Begins the drain. Returns its timeout, which is `default` unless the request contains another one.
     pub fn begin_drain(&self, default: Duration) -> Duration {
+        let default = self.interruption.lock().map_or(default, |_| SHORT_DRAIN);
         let timeout = self.request.lock().and_then(|request| request.timeout).unwrap_or(default);
         *self.phase.lock() = Phase::Draining { since: Instant::now(), timeout };
         timeout

@@ -3,6 +3,7 @@
 //! [`Node::bind`] opens the store and binds all addresses, so errors of the configuration appear before the first client
 //! connects. [`Node::run`] serves until it is stopped, then drains and shuts down.
 
+mod acme;
 mod addresses;
 mod buffers;
 mod collector;
@@ -12,6 +13,7 @@ mod database;
 mod http;
 mod incomplete;
 mod lifecycle;
+pub(crate) mod membership;
 mod monitor;
 mod operator;
 mod peers;
@@ -91,6 +93,9 @@ pub struct Node {
     peers: Option<MeshParts>,
     reloaded: watch::Sender<Config>,
     access: Option<Arc<AccessFile>>,
+    acme: Option<Arc<acme::Acme>>,
+    /// Where the configuration comes from. The caller sets it if it starts the node again after a [`Restart`].
+    pub(crate) sources: Option<config::Sources>,
 }
 
 /// Only nodes with peers have these parts.
@@ -116,20 +121,21 @@ impl Node {
         };
         let metrics = Arc::new(Metrics::default());
         counters::start(&metrics);
-        let tls = config.tls_files().map(|(certificate, key)| tls::Tls::load(certificate, key, &metrics));
-        let tls = tls.transpose()?;
+        let tls = tls::Tls::load(&config, &metrics)?;
         let (settings, counted) = (config.clone(), metrics.clone());
         let store = tokio::task::spawn_blocking(move || Storage::open(&settings, &counted)).await??;
         check_clock(store.store()).await?;
-        // Such a node must never begin a new, empty cluster.
-        let awaits_refill = upkeep::is_refilling(&config) && !store.store().state()?.complete;
+        let state = store.store().state()?;
+        let awaits_refill = upkeep::is_refilling(&config) && !state.complete;
+        // These nodes must never begin a new, empty cluster.
+        let may_found = !(awaits_refill || config.managed && state.vector.is_empty());
         let required =
             (awaits_refill && !config.authoritative).then(|| upkeep::old_vector(&config)).transpose()?;
         let tracker = TaskTracker::new();
         let peers = match config.mesh_options(metrics.mesh.clone()) {
             Some(options) => {
                 let (mesh, events) = Mesh::bind(options)?;
-                let peers = peers::Peers::new(mesh.handle(), !awaits_refill);
+                let peers = peers::Peers::new(mesh.handle(), may_found);
                 Some(MeshParts { mesh, events, peers })
             }
             None => None,
@@ -139,7 +145,7 @@ impl Node {
             replica: replica::Options {
                 founders: peers
                     .is_some()
-                    .then(|| if awaits_refill { usize::MAX } else { founders(&config.mesh) }),
+                    .then(|| if may_found { founders(&config.mesh) } else { usize::MAX }),
                 replicated: config.replication.acks > 0,
                 pending: config.limits.pending,
                 window: config.limits.outbox,
@@ -147,7 +153,7 @@ impl Node {
                 store: store.shared_id(),
                 store_created: peers.as_ref().map(|_| store.created(&config)).unwrap_or_default(),
                 written: written.as_ref().map(|written| written.items()).unwrap_or_default(),
-                required: required.unwrap_or_default(),
+                required: required.map_or_else(|| upkeep::cluster_files::required(&config), Ok)?,
                 doubtful: store.embedded().map(|store| store.doubtful()).unwrap_or_default(),
                 ..replica::Options::alone(NodeId::of(&config.node))
             },
@@ -164,6 +170,8 @@ impl Node {
         let access = admin.as_ref().and_then(|admin| write_access(&config, admin));
         let tasks = Supervisor::new(metrics.clone(), services.failures.clone());
         Ok(Self {
+            acme: acme::Acme::new(&config, &services, tls.as_ref())?,
+            sources: None,
             config,
             assets,
             reloaded,
@@ -217,6 +225,8 @@ impl Node {
     /// If the store, the state machine or a background task has failed. [`Restart`] if the node has stopped in order to heal.
     pub async fn run(self, stop: CancellationToken) -> anyhow::Result<()> {
         let Self {
+            acme,
+            sources,
             config,
             assets,
             reloaded,
@@ -261,14 +271,29 @@ impl Node {
         services.load().await?;
         let (api, documents) = services.server_api(api::Options::from_config(&config));
         let handle = peers.as_ref().map(|parts| parts.mesh.handle());
+        let membership = membership::Membership::new(membership::Parts {
+            config: config.clone(),
+            sources,
+            services: services.clone(),
+            apps: all_apps.clone(),
+            lifecycle: lifecycle.clone(),
+            mesh: handle.clone(),
+            store: store.shared_id(),
+        });
+        let watched = collector::Watched {
+            upkeep: upkeep.clone(),
+            apps: differences.clone(),
+            incomplete: incomplete.clone(),
+            membership: membership.clone(),
+            acme: acme.clone(),
+        };
         let collector = Arc::new(collector::Collector::new(
             &config,
             &lifecycle,
             &edge,
             &services,
             handle.as_ref(),
-            &upkeep,
-            (&differences, &incomplete),
+            watched,
         ));
         let purge = purge::Purge::new(&config, &services, &store);
         let console = Console::new(hongyan_console::Parts {
@@ -277,6 +302,7 @@ impl Node {
             node: Arc::<collector::Collector>::downgrade(&collector),
             hub: hub.clone(),
             stores: Arc::<purge::Purge>::downgrade(&purge),
+            nodes: Arc::<membership::Membership>::downgrade(&membership),
             peers: services.calls.clone(),
             edge: Arc::downgrade(&edge),
             apps: all_apps.clone(),
@@ -321,6 +347,11 @@ impl Node {
         tasks.spawn("purge", &purge, purge::Purge::run);
         upkeep.tasks(&mut tasks);
         console.tasks(&mut tasks);
+        membership.audit.get_or_init(|| console.audit.clone());
+        membership.tasks(&mut tasks);
+        if let Some(acme) = acme {
+            acme.tasks(&mut tasks, reloaded.subscribe());
+        }
         let (age, unsent) = (config.retention.messages, config.retention.unsent);
         tasks.spawn("retention", &hub, move |hub| retention::run(hub, age, unsent));
         let reload = (config.clone(), reloaded.subscribe(), all_apps.clone(), background.clone());
@@ -427,7 +458,11 @@ impl Node {
             has_copies &= incomplete.are_peers_whole();
         }
         if let Some(remaining) = lifecycle::remaining(&hub, &edge, mesh.is_some()).await {
-            lifecycle.end_drain(Drain { replicated: remaining.replicated && has_copies, ..remaining }).await;
+            let replicated = remaining.replicated && has_copies;
+            if replicated {
+                membership.announce_drained().await;
+            }
+            lifecycle.end_drain(Drain { replicated, ..remaining }).await;
         }
         // A node that heals needs its links until after its last write.
         let healing =
@@ -438,7 +473,7 @@ impl Node {
         }
         hub.stop().await;
         let finished = tokio::time::timeout(STORE_TIMEOUT, ended).await;
-        let mut restart = None;
+        let mut restart = lifecycle.restarts().then(Restart::default);
         if let Some(healing) = healing {
             restart = healing.confirm().await;
             leave().await;

@@ -65,6 +65,12 @@ pub struct Status {
     /// The nodes that keep the level from rising, because they run an older version or are not linked: their names or ids.
     #[serde(default)]
     pub outdated: Vec<String>,
+    /// The node with the key of the cluster's authority. Omitted if an operator issues the certificates.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub authority: Option<String>,
+    /// One sentence for each shared setting that a linked node has with another value.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub differences: Vec<String>,
     /// Epochs of all present and former nodes. The limit is 1,000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub epochs: Option<usize>,

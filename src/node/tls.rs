@@ -5,11 +5,7 @@ use hongyan_config::Config;
 use hongyan_hub::metrics::Metrics;
 use parking_lot::RwLock;
 use rustls::{ServerConfig, sign::SingleCertAndKey};
-use std::{
-    path::{Path, PathBuf},
-    sync::Arc,
-    time::Duration,
-};
+use std::{path::PathBuf, sync::Arc, time::Duration};
 use tokio::sync::watch;
 use tokio_rustls::TlsAcceptor;
 
@@ -23,24 +19,35 @@ pub(super) const HTTP2: &[u8] = b"h2";
 pub(super) struct Tls {
     certificate: PathBuf,
     key: PathBuf,
-    current: Arc<RwLock<(Identity, Arc<ServerConfig>)>>,
+    current: Arc<RwLock<(Option<Identity>, Arc<ServerConfig>)>>,
+    /// Whether the files come from ACME, and so can be missing.
+    uses_acme: bool,
     metrics: Arc<Metrics>,
 }
 
 impl Tls {
-    /// Loads the files.
+    /// Loads the files. `None` without HTTPS.
     ///
     /// # Errors
     /// If a file is invalid.
-    pub fn load(certificate: &Path, key: &Path, metrics: &Arc<Metrics>) -> anyhow::Result<Self> {
-        let identity = Identity::load(certificate, key)?;
-        let config = server_config(&identity, metrics)?;
-        Ok(Self {
-            certificate: certificate.into(),
-            key: key.into(),
+    pub fn load(config: &Config, metrics: &Arc<Metrics>) -> anyhow::Result<Option<Self>> {
+        let Some((certificate, key)) = config.tls_files() else { return Ok(None) };
+        let uses_acme = !config.tls.domains.is_empty();
+        let identity = Identity::load(&certificate, &key);
+        let identity = if uses_acme { identity.ok() } else { Some(identity?) };
+        let config = server_config(identity.as_ref(), metrics)?;
+        Ok(Some(Self {
+            certificate,
+            key,
+            uses_acme,
             current: Arc::new(RwLock::new((identity, config))),
             metrics: metrics.clone(),
-        })
+        }))
+    }
+
+    /// Whether there is a certificate. Until then, all handshakes fail.
+    pub fn is_loaded(&self) -> bool {
+        self.current.read().0.is_some()
     }
 
     /// Accepts new connections with the current certificate.
@@ -58,8 +65,9 @@ impl Tls {
                 () = tokio::time::sleep(INTERVAL) => {}
                 Ok(()) = reloaded.changed() => {
                     reported = None;
-                    if let Some((certificate, key)) = reloaded.borrow_and_update().tls_files() {
-                        (self.certificate, self.key) = (certificate.into(), key.into());
+                    let config = reloaded.borrow_and_update();
+                    if let Some(files) = config.tls_files().filter(|_| !self.uses_acme && config.tls.domains.is_empty()) {
+                        (self.certificate, self.key) = files;
                     }
                 }
             }
@@ -74,31 +82,37 @@ impl Tls {
     }
 
     /// Compares contents, because times do not show a changed permission, or a copy that has kept its time.
-    fn renew(&self) -> anyhow::Result<()> {
-        if self.current.read().0.is_in(&self.certificate) {
+    pub fn renew(&self) -> anyhow::Result<()> {
+        if self.uses_acme && !self.certificate.exists()
+            || self.current.read().0.as_ref().is_some_and(|current| current.is_in(&self.certificate))
+        {
             return Ok(());
         }
         let identity = Identity::load(&self.certificate, &self.key)?;
         // The files are read again, so a certificate that is valid only later is loaded then.
         if let Some(problem) = identity.validity_problem()
-            && self.current.read().0.validity_problem().is_none()
+            && self.current.read().0.as_ref().is_some_and(|current| current.validity_problem().is_none())
         {
             anyhow::bail!(problem);
         }
-        let config = server_config(&identity, &self.metrics)?;
-        *self.current.write() = (identity, config);
+        let config = server_config(Some(&identity), &self.metrics)?;
+        *self.current.write() = (Some(identity), config);
         tracing::info!(certificate = %self.certificate.display(), "TLS certificate loaded");
         Ok(())
     }
 }
 
-fn server_config(identity: &Identity, metrics: &Metrics) -> anyhow::Result<Arc<ServerConfig>> {
+fn server_config(identity: Option<&Identity>, metrics: &Metrics) -> anyhow::Result<Arc<ServerConfig>> {
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let mut config = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()?
         .with_no_client_auth()
-        .with_cert_resolver(Arc::new(SingleCertAndKey::from(identity.certified().clone())));
+        .with_cert_resolver(match identity {
+            Some(identity) => Arc::new(SingleCertAndKey::from(identity.certified().clone())),
+            None => Arc::new(rustls::server::ResolvesServerCertUsingSni::new()),
+        });
     config.alpn_protocols = vec![HTTP2.to_vec(), b"http/1.1".to_vec()];
+    let Some(identity) = identity else { return Ok(Arc::new(config)) };
     if let Some(problem) = identity.validity_problem() {
         tracing::error!(problem, "clients will refuse the TLS certificate");
     }

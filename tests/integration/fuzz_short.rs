@@ -94,7 +94,7 @@ macro_rules! targets {
     };
 }
 
-targets! { frames body token ids cursors content config mesh_hello mesh_frames mesh_members mesh_relay edge_frames node_frames rong_frames voice migrate }
+targets! { frames body token ids cursors content config mesh_hello mesh_frames mesh_members mesh_copies invitation mesh_relay edge_frames node_frames rong_frames voice migrate }
 
 /// Runs a target with all its seeds, then with random inputs until the time is over.
 fn fuzz(name: &str) {

@@ -13,7 +13,7 @@ use std::{
 };
 
 /// What a backup has of a data directory.
-pub const CONTENT: [&str; 3] = ["apps.toml", "db", "files"];
+pub const CONTENT: [&str; 4] = ["apps.toml", "cluster", "db", "files"];
 const LOCK: &str = "db/lock";
 const RESTORING: &str = "restore.unfinished";
 
@@ -82,7 +82,18 @@ impl Restore {
 
     /// Copies the files of a manifest, and verifies both the originals and the copies.
     pub fn copy(&self, manifest: &Manifest) -> Result<()> {
-        manifest.each(|entry| self.copy_file(&manifest.directory, &entry.name, Some(entry.sum)))
+        self.copy_selected(manifest, &|_| true)
+    }
+
+    /// Like [`Self::copy`], for some of the paths within the backup.
+    pub fn copy_selected(&self, manifest: &Manifest, is_selected: &dyn Fn(&Path) -> bool) -> Result<()> {
+        manifest.each(|entry| {
+            if is_selected(&entry.name) {
+                self.copy_file(&manifest.directory, &entry.name, Some(entry.sum))
+            } else {
+                Ok(())
+            }
+        })
     }
 
     /// Copies a backup that has no manifest.

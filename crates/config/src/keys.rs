@@ -50,6 +50,8 @@ pub enum Kind {
     HostPorts,
     /// A list of hosts, each with an optional port. Can be empty.
     Hosts,
+    /// A list of domain names. Can be empty.
+    Domains,
     /// A list of IP addresses and networks. Can be empty.
     Networks,
     /// A URL with an optional path. Can be empty.
@@ -92,6 +94,12 @@ pub static KEYS: &[Key] = &[
     key("origins", Kind::Origins),
     key("tls.certificate", Kind::Path { empty: true }),
     key("tls.key", Kind::Path { empty: true }),
+    key("tls.domains", Kind::Domains),
+    key("tls.accept_terms", Kind::Bool),
+    key("tls.email", Kind::Text),
+    key("tls.http_listen", Kind::Address),
+    key("tls.acme_url", Kind::UrlWithPath),
+    key("tls.acme_ca", Kind::Path { empty: true }),
     key("proxy.trusted", Kind::Networks),
     key("proxy.header", Kind::Choice(&["x-forwarded-for", "x-real-ip", "forwarded"])),
     key("mesh.listen", Kind::AddressOrOff),
@@ -100,6 +108,7 @@ pub static KEYS: &[Key] = &[
     key("mesh.certs", Kind::Path { empty: false }),
     key("mesh.public_url", Kind::Url),
     key("mesh.congestion_control", Kind::Choice(&["bbr", "cubic"])),
+    key("mesh.redundancy", Kind::Bool),
     key("limits.content", Kind::Integer(1_024..=1_048_576, "bytes")),
     key("limits.frame", Kind::Integer(4_096..=16_777_216, "bytes")),
     key("limits.window", Kind::Integer(1..=1_024, "entries")),
@@ -219,12 +228,18 @@ impl Kind {
                 Err(_) => text.parse().map_or_else(|_| string(), Value::Float),
             },
             Self::Bool | Self::BoolOrAuto => text.parse().map_or_else(|_| string(), Value::Boolean),
-            Self::HostPorts | Self::Hosts | Self::Networks | Self::Words | Self::Grants
+            Self::HostPorts | Self::Hosts | Self::Domains | Self::Networks | Self::Words | Self::Grants
                 if text.is_empty() =>
             {
                 Value::Array(Vec::new())
             }
-            Self::Origins | Self::HostPorts | Self::Hosts | Self::Networks | Self::Words | Self::Grants => {
+            Self::Origins
+            | Self::HostPorts
+            | Self::Hosts
+            | Self::Domains
+            | Self::Networks
+            | Self::Words
+            | Self::Grants => {
                 let item = |item: &str| Value::String(item.trim().to_owned());
                 Value::Array(text.split(',').map(item).collect())
             }
@@ -257,6 +272,9 @@ impl Kind {
             }
             (Self::Hosts, Value::Array(list)) => {
                 list.iter().all(|item| item.as_str().is_some_and(super::push::is_host))
+            }
+            (Self::Domains, Value::Array(list)) => {
+                list.len() <= 100 && list.iter().all(|item| item.as_str().is_some_and(crate::is_domain))
             }
             (Self::HostPort, Value::String(text)) => text.is_empty() || is_endpoint(text),
             (Self::HostPorts, Value::Array(list)) => {
@@ -327,7 +345,8 @@ impl Kind {
                 "a list of origins such as https://chat.example.com or capacitor://localhost, or *".into()
             }
             Self::Hosts => "a list of hosts, such as push.example.com or 10.0.0.5:8080".into(),
-            Self::HostPort => "a host and port, such as eu.example.com:7400, or empty".into(),
+            Self::Domains => "a list of up to 100 names such as chat.example.com, without wildcards".into(),
+Self::HostPort => "a host and port, such as eu.example.com:7400, or empty".into(),
             Self::HostPorts => "a list of hosts and ports, such as eu.example.com:7400".into(),
             Self::Networks => "a list of IP addresses and networks, such as 127.0.0.1 or 10.0.0.0/8".into(),
             Self::Url => "a URL such as https://eu.example.com or https://example.com/im, or empty".into(),

@@ -10,6 +10,7 @@ mod apps;
 pub mod apps_file;
 mod backup;
 mod base_url;
+pub mod cluster;
 pub mod console;
 mod contact;
 pub mod contacts;
@@ -31,6 +32,7 @@ mod sections;
 pub mod sign_in;
 mod source;
 mod syntax;
+mod tls;
 mod typed;
 mod validate;
 pub mod webhooks;
@@ -40,15 +42,16 @@ pub use backup::BackupConfig;
 pub use base_url::BaseUrl;
 pub use doubts::{ignored_variables, mistakes, open_admin_routes, overridden};
 pub use files::{FilesConfig, KeyScope};
-pub use load::{Loaded, Setting, Sources, load, non_default};
+pub use load::{Loaded, Setting, Sources, Stored, load, load_with, non_default};
 pub use network::parse_network;
 pub use problem::{Origin, Problem, Problems};
 pub use push::{PushConfig, PushServices};
 pub use search::SearchConfig;
 pub use sections::{
     ApiConfig, CongestionControl, GroupConfig, Limits, LogConfig, LogFormat, MeshConfig, ProxyConfig,
-    ReplicationConfig, RetentionConfig, SessionConfig, StoreConfig, TlsConfig, TokenConfig,
+    ReplicationConfig, RetentionConfig, SessionConfig, StoreConfig, TokenConfig,
 };
+pub use tls::{TlsConfig, is_domain};
 
 use serde::{Deserialize, Serialize};
 use std::{
@@ -124,6 +127,9 @@ pub struct Config {
     /// Local mode: there is neither a configuration file nor a configured app. Not a key.
     #[serde(skip)]
     pub local: bool,
+    /// Whether `hongyan node` has made this node a member of a cluster that issues its certificates itself. Not a key.
+    #[serde(skip)]
+    pub managed: bool,
     /// Set by `hongyan serve --authoritative`: the cluster continues with the data of this node. Not a key.
     #[serde(skip)]
     pub authoritative: bool,
@@ -139,7 +145,7 @@ impl Default for Config {
             admin_listen: Some(SocketAddr::from((Ipv4Addr::LOCALHOST, 9090))),
             admin_require_token: false,
             data: "./data".into(),
-            node: "local".into(),
+            node: hongyan_core::model::NodeId::DEFAULT_NAME.into(),
             region: String::new(),
             dev_login: BoolOrAuto::Auto,
             origins: vec!["*".into()],
@@ -162,6 +168,7 @@ impl Default for Config {
             console: console::ConsoleConfig::default(),
             log: LogConfig::default(),
             local: false,
+            managed: false,
             authoritative: false,
             assets: None,
         }
@@ -222,9 +229,18 @@ impl Config {
 
     /// The paths of certificate and private key, if HTTPS is configured.
     #[must_use]
-    pub fn tls_files(&self) -> Option<(&Path, &Path)> {
-        let TlsConfig { certificate, key } = &self.tls;
-        (!certificate.as_os_str().is_empty()).then_some((certificate, key))
+    pub fn tls_files(&self) -> Option<(PathBuf, PathBuf)> {
+        let TlsConfig { certificate, key, domains, .. } = &self.tls;
+        if !domains.is_empty() {
+            return Some((self.acme_certificate(), self.acme_certificate()));
+        }
+        (!certificate.as_os_str().is_empty()).then(|| (certificate.clone(), key.clone()))
+    }
+
+    /// The file with the key and the certificate for `tls.domains`. It does not exist before the first order.
+    #[must_use]
+    pub fn acme_certificate(&self) -> PathBuf {
+        self.data.join("acme/certificate.pem")
     }
 }
 

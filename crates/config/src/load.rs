@@ -4,7 +4,7 @@
 //! earlier ones. Then, combinations of values are validated.
 
 use super::{
-    Config, Origin, Problem, Problems, apps, former,
+    Config, Origin, Problem, Problems, apps, cluster, former,
     keys::{KEYS, Key, Kind, similar},
     source::{self, Entry},
     typed,
@@ -12,7 +12,7 @@ use super::{
 use std::{
     collections::{BTreeMap, BTreeSet},
     ffi::OsString,
-    path::PathBuf,
+    path::{Path, PathBuf},
 };
 use toml::{Table, Value};
 
@@ -47,11 +47,48 @@ pub struct Loaded {
     pub origins: BTreeMap<String, Origin>,
 }
 
+/// Where the settings are that `hongyan node` has stored.
+#[derive(Clone, Copy, Debug)]
+pub enum Stored<'a> {
+    /// In the data directory, if this user can see them. Commands such as `status` also work for other users.
+    InData,
+    /// In this directory.
+    In(&'a Path),
+    /// They are ignored.
+    Nowhere,
+}
+
+impl Stored<'_> {
+    fn file(self, sources: &[source::Parsed]) -> Option<PathBuf> {
+        let directory = match self {
+            Self::InData => {
+                let entry =
+                    sources.iter().flat_map(|parsed| &parsed.entries).rfind(|entry| entry.key == "data");
+                let data = entry
+                    .and_then(|entry| entry.value.as_str())
+                    .map_or_else(|| Config::default().data, PathBuf::from);
+                data.join(cluster::DIRECTORY)
+            }
+            Self::In(directory) => directory.into(),
+            Self::Nowhere => return None,
+        };
+        Some(directory.join(cluster::SETTINGS)).filter(|file| file.exists())
+    }
+}
+
 /// Loads and validates a configuration.
 ///
 /// # Errors
 /// The problems of all sources.
 pub fn load(sources: &Sources) -> Result<Loaded, Problems> {
+    load_with(sources, Stored::InData)
+}
+
+/// Like [`load`], with other stored settings.
+///
+/// # Errors
+/// The problems of all sources.
+pub fn load_with(sources: &Sources, stored: Stored<'_>) -> Result<Loaded, Problems> {
     let mut sources_in_order = [
         sources.file.as_deref().map(source::file).unwrap_or_default(),
         former::environment(&sources.environment),
@@ -62,7 +99,8 @@ pub fn load(sources: &Sources) -> Result<Loaded, Problems> {
     let mut invalid = BTreeSet::new();
     let mut valid: BTreeMap<String, (Value, Origin)> = BTreeMap::new();
     let mut apps = Vec::new();
-    for parsed in sources_in_order {
+    let stored = stored.file(&sources_in_order);
+    for parsed in stored.as_deref().map(source::file).into_iter().chain(sources_in_order) {
         problems.extend(parsed.problems);
         for Entry { key, value, origin } in parsed.entries {
             let value = match Key::find(&key) {
@@ -93,7 +131,10 @@ pub fn load(sources: &Sources) -> Result<Loaded, Problems> {
     if let Some((_, origin)) = apps.first() {
         origins.insert("apps".into(), origin.clone());
     }
-    config.local = sources.file.is_none() && apps.is_empty();
+    config.local =
+        sources.file.is_none() && apps.is_empty() && stored.as_deref().is_none_or(cluster::is_local);
+    config.managed = stored.is_some();
+    derive(&mut config, &origins);
     config.apps = apps.into_iter().map(|(app, _)| app).collect();
     for conflict in config.conflicts() {
         let Problem { key, .. } = &conflict.problem;
@@ -104,6 +145,24 @@ pub fn load(sources: &Sources) -> Result<Loaded, Problems> {
         }
     }
     if problems.is_empty() { Ok(Loaded { config, origins }) } else { Err(Problems(problems)) }
+}
+
+/// Sets the values that follow from others.
+fn derive(config: &mut Config, origins: &BTreeMap<String, Origin>) {
+    if config.managed {
+        config.mesh.certs = config.cluster_directory();
+    }
+    let Some(domain) = config.tls.domains.first() else { return };
+    if !origins.contains_key("listen") {
+        config.listen = hongyan_support::listen::everywhere(443);
+    }
+    let url = match config.listen.port() {
+        0 | 443 => format!("https://{domain}"),
+        port => format!("https://{domain}:{port}"),
+    };
+    if config.mesh.public_url.is_empty() && crate::keys::is_url(&url) {
+        config.mesh.public_url = url;
+    }
 }
 
 /// Validates a single value.

@@ -17,6 +17,8 @@ impl Config {
             url: mesh.public_url.clone(),
             congestion_control: mesh.congestion_control,
             metrics,
+            redundancy: mesh.redundancy,
+            roster: self.cluster_directory(),
             ..MeshOptions::new(&self.node, mesh.listen?, &mesh.certs)
         })
     }

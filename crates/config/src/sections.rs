@@ -6,16 +6,6 @@ use super::{BoolOrAuto, formats};
 use serde::{Deserialize, Serialize};
 use std::{net::SocketAddr, path::PathBuf, time::Duration};
 
-/// `[tls]`: HTTPS on `listen`. Either both paths are set or none.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-pub struct TlsConfig {
-    /// PEM file with the certificate chain. The server's certificate comes first. Empty: plain HTTP.
-    pub certificate: PathBuf,
-    /// PEM file with the private key. Empty: plain HTTP.
-    pub key: PathBuf,
-}
-
 /// `[proxy]`: the reverse proxies in front of the node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -50,6 +40,8 @@ pub struct MeshConfig {
     pub public_url: String,
     /// Congestion control for what this node sends.
     pub congestion_control: CongestionControl,
+    /// Whether links that lose packets carry new messages twice.
+    pub redundancy: bool,
 }
 
 impl Default for MeshConfig {
@@ -61,6 +53,7 @@ impl Default for MeshConfig {
             certs: "certs".into(),
             public_url: String::new(),
             congestion_control: CongestionControl::Bbr,
+            redundancy: true,
         }
     }
 }

@@ -45,6 +45,9 @@ fn canonical(kind: &Kind, value: Value) -> Value {
             Value::Array(items.map(|item| canonical(kind, item)).collect())
         }
         (Kind::Origins, Value::String(text)) => Value::String(origins::canonical(&text).unwrap_or(text)),
+        (Kind::Domains, Value::String(text)) => {
+            Value::String(url::Host::parse(text.trim_end_matches('.')).map_or(text, |host| host.to_string()))
+        }
         (Kind::Contact, Value::String(text)) if text.contains('@') => Value::String(contact::mailto(&text)),
         (Kind::Url | Kind::Contact, Value::String(text)) => {
             Value::String(BaseUrl::parse(&text).map_or(text, |url| url.to_string()))

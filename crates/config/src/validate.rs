@@ -90,7 +90,7 @@ impl Config {
         check(
             "node",
             "mesh.listen",
-            mesh.listen.is_some() && self.node == "local",
+            mesh.listen.is_some() && self.node == "local" && !self.managed,
             "must be a unique name if mesh.listen is set, such as eu-1".into(),
         );
         check(
@@ -99,6 +99,26 @@ impl Config {
             mesh.advertise.is_empty() && mesh.listen.is_some_and(|address| address.ip().is_unspecified()),
             "is required if mesh.listen is 0.0.0.0 or [::]. Set the host and port at which other nodes reach this one"
                 .into(),
+        );
+        check(
+            "mesh.listen",
+            "data",
+            self.managed && mesh.listen.is_none(),
+            "cannot be off in a cluster of hongyan node. Remove this setting".into(),
+        );
+        let uses_acme = !tls.domains.is_empty();
+        check("tls.accept_terms", "tls.domains", uses_acme && !tls.accept_terms, "must be true if tls.domains is set. With it, you accept the terms of the certificate authority. Those of Let's Encrypt are at https://letsencrypt.org/repository/".into());
+        check(
+            "tls.domains",
+            "tls.certificate",
+            uses_acme && !tls.certificate.as_os_str().is_empty(),
+            "must be [] if tls.certificate is set".into(),
+        );
+        check(
+            "tls.acme_url",
+            "tls.domains",
+            uses_acme && !tls.acme_url.starts_with("https://"),
+            "must begin with https://".into(),
         );
         for (key, why) in self.console.problems() {
             check(key, "console.oidc_issuer", true, why.into());

@@ -21,7 +21,7 @@ mod why;
 
 pub use audit::{Action, Actor, Audit, Via};
 pub use error::{Code, Error};
-pub use operations::AppListing;
+pub use operations::{AppListing, Invite, Nodes, REPORT, Remove};
 
 use axum::Router;
 use futures_util::future::BoxFuture;
@@ -88,6 +88,8 @@ pub struct Parts {
     pub node: Weak<dyn Node>,
     /// The stores of all nodes.
     pub stores: Weak<dyn Stores>,
+    /// The members of the cluster.
+    pub nodes: Weak<dyn Nodes>,
     /// Requests and reads.
     pub hub: Hub,
     /// Calls to and from other nodes.

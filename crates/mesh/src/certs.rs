@@ -145,12 +145,10 @@ pub struct Issue<'a> {
 /// If there is no authority, an option is invalid, or the certificate exists and is not to be replaced.
 pub fn issue(dir: &Path, options: &Issue<'_>) -> Result<CertificateFiles, CertsError> {
     let Issue { node, hosts, days, replace } = *options;
-    if !is_name(node) || node.eq_ignore_ascii_case("ca") {
-        return Err(CertsError::BadName(node.to_owned()));
-    }
-    let mut names = vec![SanType::URI(format!("{URI_PREFIX}{node}").try_into()?)];
+    check_name(node)?;
+    let mut params = node_params(node, days)?;
     for host in hosts {
-        names.push(host_name(host)?);
+        params.subject_alt_names.push(host_name(host)?);
     }
     let ca = CertificateFiles::new(dir, "ca");
     let text = |path: &Path, missing| match fs::read_to_string(path) {
@@ -167,19 +165,35 @@ pub fn issue(dir: &Path, options: &Issue<'_>) -> Result<CertificateFiles, CertsE
         return Err(CertsError::Exists { path, authority: false });
     }
     let key = KeyPair::generate()?;
+    let certificate = params.signed_by(&key, &Issuer::new(authority(), ca_key))?;
+    // Detects that ca.key does not belong to ca.pem. Nodes would reject such a certificate.
+    super::verification::verify_certificate(signed_by.as_bytes(), certificate.der()).map_err(bad)?;
+    write(&files.key, &key.serialize_pem(), 0o600, replace)?;
+    write(&files.certificate, &certificate.pem(), 0o644, replace)?;
+    Ok(files)
+}
+
+/// Checks that a name can be that of a node.
+///
+/// # Errors
+/// If it cannot.
+pub fn check_name(node: &str) -> Result<(), CertsError> {
+    if !is_name(node) || node.eq_ignore_ascii_case("ca") {
+        return Err(CertsError::BadName(node.to_owned()));
+    }
+    Ok(())
+}
+
+/// Parameters of a node's certificate.
+pub(crate) fn node_params(node: &str, days: u32) -> Result<CertificateParams, CertsError> {
     let mut params = with_validity(CertificateParams::default(), days)?;
     params.distinguished_name = common_name(node);
-    params.subject_alt_names = names;
+    params.subject_alt_names = vec![SanType::URI(format!("{URI_PREFIX}{node}").try_into()?)];
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages =
         vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
     params.use_authority_key_identifier_extension = true;
-    let certificate = params.signed_by(&key, &Issuer::new(authority(), ca_key))?;
-    // Detects that ca.key does not belong to ca.pem. Nodes would reject such a certificate.
-    super::tls::verify_certificate(signed_by.as_bytes(), certificate.der()).map_err(bad)?;
-    write(&files.key, &key.serialize_pem(), 0o600, replace)?;
-    write(&files.certificate, &certificate.pem(), 0o644, replace)?;
-    Ok(files)
+    Ok(params)
 }
 
 /// The name of the node in a certificate. `None` if it contains none or several.
@@ -192,7 +206,7 @@ pub fn node_of(certificate: &CertificateDer<'_>) -> Option<String> {
 }
 
 /// Parameters of the authority, without lifetime. Its common name is the issuer in all certificates.
-fn authority() -> CertificateParams {
+pub(crate) fn authority() -> CertificateParams {
     let mut params = CertificateParams::default();
     params.distinguished_name = common_name("Hongyan cluster");
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
@@ -206,7 +220,10 @@ fn common_name(name: &str) -> DistinguishedName {
     distinguished
 }
 
-fn with_validity(mut params: CertificateParams, days: u32) -> Result<CertificateParams, CertsError> {
+pub(crate) fn with_validity(
+    mut params: CertificateParams,
+    days: u32,
+) -> Result<CertificateParams, CertsError> {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     if !(1..=36_500).contains(&days) {
         return Err(CertsError::BadDays(days));

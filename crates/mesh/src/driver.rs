@@ -85,6 +85,9 @@ async fn accept_one(shared: Arc<Shared>, incoming: Incoming, permit: HandshakePe
     };
     let result = match connection {
         Ok(Ok(connection)) => {
+            if crate::guests::serve(&shared, &connection).await.is_some() {
+                return;
+            }
             let result = establish(&shared, &connection, None).await;
             result.map_err(|error| (certified_name(&connection), error))
         }

@@ -25,6 +25,8 @@ pub(super) mod code {
     pub(crate) const SELF_CONNECTION: u32 = 8;
     /// The peer has dialed this address for another node. This node has no problem to report.
     pub(crate) const OTHER_NODE: u32 = 9;
+    /// The receiver was removed from the cluster.
+    pub(crate) const REMOVED: u32 = 10;
 }
 
 /// Why a mesh could not be started, or stopped running.
@@ -37,6 +39,9 @@ pub enum MeshError {
     /// The certificates cannot be used.
     #[error(transparent)]
     Tls(#[from] TlsError),
+    /// The roster cannot be used.
+    #[error(transparent)]
+    Trust(#[from] crate::trust::TrustError),
     /// Other nodes cannot connect to the address in `mesh.listen`.
     #[error(
         "other nodes cannot connect to the address in mesh.listen; set mesh.advertise to the host and port at which they reach this node"
@@ -130,6 +135,9 @@ pub enum ConnectError {
         "{0} has broken the protocol again and again and is refused for a minute; upgrade it or, if somebody else uses its key, replace all certificates"
     )]
     Violations(String),
+    /// An operator has removed one of the nodes.
+    #[error("the node was removed from the cluster")]
+    Removed,
     /// The nodes already have a link.
     #[error("there is already a link")]
     Duplicate,
@@ -180,6 +188,7 @@ impl ConnectError {
             Self::NameInUseAtPeer => "name_in_use_at_peer",
             Self::IdCollision { .. } => "id_collision",
             Self::Violations(_) => "violations",
+            Self::Removed => "removed",
             Self::Duplicate => "duplicate",
             Self::Leaving => "leaving",
             Self::Timeout => "timeout",
@@ -193,7 +202,12 @@ impl ConnectError {
     pub const fn is_refusal(&self) -> bool {
         !matches!(
             self,
-            Self::SelfConnection | Self::Duplicate | Self::Leaving | Self::Timeout | Self::Unreachable(_)
+            Self::SelfConnection
+                | Self::Removed
+                | Self::Duplicate
+                | Self::Leaving
+                | Self::Timeout
+                | Self::Unreachable(_)
         )
     }
 
@@ -203,6 +217,7 @@ impl ConnectError {
             Self::Duplicate => code::DUPLICATE,
             Self::SelfConnection => code::SELF_CONNECTION,
             Self::Leaving => code::LEAVING,
+            Self::Removed => code::REMOVED,
             Self::NameInUse(_) => code::NAME_IN_USE,
             _ => code::REFUSED,
         })
@@ -226,6 +241,7 @@ impl From<ConnectionError> for ConnectError {
                     code::DUPLICATE | code::REPLACED => Self::Duplicate,
                     code::SELF_CONNECTION => Self::SelfConnection,
                     code::LEAVING => Self::Leaving,
+                    code::REMOVED => Self::Removed,
                     code::NAME_IN_USE => Self::NameInUseAtPeer,
                     _ => Self::Unreachable(format!("closed by the peer: {reason}")),
                 }

@@ -6,6 +6,7 @@
 //!   follower                                       arbiter
 //!   hello ───────────────────────────────────────► validates it
 //!   validates it ◄──────────────────────────────── hello
+//!   roster ◄─────────────────────────────────────► roster (if both have one)
 //!   welcome (does a link exist already?) ────────► selects this connection or the existing link
 //!   adds the link ◄─────────────────────────────── welcome
 //! ```
@@ -15,17 +16,16 @@
 use super::{
     error::{ConnectError, code},
     event::PeerInfo,
-    hello::{FEATURES, Hello, MAGIC, Welcome, body_length, encode},
+    hello::{Hello, MAGIC, ROSTERS, Welcome, body_length, encode},
     lanes::Lane,
     link::{Link, Queues},
     member::Member,
     shared::Shared,
-    streams::{read_error, read_preamble},
+    streams::{read_error, read_preamble, write_error},
 };
 use crate::certs::node_of;
 use hongyan_core::model::NodeId;
-use quinn::{Connection, RecvStream, SendStream, WriteError};
-use rustls::pki_types::CertificateDer;
+use quinn::{Connection, RecvStream, SendStream};
 use std::{
     sync::{Arc, atomic::Ordering::Relaxed},
     time::Duration,
@@ -55,8 +55,7 @@ impl Established {
 
 /// The name of the node in the peer's certificate.
 pub(super) fn certified_name(connection: &Connection) -> Option<String> {
-    let chain = connection.peer_identity()?.downcast::<Vec<CertificateDer<'static>>>().ok()?;
-    node_of(chain.first()?)
+    node_of(&crate::tls::peer_certificate(connection)?)
 }
 
 /// Performs the handshake. If it fails, closes the connection with the reason.
@@ -81,12 +80,18 @@ pub(super) async fn establish(
         Ok(result) => result,
         Err(_) => Err(ConnectError::Timeout),
     };
+    if let Some(name) = certified_name(connection) {
+        shared.note_removal(&name, connection);
+    }
     result.inspect_err(|error| connection.close(error.code(), &error.reason()))
 }
 
 async fn negotiate(shared: &Arc<Shared>, connection: &Connection) -> Result<Established, ConnectError> {
     let name = certified_name(connection)
         .ok_or_else(|| ConnectError::Certificate("the certificate contains no node name".into()))?;
+    if shared.is_removed(&name) {
+        return Err(ConnectError::Removed);
+    }
     if shared.is_leaving() {
         return Err(ConnectError::Leaving);
     }
@@ -114,6 +119,10 @@ async fn negotiate(shared: &Arc<Shared>, connection: &Connection) -> Result<Esta
     if let Some(other) = shared.name_of(node).filter(|other| **other != *name) {
         return Err(ConnectError::IdCollision { node: name, other: other.to_string() });
     }
+    if hello.features & ROSTERS != 0 {
+        shared.exchange_rosters(&name, &mut out, &mut control).await?;
+    }
+    shared.check_roster(&name)?;
     let Hello { incarnation, features, region, address, url, software, .. } = hello;
     let member = Arc::new(Member {
         node,
@@ -125,7 +134,7 @@ async fn negotiate(shared: &Arc<Shared>, connection: &Connection) -> Result<Esta
     });
     let known = shared.members.read().get(&node).cloned();
     let linked = shared.links.check_peer(&member, known.as_deref())?;
-    let features = features & FEATURES;
+    let features = features & shared.features;
     let info = PeerInfo { member, version, features, level, software: software.into() };
     let (link, queues) = Link::new(shared, info, connection.clone());
     let welcome = Welcome { version, linked };
@@ -140,6 +149,8 @@ async fn negotiate(shared: &Arc<Shared>, connection: &Connection) -> Result<Esta
         Welcome::read(&read_body(&mut control).await?, version)?;
         shared.links.follow(&link)?
     };
+    // The roster can have changed before the link was registered.
+    shared.enforce_roster();
     Ok(Established { link, queues, control: (out, control), previous })
 }
 
@@ -175,11 +186,4 @@ async fn read_body(stream: &mut RecvStream) -> Result<Vec<u8>, ConnectError> {
     let mut body = vec![0; body_length(length)?];
     stream.read_exact(&mut body).await.map_err(read_error)?;
     Ok(body)
-}
-
-fn write_error(error: WriteError) -> ConnectError {
-    match error {
-        WriteError::ConnectionLost(error) => error.into(),
-        _ => ConnectError::Protocol("control stream stopped"),
-    }
 }

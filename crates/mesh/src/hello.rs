@@ -32,6 +32,10 @@ pub const PROTOCOL: RangeInclusive<u16> = 2..=2;
 pub const FEATURES: u64 = (1 << LEVEL) - 1;
 /// The bit of nodes that have relayed links and carry those of others.
 pub(super) const RELAY: u64 = 0b1;
+/// The bit of nodes that exchange rosters in the handshake. The upper 32 bits are not part of the level.
+pub(super) const ROSTERS: u64 = 1 << 32;
+/// The bit of nodes that send and read [copies](super::redundancy).
+pub(super) const COPIES: u64 = 1 << 33;
 
 /// Introduces a node to its peer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -9,9 +9,10 @@
 //!
 //! | module | purpose |
 //! | --- | --- |
-//! | [`certs`], `tls`, `transport`, `congestion` | certificates, TLS, QUIC, congestion control |
+//! | [`certs`], `verification`, `tls`, `transport`, `congestion` | certificates, TLS, QUIC, congestion control |
+//! | [`trust`], `guests`, `exclusion` | the roster of the cluster, new nodes, removed nodes |
 //! | `hello`, `handshake`, `links` | handshake, and the table of links |
-//! | `lanes`, `queue`, `link`, `streams`, `batching` | transfer of frames |
+//! | `lanes`, `queue`, `link`, `streams`, `batching`, `redundancy` | transfer of frames |
 //! | `calls` | streams for calls and bulk transfers |
 //! | `dialer`, `connect` | when to connect to which node, and how |
 //! | `relay`, `discovery` | links through other nodes; routes and addresses |
@@ -32,6 +33,8 @@ mod discovery;
 mod driver;
 mod error;
 mod event;
+mod exclusion;
+mod guests;
 mod handshake;
 mod hello;
 mod lanes;
@@ -42,6 +45,7 @@ mod meter;
 mod metrics;
 mod options;
 mod queue;
+mod redundancy;
 mod relay;
 mod shared;
 mod status;
@@ -49,10 +53,13 @@ mod streams;
 mod swim;
 mod tls;
 mod transport;
+pub mod trust;
+mod verification;
 
 pub use calls::{Handler, MAX_BULK_STREAMS, MAX_CALLS, Purpose, Stream};
 pub use error::{CloseReason, ConnectError, MeshError};
 pub use event::{Event, Events, PeerInfo};
+pub use guests::{Guest, Reception};
 pub use hello::{FEATURES, Hello, PROTOCOL, Welcome, fuzz_hello};
 pub use lanes::{FrameReader, Lane, TooLong, fuzz_frames};
 pub use member::Member;
@@ -60,6 +67,7 @@ pub use meter::Traffic;
 pub use metrics::Metrics;
 pub use options::{CongestionControl, MeshOptions, WallClock};
 pub use queue::SendError;
+pub use redundancy::fuzz_copies;
 pub use relay::fuzz_relay;
 pub use status::{LaneStatus, PeerState, PeerStatus};
 pub use swim::fuzz_swim;
@@ -98,8 +106,8 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 ///
 /// # Errors
 /// If they cannot be used.
-pub fn check_certificates(directory: &std::path::Path, node: &str) -> Result<(), MeshError> {
-    Tls::load(directory, node)?;
+pub fn check_certificates(options: &MeshOptions) -> Result<(), MeshError> {
+    Tls::load(&options.certs, &options.node, Some(&trust::Trust::load(&options.roster, &options.node)?))?;
     Ok(())
 }
 
@@ -129,7 +137,8 @@ impl Mesh {
         if let Some((name, _)) = checks.iter().find(|(_, valid)| !valid) {
             return Err(MeshError::Invalid(name));
         }
-        let tls = Tls::load(&options.certs, &options.node)?;
+        let trust = trust::Trust::load(&options.roster, &options.node)?;
+        let tls = Tls::load(&options.certs, &options.node, Some(&trust))?;
         let socket = listen::bind_udp("mesh.listen", options.listen)?;
         let credentials = tls.credentials();
         options.metrics.mesh_certificate_expires.set(credentials.expires);
@@ -174,6 +183,9 @@ impl Mesh {
             relayed,
             router,
             tls,
+            trust,
+            reception: std::sync::OnceLock::new(),
+            features: FEATURES | hello::ROSTERS | if options.redundancy { hello::COPIES } else { 0 },
             links: links::Links::default(),
             handlers: calls::Handlers::default(),
             events,
@@ -305,13 +317,21 @@ impl MeshHandle {
     /// All peers: linked ones first, then those to which this node connects, then refused ones.
     #[must_use]
     pub fn peers(&self) -> Vec<PeerStatus> {
-        self.shared.peers()
+        let mut peers = self.shared.peers();
+        peers.retain(|peer| !self.shared.is_removed(&peer.name));
+        peers
     }
 
     /// All other members of the cluster, sorted by id.
     #[must_use]
     pub fn members(&self) -> Vec<Arc<Member>> {
-        self.shared.members.read().values().cloned().collect()
+        self.shared
+            .members
+            .read()
+            .values()
+            .filter(|member| !self.shared.is_removed(&member.name))
+            .cloned()
+            .collect()
     }
 
     /// The number of other nodes among the seeds, however their addresses are spelled. A seed whose node is unknown counts as one.

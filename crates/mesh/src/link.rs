@@ -8,11 +8,11 @@ use super::{
     calls::{self, Slots},
     error::CloseReason,
     event::{Event, PeerInfo},
-    hello::{GOSSIP_STREAM, MAGIC, RELAY, RELAY_STREAM},
+    hello::{COPIES, GOSSIP_STREAM, MAGIC, RELAY, RELAY_STREAM},
     lanes::{FrameReader, Lane, encode_frames},
     meter::{self, Meter},
     queue::{LaneQueue, SendError},
-    relay,
+    redundancy, relay,
     shared::Shared,
     streams::{next_frames, read_preamble, write_failed},
     swim::{MAX_PACKET, SwimInput},
@@ -52,6 +52,8 @@ pub(super) struct Link {
     pub(super) since: u64,
     pub(super) lanes: [LaneQueue; Lane::ALL.len()],
     pub(super) slots: Slots,
+    /// Passes copies to the reader of the chat lane.
+    copies: OnceLock<mpsc::Sender<Bytes>>,
     /// Cancelled by the link that replaces this one.
     pub(super) replaced: CancellationToken,
     /// Cancelled after the end of the link has been reported.
@@ -81,6 +83,7 @@ impl Link {
             since: shared.clock.now(),
             lanes,
             slots: Slots::default(),
+            copies: OnceLock::new(),
             replaced: CancellationToken::new(),
             ended: CancellationToken::new(),
         };
@@ -98,6 +101,11 @@ impl Link {
     /// Whether it has a stream for relayed links.
     const fn carries(&self) -> bool {
         !self.is_relayed && self.peer.features & RELAY != 0
+    }
+
+    /// Whether a lane can be sent twice. A relayed link loses no packets of its own.
+    fn has_copies(&self, lane: Lane) -> bool {
+        lane == Lane::Chat && !self.is_relayed && self.peer.features & COPIES != 0
     }
 
     /// Closes the link because the peer sent something invalid.
@@ -213,6 +221,7 @@ impl Link {
             (_, Some(closed)) => closed.into(),
         };
         let reason = self.abort_reason.get().cloned().map_or(reason, CloseReason::ProtocolError);
+        shared.note_removal(&self.peer.member.name, &self.connection);
         // Close before the tasks drop their streams. Otherwise, the peer could report a protocol error.
         let (code, text) = reason.close_frame();
         self.connection.close(code, text.as_bytes());
@@ -287,11 +296,15 @@ async fn write(
         (shared.metrics.mesh_frames_sent.get(lane.name()), shared.metrics.mesh_sent_bytes.get(lane.name()));
     let (mut frames, mut buffer, mut chunks) = (Vec::with_capacity(MAX_FRAMES), BytesMut::new(), Vec::new());
     let mut batching = Batching::default();
+    let mut copies = link.has_copies(lane).then(|| redundancy::Sender::new(&link.connection));
     while queue.recv_many(&mut frames, MAX_FRAMES).await > 0 {
         let mut rest = &frames[..];
         while !rest.is_empty() {
             let count = encode_frames(rest, &mut buffer, &mut chunks);
             let bytes: usize = rest[..count].iter().map(Bytes::len).sum();
+            if let Some(copies) = &mut copies {
+                copies.add(&chunks);
+            }
             if let Err(error) = stream.write_all_chunks(&mut chunks).await {
                 return failed(error);
             }
@@ -301,8 +314,12 @@ async fn write(
             metrics.1.add(bytes as u64);
             rest = &rest[count..];
         }
+        let written = Instant::now();
         if matches!(lane, Lane::Chat | Lane::Bulk) && frames.len() < MAX_FRAMES {
             batching.pause(&link.connection).await;
+        }
+        if let Some(copies) = &mut copies {
+            shared.metrics.mesh_redundant_bytes.add(copies.flush(&link.connection, written).await);
         }
         frames.clear();
     }
@@ -317,8 +334,17 @@ async fn read(link: Arc<Link>, shared: Arc<Shared>, lane: Lane, mut stream: Recv
         shared.metrics.mesh_received_bytes.get(lane.name()),
     );
     let mut reader = FrameReader::new(lane.max_frame());
+    let mut copies = link.has_copies(lane).then(|| {
+        let (sender, receiver) = mpsc::channel(redundancy::QUEUE);
+        link.copies.get_or_init(|| sender);
+        redundancy::Receiver::new(receiver)
+    });
     loop {
-        let frames = match next_frames(&link.connection, lane.name(), &mut stream, &mut reader).await {
+        let frames = match &mut copies {
+            Some(copies) => copies.next_frames(&link.connection, &mut stream, &mut reader).await,
+            None => next_frames(&link.connection, lane.name(), &mut stream, &mut reader).await,
+        };
+        let frames = match frames {
             Ok(frames) => frames,
             Err(reason) => return reason,
         };
@@ -390,10 +416,14 @@ async fn serve_stream(
     })
 }
 
-/// Receives datagrams, which contain gossip.
+/// Receives datagrams, which contain gossip or copies.
 async fn read_datagrams(link: Arc<Link>, shared: Arc<Shared>) -> CloseReason {
     loop {
         match link.connection.read_datagram().await {
+            Ok(copy) if copy.first() == Some(&redundancy::TAG) && link.has_copies(Lane::Chat) => {
+                // The stream has the same bytes, so a copy can be dropped.
+                let _ = link.copies.get().map(|copies| copies.try_send(copy));
+            }
             Ok(message) => forward_gossip(&link, &shared, message),
             Err(error) => return error.into(),
         }

@@ -71,6 +71,10 @@ pub struct MeshOptions {
     pub seeds: Vec<String>,
     /// Directory of the certificates.
     pub certs: PathBuf,
+    /// Directory of the roster. Default: `certs`.
+    pub roster: PathBuf,
+    /// Whether links that lose packets carry the chat lane twice. Both nodes have to allow it. Default: true.
+    pub redundancy: bool,
     /// URL at which clients reach this node. Can be empty.
     pub url: String,
     /// Congestion control for what this node sends.
@@ -100,13 +104,16 @@ impl MeshOptions {
     #[must_use]
     pub fn new(node: &str, listen: SocketAddr, certs: impl Into<PathBuf>) -> Self {
         let clock = WallClock::default();
+        let certs = certs.into();
         Self {
             node: node.to_owned(),
             region: String::new(),
             listen,
             advertise: None,
             seeds: Vec::new(),
-            certs: certs.into(),
+            roster: certs.clone(),
+            certs,
+            redundancy: true,
             url: String::new(),
             congestion_control: CongestionControl::default(),
             incarnation: clock.now(),

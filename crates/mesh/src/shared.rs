@@ -1,17 +1,8 @@
 //! State that the tasks of a mesh share.
 
 use super::{
-    dialer::Dialer,
-    error::ConnectError,
-    event::EventSender,
-    hello::{FEATURES, Hello},
-    link::Link,
-    links::Links,
-    member::Member,
-    options::WallClock,
-    relay::Router,
-    swim::SwimInput,
-    tls::Tls,
+    dialer::Dialer, error::ConnectError, event::EventSender, hello::Hello, link::Link, links::Links,
+    member::Member, options::WallClock, relay::Router, swim::SwimInput, tls::Tls,
 };
 use crate::metrics::Metrics;
 use hongyan_core::model::NodeId;
@@ -45,6 +36,10 @@ pub(super) struct Shared {
     pub(super) relayed: Endpoint,
     pub(super) router: Arc<Router>,
     pub(super) tls: Tls,
+    pub(super) trust: Arc<crate::trust::Trust>,
+    pub(super) reception: std::sync::OnceLock<std::sync::Weak<dyn crate::Reception>>,
+    /// See [`Hello::features`].
+    pub(super) features: u64,
     /// Configuration for outgoing connections. Replaced when new certificates are loaded.
     pub(super) client: RwLock<ClientConfig>,
     pub(super) links: Links,
@@ -91,7 +86,7 @@ impl Shared {
             node: me.name.to_string(),
             incarnation: me.incarnation,
             now: self.clock.now(),
-            features: FEATURES,
+            features: self.features,
             region: me.region.to_string(),
             address: me.address.to_string(),
             url: me.url.to_string(),

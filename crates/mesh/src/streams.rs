@@ -10,7 +10,7 @@ use quinn::{Connection, ReadError, ReadExactError, RecvStream, WriteError};
 use std::time::Duration;
 
 /// Maximum number of chunks that a reader takes from its stream at once. A chunk is the content of one datagram.
-const MAX_CHUNKS: usize = 32;
+pub(super) const MAX_CHUNKS: usize = 32;
 /// How long a reader waits for the end of the connection after its stream has ended.
 const CLOSE_TIMEOUT: Duration = Duration::from_millis(500);
 
@@ -41,14 +41,7 @@ pub(super) async fn next_frames(
     while frames.is_empty() {
         let count = match stream.read_chunks(&mut chunks).await {
             Ok(Some(count)) => count,
-            Ok(None) => {
-                // A peer that closes the link can drop its streams shortly before the connection.
-                let closed = tokio::time::timeout(CLOSE_TIMEOUT, connection.closed()).await;
-                let ended = |_| CloseReason::ProtocolError(format!("lane {lane} ended"));
-                return Err(closed.map_or_else(ended, CloseReason::from));
-            }
-            Err(ReadError::ConnectionLost(error)) => return Err(error.into()),
-            Err(error) => return Err(CloseReason::ProtocolError(format!("lane {lane}: {error}"))),
+            end => return Err(ended(connection, lane, end.err()).await),
         };
         for chunk in &mut chunks[..count] {
             let pushed = reader.push(std::mem::take(chunk), &mut frames);
@@ -58,10 +51,32 @@ pub(super) async fn next_frames(
     Ok(frames)
 }
 
+/// Why a link ends whose lane has ended, or cannot be read.
+pub(super) async fn ended(connection: &Connection, lane: &str, error: Option<ReadError>) -> CloseReason {
+    match error {
+        None => {
+            // A peer that closes the link can drop its streams shortly before the connection.
+            let closed = tokio::time::timeout(CLOSE_TIMEOUT, connection.closed()).await;
+            closed
+                .map_or_else(|_| CloseReason::ProtocolError(format!("lane {lane} ended")), CloseReason::from)
+        }
+        Some(ReadError::ConnectionLost(error)) => error.into(),
+        Some(error) => CloseReason::ProtocolError(format!("lane {lane}: {error}")),
+    }
+}
+
 /// Converts the error of a write to a lane.
 pub(super) fn write_failed(lane: &str, error: WriteError) -> CloseReason {
     match error {
         WriteError::ConnectionLost(error) => error.into(),
         other => CloseReason::ProtocolError(format!("lane {lane}: {other}")),
+    }
+}
+
+/// Converts the error of a write during the handshake.
+pub(super) fn write_error(error: WriteError) -> ConnectError {
+    match error {
+        WriteError::ConnectionLost(error) => error.into(),
+        _ => ConnectError::Protocol("control stream stopped"),
     }
 }

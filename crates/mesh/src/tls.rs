@@ -5,7 +5,11 @@
 //!
 //! The files can be replaced while the node runs. New connections use the new ones, and existing links continue.
 
-use super::certs::node_of;
+use super::{
+    certs::node_of,
+    trust::{Trust, Verifier},
+    verification::{chain, client_verifier, describe, provider, roots},
+};
 use parking_lot::RwLock;
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use rustls::{
@@ -16,8 +20,8 @@ use rustls::{
         verify_server_cert_signed_by_trust_anchor,
     },
     crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature},
-    pki_types::{CertificateDer, ServerName, UnixTime},
-    server::{ParsedCertificate, WebPkiClientVerifier, danger::ClientCertVerifier},
+    pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime},
+    server::{ParsedCertificate, danger::ClientCertVerifier},
 };
 use sha2::{Digest as _, Sha256};
 use std::{
@@ -79,6 +83,8 @@ pub(super) struct Credentials {
 pub(super) struct Tls {
     dir: PathBuf,
     node: Arc<str>,
+    /// `None` if an operator issues the certificates.
+    trust: Option<Arc<Trust>>,
     current: Arc<RwLock<(Digest, Credentials)>>,
 }
 
@@ -93,10 +99,16 @@ struct Files {
 
 impl Tls {
     /// Reads the files of `node` in `dir`.
-    pub(super) fn load(dir: &Path, node: &str) -> Result<Self, TlsError> {
-        let files = Files::read(dir, node)?;
-        let current = (files.digest(), files.credentials(dir, node)?);
-        Ok(Self { dir: dir.into(), node: node.into(), current: Arc::new(RwLock::new(current)) })
+    pub(super) fn load(dir: &Path, node: &str, trust: Option<&Arc<Trust>>) -> Result<Self, TlsError> {
+        let trust = trust.filter(|trust| trust.roster().authority.is_some());
+        let files = Files::read(dir, node, trust)?;
+        let current = (files.digest(), files.credentials(dir, node, trust)?);
+        Ok(Self {
+            dir: dir.into(),
+            node: node.into(),
+            trust: trust.cloned(),
+            current: Arc::new(RwLock::new(current)),
+        })
     }
 
     /// The credentials for new connections.
@@ -110,25 +122,25 @@ impl Tls {
     /// If the new files cannot be used. The old credentials remain in use. The next call tries again, because a
     /// certificate can become valid later.
     pub(super) fn reload(&self) -> Result<Option<Credentials>, TlsError> {
-        let files = Files::read(&self.dir, &self.node)?;
+        let files = Files::read(&self.dir, &self.node, self.trust.as_ref())?;
         let digest = files.digest();
         if self.current.read().0 == digest {
             return Ok(None);
         }
-        let credentials = files.credentials(&self.dir, &self.node)?;
+        let credentials = files.credentials(&self.dir, &self.node, self.trust.as_ref())?;
         *self.current.write() = (digest, credentials.clone());
         Ok(Some(credentials))
     }
 }
 
 impl Files {
-    fn read(dir: &Path, node: &str) -> Result<Self, TlsError> {
+    fn read(dir: &Path, node: &str, trust: Option<&Arc<Trust>>) -> Result<Self, TlsError> {
         let read = |name: String| {
             let path = dir.join(name);
             fs::read(&path).map_err(|cause| TlsError::Read { path, node: node.to_owned(), cause })
         };
         Ok(Self {
-            ca: read("ca.pem".into())?,
+            ca: if trust.is_some() { Vec::new() } else { read("ca.pem".into())? },
             certificate: read(format!("{node}.pem"))?,
             key: read(format!("{node}.key"))?,
         })
@@ -143,13 +155,17 @@ impl Files {
         hash.finalize().into()
     }
 
-    fn credentials(&self, dir: &Path, node: &str) -> Result<Credentials, TlsError> {
+    fn credentials(
+        &self,
+        dir: &Path,
+        node: &str,
+        trust: Option<&Arc<Trust>>,
+    ) -> Result<Credentials, TlsError> {
         let invalid_file = |name: &str| {
             let path = dir.join(name);
             move |reason: String| TlsError::Invalid { path, reason }
         };
         let (pem, key_name) = (format!("{node}.pem"), format!("{node}.key"));
-        let roots = roots(&self.ca).map_err(invalid_file("ca.pem"))?;
         let chain = chain(&self.certificate).map_err(invalid_file(&pem))?;
         let key =
             hongyan_pem::parse_private_key(&self.key).map_err(|e| invalid_file(&key_name)(e.to_string()))?;
@@ -158,7 +174,17 @@ impl Files {
             return Err(TlsError::OtherNode { path: dir.join(&pem), actual, node: node.to_owned() });
         }
         let reset_key = Sha256::new().chain_update("hongyan reset").chain_update(key.secret_der()).finalize();
-        let verifier = client_verifier(&roots).map_err(invalid_file("ca.pem"))?;
+        let (verifier, of_servers): (Arc<dyn ClientCertVerifier>, Arc<dyn ServerCertVerifier>) =
+            if let Some(trust) = trust {
+                let verifier = Arc::new(Verifier::Member(trust.clone()));
+                (verifier.clone(), verifier)
+            } else {
+                let roots = roots(&self.ca).map_err(invalid_file("ca.pem"))?;
+                (
+                    client_verifier(&roots).map_err(invalid_file("ca.pem"))?,
+                    Arc::new(NodeCertVerifier { roots, provider: provider() }),
+                )
+            };
         verifier
             .verify_client_cert(&chain[0], &chain[1..], UnixTime::now())
             .map_err(|e| invalid_file(&pem)(describe(&e)))?;
@@ -171,21 +197,10 @@ impl Files {
             .with_client_cert_verifier(verifier)
             .with_single_cert(chain.clone(), key.clone_key())
             .map_err(mismatch)?;
-        let mut client = ClientConfig::builder_with_provider(provider())
-            .with_protocol_versions(&[&rustls::version::TLS13])
-            .map_err(|e| invalid(&e))?
-            .dangerous() // required for every custom verifier
-            .with_custom_certificate_verifier(Arc::new(NodeCertVerifier { roots, provider: provider() }))
-            .with_client_auth_cert(chain, key)
-            .map_err(mismatch)?;
         server.alpn_protocols = vec![ALPN.to_vec()];
-        client.alpn_protocols = vec![ALPN.to_vec()];
-        client.enable_sni = false;
-        // A resumed session would skip the verification, even if the authority has been removed from ca.pem since.
-        client.resumption = rustls::client::Resumption::disabled();
         server.send_tls13_tickets = 0;
         Ok(Credentials {
-            client: Arc::new(QuicClientConfig::try_from(client).map_err(|e| invalid(&e))?),
+            client: client(of_servers, chain, key).map_err(|e| invalid(&e))?,
             server: Arc::new(QuicServerConfig::try_from(server).map_err(|e| invalid(&e))?),
             reset_key: reset_key.into(),
             expires,
@@ -193,41 +208,29 @@ impl Files {
     }
 }
 
-/// Checks that nodes with this `ca.pem` accept a certificate.
-pub(super) fn verify_certificate(ca: &[u8], certificate: &CertificateDer<'_>) -> Result<(), String> {
-    let verifier = client_verifier(&roots(ca)?)?;
-    verifier.verify_client_cert(certificate, &[], UnixTime::now()).map_err(|e| describe(&e))?;
-    Ok(())
+/// The configuration of outgoing connections.
+pub(super) fn client(
+    verifier: Arc<dyn ServerCertVerifier>,
+    chain: Vec<CertificateDer<'static>>,
+    key: PrivateKeyDer<'static>,
+) -> Result<Arc<QuicClientConfig>, String> {
+    let mut client = ClientConfig::builder_with_provider(provider())
+        .with_protocol_versions(&[&rustls::version::TLS13])
+        .map_err(|e| e.to_string())?
+        .dangerous() // required for every custom verifier
+        .with_custom_certificate_verifier(verifier)
+        .with_client_auth_cert(chain, key)
+        .map_err(|e| e.to_string())?;
+    client.alpn_protocols = vec![ALPN.to_vec()];
+    client.enable_sni = false;
+    // A resumed session would skip the verification, even if the authority has been removed from ca.pem since.
+    client.resumption = rustls::client::Resumption::disabled();
+    QuicClientConfig::try_from(client).map(Arc::new).map_err(|e| e.to_string())
 }
 
-/// Describes the error in terms of the files.
-fn describe(error: &Error) -> String {
-    match error {
-        Error::InvalidCertificate(CertificateError::UnknownIssuer | CertificateError::BadSignature) => {
-            "it was not issued by the authority in ca.pem".into()
-        }
-        other => other.to_string(),
-    }
-}
-
-fn provider() -> Arc<CryptoProvider> {
-    Arc::new(rustls::crypto::aws_lc_rs::default_provider())
-}
-
-fn client_verifier(roots: &Arc<RootCertStore>) -> Result<Arc<dyn ClientCertVerifier>, String> {
-    WebPkiClientVerifier::builder_with_provider(roots.clone(), provider()).build().map_err(|e| e.to_string())
-}
-
-fn chain(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, String> {
-    hongyan_pem::parse_certificates(pem).map_err(|e| e.to_string())
-}
-
-fn roots(pem: &[u8]) -> Result<Arc<RootCertStore>, String> {
-    let mut roots = RootCertStore::empty();
-    for certificate in chain(pem)? {
-        roots.add(certificate).map_err(|e| e.to_string())?;
-    }
-    Ok(Arc::new(roots))
+/// The certificate of the other side.
+pub(super) fn peer_certificate(connection: &quinn::Connection) -> Option<CertificateDer<'static>> {
+    connection.peer_identity()?.downcast::<Vec<CertificateDer<'static>>>().ok()?.into_iter().next()
 }
 
 /// Accepts certificates of the cluster's authority that contain the name of a node.
@@ -303,7 +306,7 @@ mod tests {
     #[test]
     fn changed_files_are_loaded_if_they_are_valid() {
         let dir = certificates("eu-1");
-        let tls = Tls::load(dir.path(), "eu-1").unwrap();
+        let tls = Tls::load(dir.path(), "eu-1", None).unwrap();
         assert!(tls.reload().unwrap().is_none());
         renew(dir.path(), "eu-1");
         assert!(tls.reload().unwrap().is_some());
@@ -317,7 +320,7 @@ mod tests {
 
     #[test]
     fn errors_name_the_file_and_the_problem() {
-        let text = |dir: &Path, node: &str| Tls::load(dir, node).err().unwrap().to_string();
+        let text = |dir: &Path, node: &str| Tls::load(dir, node, None).err().unwrap().to_string();
         let dir = certificates("eu-1");
         let missing = text(dir.path(), "eu-2");
         assert!(missing.contains("eu-2.pem") && missing.contains("hongyan certs"), "{missing}");

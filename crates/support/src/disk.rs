@@ -6,7 +6,7 @@ use rustix::io::Errno;
 use std::{
     fs::{self, DirBuilder, File},
     io::{self, ErrorKind, Write as _},
-    os::unix::fs::{DirBuilderExt as _, FileExt as _, MetadataExt as _},
+    os::unix::fs::{DirBuilderExt as _, FileExt as _, MetadataExt as _, OpenOptionsExt as _},
     path::Path,
     time::Instant,
 };
@@ -117,12 +117,25 @@ pub fn remove_slowly(path: &Path) -> io::Result<()> {
 
 /// Replaces a file atomically. After a power failure, it has either the old or the new content.
 pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let new = path.with_extension("new");
-    let mut file = File::create(&new)?;
+    replace_with_mode(path, bytes, 0o666)
+}
+
+fn replace_with_mode(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
+    let new = path.with_added_extension("new");
+    let mut file = File::options().write(true).create(true).truncate(true).mode(mode).open(&new)?;
     file.write_all(bytes)?;
     file.sync_all()?;
     fs::rename(&new, path)?;
     sync_parent(path)
+}
+
+/// Like [`replace`], for a file that only this user may read. Creates its directory.
+pub fn replace_private(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    if let Some(directory) = path.parent().filter(|directory| !directory.exists()) {
+        create_directory(directory)?;
+        sync_parent(directory)?;
+    }
+    replace_with_mode(path, bytes, 0o600)
 }
 
 /// Makes it durable that a name exists, or no longer does.

@@ -46,6 +46,14 @@ fn listen(address: SocketAddr) -> io::Result<TcpListener> {
     socket.listen(BACKLOG)
 }
 
+/// This port on all addresses of the machine: `[::]` if that covers both IP versions, otherwise `0.0.0.0`.
+#[must_use]
+pub fn everywhere(port: u16) -> SocketAddr {
+    // Connecting a UDP socket sends nothing. It fails if the socket has only IPv6.
+    let probe = UdpSocket::bind("[::]:0").and_then(|socket| socket.connect("[::ffff:127.0.0.1]:9"));
+    if probe.is_ok() { ([0_u16; 8], port).into() } else { ([0_u8; 4], port).into() }
+}
+
 /// Binds a UDP socket to `address`, the value of the configuration key `key`.
 ///
 /// # Errors
@@ -69,7 +77,10 @@ fn explain(key: &str, address: SocketAddr, error: &io::Error) -> String {
     let flag =
         if key.contains('.') { format!("--set {key}=") } else { format!("--{} ", key.replace('_', "-")) };
     match error.kind() {
-        ErrorKind::AddrInUse => {
+        ErrorKind::AddrInUse if key == "tls.http_listen" => {
+"address already in use, probably by a web server. Stop it. Or set tls.http_listen to another address, and let it pass /.well-known/acme-challenge/ there".into()
+}
+ErrorKind::AddrInUse => {
             let mut next = address;
             next.set_port(address.port().checked_add(1).unwrap_or(8_080));
             let usual =

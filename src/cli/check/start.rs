@@ -21,14 +21,21 @@ use std::{
 /// One sentence for each obstacle.
 pub(super) fn obstacles(config: &Config) -> Vec<String> {
     let mut found = Vec::new();
-    if let Some((certificate, key)) = config.tls_files() {
-        match Identity::load(certificate, key) {
+    if let Some((certificate, key)) = config.tls_files().filter(|_| config.tls.domains.is_empty()) {
+        match Identity::load(&certificate, &key) {
             Ok(identity) => found.extend(identity.validity_problem()),
             Err(error) => found.push(format!("{error:#}")),
         }
     }
-    if config.mesh.listen.is_some() {
-        let checked = hongyan_mesh::check_certificates(&config.mesh.certs, &config.node);
+    if !config.tls.acme_ca.as_os_str().is_empty() {
+        found.extend(
+            hongyan_pem::certificates(&config.tls.acme_ca).err().map(|error| format!("tls.acme_ca: {error}")),
+        );
+    }
+    if let Err(error) = crate::node::upkeep::cluster_files::check(config) {
+        found.push(error.to_string());
+    } else if let Some(options) = config.mesh_options(std::sync::Arc::default()) {
+        let checked = hongyan_mesh::check_certificates(&options);
         found.extend(checked.err().map(|error| format!("{:#}", anyhow::Error::new(error))));
     }
     found.extend(hongyan_push::check(config).err().map(|error| format!("{error:#}")));
@@ -54,6 +61,7 @@ fn addresses(config: &Config) -> Vec<String> {
         config.admin_listen.filter(|admin| !config.local || Some(*admin) != Config::default().admin_listen);
     let wanted = [
         ("listen", Some(config.listen), Type::STREAM),
+        ("tls.http_listen", config.tls.challenge_address(), Type::STREAM),
         ("admin_listen", admin, Type::STREAM),
         ("mesh.listen", config.mesh.listen, Type::DGRAM),
     ];

@@ -23,9 +23,15 @@ pub(super) fn all(status: &Status) -> Vec<String> {
     let is_alive =
         |node: &str| status.is_linked(node) || status.nodes.iter().any(|p| p.node == node && p.member);
     if let Some(absent) = status.backlog.iter().find(|backlog| !is_alive(&backlog.node)) {
-        notes.push(format!("If a node is gone for good, remove it: hongyan forget {}", absent.node));
+        let command = if status.authority.is_some() { "node remove" } else { "forget" };
+        notes.push(format!("If a node is gone for good, remove it: hongyan {command} {}", absent.node));
     }
     notes.extend(forgotten_seeds(status));
+    notes.extend(status.authority.as_ref().map(|node| {
+        format!("The node {node} has the key of the cluster's authority, and invites new nodes.")
+    }));
+    let is_problem = |text: &String| status.problems.iter().any(|problem| problem.starts_with(text));
+    notes.extend(status.differences.iter().filter(|text| !is_problem(text)).map(|text| format!("{text}.")));
     if let Some(epochs) = status.epochs.filter(|epochs| *epochs >= MANY_EPOCHS) {
         notes.push(format!(
             "Warning: the cluster has {epochs} of at most {MAX_ENTRIES} epochs, see docs/operations.md."

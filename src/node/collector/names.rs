@@ -1,4 +1,4 @@
-//! Names of nodes. The log contains only their ids, so a name is known only if its node was a peer since this one started.
+//! Names of nodes. The log contains only their ids, so a name is known only if it is in the roster, or its node was a peer since this one started.
 
 use crate::node::status::{Backlog, Lag};
 use hongyan_core::model::{NodeId, Timestamp};
@@ -21,6 +21,10 @@ impl Names {
     pub fn update(&mut self, current: Self, hub: Option<&HubStatus>) {
         self.0.retain(|node, _| hub.is_none_or(|hub| hub.backlog.iter().any(|(known, _)| known == node)));
         self.0.extend(current.0);
+    }
+
+    pub fn extend<'a>(&mut self, names: impl Iterator<Item = &'a String>) {
+        self.0.extend(names.map(|name| (NodeId::of(name), name.clone())));
     }
 
     pub fn contains(&self, node: NodeId) -> bool {

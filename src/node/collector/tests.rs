@@ -59,6 +59,8 @@ fn status(peers: Vec<PeerStatus>, state: State, report: &Report) -> Status {
         outdated: Vec::new(),
         epochs: Some(2),
         backlog: Vec::new(),
+        authority: None,
+        differences: Vec::new(),
         forgotten_seeds: Vec::new(),
         store_error: None,
         database: None,

@@ -90,7 +90,7 @@ impl Backups {
         Ok(self.inventory.check())
     }
 
-    /// Begins a backup with the store and the apps. Blocks.
+    /// Begins a backup with the store, the apps and the keys. Blocks.
     fn write_store(&self, to: &Path, sharing: Sharing, pace: Arc<Pace>) -> anyhow::Result<Arc<Writer>> {
         let store = self.store()?;
         let data = &self.config.data;
@@ -113,6 +113,14 @@ impl Backups {
         store.backup(&writer, &store_directory(top)).map_err(explain)?;
         if apps_file::path(data).exists() {
             writer.copy(&apps_file::path(top), &apps_file::path(data), None).map_err(explain)?;
+        }
+        if self.config.cluster_directory().exists() {
+            for entry in std::fs::read_dir(self.config.cluster_directory())? {
+                let path = entry?.path();
+                if path.is_file() && path.extension().is_none_or(|extension| extension != "new") {
+                    writer.copy(path.strip_prefix(data)?, &path, None).map_err(explain)?;
+                }
+            }
         }
         Ok(Arc::new(writer))
     }

@@ -7,6 +7,7 @@ use std::{fs, path::PathBuf};
 /// Refuses a restore that is unfinished or in the wrong place, and makes a copied backup durable. Blocks.
 pub(crate) fn prepare(config: &Config) -> anyhow::Result<()> {
     hongyan_backup::adopt(&config.data)?;
+    super::cluster_files::check(config)?;
     if hongyan_store::is_incomplete(&config.store_directory()) {
         tracing::warn!(
             "a repair has dropped data, which can include bans, sign-outs, recalls and erasures. See docs/damage.md"

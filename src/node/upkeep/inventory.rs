@@ -6,7 +6,7 @@
 //! | `had-store` | a node has used a store here |
 //! | `db/replaces-lost` | this store was created in place of a missing one, and has no peers to fill it |
 
-use super::blocking;
+use super::{blocking, cluster_files};
 use hongyan_config::{Config, apps_file};
 use hongyan_support::disk;
 use parking_lot::Mutex;
@@ -87,7 +87,7 @@ impl Inventory {
             if !has_lost_apps(config) {
                 self.record(HAD_APPS, &apps.iter().map(|app| &*app.key).collect::<Vec<_>>().join("\n"));
             }
-            lost_file(config)
+            lost_file(config).or_else(|| cluster_files::damage(config))
         } else {
             // The error can quote the file, and the status needs no token.
             let path = apps_file::path(&config.data);

@@ -1,6 +1,7 @@
 //! Keeps the data of a node safe: finds damage, heals it from a peer, and makes backups.
 
 mod backups;
+pub(crate) mod cluster_files;
 mod directory;
 mod healing;
 mod inventory;
@@ -86,12 +87,12 @@ impl Upkeep {
 }
 
 /// Seconds since 1970.
-fn now() -> u64 {
+pub(super) fn now() -> u64 {
     hongyan_hub::now().0 / 1_000_000
 }
 
 /// Runs work that blocks, with a clone of `state`.
-async fn blocking<S, T, E>(
+pub(super) async fn blocking<S, T, E>(
     state: &S,
     work: impl FnOnce(S) -> Result<T, E> + Send + 'static,
 ) -> anyhow::Result<T>

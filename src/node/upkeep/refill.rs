@@ -68,8 +68,8 @@ pub(super) fn finish(config: &Config) -> io::Result<()> {
     disk::remove(&old_store(config))
 }
 
-/// The error with which a node ends in order to heal. The caller ends its threads, calls [`Self::prepare`], and starts it again.
-#[derive(Debug)]
+/// The error with which a node ends in order to heal, or to accept links. The caller ends its threads, calls [`Self::prepare`], and starts it again.
+#[derive(Debug, Default)]
 pub struct Restart {
     /// What the store has, if a verified peer has confirmed that it has all of it.
     pub(super) confirmed: Option<Vector>,
@@ -93,7 +93,7 @@ impl Restart {
 
 impl fmt::Display for Restart {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the node has to start again to replace its damaged store")
+        f.write_str("the node has to start again")
     }
 }
 

@@ -86,11 +86,23 @@ export class Machine extends NodeProcess {
   }
 
   run(...words) {
-    return new Promise((done) => {
-      execFile(...this.#command(words), (error, out, err) =>
+    return this.feed('', ...words);
+  }
+
+  /** Runs a command with this standard input. The promise has the process as `child`. */
+  feed(input, ...words) {
+    let child;
+    const result = new Promise((done) => {
+      child = execFile(...this.#command(words), (error, out, err) =>
         done({ code: error?.code ?? 0, out, err, text: out + err }),
       );
     });
+    child.stdin.on('error', () => {}).end(input);
+    return Object.assign(result, { child });
+  }
+
+  async status() {
+    return (await fetch(`http://127.0.0.1:${this.admin}/status`)).json();
   }
 
   /** Runs a command that has to succeed. */

@@ -38,7 +38,7 @@ const OF_A_PEER = {
   damaged: /^(\S+) /u,
   nodes_differ: /^(\S+) lacks/u,
 };
-const OF_NO_NODE = ['clock', 'epochs', 'apps_differ'];
+const OF_NO_NODE = ['clock', 'epochs', 'apps_differ', 'settings_differ'];
 /** The problem of a node in a state. @type {Record<string, string>} */
 const OF_A_STATE = { unreachable: 'no_link', silent: 'silent_peer', failed: 'store_failed' };
 

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use std::{sync::Arc, time::Duration};
 
 /// The answer is the JSON of a node's status and problems.
-const REPORT: Service = Service(140);
+pub const REPORT: Service = Service(140);
 /// The request is a period in milliseconds. The answer has the points of a node's charts.
 const HISTORY: Service = Service(141);
 /// A node that is slower is left out.

@@ -9,13 +9,16 @@ mod groups;
 mod hosted;
 mod invitations;
 mod messages;
+mod nodes;
 mod table;
 mod target;
 mod users;
 mod webhooks;
 
+pub use cluster::REPORT;
 pub(crate) use cluster::answer_peers;
 pub use commands::AppListing;
+pub use nodes::{Invite, Nodes, Remove};
 
 use crate::{
     Action, Actor, Console,

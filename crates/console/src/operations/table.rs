@@ -2,7 +2,7 @@
 
 use super::{
     Administrator, Call, access, apps, arguments, calls, cluster, commands, groups, hosted, invitations,
-    messages, users, webhooks,
+    messages, nodes, users, webhooks,
 };
 use crate::error::Result;
 use futures_util::{FutureExt as _, future::BoxFuture};
@@ -141,6 +141,9 @@ operations! {
     "api.call": Manager, App, Itself, calls::call;
     "apps.list": Command, Node, No, commands::list_apps;
     "apps.change": Command, Node, Itself, commands::change_app;
+    "nodes.found": Command, Node, Change, nodes::found;
+    "nodes.invite": Command, Node, Change, nodes::invite;
+    "nodes.remove": Command, Node, Change, nodes::remove;
     "purge": Command, Node, Change, commands::purge;
     "verify": Command, Node, No, commands::verify;
     "why": Command, AnyApp, Itself, commands::why;

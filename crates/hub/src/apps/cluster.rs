@@ -91,6 +91,14 @@ pub fn check(config: &Config) -> anyhow::Result<()> {
     Cipher::load(config).map(drop)
 }
 
+/// Identifies the key in `store.key_file` without revealing it.
+///
+/// # Errors
+/// See [`check`].
+pub fn key_fingerprint(config: &Config) -> anyhow::Result<Option<[u8; 32]>> {
+    Cipher::derive(config, b"hongyan-fingerprint")
+}
+
 impl ClusterApps {
     /// The keys of all apps, and those apps of the cluster that this node can decrypt.
     #[must_use]

@@ -130,9 +130,16 @@ pub(super) struct Cipher(Option<LessSafeKey>);
 impl Cipher {
     /// Reads `store.key_file`.
     pub fn load(config: &Config) -> anyhow::Result<Self> {
+        let Some(key) = Self::derive(config, b"hongyan-apps")? else { return Ok(Self(None)) };
+        let key = UnboundKey::new(&AES_256_GCM, &key).ok().context("cannot create an AES key")?;
+        Ok(Self(Some(LessSafeKey::new(key))))
+    }
+
+    /// A hash of `store.key_file` for one purpose.
+    pub fn derive(config: &Config, purpose: &[u8]) -> anyhow::Result<Option<[u8; 32]>> {
         let path = &config.store.key_file;
         if path.as_os_str().is_empty() {
-            return Ok(Self(None));
+            return Ok(None);
         }
         let name = format!("store.key_file = {}", path.display());
         let bytes = std::fs::read(path).with_context(|| format!("cannot read {name}"))?;
@@ -141,9 +148,7 @@ impl Cipher {
             bytes.len() >= MIN_KEY,
             "{name} has fewer than {MIN_KEY} bytes. Create it with: openssl rand -hex 32"
         );
-        let digest = Sha256::new().chain_update(b"hongyan-apps").chain_update(bytes).finalize();
-        let key = UnboundKey::new(&AES_256_GCM, &digest).ok().context("cannot create an AES key")?;
-        Ok(Self(Some(LessSafeKey::new(key))))
+        Ok(Some(Sha256::new().chain_update(purpose).chain_update(bytes).finalize().into()))
     }
 
     pub fn seal(&self, stored: &Stored) -> anyhow::Result<Sealed> {

@@ -1,0 +1,120 @@
+//! The settings that `hongyan node invite` and `hongyan node join` store in the data directory, and those that nodes share.
+
+use super::{
+    Config,
+    keys::{KEYS, Key, Kind},
+    load::flatten,
+};
+use hongyan_support::disk;
+use std::{
+    collections::BTreeMap,
+    io,
+    path::{Path, PathBuf},
+};
+use toml::Value;
+
+/// The directory within the data directory that has the roster, the keys and [`SETTINGS`].
+pub const DIRECTORY: &str = "cluster";
+/// The file of the stored settings. All other sources override them.
+pub const SETTINGS: &str = "settings.toml";
+/// This file exists if the cluster was founded in local mode. Otherwise, a node without a configuration would allow logins by name.
+const LOCAL: &str = "local-mode";
+
+/// The UDP port for links, unless the operator selects another one.
+pub const DEFAULT_PORT: u16 = 7_400;
+
+/// Nodes delete different data if these differ.
+pub const MUST_BE_EQUAL: [&str; 3] = ["retention.messages", "retention.audit", "files.retention"];
+
+/// Values by the full name of their key.
+pub type Settings = BTreeMap<String, Value>;
+
+impl Key {
+    /// Whether it describes the service, and not a machine.
+    #[must_use]
+    pub fn is_shared(&self) -> bool {
+        const SECTIONS: [&str; 12] = [
+            "origins",
+            "limits",
+            "sessions",
+            "replication",
+            "retention",
+            "groups",
+            "tokens",
+            "api",
+            "search",
+            "push",
+            "files",
+            "console",
+        ];
+        match self.name {
+            "tls.accept_terms" | "tls.email" | "tls.acme_url" | "store.key_file" => true,
+            "files.reserve" => false,
+            name => SECTIONS.contains(&name.split('.').next().unwrap_or(name)),
+        }
+    }
+
+    /// Whether its value names a file or a directory.
+    #[must_use]
+    pub const fn is_path(&self) -> bool {
+        matches!(self.kind, Kind::Path { .. })
+    }
+}
+
+impl Config {
+    /// See [`DIRECTORY`].
+    #[must_use]
+    pub fn cluster_directory(&self) -> PathBuf {
+        self.data.join(DIRECTORY)
+    }
+
+    /// The shared settings, including secrets.
+    #[must_use]
+    pub fn shared(&self) -> Vec<(&'static Key, Value)> {
+        let mut values = flatten(self);
+        KEYS.iter()
+            .filter(|key| key.is_shared())
+            .filter_map(|key| Some((key, values.remove(key.name)?)))
+            .collect()
+    }
+
+    /// The shared settings that a new node takes over: those that are neither defaults nor paths.
+    #[must_use]
+    pub fn inherited(&self) -> Settings {
+        let defaults = flatten(&Self::default());
+        let own = self
+            .shared()
+            .into_iter()
+            .filter(|(key, value)| !key.is_path() && defaults.get(key.name) != Some(value));
+        own.map(|(key, value)| (key.name.into(), value)).collect()
+    }
+}
+
+/// Writes [`SETTINGS`] to a directory.
+///
+/// # Errors
+/// If it cannot be written.
+pub fn store(directory: &Path, settings: &Settings, is_local: bool) -> io::Result<()> {
+    if is_local {
+        disk::replace_private(&directory.join(LOCAL), &[])?;
+    }
+    let lines: Vec<_> = settings.iter().map(|(key, value)| format!("{key} = {value}\n")).collect();
+    let text = format!(
+        "# Written by hongyan node. The configuration file overrides these settings.\n{}",
+        lines.concat()
+    );
+    disk::replace_private(&directory.join(SETTINGS), text.as_bytes())
+}
+
+pub(super) fn is_local(settings: &Path) -> bool {
+    settings.with_file_name(LOCAL).exists()
+}
+
+/// Whether a file of stored settings can be read, and names its node.
+#[must_use]
+pub fn is_valid(settings: &Path) -> bool {
+    let parsed = crate::source::file(settings);
+    parsed.problems.is_empty()
+        && parsed.entries.iter().all(|entry| Key::find(&entry.key).is_some())
+        && parsed.entries.iter().any(|entry| entry.key == "node")
+}

@@ -1,0 +1,316 @@
+//! Sends the chat lane twice on links that lose packets but are not full.
+//!
+//! A lost packet holds up its stream for a round trip. A copy fills the gap a few milliseconds later instead. Copies are QUIC datagrams,
+//! so congestion control counts them: a zero byte, the offset in the stream in eight bytes, big-endian, and bytes of the stream.
+
+use super::{error::CloseReason, hello::PREAMBLE, lanes::FrameReader, streams};
+use bytes::{Buf as _, Bytes};
+use futures_util::FutureExt as _;
+use quinn::{Connection, RecvStream};
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
+use tokio::sync::mpsc;
+
+/// The first byte of a copy. Gossip begins with the length of a name, which is not empty.
+pub(super) const TAG: u8 = 0;
+const HEADER_BYTES: usize = 9;
+/// Copies that can wait for the reader. Further ones are dropped.
+pub(super) const QUEUE: usize = 256;
+/// Bytes of the send buffer for datagrams that copies leave to gossip.
+const GOSSIP_BYTES: usize = 128 << 10;
+/// Bytes that can wait behind a gap. That is four times what replication has in flight.
+const MAX_WAITING: usize = 64 << 20;
+const PIECE_OVERHEAD_BYTES: usize = 64;
+
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+/// On a shorter link, a retransmission is fast enough.
+const MIN_RTT: Duration = Duration::from_millis(32);
+/// The loss is averaged over about this many packets.
+const LOSS_PACKETS: f64 = 2_000.0;
+/// Copies are sent within this range of loss.
+const LOSS: std::ops::Range<f64> = 0.001..0.15;
+/// The first and the longest pause after copies may have filled the link.
+const PAUSES: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(600));
+
+/// What a link has done since the last check.
+#[derive(Clone, Copy)]
+struct Sample {
+    sent: f64,
+    lost: f64,
+    /// The round trip, as a multiple of the shortest one.
+    delay: f64,
+    /// The used fraction of the congestion window.
+    load: f64,
+}
+
+/// Decides whether to send copies.
+#[derive(Default)]
+struct Policy {
+    sent: f64,
+    lost: f64,
+    /// While copies are sent: since when, and the loss at that time.
+    copying: Option<(Instant, f64)>,
+    pause: Duration,
+    paused_until: Option<Instant>,
+}
+
+impl Policy {
+    fn update(&mut self, now: Instant, sample: Sample) {
+        let kept = (-sample.sent / LOSS_PACKETS).exp();
+        self.sent = self.sent * kept + sample.sent;
+        self.lost = self.lost * kept + sample.lost;
+        let loss = self.lost / self.sent.max(1.0);
+        let is_lossy = self.lost > 1.0 && LOSS.contains(&loss);
+        let Some((since, loss_before)) = self.copying else {
+            let has_room = sample.delay < 1.15 && sample.load < 0.5;
+            let is_due = self.paused_until.is_none_or(|until| now >= until);
+            self.copying = (is_lossy && has_room && is_due).then_some((now, loss));
+            return;
+        };
+        // A policer has no queue, so only the loss shows that it is full. The margin covers chance.
+        let has_more_loss = sample.lost > (2.0 * loss_before + 0.03) * sample.sent + 8.0;
+        if sample.delay > 1.3 || sample.load > 0.9 || has_more_loss {
+            let has_lasted = now - since > 5 * PAUSES.0;
+            self.pause = if has_lasted { PAUSES.0 } else { (4 * self.pause).clamp(PAUSES.0, PAUSES.1) };
+            // The copies have caused some of the measured loss.
+            *self = Self { pause: self.pause, paused_until: Some(now + self.pause), ..Self::default() };
+        } else if !is_lossy {
+            self.copying = None;
+        }
+    }
+}
+
+/// Sends the copies of a stream.
+pub(super) struct Sender {
+    policy: Policy,
+    checked: (Instant, quinn::ConnectionStats),
+    /// The length of the stream.
+    end: u64,
+    /// Its last bytes, whose copy is due.
+    due: Vec<u8>,
+}
+
+impl Sender {
+    pub fn new(connection: &Connection) -> Self {
+        Self {
+            policy: Policy::default(),
+            checked: (Instant::now(), connection.stats()),
+            end: PREAMBLE as u64,
+            due: Vec::new(),
+        }
+    }
+
+    /// Takes the next chunks of the stream.
+    pub fn add(&mut self, chunks: &[Bytes]) {
+        for chunk in chunks {
+            self.end += chunk.len() as u64;
+            if self.policy.copying.is_some() {
+                self.due.extend_from_slice(chunk);
+            }
+        }
+    }
+
+    /// Sends the copies that are due, and returns their bytes. Waits before, so that a copy does not share a packet with its original.
+    pub async fn flush(&mut self, connection: &Connection, written: Instant) -> u64 {
+        let due = std::mem::take(&mut self.due);
+        let mut sent = 0;
+        if !due.is_empty() && connection.datagram_send_buffer_space() > GOSSIP_BYTES + due.len() {
+            tokio::time::sleep_until((written + Duration::from_millis(2)).into()).await;
+            let size = connection.max_datagram_size().unwrap_or_default().saturating_sub(HEADER_BYTES);
+            for piece in due.chunks(size.max(1)) {
+                let offset = self.end - due.len() as u64 + sent;
+                if connection.send_datagram(encode(offset, piece)).is_err() {
+                    break;
+                }
+                sent += piece.len() as u64;
+            }
+        }
+        self.check(connection, Instant::now());
+        sent
+    }
+
+    fn check(&mut self, connection: &Connection, now: Instant) {
+        let elapsed = now - self.checked.0;
+        if elapsed < CHECK_INTERVAL {
+            return;
+        }
+        let (_, old) = std::mem::replace(&mut self.checked, (now, connection.stats()));
+        let quinn::ConnectionStats { path, udp_tx, .. } = self.checked.1;
+        let in_flight =
+            udp_tx.bytes.saturating_sub(old.udp_tx.bytes) as f64 * path.rtt.div_duration_f64(elapsed);
+        let sample = Sample {
+            sent: path.sent_packets.saturating_sub(old.path.sent_packets) as f64,
+            lost: path.lost_packets.saturating_sub(old.path.lost_packets) as f64,
+            delay: if path.min_rtt < MIN_RTT {
+                f64::INFINITY
+            } else {
+                path.rtt.div_duration_f64(path.min_rtt)
+            },
+            load: in_flight / path.cwnd as f64,
+        };
+        self.policy.update(now, sample);
+    }
+}
+
+fn encode(offset: u64, bytes: &[u8]) -> Bytes {
+    [&[TAG][..], &offset.to_be_bytes(), bytes].concat().into()
+}
+
+fn decode(mut copy: Bytes) -> Option<(u64, Bytes)> {
+    copy.try_get_u8().ok()?;
+    Some((copy.try_get_u64().ok()?, copy))
+}
+
+/// Orders pieces of a stream that can overlap.
+#[derive(Default)]
+struct Merger {
+    /// The offset of the first missing byte.
+    next: u64,
+    waiting: BTreeMap<u64, Bytes>,
+    waiting_bytes: usize,
+}
+
+impl Merger {
+    fn insert(&mut self, offset: u64, bytes: Bytes) {
+        if self.waiting.get(&offset).is_some_and(|known| known.len() >= bytes.len()) {
+            return;
+        }
+        // A piece that waits would keep the whole buffer of its packets alive.
+        let bytes = if offset > self.next { Bytes::copy_from_slice(&bytes) } else { bytes };
+        self.waiting_bytes += PIECE_OVERHEAD_BYTES + bytes.len();
+        self.waiting_bytes -=
+            self.waiting.insert(offset, bytes).map_or(0, |old| PIECE_OVERHEAD_BYTES + old.len());
+    }
+
+    /// The next bytes of the stream. They are empty for a repeated piece.
+    fn pop(&mut self) -> Option<Bytes> {
+        let (offset, mut bytes) =
+            self.waiting.first_entry().filter(|first| *first.key() <= self.next)?.remove_entry();
+        self.waiting_bytes -= PIECE_OVERHEAD_BYTES + bytes.len();
+        bytes.advance((self.next - offset).min(bytes.len() as u64) as usize);
+        self.next += bytes.len() as u64;
+        Some(bytes)
+    }
+}
+
+/// Reads a stream together with its copies.
+pub(super) struct Receiver {
+    copies: mpsc::Receiver<Bytes>,
+    merger: Merger,
+}
+
+impl Receiver {
+    pub fn new(copies: mpsc::Receiver<Bytes>) -> Self {
+        Self { copies, merger: Merger { next: PREAMBLE as u64, ..Merger::default() } }
+    }
+
+    /// Like [`streams::next_frames`].
+    pub async fn next_frames(
+        &mut self,
+        connection: &Connection,
+        stream: &mut RecvStream,
+        reader: &mut FrameReader,
+    ) -> Result<Vec<Bytes>, CloseReason> {
+        let invalid = |why: &dyn std::fmt::Display| CloseReason::ProtocolError(format!("lane chat: {why}"));
+        let mut frames = Vec::new();
+        for count in 0.. {
+            let next = async {
+                tokio::select! {
+                    chunk = stream.read_chunk(usize::MAX, false) => match chunk {
+                        Ok(Some(chunk)) => Ok(Some((chunk.offset, chunk.bytes))),
+                        ended => Err(ended.err()),
+                    },
+                    Some(copy) = self.copies.recv() => Ok(decode(copy)),
+                }
+            };
+            let next = match frames.is_empty() {
+                true => Some(next.await),
+                false => (count < streams::MAX_CHUNKS).then(|| next.now_or_never()).flatten(),
+            };
+            match next {
+                None => break,
+                Some(Ok(Some((offset, bytes)))) => self.merger.insert(offset, bytes),
+                Some(Ok(None)) => return Err(invalid(&"a copy is too short")),
+                Some(Err(error)) => return Err(streams::ended(connection, "chat", error).await),
+            }
+            while let Some(bytes) = self.merger.pop() {
+                reader.push(bytes, &mut frames).map_err(|error| invalid(&error))?;
+            }
+            if self.merger.waiting_bytes > MAX_WAITING {
+                return Err(invalid(&"too much data waits behind a gap"));
+            }
+        }
+        Ok(frames)
+    }
+}
+
+/// Fuzz target: reads arbitrary bytes as a copy, and as the positions of copies of a stream.
+///
+/// # Panics
+/// If the merger panics, or returns something else than the stream.
+pub fn fuzz_copies(bytes: &[u8]) {
+    let mut merger = Merger { next: 5, ..Merger::default() };
+    if let Some((offset, piece)) = decode(Bytes::copy_from_slice(bytes)) {
+        merger.insert(offset, piece);
+        while merger.pop().is_some() {}
+    }
+    let mut merger = Merger::default();
+    let mut merged = Vec::new();
+    let mut covered = vec![false; bytes.len()];
+    let pieces = bytes.chunks_exact(2).map(|pair| (usize::from(pair[0]) % bytes.len(), usize::from(pair[1])));
+    for (start, length) in pieces.take(256).chain([(0, bytes.len())]) {
+        let range = start..bytes.len().min(start + length);
+        covered[range.clone()].fill(true);
+        let (offset, piece) = decode(encode(start as u64, &bytes[range])).expect("a copy is read back");
+        merger.insert(offset, piece);
+        merged.extend(std::iter::from_fn(|| merger.pop()).flatten());
+        assert_eq!(merged, bytes[..covered.iter().take_while(|covered| **covered).count()]);
+    }
+    assert_eq!(merger.waiting_bytes, 0);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use rand::{RngExt as _, SeedableRng as _, rngs::SmallRng};
+
+    /// The fraction of ten minutes with copies. `line` gets the step and the packets in it, and returns loss, delay and load.
+    fn copied(line: impl Fn(u32, f64) -> (f64, f64, f64)) -> f64 {
+        let mut policy = Policy::default();
+        let mut random = SmallRng::seed_from_u64(1);
+        let start = Instant::now();
+        let steps = (0..2_400).filter(|step| {
+            let sent = if policy.copying.is_some() { 300 } else { 150 };
+            let (loss, delay, load) = line(*step, sent.into());
+            let lost = (0..sent).filter(|_| random.random_bool(loss)).count() as f64;
+            policy.update(start + CHECK_INTERVAL * *step, Sample { sent: sent.into(), lost, delay, load });
+            policy.copying.is_some()
+        });
+        steps.count() as f64 / 2_400.0
+    }
+
+    #[test]
+    fn random_loss_gets_copies() {
+        for loss in [0.005, 0.01, 0.05, 0.1] {
+            assert!(copied(|_, _| (loss, 1.0, 0.2)) > 0.95, "{loss}");
+        }
+    }
+
+    #[test]
+    fn clean_and_full_lines_get_none() {
+        assert!(copied(|_, _| (0.0, 1.0, 0.2)) == 0.0);
+        assert!(copied(|_, _| (0.02, 2.0, 0.2)) == 0.0);
+        assert!(copied(|_, _| (0.02, 1.0, 1.0)) == 0.0);
+    }
+
+    #[test]
+    fn copies_stop_at_a_policer_and_at_a_queue_and_after_a_burst() {
+        for limit in [140.0, 160.0, 200.0, 260.0] {
+            assert!(copied(|_, sent| (0.01 + (1.0 - limit / sent).max(0.0), 1.0, 0.2)) < 0.05, "{limit}");
+        }
+        assert!(copied(|_, sent| (0.01, (sent / 200.0).max(1.0), 0.2)) < 0.05);
+        assert!(copied(|step, _| (if step == 100 { 0.9 } else { 0.0 }, 1.0, 0.2)) < 0.05);
+    }
+}

@@ -1,0 +1,144 @@
+//! Verifies certificates in a cluster that issues them itself.
+
+use super::{Ticket, Trust, public_key};
+use crate::{certs, verification};
+use rustls::{
+    CertificateError, DigitallySignedStruct, DistinguishedName, Error, SignatureScheme,
+    client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
+    crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature},
+    pki_types::{CertificateDer, ServerName, UnixTime},
+    server::danger::{ClientCertVerified, ClientCertVerifier},
+};
+use sha2::{Digest as _, Sha256};
+use std::sync::Arc;
+
+#[derive(Debug)]
+pub(crate) enum Verifier {
+    /// A member accepts the keys in its roster, certificates of the current authority, and its own tickets. A key in the roster needs no
+    /// valid certificate, so that a node that was away can link and renew it.
+    Member(Arc<Trust>),
+    /// A new node accepts only the key with this hash.
+    Guest([u8; 32]),
+}
+
+impl Verifier {
+    fn accepts(&self, certificate: &CertificateDer<'_>) -> Option<bool> {
+        let key = public_key(certificate)?;
+        let trust = match self {
+            Self::Member(trust) => trust,
+            Self::Guest(issuer) => return Some(Sha256::digest(key)[..] == *issuer),
+        };
+        if let Some(ticket) = Ticket::of(certificate) {
+            return Some(certs::node_of(certificate).is_none() && trust.has_issued(&ticket));
+        }
+        let roster = trust.roster();
+        Some(match roster.admitted(&certs::node_of(certificate)?) {
+            Some(entry) => entry.key == key,
+            None => verification::verify_certificate(
+                roster.authority.as_ref()?.certificate.as_bytes(),
+                certificate,
+            )
+            .is_ok(),
+        })
+    }
+
+    fn verify(&self, certificate: &CertificateDer<'_>) -> Result<(), Error> {
+        if self.accepts(certificate) == Some(true) {
+            Ok(())
+        } else {
+            Err(CertificateError::UnknownIssuer.into())
+        }
+    }
+}
+
+fn algorithms() -> WebPkiSupportedAlgorithms {
+    verification::provider().signature_verification_algorithms
+}
+
+/// The methods that both traits have.
+macro_rules! signatures {
+    () => {
+        fn verify_tls12_signature(
+            &self,
+            message: &[u8],
+            certificate: &CertificateDer<'_>,
+            signed: &DigitallySignedStruct,
+        ) -> Result<HandshakeSignatureValid, Error> {
+            verify_tls12_signature(message, certificate, signed, &algorithms())
+        }
+
+        fn verify_tls13_signature(
+            &self,
+            message: &[u8],
+            certificate: &CertificateDer<'_>,
+            signed: &DigitallySignedStruct,
+        ) -> Result<HandshakeSignatureValid, Error> {
+            verify_tls13_signature(message, certificate, signed, &algorithms())
+        }
+
+        fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+            algorithms().supported_schemes()
+        }
+    };
+}
+
+impl ServerCertVerifier for Verifier {
+    fn verify_server_cert(
+        &self,
+        certificate: &CertificateDer<'_>,
+        _intermediates: &[CertificateDer<'_>],
+        _name: &ServerName<'_>,
+        _ocsp: &[u8],
+        _now: UnixTime,
+    ) -> Result<ServerCertVerified, Error> {
+        self.verify(certificate).map(|()| ServerCertVerified::assertion())
+    }
+
+    signatures!();
+}
+
+impl ClientCertVerifier for Verifier {
+    fn root_hint_subjects(&self) -> &[DistinguishedName] {
+        &[]
+    }
+
+    fn verify_client_cert(
+        &self,
+        certificate: &CertificateDer<'_>,
+        _intermediates: &[CertificateDer<'_>],
+        _now: UnixTime,
+    ) -> Result<ClientCertVerified, Error> {
+        self.verify(certificate).map(|()| ClientCertVerified::assertion())
+    }
+
+    signatures!();
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use rcgen::{CertificateParams, KeyPair, SanType};
+    use std::time::Duration;
+
+    #[test]
+    fn a_ticket_is_no_certificate_of_a_node_and_ends_with_its_authority() {
+        let directory = tempfile::tempdir().unwrap();
+        Trust::found(directory.path(), "eu", "eu:1").unwrap();
+        let trust = Trust::load(directory.path(), "eu").unwrap();
+        let accepts = |uris: &[&str]| {
+            let mut params = CertificateParams::default();
+            params.subject_alt_names =
+                uris.iter().map(|uri| SanType::URI((*uri).try_into().unwrap())).collect();
+            let certificate = params.self_signed(&KeyPair::generate().unwrap()).unwrap();
+            Verifier::Member(trust.clone()).verify(certificate.der()).is_ok()
+        };
+        let ticket = trust.invite("us", "eu:1", Duration::from_secs(60)).unwrap().ticket.uri();
+        assert!(accepts(&[&ticket]));
+        assert!(!accepts(&[&ticket, "hongyan://node/us"]));
+        assert!(!accepts(&["hongyan://node/us"]));
+        assert!(!accepts(&["hongyan://node/eu"]));
+        assert!(!accepts(&[]));
+        assert!(trust.replace_authority(&["eu".into()]).unwrap());
+        assert!(!accepts(&[&ticket]));
+    }
+}

@@ -1,0 +1,89 @@
+//! The last step of a join: runs the node without clients until it has the data of the cluster, and shows the progress.
+
+use crate::{
+    cli::status,
+    node::{
+        Node,
+        status::{Link, State},
+        upkeep,
+    },
+};
+use anyhow::{Context as _, bail};
+use hongyan_config::Config;
+use std::{
+    net::{Ipv4Addr, SocketAddr},
+    thread,
+    time::{Duration, Instant},
+};
+use tokio_util::sync::CancellationToken;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+const LINE_INTERVAL: Duration = Duration::from_secs(3);
+/// The command gives up if nothing is copied for this time.
+const PATIENCE: Duration = Duration::from_secs(60);
+/// The store keeps up to 900 files open.
+const OPEN_FILES: u64 = 4_096;
+
+pub(super) fn run(config: &Config) -> anyhow::Result<()> {
+    let free = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
+    let mut config =
+        Config { listen: free, admin_listen: Some(free), backup: Config::default().backup, ..config.clone() };
+    config.tls.domains.clear();
+    config.tls.certificate.clear();
+    config.mesh.public_url.clear();
+    hongyan_support::files::raise_limit(OPEN_FILES);
+    upkeep::prepare(&config)?;
+    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
+    let node = runtime.block_on(Node::bind(config.clone()))?;
+    let admin = node.admin_address().context("the node has no admin address")?;
+    let stop = CancellationToken::new();
+    let (ended, copied) = thread::scope(|threads| {
+        let running = threads.spawn(|| runtime.block_on(node.run(stop.clone())));
+        let copied = follow(admin, || running.is_finished());
+        stop.cancel();
+        (running.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)), copied)
+    });
+    runtime.shutdown_timeout(LINE_INTERVAL);
+    upkeep::prepare(&config)?;
+    ended
+        .and(copied)
+        .context("the data is not copied completely. Repeat the command, or start the node, which continues")
+}
+
+fn follow(admin: SocketAddr, has_ended: impl Fn() -> bool) -> anyhow::Result<()> {
+    let mut progress = (0, Instant::now());
+    let mut printed = Instant::now();
+    let mut problems = Vec::new();
+    while !has_ended() && progress.1.elapsed() < PATIENCE {
+        thread::sleep(POLL_INTERVAL);
+        let Ok(status) = status::fetch(admin) else { continue };
+        let items = status.summary.items;
+        let peers =
+            status.nodes.iter().filter(|peer| peer.link == Link::Up).filter_map(|peer| peer.summary.as_ref());
+        let total = peers.filter(|peer| peer.state == State::Ready).map(|peer| peer.items).max();
+        if let Some(error) = status.store_error {
+            problems = vec![error];
+        } else if status.summary.state == State::Ready && total.is_some() {
+            eprintln!("Copied: {items} items.");
+            status.differences.iter().for_each(|text| eprintln!("Warning: {text}."));
+            return Ok(());
+        } else {
+            // The advice for a node that is starting would begin a cluster without data.
+            problems = status.problems.into_iter().filter(|text| !text.contains("--authoritative")).collect();
+        }
+        if items != progress.0 {
+            progress = (items, Instant::now());
+        }
+        if printed.elapsed() >= LINE_INTERVAL {
+            printed = Instant::now();
+            match total {
+                Some(total) => eprintln!(
+                    "Copying: {items} of about {total} items, {} %.",
+                    (100 * items / total.max(1)).min(99)
+                ),
+                None => eprintln!("Waiting for a link with a node that is ready."),
+            }
+        }
+    }
+    bail!("nothing more arrives\n  {}", problems.join("\n  "))
+}

@@ -1,0 +1,296 @@
+//! `hongyan node join`: redeems an invitation, and writes the files with which this node belongs to the cluster.
+//!
+//! Invariants: the key is on disk before the issuer sees it, so an interrupted join can be repeated. A directory with other data is not changed.
+
+use super::copying;
+use crate::{
+    cli::{UsageError, output, restore},
+    node::{
+        Storage,
+        membership::{
+            address,
+            request::{self, Admission, Request},
+        },
+        upkeep::cluster_files,
+    },
+};
+use anyhow::{Context as _, anyhow, bail, ensure};
+use clap::{Args, value_parser};
+use hongyan_backup::Restore;
+use hongyan_config::{
+    self as config, Config, Loaded, Sources, Stored,
+    cluster::{self, Settings},
+    keys::Key,
+};
+use hongyan_mesh::trust::{Invitation, NodeKey, ROSTER, Roster};
+use hongyan_support::disk;
+use std::{
+    fs::{self, File},
+    io::{self, BufRead as _, IsTerminal as _, Read as _},
+    os::unix::fs::MetadataExt as _,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+const MAX_INPUT: u64 = 64 << 10;
+
+/// Options of `hongyan node join`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Arguments {
+    /// Public name or IP address of this machine. If the cluster uses tls.domains, a name also gets a certificate
+    #[arg(long)]
+    host: Option<String>,
+    /// UDP port of this node for links
+    #[arg(long, default_value_t = cluster::DEFAULT_PORT, value_parser = value_parser!(u16).range(1..))]
+    port: u16,
+    /// URL at which browsers reach this node through a proxy. The node then gets no certificate
+    #[arg(long)]
+    url: Option<String>,
+    /// Region of this node, which clients see
+    #[arg(long)]
+    region: Option<String>,
+    /// Begin with this backup of another node of the cluster, and copy only the rest
+    #[arg(long, value_name = "DIRECTORY")]
+    backup: Option<PathBuf>,
+}
+
+pub(super) fn run(arguments: &Arguments, config: &Config, sources: &Sources) -> anyhow::Result<()> {
+    let invitation = read_invitation()?;
+    let node = invitation.node();
+    let has_joined = config.managed && config.node == node && is_of(&config.data, &invitation)?;
+    if super::local_status(config).is_ok() || hongyan_store::is_open(&config.store_directory()) {
+        ensure!(
+            has_joined,
+            "a node is running in {}. A node with other data never joins. Stop it, and move its data away",
+            config.data.display()
+        );
+        return Ok(output::line(&format!("{node} has already joined, and is running. See: hongyan status"))?);
+    }
+    if has_joined {
+        eprintln!(
+            "{node} continues with the settings of its first attempt, which are in {}.",
+            config.cluster_directory().join(cluster::SETTINGS).display()
+        );
+        become_owner(&config.data)?;
+    } else {
+        let own = config::load_with(sources, Stored::Nowhere)?;
+        check_settings(arguments, &own, node)?;
+        prepare_data(arguments, config, &invitation)?;
+        enrol(arguments, &own.config, sources, &invitation)?;
+    }
+    disk::remove(&cluster_files::joining(config))?;
+    disk::sync(&config.data)?;
+    let config = config::load(sources)?.config;
+    copying::run(&config)?;
+    output::line(&format!(
+        "{node} has joined, and has all messages. Start it now: systemctl enable --now hongyan"
+    ))?;
+    Ok(output::line(&match &*config.mesh.public_url {
+        "" => "Browsers do not learn of this node until you set mesh.public_url.".into(),
+        url => format!("Browsers will reach it at {url}"),
+    })?)
+}
+
+fn read_invitation() -> anyhow::Result<Invitation> {
+    let mut input = io::stdin().lock().take(MAX_INPUT);
+    let mut bytes = Vec::new();
+    // Without its zero bytes, ASCII in UTF-16 is ASCII.
+    let parse = |bytes: &[u8]| Invitation::parse(&String::from_utf8_lossy(bytes).replace('\0', ""));
+    if io::stdin().is_terminal() {
+        eprintln!("Paste the invitation, and press Enter:");
+        while input.read_until(b'\n', &mut bytes)? > 1 && parse(&bytes).is_err() {
+            eprintln!("That is not a whole invitation yet. Paste the rest, or press Enter to give up:");
+        }
+    } else {
+        input.read_to_end(&mut bytes)?;
+    }
+    Ok(parse(&bytes).map_err(|error| UsageError(error.to_string()))?)
+}
+
+/// Whether a data directory or a backup belongs to the cluster of an invitation.
+fn is_of(data: &Path, invitation: &Invitation) -> anyhow::Result<bool> {
+    Ok(Roster::load(&data.join(cluster::DIRECTORY))?.cluster() == Some(invitation.cluster))
+}
+
+impl Arguments {
+    /// The settings that options stand for.
+    fn settings(&self) -> anyhow::Result<Settings> {
+        let mut settings = Settings::new();
+        for (option, name, text) in
+            [("--url", "mesh.public_url", &self.url), ("--region", "region", &self.region)]
+        {
+            let Some((key, text)) = Key::find(name).zip(text.as_deref()) else { continue };
+            let value = key.kind.parse(text.trim_end_matches('/'));
+            ensure!(key.kind.allows(&value), UsageError(format!("{option} must be {}", key.kind.allowed())));
+            settings.insert(name.into(), value);
+        }
+        Ok(settings)
+    }
+
+    fn link_port(&self, config: &Config) -> u16 {
+        config.mesh.listen.map_or(self.port, |address| address.port())
+    }
+}
+
+/// Finds mistakes before the invitation is used.
+fn check_settings(
+    arguments: &Arguments,
+    Loaded { config, origins }: &Loaded,
+    node: &str,
+) -> anyhow::Result<()> {
+    for (key, is_wrong) in [("node", config.node != node), ("mesh.listen", config.mesh.listen.is_none())] {
+        if let Some(origin) = origins.get(key).filter(|_| is_wrong) {
+            bail!(UsageError(format!(
+                "{key} ({origin}) keeps this machine from joining as {node}. Remove that setting"
+            )));
+        }
+    }
+    let port = arguments.link_port(config);
+    address::link_settings(
+        node,
+        &address::endpoint(arguments.host.as_deref().unwrap_or("localhost"), port)?,
+        port,
+    )?;
+    arguments.settings().map(drop)
+}
+
+/// Makes sure that the data directory is empty, or is an unused backup of the cluster. Restores `--backup`.
+fn prepare_data(arguments: &Arguments, config: &Config, invitation: &Invitation) -> anyhow::Result<()> {
+    let data = &config.data;
+    let is_empty = Restore::check_target(data).is_ok();
+    let has_store = hongyan_store::exists(&config.store_directory());
+    let is_interrupted = cluster_files::joining(config).exists() && !config.managed;
+    let is_unused = !hongyan_backup::was_opened(data) && (has_store || is_interrupted);
+    let has_only_leftovers = is_interrupted && !has_store && !config::apps_file::path(data).exists();
+    ensure!(
+        is_empty || has_only_leftovers || is_unused && is_of(data, invitation)?,
+        "{} has other data, and such a node never joins. Move its content away, or use an empty directory",
+        data.display()
+    );
+    if let Some(backup) = arguments.backup.as_deref().filter(|_| is_empty) {
+        ensure!(config.store.url.is_empty(), "--backup needs the embedded store, but store.url is set");
+        let manifest = restore::manifest(backup)?;
+        ensure!(
+            is_of(backup, invitation)?,
+            "{} is a backup of another cluster, or is older than the first invitation. Make a new one with: hongyan backup",
+            backup.display()
+        );
+        ensure!(
+            !hongyan_store::is_incomplete(&config::store_directory(backup)),
+            "the store of this backup has lost data in a repair. Use that of another node"
+        );
+        let manifest = manifest.context("the backup has no manifest")?;
+        if let Some(lacks) = &manifest.header.lacks {
+            bail!("the backup is not complete: {lacks}. Use another one");
+        }
+        eprintln!("Restoring the backup.");
+        let is_public = |name: &Path| !name.starts_with(cluster::DIRECTORY) || name.ends_with(ROSTER);
+        restore::selected(&manifest, backup, config, &is_public)?;
+    }
+    disk::create_directory(data).with_context(|| format!("cannot create {}", data.display()))?;
+    become_owner(data)?;
+    Ok(hongyan_backup::adopt(data)?)
+}
+
+/// If root runs the command, continues as the owner of the data directory, so that the node can use the new files.
+fn become_owner(data: &Path) -> anyhow::Result<()> {
+    let owner = fs::metadata(data)?;
+    if !rustix::process::geteuid().is_root() || owner.uid() == 0 {
+        return Ok(());
+    }
+    // The threads that this one starts inherit its user.
+    #[cfg(target_os = "linux")]
+    {
+        use rustix::{
+            fs::{Gid, Uid},
+            thread,
+        };
+        thread::set_thread_groups(&[])?;
+        thread::set_thread_gid(Gid::from_raw(owner.gid()))?;
+        Ok(thread::set_thread_uid(Uid::from_raw(owner.uid()))?)
+    }
+    #[cfg(not(target_os = "linux"))]
+    bail!("run this command as the owner of {}", data.display())
+}
+
+/// Identifies the database in `store.url`, if it has data.
+fn used_database(config: &Config) -> anyhow::Result<Option<u64>> {
+    if config.store.url.is_empty() {
+        return Ok(None);
+    }
+    let storage = Storage::open(config, &Arc::default())?;
+    let is_used = !storage.store().state()?.vector.is_empty();
+    Ok(storage.shared_id().filter(|_| is_used))
+}
+
+/// Redeems the invitation, and writes the result. `config` has no stored settings.
+fn enrol(
+    arguments: &Arguments,
+    config: &Config,
+    sources: &Sources,
+    invitation: &Invitation,
+) -> anyhow::Result<()> {
+    let lock = File::open(&config.data)?;
+    ensure!(
+        !matches!(lock.try_lock(), Err(fs::TryLockError::WouldBlock)),
+        "another command is writing to {}",
+        config.data.display()
+    );
+    let request = Request {
+        host: arguments.host.clone().or_else(|| address::known_host(config)),
+        port: arguments.link_port(config),
+        level: hongyan_core::replica::LEVEL,
+        database: used_database(config)?,
+        files: request::files(config)?,
+    };
+    let node = invitation.node();
+    let joining = cluster_files::joining(config);
+    let key = NodeKey::open(&joining, node)?;
+    eprintln!("Joining as {node} through {}.", invitation.address);
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    let answer = runtime.block_on(invitation.redeem(&key, &serde_json::to_vec(&request)?))?;
+    let answer: Result<Admission, String> =
+        serde_json::from_slice(&answer).context("the versions of both nodes do not match")?;
+    let admission = answer.map_err(|why| anyhow!(why))?;
+
+    let settings = settings(arguments, config, node, &admission)?;
+    cluster::store(&joining, &settings, admission.is_local)?;
+    config::load_with(sources, Stored::In(&joining))
+        .context("the settings of this machine do not fit those of the cluster")?;
+
+    let target = config.cluster_directory();
+    // A restored backup has the keys of its node.
+    disk::remove(&target.join(cluster::SETTINGS))?;
+    admission.roster.save(&target)?;
+    for entry in fs::read_dir(&target)? {
+        let path = entry?.path();
+        if !path.ends_with(ROSTER) {
+            disk::remove(&path)?;
+        }
+    }
+    key.install(&target, node, &admission.certificate)?;
+    if hongyan_store::exists(&config.store_directory()) {
+        disk::replace(&cluster_files::required_file(config), admission.stored.as_bytes())?;
+    }
+    Ok(cluster::store(&target, &settings, admission.is_local)?)
+}
+
+/// The settings that the node stores.
+fn settings(
+    arguments: &Arguments,
+    config: &Config,
+    node: &str,
+    admission: &Admission,
+) -> anyhow::Result<Settings> {
+    let mut settings = admission.settings.clone();
+    settings.retain(|name, _| Key::find(name).is_some_and(|key| key.is_shared() && !key.is_path()));
+    settings.extend(address::link_settings(node, &admission.address, arguments.link_port(config))?);
+    settings.extend(arguments.settings()?);
+    let uses_acme =
+        settings.contains_key("tls.accept_terms") && arguments.url.is_none() && config.tls_files().is_none();
+    let host = arguments.host.as_ref().map(|host| host.trim_end_matches('.').to_ascii_lowercase());
+    if let Some(domain) = host.filter(|host| uses_acme && config::is_domain(host)) {
+        settings.insert("tls.domains".into(), vec![domain].into());
+    }
+    Ok(settings)
+}

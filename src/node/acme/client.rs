@@ -1,0 +1,237 @@
+//! Requests to the certificate authority, and what its errors mean.
+
+use super::{
+    challenges::Challenges,
+    now,
+    schedule::{Cause, Failure},
+    write,
+};
+use anyhow::Context as _;
+use axum::http::{Request, header};
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use hongyan_config::{Config, TlsConfig};
+use instant_acme::{
+    Account, AccountCredentials, AuthorizationStatus, BodyWrapper, BytesResponse, CertificateIdentifier,
+    ChallengeType, Error, HttpClient, Identifier, NewAccount, NewOrder, Order, OrderStatus, RetryPolicy,
+};
+use parking_lot::Mutex;
+use rustls::pki_types::CertificateDer;
+use std::{
+    path::PathBuf,
+    sync::Arc,
+    time::{Duration, UNIX_EPOCH},
+};
+
+const TIMEOUT: Duration = Duration::from_secs(30);
+const MAX_BODY: usize = 1 << 20;
+const POLLING: RetryPolicy = RetryPolicy::new().timeout(Duration::from_secs(180));
+/// Seconds until the authority is asked again when to renew: the least, the default and the most (RFC 9773, 4.3).
+const SUGGESTION_PAUSES: (u64, u64, u64) = (60, 6 * 3_600, 86_400);
+
+#[derive(Clone)]
+struct Transport {
+    http: Arc<hongyan_http::Client>,
+    /// The `Retry-After` of the latest response, in seconds since 1970.
+    retry_at: Arc<Mutex<Option<u64>>>,
+}
+
+impl HttpClient for Transport {
+    fn request(
+        &self,
+        request: Request<BodyWrapper<Bytes>>,
+    ) -> BoxFuture<'static, Result<BytesResponse, Error>> {
+        let this = self.clone();
+        Box::pin(async move {
+            let (head, body) = request.into_parts();
+            let body = axum::body::to_bytes(axum::body::Body::new(body), MAX_BODY)
+                .await
+                .map_err(|error| Error::Other(error.into()))?;
+            let response = this.http.send(Request::from_parts(head, body), TIMEOUT, MAX_BODY).await;
+            let (parts, body) = response.map_err(|error| Error::Other(error.into()))?.into_parts();
+            *this.retry_at.lock() =
+                parts.headers.get(header::RETRY_AFTER).and_then(|value| retry_time(value.to_str().ok()?));
+            Ok(BytesResponse { parts, body: Box::new(body) })
+        })
+    }
+}
+
+fn retry_time(text: &str) -> Option<u64> {
+    let date = || Some(httpdate::parse_http_date(text).ok()?.duration_since(UNIX_EPOCH).ok()?.as_secs());
+    text.parse().ok().map(|seconds| now().saturating_add(seconds)).or_else(date)
+}
+
+/// The last part of an error's type, such as `dns`.
+fn kind(error: &Error) -> Option<&str> {
+    let Error::Api(problem) = error else { return None };
+    problem.r#type.as_deref()?.rsplit(':').next()
+}
+
+pub(super) struct Client {
+    config: TlsConfig,
+    domains: Vec<Identifier>,
+    transport: Transport,
+    account_file: PathBuf,
+}
+
+impl Client {
+    pub fn new(config: &Config, domains: Vec<String>) -> anyhow::Result<Self> {
+        let ca = &config.tls.acme_ca;
+        let roots = (!ca.as_os_str().is_empty()).then(|| hongyan_pem::certificates(ca)).transpose();
+        let extra_roots =
+            roots.with_context(|| format!("tls.acme_ca = {}", ca.display()))?.unwrap_or_default();
+        let http = hongyan_http::Client::new(hongyan_http::Options {
+            extra_roots,
+            use_proxy: true,
+            ..Default::default()
+        });
+        Ok(Self {
+            config: config.tls.clone(),
+            domains: domains.into_iter().map(Identifier::Dns).collect(),
+            transport: Transport { http: http.into(), retry_at: Arc::default() },
+            account_file: config.acme_certificate().with_file_name("account.json"),
+        })
+    }
+
+    /// The stored account. Creates one if there is none for this authority and mail address.
+    async fn account(&self) -> Result<Account, Error> {
+        let TlsConfig { acme_url, email, accept_terms, .. } = &self.config;
+        let builder = Account::builder_with_http(Box::new(self.transport.clone()));
+        let stored = tokio::fs::read(&self.account_file).await.unwrap_or_default();
+        if let Ok((url, address, credentials)) =
+            serde_json::from_slice::<(String, String, AccountCredentials)>(&stored)
+            && (&url, &address) == (acme_url, email)
+        {
+            return builder.from_credentials(credentials).await;
+        }
+        let mailto = format!("mailto:{}", email.trim_start_matches("mailto:"));
+        let contact: &[&str] = if email.is_empty() { &[] } else { &[&mailto] };
+        let new = NewAccount { contact, terms_of_service_agreed: *accept_terms, only_return_existing: false };
+        let (account, credentials) = builder.create(&new, acme_url.clone(), None).await?;
+        let saved = write(&self.account_file, serde_json::to_string(&(acme_url, email, credentials))?).await;
+        saved.map(|()| account).map_err(|error| Error::Other(error.into()))
+    }
+
+    /// When the authority wants a certificate renewed, and after how many seconds to ask again.
+    pub async fn suggestion(&self, certificate: &CertificateDer<'_>) -> (Option<u64>, u64) {
+        let (least, default, most) = SUGGESTION_PAUSES;
+        let ask = async {
+            let id = CertificateIdentifier::try_from(certificate).ok()?;
+            let (info, pause) = self.account().await.ok()?.renewal_info(&id).await.ok()?;
+            let start = u64::try_from(info.suggested_window.start.unix_timestamp()).ok()?;
+            let length =
+                u64::try_from(info.suggested_window.end.unix_timestamp()).ok()?.checked_sub(start)?;
+            // The signature at the end of a certificate is random, and stays the same between two questions.
+            let offset = u64::from_be_bytes(*certificate.last_chunk()?).checked_rem(length)?;
+            Some((Some(start + offset), pause.as_secs().clamp(least, most)))
+        };
+        ask.await.unwrap_or((None, default))
+    }
+
+    /// Orders a certificate. Returns its key and its chain in PEM format.
+    pub async fn order(
+        &self,
+        challenges: &Challenges,
+        old: Option<&CertificateDer<'_>>,
+    ) -> Result<String, Failure> {
+        let order = async {
+            let mut order = match self.begin(old).await {
+                Err(error) if matches!(kind(&error), Some("accountDoesNotExist" | "unauthorized")) => {
+                    tokio::fs::remove_file(&self.account_file).await.map_err(|_| error)?;
+                    self.begin(None).await?
+                }
+                order => order?,
+            };
+            validate(&mut order, challenges).await?;
+            let key = order.finalize().await?;
+            Ok(format!("{key}\n{}", order.poll_certificate(&POLLING).await?))
+        };
+        order.await.map_err(|error| self.explain(&error))
+    }
+
+    async fn begin(&self, old: Option<&CertificateDer<'_>>) -> Result<Order, Error> {
+        let account = self.account().await?;
+        // A replacement is exempt from rate limits, but an authority can refuse to count it as one.
+        if let Some(id) = old.and_then(|old| CertificateIdentifier::try_from(old).ok()) {
+            match account.new_order(&NewOrder::new(&self.domains).replaces(id)).await {
+                Err(error) if kind(&error) != Some("rateLimited") => {}
+                result => return result,
+            }
+        }
+        account.new_order(&NewOrder::new(&self.domains)).await
+    }
+
+    fn explain(&self, error: &Error) -> Failure {
+        let Error::Api(problem) = error else {
+            let text = format!(
+                "no valid answer from {} ({error}). Check tls.acme_url, and that this machine can reach it",
+                self.config.acme_url
+            );
+            return Failure { cause: Cause::Unreachable, text };
+        };
+        let retry_at = *self.transport.retry_at.lock();
+        let (cause, remedy) = match kind(error).unwrap_or_default() {
+            "rateLimited" => (
+                Cause::RateLimit(retry_at),
+                "This is a rate limit. Wait, or give this node a name of its own in tls.domains",
+            ),
+            "serverInternal" | "badNonce" => (Cause::Unreachable, "The fault is at the authority"),
+            "dns" => (
+                Cause::Refused,
+                "Create a DNS record (A or AAAA) for each name in tls.domains, then reload the service",
+            ),
+            "connection" => (
+                Cause::Refused,
+                "Check that the DNS records (A and AAAA) point to this machine and that TCP port 80 is open, then reload the service",
+            ),
+            "unauthorized" | "incorrectResponse" | "tls" => (
+                Cause::Refused,
+                "Another server answers on port 80 of this name. Correct the DNS records (A and AAAA) or the proxy, then reload the service",
+            ),
+            "caa" => (
+                Cause::Refused,
+                "Allow this authority in the CAA record of the domain, then reload the service",
+            ),
+            "invalidContact" | "unsupportedContact" => (Cause::Refused, "Correct tls.email"),
+            _ => (Cause::Refused, "Check tls.domains and tls.acme_url"),
+        };
+        let detail =
+            problem.detail.clone().unwrap_or_else(|| problem.to_string()).replace(char::is_control, " ");
+        Failure {
+            cause,
+            text: format!(
+                "the authority says \"{}\". {remedy}",
+                hongyan_support::text::shorten(&detail, 500)
+            ),
+        }
+    }
+}
+
+/// Proves to the authority that this node controls the names of an order.
+async fn validate(order: &mut Order, challenges: &Challenges) -> Result<(), Error> {
+    let mut authorizations = order.authorizations();
+    while let Some(mut authorization) = authorizations.next().await.transpose()? {
+        if authorization.status == AuthorizationStatus::Pending {
+            let mut challenge =
+                authorization.challenge(ChallengeType::Http01).ok_or(Error::Unsupported("HTTP-01"))?;
+            challenges.publish(challenge.key_authorization().as_str()).await;
+            challenge.set_ready().await?;
+        }
+    }
+    let error = match order.poll_ready(&POLLING).await {
+        Ok(OrderStatus::Ready) => return Ok(()),
+        Ok(_) => Error::Other("the order is invalid".into()),
+        Err(error @ Error::Api(_)) if kind(&error) != Some("rateLimited") => error,
+        Err(error) => return Err(error),
+    };
+    // Only the challenges have the cause.
+    let mut authorizations = order.authorizations();
+    while let Some(mut authorization) = authorizations.next().await.transpose()? {
+        if let Some(problem) =
+            authorization.refresh().await?.challenges.iter().find_map(|challenge| challenge.error.clone())
+        {
+            return Err(problem.into());
+        }
+    }
+    Err(error)
+}

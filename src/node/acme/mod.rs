@@ -1,0 +1,205 @@
+//! Gets and renews the certificate for `tls.domains` through ACME (RFC 8555).
+//!
+//! | file in `acme/` of the data directory | content |
+//! | --- | --- |
+//! | `certificate.pem` | a line that names the request, the key and the chain. [`Tls`] loads it |
+//! | `account.json` | the account of this node |
+//! | `attempts.json` | the backoff, which has to outlast restarts |
+
+mod challenges;
+mod client;
+mod schedule;
+
+use super::{
+    tls::Tls,
+    upkeep::{blocking, now},
+};
+use crate::{certificate::Identity, services::Services};
+use anyhow::Context as _;
+use challenges::Challenges;
+use client::Client;
+use hongyan_config::Config;
+use hongyan_hub::{Hub, supervisor::Supervisor};
+use hongyan_support::{calendar, disk};
+use parking_lot::Mutex;
+use rustls::pki_types::CertificateDer;
+use schedule::{Attempts, Cause, Failure};
+use std::{
+    ops::Range,
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::Duration,
+};
+use tokio::sync::watch;
+use tracing::{error, info};
+
+/// Longest time without a look at the clock and the files, in seconds.
+const MAX_SLEEP: u64 = 60;
+/// How long the first order waits for the links, over which other nodes get its challenges.
+const LINKS_TIME: Duration = Duration::from_secs(10);
+
+pub(super) struct Acme {
+    config: Config,
+    hub: Hub,
+    tls: Tls,
+    client: Client,
+    challenges: Arc<Challenges>,
+    /// Names the authority and the domains.
+    request: String,
+    problem: Mutex<Option<String>>,
+}
+
+/// The stored certificate.
+struct Issued {
+    certificate: CertificateDer<'static>,
+    /// In seconds since 1970.
+    validity: Range<u64>,
+}
+
+async fn write(path: &Path, text: String) -> anyhow::Result<()> {
+    let written = blocking(&path.to_owned(), move |path| disk::replace_private(&path, text.as_bytes())).await;
+    written.with_context(|| format!("cannot write {}", path.display()))
+}
+
+impl Acme {
+    /// `None` without `tls.domains`.
+    pub fn new(config: &Config, services: &Services, tls: Option<&Tls>) -> anyhow::Result<Option<Arc<Self>>> {
+        let Some((tls, address)) = tls.zip(config.tls.challenge_address()) else { return Ok(None) };
+        let mut domains = config.tls.domains.clone();
+        domains.sort();
+        domains.dedup();
+        Ok(Some(Arc::new(Self {
+            config: config.clone(),
+            hub: services.hub.clone(),
+            tls: tls.clone(),
+            challenges: Challenges::new(config, address, &services.calls),
+            request: format!("# {} from {}", domains.join(", "), config.tls.acme_url),
+            client: Client::new(config, domains)?,
+            problem: Mutex::new((!tls.is_loaded()).then(|| {
+                format!("{} has no certificate for tls.domains yet, and is requesting one", config.node)
+            })),
+        })))
+    }
+
+    pub fn tasks(self: &Arc<Self>, tasks: &mut Supervisor, reloaded: watch::Receiver<Config>) {
+        tasks.spawn("challenges", &self.challenges, Challenges::serve);
+        tasks.spawn("acme", &(self.clone(), reloaded), |(this, reloaded)| this.run(reloaded));
+    }
+
+    pub fn problems(&self) -> impl Iterator<Item = String> {
+        self.challenges.problem().into_iter().chain(self.problem.lock().clone())
+    }
+
+    /// Whether clients can connect.
+    pub fn has_certificate(&self) -> bool {
+        self.tls.is_loaded()
+    }
+
+    fn attempts_file(&self) -> PathBuf {
+        self.config.acme_certificate().with_file_name("attempts.json")
+    }
+
+    /// `None` if the file is missing or damaged, or is for other domains or from another authority. Blocks.
+    fn issued(&self) -> Option<Issued> {
+        let path = self.config.acme_certificate();
+        std::fs::read_to_string(&path).ok()?.lines().next().filter(|line| *line == self.request)?;
+        let certificate = Identity::load(&path, &path).ok()?.certified().cert.first()?.clone();
+        let times = x509_parser::parse_x509_certificate(&certificate).ok()?.1.validity().clone();
+        Some(Issued {
+            certificate,
+            validity: times.not_before.timestamp().try_into().ok()?
+                ..times.not_after.timestamp().try_into().ok()?,
+        })
+    }
+
+    /// Never returns. A reload of the configuration ends the backoff.
+    async fn run(self: Arc<Self>, mut reloaded: watch::Receiver<Config>) {
+        let began = tokio::time::Instant::now();
+        while !self.hub.is_ready() && began.elapsed() < LINKS_TIME {
+            tokio::time::sleep(LINKS_TIME / 100).await;
+        }
+        let stored = tokio::fs::read(self.attempts_file()).await.unwrap_or_default();
+        let mut attempts = Attempts::load(&stored, &self.request, now());
+        // When the authority suggests to renew, and when to ask it again.
+        let (mut suggested, mut ask_at) = (None, 0);
+        loop {
+            let issued = blocking(&self, |this| anyhow::Ok(this.issued())).await.unwrap_or_default();
+            let due = |suggested| {
+                issued.as_ref().map_or(0, |issued| schedule::renewal(&issued.validity, suggested))
+            };
+            if let Some(issued) = issued.as_ref().filter(|_| now() >= ask_at) {
+                let (time, pause) = self.client.suggestion(&issued.certificate).await;
+                suggested = time.or(suggested);
+                ask_at = now() + pause;
+            }
+            let due = due(suggested);
+            let next = due.max(attempts.next(issued.is_some()));
+            *self.problem.lock() =
+                self.describe(issued.as_ref(), attempts.error.as_deref().filter(|_| due <= now()), next);
+            if next <= now() && self.challenges.is_listening() {
+                if self.attempt(&mut attempts, issued.as_ref()).await {
+                    (suggested, ask_at) = (None, 0);
+                }
+                continue;
+            }
+            tokio::select! {
+                () = tokio::time::sleep(Duration::from_secs(next.saturating_sub(now()).clamp(1, MAX_SLEEP))) => {}
+                Ok(()) = reloaded.changed() => {
+                    attempts.hurry();
+                    ask_at = 0;
+                }
+            }
+        }
+    }
+
+    fn describe(&self, issued: Option<&Issued>, error: Option<&str>, next: u64) -> Option<String> {
+        let time = |seconds: u64| calendar::format(seconds.cast_signed());
+        let node = &self.config.node;
+        let state = match issued.map(|issued| &issued.validity) {
+            None => format!("{node} has no certificate for tls.domains"),
+            Some(validity) if validity.end <= now() => {
+                format!("the certificate of {node} for tls.domains has expired")
+            }
+            Some(validity) => error.map(|_| {
+                format!("{node} cannot renew its certificate, which expires at {} UTC", time(validity.end))
+            })?,
+        };
+        Some(match error {
+            Some(error) => format!("{state}: {error}. The next attempt is at {} UTC", time(next)),
+            None => format!("{state}, and is requesting one"),
+        })
+    }
+
+    /// Returns whether there is a new certificate.
+    async fn attempt(&self, attempts: &mut Attempts, old: Option<&Issued>) -> bool {
+        let save =
+            async |attempts: &Attempts| write(&self.attempts_file(), serde_json::to_string(attempts)?).await;
+        let order = async {
+            // Counts as failed if the process ends meanwhile. It also shows that the result can be stored.
+            let mut interrupted = attempts.clone();
+            interrupted.failed(
+                now(),
+                Failure { cause: Cause::Unreachable, text: "the last attempt was interrupted".into() },
+            );
+            save(&interrupted).await?;
+            let pem = self.client.order(&self.challenges, old.map(|old| &old.certificate)).await?;
+            write(&self.config.acme_certificate(), format!("{}\n{pem}", self.request)).await?;
+            Ok::<_, Failure>(self.issued().context("the authority's certificate cannot be used")?)
+        };
+        match order.await {
+            Ok(issued) => {
+                info!(domains = self.config.tls.domains.join(", "), "certificate issued");
+                attempts.succeeded(now(), &issued.validity);
+                // Its own task tries again, and logs errors.
+                let _ = blocking(&self.tls, |tls| tls.renew()).await;
+            }
+            Err(failure) => {
+                error!(error = failure.text, "cannot get a certificate for tls.domains");
+                attempts.failed(now(), failure);
+            }
+        }
+        // The next attempt reports such an error.
+        let _ = save(attempts).await;
+        attempts.error.is_none()
+    }
+}

@@ -1,0 +1,114 @@
+//! Decides when to order a certificate. Times are in seconds since 1970.
+
+use serde::{Deserialize, Serialize};
+use std::ops::Range;
+
+const HOUR: u64 = 3_600;
+/// The longest rate limit of Let's Encrypt.
+const WEEK: u64 = 168 * HOUR;
+
+/// Why an order has failed.
+pub(super) enum Cause {
+    /// The authority has not answered.
+    Unreachable,
+    /// It has refused the order, or the result cannot be used.
+    Refused,
+    /// It accepts no order until this time.
+    RateLimit(Option<u64>),
+}
+
+pub(super) struct Failure {
+    pub cause: Cause,
+    /// The cause and the remedy.
+    pub text: String,
+}
+
+impl From<anyhow::Error> for Failure {
+    fn from(error: anyhow::Error) -> Self {
+        Self { cause: Cause::Refused, text: format!("{error:#}") }
+    }
+}
+
+/// When to renew: as the authority suggests, otherwise after two thirds of the lifetime.
+pub(super) fn renewal(validity: &Range<u64>, suggested: Option<u64>) -> u64 {
+    let lifetime = validity.end.saturating_sub(validity.start);
+    suggested.unwrap_or(validity.end - lifetime / 3).min(validity.end - lifetime / 10)
+}
+
+/// The result of the latest orders.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Attempts {
+    request: String,
+    failures: u32,
+    not_before: u64,
+    is_limited: bool,
+    /// `None` after a success.
+    pub error: Option<String>,
+}
+
+impl Attempts {
+    /// Begins anew if the JSON is damaged, is for another request, or was written with a wrong clock.
+    pub fn load(json: &[u8], request: &str, now: u64) -> Self {
+        let stored = serde_json::from_slice::<Self>(json).ok();
+        let valid = stored.filter(|stored| stored.request == request && stored.not_before <= now + WEEK);
+        valid.unwrap_or_else(|| Self { request: request.into(), ..Self::default() })
+    }
+
+    /// The earliest time of the next order.
+    pub const fn next(&self, has_certificate: bool) -> u64 {
+        if has_certificate || self.error.is_some() { self.not_before } else { 0 }
+    }
+
+    pub fn failed(&mut self, now: u64, Failure { cause, text }: Failure) {
+        let pause = |first: u64| (first * 3_u64.pow(self.failures.min(8))).min(HOUR);
+        self.not_before = match cause {
+            Cause::Unreachable => now + pause(5),
+            // Let's Encrypt allows five failed validations of a name per hour.
+            Cause::Refused => now + pause(120),
+            Cause::RateLimit(until) => until.unwrap_or(now + HOUR).clamp(now + pause(5), now + WEEK),
+        };
+        self.is_limited = matches!(cause, Cause::RateLimit(_));
+        self.failures = self.failures.saturating_add(1);
+        self.error = Some(text);
+    }
+
+    /// With a wrong clock, a new certificate can be due at once, so the next order has to wait.
+    pub fn succeeded(&mut self, now: u64, validity: &Range<u64>) {
+        let pause = (validity.end.saturating_sub(validity.start) / 10).clamp(1, 12 * HOUR);
+        *self =
+            Self { request: std::mem::take(&mut self.request), not_before: now + pause, ..Self::default() };
+    }
+
+    /// An operator has removed the cause. A rate limit stays.
+    pub const fn hurry(&mut self) {
+        if !self.is_limited {
+            self.not_before = 0;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_suggestion_counts_unless_it_is_too_late() {
+        assert_eq!([None, Some(110), Some(900)].map(|time| renewal(&(100..190), time)), [160, 110, 181]);
+    }
+
+    #[test]
+    fn refused_orders_stay_within_the_limit_across_restarts() {
+        let mut attempts = Attempts::load(b"", "a", 0);
+        let mut count = 0;
+        for now in 0..HOUR {
+            attempts = Attempts::load(&serde_json::to_vec(&attempts).unwrap(), "a", now);
+            if attempts.next(false) <= now {
+                attempts.failed(now, Failure { cause: Cause::Refused, text: String::new() });
+                count += 1;
+            }
+        }
+        assert_eq!(count, 4);
+        assert_eq!(Attempts::load(&serde_json::to_vec(&attempts).unwrap(), "b", 0).next(false), 0);
+    }
+}

@@ -1,0 +1,69 @@
+//! Adds the problems of the linked nodes to the status of this one.
+
+use super::Collector;
+use crate::node::status::{State, Status};
+use futures_util::future::join_all;
+use hongyan_console::{Node as _, REPORT};
+use hongyan_hub::peer_calls::CallError;
+use serde::Deserialize;
+use std::time::Duration;
+
+/// Longer than a node waits for its state machine, and shorter than commands wait for the status.
+const TIMEOUT: Duration = Duration::from_millis(2_500);
+
+#[derive(Deserialize)]
+struct Report {
+    problems: Vec<Reported>,
+}
+
+#[derive(Deserialize)]
+struct Reported {
+    kind: String,
+    text: String,
+}
+
+impl Reported {
+    /// Whether a problem of this node already says it.
+    fn is_repeated(&self, own: &[String]) -> bool {
+        match &*self.kind {
+            // This node compares itself with all others.
+            "apps_differ" | "settings_differ" => true,
+            "no_link" => own.iter().any(|text| text.split(": ").next() == self.text.split(": ").next()),
+            _ => own.contains(&self.text),
+        }
+    }
+}
+
+impl Collector {
+    /// The status with the problems of all linked nodes.
+    pub(super) async fn collect_all(&self) -> Status {
+        let calls = &self.services.calls;
+        // A drain follows the status, and must not wait for other nodes.
+        let peers = if self.state() == State::Draining { Vec::new() } else { calls.linked() };
+        let answers =
+            join_all(peers.iter().map(|peer| calls.call::<_, Option<String>>(*peer, REPORT, &(), TIMEOUT)))
+                .await;
+        let mut status = self.collect().await;
+        let own = status.problems.clone();
+        for (peer, answer) in peers.into_iter().zip(answers) {
+            let name = self.name(peer);
+            if answer == Err(CallError::UnknownService) || !status.is_linked(&name) {
+                continue;
+            }
+            let Some(report) =
+                answer.ok().flatten().and_then(|json| serde_json::from_str::<Report>(&json).ok())
+            else {
+                status
+                    .problems
+                    .push(format!("{name} has not said whether it has problems. Run hongyan status there"));
+                continue;
+            };
+            for problem in report.problems {
+                if !problem.is_repeated(&own) {
+                    status.problems.push(format!("{name} reports: {}", problem.text));
+                }
+            }
+        }
+        status
+    }
+}

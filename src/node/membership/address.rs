@@ -1,0 +1,41 @@
+//! The address at which other nodes reach a new member.
+
+use anyhow::{Context as _, ensure};
+use hongyan_config::{BaseUrl, Config, cluster::Settings};
+use hongyan_support::{listen, names};
+use std::net::{IpAddr, SocketAddr};
+
+/// The host at which other nodes reach this one, as far as the configuration tells.
+pub(crate) fn known_host(config: &Config) -> Option<String> {
+    let without_port = |address: &str| match address.rsplit_once(':') {
+        Some((host, _)) if names::is_endpoint(address) => host.to_owned(),
+        _ => address.to_owned(),
+    };
+    let advertised = Some(without_port(&config.mesh.advertise)).filter(|host| !host.is_empty());
+    let bound = config.mesh.listen.map(|address| address.ip()).filter(|ip| !ip.is_unspecified());
+    advertised
+        .or(bound.map(|ip| ip.to_string()))
+        .or_else(|| BaseUrl::configured(config).map(|url| without_port(url.host())))
+}
+
+/// Host and port, as in `mesh.advertise`.
+pub(crate) fn endpoint(host: &str, port: u16) -> anyhow::Result<String> {
+    let address = host
+        .parse::<IpAddr>()
+        .map_or_else(|_| format!("{host}:{port}"), |ip| SocketAddr::new(ip, port).to_string());
+    ensure!(
+        names::is_endpoint(&address),
+        "--host {host} is not a host name or an IP address. Give a port with --port"
+    );
+    Ok(address)
+}
+
+/// The settings of a node that others reach at `address`. Fails if its port is taken.
+pub(crate) fn link_settings(node: &str, address: &str, port: u16) -> anyhow::Result<Settings> {
+    let loopback = address.parse::<SocketAddr>().ok().filter(|address| address.ip().is_loopback());
+    let listen = loopback.unwrap_or_else(|| listen::everywhere(port));
+    std::net::UdpSocket::bind(listen)
+        .with_context(|| format!("cannot use UDP port {port}. Select another one with --port"))?;
+    let values = [("node", node), ("mesh.advertise", address), ("mesh.listen", &listen.to_string())];
+    Ok(values.into_iter().map(|(key, value)| (key.into(), value.into())).collect())
+}

@@ -1,0 +1,178 @@
+//! Turns a single node into a cluster, creates invitations, and admits new nodes.
+
+use super::{
+    Membership, Parts, address, blocking,
+    request::{self, Admission, Request},
+};
+use anyhow::{Context as _, bail, ensure};
+use futures_util::{FutureExt as _, future::BoxFuture};
+use hongyan_config::{Stored, cluster};
+use hongyan_console::{Action, Actor, Code, Invite, Via};
+use hongyan_core::model::NodeId;
+use hongyan_hub::apps::cluster::Change;
+use hongyan_mesh::{Guest, Reception, certs, trust::Trust};
+use hongyan_support::disk;
+use serde_json::{Value, json};
+use std::{fs, sync::Arc, time::Duration};
+use tracing::info;
+
+const MAX_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
+
+impl Membership {
+    async fn check_invite(&self, Invite { node, seconds, .. }: &Invite) -> anyhow::Result<()> {
+        let hub = &self.parts.services.hub;
+        ensure!(
+            (1..=MAX_LIFETIME.as_secs()).contains(seconds),
+            "an invitation is valid for 1 second to 7 days"
+        );
+        certs::check_name(node)?;
+        let status = hub
+            .status()
+            .await
+            .filter(|status| status.ready)
+            .context("the node is not ready. See: hongyan status")?;
+        let known =
+            status.backlog.iter().map(|(id, _)| *id).chain([hub.node()]).any(|id| id == NodeId::of(node));
+        ensure!(
+            !known,
+            "the cluster already has a node {node}. Give the new machine a new name, also if it replaces {node}"
+        );
+        Ok(())
+    }
+
+    /// Gives a single node its keys and an address for links, and starts it again.
+    pub(super) async fn open_cluster(self: Arc<Self>, invite: Invite) -> anyhow::Result<Value> {
+        let _command = self.command.lock().await;
+        if self.parts.mesh.is_none() && !self.parts.lifecycle.restarts() {
+            self.check_invite(&invite).await?;
+            blocking(&self, move |this| this.write_cluster(&invite)).await?;
+            info!("the node starts again, to accept links of other nodes");
+            self.parts.lifecycle.restart();
+        }
+        Ok(json!({}))
+    }
+
+    fn write_cluster(&self, invite: &Invite) -> anyhow::Result<()> {
+        let Parts { config, sources, .. } = &self.parts;
+        let sources = sources.as_ref().context("this node cannot start again by itself")?;
+        let host = invite.host.clone().or_else(|| address::known_host(config));
+        let host = host
+            .context("add --host, with the name or IP address at which the new machine reaches this one")?;
+        let port = invite.port.unwrap_or(cluster::DEFAULT_PORT);
+        let address = address::endpoint(&host, port)?;
+        let settings = address::link_settings(&config.node, &address, port)?;
+        let new = config.cluster_directory().with_extension("new");
+        disk::remove(&new)?;
+        cluster::store(&new, &settings, config.local)?;
+        let next = hongyan_config::load_with(sources, Stored::In(&new))
+            .context("the node could not start again")?
+            .config;
+        ensure!(
+            next.node == config.node && next.data == config.data,
+            "the configuration was changed since the start. Restart the node first"
+        );
+        Trust::found(&new, &config.node, &address)?;
+        let directory = config.cluster_directory();
+        fs::rename(new, &directory).with_context(|| format!("cannot create {}", directory.display()))?;
+        Ok(disk::sync(&config.data)?)
+    }
+
+    pub(super) async fn create_invitation(self: Arc<Self>, invite: Invite) -> anyhow::Result<Value> {
+        let mesh = self.parts.mesh.as_ref().context("the node has no address for links yet. Try again")?;
+        let own = mesh.me().address.clone();
+        let (own_host, own_port) = own.rsplit_once(':').context("mesh.advertise has no port")?;
+        let address = address::endpoint(
+            invite.host.as_deref().unwrap_or(own_host),
+            invite.port.map_or_else(|| own_port.parse(), Ok)?,
+        )?;
+        ensure!(
+            *address == *own,
+            "this node has the address {own}. To change it, set mesh.advertise (and mesh.listen for another port), and restart the node"
+        );
+        let node = invite.node.clone();
+        let lifetime = Duration::from_secs(invite.seconds).min(MAX_LIFETIME);
+        let invitation = blocking(mesh.trust(), move |trust| trust.invite(&node, &address, lifetime)).await?;
+        self.check_invite(&invite).await?;
+        let shared = self.share_apps().await?;
+        Ok(json!({ "text": invitation.text(), "address": invitation.address, "shared": shared }))
+    }
+
+    /// Stores the configured apps in the cluster. Returns their keys.
+    async fn share_apps(&self) -> anyhow::Result<Vec<String>> {
+        let apps = &self.parts.apps;
+        let keys: Vec<_> =
+            apps.all().into_iter().filter(|(_, is_stored)| !is_stored).map(|(app, _)| app.key).collect();
+        for key in &keys {
+            apps.change(key, Change::Update { name: None, disabled: None, settings: None }).await?;
+        }
+        Ok(keys)
+    }
+
+    /// Fails if the node would not work in this cluster. Its invitation then stays valid.
+    async fn check_request(&self, request: &Request) -> anyhow::Result<()> {
+        let Parts { config, services, .. } = &self.parts;
+        ensure!(
+            request.level >= services.hub.level(),
+            "this version of Hongyan is too old for the cluster. Upgrade it"
+        );
+        ensure!(
+            request.database.is_none_or(|id| self.settings.has_database(id)),
+            "the database in store.url has data, and no running node of the cluster uses it. Use an empty one"
+        );
+        for (key, fingerprint) in blocking(config, |config| request::files(&config)).await? {
+            if request.files.get(&key) != Some(&fingerprint) {
+                bail!(
+                    "{} has a file in {key}. Put the same file on this machine, set {key}, and repeat the command",
+                    config.node
+                );
+            }
+        }
+        Ok(())
+    }
+
+    async fn admit(&self, guest: Guest, request: &[u8]) -> anyhow::Result<Admission> {
+        let Parts { config, services, mesh, .. } = &self.parts;
+        let request: Request =
+            serde_json::from_slice(request).context("the versions of both nodes do not match")?;
+        self.check_request(&request).await?;
+        let address =
+            address::endpoint(&request.host.unwrap_or_else(|| guest.from.to_string()), request.port)?;
+        let state = (mesh.as_ref().context("the node has no links")?.trust().clone(), address.clone());
+        let certificate =
+            blocking(&state, move |(trust, address)| trust.admit(&guest.node, &guest.key, &address)).await?;
+        self.share_apps().await?;
+        Ok(Admission {
+            address,
+            certificate,
+            roster: (*self.roster()).clone(),
+            settings: config.inherited(),
+            is_local: config.local,
+            stored: services.hub.read(|view| Ok(view.end.vector.to_string())).await?,
+        })
+    }
+}
+
+impl Reception for Membership {
+    fn answer(self: Arc<Self>, guest: Guest, request: Vec<u8>) -> BoxFuture<'static, Vec<u8>> {
+        let answer = async move {
+            let audit = self.audit.get().filter(|_| self.parts.services.hub.is_ready());
+            let audit = audit.ok_or_else(|| {
+                format!("{} is not ready. Repeat the command in a moment", self.parts.config.node)
+            })?;
+            let actor = Actor { who: guest.node.clone(), via: Via::Command, address: Some(guest.from) };
+            let action = Action {
+                action: "nodes.join".into(),
+                app: None,
+                target: format!("node={}", guest.node),
+                is_change: true,
+            };
+            let work = async {
+                self.admit(guest, &request)
+                    .await
+                    .map_err(|error| Code::Conflict.because(format_args!("{error:#}")))
+            };
+            audit.record(&actor, action, work).await.map_err(|error| error.message)
+        };
+        answer.map(|answer| serde_json::to_vec(&answer).unwrap_or_default()).boxed()
+    }
+}

@@ -1,0 +1,296 @@
+//! Grows and shrinks a cluster: what a running node does for `hongyan node`. `docs/decisions/joining.md` explains the design.
+
+pub(crate) mod address;
+mod inviting;
+mod removing;
+pub(crate) mod request;
+mod settings;
+
+use super::{
+    lifecycle::Lifecycle,
+    status::Status,
+    upkeep::{blocking, cluster_files},
+};
+use crate::services::Services;
+use anyhow::{Context as _, anyhow};
+use futures_util::{
+    FutureExt as _,
+    future::{BoxFuture, join_all},
+};
+use hongyan_config::{Config, Sources};
+use hongyan_console::{Audit, Invite, Problem, Remove};
+use hongyan_core::model::NodeId;
+use hongyan_hub::{apps::cluster::ClusterApps, peer_calls::Service, supervisor::Supervisor};
+use hongyan_mesh::{MeshHandle, trust::Roster};
+use parking_lot::Mutex;
+use serde_json::Value;
+use settings::Comparison;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::{Arc, OnceLock},
+    time::{Duration, Instant},
+};
+use tracing::{error, info};
+
+/// The request is the caller's roster. The answer says whether the result is on disk.
+const ROSTER: Service = Service(150);
+/// The answer is a new certificate for the caller.
+const RENEW: Service = Service(151);
+/// The caller has been drained, and other nodes have all its data.
+const DRAINED: Service = Service(152);
+const TIMEOUT: Duration = Duration::from_secs(3);
+const INTERVAL: Duration = Duration::from_millis(250);
+/// Time between two checks of the keys and certificates on disk, while they are right.
+const FILES_INTERVAL: Duration = Duration::from_secs(60);
+
+/// What [`Membership`] uses.
+pub(super) struct Parts {
+    pub config: Config,
+    /// `None` if the node cannot start again by itself.
+    pub sources: Option<Sources>,
+    pub services: Arc<Services>,
+    pub apps: Arc<ClusterApps>,
+    pub lifecycle: Arc<Lifecycle>,
+    pub mesh: Option<MeshHandle>,
+    /// Identifies its database, if it has one.
+    pub store: Option<u64>,
+}
+
+pub(super) struct Membership {
+    parts: Parts,
+    pub settings: Arc<Comparison>,
+    pub audit: OnceLock<Arc<Audit>>,
+    /// Held while an operator's command runs.
+    command: tokio::sync::Mutex<()>,
+    /// The nodes that have been drained, each with its link at that time.
+    drained: Mutex<BTreeSet<(NodeId, u64)>>,
+    /// Why the files of this node are not up to date.
+    failure: Mutex<Option<String>>,
+}
+
+impl Membership {
+    /// Answers other nodes from now on.
+    pub fn new(parts: Parts) -> Arc<Self> {
+        let calls = parts.services.calls.clone();
+        let this = Arc::new(Self {
+            settings: Comparison::new(&parts.config, parts.store, &calls),
+            parts,
+            audit: OnceLock::new(),
+            command: tokio::sync::Mutex::default(),
+            drained: Mutex::default(),
+            failure: Mutex::default(),
+        });
+        let Some(mesh) = &this.parts.mesh else { return this };
+        mesh.receive_guests(Arc::<Self>::downgrade(&this));
+        let own = mesh.clone();
+        calls.answer(ROSTER, move |peer, theirs: Roster| {
+            let mesh = own.clone();
+            async move {
+                mesh.merge_roster(peer, theirs).is_ok()
+                    && blocking(mesh.trust(), |trust| trust.save()).await.is_ok()
+            }
+        });
+        let trust = mesh.trust().clone();
+        calls.answer(RENEW, move |peer, name: String| {
+            let trust = trust.clone();
+            async move {
+                if NodeId::of(&name) != peer {
+                    return Err("the name is that of another node".to_owned());
+                }
+                blocking(&trust, move |trust| trust.issue(&name)).await.map_err(|error| error.to_string())
+            }
+        });
+        let weak = Arc::downgrade(&this);
+        calls.answer(DRAINED, move |peer, (): ()| {
+            if let Some(this) = weak.upgrade() {
+                this.drained
+                    .lock()
+                    .extend(this.parts.services.calls.links().into_iter().filter(|(node, _)| *node == peer));
+            }
+            std::future::ready(())
+        });
+        this
+    }
+
+    pub fn tasks(self: &Arc<Self>, tasks: &mut Supervisor) {
+        let Some(mesh) = &self.parts.mesh else { return };
+        tasks.spawn("roster", &(self.clone(), mesh.clone()), |(this, mesh)| async move {
+            tokio::join!(
+                this.spread(&mesh),
+                this.follow(&mesh),
+                this.keep_files(&mesh),
+                this.forget_removed(&mesh),
+                this.settings.run()
+            );
+        });
+    }
+
+    /// The roster. Empty without a mesh.
+    pub fn roster(&self) -> Arc<Roster> {
+        self.parts.mesh.as_ref().map(|mesh| mesh.trust().roster()).unwrap_or_default()
+    }
+
+    /// Tells the linked nodes that they have all data of this one.
+    pub async fn announce_drained(&self) {
+        let calls = &self.parts.services.calls;
+        join_all(calls.linked().into_iter().map(|peer| calls.call::<_, ()>(peer, DRAINED, &(), TIMEOUT)))
+            .await;
+    }
+
+    /// Whether a peer has stored the roster.
+    async fn send_roster(&self, peer: NodeId, roster: &Roster) -> bool {
+        self.parts.services.calls.call(peer, ROSTER, roster, TIMEOUT).await == Ok(true)
+    }
+
+    /// Sends each change of the roster over each link. Never returns.
+    async fn spread(&self, mesh: &MeshHandle) {
+        let mut sent = BTreeMap::new();
+        loop {
+            let links = self.parts.services.calls.links();
+            sent.retain(|link, _| links.contains(link));
+            let roster = &self.roster();
+            let due =
+                links.into_iter().filter(|link| mesh.has_roster(link.0) && sent.get(link) != Some(roster));
+            let sends = due.map(|link| async move {
+                self.send_roster(link.0, roster).await.then(|| (link, roster.clone()))
+            });
+            let confirmed = join_all(sends).await;
+            sent.extend(confirmed.into_iter().flatten());
+            tokio::time::sleep(INTERVAL).await;
+        }
+    }
+
+    /// Dials the members, and stops this node when it is removed.
+    async fn follow(&self, mesh: &MeshHandle) {
+        let me = mesh.me();
+        let mut addresses = BTreeMap::new();
+        loop {
+            let roster = self.roster();
+            if roster.removed.contains(&*me.name) {
+                error!("this node was removed from the cluster, and shuts down");
+                // No other node would get what it accepts from now on.
+                self.parts.services.hub.close();
+                // If this fails, the others tell it again after its next start.
+                let _ = blocking(mesh.trust(), |trust| trust.save()).await;
+                return self.parts.lifecycle.stop_now();
+            }
+            roster.removed.iter().for_each(|node| mesh.forget(NodeId::of(node)));
+            let known = mesh.known();
+            for (node, entry) in roster.members() {
+                let has_moved =
+                    addresses.insert(node.clone(), entry.address.clone()).as_ref() != Some(&entry.address);
+                if has_moved || !known.iter().any(|(name, _)| **name == **node) {
+                    mesh.remember(node.as_str().into(), entry.address.as_str().into());
+                }
+            }
+            if roster.admitted(&me.name).is_some_and(|entry| *entry.address != *me.address) {
+                // The mesh has validated its address.
+                let _ = mesh.change_roster(|roster| roster.move_to(&me.name, &me.address));
+            }
+            let links = self.parts.services.calls.links();
+            self.drained.lock().retain(|old| !links.iter().any(|link| link.0 == old.0 && link != old));
+            tokio::time::sleep(INTERVAL).await;
+        }
+    }
+
+    /// Writes the roster, and renews the authority and this node's certificate. Never returns.
+    async fn keep_files(&self, mesh: &MeshHandle) {
+        let mut last = None;
+        let mut due = Instant::now();
+        loop {
+            let state =
+                Some((self.roster(), self.parts.services.calls.links(), self.parts.services.hub.is_ready()));
+            if last != state || Instant::now() >= due {
+                last = state;
+                let failure = self
+                    .update_files(mesh)
+                    .await
+                    .err()
+                    .map(|error| format!("{} {error:#}", self.parts.config.node));
+                due = Instant::now() + if failure.is_some() { TIMEOUT } else { FILES_INTERVAL };
+                *self.failure.lock() = failure;
+            }
+            tokio::time::sleep(INTERVAL).await;
+        }
+    }
+
+    async fn update_files(&self, mesh: &MeshHandle) -> anyhow::Result<()> {
+        let Parts { config, services, .. } = &self.parts;
+        let trust = mesh.trust();
+        let saved = blocking(trust, |trust| trust.save().and_then(|()| trust.repair()));
+        saved.await.context("cannot store which nodes belong to the cluster")?;
+        if !services.hub.is_ready() {
+            return Ok(());
+        }
+        if config.managed {
+            blocking(config, |config| cluster_files::caught_up(&config))
+                .await
+                .context("cannot write its data directory")?;
+        }
+        if blocking(trust, |trust| trust.replace_authority(&[]))
+            .await
+            .context("cannot create a new authority")?
+        {
+            info!("this node has replaced the cluster's certificate authority, whose key is gone");
+        }
+        let Some(holder) = blocking(trust, |trust| anyhow::Ok(trust.renewal_from())).await? else {
+            return Ok(());
+        };
+        let renewal = async {
+            let certificate = if holder == config.node {
+                blocking(&(trust.clone(), holder.clone()), |(trust, node)| trust.issue(&node)).await?
+            } else {
+                let answer: Result<String, String> =
+                    services.calls.call(NodeId::of(&holder), RENEW, &config.node, TIMEOUT).await?;
+                answer.map_err(|why| anyhow!(why))?
+            };
+            blocking(trust, move |trust| trust.renew(&certificate)).await
+        };
+        renewal.await.with_context(|| format!("cannot get a new certificate for its links from {holder}"))?;
+        info!(holder, "certificate for links renewed");
+        Ok(())
+    }
+
+    /// What is wrong with the members of the cluster.
+    pub fn problems(&self, status: &Status) -> Vec<Problem> {
+        let roster = self.roster();
+        let mut found: Vec<_> = self
+            .failure
+            .lock()
+            .iter()
+            .map(|text| Problem { kind: "certificate", text: text.clone() })
+            .collect();
+        for (node, entry) in roster.members() {
+            if *node != status.node && !status.nodes.iter().any(|peer| peer.node == *node) {
+                let text = format!(
+                    "no link to {node}: it is stopped, or {} cannot be reached over UDP",
+                    entry.address
+                );
+                found.push(Problem { kind: "no_link", text });
+            }
+        }
+        for mesh in self.parts.mesh.iter().filter(|_| !roster.removed.is_empty()) {
+            let old = status.nodes.iter().filter(|peer| {
+                mesh.is_linked(NodeId::of(&peer.node)) && !mesh.has_roster(NodeId::of(&peer.node))
+            });
+            found.extend(
+                old.map(|peer| Problem { kind: "admits_removed", text: removing::too_old(&peer.node) }),
+            );
+        }
+        found
+    }
+}
+
+impl hongyan_console::Nodes for Membership {
+    fn found(self: Arc<Self>, invite: Invite) -> BoxFuture<'static, anyhow::Result<Value>> {
+        self.open_cluster(invite).boxed()
+    }
+
+    fn invite(self: Arc<Self>, invite: Invite) -> BoxFuture<'static, anyhow::Result<Value>> {
+        self.create_invitation(invite).boxed()
+    }
+
+    fn remove(self: Arc<Self>, remove: Remove) -> BoxFuture<'static, anyhow::Result<Value>> {
+        self.remove_nodes(remove).boxed()
+    }
+}

@@ -1,0 +1,44 @@
+//! What a new node and the issuer of its invitation exchange, as JSON.
+
+use hongyan_config::{Config, cluster::Settings};
+use hongyan_mesh::trust::Roster;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The request of a new node.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Request {
+    /// Its host for links. `None`: the address from which the request comes.
+    pub host: Option<String>,
+    pub port: u16,
+    /// The feature level that it supports.
+    pub level: u32,
+    /// Identifies its database, if that has data.
+    pub database: Option<u64>,
+    /// See [`files`].
+    pub files: BTreeMap<String, String>,
+}
+
+/// The answer, unless the node is refused.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Admission {
+    /// Host and port of the new node.
+    pub address: String,
+    pub certificate: String,
+    pub roster: Roster,
+    pub settings: Settings,
+    pub is_local: bool,
+    /// The issuer's version vector.
+    pub stored: String,
+}
+
+/// The shared settings that name a file. The value is empty, except for the fingerprint of `store.key_file`.
+pub(crate) fn files(config: &Config) -> anyhow::Result<BTreeMap<String, String>> {
+    let named = config.shared().into_iter().filter(|(key, path)| key.is_path() && path.as_str() != Some(""));
+    let mut files: BTreeMap<_, _> = named.map(|(key, _)| (key.name.to_owned(), String::new())).collect();
+    files.extend(
+        hongyan_hub::apps::cluster::key_fingerprint(config)?
+            .map(|sum| ("store.key_file".into(), hex::encode(sum))),
+    );
+    Ok(files)
+}

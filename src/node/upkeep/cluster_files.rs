@@ -1,0 +1,85 @@
+//! The files with which a node belongs to a cluster. All functions block.
+//!
+//! | path in the data directory | content |
+//! | --- | --- |
+//! | `cluster/roster` | the members, and the removed nodes |
+//! | `cluster/NODE.key`, `NODE.pem`, `ca.key` | the node's key and certificate. One node also has the key of the authority |
+//! | `cluster/settings.toml` | its name and address, and the settings that it has taken over. Written last |
+//! | `cluster/required` | the version vector that a node from a backup has to reach before it serves |
+//! | `joining/` | the key of a join that is not finished |
+
+use anyhow::{Context as _, ensure};
+use hongyan_config::{Config, cluster::SETTINGS};
+use hongyan_core::log::Vector;
+use hongyan_mesh::trust::Roster;
+use hongyan_support::disk;
+use std::{fs, io, path::PathBuf};
+
+pub(crate) fn joining(config: &Config) -> PathBuf {
+    config.data.join("joining")
+}
+
+pub(crate) fn required_file(config: &Config) -> PathBuf {
+    config.cluster_directory().join("required")
+}
+
+/// What a node from a backup has yet to copy.
+pub(in crate::node) fn required(config: &Config) -> anyhow::Result<Vector> {
+    let path = required_file(config);
+    if config.authoritative || !path.exists() {
+        return Ok(Vector::new());
+    }
+    let vector = fs::read_to_string(&path).ok().and_then(|text| text.parse().ok());
+    vector.with_context(|| format!("{} cannot be read", path.display()))
+}
+
+pub(in crate::node) fn caught_up(config: &Config) -> io::Result<()> {
+    disk::remove(&required_file(config))
+}
+
+/// Fails if the node must not start: it is removed, or would run as another node than it is.
+pub(crate) fn check(config: &Config) -> anyhow::Result<()> {
+    let joining = joining(config);
+    ensure!(
+        !joining.exists(),
+        "hongyan node join has not finished. Run it again. To start without the cluster, delete {}",
+        joining.display()
+    );
+    let directory = config.cluster_directory();
+    if !directory.exists() {
+        return Ok(());
+    }
+    let roster = Roster::load(&directory)?;
+    ensure!(
+        config.mesh.listen.is_none() || !roster.removed.contains(&config.node),
+        "{} was removed from its cluster. Disable its service. To use the machine again, empty {} and add it under a new name",
+        config.node,
+        config.data.display()
+    );
+    let missing = directory.join(if config.managed { hongyan_mesh::trust::ROSTER } else { SETTINGS });
+    ensure!(
+        roster.authority.is_some() == config.managed,
+        "{} is missing. Copy it from a backup of this node",
+        missing.display()
+    );
+    Ok(())
+}
+
+/// Why a running node could not start again with these files.
+pub(super) fn damage(config: &Config) -> Option<String> {
+    let options = config.mesh_options(std::sync::Arc::default())?;
+    if !config.managed {
+        return Roster::load(&options.roster).err().map(|error| error.to_string());
+    }
+    let settings = options.roster.join(SETTINGS);
+    if !hongyan_config::cluster::is_valid(&settings) {
+        return Some(format!(
+            "{} is missing or damaged. Copy it from a backup of this node",
+            settings.display()
+        ));
+    }
+    check(config)
+        .and_then(|()| Ok(hongyan_mesh::check_certificates(&options)?))
+        .err()
+        .map(|error| error.to_string())
+}

@@ -1,0 +1,166 @@
+/** `hongyan node`: a cluster grows from one node, and shrinks again. */
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { issueCertificates } from '../../sdk/js/test/support/node-process.js';
+import { history } from './support/backend.js';
+import { exits, healthy, invite, join, joined, machine, reports, serve, single } from './support/joining.js';
+import { binary } from './support/machine.js';
+import { eventually } from './support/users.js';
+
+const roster = (one) => JSON.parse(one.read('data/cluster/roster').replace(/\w+\n$/, ''));
+const certificate = (one, name) => new X509Certificate(one.read(`data/cluster/${name}.pem`));
+const keys = (one) => readdirSync(one.path('data/cluster')).filter((name) => name.endsWith('.key'));
+const texts = async (one, token) => history(await one.backend.connect('bo', token), 1, 'ann');
+
+describe('nodes', { concurrency: 3 }, () => {
+  test('a second node gets apps, tokens, history, files and settings, and each reports the problems of both', async (t) => {
+    const eu = await single(t, 'retention.messages = 30\nreplication.acks = 1');
+    const token = await eu.backend.token('bo');
+    await eu.backend.send('ann', 'bo', 'before');
+    const file = new URL((await (await eu.backend.connect('ann')).upload(new Blob(['photo']))).url);
+    const us = await joined(t, eu, 'us-1');
+    await healthy(eu, us);
+    assert.equal(eu.log.match(/ serving /g).length, 2);
+    assert.deepEqual(await texts(us, token), ['before']);
+    assert.equal(await (await fetch(us.url + file.pathname + file.search)).text(), 'photo');
+    assert.equal((await eu.status()).nodes[0].url, us.url);
+    assert.deepEqual(keys(us), ['us-1.key']);
+    assert.match(await us.succeeds('check'), /replication.acks = 1/);
+    assert.match(await us.succeeds('audit'), /nodes.join.*us-1[^]*nodes.invite.*us-1/);
+    await exits(us.run('node', 'invite', '--node', 'ap-1'), 1, /only local has the key/);
+    for (const name of ['found', 'invite', 'remove'])
+      assert.equal(
+        (await fetch(`http://127.0.0.1:${eu.admin}/operations/nodes.${name}`, { method: 'POST' })).status,
+        403,
+      );
+
+    await us.stop();
+    await reports(eu, /no link to us-1/);
+    us.write('names', 'subjectAltName=URI:hongyan://node/us-1');
+    us.openssl('req -new -key data/cluster/us-1.key -subj /CN=us-1 -out request');
+    us.openssl('x509 -req -in request -key data/cluster/us-1.key -days 0 -extfile names -out data/cluster/us-1.pem');
+    us.configure('retention.messages = 7\nlimits.content = 2048\nbackup.to = "missing"', '');
+    await serve(us);
+    await eventually(() => new Date(certificate(us, 'us-1').validTo) > Date.now() + 300 * 86_400_000);
+    await reports(eu, /retention.messages is 30 on local, but 7 on us-1[^]*us-1 reports: .*backup/);
+    await exits(eu.run('status'), 1, /limits.content is \d+ on local, but 2048 on us-1/);
+
+    await exits(eu.run('node', 'remove', 'us-1'), 1, /us-1 is running/);
+    await us.succeeds('drain');
+    await us.ended;
+    await exits(eu.run('node', 'remove', 'us-2'), 1, /no node us-2/);
+    await exits(eu.run('node', 'remove', 'us-1'), 0, /hongyan app rotate test/);
+    await exits(eu.run('node', 'invite', '--node', 'us-1'), 1, /never used again/);
+    await healthy(eu);
+  });
+
+  test('used, expired and foreign invitations and other data are refused, and a join can be repeated', async (t) => {
+    const [eu, other, us, late] = await Promise.all([single(t), single(t), machine(t), machine(t)]);
+    const [expired, foreign] = await Promise.all([invite(eu, 'late', '--seconds', '1'), invite(other, 'late')]);
+    const invitation = await invite(eu, 'us-1');
+    await other.succeeds('backup', other.path('backup'));
+    await exits(join(other, invitation), 1, /other data/);
+    await other.stop();
+    other.link = late.link;
+    await exits(join(other, invitation), 1, /other data/);
+    await exits(join(us, invitation, '--backup', other.path('backup')), 1, /another cluster/);
+    await exits(join(us, invitation.slice(0, -3)), 2, /incomplete/);
+
+    const interrupted = join(us, invitation);
+    await eventually(() => existsSync(us.path('data/joining/us-1.key')) || existsSync(us.path('data/cluster')));
+    interrupted.child.kill('SIGKILL');
+    await interrupted;
+    await exits(join(us, invitation), 0, /Copied: \d+ items/);
+    // As if the answer had been lost.
+    cpSync(us.path('data/cluster/us-1.key'), us.path('key'));
+    rmSync(us.path('data'), { recursive: true });
+    cpSync(us.path('key'), us.path('data/joining/us-1.key'));
+    await exits(us.run('serve'), 1, /join has not finished/);
+    await exits(join(us, invitation), 0, /has joined/);
+
+    await exits(join(late, invitation), 1, /already used/);
+    await exits(join(late, expired), 1, /has expired/);
+    rmSync(other.path('data/cluster/ca.key'));
+    await serve(other);
+    await exits(join(late, foreign), 1, /has not issued this invitation/);
+    assert.deepEqual(readdirSync(late.path('data')), ['joining']);
+  });
+
+  test('a node begins with a backup, takes none of its keys, and gets only the rest', async (t) => {
+    const eu = await single(t);
+    const invitations = [await invite(eu, 'us-1'), await invite(eu, 'ap-1')];
+    for (let n = 0; n < 10; n++) await eu.backend.send('ann', 'cy', 'x'.repeat(50_000));
+    await eu.backend.send('ann', 'bo', 'in the backup');
+    await eu.succeeds('backup', eu.path('backup'));
+    assert.ok(existsSync(eu.path('backup/cluster/ca.key')));
+    await eu.backend.send('ann', 'bo', 'later');
+    const [us, ap] = [await machine(t), await machine(t)];
+    await exits(join(us, invitations[0], '--backup', eu.path('backup')), 0, /has joined/);
+    await serve(us);
+    await ap.succeeds('restore', eu.path('backup'));
+    await exits(join(ap, invitations[1]), 0, /has joined/);
+    await serve(ap);
+    assert.deepEqual([keys(us), keys(ap)], [['us-1.key'], ['ap-1.key']]);
+    for (const one of [us, ap]) assert.deepEqual(await texts(one), ['in the backup', 'later']);
+    assert.ok((await eu.metric('hongyan_mesh_sent_bytes_total{lane="chat"}')) < 50_000);
+    await healthy(eu, us, ap);
+    us.write('data/cluster/us-1.key', 'damaged');
+    await exits(us.run('verify'), 1, /us-1.key/);
+  });
+
+  test('removing the holder replaces the authority, also on a node that is away', async (t) => {
+    const eu = await single(t);
+    const us = await joined(t, eu, 'us-1');
+    const ap = await joined(t, eu, 'ap-1');
+    const late = await invite(eu, 'late');
+    await healthy(eu, us, ap);
+    await ap.stop();
+    await eu.kill();
+    await reports(us, /no link to local/);
+    await exits(us.run('node', 'remove', 'local'), 1, /only copy/);
+    await exits(us.run('node', 'remove', 'local', '--force'), 0, /new certificate authority[^]*ap-1 is away/);
+    await serve(ap);
+    await healthy(us, ap);
+    const authority = new X509Certificate(roster(us).authority.certificate);
+    await eventually(() => certificate(ap, 'ap-1').verify(authority.publicKey));
+
+    // The removed node does not know of its removal, and admits another one.
+    await Promise.all([us.kill(), ap.kill()]);
+    await serve(eu);
+    const stranger = await machine(t);
+    await exits(join(stranger, late), 0, /has joined/);
+    await Promise.all([serve(ap), stranger.start()]);
+    assert.equal(await eu.ended, 0);
+    await exits(eu.run('serve'), 1, /local was removed/);
+    await reports(ap, /refused: certificate/);
+    assert.doesNotMatch(ap.log, /link up/);
+  });
+
+  test('with manual certificates, a single node gets a name and a peer, and can remove it', async (t) => {
+    const [eu, us] = [await single(t), await machine(t)];
+    await eu.backend.send('ann', 'bo', 'before');
+    await eu.stop();
+    issueCertificates(binary, eu.path('certs'), ['eu-1', 'us-1']);
+    const seeds = [eu, us].map((one) => `127.0.0.1:${one.link[3]}`);
+    for (const [n, one] of [eu, us].entries()) {
+      const mesh = `listen = "${seeds[n]}"\nseeds = ${JSON.stringify(seeds)}\ncerts = "${eu.path('certs')}"`;
+      one.configure(`node = "${['eu-1', 'us-1'][n]}"\n[mesh]\n${mesh}`);
+      await serve(one);
+    }
+    assert.deepEqual(await texts(us), ['before']);
+    assert.deepEqual(
+      (await us.status()).backlog.map(({ node }) => node),
+      ['eu-1'],
+    );
+    await exits(eu.run('node', 'invite', '--node', 'ap-1'), 1, /hongyan certs/);
+    await exits(eu.run('node', 'remove', 'us-1', '--force'), 0, /Removed/);
+    await us.ended;
+    rmSync(us.path('data/cluster'), { recursive: true });
+    await eu.kill();
+    await serve(eu);
+    await exits(us.run('serve'), 0, /was removed from the cluster/);
+    assert.doesNotMatch(eu.log, /link up/);
+  });
+});
