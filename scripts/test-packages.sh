@@ -4,7 +4,8 @@
 #     scripts/test-packages.sh [tarball] [debian] [guide] [crates] [git]
 #
 # Default: all. `crates` and `git` compile the last commit. PACKAGE_BINARY names a built program for the others.
-# `guide` follows docs/install.md in both languages, and needs nginx. It and `debian` need root. They install into overlays of the system's directories,
+# `guide` follows docs/install.md, cluster.md and https.md, and needs nginx and pebble. With the absolute path of an earlier release's program in
+# PACKAGE_PREVIOUS, its first node begins with that. It and `debian` need root. They install into overlays of the system's directories,
 # so the machine does not change.
 set -euo pipefail
 binary=${PACKAGE_BINARY:+$(realpath "$PACKAGE_BINARY")}
@@ -77,16 +78,13 @@ install_debian() {
     test -d /var/lib/hongyan/db
 }
 
-# Has only a loopback network. Its processes end with it.
+# Has only networks of its own. Its processes end with it.
 follow_guide() {
     overlay_system
-    ip link set lo up
-    echo '127.0.0.1 localhost chat.example.com' >/etc/hosts
     cd "$work/packages"
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=guide -addext subjectAltName=DNS:chat.example.com \
-        -keyout privkey.pem -out fullchain.pem 2>/dev/null
-    env -i PATH="/usr/sbin:$PATH" CURL_CA_BUNDLE="$PWD/fullchain.pem" NODE_EXTRA_CA_CERTS="$PWD/fullchain.pem" \
-        node --experimental-websocket --no-warnings "$root/scripts/package/follow-guide.js" "$GUIDE" || { cat ./*.log >&2; return 1; }
+    bash "$root/scripts/package/network.sh"
+    env -i PATH="/usr/sbin:$PATH" PACKAGE_PREVIOUS="${PACKAGE_PREVIOUS:-}" CURL_CA_BUNDLE="$PWD/roots.pem" NODE_EXTRA_CA_CERTS="$PWD/roots.pem" \
+        node --experimental-websocket --no-warnings "$root/scripts/package/follow-guide.js" || { tail -n 40 ./*.log >&2; return 1; }
 }
 
 # isolated FUNCTION [OPTIONS OF UNSHARE]
@@ -110,13 +108,10 @@ test_debian() {
 }
 
 test_guide() {
-    local guide
-    if [ -x /usr/sbin/nginx ]; then
-        for guide in docs/install.md docs/zh-CN/install.md; do
-            GUIDE=$guide isolated follow_guide --net --pid --fork --kill-child --mount-proc
-        done
+    if [ -x /usr/sbin/nginx ] && command -v pebble >/dev/null; then
+        isolated follow_guide --net --pid --fork --kill-child --mount-proc
     else
-        result="skipped, because nginx is not installed"
+        result="skipped, because nginx or pebble is not installed"
     fi
 }
 

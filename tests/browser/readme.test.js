@@ -113,7 +113,7 @@ test('the examples of the npm package send a message and read the history', asyn
 });
 
 test('the commands for several regions create the certificates', async () => {
-  const block = blocks(await read('docs/cluster.md')).find((text) => text.startsWith('```sh') && text.includes('certs init'));
+  const block = blocks(await read('docs/manual-cluster.md')).find((text) => text.startsWith('```sh') && text.includes('certs init'));
   assert.ok(block, 'the tutorial has no example for certificates');
   await run('sh', ['-ec', code(block)], { cwd: folder, env: { PATH }, timeout: 20_000 });
   const nodes = ['ap-1', 'ca', 'eu-1', 'us-1'];

@@ -58,7 +58,7 @@ describe('nodes', { concurrency: 3 }, () => {
 
   test('used, expired and foreign invitations and other data are refused, and a join can be repeated', async (t) => {
     const [eu, other, us, late] = await Promise.all([single(t), single(t), machine(t), machine(t)]);
-    const [expired, foreign] = await Promise.all([invite(eu, 'late', '--seconds', '1'), invite(other, 'late')]);
+    const [expired, foreign] = await Promise.all([invite(eu, 'late', '--expires', '1s'), invite(other, 'late')]);
     const invitation = await invite(eu, 'us-1');
     await other.succeeds('backup', other.path('backup'));
     await exits(join(other, invitation), 1, /other data/);

@@ -40,8 +40,8 @@ pub(super) struct InviteArguments {
     /// UDP port of this node for links [default: 7400]
     #[arg(long, value_parser = value_parser!(u16).range(1..))]
     port: Option<u16>,
-    /// Seconds for which the invitation is valid
-    #[arg(long, default_value_t = 3_600, value_parser = value_parser!(u64).range(1..=604_800))]
+    /// Time until the invitation expires, such as 30m or 12h. At most 7d
+    #[arg(long = "expires", value_name = "TIME", default_value = "1h", value_parser = super::app::seconds)]
     seconds: u64,
 }
 

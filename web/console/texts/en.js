@@ -257,9 +257,9 @@ export const en = {
   'problem.task': 'A background task has failed',
   'problem.task.advice':
     'This is a bug. The task starts again by itself. Please report the backtrace in the log of the node.',
-  'problem.certificate': 'A certificate expires',
+  'problem.certificate': 'A certificate is missing or expires',
   'problem.certificate.advice':
-    'Replace its files. For links between nodes, use “hongyan certs issue --node NAME --replace”. The node needs no restart.',
+    'If the node renews it by itself, remove the cause that is named. Otherwise, replace its files. The node needs no restart.',
   'problem.other': 'A node reports a problem',
   'problem.other.advice': 'Run “hongyan status” on the node, and read its log.',
 

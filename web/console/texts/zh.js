@@ -245,9 +245,8 @@ export const zh = {
   'problem.apps_differ.advice': '请在所有节点上使用相同的应用配置和 store.key_file。',
   'problem.task': '后台任务异常',
   'problem.task.advice': '这是程序缺陷，任务会自动重启。请将节点日志中的堆栈信息反馈给我们。',
-  'problem.certificate': '证书即将或已经过期',
-  'problem.certificate.advice':
-    '请更换证书文件，无需重启节点。节点间的证书可用 hongyan certs issue --node NAME --replace 重新签发。',
+  'problem.certificate': '证书缺失、即将过期或已过期',
+  'problem.certificate.advice': '自动续期的证书，请按提示排除故障；其他证书请更换文件。无需重启节点。',
   'problem.other': '节点上报异常',
   'problem.other.advice': '在该节点上运行 hongyan status，并查看日志。',
 
