@@ -40,7 +40,7 @@ pub struct MeshConfig {
     pub public_url: String,
     /// Congestion control for what this node sends.
     pub congestion_control: CongestionControl,
-    /// Whether links that lose packets carry new messages twice.
+    /// Whether links that lose packets carry copies of new messages.
     pub redundancy: bool,
 }
 

@@ -103,7 +103,7 @@ impl Link {
         !self.is_relayed && self.peer.features & RELAY != 0
     }
 
-    /// Whether a lane can be sent twice. A relayed link loses no packets of its own.
+    /// Whether a lane can have copies. A relayed link loses no packets of its own.
     fn has_copies(&self, lane: Lane) -> bool {
         lane == Lane::Chat && !self.is_relayed && self.peer.features & COPIES != 0
     }

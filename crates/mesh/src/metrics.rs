@@ -30,7 +30,7 @@ hongyan_support::metrics! {
     mesh_gossip_errors: Family<Counter> = Family::new("reason"),
         "hongyan_mesh_gossip_errors_total", "Messages of the failure detector that were dropped, by reason.";
     mesh_redundant_bytes: Counter = Counter::new(),
-        "hongyan_mesh_redundant_bytes_total", "Size of the chat that this node has sent twice, because a link loses packets.";
+        "hongyan_mesh_redundant_bytes_total", "Size of the copies of new messages that this node has sent, because a link loses packets.";
     mesh_relayed_bytes: Counter = Counter::new(),
         "hongyan_mesh_relayed_bytes_total", "Size of the packets that this node has forwarded for nodes without a direct link.";
     mesh_relay_dropped: Family<Counter> = Family::with("reason", &["no_route", "queue_full"]),

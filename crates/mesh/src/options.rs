@@ -73,7 +73,7 @@ pub struct MeshOptions {
     pub certs: PathBuf,
     /// Directory of the roster. Default: `certs`.
     pub roster: PathBuf,
-    /// Whether links that lose packets carry the chat lane twice. Both nodes have to allow it. Default: true.
+    /// Whether links that lose packets carry copies of the chat lane. Both nodes have to allow it. Default: true.
     pub redundancy: bool,
     /// URL at which clients reach this node. Can be empty.
     pub url: String,

@@ -1,4 +1,4 @@
-//! Sends the chat lane twice on links that lose packets but are not full.
+//! Sends the chat lane two or three times on links that lose packets but are not full.
 //!
 //! A lost packet holds up its stream for a round trip. A copy fills the gap a few milliseconds later instead. Copies are QUIC datagrams,
 //! so congestion control counts them: a zero byte, the offset in the stream in eight bytes, big-endian, and bytes of the stream.
@@ -57,6 +57,11 @@ struct Policy {
 }
 
 impl Policy {
+    /// Among hundreds of packets a second, a packet and its copy are often both lost. Links that this has filled twice get only one copy.
+    fn copies(&self) -> usize {
+        if self.pause <= PAUSES.0 { 2 } else { 1 }
+    }
+
     fn update(&mut self, now: Instant, sample: Sample) {
         let kept = (-sample.sent / LOSS_PACKETS).exp();
         self.sent = self.sent * kept + sample.sent;
@@ -116,11 +121,15 @@ impl Sender {
     pub async fn flush(&mut self, connection: &Connection, written: Instant) -> u64 {
         let due = std::mem::take(&mut self.due);
         let mut sent = 0;
-        if !due.is_empty() && connection.datagram_send_buffer_space() > GOSSIP_BYTES + due.len() {
+        if !due.is_empty()
+            && connection.datagram_send_buffer_space() > GOSSIP_BYTES + self.policy.copies() * due.len()
+        {
             tokio::time::sleep_until((written + Duration::from_millis(2)).into()).await;
             let size = connection.max_datagram_size().unwrap_or_default().saturating_sub(HEADER_BYTES);
-            for piece in due.chunks(size.max(1)) {
-                let offset = self.end - due.len() as u64 + sent;
+            let pieces = (self.end - due.len() as u64..).step_by(size.max(1)).zip(due.chunks(size.max(1)));
+            // Two short copies would share a packet.
+            let copies = if 2 * due.len() > size { self.policy.copies() } else { 1 };
+            for (offset, piece) in std::iter::repeat_n(pieces, copies).flatten() {
                 if connection.send_datagram(encode(offset, piece)).is_err() {
                     break;
                 }
@@ -282,7 +291,7 @@ mod tests {
         let mut random = SmallRng::seed_from_u64(1);
         let start = Instant::now();
         let steps = (0..2_400).filter(|step| {
-            let sent = if policy.copying.is_some() { 300 } else { 150 };
+            let sent = 150 * (1 + policy.copying.map_or(0, |_| policy.copies() as u32));
             let (loss, delay, load) = line(*step, sent.into());
             let lost = (0..sent).filter(|_| random.random_bool(loss)).count() as f64;
             policy.update(start + CHECK_INTERVAL * *step, Sample { sent: sent.into(), lost, delay, load });
