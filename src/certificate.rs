@@ -73,6 +73,16 @@ impl Identity {
         hongyan_pem::certificates(certificate).is_ok_and(|saved| saved == self.as_saved)
     }
 
+    /// Whether the server's certificate is for this host name.
+    #[must_use]
+    pub fn has_name(&self, name: &str) -> bool {
+        let parsed =
+            self.certified.cert.first().and_then(|own| rustls::server::ParsedCertificate::try_from(own).ok());
+        parsed
+            .zip(name.try_into().ok())
+            .is_some_and(|(parsed, name)| rustls::client::verify_server_name(&parsed, &name).is_ok())
+    }
+
     /// Why clients refuse the server's certificate at this time. `None` if it is valid.
     #[must_use]
     pub fn validity_problem(&self) -> Option<String> {

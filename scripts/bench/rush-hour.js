@@ -11,6 +11,7 @@
  * --after 10                seconds of load after the restart
  * --per-generator 8000      maximum number of sessions per generator process
  * --connecting 64           maximum number of concurrent reconnections per generator process
+ * --devices PROGRAM         runs the clients in hongyan-devices instead of the SDK, and lets them run before the nodes
  * --set KEY=VALUE           a setting of the nodes
  * --timeline                also prints the figures of each second
  *
@@ -21,7 +22,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Nodes } from '../../tests/services/support/webhooks.js';
 import { now } from './rush-hour/clock.js';
-import { openFiles, populate, startNodes, usage } from './rush-hour/cluster.js';
+import { lowerPriority, openFiles, populate, startNodes, usage } from './rush-hour/cluster.js';
 import { startGenerators } from './rush-hour/generators.js';
 import { NODES, Population } from './rush-hour/population.js';
 import { Receivers } from './rush-hour/receivers.js';
@@ -45,6 +46,7 @@ const { values } = parseArgs({
     after: number(10),
     'per-generator': number(8000),
     connecting: number(64),
+    devices: { type: 'string' },
     set: { type: 'string', multiple: true, default: [] },
     timeline: { type: 'boolean', default: false },
   },
@@ -159,11 +161,13 @@ try {
     Object.fromEntries(values.set.map((setting) => setting.split(/=(.*)/))),
   );
   const urls = nodes.map(({ url }) => url);
+  const seconds = Number(values.warmup) + Number(values.before) + Number(values.down) + Number(values.after);
   generators = startGenerators(
-    { sessions: population.sessions, connecting: Number(values.connecting), urls },
+    { sessions: population.sessions, connecting: Number(values.connecting), urls, seconds, devices: values.devices },
     Number(values['per-generator']),
   );
   await setUp();
+  if (values.devices) nodes.forEach((node) => lowerPriority(node.process.pid));
   const times = await fail();
   const records = await Promise.all(generators.map((one) => one.call('records')));
   const report = new Report({

@@ -1,6 +1,6 @@
 //! The command line: parses the arguments, loads the configuration, and runs a command.
 //!
-//! Exit codes: 0 success; 1 failure; 2 invalid arguments or configuration, and nothing was changed.
+//! Exit codes: 0 success; 1 failure; 2 invalid arguments or configuration, and nothing was changed; 3 the node was removed from its cluster.
 
 mod app;
 mod audit;
@@ -256,6 +256,9 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
 }
 
 fn exit_code(error: &anyhow::Error) -> u8 {
+    if error.is::<crate::node::upkeep::cluster_files::Removed>() {
+        return 3;
+    }
     let is_invalid_input = |e: &(dyn std::error::Error + 'static)| {
         e.is::<Problems>()
             || e.is::<UsageError>()

@@ -188,6 +188,9 @@ fn run_within(
     }
     match serde_json::from_str::<Error>(&response.body) {
         Ok(error) if error.code == Code::Invalid => bail!(UsageError(error.message)),
+        Ok(error) if error.code == Code::NotFound && name.starts_with("nodes.") => {
+            bail!("the node runs an older version. Upgrade and restart it first")
+        }
         Ok(error) => bail!(error),
         Err(_) if response.status == 404 => bail!("the node runs an older version. Upgrade it first"),
         Err(_) => bail!(no_node(config)),

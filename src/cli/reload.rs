@@ -1,13 +1,12 @@
 //! SIGHUP: reads the configuration again, and passes its apps and certificate to the running node.
 
-use hongyan_config::{self as config, Config, Sources, non_default};
-use std::collections::BTreeSet;
+use hongyan_config::{self as config, Config, Sources};
 use tokio::sync::watch;
 use tracing::{error, info, warn};
 
 /// Reloads the configuration of a node.
 pub(super) struct Reloader {
-    pub(super) sources: Sources,
+    sources: Sources,
     /// The configuration at the start, as it was loaded.
     started: Config,
 }
@@ -15,6 +14,11 @@ pub(super) struct Reloader {
 impl Reloader {
     pub(super) const fn new(sources: Sources, started: Config) -> Self {
         Self { sources, started }
+    }
+
+    /// The sources, and what they said at the start.
+    pub(super) fn origin(&self) -> (Sources, Config) {
+        (self.sources.clone(), self.started.clone())
     }
 
     /// Sends the current configuration to the node. An invalid one changes nothing.
@@ -33,25 +37,11 @@ impl Reloader {
         for problem in config::mistakes(&config, &apps) {
             error!(problem, "the configuration has a mistake");
         }
-        let keys = self.need_restart(&config).join(", ");
+        let keys = config::need_restart(&self.started, &config).join(", ");
         if !keys.is_empty() {
             warn!(keys, "changed settings take effect after a restart");
         }
         node.send_replace(config);
         info!(apps = apps.len(), "configuration reloaded");
-    }
-
-    /// The changed keys that a running node cannot apply.
-    fn need_restart(&self, config: &Config) -> Vec<&'static str> {
-        let [old, new] = [&self.started, config].map(|config| BTreeSet::from_iter(non_default(config)));
-        let mut keys: BTreeSet<_> = old.symmetric_difference(&new).map(|(key, _)| *key).collect();
-        if [&self.started, config].iter().all(|config| !config.tls.certificate.as_os_str().is_empty()) {
-            keys.retain(|key| !key.starts_with("tls."));
-        }
-        // The lists do not contain its password.
-        if self.started.store.url != config.store.url {
-            keys.insert("store.url");
-        }
-        keys.into_iter().collect()
     }
 }

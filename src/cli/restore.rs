@@ -58,11 +58,19 @@ pub(super) fn run(Arguments { backup, dry_run }: &Arguments, config: &Config) ->
         ensure!(!dry_run, "it can be restored, but it is not complete: {lacks}");
         output::line(&format!("Warning: {lacks}."))?;
     }
+    let roster = hongyan_mesh::trust::Roster::load(&backup.join(hongyan_config::cluster::DIRECTORY))?;
+    let members: Vec<_> = roster.members().map(|(node, _)| node.as_str()).collect();
+    if members.len() > 1 {
+        output::line(&format!(
+            "Warning: it trusts the nodes {}. If you have removed one of them since, block it in the firewall before the start, and remove it again.",
+            members.join(", ")
+        ))?;
+    }
     if *dry_run {
         return Ok(output::line("It can be restored.")?);
     }
     Ok(output::line(&format!(
-        "It was restored into {}. Start the node.\nLater erasures, recalls, bans, sign-outs and new secrets are undone, unless other nodes have them. Repeat them.",
+        "It was restored into {}. Start the node.\nLater erasures, recalls, bans, sign-outs, removals of nodes and new secrets are undone, unless other nodes have them. Repeat them.",
         config.data.display()
     ))?)
 }

@@ -138,7 +138,7 @@ async fn serve(config: Config, apps: &[App], reloader: &Reloader, with_parent: b
     }
     let work = async {
         let mut node = Node::bind(config.clone()).await?;
-        node.sources = Some(reloader.sources.clone());
+        node.sources = Some(reloader.origin());
         let (address, admin) = (node.address(), node.admin_address());
         info!(
             %address,

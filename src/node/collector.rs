@@ -296,7 +296,7 @@ impl Operations for Collector {
         let status = self.collect().await;
         match (status.summary.state, &status.store_error) {
             (State::Ready, None) if self.acme.as_ref().is_some_and(|acme| !acme.has_certificate()) => {
-                Err("there is no certificate for tls.domains yet".into())
+                Err("there is no valid certificate for tls.domains".into())
             }
             (State::Ready, None) => Ok(()),
             (State::Ready, Some(error)) => Err(format!("the store refuses writes: {error}")),

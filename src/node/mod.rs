@@ -94,8 +94,8 @@ pub struct Node {
     reloaded: watch::Sender<Config>,
     access: Option<Arc<AccessFile>>,
     acme: Option<Arc<acme::Acme>>,
-    /// Where the configuration comes from. The caller sets it if it starts the node again after a [`Restart`].
-    pub(crate) sources: Option<config::Sources>,
+    /// Where the configuration comes from, and how it was loaded. The caller sets it if it starts the node again after a [`Restart`].
+    pub(crate) sources: Option<(config::Sources, Config)>,
 }
 
 /// Only nodes with peers have these parts.
@@ -448,7 +448,7 @@ impl Node {
         tokio::join!(hub.readers().finish(&hub, deadline), services.webhooks.finish(deadline));
         services.push.flush().await;
         let mut has_copies = true;
-        if mesh.is_some() {
+        if mesh.is_some() && !membership.roster().removed.contains(&config.node) {
             let replicated = async {
                 if lifecycle.is_requested() || !is_shared {
                     lifecycle::replicate(&hub, lifecycle.is_requested(), deadline).await;
@@ -459,7 +459,7 @@ impl Node {
         }
         if let Some(remaining) = lifecycle::remaining(&hub, &edge, mesh.is_some()).await {
             let replicated = remaining.replicated && has_copies;
-            if replicated {
+            if replicated && lifecycle.is_requested() {
                 membership.announce_drained().await;
             }
             lifecycle.end_drain(Drain { replicated, ..remaining }).await;

@@ -68,7 +68,7 @@ pub struct Status {
     /// The node with the key of the cluster's authority. Omitted if an operator issues the certificates.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub authority: Option<String>,
-    /// One sentence for each shared setting that a linked node has with another value.
+    /// One sentence for each shared setting that a linked node has with another value, and for each that waits for a restart.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub differences: Vec<String>,
     /// Epochs of all present and former nodes. The limit is 1,000.

@@ -45,9 +45,12 @@ impl Tls {
         }))
     }
 
-    /// Whether there is a certificate. Until then, all handshakes fail.
-    pub fn is_loaded(&self) -> bool {
-        self.current.read().0.is_some()
+    /// Whether the certificate is valid now, for at least one of these names.
+    pub fn serves_any(&self, domains: &[String]) -> bool {
+        let is_valid = |identity: &Identity| {
+            identity.validity_problem().is_none() && domains.iter().any(|domain| identity.has_name(domain))
+        };
+        self.current.read().0.as_ref().is_some_and(is_valid)
     }
 
     /// Accepts new connections with the current certificate.

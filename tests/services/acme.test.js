@@ -53,6 +53,7 @@ async function authority(t, seconds = 86_400) {
     const body = await text(incoming);
     const answer = (status, json) => response.writeHead(status, { 'retry-after': '7200' }).end(JSON.stringify(json));
     if (ca.isAway) return response.destroy();
+    if (ca.isBroken && path.startsWith('/certZ/')) return answer(200, {});
     if (path.startsWith('/renewal/')) return answer(200, { suggestedWindow: ca.window });
     if (path === '/order-plz') {
       ca.orders.push(JSON.parse(Buffer.from(JSON.parse(body).payload, 'base64url')));
@@ -82,6 +83,7 @@ describe('ACME', { concurrency: 3, skip: spawnSync('pebble', ['-h']).error && 'p
     const ca = await authority(t);
     const one = await machine(t, ca.own(), undefined);
     await exits(one.run('check', '--set', 'tls.accept_terms=false'), 2, /accept the terms/);
+    await exits(one.run('check', '--set', 'tls.http_listen=0.0.0.0:80'), 2, /lets no other machine reach/);
     const taken = createSocket().listen(ca.http, '127.0.0.1').unref();
     ca.isAway = true;
     await one.start();
@@ -104,6 +106,9 @@ describe('ACME', { concurrency: 3, skip: spawnSync('pebble', ['-h']).error && 'p
     await one.stop();
     ca.isAway = true;
     assert.equal(await serial(await serve(one), ca), first);
+    await one.stop();
+    await one.start('--set', 'tls.domains=other.example.com');
+    assert.equal((await fetch(`http://127.0.0.1:${one.admin}/readyz`)).status, 503);
   });
 
   test('a certificate is renewed before it expires', async (t) => {
@@ -122,6 +127,9 @@ describe('ACME', { concurrency: 3, skip: spawnSync('pebble', ['-h']).error && 'p
     one.process.kill('SIGHUP');
     await eventually(async () => (await serial(one, ca)) !== first);
     assert.match(ca.orders[1].replaces, /^[\w-]+\.[\w-]+$/);
+    ca.isBroken = true;
+    one.process.kill('SIGHUP');
+    await reports(one, /cannot renew.*cannot be used/);
     ca.isLimited = true;
     one.process.kill('SIGHUP');
     await reports(one, /cannot renew.*too many certificates.*rate limit/);
@@ -138,6 +146,16 @@ describe('ACME', { concurrency: 3, skip: spawnSync('pebble', ['-h']).error && 'p
     const us = await machine(t, ca.own(await freePort()));
     await exits(join(us, await invite(eu, 'us-1')), 0, /has joined/);
     await healthy(await serve(us), eu);
-    assert.notEqual(await serial(us, ca), await serial(eu, ca));
+    const first = await serial(us, ca);
+    assert.notEqual(first, await serial(eu, ca));
+
+    // One character of the signature changes.
+    await us.stop();
+    us.write(
+      'data/acme/certificate.pem',
+      us.read('data/acme/certificate.pem').replace(/\w(?=[^]{20,30}-----END CERT)/, (old) => (old === 'A' ? 'B' : 'A')),
+    );
+    await us.start();
+    await eventually(async () => (await serial(us, ca).catch(() => first)) !== first);
   });
 });

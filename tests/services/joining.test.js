@@ -38,6 +38,7 @@ describe('nodes', { concurrency: 3 }, () => {
 
     await us.stop();
     await reports(eu, /no link to us-1/);
+    await exits(eu.run('node', 'remove', 'us-1'), 1, /only copy/);
     us.write('names', 'subjectAltName=URI:hongyan://node/us-1');
     us.openssl('req -new -key data/cluster/us-1.key -subj /CN=us-1 -out request');
     us.openssl('x509 -req -in request -key data/cluster/us-1.key -days 0 -extfile names -out data/cluster/us-1.pem');
@@ -54,6 +55,9 @@ describe('nodes', { concurrency: 3 }, () => {
     await exits(eu.run('node', 'remove', 'us-1'), 0, /hongyan app rotate test/);
     await exits(eu.run('node', 'invite', '--node', 'us-1'), 1, /never used again/);
     await healthy(eu);
+    eu.configure('');
+    await exits(eu.run('status'), 0, /replication.acks was changed on local/);
+    await exits(eu.run('node', 'invite', '--node', 'us-2'), 1, /Restart this node first/);
   });
 
   test('used, expired and foreign invitations and other data are refused, and a join can be repeated', async (t) => {
@@ -82,6 +86,9 @@ describe('nodes', { concurrency: 3 }, () => {
 
     await exits(join(late, invitation), 1, /already used/);
     await exits(join(late, expired), 1, /has expired/);
+    const cancelled = await invite(eu, 'late');
+    await eu.succeeds('node', 'remove', 'late');
+    await exits(join(late, cancelled), 1, /late was removed/);
     rmSync(other.path('data/cluster/ca.key'));
     await serve(other);
     await exits(join(late, foreign), 1, /has not issued this invitation/);
@@ -95,6 +102,10 @@ describe('nodes', { concurrency: 3 }, () => {
     await eu.backend.send('ann', 'bo', 'in the backup');
     await eu.succeeds('backup', eu.path('backup'));
     assert.ok(existsSync(eu.path('backup/cluster/ca.key')));
+    assert.deepEqual(
+      ['data', 'backup'].map((top) => existsSync(eu.path(`${top}/cluster/invitations`))),
+      [true, false],
+    );
     await eu.backend.send('ann', 'bo', 'later');
     const [us, ap] = [await machine(t), await machine(t)];
     await exits(join(us, invitations[0], '--backup', eu.path('backup')), 0, /has joined/);
@@ -130,12 +141,34 @@ describe('nodes', { concurrency: 3 }, () => {
     await Promise.all([us.kill(), ap.kill()]);
     await serve(eu);
     const stranger = await machine(t);
-    await exits(join(stranger, late), 0, /has joined/);
+    await exits(join(stranger, late), 0, /has joined[^]*no link with ap-1/);
     await Promise.all([serve(ap), stranger.start()]);
     assert.equal(await eu.ended, 0);
-    await exits(eu.run('serve'), 1, /local was removed/);
+    await exits(eu.run('serve'), 3, /local was removed/);
     await reports(ap, /refused: certificate/);
     assert.doesNotMatch(ap.log, /link up/);
+
+    // If it is the operator's, a new invitation admits it with its data.
+    await stranger.ready(`http://127.0.0.1:${stranger.admin}`);
+    await stranger.backend.send('ann', 'bo', 'only here');
+    await Promise.all([stranger.kill(), serve(us)]);
+    await exits(join(stranger, await invite(us, 'late')), 0, /has joined/);
+    assert.deepEqual(await texts(await serve(stranger)), ['only here']);
+    await eventually(async () => (await texts(us)).includes('only here'));
+  });
+
+  test('two nodes that have removed each other are reported', async (t) => {
+    const eu = await single(t);
+    const [us, ap] = [await joined(t, eu, 'us-1'), await joined(t, eu, 'ap-1')];
+    await healthy(eu, us, ap);
+    await Promise.all([eu.kill(), ap.kill()]);
+    await us.succeeds('node', 'remove', 'local', '--force');
+    await us.kill();
+    await Promise.all([eu.start(), ap.start()]);
+    await eventually(async () => (await eu.run('node', 'remove', 'us-1', '--force')).code === 0);
+    await healthy(ap);
+    await us.start();
+    await reports(ap, /us-1 is removed, but says that local was removed/);
   });
 
   test('with manual certificates, a single node gets a name and a peer, and can remove it', async (t) => {

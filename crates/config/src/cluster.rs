@@ -48,8 +48,8 @@ impl Key {
             "console",
         ];
         match self.name {
-            "tls.accept_terms" | "tls.email" | "tls.acme_url" | "store.key_file" => true,
-            "files.reserve" => false,
+            "tls.accept_terms" | "tls.email" | "tls.acme_url" | "tls.acme_ca" | "store.key_file" => true,
+            "files.reserve" | "limits.connections" => false,
             name => SECTIONS.contains(&name.split('.').next().unwrap_or(name)),
         }
     }

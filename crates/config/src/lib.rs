@@ -42,7 +42,7 @@ pub use backup::BackupConfig;
 pub use base_url::BaseUrl;
 pub use doubts::{ignored_variables, mistakes, open_admin_routes, overridden};
 pub use files::{FilesConfig, KeyScope};
-pub use load::{Loaded, Setting, Sources, Stored, load, load_with, non_default};
+pub use load::{Loaded, Setting, Sources, Stored, load, load_with, need_restart, non_default};
 pub use network::parse_network;
 pub use problem::{Origin, Problem, Problems};
 pub use push::{PushConfig, PushServices};

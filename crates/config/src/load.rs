@@ -224,6 +224,21 @@ pub(super) fn flatten(config: &Config) -> BTreeMap<String, Value> {
     values
 }
 
+/// The changed keys that a running node cannot apply.
+#[must_use]
+pub fn need_restart(started: &Config, config: &Config) -> Vec<&'static str> {
+    let [old, new] = [started, config].map(|config| BTreeSet::from_iter(non_default(config)));
+    let mut keys: BTreeSet<_> = old.symmetric_difference(&new).map(|(key, _)| *key).collect();
+    if [started, config].iter().all(|config| !config.tls.certificate.as_os_str().is_empty()) {
+        keys.retain(|key| !key.starts_with("tls."));
+    }
+    // The lists do not contain its password.
+    if started.store.url != config.store.url {
+        keys.insert("store.url");
+    }
+    keys.into_iter().collect()
+}
+
 /// The non-default values of a configuration as TOML, in the order of the documentation.
 #[must_use]
 pub fn non_default(config: &Config) -> Vec<(&'static str, String)> {

@@ -120,6 +120,9 @@ impl Config {
             uses_acme && !tls.acme_url.starts_with("https://"),
             "must begin with https://".into(),
         );
+        let is_direct =
+            self.listen.port() == 443 || mesh.public_url.ends_with(&format!(":{}", self.listen.port()));
+        check("listen", "tls.domains", uses_acme && is_direct && self.listen.ip().is_loopback() && !tls.http_listen.ip().is_loopback(), "lets no other machine reach the names in tls.domains. Remove this setting, so that the node uses port 443. Behind a proxy, set mesh.public_url".into());
         for (key, why) in self.console.problems() {
             check(key, "console.oidc_issuer", true, why.into());
         }

@@ -66,7 +66,9 @@ pub enum MeshError {
 #[non_exhaustive]
 pub enum ConnectError {
     /// A certificate is missing, has expired or was issued by another authority.
-    #[error("certificate verification failed: {0}; check the files in mesh.certs of both nodes")]
+    #[error(
+        "certificate verification failed: {0}; check the files in mesh.certs of both nodes. With hongyan node, see \"A node is refused\" in docs/operations.md"
+    )]
     Certificate(String),
     /// The certificate belongs to another node.
     #[error("expected {expected}, but the certificate belongs to {actual}")]

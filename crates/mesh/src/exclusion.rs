@@ -23,11 +23,14 @@ impl Shared {
     }
 
     /// Whether the roster allows a link with a node.
-    pub(super) fn check_roster(&self, node: &str) -> Result<(), ConnectError> {
+    pub(super) fn check_roster(&self, node: &str, connection: &Connection) -> Result<(), ConnectError> {
         let roster = self.trust.roster();
+        let key = || crate::trust::public_key(&crate::tls::peer_certificate(connection)?);
         if roster.removed.contains(node) {
             Err(ConnectError::Removed)
-        } else if roster.authority.is_some() && roster.admitted(node).is_none() {
+        } else if roster.authority.is_some()
+            && roster.admitted(node).is_none_or(|entry| key().as_ref() != Some(&entry.key))
+        {
             Err(ConnectError::Certificate(format!("the current authority has not admitted {node}")))
         } else {
             Ok(())
@@ -37,7 +40,7 @@ impl Shared {
     /// Closes the links that the roster does not allow.
     pub(super) fn enforce_roster(&self) {
         for link in self.links.all() {
-            if let Err(error) = self.check_roster(&link.peer.member.name) {
+            if let Err(error) = self.check_roster(&link.peer.member.name, &link.connection) {
                 link.connection.close(error.code(), &error.reason());
             }
         }
@@ -70,7 +73,8 @@ impl Shared {
         receive: &mut RecvStream,
     ) -> Result<(), ConnectError> {
         const INVALID: ConnectError = ConnectError::Protocol("invalid roster");
-        let own = postcard::to_stdvec(&*self.trust.roster()).map_err(|_| INVALID)?;
+        let shown = if self.is_removed(peer) { Arc::default() } else { self.trust.roster() };
+        let own = postcard::to_stdvec(&*shown).map_err(|_| INVALID)?;
         send.write_all(&[&(own.len() as u32).to_be_bytes()[..], &own].concat()).await.map_err(write_error)?;
         let mut length = [0; 4];
         receive.read_exact(&mut length).await.map_err(read_error)?;
@@ -84,6 +88,8 @@ impl Shared {
         self.change_roster(|roster| {
             if !roster.removed.contains(peer) {
                 roster.merge(theirs);
+            } else if theirs.is_valid() {
+                self.disputed.lock().insert(peer.into(), theirs.removed);
             }
         })
     }
@@ -112,6 +118,15 @@ impl MeshHandle {
         let link =
             self.shared.links.get(peer).ok_or_else(|| TrustError::Refused("the link has ended".into()))?;
         self.shared.merge_roster(&link.peer.member.name, theirs)
+    }
+
+    /// Pairs of a removed node, and a node that it has removed but this one has not. Only an operator can tell which of them is right.
+    #[must_use]
+    pub fn disputed_removals(&self) -> Vec<(String, String)> {
+        let claims = self.shared.disputed.lock().clone();
+        let pairs =
+            claims.into_iter().flat_map(|(by, nodes)| nodes.into_iter().map(move |node| (by.clone(), node)));
+        pairs.filter(|(_, node)| !self.shared.is_removed(node)).collect()
     }
 
     /// Whether a node is linked, and its version refuses removed nodes.

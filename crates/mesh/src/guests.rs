@@ -51,7 +51,7 @@ pub(super) async fn serve(shared: &Shared, connection: &Connection) -> Option<()
     shared.trust.roster().cluster()?;
     let certificate = tls::peer_certificate(connection)?;
     let Ticket { node, expires, .. } = Ticket::of(&certificate)?;
-    if expires < shared.clock.now() / 1_000_000 {
+    if expires <= shared.clock.now() / 1_000_000 {
         connection.close(
             code::REFUSED.into(),
             b"the invitation has expired. Create a new one with: hongyan node invite",
@@ -88,7 +88,7 @@ impl Invitation {
         ask(address, &ClientConfig::new(config), request).await.map_err(|error| {
             TrustError::Refused(match error {
                 ConnectError::RefusedByPeer(why) => why,
-                ConnectError::Certificate(_) => format!("the node at {address} has not issued this invitation, or its authority was replaced since. Create a new one with: hongyan node invite"),
+                ConnectError::Certificate(_) => format!("the node at {address} has not issued this invitation, or a later invitation, a restore or a new authority has made it void. Create a new one with: hongyan node invite"),
                 error => format!("cannot reach {address}: {error}. Check that the node runs, and that firewalls pass UDP to this port. Then repeat the command"),
             })
         })

@@ -76,12 +76,15 @@ pub(super) async fn establish(
         connection.close(code::OTHER_NODE.into(), &error.reason());
         return Err(error);
     }
-    let result = match tokio::time::timeout(HANDSHAKE_TIMEOUT, negotiate(shared, connection)).await {
+    let mut result = match tokio::time::timeout(HANDSHAKE_TIMEOUT, negotiate(shared, connection)).await {
         Ok(result) => result,
         Err(_) => Err(ConnectError::Timeout),
     };
     if let Some(name) = certified_name(connection) {
         shared.note_removal(&name, connection);
+        if shared.is_removed(&name) {
+            result = result.map_err(|_| ConnectError::Removed);
+        }
     }
     result.inspect_err(|error| connection.close(error.code(), &error.reason()))
 }
@@ -89,9 +92,7 @@ pub(super) async fn establish(
 async fn negotiate(shared: &Arc<Shared>, connection: &Connection) -> Result<Established, ConnectError> {
     let name = certified_name(connection)
         .ok_or_else(|| ConnectError::Certificate("the certificate contains no node name".into()))?;
-    if shared.is_removed(&name) {
-        return Err(ConnectError::Removed);
-    }
+
     if shared.is_leaving() {
         return Err(ConnectError::Leaving);
     }
@@ -122,7 +123,7 @@ async fn negotiate(shared: &Arc<Shared>, connection: &Connection) -> Result<Esta
     if hello.features & ROSTERS != 0 {
         shared.exchange_rosters(&name, &mut out, &mut control).await?;
     }
-    shared.check_roster(&name)?;
+    shared.check_roster(&name, connection)?;
     let Hello { incarnation, features, region, address, url, software, .. } = hello;
     let member = Arc::new(Member {
         node,

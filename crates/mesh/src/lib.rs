@@ -184,6 +184,7 @@ impl Mesh {
             router,
             tls,
             trust,
+            disputed: Mutex::default(),
             reception: std::sync::OnceLock::new(),
             features: FEATURES | hello::ROSTERS | if options.redundancy { hello::COPIES } else { 0 },
             links: links::Links::default(),

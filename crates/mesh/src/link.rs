@@ -147,6 +147,8 @@ impl Link {
             previous.ended.cancelled().await;
         }
         shared.connect_succeeded(&peer.name);
+        // A refused certificate is recorded by its address.
+        shared.connect_succeeded(&format!("at {}", self.connection.remote_address().ip()));
         shared.metrics.mesh_links.inc();
         let (address, version) = (self.connection.remote_address(), self.peer.version);
         match shared.via(&self) {

@@ -38,6 +38,8 @@ pub(super) struct Shared {
     pub(super) tls: Tls,
     pub(super) trust: Arc<crate::trust::Trust>,
     pub(super) reception: std::sync::OnceLock<std::sync::Weak<dyn crate::Reception>>,
+    /// For each removed node that has connected since the start, the names that it has removed.
+    pub(super) disputed: Mutex<BTreeMap<String, std::collections::BTreeSet<String>>>,
     /// See [`Hello::features`].
     pub(super) features: u64,
     /// Configuration for outgoing connections. Replaced when new certificates are loaded.

@@ -11,11 +11,8 @@
 
 import { Client, TICK, Timers } from './client.js';
 import { now } from './clock.js';
-import { PRIVATE, Population, below, groupId, text, userId, word } from './population.js';
+import { PRIVATE, Population, SEARCHES, TYPING, below, frames } from './population.js';
 
-/** Typing indicators and searches per message. */
-const TYPING = 0.5;
-const SEARCHES = 0.005;
 /** The share of received messages after which the user sets a read mark, and the longest time until then, ms. */
 const READ_PRIVATE = 0.5;
 const READ_GROUP = 0.1;
@@ -31,6 +28,8 @@ const STEP_MS = 120_000;
  * @property {number} generators their number
  * @property {number} sessions of all generators
  * @property {number} connecting largest number of clients that reconnect at the same time
+ * @property {number} seconds how long the load runs
+ * @property {string} [devices] the program that runs the clients instead, see devices.js
  * @property {string[]} urls of the nodes
  * @property {string} url of this generator's node
  *
@@ -87,8 +86,8 @@ export class Generator {
   #observer = {
     effect: (client, effect) => this.#effect(client, effect),
     due: (client, retry) => void this.#queued.set(client, retry),
-    frames: (_, frames) => {
-      for (const frame of frames)
+    frames: (_, received) => {
+      for (const frame of received)
         if (frame.t === 'msg' && !frame.m.status && frame.m.cid === undefined) this.#records.transmitted += 1;
     },
   };
@@ -118,9 +117,7 @@ export class Generator {
   async register() {
     await each(this.#clients, async (client) => {
       await this.#register(client);
-      await this.#step(client, () =>
-        this.#request(client, { t: 'watch', users: [userId(this.#population.contact(client.user))] }),
-      );
+      await this.#step(client, () => this.#request(client, frames.watch(this.#population.contact(client.user))));
     });
     this.#records = noRecords();
   }
@@ -149,9 +146,7 @@ export class Generator {
 
   /** @param {Client} client */
   #register(client) {
-    return this.#step(client, () =>
-      this.#request(client, { t: 'push_register', service: 'gateway', app_id: 'bench', token: userId(client.user) }),
-    );
+    return this.#step(client, () => this.#request(client, frames.register(client.user)));
   }
 
   /** @param {Client} client @param {() => void} begin @returns {Promise<void>} */
@@ -202,7 +197,7 @@ export class Generator {
     const anybody = () => this.#clients[below(this.#clients.length)];
     this.#send(anybody(), at);
     if (Math.random() < TYPING) this.#type(anybody());
-    if (Math.random() < SEARCHES) this.#request(anybody(), { t: 'search', text: word() });
+    if (Math.random() < SEARCHES) this.#request(anybody(), frames.search());
   }
 
   /** @param {Client} client @param {number} at */
@@ -213,25 +208,13 @@ export class Generator {
     const key = `${this.#nextKey++}`;
     this.#records.sent.push(sent);
     this.#unanswered.set(key, sent);
-    const content = { content: text(), extra: number };
-    client.run({
-      type: 'send',
-      key,
-      frame: {
-        t: 'send',
-        kind,
-        target: kind === PRIVATE ? userId(target) : groupId(target),
-        type: 'RC:TxtMsg',
-        content,
-      },
-    });
+    client.run({ type: 'send', key, frame: frames.message(sent) });
   }
 
   /** @param {Client} client */
   #type(client) {
     if (this.#away.has(client)) return;
-    const target = userId(this.#population.contact(client.user));
-    const frame = { t: 'send', kind: PRIVATE, target, type: 'RC:TypSts', content: { typingContentType: 'RC:TxtMsg' } };
+    const frame = frames.typing(this.#population.contact(client.user));
     client.run({ type: 'send', key: `${this.#nextKey++}`, frame });
   }
 

@@ -57,6 +57,35 @@ export const word = () => WORDS[Math.floor(VOCABULARY ** Math.random()) - 1];
 /** A random text of 2 to 20 words. */
 export const text = () => Array.from({ length: 2 + below(19) }, word).join(' ');
 
+/** Typing indicators and searches per message. */
+export const TYPING = 0.5;
+export const SEARCHES = 0.005;
+
+/** What clients send. */
+export const frames = {
+  /** @param {{kind: number, target: number, number: number}} message */
+  message: ({ kind, target, number }) => ({
+    t: 'send',
+    kind,
+    target: kind === PRIVATE ? userId(target) : groupId(target),
+    type: 'RC:TxtMsg',
+    content: { content: text(), extra: number },
+  }),
+  /** @param {number} contact */
+  typing: (contact) => ({
+    t: 'send',
+    kind: PRIVATE,
+    target: userId(contact),
+    type: 'RC:TypSts',
+    content: { typingContentType: 'RC:TxtMsg' },
+  }),
+  search: () => ({ t: 'search', text: word() }),
+  /** @param {number} user */
+  register: (user) => ({ t: 'push_register', service: 'gateway', app_id: 'bench', token: userId(user) }),
+  /** @param {number} contact */
+  watch: (contact) => ({ t: 'watch', users: [userId(contact)] }),
+};
+
 export class Population {
   /** For each size: the first of its groups, and their number. @type {{first: number, count: number}[]} */
   #layouts = [];

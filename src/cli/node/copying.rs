@@ -19,12 +19,15 @@ use tokio_util::sync::CancellationToken;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const LINE_INTERVAL: Duration = Duration::from_secs(3);
+/// How long further nodes have to link after the data is copied.
+const LINK_TIME: Duration = Duration::from_secs(2);
 /// The command gives up if nothing is copied for this time.
 const PATIENCE: Duration = Duration::from_secs(60);
 /// The store keeps up to 900 files open.
 const OPEN_FILES: u64 = 4_096;
 
-pub(super) fn run(config: &Config) -> anyhow::Result<()> {
+/// Returns the nodes that were not reached.
+pub(super) fn run(config: &Config) -> anyhow::Result<Vec<String>> {
     let free = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
     let mut config =
         Config { listen: free, admin_listen: Some(free), backup: Config::default().backup, ..config.clone() };
@@ -39,7 +42,7 @@ pub(super) fn run(config: &Config) -> anyhow::Result<()> {
     let stop = CancellationToken::new();
     let (ended, copied) = thread::scope(|threads| {
         let running = threads.spawn(|| runtime.block_on(node.run(stop.clone())));
-        let copied = follow(admin, || running.is_finished());
+        let copied = follow(admin, &config, || running.is_finished());
         stop.cancel();
         (running.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)), copied)
     });
@@ -50,7 +53,8 @@ pub(super) fn run(config: &Config) -> anyhow::Result<()> {
         .context("the data is not copied completely. Repeat the command, or start the node, which continues")
 }
 
-fn follow(admin: SocketAddr, has_ended: impl Fn() -> bool) -> anyhow::Result<()> {
+fn follow(admin: SocketAddr, config: &Config, has_ended: impl Fn() -> bool) -> anyhow::Result<Vec<String>> {
+    let mut ready_since = None;
     let mut progress = (0, Instant::now());
     let mut printed = Instant::now();
     let mut problems = Vec::new();
@@ -64,9 +68,16 @@ fn follow(admin: SocketAddr, has_ended: impl Fn() -> bool) -> anyhow::Result<()>
         if let Some(error) = status.store_error {
             problems = vec![error];
         } else if status.summary.state == State::Ready && total.is_some() {
+            let roster = hongyan_mesh::trust::Roster::load(&config.cluster_directory())?;
+            let members = roster.members().map(|(node, _)| node.clone());
+            let away: Vec<_> =
+                members.filter(|node| *node != status.node && !status.is_linked(node)).collect();
+            if !away.is_empty() && ready_since.get_or_insert_with(Instant::now).elapsed() < LINK_TIME {
+                continue;
+            }
             eprintln!("Copied: {items} items.");
             status.differences.iter().for_each(|text| eprintln!("Warning: {text}."));
-            return Ok(());
+            return Ok(away);
         } else {
             // The advice for a node that is starting would begin a cluster without data.
             problems = status.problems.into_iter().filter(|text| !text.contains("--authoritative")).collect();

@@ -58,20 +58,25 @@ pub(super) fn run(arguments: &Arguments, config: &Config, sources: &Sources) -> 
     let invitation = read_invitation()?;
     let node = invitation.node();
     let has_joined = config.managed && config.node == node && is_of(&config.data, &invitation)?;
+    if has_joined {
+        check_repetition(arguments, config)?;
+    }
     if super::local_status(config).is_ok() || hongyan_store::is_open(&config.store_directory()) {
         ensure!(
             has_joined,
             "a node is running in {}. A node with other data never joins. Stop it, and move its data away",
             config.data.display()
         );
-        return Ok(output::line(&format!("{node} has already joined, and is running. See: hongyan status"))?);
+        return Ok(output::line(&format!(
+            "{node} has already joined, and is running. If hongyan status shows that it is refused, stop it and repeat this command."
+        ))?);
     }
     if has_joined {
-        eprintln!(
-            "{node} continues with the settings of its first attempt, which are in {}.",
-            config.cluster_directory().join(cluster::SETTINGS).display()
-        );
         become_owner(&config.data)?;
+        // The invitation of an interrupted join may have expired. The links show whether this node is a member.
+        if let Err(error) = enrol_again(arguments, config, &invitation) {
+            eprintln!("Warning: {error:#}");
+        }
     } else {
         let own = config::load_with(sources, Stored::Nowhere)?;
         check_settings(arguments, &own, node)?;
@@ -81,10 +86,22 @@ pub(super) fn run(arguments: &Arguments, config: &Config, sources: &Sources) -> 
     disk::remove(&cluster_files::joining(config))?;
     disk::sync(&config.data)?;
     let config = config::load(sources)?.config;
-    copying::run(&config)?;
-    output::line(&format!(
-        "{node} has joined, and has all messages. Start it now: systemctl enable --now hongyan"
-    ))?;
+    for away in copying::run(&config)? {
+        eprintln!(
+            "Warning: there is no link with {away}. What only that node has follows when it is linked."
+        );
+    }
+    let domains = &config.tls.domains;
+    if let Some(host) = arguments
+        .host
+        .as_ref()
+        .filter(|host| config::is_domain(host) && !domains.is_empty() && !domains.contains(host))
+    {
+        eprintln!(
+            "Warning: {host} gets no certificate, because the configuration has other names in tls.domains."
+        );
+    }
+    output::line(&format!("{node} has joined. Start it now: systemctl enable --now hongyan"))?;
     Ok(output::line(&match &*config.mesh.public_url {
         "" => "Browsers do not learn of this node until you set mesh.public_url.".into(),
         url => format!("Browsers will reach it at {url}"),
@@ -130,6 +147,29 @@ impl Arguments {
     fn link_port(&self, config: &Config) -> u16 {
         config.mesh.listen.map_or(self.port, |address| address.port())
     }
+}
+
+/// Fails if the options ask for other settings than the node has.
+fn check_repetition(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
+    let advertise = arguments
+        .host
+        .as_deref()
+        .map(|host| address::endpoint(host, arguments.link_port(config)))
+        .transpose()?;
+    let pairs = [
+        (&advertise, &config.mesh.advertise),
+        (&arguments.url, &config.mesh.public_url),
+        (&arguments.region, &config.region),
+    ];
+    for (wanted, stored) in pairs {
+        ensure!(
+            wanted.as_ref().is_none_or(|wanted| wanted.trim_end_matches('/') == stored),
+            "{} has already joined, with \"{stored}\". Repeat the command without that option, or change the value in {}",
+            config.node,
+            config.cluster_directory().join(cluster::SETTINGS).display()
+        );
+    }
+    Ok(())
 }
 
 /// Finds mistakes before the invitation is used.
@@ -223,6 +263,39 @@ fn used_database(config: &Config) -> anyhow::Result<Option<u64>> {
     Ok(storage.shared_id().filter(|_| is_used))
 }
 
+fn redeem(
+    arguments: &Arguments,
+    config: &Config,
+    invitation: &Invitation,
+    key: &NodeKey,
+) -> anyhow::Result<Admission> {
+    let request = Request {
+        host: arguments.host.clone().or_else(|| address::known_host(config)),
+        port: arguments.link_port(config),
+        level: hongyan_core::replica::LEVEL,
+        database: if config.managed { None } else { used_database(config)? },
+        files: request::files(config)?,
+    };
+    let node = invitation.node();
+    eprintln!("Joining as {node} through {}.", invitation.address);
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    let answer = runtime.block_on(invitation.redeem(key, &serde_json::to_vec(&request)?))?;
+    let answer: Result<Admission, String> =
+        serde_json::from_slice(&answer).context("the versions of both nodes do not match")?;
+    answer.map_err(|why| anyhow!(why))
+}
+
+/// Lets the current authority admit a node that has joined before. It keeps its key, its settings and its data.
+fn enrol_again(arguments: &Arguments, config: &Config, invitation: &Invitation) -> anyhow::Result<()> {
+    let directory = config.cluster_directory();
+    let key = NodeKey::open(&directory, &config.node)?;
+    let admission = redeem(arguments, config, invitation, &key)?;
+    let mut roster = Roster::load(&directory)?;
+    roster.merge(admission.roster);
+    roster.save(&directory)?;
+    Ok(key.install(&directory, &config.node, &admission.certificate)?)
+}
+
 /// Redeems the invitation, and writes the result. `config` has no stored settings.
 fn enrol(
     arguments: &Arguments,
@@ -236,23 +309,10 @@ fn enrol(
         "another command is writing to {}",
         config.data.display()
     );
-    let request = Request {
-        host: arguments.host.clone().or_else(|| address::known_host(config)),
-        port: arguments.link_port(config),
-        level: hongyan_core::replica::LEVEL,
-        database: used_database(config)?,
-        files: request::files(config)?,
-    };
     let node = invitation.node();
     let joining = cluster_files::joining(config);
     let key = NodeKey::open(&joining, node)?;
-    eprintln!("Joining as {node} through {}.", invitation.address);
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let answer = runtime.block_on(invitation.redeem(&key, &serde_json::to_vec(&request)?))?;
-    let answer: Result<Admission, String> =
-        serde_json::from_slice(&answer).context("the versions of both nodes do not match")?;
-    let admission = answer.map_err(|why| anyhow!(why))?;
-
+    let admission = redeem(arguments, config, invitation, &key)?;
     let settings = settings(arguments, config, node, &admission)?;
     cluster::store(&joining, &settings, admission.is_local)?;
     config::load_with(sources, Stored::In(&joining))

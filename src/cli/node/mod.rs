@@ -92,6 +92,11 @@ fn invite(
             shown::text(key)
         );
     }
+    if result["isMember"] == true {
+        eprintln!(
+            "Warning: {node} has already joined, so only its own data directory can use this invitation. Give a new machine a new name."
+        );
+    }
     let time = if seconds % 60 == 0 { format!("{} min", seconds / 60) } else { format!("{seconds} s") };
     eprintln!(
         "This invitation lets one machine join as {node} within {time}, and so read all messages. Keep it secret.\n\

@@ -51,6 +51,11 @@ impl HttpClient for Transport {
             let (parts, body) = response.map_err(|error| Error::Other(error.into()))?.into_parts();
             *this.retry_at.lock() =
                 parts.headers.get(header::RETRY_AFTER).and_then(|value| retry_time(value.to_str().ok()?));
+            // The library ignores the status of some responses. It needs those with 400 for its nonces.
+            if parts.status.as_u16() > 400 {
+                return Err(serde_json::from_slice(&body)
+                    .map_or_else(|_| Error::Other(format!("status {}", parts.status).into()), Error::Api));
+            }
             Ok(BytesResponse { parts, body: Box::new(body) })
         })
     }

@@ -2,7 +2,7 @@
 //!
 //! | file in `acme/` of the data directory | content |
 //! | --- | --- |
-//! | `certificate.pem` | a line that names the request, the key and the chain. [`Tls`] loads it |
+//! | `certificate.pem` | a line with the request and a checksum, the key and the chain. [`Tls`] loads it |
 //! | `account.json` | the account of this node |
 //! | `attempts.json` | the backoff, which has to outlast restarts |
 
@@ -16,6 +16,7 @@ use super::{
 };
 use crate::{certificate::Identity, services::Services};
 use anyhow::Context as _;
+use aws_lc_rs::digest::{SHA256, digest};
 use challenges::Challenges;
 use client::Client;
 use hongyan_config::Config;
@@ -75,7 +76,7 @@ impl Acme {
             challenges: Challenges::new(config, address, &services.calls),
             request: format!("# {} from {}", domains.join(", "), config.tls.acme_url),
             client: Client::new(config, domains)?,
-            problem: Mutex::new((!tls.is_loaded()).then(|| {
+            problem: Mutex::new((!tls.serves_any(&config.tls.domains)).then(|| {
                 format!("{} has no certificate for tls.domains yet, and is requesting one", config.node)
             })),
         })))
@@ -92,7 +93,11 @@ impl Acme {
 
     /// Whether clients can connect.
     pub fn has_certificate(&self) -> bool {
-        self.tls.is_loaded()
+        self.tls.serves_any(&self.config.tls.domains)
+    }
+
+    fn first_line(&self, pem: &str) -> String {
+        format!("{}, SHA-256 {}", self.request, hex::encode(digest(&SHA256, pem.as_bytes())))
     }
 
     fn attempts_file(&self) -> PathBuf {
@@ -100,10 +105,12 @@ impl Acme {
     }
 
     /// `None` if the file is missing or damaged, or is for other domains or from another authority. Blocks.
-    fn issued(&self) -> Option<Issued> {
-        let path = self.config.acme_certificate();
-        std::fs::read_to_string(&path).ok()?.lines().next().filter(|line| *line == self.request)?;
-        let certificate = Identity::load(&path, &path).ok()?.certified().cert.first()?.clone();
+    fn issued(&self, path: &Path) -> Option<Issued> {
+        std::fs::read_to_string(path)
+            .ok()?
+            .split_once('\n')
+            .filter(|(line, pem)| *line == self.first_line(pem))?;
+        let certificate = Identity::load(path, path).ok()?.certified().cert.first()?.clone();
         let times = x509_parser::parse_x509_certificate(&certificate).ok()?.1.validity().clone();
         Some(Issued {
             certificate,
@@ -123,7 +130,9 @@ impl Acme {
         // When the authority suggests to renew, and when to ask it again.
         let (mut suggested, mut ask_at) = (None, 0);
         loop {
-            let issued = blocking(&self, |this| anyhow::Ok(this.issued())).await.unwrap_or_default();
+            let issued = blocking(&self, |this| anyhow::Ok(this.issued(&this.config.acme_certificate())))
+                .await
+                .unwrap_or_default();
             let due = |suggested| {
                 issued.as_ref().map_or(0, |issued| schedule::renewal(&issued.validity, suggested))
             };
@@ -156,6 +165,7 @@ impl Acme {
         let time = |seconds: u64| calendar::format(seconds.cast_signed());
         let node = &self.config.node;
         let state = match issued.map(|issued| &issued.validity) {
+            None if self.has_certificate() => format!("{node} needs a new certificate for tls.domains"),
             None => format!("{node} has no certificate for tls.domains"),
             Some(validity) if validity.end <= now() => {
                 format!("the certificate of {node} for tls.domains has expired")
@@ -183,8 +193,15 @@ impl Acme {
             );
             save(&interrupted).await?;
             let pem = self.client.order(&self.challenges, old.map(|old| &old.certificate)).await?;
-            write(&self.config.acme_certificate(), format!("{}\n{pem}", self.request)).await?;
-            Ok::<_, Failure>(self.issued().context("the authority's certificate cannot be used")?)
+            let current = self.config.acme_certificate();
+            let received = current.with_file_name("received.pem");
+            write(&received, format!("{}\n{pem}", self.first_line(&pem))).await?;
+            let issued = self.issued(&received).context("the authority's certificate cannot be used")?;
+            blocking(&current, move |current| {
+                std::fs::rename(received, &current).and_then(|()| disk::sync_parent(&current))
+            })
+            .await?;
+            Ok::<_, Failure>(issued)
         };
         match order.await {
             Ok(issued) => {

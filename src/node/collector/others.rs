@@ -43,7 +43,13 @@ impl Collector {
         let answers =
             join_all(peers.iter().map(|peer| calls.call::<_, Option<String>>(*peer, REPORT, &(), TIMEOUT)))
                 .await;
+        let pending = self.membership.pending_settings().await;
         let mut status = self.collect().await;
+        status.differences.extend(
+            pending
+                .iter()
+                .map(|key| format!("{key} was changed on {}, and takes effect after a restart", self.node)),
+        );
         let own = status.problems.clone();
         for (peer, answer) in peers.into_iter().zip(answers) {
             let name = self.name(peer);

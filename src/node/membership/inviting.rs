@@ -19,24 +19,18 @@ use tracing::info;
 const MAX_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
 
 impl Membership {
-    async fn check_invite(&self, Invite { node, seconds, .. }: &Invite) -> anyhow::Result<()> {
+    fn check_invite(&self, Invite { node, seconds, .. }: &Invite) -> anyhow::Result<()> {
         let hub = &self.parts.services.hub;
         ensure!(
             (1..=MAX_LIFETIME.as_secs()).contains(seconds),
             "an invitation is valid for 1 second to 7 days"
         );
         certs::check_name(node)?;
-        let status = hub
-            .status()
-            .await
-            .filter(|status| status.ready)
-            .context("the node is not ready. See: hongyan status")?;
-        let known =
-            status.backlog.iter().map(|(id, _)| *id).chain([hub.node()]).any(|id| id == NodeId::of(node));
-        ensure!(
-            !known,
-            "the cluster already has a node {node}. Give the new machine a new name, also if it replaces {node}"
-        );
+        ensure!(hub.is_ready(), "the node is not ready. See: hongyan status");
+        // A member without a link can be invited again. Only its own key can use that invitation.
+        let id = NodeId::of(node);
+        let is_running = id == hub.node() || self.parts.mesh.as_ref().is_some_and(|mesh| mesh.is_linked(id));
+        ensure!(!is_running, "the cluster already has a node {node}. Give the new machine a new name");
         Ok(())
     }
 
@@ -44,7 +38,7 @@ impl Membership {
     pub(super) async fn open_cluster(self: Arc<Self>, invite: Invite) -> anyhow::Result<Value> {
         let _command = self.command.lock().await;
         if self.parts.mesh.is_none() && !self.parts.lifecycle.restarts() {
-            self.check_invite(&invite).await?;
+            self.check_invite(&invite)?;
             blocking(&self, move |this| this.write_cluster(&invite)).await?;
             info!("the node starts again, to accept links of other nodes");
             self.parts.lifecycle.restart();
@@ -54,7 +48,7 @@ impl Membership {
 
     fn write_cluster(&self, invite: &Invite) -> anyhow::Result<()> {
         let Parts { config, sources, .. } = &self.parts;
-        let sources = sources.as_ref().context("this node cannot start again by itself")?;
+        let (sources, _) = sources.as_ref().context("this node cannot start again by itself")?;
         let host = invite.host.clone().or_else(|| address::known_host(config));
         let host = host
             .context("add --host, with the name or IP address at which the new machine reaches this one")?;
@@ -89,12 +83,19 @@ impl Membership {
             *address == *own,
             "this node has the address {own}. To change it, set mesh.advertise (and mesh.listen for another port), and restart the node"
         );
+        let pending = self.pending_settings().await.join(", ");
+        ensure!(
+            pending.is_empty(),
+            "the new node would not get the changed settings ({pending}). Restart this node first"
+        );
         let node = invite.node.clone();
         let lifetime = Duration::from_secs(invite.seconds).min(MAX_LIFETIME);
         let invitation = blocking(mesh.trust(), move |trust| trust.invite(&node, &address, lifetime)).await?;
-        self.check_invite(&invite).await?;
+        self.check_invite(&invite)?;
         let shared = self.share_apps().await?;
-        Ok(json!({ "text": invitation.text(), "address": invitation.address, "shared": shared }))
+        Ok(
+            json!({ "text": invitation.text(), "address": invitation.address, "shared": shared, "isMember": self.roster().admitted(&invite.node).is_some() }),
+        )
     }
 
     /// Stores the configured apps in the cluster. Returns their keys.

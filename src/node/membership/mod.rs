@@ -26,7 +26,7 @@ use parking_lot::Mutex;
 use serde_json::Value;
 use settings::Comparison;
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::BTreeMap,
     sync::{Arc, OnceLock},
     time::{Duration, Instant},
 };
@@ -38,6 +38,8 @@ const ROSTER: Service = Service(150);
 const RENEW: Service = Service(151);
 /// The caller has been drained, and other nodes have all its data.
 const DRAINED: Service = Service(152);
+/// After this time, a drained node may have run again without a link.
+const DRAIN_MEMORY: Duration = Duration::from_secs(900);
 const TIMEOUT: Duration = Duration::from_secs(3);
 const INTERVAL: Duration = Duration::from_millis(250);
 /// Time between two checks of the keys and certificates on disk, while they are right.
@@ -46,8 +48,8 @@ const FILES_INTERVAL: Duration = Duration::from_secs(60);
 /// What [`Membership`] uses.
 pub(super) struct Parts {
     pub config: Config,
-    /// `None` if the node cannot start again by itself.
-    pub sources: Option<Sources>,
+    /// The sources of the configuration, and what they said at the start. `None` if the node cannot start again by itself.
+    pub sources: Option<(Sources, Config)>,
     pub services: Arc<Services>,
     pub apps: Arc<ClusterApps>,
     pub lifecycle: Arc<Lifecycle>,
@@ -62,8 +64,10 @@ pub(super) struct Membership {
     pub audit: OnceLock<Arc<Audit>>,
     /// Held while an operator's command runs.
     command: tokio::sync::Mutex<()>,
-    /// The nodes that have been drained, each with its link at that time.
-    drained: Mutex<BTreeSet<(NodeId, u64)>>,
+    /// Lets one thread at a time read the configuration.
+    reading: Arc<tokio::sync::Semaphore>,
+    /// When nodes have been drained, by their links at that time.
+    drained: Mutex<BTreeMap<(NodeId, u64), Instant>>,
     /// Why the files of this node are not up to date.
     failure: Mutex<Option<String>>,
 }
@@ -76,6 +80,7 @@ impl Membership {
             settings: Comparison::new(&parts.config, parts.store, &calls),
             parts,
             audit: OnceLock::new(),
+            reading: tokio::sync::Semaphore::new(1).into(),
             command: tokio::sync::Mutex::default(),
             drained: Mutex::default(),
             failure: Mutex::default(),
@@ -103,9 +108,15 @@ impl Membership {
         let weak = Arc::downgrade(&this);
         calls.answer(DRAINED, move |peer, (): ()| {
             if let Some(this) = weak.upgrade() {
-                this.drained
-                    .lock()
-                    .extend(this.parts.services.calls.links().into_iter().filter(|(node, _)| *node == peer));
+                this.drained.lock().extend(
+                    this.parts
+                        .services
+                        .calls
+                        .links()
+                        .into_iter()
+                        .filter(|(node, _)| *node == peer)
+                        .map(|link| (link, Instant::now())),
+                );
             }
             std::future::ready(())
         });
@@ -128,6 +139,27 @@ impl Membership {
     /// The roster. Empty without a mesh.
     pub fn roster(&self) -> Arc<Roster> {
         self.parts.mesh.as_ref().map(|mesh| mesh.trust().roster()).unwrap_or_default()
+    }
+
+    /// The keys that were changed in the configuration file, and take effect after a restart.
+    pub async fn pending_settings(self: &Arc<Self>) -> Vec<&'static str> {
+        let Ok(Ok(reading)) = tokio::time::timeout(INTERVAL, self.reading.clone().acquire_owned()).await
+        else {
+            return Vec::new();
+        };
+        let pending = blocking(self, move |this| {
+            let _reading = reading;
+            // A pipe can be read only once.
+            let origin = this
+                .parts
+                .sources
+                .as_ref()
+                .filter(|(sources, _)| sources.file.as_ref().is_some_and(|file| file.is_file()));
+            let Some((sources, started)) = origin else { return Ok(Vec::new()) };
+            anyhow::Ok(hongyan_config::need_restart(started, &hongyan_config::load(sources)?.config))
+        });
+        // A disk that hangs must not hold up the status.
+        tokio::time::timeout(INTERVAL, pending).await.ok().and_then(Result::ok).unwrap_or_default()
     }
 
     /// Tells the linked nodes that they have all data of this one.
@@ -188,7 +220,9 @@ impl Membership {
                 let _ = mesh.change_roster(|roster| roster.move_to(&me.name, &me.address));
             }
             let links = self.parts.services.calls.links();
-            self.drained.lock().retain(|old| !links.iter().any(|link| link.0 == old.0 && link != old));
+            self.drained.lock().retain(|old, at| {
+                at.elapsed() < DRAIN_MEMORY && !links.iter().any(|link| link.0 == old.0 && link != old)
+            });
             tokio::time::sleep(INTERVAL).await;
         }
     }
@@ -263,13 +297,14 @@ impl Membership {
         for (node, entry) in roster.members() {
             if *node != status.node && !status.nodes.iter().any(|peer| peer.node == *node) {
                 let text = format!(
-                    "no link to {node}: it is stopped, or {} cannot be reached over UDP",
+                    "no link to {node}: it is stopped, refuses this node, or {} cannot be reached over UDP",
                     entry.address
                 );
                 found.push(Problem { kind: "no_link", text });
             }
         }
         for mesh in self.parts.mesh.iter().filter(|_| !roster.removed.is_empty()) {
+            found.extend(mesh.disputed_removals().into_iter().map(|(by, node)| Problem { kind: "admits_removed", text: format!("{by} is removed, but says that {node} was removed, too. If you have removed {node}, repeat that on {}. Otherwise, restart that node to end this report", status.node) }));
             let old = status.nodes.iter().filter(|peer| {
                 mesh.is_linked(NodeId::of(&peer.node)) && !mesh.has_roster(NodeId::of(&peer.node))
             });

@@ -37,7 +37,7 @@ impl Membership {
         let new: Vec<_> = nodes.iter().filter(|node| !before.removed.contains(*node)).collect();
         for node in &new {
             certs::check_name(node)?;
-            if !others.contains_key(&NodeId::of(node)) {
+            if !others.contains_key(&NodeId::of(node)) && !mesh.trust().has_invited(node) {
                 let names: Vec<_> = others.values().map(String::as_str).collect();
                 bail!(
                     "the cluster has no node {node}. Use a name, not an id or an address. Other nodes: {}",
@@ -45,7 +45,8 @@ impl Membership {
                 );
             }
         }
-        let risks = self.risks(mesh, &new).await;
+        let members: Vec<_> = new.into_iter().filter(|node| others.contains_key(&NodeId::of(node))).collect();
+        let risks = self.risks(mesh, &members).await;
         ensure!(
             force || risks.is_empty(),
             "nothing was removed, because data could be lost:\n  {}\nIf the machine is lost or stolen, repeat the command with --force",
@@ -67,8 +68,11 @@ impl Membership {
 
         let mut lines: Vec<_> = risks.iter().map(|risk| format!("Warning: {risk}")).collect();
         lines.push(format!("Removed from the cluster: {names}."));
+        if risks.is_empty() && !members.is_empty() {
+            lines.push("Its drain has handed over all data. If it has run again since, without a link, keep its disk: the data of that time is only there.".into());
+        }
         if replaced.context("the nodes are removed, but the authority is not replaced yet")? {
-            lines.push(format!("{own} has created a new certificate authority. Invite further nodes here. Earlier invitations are void."));
+            lines.push(format!("{own} has created a new certificate authority. Invite further nodes here. Earlier invitations are void. A node that hongyan status does not list here has to be invited again, under its name."));
         }
         let mut failures = Vec::new();
         for ((id, name), _) in others.iter().zip(confirmed).filter(|(_, confirmed)| !confirmed) {
@@ -120,8 +124,8 @@ impl Membership {
             let id = NodeId::of(node);
             if mesh.is_linked(id) {
                 risks.push(format!("{node} is running, and can have the only copy of messages and files. hongyan drain there hands them over."));
-            } else if !self.drained.lock().iter().any(|(drained, _)| *drained == id) {
-                risks.push(format!("{node} is not known to have been drained, so it can have the only copy of its latest messages."));
+            } else if !self.drained.lock().keys().any(|(drained, _)| *drained == id) {
+                risks.push(format!("{node} has not reported a drain in the last 15 minutes, so it can have the only copy of its latest messages."));
             }
         }
         let counts = || {

@@ -15,6 +15,14 @@ use hongyan_mesh::trust::Roster;
 use hongyan_support::disk;
 use std::{fs, io, path::PathBuf};
 
+/// The error of a removed node. A service manager should not start it again.
+#[derive(Debug, thiserror::Error)]
+#[error("{node} was removed from its cluster. Disable its service. To use the machine again, empty {} and add it under a new name", data.display())]
+pub(crate) struct Removed {
+    node: String,
+    data: PathBuf,
+}
+
 pub(crate) fn joining(config: &Config) -> PathBuf {
     config.data.join("joining")
 }
@@ -52,9 +60,7 @@ pub(crate) fn check(config: &Config) -> anyhow::Result<()> {
     let roster = Roster::load(&directory)?;
     ensure!(
         config.mesh.listen.is_none() || !roster.removed.contains(&config.node),
-        "{} was removed from its cluster. Disable its service. To use the machine again, empty {} and add it under a new name",
-        config.node,
-        config.data.display()
+        Removed { node: config.node.clone(), data: config.data.clone() }
     );
     let missing = directory.join(if config.managed { hongyan_mesh::trust::ROSTER } else { SETTINGS });
     ensure!(

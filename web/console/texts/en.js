@@ -251,7 +251,7 @@ export const en = {
   'problem.settings_differ': 'The nodes have different settings',
   'problem.settings_differ.advice': 'Set the same value in the configuration of all nodes, and restart them.',
   'problem.admits_removed': 'A node still accepts removed nodes',
-  'problem.admits_removed.advice': 'Upgrade that node.',
+  'problem.admits_removed.advice': 'Upgrade that node, or repeat the removal there.',
   'problem.apps_differ': 'The nodes have different apps',
   'problem.apps_differ.advice': 'Give all nodes the same apps in their configuration, and the same store.key_file.',
   'problem.task': 'A background task has failed',
@@ -259,7 +259,7 @@ export const en = {
     'This is a bug. The task starts again by itself. Please report the backtrace in the log of the node.',
   'problem.certificate': 'A certificate is missing or expires',
   'problem.certificate.advice':
-    'If the node renews it by itself, remove the cause that is named. Otherwise, replace its files. The node needs no restart.',
+    'If the node renews it by itself, remove the cause that is named. Otherwise, replace its files.',
   'problem.other': 'A node reports a problem',
   'problem.other.advice': 'Run “hongyan status” on the node, and read its log.',
 

@@ -42,6 +42,9 @@ impl Target {
         fields.retain(|(name, id)| {
             name != "id" || !id.as_bytes().windows(SECRET).any(|part| part.iter().all(u8::is_ascii_hexdigit))
         });
+        if arguments["nodes"].is_array() && arguments["force"] == true {
+            fields.push(("force".into(), "true".into()));
+        }
         if arguments["role"].is_string() {
             fields.push(("name".into(), text(&arguments["name"])));
         }

@@ -8,6 +8,8 @@ use sha2::{Digest as _, Sha256};
 use std::{path::Path, time::Duration};
 
 const KEY: &str = "ca.key";
+/// Has a secret for the latest invitation of each name. Backups lack it, so a restore cannot make a used invitation valid again.
+const INVITATIONS: &str = "invitations";
 /// Lifetime of a node's certificate. It is renewed after two thirds.
 const NODE_DAYS: u32 = 360;
 const RENEWAL_SECONDS: u64 = NODE_DAYS as u64 / 3 * 86_400;
@@ -141,24 +143,47 @@ impl Trust {
         Ok(true)
     }
 
-    /// Creates an invitation for `node`. Nothing is stored. `address` is that of this node.
+    /// Creates an invitation for `node`. It replaces earlier ones for this name. `address` is that of this node.
     pub fn invite(&self, node: &str, address: &str, lifetime: Duration) -> Result<Invitation> {
         let roster = self.roster();
-        let key = self.authority_key(&roster)?;
+        self.authority_key(&roster)?;
         certs::check_name(node)?;
         check_not_removed(&roster, node)?;
         let own = roster.admitted(&self.node).ok_or_else(|| refused("this node is not in the roster"))?;
+        let mut secret = [0; 16];
+        getrandom::fill(&mut secret).map_err(|error| refused(error.to_string()))?;
+        write(&self.secret_file(node), &hex::encode(secret))?;
         Ok(Invitation {
             cluster: roster.cluster().unwrap_or_default(),
             address: address.into(),
             issuer: Sha256::digest(&own.key).into(),
-            ticket: Ticket::sign(key.serialized_der(), node, UnixTime::now().as_secs() + lifetime.as_secs()),
+            ticket: Ticket::sign(
+                &self.ticket_key(node)?,
+                node,
+                UnixTime::now().as_secs() + lifetime.as_secs(),
+            ),
         })
     }
 
     /// Whether this node has issued a ticket with the current authority.
     pub(super) fn has_issued(&self, ticket: &Ticket) -> bool {
-        self.authority_key(&self.roster()).is_ok_and(|key| ticket.is_signed_by(key.serialized_der()))
+        self.ticket_key(&ticket.node).is_ok_and(|key| ticket.is_signed_by(&key))
+    }
+
+    /// Whether this node has created an invitation for a name.
+    #[must_use]
+    pub fn has_invited(&self, node: &str) -> bool {
+        self.ticket_key(node).is_ok()
+    }
+
+    fn secret_file(&self, node: &str) -> std::path::PathBuf {
+        self.directory.join(INVITATIONS).join(format!("{node}.secret"))
+    }
+
+    fn ticket_key(&self, node: &str) -> Result<Vec<u8>> {
+        certs::check_name(node)?;
+        let secret = read(&self.secret_file(node))?.ok_or_else(|| refused("there is no such invitation"))?;
+        Ok([self.authority_key(&self.roster())?.serialized_der(), secret.as_bytes()].concat())
     }
 
     /// Adds a node with a valid invitation to the roster, and returns its certificate. Only the same key can repeat this.

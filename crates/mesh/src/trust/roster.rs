@@ -71,7 +71,7 @@ impl Roster {
         }
     }
 
-    pub(super) fn is_valid(&self) -> bool {
+    pub(crate) fn is_valid(&self) -> bool {
         let is_valid = |Authority { holder, admitted, .. }: &Authority| {
             admitted.len() <= MAX_NAMES
                 && admitted.contains_key(holder)
