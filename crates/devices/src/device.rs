@@ -11,7 +11,7 @@ use std::{
     time::{Duration, UNIX_EPOCH},
 };
 use tokio::{
-    net::TcpStream,
+    net::{TcpSocket, TcpStream},
     sync::mpsc,
     time::{Instant, sleep, sleep_until, timeout},
 };
@@ -55,7 +55,11 @@ async fn open(world: &World, url: &str, delay: Duration) -> anyhow::Result<(Sock
     world.records.borrow_mut().attempts.push(json!({ "at": world.now(), "url": url }));
     let address: SocketAddr = url.trim_start_matches("https://").parse()?;
     let opening = async {
-        let socket = TcpStream::connect(address).await?;
+        // With one address for all clients, the kernel would spend most of its time on the search for a free port.
+        let [a, b, ..] = getrandom::u32().unwrap_or_default().to_be_bytes();
+        let socket = TcpSocket::new_v4()?;
+        socket.bind(([127, a, b, 2], 0).into())?;
+        let socket = socket.connect(address).await?;
         socket.set_nodelay(true)?;
         let socket = world.tls.connect(address.ip().into(), socket).await?;
         let config = WebSocketConfig::default().read_buffer_size(2_048);

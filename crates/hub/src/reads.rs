@@ -94,6 +94,13 @@ pub(super) async fn typed<T: 'static>(reading: Reading<'_>) -> Result<T, StoreEr
     Ok(*reading.await?.downcast().expect("the read returns this type"))
 }
 
+/// How far a returning device is. Each stage has its own queue, so that a device that has begun does not wait for all that arrive after it.
+#[derive(Clone, Copy)]
+pub(super) enum Stage {
+    Opening,
+    Paging,
+}
+
 /// Runs reads on the blocking thread pool.
 #[derive(Clone)]
 pub(super) struct Reads {
@@ -101,15 +108,15 @@ pub(super) struct Reads {
     /// Reads see only items up to this position.
     position: Arc<RwLock<Position>>,
     running: Arc<Semaphore>,
-    /// Reads of [`Self::run_catch_up`] that run or wait for `running`.
-    catching_up: Arc<Semaphore>,
+    /// Reads of [`Self::run_catch_up`] that run or wait for `running`, by [`Stage`].
+    catching_up: [Arc<Semaphore>; 2],
 }
 
 impl Reads {
     pub fn new(store: Arc<dyn Store>, position: Arc<RwLock<Position>>) -> Self {
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
         let threads = || Arc::new(Semaphore::new((2 * cores).max(MIN_RUNNING)));
-        Self { store, position, running: threads(), catching_up: threads() }
+        Self { store, position, running: threads(), catching_up: [threads(), threads()] }
     }
 
     /// The position of the last item that reads see.
@@ -129,18 +136,28 @@ impl Reads {
         self.run_admitted(Admission::of(quota).await, read).await
     }
 
-    /// Like [`Self::run`], for a device that connects or catches up. Other reads wait for at most one of these per thread.
+    /// Like [`Self::run`], for a device that connects or catches up. Other reads wait for at most one of these per thread and stage.
     ///
     /// # Errors
     /// If `read` fails or panics.
-    pub async fn run_catch_up<T, F>(&self, quota: Option<&Arc<ReadQuota>>, read: F) -> Result<T, StoreError>
+    pub async fn run_catch_up<T, F>(
+        &self,
+        stage: Stage,
+        quota: Option<&Arc<ReadQuota>>,
+        read: F,
+    ) -> Result<T, StoreError>
     where
         T: Send + 'static,
         F: FnOnce(View<'_>) -> Result<T, StoreError> + Send + 'static,
     {
         let admission = Admission::of(quota).await;
         // The semaphore is never closed.
-        let _place = self.catching_up.acquire().await;
+        let place = self.catching_up[stage as usize].clone().acquire_owned().await;
+        // On a busy node, this task continues long after the read, so the read frees the place itself.
+        let read = move |view: View<'_>| {
+            let _place = place;
+            read(view)
+        };
         self.run_admitted(admission, read).await
     }
 
@@ -234,7 +251,7 @@ mod tests {
         let quotas: Vec<_> = (0..10 * threads).map(|_| Arc::new(ReadQuota::new(1, 0))).collect();
         let catch_ups = quotas.iter().map(|quota| {
             let gate = gate.clone();
-            reads.run_catch_up(Some(quota), move |_| Ok(gate.lock().recv().is_ok()))
+            reads.run_catch_up(Stage::Opening, Some(quota), move |_| Ok(gate.lock().recv().is_ok()))
         });
         let sender = Arc::new(ReadQuota::new(1, 0));
         let overtake = async {

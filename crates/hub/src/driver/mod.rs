@@ -14,6 +14,7 @@ use super::{
     reads::Reads,
     watch::Watchers,
 };
+use crate::reads::Stage;
 use crate::{follow::Readers, metrics::Metrics};
 use delivery::{Deferred, Shared};
 use health::Health;
@@ -342,10 +343,11 @@ impl Driver {
         let unavailable = self.unavailable.clone();
         tokio::spawn(async move {
             let panicked = query.failed(StoreError::Failed("a read panicked, see the log".into()));
-            let is_catch_up = matches!(query, Query::Open { .. } | Query::Page { .. });
+            let opening = matches!(query, Query::Open { .. }).then_some(Stage::Opening);
+            let stage = opening.or(matches!(query, Query::Page { .. }).then_some(Stage::Paging));
             let read = move |view: View<'_>| Ok(query.run(view, limits));
-            let found = if is_catch_up {
-                reads.run_catch_up(quota.as_ref(), read).await
+            let found = if let Some(stage) = stage {
+                reads.run_catch_up(stage, quota.as_ref(), read).await
             } else {
                 reads.run(quota.as_ref(), read).await
             };
