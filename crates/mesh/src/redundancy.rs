@@ -35,13 +35,13 @@ const LOSS: std::ops::Range<f64> = 0.001..0.15;
 const PAUSES: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(600));
 
 /// What a link has done since the last check.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug)]
 struct Sample {
     sent: f64,
     lost: f64,
     /// The round trip, as a multiple of the shortest one.
     delay: f64,
-    /// The used fraction of the congestion window.
+    /// The fraction of the congestion window that is needed without copies.
     load: f64,
 }
 
@@ -52,6 +52,7 @@ struct Policy {
     lost: f64,
     /// While copies are sent: since when, and the loss at that time.
     copying: Option<(Instant, f64)>,
+    load: f64,
     pause: Duration,
     paused_until: Option<Instant>,
 }
@@ -59,15 +60,16 @@ struct Policy {
 impl Policy {
     /// Among hundreds of packets a second, a packet and its copy are often both lost. Links that this has filled twice get only one copy.
     fn copies(&self) -> usize {
-        if self.pause <= PAUSES.0 { 2 } else { 1 }
+        if self.pause <= PAUSES.0 && self.load < 0.3 { 2 } else { 1 }
     }
 
     fn update(&mut self, now: Instant, sample: Sample) {
+        self.load = sample.load;
         let kept = (-sample.sent / LOSS_PACKETS).exp();
         self.sent = self.sent * kept + sample.sent;
         self.lost = self.lost * kept + sample.lost;
         let loss = self.lost / self.sent.max(1.0);
-        let is_lossy = self.lost > 1.0 && LOSS.contains(&loss);
+        let is_lossy = self.lost > 2.0 && LOSS.contains(&loss);
         let Some((since, loss_before)) = self.copying else {
             let has_room = sample.delay < 1.15 && sample.load < 0.5;
             let is_due = self.paused_until.is_none_or(|until| now >= until);
@@ -75,13 +77,14 @@ impl Policy {
             return;
         };
         // A policer has no queue, so only the loss shows that it is full. The margin covers chance.
-        let has_more_loss = sample.lost > (2.0 * loss_before + 0.03) * sample.sent + 8.0;
-        if sample.delay > 1.3 || sample.load > 0.9 || has_more_loss {
+        let has_more_loss = sample.lost > (2.0 * loss_before + 0.04) * sample.sent + 8.0;
+        if sample.delay > 1.3 || has_more_loss {
+            tracing::debug!(?sample, loss_before, "copies pause, because the link may be full");
             let has_lasted = now - since > 5 * PAUSES.0;
             self.pause = if has_lasted { PAUSES.0 } else { (4 * self.pause).clamp(PAUSES.0, PAUSES.1) };
             // The copies have caused some of the measured loss.
             *self = Self { pause: self.pause, paused_until: Some(now + self.pause), ..Self::default() };
-        } else if !is_lossy {
+        } else if !is_lossy || sample.load >= 0.5 {
             self.copying = None;
         }
     }
@@ -95,6 +98,9 @@ pub(super) struct Sender {
     end: u64,
     /// Its last bytes, whose copy is due.
     due: Vec<u8>,
+    /// Bytes of the stream and of copies since the last check.
+    written: u64,
+    copied: u64,
 }
 
 impl Sender {
@@ -104,6 +110,8 @@ impl Sender {
             checked: (Instant::now(), connection.stats()),
             end: PREAMBLE as u64,
             due: Vec::new(),
+            written: 0,
+            copied: 0,
         }
     }
 
@@ -111,6 +119,7 @@ impl Sender {
     pub fn add(&mut self, chunks: &[Bytes]) {
         for chunk in chunks {
             self.end += chunk.len() as u64;
+            self.written += chunk.len() as u64;
             if self.policy.copying.is_some() {
                 self.due.extend_from_slice(chunk);
             }
@@ -136,6 +145,7 @@ impl Sender {
                 sent += piece.len() as u64;
             }
         }
+        self.copied += sent;
         self.check(connection, Instant::now());
         sent
     }
@@ -147,8 +157,9 @@ impl Sender {
         }
         let (_, old) = std::mem::replace(&mut self.checked, (now, connection.stats()));
         let quinn::ConnectionStats { path, udp_tx, .. } = self.checked.1;
+        let originals = udp_tx.bytes.saturating_sub(old.udp_tx.bytes + std::mem::take(&mut self.copied));
         let in_flight =
-            udp_tx.bytes.saturating_sub(old.udp_tx.bytes) as f64 * path.rtt.div_duration_f64(elapsed);
+            originals.max(std::mem::take(&mut self.written)) as f64 * path.rtt.div_duration_f64(elapsed);
         let sample = Sample {
             sent: path.sent_packets.saturating_sub(old.path.sent_packets) as f64,
             lost: path.lost_packets.saturating_sub(old.path.lost_packets) as f64,
