@@ -162,6 +162,10 @@ impl Node {
             authoritative: config.authoritative,
         };
         let (hub, ended) = Hub::start(store.store(), options, metrics.clone(), &tracker).await?;
+        if let Err(error) = membership::origin::check(&config, &hub, &state).await {
+            hub.stop().await;
+            return Err(error);
+        }
         retention::hide_expired(&hub, (config.retention.messages, config.retention.unsent)).await;
         let calls = peers.as_ref().map(|parts| PeerCalls::new(parts.mesh.handle())).unwrap_or_default();
         let services = Services::new(&config, &hub, &apps, calls)?;

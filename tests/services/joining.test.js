@@ -57,7 +57,7 @@ describe('nodes', { concurrency: 3 }, () => {
     await healthy(eu);
     eu.configure('');
     await exits(eu.run('status'), 0, /replication.acks was changed on local/);
-    await exits(eu.run('node', 'invite', '--node', 'us-2'), 1, /Restart this node first/);
+    await exits(eu.run('node', 'invite', '--node', 'us-2'), 1, /Restart the node local first/);
   });
 
   test('used, expired and foreign invitations and other data are refused, and a join can be repeated', async (t) => {
@@ -84,8 +84,15 @@ describe('nodes', { concurrency: 3 }, () => {
     await exits(us.run('serve'), 1, /join has not finished/);
     await exits(join(us, invitation), 0, /has joined/);
 
+    rmSync(us.path('data/db'), { recursive: true });
+    cpSync(other.path('backup/db'), us.path('data/db'), { recursive: true });
+    await exits(join(us, invitation), 1, /other data than this node's cluster/);
+
     await exits(join(late, invitation), 1, /already used/);
     await exits(join(late, expired), 1, /has expired/);
+    const copied = await invite(eu, 'late');
+    eu.write('data/cluster/invitations/late.secret', eu.read('data/cluster/invitations/late.secret'));
+    await exits(join(late, copied), 1, /made it void/);
     const cancelled = await invite(eu, 'late');
     await eu.succeeds('node', 'remove', 'late');
     await exits(join(late, cancelled), 1, /late was removed/);

@@ -3,7 +3,7 @@
 //! Behind one name, the authority can reach any node, so a node sends its challenges to all others first.
 
 use axum::{
-    http::{Request, StatusCode, header},
+    http::{Request, StatusCode, header, uri::PathAndQuery},
     response::{IntoResponse as _, Redirect, Response},
 };
 use futures_util::future::join_all;
@@ -151,7 +151,7 @@ impl Challenges {
         let path = request
             .uri()
             .path_and_query()
-            .map(|path| path.as_str())
+            .map(PathAndQuery::as_str)
             .filter(|path| path.starts_with('/') && path.is_ascii());
         Redirect::permanent(&format!("https://{domain}{port}{}", path.unwrap_or("/"))).into_response()
     }

@@ -10,10 +10,13 @@ use hongyan_config::{Stored, cluster};
 use hongyan_console::{Action, Actor, Code, Invite, Via};
 use hongyan_core::model::NodeId;
 use hongyan_hub::apps::cluster::Change;
-use hongyan_mesh::{Guest, Reception, certs, trust::Trust};
+use hongyan_mesh::{
+    Guest, Reception, certs,
+    trust::{Roster, Trust},
+};
 use hongyan_support::disk;
 use serde_json::{Value, json};
-use std::{fs, sync::Arc, time::Duration};
+use std::{fs, path::PathBuf, sync::Arc, time::Duration};
 use tracing::info;
 
 const MAX_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
@@ -39,14 +42,21 @@ impl Membership {
         let _command = self.command.lock().await;
         if self.parts.mesh.is_none() && !self.parts.lifecycle.restarts() {
             self.check_invite(&invite)?;
-            blocking(&self, move |this| this.write_cluster(&invite)).await?;
+            let new = blocking(&self, move |this| this.write_cluster(&invite)).await?;
+            super::origin::mark(&self.parts.services.hub, &Roster::load(&new)?).await?;
+            let directory = self.parts.config.cluster_directory();
+            let renamed = blocking(&directory, |directory| {
+                fs::rename(new, &directory).and_then(|()| disk::sync_parent(&directory))
+            });
+            renamed.await.with_context(|| format!("cannot create {}", directory.display()))?;
             info!("the node starts again, to accept links of other nodes");
             self.parts.lifecycle.restart();
         }
         Ok(json!({}))
     }
 
-    fn write_cluster(&self, invite: &Invite) -> anyhow::Result<()> {
+    /// Returns the directory with the new files. They have no effect until it is renamed.
+    fn write_cluster(&self, invite: &Invite) -> anyhow::Result<PathBuf> {
         let Parts { config, sources, .. } = &self.parts;
         let (sources, _) = sources.as_ref().context("this node cannot start again by itself")?;
         let host = invite.host.clone().or_else(|| address::known_host(config));
@@ -66,9 +76,17 @@ impl Membership {
             "the configuration was changed since the start. Restart the node first"
         );
         Trust::found(&new, &config.node, &address)?;
-        let directory = config.cluster_directory();
-        fs::rename(new, &directory).with_context(|| format!("cannot create {}", directory.display()))?;
-        Ok(disk::sync(&config.data)?)
+        Ok(new)
+    }
+
+    async fn check_settings(self: &Arc<Self>) -> anyhow::Result<()> {
+        let pending = self.pending_settings().await.join(", ");
+        ensure!(
+            pending.is_empty(),
+            "the new node would not get the changed settings ({pending}). Restart the node {} first",
+            self.parts.config.node
+        );
+        Ok(())
     }
 
     pub(super) async fn create_invitation(self: Arc<Self>, invite: Invite) -> anyhow::Result<Value> {
@@ -83,11 +101,7 @@ impl Membership {
             *address == *own,
             "this node has the address {own}. To change it, set mesh.advertise (and mesh.listen for another port), and restart the node"
         );
-        let pending = self.pending_settings().await.join(", ");
-        ensure!(
-            pending.is_empty(),
-            "the new node would not get the changed settings ({pending}). Restart this node first"
-        );
+        self.check_settings().await?;
         let node = invite.node.clone();
         let lifetime = Duration::from_secs(invite.seconds).min(MAX_LIFETIME);
         let invitation = blocking(mesh.trust(), move |trust| trust.invite(&node, &address, lifetime)).await?;
@@ -123,7 +137,7 @@ impl Membership {
         for (key, fingerprint) in blocking(config, |config| request::files(&config)).await? {
             if request.files.get(&key) != Some(&fingerprint) {
                 bail!(
-                    "{} has a file in {key}. Put the same file on this machine, set {key}, and repeat the command",
+                    "{} has a file in {key} that is missing or different here. Put the same file on this machine, set {key}, and repeat the command",
                     config.node
                 );
             }
@@ -131,10 +145,11 @@ impl Membership {
         Ok(())
     }
 
-    async fn admit(&self, guest: Guest, request: &[u8]) -> anyhow::Result<Admission> {
+    async fn admit(self: &Arc<Self>, guest: Guest, request: &[u8]) -> anyhow::Result<Admission> {
         let Parts { config, services, mesh, .. } = &self.parts;
         let request: Request =
             serde_json::from_slice(request).context("the versions of both nodes do not match")?;
+        self.check_settings().await?;
         self.check_request(&request).await?;
         let address =
             address::endpoint(&request.host.unwrap_or_else(|| guest.from.to_string()), request.port)?;

@@ -2,6 +2,7 @@
 
 pub(crate) mod address;
 mod inviting;
+pub(super) mod origin;
 mod removing;
 pub(crate) mod request;
 mod settings;
@@ -257,6 +258,9 @@ impl Membership {
             return Ok(());
         }
         if config.managed {
+            origin::mark(&services.hub, &self.roster())
+                .await
+                .context("cannot store the id of its cluster")?;
             blocking(config, |config| cluster_files::caught_up(&config))
                 .await
                 .context("cannot write its data directory")?;

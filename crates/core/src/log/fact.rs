@@ -162,7 +162,13 @@ impl FactKey {
                 | Table::DISMISSALS,
                 ..,
             ) => 3,
-            Self::Record(Table::CONSOLE_REVOCATIONS | Table::EVENTS_AHEAD | Table::FINAL_DISMISSALS, ..) => 4,
+            Self::Record(
+                Table::CONSOLE_REVOCATIONS
+                | Table::EVENTS_AHEAD
+                | Table::FINAL_DISMISSALS
+                | Table::CLUSTER_IDS,
+                ..,
+            ) => 4,
             Self::Record(table, ..) if table.is_of_contacts() => 3,
             Self::Record(..) => 2,
             Self::Banned(_)

@@ -133,6 +133,8 @@ tables! {
     DISMISSALS = 160, Data::Shared;
     /// The [final dismissals](super::dismissal) of a group. The owner is the group, and the name is the node that has made them.
     FINAL_DISMISSALS = 161, Data::Shared;
+    /// The ids of the clusters that `hongyan node invite` has founded with this log. The owner is the cluster, and the name is the id.
+    CLUSTER_IDS = 170, Data::Shared;
 }
 
 impl Table {

@@ -19,7 +19,7 @@ use std::{collections::BTreeMap, time::Duration};
 /// | 1 | facts for levels, forgotten nodes, dismissed groups and invitations |
 /// | 2 | records, amendments, streamed messages, and calls between nodes |
 /// | 3 | imported messages and tokens |
-/// | 4 | final dismissals, stored events of `contacts`, edition 2 of the server API |
+/// | 4 | final dismissals, stored events of `contacts`, edition 2 of the server API, the id of a cluster |
 pub const LEVEL: u32 = 4;
 /// The level that imports need.
 pub const IMPORT_LEVEL: u32 = 3;

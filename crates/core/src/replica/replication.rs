@@ -125,8 +125,7 @@ impl Replication {
         let joining = match founders {
             None => Joining::Done,
             Some(_) => {
-                // A store with data that was never linked is that of a single node, which had everything.
-                let complete = state.complete || state.nodes.is_empty() && !state.vector.is_empty();
+                let complete = state.was_complete();
                 Joining::Behind { goals: BTreeMap::new(), heard: now, complete, required }
             }
         };

@@ -112,6 +112,14 @@ pub struct State {
 }
 
 impl State {
+    /// Whether the store had all data at some time. One with data that was never linked is that of a single node.
+    #[must_use]
+    pub fn was_complete(&self) -> bool {
+        self.complete || self.nodes.is_empty() && !self.vector.is_empty()
+    }
+}
+
+impl State {
     /// Whether the log contains everything in a batch.
     #[must_use]
     pub fn contains(&self, batch: &Batch) -> bool {

@@ -204,7 +204,7 @@ impl Sim {
         let dir = tempfile::tempdir().unwrap();
         certs::init(dir.path(), 1).unwrap();
         certs::issue(dir.path(), &certs::Issue { node: "a", hosts: &[], days: 1, replace: false }).unwrap();
-        let credentials = Tls::load(dir.path(), "a").unwrap().credentials();
+        let credentials = Tls::load(dir.path(), "a", None).unwrap().credentials();
         let end = || {
             let config = Arc::new(transport::endpoint_config(&credentials).unwrap());
             let server = Arc::new(transport::server(&credentials, control));

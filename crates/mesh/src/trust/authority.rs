@@ -5,10 +5,10 @@ use crate::{certs, verification};
 use rcgen::{CertificateParams, Issuer, KeyPair, PublicKeyData, SanType, SignatureAlgorithm};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use sha2::{Digest as _, Sha256};
-use std::{path::Path, time::Duration};
+use std::{os::unix::fs::MetadataExt as _, path::Path, time::Duration};
 
 const KEY: &str = "ca.key";
-/// Has a secret for the latest invitation of each name. Backups lack it, so a restore cannot make a used invitation valid again.
+/// Has a secret for the latest invitation of each name.
 const INVITATIONS: &str = "invitations";
 /// Lifetime of a node's certificate. It is renewed after two thirds.
 const NODE_DAYS: u32 = 360;
@@ -183,6 +183,9 @@ impl Trust {
     fn ticket_key(&self, node: &str) -> Result<Vec<u8>> {
         certs::check_name(node)?;
         let secret = read(&self.secret_file(node))?.ok_or_else(|| refused("there is no such invitation"))?;
+        // A copy of the file has another time of change, so no restore makes a used invitation valid again.
+        let file = self.secret_file(node).metadata().map_err(|error| refused(error.to_string()))?;
+        let secret = format!("{secret} {} {}", file.ctime(), file.ctime_nsec());
         Ok([self.authority_key(&self.roster())?.serialized_der(), secret.as_bytes()].concat())
     }
 

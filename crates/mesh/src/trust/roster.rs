@@ -129,6 +129,26 @@ mod tests {
         }
     }
 
+    #[test]
+    fn the_formats_of_release_0_4_are_read() {
+        let file = concat!(
+            r#"{"authority":{"cluster":1,"generation":1,"holder":"b","certificate":"b1","admitted":{"b":{"moves":0,"address":"host:1","key":"b"}}},"removed":["a"]}"#,
+            "\n679652acd9f6d66f7895019364d26dc3e6231c9828c771210e2e5b9ba6f4f64f\n"
+        );
+        let directory = tempfile::tempdir().unwrap();
+        let load = |text: &str| {
+            std::fs::write(directory.path().join("roster"), text).unwrap();
+            Roster::load(directory.path())
+        };
+        let expected = roster(1, "b", "b", "a");
+        assert_eq!(load(file).unwrap(), expected);
+        assert!(load(&file.replace("[\"a", "[\"c")).is_err());
+        assert_eq!(
+            hex::encode(postcard::to_stdvec(&expected).unwrap()),
+            "01010101620262310101620006686f73743a310162010161"
+        );
+    }
+
     proptest! {
         #[test]
         fn nodes_agree_after_exchanges_in_any_order(
