@@ -83,15 +83,19 @@ pub fn compact(store: &dyn Store, before: Timestamp, limit: usize) -> Result<boo
     for ((seq, key, item), valid) in facts.into_iter().zip(store.facts_of(&keys)?) {
         if is_superseded(item, valid.as_ref()) {
             changes.push(Change::LogDeleted(seq));
-        } else {
-            kept.insert(Note::kept(key), (seq, valid));
+        } else if let Some((earlier, _)) = kept.insert(Note::kept(key), (seq, valid))
+            && is_attribute_removal(item)
+        {
+            changes.push(Change::LogDeleted(earlier));
         }
     }
     let earlier = store.notes_of(&kept.keys().cloned().collect::<Vec<_>>())?;
     let (earlier, valid): (Vec<Seq>, Vec<_>) =
         earlier.into_iter().zip(kept.values()).filter_map(|(seq, (_, valid))| Some((seq?, valid))).unzip();
     for ((seq, item), valid) in earlier.iter().zip(store.items(&earlier)?).zip(valid) {
-        if item.is_some_and(|item| is_superseded(&item, valid.as_ref())) {
+        if item.is_some_and(|item| {
+            is_superseded(&item, valid.as_ref()) || *seq <= after && is_attribute_removal(&item)
+        }) {
             changes.push(Change::LogDeleted(*seq));
         }
     }
@@ -99,6 +103,11 @@ pub fn compact(store: &dyn Store, before: Timestamp, limit: usize) -> Result<boo
     changes.push(Change::Note(Note::compacted(), Some(upto)));
     store.clean(&changes)?;
     Ok(upto < end.seq)
+}
+
+/// Several nodes can write the same removal. Only the last one is kept, because [`forget_attributes`] finds only that.
+fn is_attribute_removal(item: &Item) -> bool {
+    matches!(&item.body, Body::Fact(FactKey::Attribute(..), fact) if fact.value.is_none())
 }
 
 /// Deletes the facts that say that an attribute of a chatroom was removed, because their keys are texts of users. Call it after [`compact`].

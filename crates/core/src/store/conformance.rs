@@ -19,8 +19,9 @@ use crate::{
     model::{ConversationId, Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
 };
 pub use deletion::{
-    checkpoints_are_written_by_time, delayed_messages_expire_on_time, superseded_facts_are_deleted,
-    trimming_keeps_unknown_facts, unknown,
+    checkpoints_are_written_by_time, delayed_messages_expire_on_time,
+    equal_removals_of_an_attribute_are_forgotten, superseded_facts_are_deleted, trimming_keeps_unknown_facts,
+    unknown,
 };
 pub use imported::imported_messages_have_rows_of_their_own;
 pub use items::{Author, cid, user};
@@ -99,6 +100,7 @@ macro_rules! store_conformance {
             summaries_are_read_in_pages,
             checkpoints_are_written_by_time,
             delayed_messages_expire_on_time,
+            equal_removals_of_an_attribute_are_forgotten,
             superseded_facts_are_deleted,
             trimming_keeps_unknown_facts,
             imported_messages_have_rows_of_their_own,

@@ -2,9 +2,9 @@
 
 use super::{Author, Provider, append, every, history, inbox, private, text, user};
 use crate::{
-    log::{FactKey, FactValue, Item},
+    log::{FactKey, FactValue, GroupKey, Item},
     model::{Kind, Timestamp},
-    store::{Indexer, MemoryStore, Note, Seq, Store, What, compact, copy, expire},
+    store::{Indexer, MemoryStore, Note, Seq, Store, What, compact, copy, expire, forget_attributes},
 };
 use std::sync::Arc;
 
@@ -108,6 +108,18 @@ pub fn superseded_facts_are_deleted(provider: &mut impl Provider) {
         [true, false, true]
     );
     assert_eq!(empty.state().unwrap().vector, store.state().unwrap().vector);
+}
+
+/// The key of a removed attribute leaves the log, even if each node has written the same removal.
+pub fn equal_removals_of_an_attribute_are_forgotten(provider: &mut impl Provider) {
+    let store = provider.create(Indexer::default());
+    let key = FactKey::Attribute(GroupKey::new(Kind::Chatroom, user("live")), "text".into());
+    append(&store, 1_000, &[1, 2, 3].map(|node| Author::new(node).fact(key.clone(), 2, None)));
+    store.write_checkpoint(at(1_000)).unwrap();
+    while compact(&store, at(1_001), 2).unwrap() {}
+    assert_eq!(log(&store), [3]);
+    forget_attributes(&store, &store.state().unwrap().vector, 9).unwrap();
+    assert!(log(&store).is_empty());
 }
 
 /// An item of a kind that no version knows, with the id of `item`.
