@@ -23,6 +23,12 @@ apt() {
     [[ $2 != ./* ]] || dpkg --force-depends --install "$2" </dev/null
 }
 
+# The guides say to repeat `status` while a certificate or copies of files are on their way.
+hongyan() {
+    while [ "$1" = status ] && [ $SECONDS -lt 60 ] && command hongyan status | grep -qE 'is requesting one|only one good copy'; do sleep 0.3; done
+    command hongyan "$@"
+}
+
 # The machines share /var/tmp.
 scp() {
     cp "$1" "$2" "${3#*:}"

@@ -3,7 +3,7 @@
 mod legacy;
 
 use super::{UsageError, output};
-use crate::node::Storage;
+use crate::node::{Storage, membership::origin};
 use anyhow::Context as _;
 use clap::Args;
 use hongyan_config::{self as config, Config, Sources};
@@ -49,6 +49,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     );
     let metrics = Arc::new(Metrics::default());
     let from = Storage::open(&old, &metrics).context("cannot open the old store")?;
+    origin::check_import(config, &*from.store())?;
     let to = Storage::open(config, &metrics).context("cannot open the new store")?;
     let (from, to) = (from.store(), to.store());
     let total = from.state()?.seq;

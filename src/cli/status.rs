@@ -61,9 +61,11 @@ fn fetch_settled(address: SocketAddr) -> anyhow::Result<Status> {
     loop {
         let status = fetch(address)?;
         let is_new = |peer: &Peer| peer.link == Link::Up && (!peer.member || peer.summary.is_none());
-        // Other nodes can be linking, and a first certificate can be on its way.
+        // Other nodes can be linking, and a first certificate or copies of files can be on their way.
         let is_pending = |text: &String| {
-            ["no link to", "is linked, but", "is requesting one"].iter().any(|part| text.contains(part))
+            ["no link to", "is linked, but", "is requesting one", "only one good copy"]
+                .iter()
+                .any(|part| text.contains(part))
         };
         let is_starting = status.summary.state == State::Starting
             || status.problems.iter().any(is_pending)

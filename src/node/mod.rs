@@ -125,6 +125,10 @@ impl Node {
         let (settings, counted) = (config.clone(), metrics.clone());
         let store = tokio::task::spawn_blocking(move || Storage::open(&settings, &counted)).await??;
         check_clock(store.store()).await?;
+        upkeep::blocking(&(config.clone(), store.store()), |(config, store)| {
+            membership::origin::check(&config, &*store)
+        })
+        .await?;
         let state = store.store().state()?;
         let awaits_refill = upkeep::is_refilling(&config) && !state.complete;
         // These nodes must never begin a new, empty cluster.
@@ -162,10 +166,6 @@ impl Node {
             authoritative: config.authoritative,
         };
         let (hub, ended) = Hub::start(store.store(), options, metrics.clone(), &tracker).await?;
-        if let Err(error) = membership::origin::check(&config, &hub, &state).await {
-            hub.stop().await;
-            return Err(error);
-        }
         retention::hide_expired(&hub, (config.retention.messages, config.retention.unsent)).await;
         let calls = peers.as_ref().map(|parts| PeerCalls::new(parts.mesh.handle())).unwrap_or_default();
         let services = Services::new(&config, &hub, &apps, calls)?;

@@ -87,6 +87,9 @@ describe('nodes', { concurrency: 3 }, () => {
     rmSync(us.path('data/db'), { recursive: true });
     cpSync(other.path('backup/db'), us.path('data/db'), { recursive: true });
     await exits(join(us, invitation), 1, /other data than this node's cluster/);
+    us.write('data/db/incomplete', '');
+    await exits(join(us, invitation), 1, /other data than this node's cluster/);
+    await exits(us.run('import', us.write('other.toml', `data = "${other.path('data')}"`)), 1, /Nothing was copied/);
 
     await exits(join(late, invitation), 1, /already used/);
     await exits(join(late, expired), 1, /has expired/);

@@ -88,7 +88,7 @@ impl Invitation {
         ask(address, &ClientConfig::new(config), request).await.map_err(|error| {
             TrustError::Refused(match error {
                 ConnectError::RefusedByPeer(why) => why,
-                ConnectError::Certificate(_) => format!("the node at {address} has not issued this invitation, or a later invitation, a restore or a new authority has made it void. Create a new one with: hongyan node invite"),
+                ConnectError::Certificate(_) => format!("the node at {address} has not issued this invitation, or a later invitation, a restore, chown or a new authority has made it void. Create a new one with: hongyan node invite"),
                 error => format!("cannot reach {address}: {error}. Check that the node runs, and that firewalls pass UDP to this port. Then repeat the command"),
             })
         })

@@ -50,6 +50,9 @@ impl Collector {
                 .iter()
                 .map(|key| format!("{key} was changed on {}, and takes effect after a restart", self.node)),
         );
+        // This node asks for that itself, and then also stops counting the other node as a copy.
+        let asked: Vec<_> =
+            status.nodes.iter().map(|peer| crate::node::incomplete::problem(&peer.node)).collect();
         let own = status.problems.clone();
         for (peer, answer) in peers.into_iter().zip(answers) {
             let name = self.name(peer);
@@ -65,7 +68,7 @@ impl Collector {
                 continue;
             };
             for problem in report.problems {
-                if !problem.is_repeated(&own) {
+                if !problem.is_repeated(&own) && !asked.contains(&problem.text) {
                     status.problems.push(format!("{name} reports: {}", problem.text));
                 }
             }

@@ -2,7 +2,7 @@
 
 pub(crate) mod address;
 mod inviting;
-pub(super) mod origin;
+pub(crate) mod origin;
 mod removing;
 pub(crate) mod request;
 mod settings;
