@@ -64,6 +64,10 @@ describe('nodes', { concurrency: 3 }, () => {
     const [eu, other, us, late] = await Promise.all([single(t), single(t), machine(t), machine(t)]);
     const [expired, foreign] = await Promise.all([invite(eu, 'late', '--expires', '1s'), invite(other, 'late')]);
     const invitation = await invite(eu, 'us-1');
+    // Both clusters have a node with this name.
+    const namesake = await joined(t, other, 'us-1');
+    await other.backend.send('ann', 'bo', 'foreign');
+    await namesake.kill();
     await other.succeeds('backup', other.path('backup'));
     await exits(join(other, invitation), 1, /other data/);
     await other.stop();

@@ -35,8 +35,12 @@ pub(in crate::node) fn check(config: &Config, store: &dyn Store) -> anyhow::Resu
     let state = store.state()?;
     // A store that is still being copied, or was repaired, can lack the id. It has then been linked with a member.
     let may_lack_id = !state.was_complete() || hongyan_store::has_lost_items(&config.store_directory());
+    let first = store.facts(&FactKey::Record(Table::CLUSTER_IDS, UserKey::of_cluster(), "".into()), 1);
+    let has_id = matches!(first.as_deref(), Ok([(FactKey::Record(Table::CLUSTER_IDS, ..), _)]));
     let mut names = roster.members().map(|(name, _)| name).chain(&roster.removed);
-    if state.vector.is_empty() || may_lack_id && names.any(|name| state.nodes.contains(&NodeId::of(name))) {
+    if state.vector.is_empty()
+        || may_lack_id && !has_id && names.any(|name| state.nodes.contains(&NodeId::of(name)))
+    {
         return Ok(());
     }
     // A store that cannot be read has to start in order to heal.
