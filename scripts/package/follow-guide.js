@@ -109,18 +109,23 @@ async function installAndRestore() {
 }
 
 async function installPrevious() {
+  const settings = {
+    HONGYAN_LISTEN: '0.0.0.0:443',
+    HONGYAN_TLS_CERTIFICATE: '/run/fullchain.pem',
+    HONGYAN_TLS_KEY: '/run/privkey.pem',
+  };
+  Object.assign(process.env, settings);
   await run(
     'chat',
     `apt install ./hongyan_*.deb
     install "$PACKAGE_PREVIOUS" /usr/bin/hongyan
     unset HONGYAN_TLS_ACME_URL
-    export HONGYAN_LISTEN=0.0.0.0:443 HONGYAN_TLS_CERTIFICATE=/run/fullchain.pem HONGYAN_TLS_KEY=/run/privkey.pem
     sudo -u hongyan hongyan --config /etc/hongyan/hongyan.toml app create --name Chat
     systemctl start hongyan
     timeout 60 sh -c 'until hongyan health; do sleep 1; done'
     apt install ./hongyan_*.deb`,
   );
-  return firstChat();
+  return firstChat().finally(() => Object.keys(settings).forEach((name) => delete process.env[name]));
 }
 
 async function growAndReplace() {
