@@ -34,7 +34,7 @@ use std::{
 use tokio::sync::watch;
 use tracing::{error, info};
 
-/// Longest time without a look at the clock and the files, in seconds.
+/// Maximum time between two checks of the certificate, in seconds.
 const MAX_SLEEP: u64 = 60;
 /// How long the first order waits for the links, over which other nodes get its challenges.
 const LINKS_TIME: Duration = Duration::from_secs(10);
