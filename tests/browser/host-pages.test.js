@@ -48,7 +48,8 @@ describe('in a host page, the element', () => {
     const old = 'const { from } = Array; Array.from = (list) => from(list ?? [])';
     const body = `${await chat('ann', 'with="bo"')}<p style="height: 3000px"></p><script>${lenis}\n;new Lenis({ autoRaf: true });${old}</script>`;
     const { page } = await Visitor.of(t, body);
-    await page.locator('#input').waitFor();
+    // A chat that opens with unread messages shows the first of them, not its end.
+    await page.locator('.log-empty').waitFor();
     for (let n = 0; n < 5; n++) await say('bo', 'ann', `${'line\n'.repeat(8)}end ${n}`);
     await page.locator('#rows').getByText('end 4').waitFor();
     const log = page.locator('#log');
