@@ -449,7 +449,11 @@ impl Node {
             // No other node could continue them.
             hongyan_hub::streams::end_abandoned(&hub, true).await;
         }
-        tokio::join!(hub.readers().finish(&hub, deadline), services.webhooks.finish(deadline));
+        let webhooks = &services.webhooks;
+        tokio::join!(
+            hub.readers().finish(&hub, deadline, || webhooks.is_sending()),
+            webhooks.finish(deadline)
+        );
         services.push.flush().await;
         let mut has_copies = true;
         if mesh.is_some() && !membership.roster().removed.contains(&config.node) {

@@ -176,6 +176,7 @@ describe('webhooks', { concurrency: 4 }, () => {
     receiver.answer = () => 200;
     await node.start();
     await eventually(() => receiver.accepted.length === 20);
+    receiver.answer = ({ text }) => sleep(text === '20' ? 3000 : 0);
     await node.publish('ann', 'bo', '20');
     await node.stop('SIGTERM');
     await node.start();

@@ -141,8 +141,9 @@ impl Webhooks {
                 }
                 () = sleep_until(deadline.unwrap_or(started)), if deadline.is_some() => continue,
             };
-            endpoint.waiting.fetch_sub(1, Ordering::Relaxed);
             backlog.memory.finish(finished).inspect(|event| endpoint.finish(event));
+            // Last, because a shutdown then stores the position.
+            endpoint.waiting.fetch_sub(1, Ordering::Relaxed);
             if recorded.elapsed() >= RECORD_EVERY
                 && storing.is_empty()
                 && recording.is_empty()

@@ -137,6 +137,12 @@ impl Webhooks {
         }
     }
 
+    /// Whether events wait for a receiver whose last request has not failed.
+    #[must_use]
+    pub fn is_sending(&self) -> bool {
+        self.all().iter().any(|endpoint| endpoint.waiting() > 0 && endpoint.failing().is_none())
+    }
+
     /// The apps have changed. New webhooks start at once.
     pub fn apps_changed(&self) {
         self.apps_changed.notify_one();

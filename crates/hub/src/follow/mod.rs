@@ -170,12 +170,16 @@ async fn read(hub: &Hub, reader: &Arc<Reader>, pause: Duration, batches: mpsc::S
             sleep(CHECK).await;
             continue;
         };
-        if hub.readers().is_closed() {
-            return;
-        }
         let next = page.next.map(|due| Duration::from_micros(due.since(hub.now())));
         let positions = std::mem::take(&mut page.positions);
-        let taken = reader.follower.lock().take(page);
+        let taken = {
+            // With the lock, a shutdown either sees the batch or prevents it.
+            let mut follower = reader.follower.lock();
+            if hub.readers().is_closed() {
+                return;
+            }
+            follower.take(page)
+        };
         match taken {
             Some((id, items)) => permit.send(Batch { items, positions, ticket: Ticket(reader.clone(), id) }),
             None => reader.progress.notify_one(),
