@@ -126,7 +126,7 @@ impl Node {
         let store = tokio::task::spawn_blocking(move || Storage::open(&settings, &counted)).await??;
         check_clock(store.store()).await?;
         upkeep::blocking(&(config.clone(), store.store()), |(config, store)| {
-            membership::origin::check(&config, &*store)
+            membership::origin::claim(&config, &*store)
         })
         .await?;
         let state = store.store().state()?;

@@ -1,7 +1,7 @@
 /** `hongyan node`: a cluster grows from one node, and shrinks again. */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
-import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { issueCertificates } from '../../sdk/js/test/support/node-process.js';
 import { history } from './support/backend.js';
@@ -13,6 +13,18 @@ const roster = (one) => JSON.parse(one.read('data/cluster/roster').replace(/\w+\
 const certificate = (one, name) => new X509Certificate(one.read(`data/cluster/${name}.pem`));
 const keys = (one) => readdirSync(one.path('data/cluster')).filter((name) => name.endsWith('.key'));
 const texts = async (one, token) => history(await one.backend.connect('bo', token), 1, 'ann');
+
+/** Damages the record with the id of the cluster in the journal of a stopped node, and repairs the store. */
+async function dropClusterId(one) {
+  const [, id] = /"cluster":\s*(\d+)/.exec(one.read('data/cluster/roster'));
+  const journal = one.path('data/db/0.jnl');
+  const bytes = readFileSync(journal);
+  const at = bytes.indexOf(id);
+  assert.ok(at > 0);
+  bytes[at] ^= 255;
+  writeFileSync(journal, bytes);
+  await one.succeeds('repair');
+}
 
 describe('nodes', { concurrency: 3 }, () => {
   test('a second node gets apps, tokens, history, files and settings, and each reports the problems of both', async (t) => {
@@ -93,6 +105,12 @@ describe('nodes', { concurrency: 3 }, () => {
     await exits(join(us, invitation), 1, /other data than this node's cluster/);
     us.write('data/db/incomplete', '');
     await exits(join(us, invitation), 1, /other data than this node's cluster/);
+    await dropClusterId(namesake);
+    rmSync(us.path('data/db'), { recursive: true });
+    cpSync(namesake.path('data/db'), us.path('data/db'), { recursive: true });
+    await exits(join(us, invitation), 1, /other data than this node's cluster/);
+    await namesake.start();
+    await namesake.kill();
     await exits(us.run('import', us.write('other.toml', `data = "${other.path('data')}"`)), 1, /Nothing was copied/);
 
     await exits(join(late, invitation), 1, /already used/);

@@ -1,14 +1,17 @@
 //! Marks a log with the id of its cluster, so that a member never spreads the data of another installation.
+//!
+//! The id is a record in the log, and a note beside it. A store that is still being copied, or was repaired, can lack the record.
 
-use anyhow::ensure;
+use anyhow::{bail, ensure};
 use hongyan_config::Config;
 use hongyan_core::{
     log::{FactKey, Table},
-    model::{NodeId, UserKey},
-    store::{Store, StoreError},
+    model::UserKey,
+    store::{Change, Note, Store, StoreError},
 };
 use hongyan_hub::Hub;
 use hongyan_mesh::trust::Roster;
+use tracing::warn;
 
 fn is_marked(store: &dyn Store, cluster: u64) -> Result<bool, StoreError> {
     Ok(store
@@ -26,40 +29,51 @@ pub(super) async fn mark(hub: &Hub, roster: &Roster) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Fails if the node's store has other data than that of its cluster. Blocks.
-pub(in crate::node) fn check(config: &Config, store: &dyn Store) -> anyhow::Result<()> {
-    if !config.managed || config.authoritative {
-        return Ok(());
+fn is_noted(store: &dyn Store, cluster: u64) -> Result<bool, StoreError> {
+    Ok(store.notes_of(&[Note::cluster(cluster)])?.pop().flatten().is_some())
+}
+
+/// Whether the store of `config` has the data of a cluster.
+fn belongs(config: &Config, store: &dyn Store, cluster: u64) -> Result<bool, StoreError> {
+    let is_repaired = config.store.url.is_empty() && hongyan_store::has_lost_items(&config.store_directory());
+    let may_lack_record = is_repaired || !store.state()?.was_complete();
+    Ok(is_marked(store, cluster)? || may_lack_record && is_noted(store, cluster)?)
+}
+
+fn cluster_of(config: &Config) -> anyhow::Result<Option<u64>> {
+    Ok(if config.managed { Roster::load(&config.cluster_directory())?.cluster() } else { None })
+}
+
+/// Notes the node's cluster in its store. Fails if the store has other data. Blocks.
+pub(in crate::node) fn claim(config: &Config, store: &dyn Store) -> anyhow::Result<()> {
+    let Some(cluster) = cluster_of(config)? else { return Ok(()) };
+    if !config.authoritative && !store.state()?.vector.is_empty() {
+        // A store that cannot be read has to start in order to heal.
+        let Ok(belongs) = belongs(config, store, cluster) else { return Ok(()) };
+        ensure!(
+            belongs,
+            "the store has other data than this node's cluster, or is older than its first invitation. Correct store.url, or use an empty store. If no other node is left, use: hongyan serve --authoritative"
+        );
     }
-    let roster = Roster::load(&config.cluster_directory())?;
-    let state = store.state()?;
-    // A store that is still being copied, or was repaired, can lack the id. It has then been linked with a member.
-    let may_lack_id = !state.was_complete() || hongyan_store::has_lost_items(&config.store_directory());
-    let first = store.facts(&FactKey::Record(Table::CLUSTER_IDS, UserKey::of_cluster(), "".into()), 1);
-    let has_id = matches!(first.as_deref(), Ok([(FactKey::Record(Table::CLUSTER_IDS, ..), _)]));
-    let mut names = roster.members().map(|(name, _)| name).chain(&roster.removed);
-    if state.vector.is_empty()
-        || may_lack_id && !has_id && names.any(|name| state.nodes.contains(&NodeId::of(name)))
+    if !is_noted(store, cluster).unwrap_or(false)
+        && let Err(error) = store.clean(&[Change::Note(Note::cluster(cluster), Some(0))])
     {
-        return Ok(());
+        // A node with a full disk has to start, too.
+        warn!(%error, "cannot note the cluster in the store");
     }
-    // A store that cannot be read has to start in order to heal.
-    ensure!(
-        is_marked(store, roster.cluster().unwrap_or_default()).unwrap_or(true),
-        "the store has other data than this node's cluster, or is older than its first invitation. Correct store.url, or use an empty store. If no other node is left, use: hongyan serve --authoritative"
-    );
     Ok(())
 }
 
 /// Fails if an import from this store would bring other data into the node's cluster. Blocks.
 pub(crate) fn check_import(config: &Config, from: &dyn Store) -> anyhow::Result<()> {
-    if config.managed
-        && let Some(cluster) = Roster::load(&config.cluster_directory())?.cluster()
-    {
-        ensure!(
-            is_marked(from, cluster)?,
-            "the old store has other data than this node's cluster. Nothing was copied"
-        );
+    let Some(cluster) = cluster_of(config)? else { return Ok(()) };
+    // An import copies no notes.
+    if is_marked(from, cluster)? {
+        return Ok(());
     }
-    Ok(())
+    ensure!(
+        !is_noted(from, cluster)?,
+        "the old store is not complete. Run the node with it until it is ready, and repeat the command. Nothing was copied"
+    );
+    bail!("the old store has other data than this node's cluster. Nothing was copied")
 }

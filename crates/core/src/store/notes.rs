@@ -126,4 +126,10 @@ impl Note {
     pub fn lacked(&self) -> Option<(NodeId, ItemId)> {
         postcard::from_bytes(self.0.strip_prefix(&[11])?).ok()
     }
+
+    /// A member of this cluster has started with the store. The value has no meaning.
+    #[must_use]
+    pub fn cluster(id: u64) -> Self {
+        Self([&[12][..], &id.to_be_bytes()].concat())
+    }
 }
