@@ -339,6 +339,21 @@ fn a_busy_node_does_not_make_the_data_of_another_one_look_unreplicated() {
 }
 
 #[test]
+fn a_sender_waits_for_a_peer_unless_that_is_new_and_still_copying() {
+    for (complete, has_written, waits) in [(false, false, false), (true, false, true), (false, true, true)] {
+        let mut east = Node::new(true);
+        east.feed(Input::LinkUp(WEST));
+        if has_written {
+            east.receive(WEST, &mut Author::new(2));
+        }
+        east.feed(Input::Frame(WEST, Frame::Have(Have { complete, ..Have::default() })));
+        east.send(1, false);
+        let is_answered = east.effects.iter().any(|effect| matches!(effect, Effect::Reply(_, Ok(_))));
+        assert_eq!(is_answered, !waits, "complete: {complete}, has written: {has_written}");
+    }
+}
+
+#[test]
 fn a_new_watcher_learns_that_a_user_has_reconnected() {
     let mut east = Node::new(false);
     let watch = |id, name| {
