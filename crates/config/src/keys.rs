@@ -346,7 +346,7 @@ impl Kind {
             }
             Self::Hosts => "a list of hosts, such as push.example.com or 10.0.0.5:8080".into(),
             Self::Domains => "a list of up to 100 names such as chat.example.com, without wildcards".into(),
-Self::HostPort => "a host and port, such as eu.example.com:7400, or empty".into(),
+            Self::HostPort => "a host and port, such as eu.example.com:7400, or empty".into(),
             Self::HostPorts => "a list of hosts and ports, such as eu.example.com:7400".into(),
             Self::Networks => "a list of IP addresses and networks, such as 127.0.0.1 or 10.0.0.0/8".into(),
             Self::Url => "a URL such as https://eu.example.com or https://example.com/im, or empty".into(),

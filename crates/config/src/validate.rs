@@ -107,7 +107,14 @@ impl Config {
             "cannot be off in a cluster of hongyan node. Remove this setting".into(),
         );
         let uses_acme = !tls.domains.is_empty();
-        check("tls.accept_terms", "tls.domains", uses_acme && !tls.accept_terms, "must be true if tls.domains is set. With it, you accept the terms of the certificate authority. Those of Let's Encrypt are at https://letsencrypt.org/repository/".into());
+        check(
+            "tls.accept_terms",
+            "tls.domains",
+            uses_acme && !tls.accept_terms,
+            "must be true if tls.domains is set. With it, you accept the terms of the \
+             certificate authority. Those of Let's Encrypt are at https://letsencrypt.org/repository/"
+                .into(),
+        );
         check(
             "tls.domains",
             "tls.certificate",
@@ -122,7 +129,14 @@ impl Config {
         );
         let is_direct =
             self.listen.port() == 443 || mesh.public_url.ends_with(&format!(":{}", self.listen.port()));
-        check("listen", "tls.domains", uses_acme && is_direct && self.listen.ip().is_loopback() && !tls.http_listen.ip().is_loopback(), "lets no other machine reach the names in tls.domains. Remove this setting, so that the node uses port 443. Behind a proxy, set mesh.public_url".into());
+        check(
+            "listen",
+            "tls.domains",
+            uses_acme && is_direct && self.listen.ip().is_loopback() && !tls.http_listen.ip().is_loopback(),
+            "lets no other machine reach the names in tls.domains. Remove this setting, so that \
+             the node uses port 443. Behind a proxy, set mesh.public_url"
+                .into(),
+        );
         for (key, why) in self.console.problems() {
             check(key, "console.oidc_issuer", true, why.into());
         }

@@ -257,7 +257,8 @@ impl Device {
         self.world.records.borrow_mut().received.extend([number, self.user.into(), self.world.now()]);
         if random() < if message["kind"] == 1 { READ_PRIVATE } else { READ_GROUP } {
             self.world.begin();
-            let mark = json!({ "t": "read", "kind": message["kind"], "target": message[if message["kind"] == 1 { "from" } else { "to" }], "id": message["id"] });
+            let target = &message[if message["kind"] == 1 { "from" } else { "to" }];
+            let mark = json!({ "t": "read", "kind": message["kind"], "target": target, "id": message["id"] });
             self.postpone(READ_WITHIN.mul_f64(random()), mark);
         }
     }

@@ -78,9 +78,11 @@ fn explain(key: &str, address: SocketAddr, error: &io::Error) -> String {
         if key.contains('.') { format!("--set {key}=") } else { format!("--{} ", key.replace('_', "-")) };
     match error.kind() {
         ErrorKind::AddrInUse if key == "tls.http_listen" => {
-"address already in use, probably by a web server. Stop it. Or set tls.http_listen to another address, and let it pass /.well-known/acme-challenge/ there".into()
-}
-ErrorKind::AddrInUse => {
+            "address already in use, probably by a web server. Stop it. Or set tls.http_listen to another \
+             address, and let it pass /.well-known/acme-challenge/ there"
+                .into()
+        }
+        ErrorKind::AddrInUse => {
             let mut next = address;
             next.set_port(address.port().checked_add(1).unwrap_or(8_080));
             let usual =

@@ -107,9 +107,12 @@ impl Membership {
         let invitation = blocking(mesh.trust(), move |trust| trust.invite(&node, &address, lifetime)).await?;
         self.check_invite(&invite)?;
         let shared = self.share_apps().await?;
-        Ok(
-            json!({ "text": invitation.text(), "address": invitation.address, "shared": shared, "isMember": self.roster().admitted(&invite.node).is_some() }),
-        )
+        Ok(json!({
+            "text": invitation.text(),
+            "address": invitation.address,
+            "shared": shared,
+            "isMember": self.roster().admitted(&invite.node).is_some(),
+        }))
     }
 
     /// Stores the configured apps in the cluster. Returns their keys.

@@ -308,7 +308,13 @@ impl Membership {
             }
         }
         for mesh in self.parts.mesh.iter().filter(|_| !roster.removed.is_empty()) {
-            found.extend(mesh.disputed_removals().into_iter().map(|(by, node)| Problem { kind: "admits_removed", text: format!("{by} is removed, but says that {node} was removed, too. If you have removed {node}, repeat that on {}. Otherwise, restart that node to end this report", status.node) }));
+            for (by, node) in mesh.disputed_removals() {
+                let text = format!(
+                    "{by} is removed, but says that {node} was removed, too. If you have removed {node}, repeat that on {}. Otherwise, restart that node to end this report",
+                    status.node
+                );
+                found.push(Problem { kind: "admits_removed", text });
+            }
             let old = status.nodes.iter().filter(|peer| {
                 mesh.is_linked(NodeId::of(&peer.node)) && !mesh.has_roster(NodeId::of(&peer.node))
             });
