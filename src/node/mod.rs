@@ -450,10 +450,7 @@ impl Node {
             hongyan_hub::streams::end_abandoned(&hub, true).await;
         }
         let webhooks = &services.webhooks;
-        tokio::join!(
-            hub.readers().finish(&hub, deadline, || webhooks.is_sending()),
-            webhooks.finish(deadline)
-        );
+        tokio::join!(hub.readers().finish(&hub, deadline, webhooks.settle()), webhooks.finish(deadline));
         services.push.flush().await;
         let mut has_copies = true;
         if mesh.is_some() && !membership.roster().removed.contains(&config.node) {

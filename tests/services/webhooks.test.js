@@ -176,7 +176,6 @@ describe('webhooks', { concurrency: 4 }, () => {
     receiver.answer = () => 200;
     await node.start();
     await eventually(() => receiver.accepted.length === 20);
-    receiver.answer = ({ text }) => sleep(text === '20' ? 3000 : 0);
     await node.publish('ann', 'bo', '20');
     await node.stop('SIGTERM');
     await node.start();
@@ -184,6 +183,19 @@ describe('webhooks', { concurrency: 4 }, () => {
     await eventually(() => receiver.texts().includes('21'));
     assert.deepEqual(receiver.texts(), numbers(22));
     assert.ok(!node.output.includes(SECRET) && !node.output.includes('signature='));
+  });
+
+  test('a shutdown waits for a slow answer, and records what has passed a backlog', async (t) => {
+    const { receiver, node } = await setUp(t, ['messages'], {}, { 'sessions.drain_timeout': 20 });
+    receiver.answer = ({ text }) => sleep(text === 'quick' ? 0 : 3000);
+    for (const n of numbers(5)) await node.publish('ann', 'bo', n);
+    await node.publish('ann', 'cy', 'quick');
+    await eventually(() => receiver.texts().includes('quick'));
+    await node.stop('SIGTERM');
+    receiver.answer = () => 200;
+    await node.start();
+    await eventually(() => receiver.texts().includes('4'));
+    assert.deepEqual(receiver.requests.map(({ text }) => text).sort(), [...numbers(5), 'quick']);
   });
 
   test('an event that is refused again and again is set aside, and an operator sends it again', async (t) => {

@@ -41,6 +41,16 @@ struct Backlog {
     ahead: Vec<Ahead>,
 }
 
+impl Backlog {
+    /// The position of the first event of each lane. `None` if no [record](ahead) is needed or possible.
+    fn heads(&self) -> Option<Vec<Seq>> {
+        if !(1..=ahead::MAX_LANES).contains(&self.schedule.lanes()) {
+            return None;
+        }
+        self.schedule.heads().map(Waiting::position).collect()
+    }
+}
+
 impl Webhooks {
     /// Does the work of a webhook. `begin`: where its reader starts if it is new, and the cluster does not store the app.
     pub(super) async fn serve(&self, endpoint: &Endpoint, begin: Begin) {
@@ -100,9 +110,18 @@ impl Webhooks {
         let mut sending = FuturesUnordered::new();
         let mut storing = FuturesUnordered::new();
         let mut recording = FuturesUnordered::new();
+        let mut closing = self.closing.subscribe();
         loop {
-            let is_held =
-                self.hub.is_suspended() || endpoint.hook == Hook::Messages && self.hub.may_lack_erasures();
+            let would_lose = || endpoint.has_unstored() && endpoint.failing().is_none();
+            let is_closing = *closing.borrow_and_update()
+                && reader_name(&endpoint.app, endpoint.hook).is_some()
+                && !would_lose();
+            if is_closing && sending.is_empty() && storing.is_empty() && recording.is_empty() {
+                break;
+            }
+            let is_held = is_closing
+                || self.hub.is_suspended()
+                || endpoint.hook == Hook::Messages && self.hub.may_lack_erasures();
             while !is_held && let Some((lane, waiting)) = backlog.schedule.start(follow::steady(started)) {
                 sending.push(self.attempt(endpoint, lane, waiting.event()));
             }
@@ -139,6 +158,7 @@ impl Webhooks {
                     self.take(endpoint, &mut backlog, batch).await;
                     continue;
                 }
+                Ok(()) = closing.changed() => continue,
                 () = sleep_until(deadline.unwrap_or(started)), if deadline.is_some() => continue,
             };
             backlog.memory.finish(finished).inspect(|event| endpoint.finish(event));
@@ -147,13 +167,17 @@ impl Webhooks {
             if recorded.elapsed() >= RECORD_EVERY
                 && storing.is_empty()
                 && recording.is_empty()
-                && (1..=ahead::MAX_LANES).contains(&backlog.schedule.lanes())
-                && let Some(heads) = backlog.schedule.heads().map(Waiting::position).collect()
+                && let Some(heads) = backlog.heads()
             {
                 recorded = Instant::now();
                 recording.push(self.record_ahead(endpoint, backlog.read.clone(), heads));
             }
         }
+        if let Some(heads) = backlog.heads() {
+            // After a failure, more events are sent again.
+            let _ = self.record_ahead(endpoint, backlog.read.clone(), heads).await;
+        }
+        endpoint.is_settled.store(true, Ordering::Relaxed);
     }
 
     /// Reads an event again. `None` if its item was deleted.

@@ -44,6 +44,8 @@ pub(super) struct Endpoint {
     payers: Mutex<(BTreeMap<u128, usize>, usize)>,
     /// Whether further events wait in the log, and are not counted.
     pub has_more: AtomicBool,
+    /// Whether its task has stopped for a shutdown.
+    pub is_settled: AtomicBool,
     /// The [payers](hongyan_hub::follow::Shares::exhausted) who have used up their share of the queue.
     pub exhausted: Mutex<BTreeSet<u64>>,
     /// Events that wait, or checks in progress.
@@ -68,6 +70,7 @@ impl Endpoint {
             health: Mutex::default(),
             payers: Mutex::default(),
             has_more: AtomicBool::new(false),
+            is_settled: AtomicBool::new(false),
             exhausted: Mutex::default(),
             retries: Mutex::default(),
             naming: tokio::sync::Mutex::default(),
@@ -76,6 +79,11 @@ impl Endpoint {
 
     pub fn waiting(&self) -> usize {
         self.waiting.load(Ordering::Relaxed)
+    }
+
+    /// Whether events of [`Self::offer`] wait.
+    pub fn has_unstored(&self) -> bool {
+        self.payers.lock().1 > 0
     }
 
     /// Whether a task has taken its queue. No other task can serve it then.

@@ -45,11 +45,11 @@ use hongyan_hub::{
 use parking_lot::Mutex;
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::Arc,
+    sync::{Arc, atomic::Ordering},
     time::Duration,
 };
 use tokio::{
-    sync::Notify,
+    sync::{Notify, watch},
     task::{AbortHandle, JoinSet},
     time::{Instant, sleep, timeout},
 };
@@ -84,6 +84,8 @@ pub struct Webhooks {
     /// The end of the log before the node has served anybody.
     begin: Begin,
     apps_changed: Notify,
+    /// Set by [`Self::settle`].
+    closing: watch::Sender<bool>,
 }
 
 impl Webhooks {
@@ -104,6 +106,7 @@ impl Webhooks {
             sessions: presence::Sessions::new(hub.now()),
             begin: hub.readers().begin(),
             apps_changed: Notify::new(),
+            closing: watch::Sender::new(false),
         });
         this.answer_peers();
         let weak = Arc::downgrade(&this);
@@ -137,10 +140,21 @@ impl Webhooks {
         }
     }
 
-    /// Whether events wait for a receiver whose last request has not failed.
-    #[must_use]
-    pub fn is_sending(&self) -> bool {
-        self.all().iter().any(|endpoint| endpoint.waiting() > 0 && endpoint.failing().is_none())
+    /// For a shutdown: sends no further event of the log, and waits until the requests in progress have ended and are recorded.
+    ///
+    /// Events in memory would be lost, so it waits for all of those while their receiver works.
+    pub async fn settle(&self) {
+        self.closing.send_replace(true);
+        let is_busy = |endpoint: &Arc<Endpoint>| {
+            endpoint.waiting() > 0
+                && match reader_name(&endpoint.app, endpoint.hook) {
+                    Some(_) => !endpoint.is_settled.load(Ordering::Relaxed),
+                    None => endpoint.failing().is_none(),
+                }
+        };
+        while self.all().iter().any(is_busy) {
+            sleep(Duration::from_millis(5)).await;
+        }
     }
 
     /// The apps have changed. New webhooks start at once.

@@ -20,12 +20,12 @@ use std::{
 };
 use tokio::{
     sync::{Notify, watch},
-    time::{Instant, sleep, timeout},
+    time::{Instant, sleep, timeout, timeout_at},
 };
 
 /// During a shutdown, readers continue for at most this time. Consumers then have the same time for their last batches.
 const LAST_WORK: Duration = Duration::from_secs(2);
-/// Consumers whose receivers work have this time instead, but at most three quarters of what is left of the drain.
+/// Requests in progress have this time instead, but at most three quarters of what is left of the drain.
 const LAST_ANSWERS: Duration = Duration::from_secs(10);
 /// The node warns if it cannot store positions so many microseconds after its start.
 const WARN_AFTER: u64 = 120_000_000;
@@ -126,17 +126,15 @@ impl Readers {
 
     /// Ends all readers for a shutdown, and stores their positions. Consumers that finish in time do not get an item twice.
     ///
-    /// `is_sending` says whether events wait for a receiver that works.
-    pub async fn finish(&self, hub: &Hub, deadline: Instant, is_sending: impl Fn() -> bool) {
+    /// `settle` lets the consumers end the requests that are then still in progress.
+    pub async fn finish(&self, hub: &Hub, deadline: Instant, settle: impl Future<Output = ()>) {
         let (readers, end) = (self.all(), self.log.borrow().seq);
         wait_for(&readers, deadline, |reader| reader.read.load(Ordering::Relaxed) >= end).await;
         self.closed.store(true, Ordering::Relaxed);
         let now = Instant::now();
         let last = now + LAST_ANSWERS.min(deadline.duration_since(now) * 3 / 4);
         wait_for(&readers, deadline, |reader| reader.follower.lock().waiting_since().is_none()).await;
-        while is_sending() && Instant::now() < last {
-            sleep(Duration::from_millis(5)).await;
-        }
+        let _ = timeout_at(last, settle).await;
         let store = readers.iter().map(|reader| async move {
             let unsaved = reader.follower.lock().unsaved();
             if let Some(unsaved) = unsaved {
