@@ -277,7 +277,13 @@ impl Collector {
 
 impl hongyan_console::Node for Collector {
     fn report(&self) -> BoxFuture<'_, (Value, Vec<Problem>)> {
-        self.examine().map(|(status, problems)| (json!(status), problems)).boxed()
+        Box::pin(async {
+            let ((status, problems), pending) =
+                tokio::join!(self.examine(), self.membership.pending_settings());
+            let mut status = json!(status);
+            status["pending"] = json!(pending);
+            (status, problems)
+        })
     }
 
     fn verify(&self) -> BoxFuture<'_, anyhow::Result<Vec<String>>> {

@@ -60,6 +60,9 @@ describe('nodes', { concurrency: 3 }, () => {
     await reports(eu, /retention.messages is 30 on local, but 7 on us-1[^]*us-1 reports: .*backup/);
     await exits(eu.run('status'), 1, /limits.content is \d+ on local, but 2048 on us-1/);
 
+    us.configure('retention.messages = 8', '');
+    await eventually(async () => /retention.messages was changed on us-1/.test((await eu.run('status')).text));
+
     await exits(eu.run('node', 'remove', 'us-1'), 1, /us-1 is running/);
     await us.succeeds('drain');
     await us.ended;
@@ -187,6 +190,19 @@ describe('nodes', { concurrency: 3 }, () => {
     await exits(join(stranger, await invite(us, 'late')), 0, /has joined/);
     assert.deepEqual(await texts(await serve(stranger)), ['only here']);
     await eventually(async () => (await texts(us)).includes('only here'));
+  });
+
+  test('a problem of this node does not hide the same one of another', async (t) => {
+    const [eu, us] = [await machine(t), await machine(t)];
+    for (const one of [eu, us]) {
+      one.certificate('site', '-days 5');
+      one.configure('tls.certificate = "site.pem"\ntls.key = "site.key"');
+    }
+    await exits(join(us, await invite(await serve(eu), 'us-1')), 0, /has joined/);
+    await reports(
+      await serve(us),
+      /^the certificate in tls.certificate[^]*local reports: the certificate in tls.certificate/,
+    );
   });
 
   test('two nodes that have removed each other are reported', async (t) => {

@@ -49,6 +49,9 @@ pub(super) fn all(status: &Status) -> Vec<String> {
     notes.extend(status.webhooks.iter().map(ToString::to_string));
     if let Some(drain) = &status.drain {
         notes.push(format!("{} is draining: {}.", status.node, crate::cli::drain::progress(drain)));
+        if !status.nodes.is_empty() {
+            notes.push("During a drain, the problems of other nodes are not listed here.".into());
+        }
     }
     notes
 }

@@ -13,7 +13,19 @@ const TIMEOUT: Duration = Duration::from_millis(2_500);
 
 #[derive(Deserialize)]
 struct Report {
+    status: Pending,
     problems: Vec<Reported>,
+}
+
+#[derive(Deserialize)]
+struct Pending {
+    /// The keys that take effect after a restart.
+    #[serde(default)]
+    pending: Vec<String>,
+}
+
+fn needs_restart(node: &str, key: &str) -> String {
+    format!("{key} was changed on {node}, and takes effect after a restart")
 }
 
 #[derive(Deserialize)]
@@ -29,7 +41,11 @@ impl Reported {
             // This node compares itself with all others.
             "apps_differ" | "settings_differ" => true,
             "no_link" => own.iter().any(|text| text.split(": ").next() == self.text.split(": ").next()),
-            _ => own.contains(&self.text),
+            // These name their node, or concern the whole cluster.
+            "store_refuses" | "incomplete" | "nodes_differ" | "damaged" | "admits_removed" | "epochs" => {
+                own.contains(&self.text)
+            }
+            _ => false,
         }
     }
 }
@@ -45,11 +61,7 @@ impl Collector {
                 .await;
         let pending = self.membership.pending_settings().await;
         let mut status = self.collect().await;
-        status.differences.extend(
-            pending
-                .iter()
-                .map(|key| format!("{key} was changed on {}, and takes effect after a restart", self.node)),
-        );
+        status.differences.extend(pending.iter().map(|key| needs_restart(&self.node, key)));
         // This node asks for that itself, and then also stops counting the other node as a copy.
         let asked: Vec<_> =
             status.nodes.iter().map(|peer| crate::node::incomplete::problem(&peer.node)).collect();
@@ -67,6 +79,7 @@ impl Collector {
                     .push(format!("{name} has not said whether it has problems. Run hongyan status there"));
                 continue;
             };
+            status.differences.extend(report.status.pending.iter().map(|key| needs_restart(&name, key)));
             for problem in report.problems {
                 if !problem.is_repeated(&own) && !asked.contains(&problem.text) {
                     status.problems.push(format!("{name} reports: {}", problem.text));
