@@ -54,13 +54,15 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let (from, to) = (from.store(), to.store());
     let total = from.state()?.seq;
     let mut reported = 0;
-    copy(&*from, &*to, now(), |copied| {
-        if copied - reported >= REPORT_EVERY {
-            reported = copied;
-            eprintln!("{copied} of {total} items copied");
-        }
+    let files = origin::importing(config, &*to, || {
+        copy(&*from, &*to, now(), |copied| {
+            if copied - reported >= REPORT_EVERY {
+                reported = copied;
+                eprintln!("{copied} of {total} items copied");
+            }
+        })?;
+        hongyan_files::import(&old.data, &config.data).context("cannot copy the uploaded files")
     })?;
-    let files = hongyan_files::import(&old.data, &config.data).context("cannot copy the uploaded files")?;
     if files > 0 {
         output::line(&format!("The new data directory has all {files} files of the old one."))?;
     }

@@ -2,16 +2,20 @@
 //!
 //! The id is a record in the log, and a note beside it. A store that is still being copied, or was repaired, can lack the record.
 
-use anyhow::{bail, ensure};
+use anyhow::{Context as _, bail, ensure};
 use hongyan_config::Config;
 use hongyan_core::{
     log::{FactKey, Table},
     model::UserKey,
-    store::{Change, Note, Store, StoreError},
+    store::{Change, Note, State, Store, StoreError},
 };
 use hongyan_hub::Hub;
 use hongyan_mesh::trust::Roster;
 use tracing::warn;
+
+/// A store has more than one note only if members of several clusters have started with it at the same moment.
+const MAX_NOTES: usize = 100;
+const LAST_NODE: &str = "If no other node is left, use: hongyan serve --authoritative";
 
 fn is_marked(store: &dyn Store, cluster: u64) -> Result<bool, StoreError> {
     Ok(store
@@ -29,51 +33,120 @@ pub(super) async fn mark(hub: &Hub, roster: &Roster) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn is_noted(store: &dyn Store, cluster: u64) -> Result<bool, StoreError> {
-    Ok(store.notes_of(&[Note::cluster(cluster)])?.pop().flatten().is_some())
+/// What a store says about its origin.
+struct Origin {
+    /// Whether its log has the id of this node's cluster.
+    is_marked: bool,
+    /// Whether it has the note of this node's cluster.
+    is_noted: bool,
+    /// The notes of other clusters.
+    others: Vec<Note>,
+    is_importing: bool,
+    state: State,
 }
 
-/// Whether the store of `config` has the data of a cluster.
-fn belongs(config: &Config, store: &dyn Store, cluster: u64) -> Result<bool, StoreError> {
-    let is_repaired = config.store.url.is_empty() && hongyan_store::has_lost_items(&config.store_directory());
-    let may_lack_record = is_repaired || !store.state()?.was_complete();
-    Ok(is_marked(store, cluster)? || may_lack_record && is_noted(store, cluster)?)
+impl Origin {
+    fn read(store: &dyn Store, cluster: Option<u64>) -> Result<Self, StoreError> {
+        let notes = store.notes(Note::all_clusters(), MAX_NOTES)?.into_iter().map(|(note, _)| note);
+        let (own, others): (Vec<_>, _) =
+            notes.partition(|note| Some(note) == cluster.map(Note::cluster).as_ref());
+        Ok(Self {
+            is_marked: cluster.map_or(Ok(false), |cluster| is_marked(store, cluster))?,
+            is_noted: !own.is_empty(),
+            others,
+            is_importing: store.notes_of(&[Note::importing()])?.pop().flatten().is_some(),
+            state: store.state()?,
+        })
+    }
+
+    /// Fails if the node of `config` would mix two installations with this store. Blocks.
+    fn check(&self, config: &Config) -> anyhow::Result<()> {
+        let is_database = !config.store.url.is_empty();
+        if !config.managed {
+            ensure!(
+                !is_database || self.others.is_empty(),
+                "the database belongs to a cluster that this node has not joined. Correct store.url, or use hongyan node join. {LAST_NODE}"
+            );
+            return Ok(());
+        }
+        let is_repaired = !is_database && hongyan_store::has_lost_items(&config.store_directory());
+        let may_lack_record = is_repaired || self.is_importing || !self.state.was_complete();
+        let is_own = self.state.vector.is_empty() || may_lack_record && self.is_noted;
+        if self.is_marked || is_own && self.others.is_empty() {
+            return Ok(());
+        }
+        ensure!(
+            !is_repaired || !self.others.is_empty(),
+            "the store has other data than this node's cluster, or a repair has dropped the id of the cluster. If it is this node's own store, start the node once with: hongyan serve --authoritative"
+        );
+        bail!(
+            "the store has other data than this node's cluster, or is older than its first invitation. Correct store.url, or use an empty store. {LAST_NODE}"
+        )
+    }
+
+    /// Notes this cluster instead of any other, and whether an import is running.
+    fn write(&self, store: &dyn Store, cluster: Option<u64>, is_importing: bool) -> Result<(), StoreError> {
+        let mut changes: Vec<_> = self.others.iter().map(|note| Change::Note(note.clone(), None)).collect();
+        changes.extend(cluster.filter(|_| !self.is_noted).map(|id| Change::Note(Note::cluster(id), Some(0))));
+        if is_importing != self.is_importing {
+            changes.push(Change::Note(Note::importing(), is_importing.then_some(0)));
+        }
+        if changes.is_empty() { Ok(()) } else { store.clean(&changes) }
+    }
 }
 
 fn cluster_of(config: &Config) -> anyhow::Result<Option<u64>> {
     Ok(if config.managed { Roster::load(&config.cluster_directory())?.cluster() } else { None })
 }
 
-/// Notes the node's cluster in its store. Fails if the store has other data. Blocks.
+/// Notes the node's cluster in its store. Fails if the store has other data, or only a part of an import. Blocks.
 pub(in crate::node) fn claim(config: &Config, store: &dyn Store) -> anyhow::Result<()> {
-    let Some(cluster) = cluster_of(config)? else { return Ok(()) };
-    if !config.authoritative && !store.state()?.vector.is_empty() {
-        // A store that cannot be read has to start in order to heal.
-        let Ok(belongs) = belongs(config, store, cluster) else { return Ok(()) };
+    let cluster = cluster_of(config)?;
+    let origin = match Origin::read(store, cluster) {
+        Ok(origin) => origin,
+        // Files that cannot be read have to start in order to heal.
+        Err(_) if config.store.url.is_empty() => return Ok(()),
+        Err(error) => return Err(error.into()),
+    };
+    if !config.authoritative {
+        origin.check(config)?;
         ensure!(
-            belongs,
-            "the store has other data than this node's cluster, or is older than its first invitation. Correct store.url, or use an empty store. If no other node is left, use: hongyan serve --authoritative"
+            !origin.is_importing,
+            "hongyan import has not finished. Run it again. If the old store is lost, start the node once with: hongyan serve --authoritative"
         );
     }
-    if !is_noted(store, cluster).unwrap_or(false)
-        && let Err(error) = store.clean(&[Change::Note(Note::cluster(cluster), Some(0))])
-    {
+    if let Err(error) = origin.write(store, cluster, false) {
         // A node with a full disk has to start, too.
         warn!(%error, "cannot note the cluster in the store");
     }
     Ok(())
 }
 
-/// Fails if an import from this store would bring other data into the node's cluster. Blocks.
+/// Fails if an import from this store would bring other data, or only a part, into the node's cluster. Blocks.
 pub(crate) fn check_import(config: &Config, from: &dyn Store) -> anyhow::Result<()> {
-    let Some(cluster) = cluster_of(config)? else { return Ok(()) };
-    // An import copies no notes.
-    if is_marked(from, cluster)? {
+    let origin = Origin::read(from, cluster_of(config)?)?;
+    ensure!(!origin.is_importing, "the import into the old store has not finished. Nothing was copied");
+    if !config.managed || origin.is_marked {
         return Ok(());
     }
     ensure!(
-        !is_noted(from, cluster)?,
+        !origin.is_noted,
         "the old store is not complete. Run the node with it until it is ready, and repeat the command. Nothing was copied"
     );
     bail!("the old store has other data than this node's cluster. Nothing was copied")
+}
+
+/// Runs an import into the node's store, unless that has other data. No node starts with a new store until it has succeeded. Blocks.
+pub(crate) fn importing<T>(
+    config: &Config,
+    to: &dyn Store,
+    import: impl FnOnce() -> anyhow::Result<T>,
+) -> anyhow::Result<T> {
+    let cluster = cluster_of(config)?;
+    let origin = Origin::read(to, cluster)?;
+    origin.check(config).context("nothing was copied to the new store")?;
+    origin.write(to, cluster, origin.is_importing || origin.state.vector.is_empty())?;
+    let result = import()?;
+    Origin::read(to, cluster)?.write(to, cluster, false)?;
+    Ok(result)
 }

@@ -132,4 +132,16 @@ impl Note {
     pub fn cluster(id: u64) -> Self {
         Self([&[12][..], &id.to_be_bytes()].concat())
     }
+
+    /// All notes of [`Self::cluster`].
+    #[must_use]
+    pub fn all_clusters() -> RangeInclusive<Self> {
+        Self::cluster(0)..=Self::cluster(u64::MAX)
+    }
+
+    /// An import has begun to fill this store, and has not finished. The value has no meaning.
+    #[must_use]
+    pub fn importing() -> Self {
+        Self(vec![13])
+    }
 }

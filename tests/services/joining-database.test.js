@@ -1,0 +1,46 @@
+/** A database does not mix two installations, and is not used while an import is unfinished. */
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { test } from 'node:test';
+import { history } from './support/backend.js';
+import { exits, invite, machine, serve, single } from './support/joining.js';
+import { POSTGRES, postgres } from './support/webhooks.js';
+
+const skip = !POSTGRES && 'PostgreSQL is not installed';
+/** A node that starts in spite of everything ends at once. */
+const tryToServe = (one) => one.run('serve', '--with-parent');
+
+test('a database belongs to the first cluster that uses it', { skip }, async (t) => {
+  const [eu, other, stranger] = await Promise.all([single(t), single(t), machine(t)]);
+  const url = await postgres(t);
+  await eu.backend.send('ann', 'bo', 'own');
+  await Promise.all([eu, other].map((one) => invite(one, 'us-1').then(() => one.stop())));
+  for (const one of [eu, other, stranger]) {
+    one.write('files.toml', one.read('hongyan.toml'));
+    one.configure(`store.url = "${url}"`);
+  }
+  await eu.start();
+  await eu.kill();
+  await exits(tryToServe(other), 1, /other data/);
+  await eu.succeeds('import', 'files.toml');
+  await exits(other.run('import', 'files.toml'), 1, /nothing was copied[^]*other data/);
+  await exits(tryToServe(stranger), 1, /has not joined/);
+
+  // Only the database is left of the cluster.
+  await stranger.succeeds('serve', '--with-parent', '--authoritative');
+  assert.deepEqual(await history(await (await serve(stranger)).backend.connect('bo'), 1, 'ann'), ['own']);
+});
+
+test('no node starts after an import that has failed halfway', async (t) => {
+  const [old, next] = await Promise.all([single(t), machine(t, '', undefined)]);
+  await (await old.backend.connect('ann')).upload(new Blob(['photo']));
+  await old.kill();
+  const source = next.write('old.toml', `data = "${old.path('data')}"`);
+  next.configure('data = "."');
+  next.write('files', 'not a directory');
+  await exits(next.run('import', source), 1, /cannot copy the uploaded files/);
+  rmSync(next.path('files'));
+  await exits(tryToServe(next), 1, /import has not finished/);
+  await next.succeeds('import', source);
+  await serve(next);
+});
