@@ -198,6 +198,20 @@ describe('webhooks', { concurrency: 4 }, () => {
     assert.deepEqual(receiver.requests.map(({ text }) => text).sort(), [...numbers(5), 'quick']);
   });
 
+  test('a request that outlasts a shutdown is the only one that is repeated', async (t) => {
+    const { receiver, node } = await setUp(t, ['messages'], { timeout: 60 });
+    receiver.answer = ({ text }) => (text === 'quick' ? 200 : never());
+    await node.publish('ann', 'bo', 'hangs');
+    await node.publish('ann', 'cy', 'quick');
+    await eventually(() => receiver.requests.length === 2);
+    await node.stop('SIGTERM');
+    receiver.answer = () => 200;
+    await node.start();
+    await node.publish('ann', 'cy', 'last');
+    await eventually(() => ['hangs', 'last'].every((text) => receiver.texts().includes(text)));
+    assert.deepEqual(receiver.texts().sort(), ['hangs', 'last', 'quick']);
+  });
+
   test('an event that is refused again and again is set aside, and an operator sends it again', async (t) => {
     const { receiver, node } = await setUp(t, ['messages']);
     receiver.answer = (request) => ({ poison: 500, invalid: 422 })[request.text];

@@ -107,6 +107,7 @@ impl Webhooks {
         let mut backlog = Backlog::default();
         let started = Instant::now();
         let mut recorded = started;
+        let mut has_progress = false;
         let mut sending = FuturesUnordered::new();
         let mut storing = FuturesUnordered::new();
         let mut recording = FuturesUnordered::new();
@@ -116,6 +117,15 @@ impl Webhooks {
             let is_closing = *closing.borrow_and_update()
                 && reader_name(&endpoint.app, endpoint.hook).is_some()
                 && !would_lose();
+            if (is_closing || recorded.elapsed() >= RECORD_EVERY)
+                && storing.is_empty()
+                && recording.is_empty()
+                && std::mem::take(&mut has_progress)
+                && let Some(heads) = backlog.heads()
+            {
+                recorded = Instant::now();
+                recording.push(self.record_ahead(endpoint, backlog.read.clone(), heads));
+            }
             if is_closing && sending.is_empty() && storing.is_empty() && recording.is_empty() {
                 break;
             }
@@ -164,18 +174,7 @@ impl Webhooks {
             backlog.memory.finish(finished).inspect(|event| endpoint.finish(event));
             // Last, because a shutdown then stores the position.
             endpoint.waiting.fetch_sub(1, Ordering::Relaxed);
-            if recorded.elapsed() >= RECORD_EVERY
-                && storing.is_empty()
-                && recording.is_empty()
-                && let Some(heads) = backlog.heads()
-            {
-                recorded = Instant::now();
-                recording.push(self.record_ahead(endpoint, backlog.read.clone(), heads));
-            }
-        }
-        if let Some(heads) = backlog.heads() {
-            // After a failure, more events are sent again.
-            let _ = self.record_ahead(endpoint, backlog.read.clone(), heads).await;
+            has_progress = true;
         }
         endpoint.is_settled.store(true, Ordering::Relaxed);
     }
