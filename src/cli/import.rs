@@ -47,9 +47,15 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         old.store.url != config.store.url || are_files && old.store_directory() != config.store_directory(),
         "both configurations use the same store. Set store.url or data in one of them"
     );
+    anyhow::ensure!(
+        !are_files || old.store_directory().exists(),
+        "{} does not exist. Check data and store.url in {}",
+        old.store_directory().display(),
+        file.display()
+    );
     let metrics = Arc::new(Metrics::default());
     let from = Storage::open(&old, &metrics).context("cannot open the old store")?;
-    origin::check_import(config, &*from.store())?;
+    origin::check_import(config, &old, &*from.store())?;
     let to = Storage::open(config, &metrics).context("cannot open the new store")?;
     let (from, to) = (from.store(), to.store());
     let total = from.state()?.seq;

@@ -26,9 +26,12 @@ test('a database belongs to the first cluster that uses it', { skip }, async (t)
   await exits(other.run('import', 'files.toml'), 1, /nothing was copied[^]*other data/);
   await exits(tryToServe(stranger), 1, /has not joined/);
 
+  await exits(stranger.run('import', eu.path('hongyan.toml'), '--set', 'store.url='), 1, /has not joined/);
+
   // Only the database is left of the cluster.
   await stranger.succeeds('serve', '--with-parent', '--authoritative');
   assert.deepEqual(await history(await (await serve(stranger)).backend.connect('bo'), 1, 'ann'), ['own']);
+  await exits(tryToServe(eu), 1, /was used outside it/);
 });
 
 test('no node starts after an import that has failed halfway', async (t) => {
@@ -37,9 +40,12 @@ test('no node starts after an import that has failed halfway', async (t) => {
   await old.kill();
   const source = next.write('old.toml', `data = "${old.path('data')}"`);
   next.configure('data = "."');
+  await next.succeeds('serve', '--with-parent');
+  rmSync(next.path('files'), { recursive: true, force: true });
   next.write('files', 'not a directory');
   await exits(next.run('import', source), 1, /cannot copy the uploaded files/);
   rmSync(next.path('files'));
+  await exits(next.run('import', next.write('typo.toml', 'data = "dta"')), 1, /does not exist/);
   await exits(tryToServe(next), 1, /import has not finished/);
   await next.succeeds('import', source);
   await serve(next);

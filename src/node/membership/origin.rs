@@ -1,6 +1,7 @@
 //! Marks a log with the id of its cluster, so that a member never spreads the data of another installation.
 //!
 //! The id is a record in the log, and a note beside it. A store that is still being copied, or was repaired, can lack the record.
+//! Repaired files can lack the note instead. A node outside the cluster removes the note.
 
 use anyhow::{Context as _, bail, ensure};
 use hongyan_config::Config;
@@ -23,11 +24,14 @@ fn is_marked(store: &dyn Store, cluster: u64) -> Result<bool, StoreError> {
         .is_some())
 }
 
-/// Stores the id of the roster's cluster in the log, unless it is there.
+/// Stores the id of the roster's cluster, unless it is there.
 pub(super) async fn mark(hub: &Hub, roster: &Roster) -> anyhow::Result<()> {
-    if let Some(cluster) = roster.cluster()
-        && !hub.read(move |view| is_marked(view.store, cluster)).await?
-    {
+    let Some(cluster) = roster.cluster() else { return Ok(()) };
+    let is_marked = hub.read(move |view| {
+        let origin = Origin::read(view.store, Some(cluster))?;
+        origin.write(view.store, Some(cluster), origin.is_importing).map(|()| origin.is_marked)
+    });
+    if !is_marked.await? {
         hub.set_record(Table::CLUSTER_IDS, &UserKey::of_cluster(), &cluster.to_string(), Some(&true)).await?;
     }
     Ok(())
@@ -59,6 +63,11 @@ impl Origin {
         })
     }
 
+    /// Whether the store of `config` has the record, and no sign of a use outside the cluster.
+    fn is_own(&self, config: &Config) -> bool {
+        self.is_marked && self.others.is_empty() && (self.is_noted || config.store.url.is_empty())
+    }
+
     /// Fails if the node of `config` would mix two installations with this store. Blocks.
     fn check(&self, config: &Config) -> anyhow::Result<()> {
         let is_database = !config.store.url.is_empty();
@@ -71,16 +80,22 @@ impl Origin {
         }
         let is_repaired = !is_database && hongyan_store::has_lost_items(&config.store_directory());
         let may_lack_record = is_repaired || self.is_importing || !self.state.was_complete();
-        let is_own = self.state.vector.is_empty() || may_lack_record && self.is_noted;
-        if self.is_marked || is_own && self.others.is_empty() {
+        if self.is_own(config)
+            || self.others.is_empty() && (self.state.vector.is_empty() || may_lack_record && self.is_noted)
+        {
             return Ok(());
         }
         ensure!(
             !is_repaired || !self.others.is_empty(),
             "the store has other data than this node's cluster, or a repair has dropped the id of the cluster. If it is this node's own store, start the node once with: hongyan serve --authoritative"
         );
+        let remedy = if is_database {
+            "Correct store.url, or use an empty database".into()
+        } else {
+            format!("Check store.url, or move {} away", config.store_directory().display())
+        };
         bail!(
-            "the store has other data than this node's cluster, or is older than its first invitation. Correct store.url, or use an empty store. {LAST_NODE}"
+            "the store has other data than this node's cluster, was used outside it, or is older than its first invitation. {remedy}. {LAST_NODE}"
         )
     }
 
@@ -122,11 +137,19 @@ pub(in crate::node) fn claim(config: &Config, store: &dyn Store) -> anyhow::Resu
     Ok(())
 }
 
-/// Fails if an import from this store would bring other data, or only a part, into the node's cluster. Blocks.
-pub(crate) fn check_import(config: &Config, from: &dyn Store) -> anyhow::Result<()> {
+/// Fails if an import from the store of `old` would bring other data, or only a part, into the node's cluster. Blocks.
+pub(crate) fn check_import(config: &Config, old: &Config, from: &dyn Store) -> anyhow::Result<()> {
     let origin = Origin::read(from, cluster_of(config)?)?;
     ensure!(!origin.is_importing, "the import into the old store has not finished. Nothing was copied");
-    if !config.managed || origin.is_marked {
+    ensure!(
+        !origin.state.vector.is_empty(),
+        "the old store is empty. Check data and store.url in its configuration"
+    );
+    ensure!(
+        config.managed || origin.others.is_empty(),
+        "the old store belongs to a cluster that this node has not joined. Nothing was copied. To move a member to a new data directory, copy its directory cluster there first"
+    );
+    if !config.managed || origin.is_own(old) {
         return Ok(());
     }
     ensure!(
@@ -136,7 +159,7 @@ pub(crate) fn check_import(config: &Config, from: &dyn Store) -> anyhow::Result<
     bail!("the old store has other data than this node's cluster. Nothing was copied")
 }
 
-/// Runs an import into the node's store, unless that has other data. No node starts with a new store until it has succeeded. Blocks.
+/// Runs an import into the node's store, unless that has other data. No node starts with the store until it has succeeded. Blocks.
 pub(crate) fn importing<T>(
     config: &Config,
     to: &dyn Store,
@@ -145,7 +168,7 @@ pub(crate) fn importing<T>(
     let cluster = cluster_of(config)?;
     let origin = Origin::read(to, cluster)?;
     origin.check(config).context("nothing was copied to the new store")?;
-    origin.write(to, cluster, origin.is_importing || origin.state.vector.is_empty())?;
+    origin.write(to, cluster, true)?;
     let result = import()?;
     Origin::read(to, cluster)?.write(to, cluster, false)?;
     Ok(result)

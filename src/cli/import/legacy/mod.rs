@@ -9,7 +9,7 @@ mod rows;
 mod source;
 mod timeline;
 
-use crate::node::Storage;
+use crate::node::{Storage, membership::origin};
 use anyhow::{Context as _, ensure};
 use hongyan_config::{Config, apps_file};
 use hongyan_core::{model::NodeId, store::copy};
@@ -79,7 +79,8 @@ pub(super) fn import(from: &[PathBuf], config: &Config) -> anyhow::Result<()> {
     let counts = timeline.append_to(&*converted, NodeId::of(&config.node), now())?;
     from.iter().try_for_each(|data| copy_apps(data, config))?;
     if let Some(database) = database {
-        copy(&*converted, &*database.store(), now(), drop)?;
+        let to = database.store();
+        origin::importing(config, &*to, || Ok(copy(&*converted, &*to, now(), drop)?))?;
     } else {
         drop(converted);
         fs::rename(files.store_directory(), &target)?;
