@@ -60,7 +60,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let (from, to) = (from.store(), to.store());
     let total = from.state()?.seq;
     let mut reported = 0;
-    let files = origin::importing(config, &*to, || {
+    let files = origin::importing(config, &*from, &*to, || {
         copy(&*from, &*to, now(), |copied| {
             if copied - reported >= REPORT_EVERY {
                 reported = copied;

@@ -1,6 +1,6 @@
 /** A database does not mix two installations, and is not used while an import is unfinished. */
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
 import { test } from 'node:test';
 import { history } from './support/backend.js';
 import { exits, invite, machine, serve, single } from './support/joining.js';
@@ -27,6 +27,10 @@ test('a database belongs to the first cluster that uses it', { skip }, async (t)
   await exits(tryToServe(stranger), 1, /has not joined/);
 
   await exits(stranger.run('import', eu.path('hongyan.toml'), '--set', 'store.url='), 1, /has not joined/);
+
+  cpSync(eu.path('data/db'), stranger.path('copy/db'), { recursive: true });
+  await stranger.succeeds('serve', '--with-parent', '--data', 'copy', '--set', 'store.url=');
+  await exits(eu.run('import', eu.write('copy.toml', `data = "${stranger.path('copy')}"`)), 1, /was used outside it/);
 
   // Only the database is left of the cluster.
   await stranger.succeeds('serve', '--with-parent', '--authoritative');

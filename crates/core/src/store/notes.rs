@@ -127,7 +127,7 @@ impl Note {
         postcard::from_bytes(self.0.strip_prefix(&[11])?).ok()
     }
 
-    /// A member of this cluster has started with the store. The value has no meaning.
+    /// A member of this cluster has started with the store. The value is 1 if a node outside the cluster has done so since, otherwise 0.
     #[must_use]
     pub fn cluster(id: u64) -> Self {
         Self([&[12][..], &id.to_be_bytes()].concat())
@@ -139,9 +139,22 @@ impl Note {
         Self::cluster(0)..=Self::cluster(u64::MAX)
     }
 
-    /// An import has begun to fill this store, and has not finished. The value has no meaning.
+    /// An import that brings this item has not finished. The value has no meaning.
     #[must_use]
-    pub fn importing() -> Self {
-        Self(vec![13])
+    pub fn importing(item: ItemId) -> Self {
+        // Encoding an id into memory cannot fail.
+        Self(postcard::to_extend(&item, vec![13]).unwrap_or_default())
+    }
+
+    /// All notes of [`Self::importing`].
+    #[must_use]
+    pub fn all_importing() -> RangeInclusive<Self> {
+        Self(vec![13])..=Self(vec![14])
+    }
+
+    /// The item of [`Self::importing`].
+    #[must_use]
+    pub fn awaited_import(&self) -> Option<ItemId> {
+        postcard::from_bytes(self.0.strip_prefix(&[13])?).ok()
     }
 }

@@ -80,7 +80,7 @@ pub(super) fn import(from: &[PathBuf], config: &Config) -> anyhow::Result<()> {
     from.iter().try_for_each(|data| copy_apps(data, config))?;
     if let Some(database) = database {
         let to = database.store();
-        origin::importing(config, &*to, || Ok(copy(&*converted, &*to, now(), drop)?))?;
+        origin::importing(config, &*converted, &*to, || Ok(copy(&*converted, &*to, now(), drop)?))?;
     } else {
         drop(converted);
         fs::rename(files.store_directory(), &target)?;
