@@ -1,0 +1,41 @@
+/** The clusters that `tests/fixtures` has recorded. Their certificates have expired. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Backend, history } from './support/backend.js';
+import { exits, healthy, joined, machine, serve } from './support/joining.js';
+import { root } from './support/machine.js';
+
+test('recorded clusters link again, keep their settings and removals, and grow', async (t) => {
+  const fixtures = join(root, 'tests/fixtures');
+  const recordings = readdirSync(fixtures)
+    .map((commit) => join(fixtures, commit, 'cluster'))
+    .filter(existsSync);
+  assert.notEqual(recordings.length, 0);
+  for (const recording of recordings) {
+    const [east, west] = [await machine(t), await machine(t)];
+    const address = (one) => `"127.0.0.1:${one.link[3]}"`;
+    for (const [name, one] of Object.entries({ east, west })) {
+      execFileSync('tar', ['--no-same-owner', '-xzf', join(recording, `${name}.tar.gz`)], { cwd: one.directory });
+      one.configure(
+        `[mesh]\nlisten = ${address(one)}\nadvertise = ${address(one)}\nseeds = [${address(east)}]\n${one === east ? '[replication]\nacks = 1' : ''}`,
+        '',
+      );
+    }
+    await Promise.all([serve(east), serve(west)]);
+    await healthy(east, west);
+    assert.match(await west.succeeds('check'), /replication.acks = 1/);
+    await exits(east.run('node', 'invite', '--node', 'north'), 1, /never used again/);
+    for (const one of [west, await joined(t, east, 'south')]) {
+      const backend = new Backend(one, 'app1:s3cr3t-example');
+      t.after(() => backend.close());
+      assert.deepEqual(await history(await backend.connect('bo'), 1, 'ann'), [
+        'alone',
+        'together',
+        'while west is away',
+      ]);
+    }
+  }
+});
