@@ -32,6 +32,9 @@ test('a database belongs to the first cluster that uses it', { skip }, async (t)
   await stranger.succeeds('serve', '--with-parent', '--data', 'copy', '--set', 'store.url=');
   await exits(eu.run('import', eu.write('copy.toml', `data = "${stranger.path('copy')}"`)), 1, /was used outside it/);
 
+  await stranger.succeeds('import', eu.path('copy.toml'), '--data', 'moved', '--set', 'store.url=');
+  await exits(eu.run('import', eu.write('moved.toml', `data = "${stranger.path('moved')}"`)), 1, /was used outside it/);
+
   // Only the database is left of the cluster.
   await stranger.succeeds('serve', '--with-parent', '--authoritative');
   assert.deepEqual(await history(await (await serve(stranger)).backend.connect('bo'), 1, 'ann'), ['own']);

@@ -186,6 +186,9 @@ pub(crate) fn importing<T>(
     let origin = Origin::read(to, cluster)?;
     origin.check(config).context("nothing was copied to the new store")?;
     origin.write(to, cluster)?;
+    let left =
+        from.notes(Note::all_clusters(), MAX_NOTES)?.into_iter().filter(|(_, value)| *value == OUTSIDE);
+    set_notes(to, left.map(|(note, _)| note), Some(OUTSIDE))?;
     set_notes(to, from.state()?.vector.items().map(Note::importing), Some(0))?;
     let result = import()?;
     let Origin { imports, state, .. } = Origin::read(to, cluster)?;

@@ -36,6 +36,7 @@ pub(super) fn is_legacy(data: &Path) -> bool {
 
 /// Converts the data directories of all nodes into the store of `config`, which must be new.
 pub(super) fn import(from: &[PathBuf], config: &Config) -> anyhow::Result<()> {
+    ensure!(!config.managed, "this node belongs to a cluster. Import into a new data directory (--data)");
     let metrics = Arc::new(Metrics::default());
     let own = fs::canonicalize(&config.data).ok();
     let in_place = from.iter().any(|data| fs::canonicalize(data).ok() == own);
