@@ -107,7 +107,7 @@ impl Webhooks {
         let mut backlog = Backlog::default();
         let started = Instant::now();
         let mut recorded = started;
-        let mut has_progress = false;
+        let (mut has_progress, mut is_record_due) = (false, false);
         let mut sending = FuturesUnordered::new();
         let mut storing = FuturesUnordered::new();
         let mut recording = FuturesUnordered::new();
@@ -117,7 +117,7 @@ impl Webhooks {
             let is_closing = *closing.borrow_and_update()
                 && reader_name(&endpoint.app, endpoint.hook).is_some()
                 && !would_lose();
-            if (is_closing || recorded.elapsed() >= RECORD_EVERY)
+            if (std::mem::take(&mut is_record_due) || is_closing)
                 && storing.is_empty()
                 && recording.is_empty()
                 && std::mem::take(&mut has_progress)
@@ -175,6 +175,7 @@ impl Webhooks {
             // Last, because a shutdown then stores the position.
             endpoint.waiting.fetch_sub(1, Ordering::Relaxed);
             has_progress = true;
+            is_record_due = recorded.elapsed() >= RECORD_EVERY;
         }
         endpoint.is_settled.store(true, Ordering::Relaxed);
     }
