@@ -152,7 +152,11 @@ fn clusters_satisfy_the_invariants_in_trouble() {
 
 #[test]
 fn clusters_satisfy_the_invariants_with_imports() {
-    check_seeds(run_with_imports, 7, &[1_798_687_747, 1_798_740_212, 1_798_748_206, 1_799_129_981]);
+    check_seeds(
+        run_with_imports,
+        7,
+        &[669_417_414, 1_798_687_747, 1_798_740_212, 1_798_748_206, 1_799_129_981],
+    );
 }
 
 #[test]
