@@ -14,7 +14,7 @@ use hongyan_hub::Hub;
 use hongyan_mesh::trust::Roster;
 use tracing::warn;
 
-/// More notes of one kind than a store has: an import writes one for each entry of a version vector.
+/// Maximum number of notes in one read. An import writes at most two for each entry of a version vector.
 const MAX_NOTES: usize = 16 * MAX_ENTRIES;
 /// The values of [`Note::cluster`].
 const INSIDE: u64 = 0;
@@ -153,7 +153,7 @@ pub(in crate::node) fn claim(config: &Config, store: &dyn Store) -> anyhow::Resu
     Ok(())
 }
 
-/// Fails if an import from the store of `old` would bring other data, or only a part, into the node's cluster. Blocks.
+/// Fails if the source of an import is empty, is incomplete, or belongs to another installation. Blocks.
 pub(crate) fn check_import(config: &Config, old: &Config, from: &dyn Store) -> anyhow::Result<()> {
     let origin = Origin::read(from, cluster_of(config)?)?;
     ensure!(origin.imports.is_empty(), "the import into the old store has not finished. Nothing was copied");

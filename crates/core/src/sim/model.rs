@@ -83,7 +83,7 @@ impl Log {
     pub fn is_member(&self, user: &UserKey, group: &Arc<str>, at: Timestamp) -> bool {
         self.members.get(&(user.clone(), group.clone())).is_some_and(|of| {
             let is_in_new_group = |since: &Timestamp| of.is_member() || of.iter().any(|(at, _)| at > *since);
-            // A withdrawal ends an imported membership a microsecond after its join, and also covers that moment.
+            // A withdrawn member sees nothing, not even a message from the exact time of the join.
             of.was_member(at)
                 && !of.is_withdrawn()
                 && Some(at) >= self.dismissed.get(group).map(|fact| fact.at).filter(is_in_new_group)

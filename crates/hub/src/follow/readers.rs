@@ -25,7 +25,7 @@ use tokio::{
 
 /// During a shutdown, readers continue for at most this time. Consumers then have the same time for their last batches.
 const LAST_WORK: Duration = Duration::from_secs(2);
-/// Requests in progress have this time instead, but at most three quarters of what is left of the drain.
+/// Longest wait for requests in progress during a shutdown. A quarter of the remaining drain time is kept for replication.
 const LAST_ANSWERS: Duration = Duration::from_secs(10);
 /// The node warns if it cannot store positions so many microseconds after its start.
 const WARN_AFTER: u64 = 120_000_000;
