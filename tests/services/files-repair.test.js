@@ -113,7 +113,10 @@ describe('copies of files', { concurrency: 3 }, () => {
     const [a] = await startCluster(t, ['a']);
     // The node needs a second to find this again.
     const { url } = await randomFile(a, 16 * MIB);
+    // A reading that began before the change would store its finding for the earlier version of the copy.
+    await a.kill();
     flip(a, url, 15 * MIB);
+    await restart(a);
     await assert.rejects(download(url));
     await soon(() => existsSync(join(a.data, 'files-scrub.json')), 'the finding is stored');
     await restart(a);
