@@ -33,8 +33,7 @@ async function request(session, path, body, more = {}) {
 }
 
 /** Opens a polling session, and reads what it has. Returns the path of a poll that waits. */
-async function polling(machine, session, user) {
-  const token = await machine.token(user);
+async function polling(session, token) {
   let { sid, seq, frames } = (
     await request(session, '/v1/poll', JSON.stringify({ t: 'hello', v: 1, token, device: 'one' }))
   ).json();
@@ -51,7 +50,7 @@ const connections = (machine, count) =>
 test('files and polling share one connection, and a WebSocket uses HTTP/1.1', async (t) => {
   const machine = await started(t, 'origins = ["https://other.example"]');
   const session = machine.http2();
-  const { send, poll } = await polling(machine, session, 'ann');
+  const { send, poll } = await polling(session, await machine.token('ann'));
   const answer = request(session, poll);
   const files = await Promise.all(Array.from({ length: 150 }, () => request(session, '/sdk/RongIMLib.js')));
   const [old] = await once(get({ ...machine.tls, path: '/sdk/RongIMLib.js', agent: false }), 'response');
@@ -91,7 +90,7 @@ for (const limit of ['connections', 'connections_per_address']) {
     const machine = await started(t, `limits.${limit} = 4`);
     const session = machine.http2();
     const paths = [];
-    for (const user of ['a', 'b', 'c', 'd']) paths.push((await polling(machine, session, user)).poll);
+    for (const user of ['a', 'b', 'c', 'd']) paths.push((await polling(session, await machine.token(user))).poll);
     await connections(machine, 1);
     const streams = paths.map((path) => session.request({ ':path': path }).on('error', () => {}));
     await waiting(machine, 4);
@@ -121,7 +120,7 @@ test('incomplete bodies count towards limits.incoming, and complete ones do not'
 test('large bodies pass beside one that pauses and a poll whose body is never read', async (t) => {
   const machine = await started(t);
   const session = machine.http2();
-  const { poll } = await polling(machine, session, 'ann');
+  const { poll } = await polling(session, await machine.token('ann'));
   session
     .request({ ':path': poll }, { endStream: false })
     .on('error', () => {})
@@ -158,15 +157,17 @@ test('silent, idle and stalled connections are closed, and a waiting poll is not
   assert.ok(silent.readableEnded || silent.destroyed);
 
   const patient = await started(t, 'sessions.hello_timeout = 1');
+  // The command can take longer than a silent connection lasts.
+  const token = await patient.token('ann');
   const session = patient.http2();
-  const { poll } = await polling(patient, session, 'ann');
+  const { poll } = await polling(session, token);
   assert.deepEqual((await request(session, `${poll}&wait=3`)).json().frames, []);
 });
 
 test('a drain answers the polls of an HTTP/2 connection', async (t) => {
   const machine = await started(t, 'sessions.drain_timeout = 2');
   const session = machine.http2();
-  const answer = request(session, (await polling(machine, session, 'ann')).poll);
+  const answer = request(session, (await polling(session, await machine.token('ann'))).poll);
   await waiting(machine, 1);
   await machine.stop();
   assert.match((await answer).json().frames[0].t, /^(move|kick)$/);

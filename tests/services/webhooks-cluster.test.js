@@ -14,12 +14,15 @@ async function setUp(t, names, settings) {
     await group.remove();
     receiver.stop();
   });
-  return { receiver, nodes: await group.start(3, receiver.hooks(...names), await settings?.()) };
+  // The receiver shares this process with the senders, so it can answer late. A node that gave up would send the event again.
+  const webhooks = { ...receiver.hooks(...names), ...(names.includes('messages') && { timeout: 60 }) };
+  return { receiver, nodes: await group.start(3, webhooks, { 'sessions.drain_timeout': 20, ...(await settings?.()) }) };
 }
 
 /** Sends messages through each node until the result is called. It returns the acknowledged ids. */
-function load(nodes) {
+function load(t, nodes) {
   const [ids, state] = [[], { running: true }];
+  t.after(() => (state.running = false));
   const senders = nodes.flatMap((node) =>
     [0, 1].map(async (sender) => {
       for (let n = 0; state.running; n++) {
@@ -36,6 +39,15 @@ function load(nodes) {
     await Promise.all(senders);
     return ids;
   };
+}
+
+/** Waits for more than `count` further events. The deadline applies to every 25, because the rate depends on the machine. */
+async function moreEvents({ accepted }, count) {
+  const goal = accepted.length + count;
+  while (accepted.length <= goal) {
+    const step = Math.min(accepted.length + 25, goal);
+    await eventually(() => accepted.length > step);
+  }
 }
 
 /** The ids of all messages that `load` has stored, acknowledged or not. */
@@ -67,17 +79,16 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
       const hasAll = (ids) =>
         sleep(100).then(() => new Set([...delivered(), ...ids]).size === new Set(delivered()).size);
 
-      let stop = load(nodes);
-      await eventually(() => receiver.accepted.length > 200);
+      let stop = load(t, nodes);
+      await moreEvents(receiver, 200);
       await west.stop('SIGTERM');
       await west.start();
-      const count = receiver.accepted.length;
-      await eventually(() => receiver.accepted.length > count + 200);
+      await moreEvents(receiver, 200);
       const calm = await stop();
       await eventually(() => hasAll(calm), 60_000);
       assert.equal(new Set(delivered()).size, receiver.requests.length, 'no event is sent twice');
 
-      stop = load(nodes);
+      stop = load(t, nodes);
       receiver.answer = never;
       await sleep(1500);
       await east.stop();

@@ -119,8 +119,10 @@ test('`sendLocalMessage` keeps the receivers and the options of a message', asyn
   const frames = [];
   service.refuse = (frame) => (frame.t === 'send' && frames.push(frame) === 1 ? { code: 'muted' } : null);
   const secret = ann.run("RongIMLib.TextMessage.obtain('for cy')");
-  const refused = ann.run('RongIMLib.RongIMClient.getInstance()').sendMessage(GROUP, 'club', secret, {}, true, 'Psst', '', null, { userIds: ['cy'] });
-  await until(() => frames.length === 1);
+  const errors = [];
+  const onError = (code) => errors.push(code);
+  const refused = ann.run('RongIMLib.RongIMClient.getInstance()').sendMessage(GROUP, 'club', secret, { onError }, true, 'Psst', '', null, { userIds: ['cy'] });
+  await until(() => errors.length === 1);
   await ask(ann, 'sendLocalMessage', refused, '$cb');
   await ask(ann, 'sendLocalMessage', JSON.parse(JSON.stringify(refused)), '$cb');
   const { ok: [[stored]] } = await ask(ann, 'getHistoryMessages', GROUP, 'club', 0, 2, '$cb');

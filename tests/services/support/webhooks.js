@@ -1,11 +1,12 @@
 /** A receiver of webhooks, and real nodes whose app has some. */
 
-import { execFile, execFileSync, spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import {
   NodeProcess,
   binary,
@@ -38,8 +39,8 @@ export class Receiver {
         .on('data', (chunk) => chunks.push(chunk))
         .on('end', () => this.#handle(request, `${Buffer.concat(chunks)}`, response));
     });
+    this.port ||= await freePort();
     await once(this.server.listen(this.port, '127.0.0.1'), 'listening');
-    this.port = this.server.address().port;
     return this;
   }
 
@@ -232,7 +233,7 @@ export async function postgres(t) {
   // The server refuses to run as root.
   const options = { cwd: '/', env: { LC_ALL: 'C' }, ...(process.getuid() === 0 && { uid: 65_534, gid: 65_534 }) };
   if (options.uid) chownSync(directory, options.uid, options.gid);
-  execFileSync(
+  await promisify(execFile)(
     join(POSTGRES, 'initdb'),
     ['--no-sync', '--auth=trust', '--username=hongyan', '--encoding=UTF8', directory],
     options,
