@@ -12,7 +12,7 @@ use axum::{
     routing::{MethodRouter, get},
 };
 use checkout::Checkout;
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     error::{ApiError, Code},
     reply::{self, Format},
 };

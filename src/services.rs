@@ -9,6 +9,7 @@ use hongyan_api::subjects;
 use hongyan_config::Config;
 use hongyan_edge::{Edge, Features};
 use hongyan_files::Files;
+use hongyan_http_server::api::{self, ApiState, reference::Reference, routes::Calls};
 use hongyan_hub::{
     Hub,
     apps::SharedApps,
@@ -19,7 +20,6 @@ use hongyan_hub::{
 use hongyan_migrate::node::Importer;
 use hongyan_push::Push;
 use hongyan_search::Search;
-use hongyan_server::api::{self, ApiState, reference::Reference, routes::Calls};
 use hongyan_signin::SignIn;
 use hongyan_voice::Voice;
 use hongyan_webhooks::Webhooks;

@@ -1,2 +1,2 @@
 #![no_main]
-libfuzzer_sys::fuzz_target!(|data: &[u8]| hongyan_rong::fuzz(data));
+libfuzzer_sys::fuzz_target!(|data: &[u8]| hongyan_rongcloud::fuzz(data));

@@ -20,13 +20,13 @@ use hongyan_edge::{
         },
     },
 };
-use hongyan_hub as hub;
-use hongyan_mesh as mesh;
-use hongyan_rong as rong;
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     auth,
     body::{self, Encoding, Received},
 };
+use hongyan_hub as hub;
+use hongyan_mesh as mesh;
+use hongyan_rongcloud as rongcloud;
 use serde_json::{Value, value::RawValue};
 use std::{fs, path::Path, sync::Arc};
 use tempfile::TempDir;
@@ -51,7 +51,7 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("mesh_relay", mesh::fuzz_relay),
     ("edge_frames", frame::fuzz),
     ("node_frames", hub::fuzz_chunk),
-    ("rong_frames", rong::fuzz),
+    ("rong_frames", rongcloud::fuzz),
     ("voice", hongyan_voice::fuzz),
     ("migrate", hongyan_migrate::input::fuzz::input),
 ];

@@ -11,7 +11,7 @@
  * --after 10                seconds of load after the restart
  * --per-generator 8000      maximum number of sessions per generator process
  * --connecting 64           maximum number of concurrent reconnections per generator process
- * --devices PROGRAM         runs the clients in hongyan-devices instead of the SDK, and lets them run before the nodes
+ * --devices PROGRAM         runs the clients in hongyan-rush-hour-clients instead of the SDK, and lets them run before the nodes
  * --set KEY=VALUE           a setting of the nodes
  * --timeline                also prints the figures of each second
  *

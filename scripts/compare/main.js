@@ -29,7 +29,7 @@ Runs the same loads against Hongyan and other servers, in turns. Writes results.
   --baseline PATH   also measure this older Hongyan program
   --program PATH    Hongyan [default: $TEST_HONGYAN, or a new release build]
   --generator PATH  the Hongyan program that generates the load [default: --program]
-  --brokers PATH    hongyan-brokers, which does so for other servers [default: a new release build]
+  --brokers PATH    hongyan-broker-load, which does so for other servers [default: a new release build]
   --set KEY=VALUE   a setting of Hongyan, but not of the baseline; can be repeated
   --rounds N        idle sessions are measured only in the first round [default: 3]
   --seconds S       shortest duration of a measurement [default: 4]
@@ -157,7 +157,7 @@ async function measure({ settings, plan, program = build('hongyan'), generator, 
     failures: [],
   };
   install(plan, results);
-  brokers ??= plan.some((row) => row.servers.some((server) => SERVERS[server].needs)) ? build('hongyan-brokers') : '';
+  brokers ??= plan.some((row) => row.servers.some((server) => SERVERS[server].needs)) ? build('hongyan-broker-load') : '';
   mkdirSync(data, { recursive: true });
   const stop = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => stop.abort());

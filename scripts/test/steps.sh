@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The checks and tests. The function of a step is step_NAME. Sourced by scripts/test.sh.
 
-# Whether a Rust test is skipped is decided when it is compiled, see crates/needs. A change of these values compiles the tests again.
+# Whether a Rust test is skipped is decided when it is compiled, see tools/test-needs. A change of these values compiles the tests again.
 look_for_tools() {
     TEST_TOOLS=$(id -u; PATH=$PATH:/usr/sbin type -P ip pgbouncer patroni etcd promtool systemd-analyze sox openssl; ls -d /usr/lib/postgresql/* 2>/dev/null || true)
     export TEST_TOOLS

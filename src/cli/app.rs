@@ -6,8 +6,8 @@ mod settings;
 use super::{operator, output};
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
+use hongyan_admin::AppListing;
 use hongyan_config::{App, Config, apps_file};
-use hongyan_console::AppListing;
 use hongyan_hub::apps::cluster::Change;
 use std::path::{Path, PathBuf};
 

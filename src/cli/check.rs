@@ -13,7 +13,7 @@ pub(super) fn run(loaded: &Loaded, sources: &Sources) -> anyhow::Result<()> {
     hongyan_hub::apps::cluster::check(&loaded.config)?;
     let apps = loaded.config.all_apps()?;
     let mut problems = config::mistakes(&loaded.config, &apps);
-    problems.extend(hongyan_http::environment_problems());
+    problems.extend(hongyan_http_client::environment_problems());
     problems.extend(start::obstacles(&loaded.config));
     let mut lines = Vec::new();
     if problems.is_empty() {

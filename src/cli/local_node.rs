@@ -4,7 +4,7 @@
 
 use super::http::{self, Response};
 use hongyan_config::{App, Config};
-use hongyan_server::api::auth;
+use hongyan_http_server::api::auth;
 use rustls::{
     CertificateError, ClientConfig, ClientConnection, DigitallySignedStruct, SignatureScheme, StreamOwned,
     client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},

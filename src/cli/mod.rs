@@ -38,7 +38,7 @@ mod why;
 
 use clap::{Args, Parser, Subcommand};
 use hongyan_config::{self as config, Problems, Setting, Sources, apps_file::AppsFileError};
-use hongyan_http::local as http;
+use hongyan_http_client::local as http;
 use hongyan_support::{UsageError, files, output, subprocess};
 use std::{path::PathBuf, process::ExitCode};
 

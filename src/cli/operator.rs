@@ -3,8 +3,8 @@
 use super::{UsageError, http};
 use crate::admin::access::{self, Access};
 use anyhow::{Context as _, bail};
+use hongyan_admin::{Code, Error};
 use hongyan_config::{Config, Loaded};
-use hongyan_console::{Code, Error};
 use hongyan_core::model::UserKey;
 use serde::Deserialize;
 use serde_json::{Value, json};

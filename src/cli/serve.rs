@@ -57,7 +57,9 @@ pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> an
             "no apps found in the configuration. Unless the cluster has one, create one with: hongyan app create"
         );
     }
-    for problem in config::mistakes(&config, &apps).into_iter().chain(hongyan_http::environment_problems()) {
+    for problem in
+        config::mistakes(&config, &apps).into_iter().chain(hongyan_http_client::environment_problems())
+    {
         error!(problem, "the configuration has a mistake");
         // The mistake can be the filter of the log.
         if !tracing::enabled!(tracing::Level::ERROR) {

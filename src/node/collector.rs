@@ -17,9 +17,9 @@ use super::{
 };
 use crate::{admin::Operations, services::Services};
 use futures_util::{FutureExt as _, future::BoxFuture};
+use hongyan_admin::Problem;
 use hongyan_backup::Sharing;
 use hongyan_config::Config;
-use hongyan_console::Problem;
 use hongyan_core::{model::NodeId, store::StoreError};
 use hongyan_edge::{Edge, peers::Report};
 use hongyan_hub::{Hub, HubStatus, apps::differences::Differences};
@@ -275,7 +275,7 @@ impl Collector {
     }
 }
 
-impl hongyan_console::Node for Collector {
+impl hongyan_admin::Node for Collector {
     fn report(&self) -> BoxFuture<'_, (Value, Vec<Problem>)> {
         Box::pin(async {
             let ((status, problems), pending) =

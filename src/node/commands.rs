@@ -1,4 +1,4 @@
-//! The routes through which commands run the operations of `hongyan_console`. Their bodies are forms.
+//! The routes through which commands run the operations of `hongyan_admin`. Their bodies are forms.
 //!
 //! `POST /operations/NAME` runs any operation. `/commands/NAME` and `/apps` only translate their arguments and results. Commands keep using
 //! them, because the running node can be older than the installed program.
@@ -11,8 +11,8 @@ use axum::{
     http::StatusCode,
     routing::post,
 };
-use hongyan_console::{Actor, Code, Console, Error};
-use hongyan_server::api::body::{Encoding, decode};
+use hongyan_admin::{Actor, Code, Console, Error};
+use hongyan_http_server::api::body::{Encoding, decode};
 use serde_json::{Value, json};
 use std::{borrow::Cow, sync::Arc};
 

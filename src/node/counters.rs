@@ -4,8 +4,8 @@ use hongyan_edge::{
     protocol::errors::Code,
     session::{End, Transport},
 };
+use hongyan_http_server::api;
 use hongyan_hub::metrics::Metrics;
-use hongyan_server::api;
 
 /// Creates the series of all transports and error codes.
 pub(super) fn start(metrics: &Metrics) {

@@ -23,11 +23,11 @@ use axum::{
 };
 use hongyan_config::Config;
 use hongyan_edge::{Edge, PeerAddress, is_poll};
-use hongyan_hub::metrics::Metrics;
-use hongyan_server::{
+use hongyan_http_server::{
     connections::{Connection, Connections, LimitReached, is_progress},
     public::{self, Caller, Frontage},
 };
+use hongyan_hub::metrics::Metrics;
 use hongyan_support::throttle::Throttle;
 use hyper::{
     body::{Body, Frame, Incoming, SizeHint},
@@ -85,7 +85,7 @@ impl Routes {
         let path = request.uri().path();
         let has_extension = path.ends_with(".json") || path.ends_with(".xml");
         let is_edge = path.starts_with("/v1/")
-            || hongyan_rong::has_route(path)
+            || hongyan_rongcloud::has_route(path)
             || path == "/docs"
             || path.starts_with("/docs/")
             || (!has_extension && matches!(*request.method(), Method::GET | Method::HEAD));

@@ -36,14 +36,15 @@ pub use upkeep::Restart;
 use crate::{admin::access::AccessFile, assets::Assets, services::Services};
 use anyhow::{Context as _, anyhow};
 use futures_util::{FutureExt as _, TryFutureExt as _, future::OptionFuture};
+use hongyan_admin::Console;
 use hongyan_config::{self as config, Config, apps_file};
-use hongyan_console::Console;
 use hongyan_core::{model::NodeId, replica, store::Store};
 use hongyan_edge::{
     Edge, Parts,
     local::guide,
     peers::{PeerLinks, PeerNode},
 };
+use hongyan_http_server::api;
 use hongyan_hub::{
     DriverEnd, Hub, HubOptions, Links,
     apps::{App, Apps, SharedApps, cluster::ClusterApps, differences::Differences},
@@ -52,8 +53,7 @@ use hongyan_hub::{
     supervisor::Supervisor,
 };
 use hongyan_mesh::{Events, Mesh, MeshHandle};
-use hongyan_rong as rong;
-use hongyan_server::api;
+use hongyan_rongcloud as rongcloud;
 use hongyan_support::listen;
 use http::{HttpServer, Routes};
 use incomplete::Incomplete;
@@ -252,7 +252,7 @@ impl Node {
         let lifecycle = Arc::new(Lifecycle::new(stop.clone()));
         let background = CancellationToken::new();
         let links = peers.as_ref().map(|parts| parts.peers.clone() as Arc<dyn PeerLinks>);
-        let vendor = Arc::new(rong::Shared::default());
+        let vendor = Arc::new(rongcloud::Shared::default());
         let parts = Parts {
             hub: hub.clone(),
             apps,
@@ -300,7 +300,7 @@ impl Node {
             watched,
         ));
         let purge = purge::Purge::new(&config, &services, &store);
-        let console = Console::new(hongyan_console::Parts {
+        let console = Console::new(hongyan_admin::Parts {
             config: config.clone(),
             listen: listener.local_addr()?,
             node: Arc::<collector::Collector>::downgrade(&collector),
@@ -322,7 +322,7 @@ impl Node {
         });
         let pages = edge
             .router()
-            .merge(rong::routes(&edge, vendor.clone()))
+            .merge(rongcloud::routes(&edge, vendor.clone()))
             .merge(services.routes(&edge))
             .merge(documents)
             .fallback(assets.pages());

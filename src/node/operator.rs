@@ -24,7 +24,7 @@ use axum::{
     response::{IntoResponse as _, Response},
     routing::post,
 };
-use hongyan_console::{Action, Actor, Code, Console, Via};
+use hongyan_admin::{Action, Actor, Code, Console, Via};
 use hongyan_hub::metrics::Metrics;
 use hongyan_migrate::{batch, node::Error as ImportError};
 use hongyan_support::text::shorten;

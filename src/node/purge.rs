@@ -55,7 +55,7 @@ fn record(store: &dyn Store, at: Timestamp, mark: u64) -> StoreResult<()> {
     store.clean(&[Change::Note(time, Some(at.0)), Change::Note(state, Some(mark))])
 }
 
-impl hongyan_console::Stores for Purge {
+impl hongyan_admin::Stores for Purge {
     fn purge(&self) -> futures_util::future::BoxFuture<'_, (Vec<String>, bool)> {
         Box::pin(self.everywhere())
     }

@@ -2,8 +2,8 @@
 
 use super::*;
 use hongyan_core::{model::NodeId, replica, store::MemoryStore};
+use hongyan_http_server::api::reference::page;
 use hongyan_hub::{HubOptions, apps::Apps};
-use hongyan_server::api::reference::page;
 use serde_json::{Map, Value};
 use tokio_util::task::TaskTracker;
 

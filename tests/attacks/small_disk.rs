@@ -58,7 +58,7 @@ async fn is_refused(device: &mut Device) -> bool {
     response["t"] != "ok"
 }
 
-#[hongyan_needs::needs(root)]
+#[hongyan_test_needs::needs(root)]
 #[test]
 fn a_full_disk() {
     let disk = Disk::mount();

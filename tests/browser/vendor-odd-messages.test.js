@@ -1,5 +1,5 @@
 /**
- * Odd messages of one user do not make RongCloud's SDKs lose those of others (crates/rong/src/harmful.rs).
+ * Odd messages of one user do not make RongCloud's SDKs lose those of others (crates/rongcloud/src/harmful.rs).
  *
  * SEED selects other random messages.
  */

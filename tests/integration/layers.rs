@@ -20,7 +20,8 @@ fn rows() -> BTreeMap<&'static str, usize> {
 }
 
 fn crates() -> impl Iterator<Item = PathBuf> {
-    let entries = ["crates", "crates/features"].map(|folder| fs::read_dir(root().join(folder)).unwrap());
+    let entries =
+        ["crates", "crates/features", "tools"].map(|folder| fs::read_dir(root().join(folder)).unwrap());
     entries
         .into_iter()
         .flatten()
@@ -55,7 +56,7 @@ fn the_paths_in_the_guides_for_developers_exist() {
         guides.iter().flat_map(|guide| guide.lines()).flat_map(|line| line.split('`').skip(1).step_by(2));
     let is_path = |text: &&str| {
         !text.contains(' ')
-            && ["crates/", "src/", "tests/", "scripts/", "sdk/", "docs/"]
+            && ["crates/", "src/", "tests/", "scripts/", "sdk/", "docs/", "tools/"]
                 .iter()
                 .any(|top| text.starts_with(top))
     };

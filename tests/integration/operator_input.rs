@@ -2,7 +2,7 @@
 
 use axum::http::{HeaderMap, HeaderValue};
 use hongyan_config::{BaseUrl, Config};
-use hongyan_server::public::Frontage;
+use hongyan_http_server::public::Frontage;
 use proptest::{prelude::*, test_runner::RngSeed};
 use std::{net::IpAddr, sync::LazyLock};
 

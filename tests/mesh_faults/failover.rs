@@ -45,7 +45,7 @@ async fn start(run: &TestRun) -> (Database, Cluster, Workload) {
 }
 
 /// The short version of the next test. Failures of nodes are in `region`.
-#[hongyan_needs::needs(namespaces, patroni)]
+#[hongyan_test_needs::needs(namespaces, patroni)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_region_loses_nothing_when_the_primary_is_killed() {
     let run = TestRun::begin();

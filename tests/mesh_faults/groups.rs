@@ -250,7 +250,7 @@ async fn create(cluster: &Cluster) -> String {
     created["target"].as_str().expect("a target").to_owned()
 }
 
-#[hongyan_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_group_on_all_nodes_survives_a_partition_a_crash_and_a_drain() {
     let run = TestRun::begin();

@@ -28,7 +28,7 @@ fn assert_no_reconnects(workload: &Workload) {
     }
 }
 
-#[hongyan_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_link_is_interrupted_in_both_directions_and_then_in_one() {
     let run = TestRun::begin();
@@ -67,7 +67,7 @@ async fn a_link_is_interrupted_in_both_directions_and_then_in_one() {
     cluster.assert_no_errors_logged();
 }
 
-#[hongyan_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn both_sides_of_a_partition_continue_and_synchronise_afterwards() {
     let run = TestRun::begin();
@@ -140,7 +140,7 @@ async fn both_sides_of_a_partition_continue_and_synchronise_afterwards() {
     cluster.assert_no_errors_logged();
 }
 
-#[hongyan_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn messages_are_delivered_over_slow_and_lossy_links() {
     let run = TestRun::begin();

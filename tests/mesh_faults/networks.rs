@@ -24,7 +24,7 @@ fn offices(port: u16) -> String {
     )
 }
 
-#[hongyan_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces)]
 #[test]
 fn users_of_two_offices_behind_nat_see_each_other() {
     Internet::test(&["hub", "a", "b"], "", async |internet| {
@@ -88,7 +88,7 @@ fd09:6::2 six.test
 ";
 
 /// The clusters run at the same time, because each of them mostly waits.
-#[hongyan_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces)]
 #[test]
 fn clusters_form_however_their_seeds_are_spelled_or_say_what_to_check() {
     Internet::test(&["a", "b", "c"], HOSTS, async |internet| {

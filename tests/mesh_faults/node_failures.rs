@@ -22,7 +22,7 @@ const SHORT: Duration = Duration::from_millis(800);
 /// Maximum time from reconnecting to the first message. It should take less than 1 s, but the machine can be busy.
 const MAX_RECONNECT: Duration = Duration::from_secs(5);
 
-#[hongyan_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn messages_that_only_a_killed_node_had_are_delivered_after_its_restart() {
     const NODE: usize = 1;
@@ -103,7 +103,7 @@ async fn messages_that_only_a_killed_node_had_are_delivered_after_its_restart() 
 /// Messages are acknowledged when a second node has stored them.
 const ACKS: &str = "[replication]\nacks = 1";
 
-#[hongyan_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn acknowledged_messages_survive_the_loss_of_a_disk() {
     const NODE: usize = 1;
@@ -139,7 +139,7 @@ async fn acknowledged_messages_survive_the_loss_of_a_disk() {
     .await;
 }
 
-#[hongyan_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn acknowledged_messages_survive_the_restoration_of_an_old_copy() {
     const NODE: usize = 2;
@@ -206,7 +206,7 @@ fn copy(from: &Path, to: &Path) {
     }
 }
 
-#[hongyan_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn draining_each_node_in_turn_does_not_delay_messages() {
     let run = TestRun::begin();

@@ -14,7 +14,7 @@ fn assert_refused(node: &Node, arguments: &[&str], text: &str) {
     assert!(!succeeded && output.contains(text), "{arguments:?}: {output}");
 }
 
-#[hongyan_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces)]
 #[test]
 fn a_link_loses_packets_and_then_its_node_is_cut_off_forgotten_and_returns() {
     Internet::test(&["a", "b", "c"], "", async |internet| {

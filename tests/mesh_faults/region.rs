@@ -62,7 +62,7 @@ impl Link {
     }
 }
 
-#[hongyan_needs::needs(namespaces, postgres)]
+#[hongyan_test_needs::needs(namespaces, postgres)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_region_loses_nothing_while_its_parts_fail() {
     let run = TestRun::begin();

@@ -73,7 +73,7 @@ async fn wait_for_warning(node: &Node, text: &str) {
     common::until(text, async || node.warned(text)).await;
 }
 
-#[hongyan_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn rogue_peers_are_refused_without_affecting_users() {
     let run = TestRun::begin();

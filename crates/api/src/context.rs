@@ -3,9 +3,9 @@
 use super::users::registrations::Registrations;
 use crate::{broadcasts::Broadcasts, message_logs::MessageLogs, users::erasure::Erasure};
 use hongyan_config::Config;
+use hongyan_http_server::api::call;
 use hongyan_hub::{Hub, apps::SharedApps, supervisor::Supervisor};
 use hongyan_interfaces::files::FileStore;
-use hongyan_server::api::call;
 use parking_lot::Mutex;
 use std::{collections::BTreeSet, ops::Deref, sync::Arc};
 

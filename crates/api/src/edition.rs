@@ -2,7 +2,7 @@
 
 use crate::context::Context;
 use hongyan_config::App;
-use hongyan_server::api::error::ApiError;
+use hongyan_http_server::api::error::ApiError;
 use std::ops::Range;
 
 /// As seconds since 1970, these are the years 2001 to 2286. As milliseconds, they are in early 1970.

@@ -6,7 +6,9 @@ use hongyan_core::{
     model::{Kind, Timestamp, UserKey},
     read,
 };
-use hongyan_server::api::{call::Outcome, error::ApiError, parameter::Number, reply::Fields, time::datetime};
+use hongyan_http_server::api::{
+    call::Outcome, error::ApiError, parameter::Number, reply::Fields, time::datetime,
+};
 use serde_json::{Value, json};
 use std::sync::Arc;
 

@@ -46,7 +46,7 @@ pub use echo::serve as serve_echo;
 
 use anyhow::{Context as _, bail};
 use cluster::Cluster;
-use hongyan_http::local as http;
+use hongyan_http_client::local as http;
 use hongyan_support::{
     UsageError, files, output,
     subprocess::{self, TempDir},

@@ -34,7 +34,7 @@ const WORK_TIMEOUT: Duration = Duration::from_mins(10);
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Turn {
-    /// `hongyan-brokers` has its own option for this.
+    /// `hongyan-broker-load` has its own option for this.
     server: Option<Subject>,
     /// Replaces `--warmup`.
     warmup_ms: u64,

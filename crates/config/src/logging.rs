@@ -134,7 +134,12 @@ mod tests {
         let crates = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         for (_, new) in ALIASES {
             let mut parts = new.trim_start_matches("hongyan_").split("::");
-            let name = parts.next().unwrap();
+            // These libraries are named after their documented targets.
+            let name = match parts.next().unwrap() {
+                "rong" => "rongcloud",
+                "server" => "http-server",
+                name => name,
+            };
             let root = [crates.join(name), crates.join("features").join(name)]
                 .into_iter()
                 .find(|path| path.exists());

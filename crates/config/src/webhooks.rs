@@ -1,7 +1,7 @@
 //! The key `webhooks` of an app.
 
 use crate::formats;
-use hongyan_http::http::{HeaderName, Uri};
+use hongyan_http_client::http::{HeaderName, Uri};
 use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,7 +1,7 @@
 //! The network address of a client.
 
 use axum::{extract::FromRequestParts, http::request::Parts};
-use hongyan_server::public::Caller;
+use hongyan_http_server::public::Caller;
 use std::{
     convert::Infallible,
     net::{IpAddr, Ipv4Addr, SocketAddr},

@@ -155,14 +155,14 @@ impl Edge {
 
     /// Decides which pages may use this node.
     #[must_use]
-    pub fn origin_rule(self: &Arc<Self>) -> hongyan_server::public::AllowsOrigin {
+    pub fn origin_rule(self: &Arc<Self>) -> hongyan_http_server::public::AllowsOrigin {
         let edge = self.clone();
         Arc::new(move |origin: &axum::http::HeaderValue, request: &axum::http::request::Parts| {
             http::allows(
                 &edge,
                 origin,
                 &request.headers,
-                &hongyan_server::public::Caller::of(&request.extensions).base,
+                &hongyan_http_server::public::Caller::of(&request.extensions).base,
             )
         })
     }

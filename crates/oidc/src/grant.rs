@@ -10,7 +10,7 @@ use base64::{
     Engine as _,
     engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD},
 };
-use hongyan_http::http::{Method, Request, StatusCode, header};
+use hongyan_http_client::http::{Method, Request, StatusCode, header};
 use serde_json::Value;
 use url::{Url, form_urlencoded};
 

@@ -6,7 +6,7 @@ use crate::{
 };
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use hongyan_http::http::{Request, StatusCode, header};
+use hongyan_http_client::http::{Request, StatusCode, header};
 use parking_lot::Mutex;
 use std::{
     collections::HashMap,

@@ -4,7 +4,7 @@
 
 use crate::{Error, Kind, is_secure};
 use bytes::Bytes;
-use hongyan_http::{
+use hongyan_http_client::{
     Client, Options,
     http::{Request, Response, StatusCode, header, request},
 };

@@ -1,5 +1,5 @@
 // @ts-check
-/** Drives the program of `crates/devices`, which has the methods of generator.js. */
+/** Drives the program of `tools/rush-hour-clients`, which has the methods of generator.js. */
 
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';

@@ -5,8 +5,8 @@ use crate::{
     cli::{http, operator},
 };
 use anyhow::{Context as _, bail};
+use hongyan_admin::AppListing;
 use hongyan_config::Config;
-use hongyan_console::AppListing;
 use hongyan_hub::apps::cluster::Change;
 use std::{io, time::Duration};
 

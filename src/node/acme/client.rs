@@ -31,7 +31,7 @@ const SUGGESTION_PAUSES: (u64, u64, u64) = (60, 6 * 3_600, 86_400);
 
 #[derive(Clone)]
 struct Transport {
-    http: Arc<hongyan_http::Client>,
+    http: Arc<hongyan_http_client::Client>,
     /// The `Retry-After` of the latest response, in seconds since 1970.
     retry_at: Arc<Mutex<Option<u64>>>,
 }
@@ -85,7 +85,7 @@ impl Client {
         let roots = (!ca.as_os_str().is_empty()).then(|| hongyan_pem::certificates(ca)).transpose();
         let extra_roots =
             roots.with_context(|| format!("tls.acme_ca = {}", ca.display()))?.unwrap_or_default();
-        let http = hongyan_http::Client::new(hongyan_http::Options {
+        let http = hongyan_http_client::Client::new(hongyan_http_client::Options {
             extra_roots,
             use_proxy: true,
             ..Default::default()

@@ -3,7 +3,7 @@
 use super::Collector;
 use crate::node::status::{State, Status};
 use futures_util::future::join_all;
-use hongyan_console::{Node as _, REPORT};
+use hongyan_admin::{Node as _, REPORT};
 use hongyan_hub::peer_calls::CallError;
 use serde::Deserialize;
 use std::time::Duration;

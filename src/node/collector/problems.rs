@@ -1,7 +1,7 @@
 //! Finds the problems in a [`Status`]. Each is one sentence for an operator.
 
 use crate::node::status::{Database, Link, MAX_LAG, Peer, State, Status};
-use hongyan_console::Problem;
+use hongyan_admin::Problem;
 use hongyan_core::{log::MAX_ENTRIES, store::StoreError};
 use hongyan_webhooks::EndpointStatus;
 use std::time::{Duration, Instant};

@@ -15,7 +15,7 @@ use axum::{
     http::{HeaderValue, header},
     response::Response,
 };
-use hongyan_server::connections::{Connection, is_progress};
+use hongyan_http_server::connections::{Connection, is_progress};
 use hyper::{
     body::{Body as _, Frame, Incoming, SizeHint},
     server::conn::http2,

@@ -6,8 +6,8 @@ use super::{
 };
 use anyhow::{Context as _, bail, ensure};
 use futures_util::{FutureExt as _, future::BoxFuture};
+use hongyan_admin::{Action, Actor, Code, Invite, Via};
 use hongyan_config::{Stored, cluster};
-use hongyan_console::{Action, Actor, Code, Invite, Via};
 use hongyan_core::model::NodeId;
 use hongyan_hub::apps::cluster::Change;
 use hongyan_mesh::{

@@ -18,8 +18,8 @@ use futures_util::{
     FutureExt as _,
     future::{BoxFuture, join_all},
 };
+use hongyan_admin::{Audit, Invite, Problem, Remove};
 use hongyan_config::{Config, Sources};
-use hongyan_console::{Audit, Invite, Problem, Remove};
 use hongyan_core::model::NodeId;
 use hongyan_hub::{apps::cluster::ClusterApps, peer_calls::Service, supervisor::Supervisor};
 use hongyan_mesh::{MeshHandle, trust::Roster};
@@ -326,7 +326,7 @@ impl Membership {
     }
 }
 
-impl hongyan_console::Nodes for Membership {
+impl hongyan_admin::Nodes for Membership {
     fn found(self: Arc<Self>, invite: Invite) -> BoxFuture<'static, anyhow::Result<Value>> {
         self.open_cluster(invite).boxed()
     }

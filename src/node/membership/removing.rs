@@ -3,7 +3,7 @@
 use super::{INTERVAL, Membership, TIMEOUT, blocking};
 use anyhow::{Context as _, bail, ensure};
 use futures_util::future::join_all;
-use hongyan_console::Remove;
+use hongyan_admin::Remove;
 use hongyan_core::model::NodeId;
 use hongyan_mesh::{MeshHandle, certs};
 use serde_json::{Value, json};

@@ -18,8 +18,8 @@ pub(crate) use refill::{old_store, request as request_refill};
 
 use super::{incomplete::Incomplete, storage::Storage};
 use crate::services::Services;
+use hongyan_admin::Problem;
 use hongyan_config::Config;
-use hongyan_console::Problem;
 use hongyan_hub::supervisor::Supervisor;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;

@@ -8,7 +8,7 @@ use crate::common::{TestNode, text_message, until};
 use hongyan_core::{model::UserId, store::Seq};
 use std::time::Duration;
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn check_status_and_metrics_describe_the_database() {
     let server = Server::start();
@@ -40,7 +40,7 @@ async fn check_status_and_metrics_describe_the_database() {
     assert_eq!((metrics.database_max_size.get(), metrics.disk_reserve.get()), (500 << 20, 0));
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_size_limit_applies_without_an_admin_address() {
     let server = Server::start();
@@ -64,7 +64,7 @@ async fn a_quiet_node_deletes_messages_and_then_writes_nothing() {
     assert_becomes_quiet(String::new()).await;
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_quiet_node_with_a_database_deletes_messages_and_then_writes_nothing() {
     let server = Server::start();

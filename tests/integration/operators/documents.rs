@@ -56,7 +56,7 @@ fn the_runbook_explains_all_alerts() {
     );
 }
 
-#[hongyan_needs::needs(promtool)]
+#[hongyan_test_needs::needs(promtool)]
 #[test]
 fn prometheus_accepts_the_rules() {
     let rules = Path::new(env!("CARGO_MANIFEST_DIR")).join("config/prometheus-rules.yml");
@@ -99,7 +99,7 @@ fn the_commands_of_the_runbook_exist() {
     }
 }
 
-#[hongyan_needs::needs(systemd_analyze)]
+#[hongyan_test_needs::needs(systemd_analyze)]
 #[test]
 fn the_systemd_unit_is_valid() {
     let directory = tempfile::tempdir().unwrap();

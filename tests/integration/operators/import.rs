@@ -4,7 +4,7 @@ use super::{postgres_server::Server, program::run};
 use crate::common::TestNode;
 use std::{fs, path::Path};
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn messages_move_to_a_database_and_back() {
     let server = Server::start();

@@ -11,7 +11,12 @@ fn run(node: &TestNode, name: &str, arguments: &Value) -> Value {
     let path = format!("/operations/{name}");
     let headers = [(access::HEADER, access.token.as_str())];
     let response = tokio::task::block_in_place(|| {
-        hongyan_http::local::post(access.address, &path, &headers, &[("arguments", &arguments.to_string())])
+        hongyan_http_client::local::post(
+            access.address,
+            &path,
+            &headers,
+            &[("arguments", &arguments.to_string())],
+        )
     });
     serde_json::from_str(&response.unwrap().body).unwrap()
 }

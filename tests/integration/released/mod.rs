@@ -128,7 +128,7 @@ async fn released_data_directories_give_the_recorded_answers() {
     }
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn released_databases_give_the_recorded_answers() {
     let server = Server::start();

@@ -6,7 +6,7 @@ use hongyan_core::{
     log::{FactKey, FactValue, GroupKey, GroupSetting},
     model::{Kind, Timestamp},
 };
-use hongyan_server::api::Options;
+use hongyan_http_server::api::Options;
 use serde_json::{Value, json};
 
 fn len(list: &Value) -> usize {

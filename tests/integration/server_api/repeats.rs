@@ -3,7 +3,7 @@
 use super::test_api::{Event, TestApi};
 use futures_util::future::join_all;
 use hongyan_core::model::Timestamp;
-use hongyan_server::api::Options;
+use hongyan_http_server::api::Options;
 
 const FROM_ANN: &str = "fromUserId=ann&objectName=x";
 

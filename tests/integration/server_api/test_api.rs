@@ -12,12 +12,12 @@ use hongyan_core::{
     replica::{self, Answer, Kick, Open, Refused, RoomEnd, Welcome},
     store::MemoryStore,
 };
+use hongyan_http_server::api::{Options, auth};
 use hongyan_hub::{
     Encoded, Hub, HubOptions, Port,
     apps::{App, Apps, SharedApps},
     metrics::Metrics,
 };
-use hongyan_server::api::{Options, auth};
 use http_body_util::BodyExt as _;
 use serde_json::Value;
 use std::{

@@ -59,7 +59,7 @@ function vendor(method, topic, target, fields) {
   });
 }
 
-/** Calls of bo in RongCloud's protocol. `crates/rong/src/schema.rs` has the numbers of the fields. */
+/** Calls of bo in RongCloud's protocol. `crates/rongcloud/src/schema.rs` has the numbers of the fields. */
 export const publish = (topic, target, fields) => vendor('publish', topic, target, fields);
 export const query = (topic, target, fields) => vendor('query', topic, target, fields);
 

@@ -93,7 +93,7 @@ export class SearchNode {
     return Math.max(0, ...this.parts().map((path) => Number(/(\d+)\.part$/.exec(path)[1])));
   }
 
-  /** Whether the files have the term of a character. See crates/index/src/terms.rs. */
+  /** Whether the files have the term of a character. See crates/search-index/src/terms.rs. */
   hasTerm(character) {
     const term = Number(BigInt.asUintN(64, BigInt(character.codePointAt(0)) * 0x9e3779b97f4a7c15n) >> 32n);
     return this.parts().some((path) => termsOf(readFileSync(path)).includes(term));
@@ -111,7 +111,7 @@ function numbers(bytes, at) {
   };
 }
 
-/** The dictionary of a part. See file.rs, pages.rs and segment.rs in crates/index/src. */
+/** The dictionary of a part. See file.rs, pages.rs and segment.rs in crates/search-index/src. */
 function termsOf(file) {
   const header = numbers(file, 16);
   const [size, buckets] = [header(), header()];

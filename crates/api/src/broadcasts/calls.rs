@@ -7,9 +7,7 @@ use hongyan_core::{
     read,
     replica::{Answer, Refused, Request},
 };
-use hongyan_hub::NotRegistered;
-use hongyan_interfaces::broadcasts::{Audience, Broadcast};
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     error::{ApiError, Code},
     parameter::{Parameter as _, Text},
@@ -21,6 +19,8 @@ use hongyan_server::api::{
         repeats,
     },
 };
+use hongyan_hub::NotRegistered;
+use hongyan_interfaces::broadcasts::{Audience, Broadcast};
 use std::sync::Arc;
 
 /// Users who are looked up at a time for a broadcast to those online.
@@ -96,7 +96,7 @@ impl Recall {
     /// The recall that the content of an `RC:RcCmd` describes.
     fn of_command(batch: &Batch) -> Result<Self, ApiError> {
         let json = String::from_utf8_lossy(batch.content.json());
-        let members = hongyan_server::api::objects::members("content", &json).unwrap_or_default();
+        let members = hongyan_http_server::api::objects::members("content", &json).unwrap_or_default();
         let params =
             Params::new(members.into_iter().map(|(name, raw)| (name.into(), Value::Json(raw))).collect());
         let app = batch.from.app();

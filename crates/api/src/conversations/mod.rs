@@ -10,14 +10,14 @@ use hongyan_core::{
     read,
     replica::Refused,
 };
-use hongyan_hub::NotRegistered;
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call, parameters},
     conversations::ListedKind,
     error::ApiError,
     parameter::Text,
     reply::Fields,
 };
+use hongyan_hub::NotRegistered;
 
 parameters! {
     /// A conversation of a user.

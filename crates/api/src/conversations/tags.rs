@@ -4,7 +4,7 @@ use crate::{
     context::Context,
     tags::{self, Error, MAX_NAME, MAX_TAGGED, MAX_TAGS, Tag},
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call, parameters},
     conversations::ListedKind,
     error::ApiError,

@@ -13,8 +13,7 @@ use hongyan_core::{
     read,
     replica::Refused,
 };
-use hongyan_hub::{Author, NotRegistered};
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, ParameterDoc, Parameters, call},
     error::ApiError,
     parameter::{MAX_GROUP_NAME, Number, Only, Parameter, Schema, Text, Users},
@@ -22,6 +21,7 @@ use hongyan_server::api::{
     reply::Fields,
     sending::batch::Message,
 };
+use hongyan_hub::{Author, NotRegistered};
 use serde_json::{Value, json};
 use std::sync::Arc;
 

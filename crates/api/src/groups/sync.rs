@@ -11,11 +11,11 @@ use hongyan_core::{
     replica::Refused,
     store::StoreError,
 };
-use hongyan_hub::Author;
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     reply::Fields,
 };
+use hongyan_hub::Author;
 use std::{collections::BTreeSet, slice, sync::Arc};
 
 /// Changes that are written at a time.

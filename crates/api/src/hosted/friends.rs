@@ -7,7 +7,7 @@ use hongyan_core::{
     model::UserKey,
     read::{self, friends},
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     parameter::{Number, Text},
     reply::Fields,

@@ -11,7 +11,7 @@ use hongyan_core::{
     read::{self, View},
     replica::Refused,
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call, parameters},
     parameter::Number,
     reply::Fields,

@@ -13,14 +13,14 @@ use hongyan_core::{
     read::View,
     replica::Refused,
 };
-use hongyan_hub::{Author, NotRegistered};
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, parameters},
     error::{ApiError, Code},
     parameter::{Number, Parameter, Schema, Text},
     params::Params,
     reply::Fields,
 };
+use hongyan_hub::{Author, NotRegistered};
 use serde_json::Value;
 use std::{collections::HashSet, sync::Arc};
 

@@ -12,7 +12,7 @@ use hongyan_core::{
     read::{self, View},
     replica::Refused,
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     parameter::{MAX_PORTRAIT, MAX_USER_NAME, Number},
     reply::Fields,

@@ -3,7 +3,7 @@
 use super::{Ids, members::Leaving};
 use crate::{context::Context, groups::group_key};
 use hongyan_core::model::UserKey;
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     reply::Fields,
 };

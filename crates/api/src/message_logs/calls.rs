@@ -2,7 +2,7 @@
 
 use crate::context::Context;
 use hongyan_core::model::Timestamp;
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     error::ApiError,
     parameter::{Parameter, Schema},

@@ -8,7 +8,7 @@ use hongyan_core::{
     read,
     replica::{self, Caller, Request, Target},
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call, parameters},
     error::ApiError,
     parameter::{Number, Parameter, Schema},

@@ -8,7 +8,7 @@ use hongyan_core::{
     read,
     replica::{Refused, Request},
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, parameters},
     error::ApiError,
     parameter::{Parameter, Schema},

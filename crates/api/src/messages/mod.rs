@@ -14,7 +14,7 @@ use hongyan_core::{
     log::GroupSetting,
     model::{Kind, UserKey},
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     error::ApiError,
     parameter::{Only, Users},

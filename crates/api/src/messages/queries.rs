@@ -7,7 +7,7 @@ use hongyan_core::{
     read::{self, Direction, View},
     store::StoreError,
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call, parameters},
     error::ApiError,
     parameter::Number,

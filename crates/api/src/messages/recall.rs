@@ -7,14 +7,14 @@ use hongyan_core::{
     read,
     replica::{Refused, Request},
 };
-use hongyan_hub::imported::early_recall;
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     error::ApiError,
     parameter::{Number, Text},
     reply::Fields,
     sending::message_parameters::{ConversationType, StoredUid},
 };
+use hongyan_hub::imported::early_recall;
 
 call! {
     /// Recalls a message: its content is removed from the history, and devices replace it with a notice. Messages that do not exist
@@ -90,7 +90,7 @@ impl Recall {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use hongyan_server::api::{
+    use hongyan_http_server::api::{
         body::{Encoding, decode},
         call::Parameters,
         error::Code,

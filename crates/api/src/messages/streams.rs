@@ -6,8 +6,7 @@ use hongyan_core::{
     model::{Kind, MessageId, UserKey},
     replica::{NewPiece, Outgoing, Piece, Refused, Request},
 };
-use hongyan_hub::streams;
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     error::ApiError,
     parameter::{Number, Text},
@@ -17,6 +16,7 @@ use hongyan_server::api::{
         message_parameters::{ConversationType, MessageUid},
     },
 };
+use hongyan_hub::streams;
 use std::{sync::Arc, time::Duration};
 
 /// Longest piece, in characters. The whole text is limited by `limits.content`.

@@ -5,7 +5,7 @@ use crate::context::Context;
 use aho_corasick::{AhoCorasick, AhoCorasickKind, MatchKind};
 use futures_util::future::join_all;
 use hongyan_core::model::{Kind, UserKey};
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call, parameters},
     error::{ApiError, Code},
     objects::members,
@@ -252,7 +252,7 @@ impl Template {
         fields.extend(flags.into_iter().filter_map(|(name, flag)| Some((name, flag?.to_string()))));
         let fields = fields.into_iter().map(|(name, text)| (name.into(), Value::Text(text.into())));
         let params = Params::new(fields.collect()).with_max_content(max_content);
-        <Message as hongyan_server::api::call::Parameters>::read(&params, self.from.app())
+        <Message as hongyan_http_server::api::call::Parameters>::read(&params, self.from.app())
     }
 
     async fn send(

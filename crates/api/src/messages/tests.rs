@@ -3,7 +3,7 @@ use hongyan_core::{
     model::{Flags, MessageId, Timestamp},
     replica::{Answer, Refused, Request},
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     body::{Encoding, decode},
     call::Parameters,
     error::Code,

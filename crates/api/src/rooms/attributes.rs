@@ -8,7 +8,7 @@ use hongyan_core::{
     model::{Kind, UserKey},
     read,
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call, parameters},
     error::ApiError,
     parameter::{Parameter, Schema, Text},

@@ -18,7 +18,7 @@ use hongyan_core::{
     replica::{Answer, Request},
     store::StoreError,
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call, parameters},
     error::ApiError,
     parameter::{Number, Users},

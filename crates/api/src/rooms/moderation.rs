@@ -13,7 +13,7 @@ use hongyan_core::{
     model::{Kind, UserKey},
     read,
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     parameter::{Number, Users},
     reply::Fields,

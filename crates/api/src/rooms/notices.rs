@@ -4,7 +4,7 @@
 
 use crate::context::Context;
 use hongyan_core::model::{Content, Kind, UserKey};
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, parameters},
     error::ApiError,
     parameter::Text,

@@ -2,7 +2,7 @@
 
 use crate::{context::Context, settings::PageNumber};
 use hongyan_core::{account::Account, log::Table, model::UserKey, read};
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     error::ApiError,
     parameter::{Number, Parameter, Schema},

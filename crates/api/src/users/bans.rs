@@ -8,7 +8,7 @@ use hongyan_core::{
     model::{Timestamp, UserKey},
     read,
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     error::ApiError,
     parameter::{Number, Parameter, Schema, Users},
@@ -189,7 +189,7 @@ pub(crate) fn page_of_users(all: &[Arc<str>], after: Option<&PageToken>, size: O
 #[cfg(test)]
 mod tests {
     use super::*;
-    use hongyan_server::api::{
+    use hongyan_http_server::api::{
         body::{Encoding, decode},
         call::Parameters,
         error::Code,

@@ -5,7 +5,7 @@ use crate::{
     users::export::{self, NotExported, Place},
 };
 use hongyan_core::model::UserKey;
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     error::ApiError,
     parameter::Text,

@@ -16,7 +16,7 @@ use hongyan_core::{
     replica::{Answer, Request},
     token::{self, Claims},
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     error::{ApiError, Code},
     parameter::{MAX_PORTRAIT, MAX_USER_NAME, Number, Text, Users},
@@ -172,7 +172,7 @@ impl RevokeTokens {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use hongyan_server::api::{
+    use hongyan_http_server::api::{
         body::{Encoding, decode},
         call::Parameters,
     };

@@ -8,7 +8,7 @@ use hongyan_core::{
     read::{self, records},
     replica::Request,
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Outcome, call},
     error::ApiError,
     parameter::{Number, Parameter, Schema, Users},

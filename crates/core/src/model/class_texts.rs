@@ -9,7 +9,7 @@ type Members = &'static [&'static str];
 pub struct ClassTexts {
     /// Clients display these.
     pub displayed: Members,
-    /// The search finds these. A change needs a new version of the index's files (`crates/index/src/file.rs`).
+    /// The search finds these. A change needs a new version of the index's files (`crates/search-index/src/file.rs`).
     pub searched: Members,
     /// A notification shows the first of these that is not blank.
     pub notified: Members,

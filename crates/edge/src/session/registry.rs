@@ -3,7 +3,7 @@
 use super::Session;
 use hongyan_config::Limits;
 use hongyan_core::{model::UserKey, replica::SessionId};
-use hongyan_server::connections::network;
+use hongyan_http_server::connections::network;
 use hongyan_support::throttle::Throttle;
 use parking_lot::Mutex;
 use std::{collections::HashMap, net::IpAddr, sync::Arc};

@@ -11,7 +11,7 @@ use axum::{
     routing::{any, get, post},
 };
 use hongyan_config::BaseUrl;
-use hongyan_server::{connections::Connection, public::Caller};
+use hongyan_http_server::{connections::Connection, public::Caller};
 use std::sync::Arc;
 
 const ORIGIN_REFUSED: &str =

@@ -27,7 +27,7 @@ use axum::{
     routing::post,
 };
 use futures_util::future::try_join;
-use hongyan_server::connections::Connection;
+use hongyan_http_server::connections::Connection;
 use http_body_util::BodyExt as _;
 use serde::Deserialize;
 use std::sync::Arc;

@@ -19,8 +19,8 @@ use axum::{
     extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket},
 };
 use futures_util::{SinkExt, StreamExt, future::poll_fn};
+use hongyan_http_server::connections::{Connection, Traffic};
 use hongyan_hub::Job;
-use hongyan_server::connections::{Connection, Traffic};
 use std::{
     net::IpAddr,
     pin::Pin,

@@ -5,8 +5,8 @@
 
 use super::{Code, FileError, Files, MIB, Result};
 use futures_util::future::join_all;
+use hongyan_http_server::connections::network;
 use hongyan_hub::peer_calls::Service;
-use hongyan_server::connections::network;
 use parking_lot::Mutex;
 use std::{
     collections::HashMap,

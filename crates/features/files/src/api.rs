@@ -2,7 +2,7 @@
 
 use crate::{FileId, FileInfo, Files, back_end};
 use hongyan_core::model::UserKey;
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Call, Context, Outcome, call},
     error::ApiError,
     parameter::{Number, Text},

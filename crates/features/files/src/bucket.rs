@@ -10,7 +10,7 @@ use super::{Code, FileError, FileId, Result, content, record::Stored, source, xm
 use bytes::Bytes;
 use futures_util::StreamExt as _;
 use hongyan_config::FilesConfig;
-use hongyan_http::{
+use hongyan_http_client::{
     Client, Options,
     http::{Method, Request, Response, StatusCode, header},
 };
@@ -54,7 +54,7 @@ const HARMLESS: [(&str, &str); 2] =
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Failure {
     #[error("{0}")]
-    Unreachable(#[from] hongyan_http::Error),
+    Unreachable(#[from] hongyan_http_client::Error),
     /// The status, and the code in the response, such as `NoSuchBucket`.
     #[error("it has answered {0} {1}")]
     Refused(StatusCode, String),
@@ -71,7 +71,7 @@ impl Failure {
     /// Whether the same request may succeed in a moment.
     fn is_temporary(&self) -> bool {
         match self {
-            Self::Unreachable(error) => matches!(error, hongyan_http::Error::Transport(_)),
+            Self::Unreachable(error) => matches!(error, hongyan_http_client::Error::Transport(_)),
             Self::Refused(status, code) => {
                 matches!(status.as_u16(), 429 | 500 | 502..=504)
                     || matches!(code.as_str(), "InternalError" | "RequestTimeout" | "SlowDown")
@@ -245,8 +245,9 @@ impl Bucket {
                 .map(|next| next.map(|bytes| bytes.map(Frame::data).map_err(io::Error::other)))
         });
         let request = Request::put(url.as_str()).header(header::CONTENT_LENGTH, len);
-        let request =
-            request.body(hongyan_http::Body::new(StreamBody::new(frames))).map_err(|_| Failure::Malformed)?;
+        let request = request
+            .body(hongyan_http_client::Body::new(StreamBody::new(frames)))
+            .map_err(|_| Failure::Malformed)?;
         let response = self.client.stream(request, LONG_TIMEOUT).await?;
         let (head, body) = response.into_parts();
         // The status is enough if the body, which has the code of an error, does not arrive.

@@ -9,7 +9,7 @@ use super::{
 use bytes::Bytes;
 use hongyan_config::Config;
 use hongyan_core::model::UserKey;
-use hongyan_http::http::{Method, Response, header};
+use hongyan_http_client::http::{Method, Response, header};
 use std::{fs, path::Path};
 
 const CONTENT: &[u8] = b"written by hongyan check\n";

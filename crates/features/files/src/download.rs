@@ -12,7 +12,7 @@ use axum::{
     response::Response,
 };
 use futures_util::{StreamExt as _, stream};
-use hongyan_server::{connections::Connection, public::Caller};
+use hongyan_http_server::{connections::Connection, public::Caller};
 use std::{
     ops::Range,
     sync::Arc,

@@ -13,7 +13,7 @@ use axum::{
 };
 use futures_util::StreamExt as _;
 use hongyan_core::model::UserKey;
-use hongyan_server::{api::disposition, public::Caller};
+use hongyan_http_server::{api::disposition, public::Caller};
 use std::collections::HashMap;
 
 /// Text fields of a form, and the bytes of each.

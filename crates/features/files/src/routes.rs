@@ -14,8 +14,8 @@ use axum::{
 };
 use futures_util::StreamExt as _;
 use hongyan_core::{model::UserKey, token::Claims};
+use hongyan_http_server::public::{AllowsOrigin, Caller};
 use hongyan_interfaces::files::PREFIX;
-use hongyan_server::public::{AllowsOrigin, Caller};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::sync::Arc;

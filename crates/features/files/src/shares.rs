@@ -3,7 +3,7 @@
 //! Further work waits in that user's own queue, so it does not delay others at the disk, the store or the links.
 
 use hongyan_core::model::UserKey;
-use hongyan_server::connections::network;
+use hongyan_http_server::connections::network;
 use hongyan_support::permits::Permits;
 use std::net::IpAddr;
 

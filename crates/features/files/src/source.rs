@@ -10,7 +10,7 @@ use futures_util::{
     Stream, StreamExt as _,
     stream::{self, BoxStream},
 };
-use hongyan_server::connections::Connection;
+use hongyan_http_server::connections::Connection;
 use rustix::buffer::spare_capacity;
 use std::{fs::File, io, sync::Arc, time::Duration};
 use tokio::time::{Instant, timeout, timeout_at};

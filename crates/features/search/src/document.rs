@@ -1,6 +1,6 @@
 //! What is searched in a message: its text in a normal form, and the keys of its users, conversation and class.
 //!
-//! A change here needs a new version of the index's files (`crates/index/src/file.rs`).
+//! A change here needs a new version of the index's files (`crates/search-index/src/file.rs`).
 
 use hongyan_core::{
     log::{Amend, Body, Item},
@@ -8,7 +8,7 @@ use hongyan_core::{
     store::Seq,
     text::fold,
 };
-use hongyan_index::Document;
+use hongyan_search_index::Document;
 use serde_json::value::RawValue;
 use std::{
     collections::{BTreeMap, BTreeSet},

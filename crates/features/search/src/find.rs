@@ -14,7 +14,7 @@ use hongyan_core::{
     store::{Result, Seq},
     text::fold,
 };
-use hongyan_index::{Candidate, Index, Part, Query, Scope};
+use hongyan_search_index::{Candidate, Index, Part, Query, Scope};
 use std::{
     cmp::Reverse,
     collections::{BinaryHeap, HashMap},
@@ -206,7 +206,7 @@ impl<'a> Candidates<'a> {
 }
 
 /// Removes a part that cannot be read.
-pub(super) fn discard(index: &Index, part: &Arc<Part>, error: &hongyan_index::Error) {
+pub(super) fn discard(index: &Index, part: &Arc<Part>, error: &hongyan_search_index::Error) {
     let path = part.path().map(|path| path.display().to_string());
     tracing::warn!(%error, path, "cannot read a part of the search index. The node builds it again");
     index.discard(part);

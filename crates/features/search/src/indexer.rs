@@ -13,7 +13,7 @@ use hongyan_core::{
     read::View,
     store::{Result as StoreResult, Seq},
 };
-use hongyan_index::{Builder, Index, MAX_PART, Part, Span};
+use hongyan_search_index::{Builder, Index, MAX_PART, Part, Span};
 use std::{sync::Arc, time::Duration};
 
 /// The end of the log is indexed when it has this many items or bytes.

@@ -18,7 +18,7 @@ use hongyan_core::{
 use hongyan_hub::Hub;
 use hongyan_interfaces::search::{Cursor, Found, SearchRequest, Searcher};
 
-use hongyan_index::Index;
+use hongyan_search_index::Index;
 use hongyan_support::{disk, pace::Pace};
 use indexer::Indexer;
 use parking_lot::Mutex;
@@ -137,7 +137,7 @@ impl Search {
             let began = Instant::now();
             match part.verify() {
                 Ok(()) => {}
-                Err(hongyan_index::Error::Io(error)) if disk::is_passing(&error) => return Err(error),
+                Err(hongyan_search_index::Error::Io(error)) if disk::is_passing(&error) => return Err(error),
                 Err(error) => {
                     find::discard(&self.index, &part, &error);
                     damaged.extend(part.path().map(PathBuf::from));

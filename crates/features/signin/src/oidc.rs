@@ -14,9 +14,9 @@ use hongyan_core::{
     model::{Timestamp, UserKey},
     signature::Purpose,
 };
+use hongyan_http_server::connections::network;
 use hongyan_hub::apps::{App, Secret};
 use hongyan_oidc::Attempt;
-use hongyan_server::connections::network;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::net::IpAddr;

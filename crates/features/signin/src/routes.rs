@@ -14,7 +14,7 @@ use axum::{
     response::Response,
     routing::post,
 };
-use hongyan_server::public::Caller;
+use hongyan_http_server::public::Caller;
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 use std::sync::Arc;

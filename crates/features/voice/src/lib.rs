@@ -19,7 +19,7 @@ pub use fuzz::fuzz;
 use codec::Job;
 use failure::Failure;
 use hongyan_config::Config;
-use hongyan_server::connections::network;
+use hongyan_http_server::connections::network;
 use metrics::Metrics;
 use quotas::{Quotas, Reservation};
 use std::{net::IpAddr, num::NonZeroUsize, sync::Arc, thread, time::Instant};

@@ -12,7 +12,7 @@ use hongyan_core::{
     model::{Content, Conversation, Flags, Kind, Marks, UserKey},
     replica::Outgoing,
 };
-use hongyan_http::Error;
+use hongyan_http_client::Error;
 use hongyan_hub::apps::App;
 use hongyan_interfaces::webhooks::Rejected;
 use serde_json::json;

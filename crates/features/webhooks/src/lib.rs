@@ -35,7 +35,7 @@ pub use status::{EndpointStatus, Listing};
 use endpoint::Endpoint;
 use events::Event;
 use hongyan_config::Config;
-use hongyan_http::{Client, Options};
+use hongyan_http_client::{Client, Options};
 use hongyan_hub::{
     Hub,
     apps::{App, Apps, SharedApps},

@@ -8,9 +8,9 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use bytes::Bytes;
 use hongyan_config::webhooks::Hook;
 use hongyan_core::{model::Timestamp, signature::Purpose};
-use hongyan_http::http::{HeaderValue, Request, StatusCode, header};
+use hongyan_http_client::http::{HeaderValue, Request, StatusCode, header};
+use hongyan_http_server::api::auth;
 use hongyan_hub::apps::App;
-use hongyan_server::api::auth;
 use http_body_util::{BodyExt as _, Limited};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -103,7 +103,7 @@ impl Webhooks {
     pub(super) async fn post(&self, app: &str, hook: Hook, payload: &Payload) -> Result<(), Failure> {
         let apps = self.apps.now();
         let app = apps.get(app).ok_or_else(|| Failure::new("the app does not exist"))?;
-        let request = build(app, hook, payload, self.hub.now())?.map(hongyan_http::full);
+        let request = build(app, hook, payload, self.hub.now())?.map(hongyan_http_client::full);
         let result = match self.client(app, hook).stream(request, app.webhooks.timeout).await {
             Ok(response) => {
                 let status = response.status();

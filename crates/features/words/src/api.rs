@@ -2,7 +2,7 @@
 
 use crate::{NotChanged, Word, Words};
 use hongyan_core::text::normalise;
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Call, Context, Outcome, call},
     error::{ApiError, Code},
     objects::{Object, Objects, Several},

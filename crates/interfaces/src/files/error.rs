@@ -1,8 +1,8 @@
 //! Why an upload or download was refused.
 
 use hongyan_core::{replica::Refused, store::StoreError};
+use hongyan_http_server::api::error::{ApiError, Code as ApiCode};
 use hongyan_hub::peer_calls::CallError;
-use hongyan_server::api::error::{ApiError, Code as ApiCode};
 use serde::{Deserialize, Serialize};
 use std::io;
 

@@ -93,7 +93,7 @@ fn a_modulus_can_have_a_leading_zero_and_padding() {
 }
 
 /// aws-lc does not generate such a key.
-#[hongyan_needs::needs(openssl)]
+#[hongyan_test_needs::needs(openssl)]
 #[test]
 fn rs256_works_with_a_key_of_1024_bits() {
     fn openssl(directory: &Path, arguments: &str) -> Vec<u8> {

@@ -57,7 +57,7 @@ impl Provider for Database {
     }
 }
 
-hongyan_core::store_conformance!(#[hongyan_needs::needs(postgres)] => Database { server: Server::start(), indexer: Indexer::default() });
+hongyan_core::store_conformance!(#[hongyan_test_needs::needs(postgres)] => Database { server: Server::start(), indexer: Indexer::default() });
 
 /// Appends batches until `stop`, and repeats those that fail. Returns the items that it has written and all that it has read.
 fn write(store: &Postgres, node: u32, stop: &AtomicBool) -> (Vec<ItemId>, Vec<ItemId>) {
@@ -87,7 +87,7 @@ fn write(store: &Postgres, node: u32, stop: &AtomicBool) -> (Vec<ItemId>, Vec<It
     (written, read)
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn nothing_is_lost_or_stored_twice_when_the_server_crashes() {
     let mut server = Server::start();
@@ -144,7 +144,7 @@ pub fn query(url: &str, sql: &str) -> Vec<String> {
     })
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn the_certificate_of_the_server_is_checked() {
     let server = Server::start();
@@ -186,7 +186,7 @@ fn the_certificate_of_the_server_is_checked() {
     }
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn a_node_opens_another_connection_if_the_server_does_not_respond() {
     let server = Server::start();
@@ -200,7 +200,7 @@ fn a_node_opens_another_connection_if_the_server_does_not_respond() {
     assert_eq!(store.append(&batch).unwrap().items, batch.items);
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn a_node_that_stops_while_others_wait_does_not_block_them() {
     let server = Server::start();
@@ -242,7 +242,7 @@ impl Drop for Paused {
     }
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn a_commit_that_the_standby_has_not_confirmed_is_repeated() {
     let server = Server::start();
@@ -276,7 +276,7 @@ fn a_commit_that_the_standby_has_not_confirmed_is_repeated() {
     assert_eq!(log.iter().filter(|(_, item)| *item == batch.items[0]).count(), 1);
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn large_items_of_other_nodes_are_read_in_pages() {
     let server = Server::start();
@@ -295,7 +295,7 @@ fn write_18_megabytes(store: &Postgres) {
     }
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn a_node_that_stops_while_it_receives_items_does_not_block_others() {
     let server = Server::start();

@@ -9,7 +9,7 @@ use crate::{
 use hongyan_core::store::{Batch, Store as _, conformance::Author};
 use std::{thread, time::Duration};
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn cached_commits_are_not_read_from_the_database() {
     let server = Server::start();
@@ -25,7 +25,7 @@ fn cached_commits_are_not_read_from_the_database() {
     }
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn nodes_read_the_same_log_if_copies_are_lost_late_repeated_or_changed() {
     let server = Server::start();
@@ -59,7 +59,7 @@ fn nodes_read_the_same_log_if_copies_are_lost_late_repeated_or_changed() {
     }
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn a_commit_that_the_database_has_lost_is_ignored() {
     let server = Server::start();
@@ -79,7 +79,7 @@ fn a_commit_that_the_database_has_lost_is_ignored() {
     assert_eq!(reader.append(&Batch::default()).unwrap().items, stored.items);
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn the_cache_does_not_hide_a_failure_of_the_database() {
     let server = Server::start();

@@ -29,7 +29,7 @@ fn assert_refused(url: &str, expected: &str) {
     }
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn errors_say_what_to_do() {
     let server = Server::start();
@@ -71,7 +71,7 @@ pub fn opening_fails_if_the_server_does_not_respond() {
     assert!(error.contains("has not responded for 15 s. Check"), "{error}");
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn older_tables_are_upgraded() {
     let server = Server::start();
@@ -94,7 +94,7 @@ fn older_tables_are_upgraded() {
     assert_eq!(query(&url, "select count(*) from ends"), ["1"]);
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn a_node_notices_that_a_backup_was_restored() {
     let server = Server::start();
@@ -119,7 +119,7 @@ fn a_node_notices_that_a_backup_was_restored() {
     assert_stops(&late);
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn a_node_that_gives_up_waiting_leaves_no_connection_behind() {
     let server = Server::start();
@@ -140,7 +140,7 @@ fn a_node_that_gives_up_waiting_leaves_no_connection_behind() {
     });
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn a_node_that_starts_waits_for_the_standby() {
     let server = Server::start();

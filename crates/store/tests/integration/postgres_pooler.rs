@@ -111,7 +111,7 @@ fn assert_conforms(url: &str) {
     conformance::superseded_facts_are_deleted(&mut provider);
 }
 
-#[hongyan_needs::needs(pgbouncer, postgres)]
+#[hongyan_test_needs::needs(pgbouncer, postgres)]
 #[test]
 fn everything_works_in_transaction_mode_and_leaves_nothing_in_the_session() {
     let (server, pooler) = pooled("transaction");
@@ -123,7 +123,7 @@ fn everything_works_in_transaction_mode_and_leaves_nothing_in_the_session() {
     assert_eq!((is_pooled(&pooler.url), is_pooled(&server.url())), (true, false));
 }
 
-#[hongyan_needs::needs(pgbouncer, postgres)]
+#[hongyan_test_needs::needs(pgbouncer, postgres)]
 #[test]
 fn statement_mode_is_refused_with_the_name_of_the_pooler() {
     let (_server, pooler) = pooled("statement");
@@ -131,7 +131,7 @@ fn statement_mode_is_refused_with_the_name_of_the_pooler() {
     assert!(error.contains("PgBouncer") && error.contains("pool_mode"), "{error}");
 }
 
-#[hongyan_needs::needs(pgbouncer, postgres)]
+#[hongyan_test_needs::needs(pgbouncer, postgres)]
 #[test]
 fn acknowledged_messages_survive_a_crash_behind_a_pooler() {
     let (mut server, pooler) = pooled("transaction");
@@ -152,7 +152,7 @@ fn acknowledged_messages_survive_a_crash_behind_a_pooler() {
     assert_eq!(eventually("the store writes again", || store.append(&next).ok()).state.seq, 31);
 }
 
-#[hongyan_needs::needs(pgbouncer, postgres)]
+#[hongyan_test_needs::needs(pgbouncer, postgres)]
 #[test]
 fn a_node_behind_a_pooler_notices_that_a_backup_was_restored() {
     let (server, pooler) = pooled("transaction");
@@ -174,7 +174,7 @@ fn a_node_behind_a_pooler_notices_that_a_backup_was_restored() {
     assert!(matches!(result, Err(StoreError::RolledBack)), "{result:?}");
 }
 
-#[hongyan_needs::needs(pgbouncer, postgres)]
+#[hongyan_test_needs::needs(pgbouncer, postgres)]
 #[test]
 fn a_cancelled_commit_is_not_acknowledged_even_if_warnings_are_hidden() {
     let (server, pooler) = pooled("transaction");
@@ -212,7 +212,7 @@ fn a_cancelled_commit_is_not_acknowledged_even_if_warnings_are_hidden() {
     }
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn the_defaults_of_the_database_change_no_result() {
     let server = Server::start();

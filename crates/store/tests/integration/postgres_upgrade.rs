@@ -108,7 +108,7 @@ impl Older {
     }
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn what_older_nodes_write_is_indexed_before_and_after_the_upgrade() {
     let server = Server::start();
@@ -132,7 +132,7 @@ fn what_older_nodes_write_is_indexed_before_and_after_the_upgrade() {
     assert_eq!(Postgres::inspect(&url, None).unwrap().schema, Schema::Current);
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn items_that_were_noted_as_unreadable_are_indexed_at_the_start() {
     let server = Server::start();
@@ -148,7 +148,7 @@ fn items_that_were_noted_as_unreadable_are_indexed_at_the_start() {
     assert_eq!(execute(&url, "select from notes where get_byte(key, 0) = 1"), 0);
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn facts_of_a_later_version_do_not_fail_a_read() {
     let server = Server::start();
@@ -178,7 +178,7 @@ fn facts_of_a_later_version_do_not_fail_a_read() {
     assert_eq!(store.fact(&keys[0]).unwrap().unwrap().at, Timestamp(5), "an older value does not replace it");
 }
 
-#[hongyan_needs::needs(postgres)]
+#[hongyan_test_needs::needs(postgres)]
 #[test]
 fn older_nodes_cannot_start_after_the_level_has_risen() {
     let server = Server::start();

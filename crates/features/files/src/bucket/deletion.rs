@@ -6,7 +6,7 @@
 use super::{Bucket, Failure, Outcome, VALID, accepted, key, patiently};
 use crate::FileId;
 use bytes::Bytes;
-use hongyan_http::http::{Method, Response};
+use hongyan_http_client::http::{Method, Response};
 use rusty_s3::S3Action as _;
 use url::Url;
 

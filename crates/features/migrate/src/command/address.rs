@@ -4,7 +4,7 @@ use super::Run;
 use crate::batch::Mode;
 use bytes::Bytes;
 use futures_util::TryStreamExt as _;
-use hongyan_http::{
+use hongyan_http_client::{
     Client, Incoming, Options,
     http::{Request, Response, header},
 };
@@ -64,7 +64,7 @@ async fn check(url: &str, copy: Option<&(String, [u8; 32])>) -> Result<()> {
 async fn get(client: &Client, url: &str) -> Result<Response<Incoming>> {
     let mut url = Url::parse(url)?;
     for _ in 0..=MAX_REDIRECTS {
-        let request = Request::get(url.as_str()).body(hongyan_http::full(Bytes::new()))?;
+        let request = Request::get(url.as_str()).body(hongyan_http_client::full(Bytes::new()))?;
         let answer = client.stream(request, ANSWER).await?;
         match answer.headers().get(header::LOCATION).filter(|_| answer.status().is_redirection()) {
             Some(location) => url = url.join(location.to_str()?)?,

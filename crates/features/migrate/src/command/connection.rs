@@ -4,7 +4,7 @@ use super::{Admin, Import, terminal::Terminal};
 use crate::batch::{self, Answer, Mode, Settings, Task};
 use bytes::Bytes;
 use hongyan_core::log::Vector;
-use hongyan_http::{Client, Options, http::Request};
+use hongyan_http_client::{Client, Options, http::Request};
 use std::time::{Duration, Instant};
 
 /// How long a request is repeated while the node is busy or restarts, and the pause between attempts.

@@ -13,7 +13,7 @@ use hongyan_core::{
     read::{self, View, friends, records},
     store::Result as StoreResult,
 };
-use hongyan_server::api::parameter::{MAX_PORTRAIT, MAX_USER_NAME};
+use hongyan_http_server::api::parameter::{MAX_PORTRAIT, MAX_USER_NAME};
 use serde_json::json;
 use std::{collections::HashMap, sync::Arc};
 

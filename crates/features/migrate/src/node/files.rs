@@ -11,7 +11,7 @@ use hongyan_core::{
     log::Table,
     model::{Content, Message, UserKey, json},
 };
-use hongyan_http::{
+use hongyan_http_client::{
     Client, Error, Incoming, Options,
     http::{Request, Response, header},
 };
@@ -247,10 +247,12 @@ impl<'a> Copier<'a> {
                 let _ = url.set_scheme("https");
             }
             url.set_fragment(None);
-            let request = Request::get(url.as_str()).body(hongyan_http::full(Bytes::new()));
+            let request = Request::get(url.as_str()).body(hongyan_http_client::full(Bytes::new()));
             let request = request.map_err(|_| NotCopied::Never("the link is malformed".into()))?;
             let response = self.client.stream(request, SILENCE).await.map_err(|error| match error {
-                Error::Forbidden(hongyan_http::Forbidden::Credentials) => NotCopied::Never(error.to_string()),
+                Error::Forbidden(hongyan_http_client::Forbidden::Credentials) => {
+                    NotCopied::Never(error.to_string())
+                }
                 Error::Forbidden(_) => NotCopied::NotNow(format!("{error}. See --private-files-from")),
                 _ => NotCopied::NotNow(error.to_string()),
             })?;

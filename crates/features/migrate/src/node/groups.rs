@@ -11,7 +11,7 @@ use hongyan_core::{
     read::{self, View},
     store::Result as StoreResult,
 };
-use hongyan_server::api::parameter::MAX_GROUP_NAME;
+use hongyan_http_server::api::parameter::MAX_GROUP_NAME;
 use std::{
     collections::{HashMap, HashSet, hash_map::Entry},
     sync::Arc,

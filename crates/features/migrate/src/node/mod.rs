@@ -24,9 +24,9 @@ use hongyan_core::{
     replica::{IMPORT_LEVEL, Refused, Request},
     store::Result as StoreResult,
 };
+use hongyan_http_server::api::Options;
 use hongyan_hub::{Author, Hub, apps::SharedApps};
 use hongyan_interfaces::files::FileStore;
-use hongyan_server::api::Options;
 use plan::{Plan, Rules, Skipped, check_length};
 use std::{sync::Arc, time::Duration};
 use tokio::{

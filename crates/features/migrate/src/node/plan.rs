@@ -8,8 +8,8 @@ use hongyan_core::{
     replica::{Refused, Request},
     store::{Result as StoreResult, StoreError},
 };
+use hongyan_http_server::api::Options;
 use hongyan_hub::apps::Apps;
-use hongyan_server::api::Options;
 use std::{
     collections::{BTreeSet, HashMap},
     sync::Arc,

@@ -9,7 +9,7 @@ use hongyan_core::{
         conformance::{Author, user},
     },
 };
-use hongyan_server::api::Options;
+use hongyan_http_server::api::Options;
 use proptest::prelude::*;
 use std::sync::Arc;
 

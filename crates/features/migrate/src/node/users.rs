@@ -11,8 +11,8 @@ use hongyan_core::{
     store::Result as StoreResult,
     token::{self, Claims},
 };
+use hongyan_http_server::api::parameter::{MAX_PORTRAIT, MAX_USER_NAME};
 use hongyan_hub::imported::{OLD_TOKEN_LENGTH, OldToken};
-use hongyan_server::api::parameter::{MAX_PORTRAIT, MAX_USER_NAME};
 
 pub(super) fn plan(view: View<'_>, rules: &Rules, rows: &[User]) -> StoreResult<Plan> {
     let mut keys = Vec::new();

@@ -9,8 +9,7 @@ use hongyan_core::{
     model::{Kind, Push, PushOptions, UserKey},
     read::records,
 };
-use hongyan_interfaces::broadcasts::{self, Broadcast, Broadcaster};
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Call, Context, Outcome, call},
     error::ApiError,
     parameter::{Parameter as _, Users},
@@ -22,6 +21,7 @@ use hongyan_server::api::{
         message_parameters::{Class, MessageContent},
     },
 };
+use hongyan_interfaces::broadcasts::{self, Broadcast, Broadcaster};
 use parameters::{MAX_USERS, Object, Selected, Tags};
 use percent_encoding::percent_decode_str;
 use serde_json::{Map, Value};

@@ -3,7 +3,7 @@
 use crate::{Alert, Audience, Platforms, TagFilter, TagItem};
 use hongyan_core::model::UserKey;
 use hongyan_core::model::json;
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     error::ApiError,
     parameter::{Parameter, Schema},
     params::Params,

@@ -6,7 +6,7 @@ use hongyan_core::{
     model::{UserKey, check_id},
     notification::{self, Level},
 };
-use hongyan_server::api::{
+use hongyan_http_server::api::{
     call::{Context, Outcome, call},
     error::ApiError,
     parameter::{Number, Parameter, Schema, Text},

@@ -5,7 +5,7 @@ use crate::{Registration, notification::Notification};
 use anyhow::{Context as _, anyhow, ensure};
 use hongyan_config::PushServices;
 use hongyan_core::read::records::Record;
-use hongyan_http::{
+use hongyan_http_client::{
     Client, Options,
     http::{HeaderValue, Request, header},
 };

@@ -4,7 +4,7 @@ use super::{Answer, LIFETIME, Verdict, apns, jwt, post};
 use crate::{Registration, notification::Notification};
 use anyhow::{Context as _, anyhow};
 use hongyan_config::PushServices;
-use hongyan_http::{
+use hongyan_http_client::{
     Client,
     http::{Request, Uri, header},
 };

@@ -5,7 +5,7 @@ use crate::{Registration, notification::Notification};
 use anyhow::Context as _;
 use hongyan_config::PushServices;
 use hongyan_core::read::records::Record;
-use hongyan_http::{
+use hongyan_http_client::{
     Client, Options,
     http::{Request, Uri, header},
 };
@@ -27,7 +27,7 @@ impl Gateway {
         }
         let base = settings.gateway_url.trim_end_matches('/').trim_end_matches(PATH);
         let url = format!("{base}{PATH}").parse::<Uri>().context("push.gateway_url")?;
-        hongyan_http::check_url(&url, &Options::default()).context("push.gateway_url")?;
+        hongyan_http_client::check_url(&url, &Options::default()).context("push.gateway_url")?;
         Ok(Some(Self(url)))
     }
 

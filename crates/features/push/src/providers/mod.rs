@@ -16,7 +16,7 @@ use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use bytes::Bytes;
 use hongyan_config::{Config, PushServices};
 use hongyan_core::read::records::Record;
-use hongyan_http::{
+use hongyan_http_client::{
     Client, Options,
     http::{Response, Uri, header, request},
 };
@@ -114,7 +114,7 @@ async fn post(
     body: Vec<u8>,
     failures: u32,
 ) -> Result<Response<Bytes>, Answer> {
-    use hongyan_http::Error;
+    use hongyan_http_client::Error;
     let request = request.body(Bytes::from(body)).map_err(Answer::failed)?;
     client.send(request, TIMEOUT, MAX_ANSWER).await.map_err(|error| match error {
         Error::Forbidden(_) => Answer::failed(format!("{error}, see push.allow_hosts")),

@@ -2,7 +2,7 @@
 
 use super::{base64, encryption, webpush};
 use crate::{Push, Registration, Service};
-use hongyan_http::http::Uri;
+use hongyan_http_client::http::Uri;
 use hongyan_hub::NotRegistered;
 use hongyan_interfaces::push::Invalid;
 
@@ -77,9 +77,9 @@ impl Push {
                     .address
                     .parse::<Uri>()
                     .map_err(|_| Invalid::Field("endpoint", "is not a URL".into()))?;
-                hongyan_http::check_url(&endpoint, &self.providers.webpush.options).map_err(|why| {
-                    Invalid::Field("endpoint", format!("is not allowed: {why}, see push.allow_hosts"))
-                })?;
+                hongyan_http_client::check_url(&endpoint, &self.providers.webpush.options).map_err(
+                    |why| Invalid::Field("endpoint", format!("is not allowed: {why}, see push.allow_hosts")),
+                )?;
                 let [p256dh, auth, key] =
                     [p256dh, auth, key].map(|text| (text.is_empty(), webpush::decode(&text)));
                 require(

@@ -9,7 +9,7 @@ use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPai
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use hongyan_config::Config;
 use hongyan_core::{log::Table, model::UserKey, store::StoreError};
-use hongyan_http::{
+use hongyan_http_client::{
     Client, Options,
     http::{Request, StatusCode, Uri, header},
 };

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::clip::Clip;
-use hongyan_needs::needs;
+use hongyan_test_needs::needs;
 use std::{
     f64::consts::TAU,
     io::Write as _,

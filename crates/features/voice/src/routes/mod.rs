@@ -21,7 +21,7 @@ use axum::{
     routing::post,
 };
 use bytes::Bytes;
-use hongyan_server::public::Caller;
+use hongyan_http_server::public::Caller;
 use std::{sync::Arc, time::Duration};
 
 /// The chat page loads clips of up to 4 MB.

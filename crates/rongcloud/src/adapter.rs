@@ -41,7 +41,7 @@ use hongyan_edge::{
     requests,
     session::{End, Session, Transport, open},
 };
-use hongyan_server::public::Caller;
+use hongyan_http_server::public::Caller;
 use std::{
     pin::Pin,
     sync::{Arc, atomic::Ordering},

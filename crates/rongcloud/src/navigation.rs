@@ -14,7 +14,7 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use hongyan_edge::{Edge, peers::nodes};
-use hongyan_server::public::Caller;
+use hongyan_http_server::public::Caller;
 use serde_json::json;
 use std::sync::Arc;
 

@@ -137,7 +137,8 @@ impl Call {
 
     /// The address of the chat page, as far as this node knows it.
     fn address(&self) -> BaseUrl {
-        let (config, listen) = (&self.parts.config, hongyan_http::local::connect_address(self.parts.listen));
+        let (config, listen) =
+            (&self.parts.config, hongyan_http_client::local::connect_address(self.parts.listen));
         let scheme = if config.tls_files().is_some() { "https" } else { "http" };
         let known = BaseUrl::configured(config).or_else(|| self.by.base.clone());
         known.or_else(|| BaseUrl::parse(&format!("{scheme}://{listen}"))).unwrap_or_else(BaseUrl::localhost)

@@ -11,7 +11,7 @@ use hongyan_core::{
     store::Result as StoreResult,
     text::fold,
 };
-use hongyan_server::api::parameter::MAX_GROUP_NAME;
+use hongyan_http_server::api::parameter::MAX_GROUP_NAME;
 use serde::Deserialize;
 use serde_json::{Value, json};
 

@@ -20,7 +20,7 @@ use hongyan_edge::{
     session::{End, Transport},
     transport::polling::{create_sid, no_session, pay_for_repeat},
 };
-use hongyan_server::public::Caller;
+use hongyan_http_server::public::Caller;
 use parking_lot::Mutex;
 use serde_json::Value;
 use std::{collections::HashMap, sync::Arc, time::Duration};

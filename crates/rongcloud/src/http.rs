@@ -26,7 +26,7 @@ use hongyan_edge::{
         polling::request,
     },
 };
-use hongyan_server::{connections::Connection, public::Caller};
+use hongyan_http_server::{connections::Connection, public::Caller};
 use percent_encoding::percent_decode_str;
 use std::sync::Arc;
 

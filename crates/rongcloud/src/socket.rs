@@ -17,7 +17,7 @@ use hongyan_edge::{
     session::{End, Session, Transport},
     transport::websocket::{CLOSE_WITHIN, CONTROL_HEADER, Closing, close, is_too_large},
 };
-use hongyan_server::{connections::Connection, public::Caller};
+use hongyan_http_server::{connections::Connection, public::Caller};
 use std::sync::Arc;
 use tokio::time::timeout;
 

@@ -18,7 +18,7 @@ use axum::{
     routing::post,
 };
 use hongyan_config::BaseUrl;
-use hongyan_server::{api::rate::Rates, public::Caller};
+use hongyan_http_server::{api::rate::Rates, public::Caller};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::{

@@ -13,7 +13,7 @@ use hongyan_config::{
     webhooks::Hook,
 };
 use hongyan_core::replica::Refused;
-use hongyan_http::http::Uri;
+use hongyan_http_client::http::Uri;
 use hongyan_hub::apps::cluster::Change;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -169,11 +169,11 @@ async fn check_address(call: &Call, hook: Hook, url: &str) -> Result<()> {
     };
     let url: Uri = url.parse().map_err(|why| Error::field("the URL", why))?;
     let guard = hongyan_webhooks::guard(&call.parts.config);
-    hongyan_http::check_url(&url, &guard).map_err(refused)?;
+    hongyan_http_client::check_url(&url, &guard).map_err(refused)?;
     let found =
         tokio::time::timeout(LOOKUP_TIME, tokio::net::lookup_host((url.host().unwrap_or_default(), 0))).await;
     let addresses: Vec<_> = found.into_iter().flatten().flatten().map(|address| address.ip()).collect();
-    hongyan_http::check_addresses(&url, &addresses, &guard).map_err(refused)
+    hongyan_http_client::check_addresses(&url, &addresses, &guard).map_err(refused)
 }
 
 #[derive(Deserialize)]

@@ -9,7 +9,7 @@ use axum::{
     body::Body,
     http::{Request, StatusCode, header},
 };
-use hongyan_server::{api::auth, public::Caller};
+use hongyan_http_server::{api::auth, public::Caller};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, net::Ipv4Addr};
@@ -63,7 +63,7 @@ fn fields(status: StatusCode, body: &str) -> Result {
 }
 
 pub(super) async fn list(call: &Call, _: Nothing) -> Result {
-    let describe = |of: &hongyan_server::api::call::Call| {
+    let describe = |of: &hongyan_http_server::api::call::Call| {
         let parameters = of
             .describe()
             .into_iter()

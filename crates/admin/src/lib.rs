@@ -29,6 +29,7 @@ use history::History;
 use hongyan_config::Config;
 use hongyan_core::model::NodeId;
 use hongyan_edge::Edge;
+use hongyan_http_server::api::routes::Calls;
 use hongyan_hub::{
     Hub, ReadQuota,
     apps::{cluster::ClusterApps, differences::Differences},
@@ -38,7 +39,6 @@ use hongyan_hub::{
 };
 use hongyan_interfaces::files::FileStore;
 use hongyan_push::Push;
-use hongyan_server::api::routes::Calls;
 use hongyan_signin::SignIn;
 use hongyan_webhooks::Webhooks;
 use logins::Logins;
