@@ -23,9 +23,9 @@ use std::{
 };
 
 /// The answer is whether the store of the other node is incomplete.
-const SERVICE: Service = Service(3);
+const SERVICE: Service = Service::IncompleteStore;
 /// The answer is whether it is damaged.
-const DAMAGED: Service = Service(6);
+const DAMAGED: Service = Service::DamagedStore;
 const INTERVAL: Duration = Duration::from_secs(2);
 const TIMEOUT: Duration = Duration::from_secs(5);
 

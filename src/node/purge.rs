@@ -14,7 +14,7 @@ use hongyan_hub::peer_calls::Service;
 use std::{sync::Arc, time::Duration};
 use tokio::sync::Mutex;
 
-const SERVICE: Service = Service(1);
+const SERVICE: Service = Service::Purge;
 /// Longest time between two checks whether a purge is due.
 const CHECK: Duration = Duration::from_secs(3_600);
 const LINK_TIME: Duration = Duration::from_secs(30);

@@ -16,8 +16,9 @@ use tokio::{
     time::timeout,
 };
 
-const ECHO: Service = Service(100);
-const OTHER: Service = Service(101);
+// No node runs on these links, so any two services will do.
+const ECHO: Service = Service::Purge;
+const OTHER: Service = Service::Why;
 const SHORT: Duration = Duration::from_millis(300);
 
 /// The calls of a node that echoes calls and streams.

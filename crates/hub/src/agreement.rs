@@ -23,9 +23,9 @@ use std::{
 use tokio::time::{Instant, sleep};
 
 /// Takes a [`Question`]. Answers with an [`Answer`] and the time that it has taken, or `None` if the store cannot be read.
-const COMPARE: Service = Service(4);
+const COMPARE: Service = Service::CompareDigests;
 /// Answers with the [`Findings`] of the node.
-const FINDINGS: Service = Service(5);
+const FINDINGS: Service = Service::Differences;
 const COMPARE_TIMEOUT: Duration = Duration::from_secs(60);
 /// The pause after a step is this many times as long as the reads of both nodes, within these limits.
 const PAUSE_FACTOR: u32 = 200;

@@ -24,6 +24,7 @@ pub mod recalls;
 mod records;
 pub mod refusals;
 mod register;
+mod service;
 pub mod streams;
 pub mod supervisor;
 #[cfg(test)]

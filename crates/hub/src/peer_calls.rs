@@ -6,6 +6,7 @@
 //! The request of a call is a postcard value up to the end of the stream. The answer is a status byte and a postcard value. Bytes
 //! after a value are ignored, so that fields can be appended.
 
+pub use crate::service::Service;
 pub use hongyan_mesh::Stream;
 
 use futures_util::{FutureExt as _, future::BoxFuture};
@@ -28,10 +29,6 @@ const TOO_LARGE: u8 = 2;
 type Encoded = Result<Vec<u8>, CallError>;
 type EncodedHandler =
     Arc<dyn Fn(NodeId, &[u8]) -> Result<BoxFuture<'static, Encoded>, CallError> + Send + Sync>;
-
-/// The number of a service. A service can have a handler for calls and one for bulk streams.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Service(pub u8);
 
 /// Why a call has no answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -186,13 +183,13 @@ impl PeerCalls {
 
     fn register(&self, service: Service, purpose: Purpose, handler: Handler) {
         if let Some(mesh) = &self.mesh {
-            mesh.handle_streams(service.0, purpose, handler);
+            mesh.handle_streams(service as u8, purpose, handler);
         }
     }
 
     async fn stream(&self, node: NodeId, service: Service, purpose: Purpose) -> Result<Stream, CallError> {
         let mesh = self.mesh.as_ref().ok_or(CallError::NotLinked)?;
-        mesh.open_stream(node, service.0, purpose).await.ok_or(CallError::NotLinked)
+        mesh.open_stream(node, service as u8, purpose).await.ok_or(CallError::NotLinked)
     }
 }
 

@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, time::Duration};
 
 /// Takes a [`Wanted`]. Answers with a [`Page`], or `None` if the store cannot be read.
-const SERVICE: Service = Service(13);
+const SERVICE: Service = Service::Recalls;
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// The pause at the end of the peers' logs, and before it.
 const PAUSE: Duration = Duration::from_millis(500);

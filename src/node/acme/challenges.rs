@@ -20,7 +20,7 @@ use tokio::{
 };
 
 /// The request is a key authorization, which begins with its token and a dot.
-const SERVICE: Service = Service(154);
+const SERVICE: Service = Service::AcmeChallenge;
 const PATH: &str = "/.well-known/acme-challenge/";
 const TIMEOUT: Duration = Duration::from_secs(10);
 const RETRY: Duration = Duration::from_secs(1);

@@ -34,11 +34,11 @@ use std::{
 use tracing::{error, info};
 
 /// The request is the caller's roster. The answer says whether the result is on disk.
-const ROSTER: Service = Service(150);
+const ROSTER: Service = Service::Roster;
 /// The answer is a new certificate for the caller.
-const RENEW: Service = Service(151);
+const RENEW: Service = Service::RenewCertificate;
 /// The caller has been drained, and other nodes have all its data.
-const DRAINED: Service = Service(152);
+const DRAINED: Service = Service::Drained;
 /// After this time, a drained node may have run again without a link.
 const DRAIN_MEMORY: Duration = Duration::from_secs(900);
 const TIMEOUT: Duration = Duration::from_secs(3);

@@ -11,7 +11,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use toml::Value;
 
 /// The answer is a [`Summary`].
-const SERVICE: Service = Service(153);
+const SERVICE: Service = Service::Settings;
 
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 enum Compared {

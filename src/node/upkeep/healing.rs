@@ -25,7 +25,7 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
 /// Takes a [`Question`]. Answers with `Result<(), String>`.
-const VOUCH: Service = Service(7);
+const VOUCH: Service = Service::VouchForHealing;
 /// Longest time for a peer to read its store.
 const VERIFY_TIMEOUT: Duration = Duration::from_secs(86_400);
 /// How long a peer waits for items that are on their way.

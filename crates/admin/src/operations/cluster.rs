@@ -13,9 +13,9 @@ use serde_json::{Value, json};
 use std::{sync::Arc, time::Duration};
 
 /// The answer is the JSON of a node's status and problems.
-pub const REPORT: Service = Service(140);
+pub const REPORT: Service = Service::StatusReport;
 /// The request is a period in milliseconds. The answer has the points of a node's charts.
-const HISTORY: Service = Service(141);
+const HISTORY: Service = Service::Charts;
 /// A node that is slower is left out.
 const TIMEOUT: Duration = Duration::from_secs(3);
 

@@ -20,7 +20,7 @@ use hongyan_push::Recent;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-const SERVICE: Service = Service(2);
+const SERVICE: Service = Service::Why;
 const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// What a node is asked.

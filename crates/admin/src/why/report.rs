@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use std::{sync::Arc, time::Duration};
 
 /// The request is a conversation and the id of a message. The answer is when the node had stored it.
-const ARRIVALS: Service = Service(142);
+const ARRIVALS: Service = Service::MessageArrival;
 /// How long a view waits for the answer of another node.
 const TIMEOUT: Duration = Duration::from_secs(2);
 

@@ -16,7 +16,7 @@ use std::{
 };
 
 /// Makes an address known.
-const EXPECT: Service = Service(44);
+const EXPECT: Service = Service::FileExpect;
 /// A token waits this long for the other nodes.
 const TIMEOUT: Duration = Duration::from_secs(2);
 /// Shortest time between two calls for the same address.

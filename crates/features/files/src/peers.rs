@@ -24,13 +24,13 @@ use std::{io, ops::Range, sync::Arc, time::Duration};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
 /// Versions without checksums use this instead of [`REPORT`], [`VERIFY`] and [`CHANGED`].
-const HAS: Service = Service(40);
-const MISSING: Service = Service(41);
-const FINISH: Service = Service(42);
-const TRANSFER: Service = Service(43);
-const REPORT: Service = Service(45);
-const VERIFY: Service = Service(46);
-const CHANGED: Service = Service(47);
+const HAS: Service = Service::FileCopies;
+const MISSING: Service = Service::FileMissingParts;
+const FINISH: Service = Service::FileFinish;
+const TRANSFER: Service = Service::FileTransfer;
+const REPORT: Service = Service::FileReport;
+const VERIFY: Service = Service::FileVerify;
+const CHANGED: Service = Service::FileChanged;
 
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// Includes the wait for the second copy.

@@ -53,11 +53,11 @@ use tokio::sync::{Semaphore, mpsc};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 
 /// Hands receivers to their owner.
-const NOTIFY: peer_calls::Service = peer_calls::Service(20);
+const NOTIFY: peer_calls::Service = peer_calls::Service::PushNotify;
 /// Asks a node what the visible pages of some users have acknowledged.
-const SEEN: peer_calls::Service = peer_calls::Service(21);
+const SEEN: peer_calls::Service = peer_calls::Service::PushSeen;
 /// Tells a node of read marks and recalls.
-const WITHDRAW: peer_calls::Service = peer_calls::Service(22);
+const WITHDRAW: peer_calls::Service = peer_calls::Service::PushWithdraw;
 
 /// The name of the log reader.
 const READER: &str = "push";

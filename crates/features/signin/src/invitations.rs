@@ -23,7 +23,7 @@ use std::{sync::Arc, time::Duration};
 use tokio::sync::Mutex;
 
 /// The request is a digest and a [`Use`]. The answer is the first use, or `None` after an error.
-const SERVICE: Service = Service(120);
+const SERVICE: Service = Service::UseInvitation;
 /// If the selected node does not answer in this time, the next one decides.
 const TIMEOUT: Duration = Duration::from_secs(3);
 /// For this many microseconds, the browser that has used an invitation can repeat its request.

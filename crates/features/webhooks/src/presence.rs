@@ -30,9 +30,9 @@ use tokio::{
 };
 
 /// Takes a [`Report`]. Answers `false` if it needs all sessions.
-const REPORT: Service = Service(10);
+const REPORT: Service = Service::PresenceReport;
 /// Sends an event once. Answers `None` if the app does not have the webhook there.
-const POST: Service = Service(11);
+const POST: Service = Service::PresenceEvent;
 /// How long a node waits for the answer to a [`REPORT`].
 const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum number of events that wait for other nodes. The node sends further ones itself.

@@ -18,7 +18,7 @@ use std::{
 };
 
 /// The request is the hash of the caller's [`Summary`]. The answer is that of the other node, if it differs.
-const SERVICE: Service = Service(70);
+const SERVICE: Service = Service::AppSummary;
 const INTERVAL: Duration = Duration::from_secs(2);
 const TIMEOUT: Duration = Duration::from_secs(5);
 

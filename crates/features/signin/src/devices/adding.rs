@@ -27,7 +27,7 @@ use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
 /// The request is the text of a code and a [`Step`]. The answer is a `Result<Outcome, Failure>`.
-const SERVICE: Service = Service(121);
+const SERVICE: Service = Service::AddDevice;
 /// Time for the answer of the node that keeps an offer.
 const TIMEOUT: Duration = Duration::from_secs(3);
 /// Time between two sweeps of old offers.
