@@ -11,7 +11,7 @@ import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { freePort } from '../../sdk/js/test/support/ports.js';
+import { freePort } from '../../tests/support/ports.js';
 import { memory, report, startNode } from './support/api-load.js';
 import { options } from './support/webhooks.js';
 

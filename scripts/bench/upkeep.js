@@ -12,7 +12,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { freePort } from '../../sdk/js/test/support/ports.js';
+import { freePort } from '../../tests/support/ports.js';
 import { idle, memory, messageId, openSession, percentile, report, sendFrame, startNode } from './support/api-load.js';
 import { options } from './support/webhooks.js';
 

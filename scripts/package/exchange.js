@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { NodeProcess } from '../../sdk/js/test/support/node-process.js';
+import { NodeProcess } from '../../tests/support/node-process.js';
 import { client, text, until } from '../../sdk/js/test/support/clients.js';
 import { login } from '../../sdk/js/test/support/real-node.js';
 

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { binary } from '../../sdk/js/test/support/node-process.js';
+import { binary } from '../support/node-process.js';
 import { applyAmendment } from '../../sdk/js/hongyan.js';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';

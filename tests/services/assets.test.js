@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
-import { binary } from '../../sdk/js/test/support/node-process.js';
+import { binary } from '../support/node-process.js';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { Machine } from './support/machine.js';
 

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { meshSettings, setFlags } from '../../sdk/js/test/support/node-process.js';
+import { meshSettings, setFlags } from '../support/node-process.js';
 import { start, succeeds } from './support/features.js';
 import { TEXTS, fails, readChat, sendChat, writeChat } from './support/stored-chat.js';
 import { flipBit, logTable } from './support/tables.js';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { issueCertificates } from '../../sdk/js/test/support/node-process.js';
+import { issueCertificates } from '../support/node-process.js';
 import { history } from './support/backend.js';
 import { exits, healthy, invite, join, joined, machine, reports, serve, single } from './support/joining.js';
 import { binary } from './support/machine.js';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
-import { binary } from '../../sdk/js/test/support/node-process.js';
+import { binary } from '../support/node-process.js';
 import { until as waitFor } from '../../sdk/js/test/support/clients.js';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { TinyWebSocket } from '../../sdk/js/test/support/ws-client.js';

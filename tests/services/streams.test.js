@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { binary } from '../../sdk/js/test/support/node-process.js';
+import { binary } from '../support/node-process.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { Users, eventually, levelReached, oldClient } from './support/users.js';
 import { device, messages, say, to } from './support/wire.js';

@@ -7,7 +7,7 @@ import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, truncateSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { NodeProcess, binary } from '../../sdk/js/test/support/node-process.js';
+import { NodeProcess, binary } from '../support/node-process.js';
 import { client, text } from '../../sdk/js/test/support/clients.js';
 import { RealNode, callApi } from '../../sdk/js/test/support/real-node.js';
 import { open, view } from './support/frames.js';

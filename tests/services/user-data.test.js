@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { binary } from '../../sdk/js/test/support/node-process.js';
+import { binary } from '../support/node-process.js';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { environment, RealNode } from '../../sdk/js/test/support/real-node.js';

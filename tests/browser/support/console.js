@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import axe from 'axe-core';
-import { NodeProcess } from '../../../sdk/js/test/support/node-process.js';
+import { NodeProcess } from '../../support/node-process.js';
 import { collectErrors, CONNECTION_ERRORS, newPage } from './browser.js';
 import { DESK, Person } from './person.js';
 import { binary, Server } from './server.js';

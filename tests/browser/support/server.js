@@ -8,8 +8,8 @@ import { createHash, randomBytes } from 'node:crypto';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NodeProcess, binary } from '../../../sdk/js/test/support/node-process.js';
-import { freePort } from '../../../sdk/js/test/support/ports.js';
+import { NodeProcess, binary } from '../../support/node-process.js';
+import { freePort } from '../../support/ports.js';
 import { within } from './wait.js';
 
 export { binary, freePort };

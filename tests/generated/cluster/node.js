@@ -3,8 +3,8 @@
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { NodeProcess } from '../../../sdk/js/test/support/node-process.js';
-import { freePort } from '../../../sdk/js/test/support/ports.js';
+import { NodeProcess } from '../../support/node-process.js';
+import { freePort } from '../../support/ports.js';
 import { APP, http } from '../clients/http.js';
 import { Disk } from './disk.js';
 

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { binary } from '../../../sdk/js/test/support/node-process.js';
+import { binary } from '../../support/node-process.js';
 import { client, until } from '../../../sdk/js/test/support/clients.js';
 import { environment } from '../../../sdk/js/test/support/real-node.js';
 

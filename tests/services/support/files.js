@@ -6,7 +6,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { closeSync, existsSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { basename, join } from 'node:path';
-import { binary } from '../../../sdk/js/test/support/node-process.js';
+import { binary } from '../../support/node-process.js';
 import { client, until } from '../../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../../sdk/js/test/support/cluster.js';
 import { RealNode, environment } from '../../../sdk/js/test/support/real-node.js';

@@ -7,9 +7,9 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { NodeProcess, binary } from '../../../sdk/js/test/support/node-process.js';
+import { NodeProcess, binary } from '../../support/node-process.js';
 import { until as untilWithin } from '../../../sdk/js/test/support/clients.js';
-import { freePort } from '../../../sdk/js/test/support/ports.js';
+import { freePort } from '../../support/ports.js';
 
 export const root = resolve(import.meta.dirname, '../../..');
 export { binary };

@@ -5,7 +5,7 @@ import { createECDH, createHash, createPublicKey, randomBytes, verify } from 'no
 import { once } from 'node:events';
 import { createServer, request as httpRequest } from 'node:http';
 import ece from 'http_ece';
-import { binary } from '../../../sdk/js/test/support/node-process.js';
+import { binary } from '../../support/node-process.js';
 import { until as untilWithin } from '../../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../../sdk/js/test/support/cluster.js';
 import { environment } from '../../../sdk/js/test/support/real-node.js';

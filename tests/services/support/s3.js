@@ -12,7 +12,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '../../../sdk/js/test/support/clients.js';
-import { freePort } from '../../../sdk/js/test/support/ports.js';
+import { freePort } from '../../support/ports.js';
 
 const weed = process.env.TEST_WEED || 'weed';
 

@@ -13,8 +13,8 @@ import {
   issueCertificates,
   meshSettings,
   setFlags,
-} from '../../../sdk/js/test/support/node-process.js';
-import { freePort } from '../../../sdk/js/test/support/ports.js';
+} from '../../support/node-process.js';
+import { freePort } from '../../support/ports.js';
 import { callApi, environment } from '../../../sdk/js/test/support/real-node.js';
 import { eventually } from './users.js';
 

@@ -1,7 +1,7 @@
 //! Reserves ports for the servers that tests start.
 //!
 //! The kernel can reuse an ephemeral port before the server binds it, so these ports are below the ephemeral range. To reserve port `P`,
-//! a test process holds a UDP socket on port `P + COUNT` until it exits. `sdk/js/test/support/ports.js` uses the same scheme.
+//! a test process holds a UDP socket on port `P + COUNT` until it exits. `tests/support/ports.js` uses the same scheme.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
 

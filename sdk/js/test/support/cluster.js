@@ -5,9 +5,9 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NodeProcess, issueCertificates, meshSettings, setFlags } from './node-process.js';
+import { NodeProcess, issueCertificates, meshSettings, setFlags } from '../../../../tests/support/node-process.js';
 import { until } from './clients.js';
-import { freePort } from './ports.js';
+import { freePort } from '../../../../tests/support/ports.js';
 import { callApi, environment, login } from './real-node.js';
 
 export { freePort };

@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NodeProcess } from './node-process.js';
-import { freePort } from './ports.js';
+import { NodeProcess } from '../../../../tests/support/node-process.js';
+import { freePort } from '../../../../tests/support/ports.js';
 
 const KEY = 'test';
 const SECRET = 'not-a-secret-but-a-test';

@@ -4,11 +4,11 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { until } from './clients.js';
+import { until } from '../../sdk/js/test/support/clients.js';
 
 /** The program under test. */
 export const binary = resolve(
-  process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(import.meta.dirname, '../../../../target/debug/hongyan'),
+  process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(import.meta.dirname, '../../target/debug/hongyan'),
 );
 
 /** Time for a start on a busy machine, ms. */
