@@ -1,0 +1,59 @@
+/**
+ * The barrier and the periodic jobs of real nodes, through their admin addresses.
+ *
+ * A node is an object with `data`, the path of its data directory. Its `admin.json` has the address and the token.
+ */
+
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { until } from './wait.js';
+
+/** @typedef {{ data: string }} Node */
+
+/** Sends a request with the admin token, and returns the JSON of the response. @param {Node} node */
+async function ask(node, method, path) {
+  const { address, token } = JSON.parse(await readFile(join(node.data, 'admin.json'), 'utf8'));
+  const response = await fetch(`http://${address}${path}`, { method, headers: { 'hongyan-admin-token': token } });
+  if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${await response.text()}`);
+  return response.json();
+}
+
+/**
+ * Waits until these nodes have done all that follows from the requests that they have answered: they store the same items, the readers
+ * of the log (webhooks, push) and the search index have caught up, and no periodic job runs.
+ *
+ * Frames for clients can still be on their way. A request on the same session is answered after them.
+ *
+ * @param {...Node} nodes
+ */
+export async function settled(...nodes) {
+  const progress = () => Promise.all(nodes.map((node) => ask(node, 'GET', '/progress')));
+
+  await until(async () => {
+    // The nodes answer at different times. Work that one has handed to another in between appears in the second round.
+    const first = await progress();
+    const idle = nodes.map(() => ({ vector: first[0].vector, pending: [] }));
+    assert.deepEqual(first, idle);
+    assert.deepEqual(await progress(), idle);
+    return true;
+  }, 'the nodes have settled');
+}
+
+/**
+ * A periodic job of a node, such as `scrub`.
+ *
+ * @param {Node} node
+ * @param {string} name
+ */
+export function job(node, name) {
+  const change = (action) => until(ask(node, 'POST', `/jobs/${name}/${action}`), `${action} of the job ${name}`);
+  return {
+    /** Waits for the end of a current run. The job then runs only through `run`, until `release` or a restart. */
+    hold: () => change('hold'),
+    release: () => change('release'),
+    /** Runs it once, even if it is held. Returns its state afterwards, in which `error` is null after a success. */
+    run: () => change('run'),
+    state: async () => (await ask(node, 'GET', '/jobs')).find((state) => state.name === name),
+  };
+}
