@@ -1,5 +1,6 @@
 //! Keeps the addresses of the other nodes in the data directory, so that a node finds them after a restart even if its seeds are gone.
 
+use hongyan_hub::jobs::PeriodicJob;
 use hongyan_mesh::MeshHandle;
 use std::{
     io,
@@ -15,18 +16,21 @@ const INTERVAL: Duration = Duration::from_secs(1);
 type Addresses = Vec<(Arc<str>, Arc<str>)>;
 
 /// Passes the recorded addresses to the mesh, and records changes. A missing or damaged file is ignored. Never returns.
-pub(super) async fn run(mesh: MeshHandle, data: PathBuf) {
+pub(super) async fn run(job: PeriodicJob, mesh: MeshHandle, data: PathBuf) {
     let path = data.join("peers.json");
     let bytes = tokio::fs::read(&path).await.unwrap_or_default();
     let mut recorded: Addresses = serde_json::from_slice(&bytes).unwrap_or_default();
     recorded.iter().for_each(|(name, address)| mesh.remember(name.clone(), address.clone()));
     loop {
-        tokio::time::sleep(INTERVAL).await;
+        let run = job.due(INTERVAL).await;
         let known = mesh.known();
         if known == recorded {
             continue;
         }
-        match write(&path, &known).await {
+
+        let result = write(&path, &known).await;
+        run.finish(&result);
+        match result {
             Ok(()) => recorded = known,
             // The node works without the file, for example with a read-only data directory.
             Err(error) => {

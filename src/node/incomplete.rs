@@ -80,9 +80,11 @@ impl Incomplete {
             let _ = self.hub.submit(vec![Input::LossAccepted]).await;
         };
         let ask = async {
+            let job = self.hub.jobs().register("peer_stores");
             loop {
-                tokio::time::sleep(INTERVAL).await;
+                let run = job.due(INTERVAL).await;
                 self.ask_peers().await;
+                run.succeed();
             }
         };
         tokio::join!(accept_loss, ask);

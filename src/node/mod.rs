@@ -17,6 +17,7 @@ pub(crate) mod membership;
 mod monitor;
 mod operator;
 mod peers;
+mod progress;
 mod purge;
 mod readiness;
 mod retention;
@@ -367,7 +368,8 @@ impl Node {
             tasks.spawn("written", &(written.clone(), hub.clone()), |(written, hub)| written.run(hub));
         }
         if let Some(tls) = tls {
-            tasks.spawn("tls", &(tls, reloaded.subscribe()), |(tls, reloaded)| tls.watch(reloaded));
+            let state = (tls, hub.jobs().register("tls_files"), reloaded.subscribe());
+            tasks.spawn("tls", &state, |(tls, job, reloaded)| tls.watch(job, reloaded));
         }
         let accepting = background.child_token();
         let (stop_mesh, mesh_ended) = (CancellationToken::new(), CancellationToken::new());
@@ -377,8 +379,10 @@ impl Node {
             tasks.spawn_once("links", peers.run(events, hub.clone(), edge.clone()).map(Ok));
             tasks.spawn("reports", &(edge.clone(), background.clone()), |(edge, stop)| edge.report(stop));
             let data = config.data.clone();
-            tasks.spawn("addresses", &handle, move |mesh| addresses::run(mesh, data.clone()));
-            tasks.spawn("app_differences", &differences, Differences::run);
+            let job = hub.jobs().register("peer_addresses");
+            tasks.spawn("addresses", &handle, move |mesh| addresses::run(job.clone(), mesh, data.clone()));
+            let job = hub.jobs().register("compare_apps");
+            tasks.spawn("app_differences", &differences, move |differences| differences.run(job.clone()));
             tasks.spawn("incomplete_stores", &incomplete, Incomplete::run);
             tasks.spawn("agreement", &incomplete.agreement, hongyan_hub::agreement::Agreement::run);
             handle
@@ -388,7 +392,9 @@ impl Node {
         tasks.spawn("monitor", &state, |(hub, collector, store)| monitor::run(hub, collector, store));
         drop(state);
         if store.shared_id().is_none() {
-            tasks.spawn("space", &store, monitor::measure_space);
+            tasks.spawn("space", &(hub.clone(), store.clone()), |(hub, store)| {
+                monitor::measure_space(hub, store)
+            });
         }
         if let Some(admin) = admin {
             let operator = operator::Operator {

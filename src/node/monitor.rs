@@ -21,12 +21,14 @@ const DISK_TIMEOUT: Duration = Duration::from_secs(5);
 const SPACE_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Measures the free space, so that a node that writes nothing notices a full disk, and the end of it. Never returns.
-pub(super) async fn measure_space(store: Storage) {
+pub(super) async fn measure_space(hub: Hub, store: Storage) {
+    let job = hub.jobs().register("free_space");
     loop {
-        tokio::time::sleep(SPACE_INTERVAL).await;
+        let run = job.due(SPACE_INTERVAL).await;
         let store = store.clone();
         // The next write fails for the same reason, and reports it.
         let _ = tokio::task::spawn_blocking(move || store.measure()).await;
+        run.succeed();
     }
 }
 
@@ -35,6 +37,8 @@ pub(super) async fn run(hub: Hub, collector: Arc<Collector>, store: Storage) {
     let metrics = hub.metrics();
     let mut commits = Commits::default();
     metrics.max_epochs.set(MAX_ENTRIES);
+    let job = hub.jobs().register("monitor");
+    let mut run = job.due(Duration::ZERO).await;
     loop {
         if let Some(usage) = check_disk(&hub, &collector, &store).await {
             metrics.store_size.set(usage.used as usize);
@@ -61,7 +65,8 @@ pub(super) async fn run(hub: Hub, collector: Arc<Collector>, store: Storage) {
             update_links(metrics, &collector.collect().await);
             metrics.clock_errors.add(status.skewed.saturating_sub(metrics.clock_errors.get()));
         }
-        tokio::time::sleep(INTERVAL).await;
+        run.succeed();
+        run = job.due(INTERVAL).await;
     }
 }
 

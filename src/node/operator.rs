@@ -4,9 +4,10 @@
 //! | --- | --- | --- |
 //! | those of [`commands`] | a form | yes |
 //! | the route of `hongyan migrate` | a batch. The status 503 says that it can be repeated | yes |
+//! | the `POST` requests of [`progress`] | | yes |
 //! | other `POST` requests, except those of the console | | with `admin_require_token` |
 
-use super::{collector::Collector, commands};
+use super::{collector::Collector, commands, progress};
 use crate::{
     admin::{
         self,
@@ -62,8 +63,10 @@ impl Operator {
             .merge(services.admin_routes())
             .route_layer(middleware::from_fn_with_state(console.clone(), audit_route))
             .route_layer(gate(requires_token));
-        let private =
-            commands::router(console.clone()).merge(import_route(&services)).route_layer(gate(true));
+        let private = commands::router(console.clone())
+            .merge(import_route(&services))
+            .merge(progress::router(services.clone()))
+            .route_layer(gate(true));
         let routes =
             admin::without_browsers(open).merge(private).merge(console.routes()).merge(assets.console());
         if is_local { routes.layer(middleware::from_fn(admin::only_local_names)) } else { routes }

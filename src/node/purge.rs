@@ -174,29 +174,42 @@ impl Purge {
 
     /// Purges when it is due. Never returns.
     pub async fn run(self: Arc<Self>) {
-        while !self.every.is_zero() {
-            let Services { hub, calls, .. } = &*self.services;
+        let Services { hub, calls, .. } = &*self.services;
+        let job = hub.jobs().register("purge");
+        let link_time = if self.every.is_zero() { Duration::MAX } else { LINK_TIME.min(self.every / 8) };
+        loop {
             // The links, which decide the turn, are up by then.
-            tokio::time::sleep(LINK_TIME.min(self.every / 8)).await;
-            tokio::time::sleep(until_turn(hub.node(), &calls.linked(), CHECK.min(self.every / 4), hub.now()))
-                .await;
-            let (now, every) =
-                (self.services.hub.now(), u64::try_from(self.every.as_micros()).unwrap_or(u64::MAX));
-            let is_due = self.services.hub.read(move |view| {
-                let (notes, mark) = (view.store.notes_of(&Note::purged())?, mark(view.store)?);
-                let [Some(at), known] = notes[..] else { return record(view.store, now, 0).map(|()| false) };
-                Ok(now.since(Timestamp(at)) >= every && known != Some(mark))
-            });
-            if is_due.await.unwrap_or(false)
-                && let Err(error) = self.purge().await
-            {
+            let mut run = job.due(link_time).await;
+            if !run.is_requested() {
+                drop(run);
+                let period = CHECK.min(self.every / 4);
+                run = job.due(until_turn(hub.node(), &calls.linked(), period, hub.now())).await;
+            }
+            if !run.is_requested() && !self.is_due().await {
+                continue;
+            }
+
+            let result = self.purge().await;
+            if let Err(error) = &result {
                 tracing::error!(
                     error = format!("{error:#}"),
                     "cannot remove deleted content from the files. The node tries again within an hour"
                 );
             }
+            run.finish(&result);
         }
-        std::future::pending::<()>().await;
+    }
+
+    /// Whether the last purge is old enough, and something may have been deleted since. The first call starts the period.
+    async fn is_due(&self) -> bool {
+        let now = self.services.hub.now();
+        let every = u64::try_from(self.every.as_micros()).unwrap_or(u64::MAX);
+        let is_due = self.services.hub.read(move |view| {
+            let notes = view.store.notes_of(&Note::purged())?;
+            let [Some(at), known] = notes[..] else { return record(view.store, now, 0).map(|()| false) };
+            Ok(now.since(Timestamp(at)) >= every && known != Some(mark(view.store)?))
+        });
+        is_due.await.unwrap_or(false)
     }
 }
 

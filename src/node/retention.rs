@@ -29,17 +29,35 @@ pub(super) async fn run(hub: Hub, age: Duration, unsent: Duration) {
     } else {
         (INTERVAL, SUPERSEDED)
     };
-    let (mut is_busy, mut expired) = (false, None);
+
+    let job = hub.jobs().register("retention");
+    let mut pause = interval;
     if expires {
         let _ = tokio::time::timeout(interval, follow::ready(&hub)).await;
-    } else {
-        tokio::time::sleep(interval).await;
+        pause = Duration::ZERO;
     }
+
+    loop {
+        let run = job.due(pause).await;
+        let expired = Expired::at(&hub, hub.now(), (age, unsent)).await;
+        let result = delete_old_items(&hub, expired, interval, superseded).await;
+        if let Err(error) = &result {
+            tracing::error!(%error, "cannot delete old items. The node tries again later");
+        }
+        run.finish(&result);
+        pause = interval;
+    }
+}
+
+/// Deletes the `expired` messages, and the facts that were superseded more than `superseded` ago.
+async fn delete_old_items(
+    hub: &Hub,
+    expired: Option<Expired>,
+    interval: Duration,
+    superseded: Duration,
+) -> Result<()> {
     loop {
         let now = hub.now();
-        if !is_busy {
-            expired = Expired::at(&hub, now, (age, unsent)).await;
-        }
         // The steps take turns, so that a long one does not delay the others.
         let step = hub.read(move |view| {
             let store = view.store;
@@ -47,11 +65,11 @@ pub(super) async fn run(hub: Hub, age: Duration, unsent: Duration) {
             let more = expired.map_or(Ok(false), |expired| expired.delete(store, BATCH))?;
             Ok(more | compact(store, before(now, superseded), SEARCHED)?)
         });
-        is_busy = step.await.unwrap_or_else(|error| {
-            tracing::error!(%error, "cannot delete old items. The node tries again later");
-            false
-        });
-        tokio::time::sleep(if is_busy { PAUSE } else { interval }).await;
+        let has_more = step.await?;
+        if !has_more {
+            return Ok(());
+        }
+        tokio::time::sleep(PAUSE).await;
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::certificate::{self, Identity};
 use hongyan_config::Config;
+use hongyan_hub::jobs::PeriodicJob;
 use hongyan_hub::metrics::Metrics;
 use parking_lot::RwLock;
 use rustls::{ServerConfig, sign::SingleCertAndKey};
@@ -59,23 +60,29 @@ impl Tls {
     }
 
     /// Loads a changed certificate for new connections: regularly, and when the configuration was reloaded. Never returns.
-    pub async fn watch(mut self, mut reloaded: watch::Receiver<Config>) {
+    pub async fn watch(mut self, job: PeriodicJob, mut reloaded: watch::Receiver<Config>) {
         let mut reported = None;
         // The configuration may have been reloaded while the node was starting.
         reloaded.mark_changed();
+        let mut pause = INTERVAL;
         loop {
-            tokio::select! {
-                () = tokio::time::sleep(INTERVAL) => {}
+            let run = tokio::select! {
+                run = job.due(pause) => run,
                 Ok(()) = reloaded.changed() => {
                     reported = None;
                     let config = reloaded.borrow_and_update();
                     if let Some(files) = config.tls_files().filter(|_| !self.uses_acme && config.tls.domains.is_empty()) {
                         (self.certificate, self.key) = files;
                     }
+                    pause = Duration::ZERO;
+                    continue;
                 }
-            }
+            };
+            pause = INTERVAL;
+
             let tls = self.clone();
             let Ok(result) = tokio::task::spawn_blocking(move || tls.renew()).await else { continue };
+            run.finish(&result);
             let error = result.err().map(|error| format!("{error:#}"));
             if let Some(error) = error.as_deref().filter(|_| error != reported) {
                 tracing::error!(error, "cannot load the new TLS certificate. The previous one stays in use");

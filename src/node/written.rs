@@ -53,9 +53,11 @@ impl Written {
 
     /// Keeps the record up to date. Never returns.
     pub async fn run(self: Arc<Self>, hub: Hub) {
+        let job = hub.jobs().register("written_items");
         loop {
-            tokio::time::sleep(INTERVAL).await;
+            let run = job.due(INTERVAL).await;
             self.save(&hub).await;
+            run.succeed();
         }
     }
 }

@@ -198,14 +198,21 @@ impl Audit {
         } else {
             (self.retention / 10).clamp(PAUSES[0], PAUSES[1])
         };
+        let job = self.hub.jobs().register("audit_expiry");
         loop {
-            tokio::time::sleep(pause).await;
+            let run = job.due(pause).await;
             follow::ready(&self.hub).await;
             let is_first =
                 self.hub.workers().await.is_some_and(|nodes| nodes.iter().min() == Some(&self.hub.node()));
-            if is_first && let Err(error) = self.delete_expired().await {
+            if !is_first || self.retention.is_zero() {
+                continue;
+            }
+
+            let result = self.delete_expired().await;
+            if let Err(error) = &result {
                 tracing::warn!(%error, "cannot delete the expired entries of the audit log. The node tries again");
             }
+            run.finish(&result);
         }
     }
 

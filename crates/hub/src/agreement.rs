@@ -154,7 +154,10 @@ impl Agreement {
         let mut horizon = Horizon::default();
         let recorded = self.hub.read(agreement::recorded).await.unwrap_or_default();
         self.lacks.lock().extend(recorded.into_iter().map(|(peer, (_, at))| (peer, at)));
+        let job = self.hub.jobs().register("compare_logs");
+        let mut pause = Duration::ZERO;
         loop {
+            let run = job.due(pause).await;
             let mut cost = Duration::ZERO;
             let has_started = self.hub.is_ready() || self.hub.is_suspended();
             for (id, link) in self.calls.links().into_iter().filter(|_| has_started) {
@@ -180,7 +183,8 @@ impl Agreement {
             if let Some(agreed) = self.agreed(&peers).await {
                 self.hub.readers().agree(agreed);
             }
-            sleep(cost.saturating_mul(PAUSE_FACTOR).clamp(MIN_PAUSE, MAX_PAUSE)).await;
+            run.succeed();
+            pause = cost.saturating_mul(PAUSE_FACTOR).clamp(MIN_PAUSE, MAX_PAUSE);
         }
     }
 
@@ -255,6 +259,8 @@ impl Agreement {
     }
 
     async fn collect_findings(&self) {
+        let job = self.hub.jobs().register("peer_differences");
+        let mut run = job.due(Duration::ZERO).await;
         loop {
             let ask = |node| async move {
                 let answer = self.calls.call::<_, Findings>(node, FINDINGS, &(), INTERVAL).await;
@@ -267,7 +273,8 @@ impl Agreement {
             }
             let own = self.own();
             self.hub.metrics().differences.set(own.lacks.len().max(own.has_gap.into()));
-            sleep(INTERVAL).await;
+            run.succeed();
+            run = job.due(INTERVAL).await;
         }
     }
 
@@ -286,19 +293,23 @@ impl Agreement {
     }
 
     async fn repeat_lost_recalls(&self) {
+        let job = self.hub.jobs().register("lost_recalls");
         let mut checked = 0;
         loop {
             let end = self.hub.end();
-            sleep(INTERVAL).await;
+            let run = job.due(INTERVAL).await;
             if end == checked || !self.hub.is_ready() || !self.hub.catch_up().await {
                 continue;
             }
-            match self.hub.read(move |view| agreement::lost_recalls(view, end)).await {
+
+            let result = self.hub.read(move |view| agreement::lost_recalls(view, end)).await;
+            match &result {
                 Ok(recalls) if recalls.is_empty() => checked = end,
                 // The next round finds those that were refused.
-                Ok(recalls) => drop(self.hub.call_all(recalls).await),
+                Ok(recalls) => drop(self.hub.call_all(recalls.clone()).await),
                 Err(_) => {}
             }
+            run.finish(&result);
         }
     }
 }

@@ -15,6 +15,7 @@ mod contacts;
 mod driver;
 pub mod follow;
 pub mod imported;
+pub mod jobs;
 pub mod metrics;
 mod observers;
 pub mod peer_calls;

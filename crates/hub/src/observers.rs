@@ -2,6 +2,7 @@
 
 use super::{Hub, Job};
 use crate::follow::Readers;
+use crate::jobs::Jobs;
 use hongyan_core::{
     log::Vector,
     model::{NodeId, UserId, UserKey},
@@ -32,6 +33,7 @@ pub(crate) type Inspect = Box<dyn FnOnce(&Replica) + Send>;
 pub(super) struct Observers {
     node: NodeId,
     pub readers: Readers,
+    jobs: Jobs,
     pub contacts: crate::contacts::Shared,
     pub is_suspended: AtomicBool,
     pub may_lack_erasures: AtomicBool,
@@ -46,6 +48,7 @@ impl Observers {
         Self {
             node,
             readers,
+            jobs: Jobs::default(),
             contacts: crate::contacts::Shared::new(),
             is_suspended: AtomicBool::new(false),
             may_lack_erasures: AtomicBool::new(false),
@@ -74,6 +77,31 @@ impl Hub {
     #[must_use]
     pub fn readers(&self) -> &Readers {
         &self.inner.observers.readers
+    }
+
+    /// The periodic jobs of this node.
+    #[must_use]
+    pub fn jobs(&self) -> &Jobs {
+        &self.inner.observers.jobs
+    }
+
+    /// What this node has stored, and a name for each of its parts that has unfinished work. `None` if the driver has ended.
+    pub async fn progress(&self) -> Option<(Vector, Vec<String>)> {
+        let (end, is_idle) = self.inspect(|replica| (replica.position(), replica.is_idle())).await?;
+
+        let mut pending = Vec::new();
+        if !self.is_ready() {
+            pending.push("start".to_owned());
+        }
+        if !is_idle {
+            pending.push("writes".to_owned());
+        }
+        pending.extend(self.inner.watchers.behind().iter().map(|tables| format!("watcher of {tables:?}")));
+        pending.extend(self.readers().behind(end.seq).iter().map(|name| format!("reader {name}")));
+        let running = self.jobs().status().into_iter().filter(|job| job.running);
+        pending.extend(running.map(|job| format!("job {}", job.name)));
+
+        Some((Vector::clone(&end.vector), pending))
     }
 
     /// The owner of each user, in the same order. `None` if the driver has ended. Ask for at most a few thousand at a time.

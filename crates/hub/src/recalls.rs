@@ -74,19 +74,22 @@ pub fn answer(hub: &Hub, calls: &PeerCalls) {
 
 /// Repeats the recalls of peers while this node refuses messages. Never returns.
 pub async fn run(hub: Hub, calls: PeerCalls) {
+    let job = hub.jobs().register("recalls_while_full");
     let mut positions = BTreeMap::new();
+    let mut pause = Duration::ZERO;
     loop {
+        let run = job.due(pause).await;
         let is_full = hub.metrics().store_refuses.get() > 0 && hub.is_ready();
         let peers = if is_full { calls.linked() } else { Vec::new() };
         positions.retain(|peer, _| peers.contains(peer));
-        let mut pause = PAUSE;
+        pause = PAUSE;
         for peer in peers {
             if let Some((upto, more)) = repeat(&hub, &calls, peer, positions.get(&peer).copied()).await {
                 positions.insert(peer, upto);
                 pause = if more { SHORT_PAUSE } else { pause };
             }
         }
-        tokio::time::sleep(pause).await;
+        run.succeed();
     }
 }
 

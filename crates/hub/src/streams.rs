@@ -85,8 +85,10 @@ pub async fn end_abandoned(hub: &Hub, all: bool) {
 
 /// Ends abandoned streams. Never returns.
 pub async fn run(hub: Hub) {
+    let job = hub.jobs().register("abandoned_streams");
     loop {
-        tokio::time::sleep(EVERY).await;
+        let run = job.due(EVERY).await;
         end_abandoned(&hub, false).await;
+        run.succeed();
     }
 }

@@ -11,7 +11,10 @@ use parking_lot::Mutex;
 use std::{
     collections::{BTreeMap, BTreeSet},
     fmt::Display,
-    sync::Arc,
+    sync::{
+        Arc, Weak,
+        atomic::{AtomicBool, Ordering},
+    },
     time::Duration,
 };
 use tokio::{sync::broadcast, time::Instant};
@@ -79,11 +82,22 @@ pub struct Watch {
     /// The changes that have arrived, and when they are returned.
     pending: Option<(Changed, Instant)>,
     warnings: Throttle,
+    activity: Arc<Activity>,
+}
+
+/// Whether a [`Watch`] has changes that its feature has not applied yet.
+struct Activity {
+    tables: Vec<Table>,
+    is_behind: AtomicBool,
 }
 
 impl Watch {
     fn new(watchers: &Watchers, tables: &[Table], delay: Duration) -> Self {
+        let activity = Arc::new(Activity { tables: tables.to_vec(), is_behind: AtomicBool::new(true) });
+        watchers.activities.lock().push(Arc::downgrade(&activity));
+
         Self {
+            activity,
             tables: tables.iter().map(|table| (*table, watchers.subscribe(Watched::Table(*table)))).collect(),
             delay,
             pending: Some((Changed::All, Instant::now() + delay)),
@@ -94,11 +108,14 @@ impl Watch {
     /// Waits for changes. Cancelling it loses none.
     pub async fn next(&mut self) -> Changed {
         if self.pending.is_none() {
+            self.activity.is_behind.store(false, Ordering::Relaxed);
             let first = self
                 .tables
                 .iter_mut()
                 .map(|(table, changes)| changes.next().map(|change| (*table, change)).boxed());
             let ((table, change), ..) = select_all(first).await;
+            self.activity.is_behind.store(true, Ordering::Relaxed);
+
             let mut changed = Changed::Records(BTreeSet::new());
             changed.add(table, change);
             self.pending = Some((changed, Instant::now() + self.delay));
@@ -137,11 +154,30 @@ enum Watched {
 
 /// The subscriptions of a node.
 #[derive(Clone, Default)]
-pub(super) struct Watchers(Arc<Mutex<BTreeMap<Watched, broadcast::Sender<Change>>>>);
+pub(super) struct Watchers {
+    senders: Arc<Mutex<BTreeMap<Watched, broadcast::Sender<Change>>>>,
+    activities: Arc<Mutex<Vec<Weak<Activity>>>>,
+}
 
 impl Watchers {
     fn subscribe(&self, what: Watched) -> Changes {
-        Changes(self.0.lock().entry(what).or_insert_with(|| broadcast::Sender::new(WAITING)).subscribe())
+        Changes(
+            self.senders.lock().entry(what).or_insert_with(|| broadcast::Sender::new(WAITING)).subscribe(),
+        )
+    }
+
+    /// The tables of each [`Watch`] that is behind.
+    pub fn behind(&self) -> Vec<Vec<Table>> {
+        // A change is first in the queue of its table, and then in the hands of each watcher.
+        let is_queued = |table: &Table| {
+            self.senders.lock().get(&Watched::Table(*table)).is_some_and(|sender| !sender.is_empty())
+        };
+        let activities: Vec<_> = self.activities.lock().iter().filter_map(Weak::upgrade).collect();
+        activities
+            .iter()
+            .filter(|watch| watch.tables.iter().any(is_queued) || watch.is_behind.load(Ordering::Relaxed))
+            .map(|watch| watch.tables.clone())
+            .collect()
     }
 
     /// Announces the records, registrations and read marks of groups among items that were stored.
@@ -165,7 +201,7 @@ impl Watchers {
     }
 
     fn announce(&self, what: Watched, owner: &UserKey, name: Arc<str>) {
-        if let Some(sender) = self.0.lock().get(&what) {
+        if let Some(sender) = self.senders.lock().get(&what) {
             // An error means that nobody watches any more.
             let _ = sender.send(Change::Record(owner.clone(), name));
         }

@@ -129,7 +129,19 @@ impl Acme {
         let mut attempts = Attempts::load(&stored, &self.request, now());
         // When the authority suggests to renew, and when to ask it again.
         let (mut suggested, mut ask_at) = (None, 0);
+        let job = self.hub.jobs().register("acme");
+        let mut pause = Duration::ZERO;
         loop {
+            let run = tokio::select! {
+                run = job.due(pause) => run,
+                Ok(()) = reloaded.changed() => {
+                    attempts.hurry();
+                    ask_at = 0;
+                    pause = Duration::ZERO;
+                    continue;
+                }
+            };
+
             let issued = blocking(&self, |this| anyhow::Ok(this.issued(&this.config.acme_certificate())))
                 .await
                 .unwrap_or_default();
@@ -149,14 +161,10 @@ impl Acme {
                 if self.attempt(&mut attempts, issued.as_ref()).await {
                     (suggested, ask_at) = (None, 0);
                 }
-                continue;
-            }
-            tokio::select! {
-                () = tokio::time::sleep(Duration::from_secs(next.saturating_sub(now()).clamp(1, MAX_SLEEP))) => {}
-                Ok(()) = reloaded.changed() => {
-                    attempts.hurry();
-                    ask_at = 0;
-                }
+                run.finish(&attempts.error.as_ref().map_or(Ok(()), Err));
+                pause = Duration::ZERO;
+            } else {
+                pause = Duration::from_secs(next.saturating_sub(now()).clamp(1, MAX_SLEEP));
             }
         }
     }

@@ -230,22 +230,25 @@ impl Membership {
 
     /// Writes the roster, and renews the authority and this node's certificate. Never returns.
     async fn keep_files(&self, mesh: &MeshHandle) {
+        let Services { hub, calls, .. } = &*self.parts.services;
+        let job = hub.jobs().register("node_certificates");
         let mut last = None;
         let mut due = Instant::now();
+        let mut pause = Duration::ZERO;
         loop {
-            let state =
-                Some((self.roster(), self.parts.services.calls.links(), self.parts.services.hub.is_ready()));
-            if last != state || Instant::now() >= due {
-                last = state;
-                let failure = self
-                    .update_files(mesh)
-                    .await
-                    .err()
-                    .map(|error| format!("{} {error:#}", self.parts.config.node));
-                due = Instant::now() + if failure.is_some() { TIMEOUT } else { FILES_INTERVAL };
-                *self.failure.lock() = failure;
+            let run = job.due(pause).await;
+            pause = INTERVAL;
+            let state = Some((self.roster(), calls.links(), hub.is_ready()));
+            if last == state && Instant::now() < due && !run.is_requested() {
+                continue;
             }
-            tokio::time::sleep(INTERVAL).await;
+            last = state;
+
+            let result = self.update_files(mesh).await;
+            due = Instant::now() + if result.is_ok() { FILES_INTERVAL } else { TIMEOUT };
+            *self.failure.lock() =
+                result.as_ref().err().map(|error| format!("{} {error:#}", self.parts.config.node));
+            run.finish(&result);
         }
     }
 

@@ -27,6 +27,10 @@ pub(in crate::node) struct Backups {
 }
 
 impl Backups {
+    pub(super) fn hub(&self) -> &hongyan_hub::Hub {
+        &self.services.hub
+    }
+
     pub(super) fn new(
         config: &Config,
         services: &Arc<Services>,

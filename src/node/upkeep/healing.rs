@@ -149,8 +149,9 @@ impl Healing {
     /// Never returns.
     pub async fn run(self: Arc<Self>) {
         let (node, mut was_refilling) = (&self.config.node, true);
+        let job = self.services.hub.jobs().register("healing");
         loop {
-            sleep(INTERVAL).await;
+            let run = job.due(INTERVAL).await;
             let is_refilling = refill::is_refilling(&self.config);
             if std::mem::replace(&mut was_refilling, is_refilling) && !is_refilling {
                 // An operator may have deleted the old store.
@@ -170,7 +171,8 @@ impl Healing {
                     .err()
                     .map(|why| format!("{node} cannot replace its store with that of a peer: {why:#}"))
             };
-            *self.obstacle.lock() = obstacle;
+            self.obstacle.lock().clone_from(&obstacle);
+            run.finish(&obstacle.map_or(Ok(()), Err));
         }
     }
 

@@ -125,24 +125,31 @@ impl Schedule {
     }
 
     async fn back_up_when_due(self: &Arc<Self>) {
+        let job = self.backups.hub().jobs().register("backup");
+        let mut pause = Duration::ZERO;
         let mut retry = RETRY[0];
         loop {
-            let pause =
+            let run = job.due(pause).await;
+            pause =
                 if self.backups.has_started() { LIST_EVERY.min(self.every() / 4).max(TICK) } else { TICK };
-            let failure = self.attempt().await.err().map(|error| format!("{error:#}"));
+
+            let result = self.attempt(run.is_requested()).await;
+            let failure = result.as_ref().err().map(|error| format!("{error:#}"));
             self.known.lock().failure.clone_from(&failure);
+            run.finish(&result);
+
             if let Some(error) = failure {
                 tracing::error!(error, "a scheduled backup has failed. The node tries again");
-                sleep(retry.min(self.every())).await;
+                pause = retry.min(self.every());
                 retry = RETRY[1].min(2 * retry);
             } else {
                 retry = RETRY[0];
-                sleep(pause).await;
             }
         }
     }
 
-    async fn attempt(self: &Arc<Self>) -> anyhow::Result<()> {
+    /// Lists the backups, and writes one if that is due or requested.
+    async fn attempt(self: &Arc<Self>, is_requested: bool) -> anyhow::Result<()> {
         self.backups.store()?;
         let series = blocking(self, |this| this.series()).await?;
         let state = (self.clone(), series.clone());
@@ -152,7 +159,7 @@ impl Schedule {
             .lock()
             .newest()
             .is_none_or(|newest| newest.at.abs_diff(now()) >= self.every().as_secs());
-        if !is_due || !self.backups.has_started() {
+        if !(is_due || is_requested) || !self.backups.has_started() {
             return Ok(());
         }
         // Deletes only unfinished backups. Old ones are deleted after a new backup has succeeded.

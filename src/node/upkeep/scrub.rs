@@ -349,19 +349,27 @@ impl Scrub {
         let at_most_every = |time: Duration| if every.is_zero() { time } else { time.min(every).max(TICK) };
         let (pace, _stop) = Pace::guarded(SCRUB_PAUSE_FACTOR);
         let state = (self.clone(), pace);
-        sleep(at_most_every(START_DELAY)).await;
+
+        let job = self.services.hub.jobs().register("scrub");
+        let mut pause = at_most_every(START_DELAY);
         loop {
+            let run = job.due(pause).await;
+            pause = at_most_every(AGAIN);
+
             let Record { finished, reached, failed_read, .. } = self.record.lock().clone();
             let is_old = reached.is_some() || finished.is_none_or(|at| at.abs_diff(now()) >= every.as_secs());
-            if is_old && !every.is_zero() || failed_read.is_some() {
-                let scrub = blocking(&state, |(this, pace)| this.scrub(Tables::Remaining, &pace));
-                if let Err(error) = scrub.await {
-                    tracing::error!(%error, "cannot check the store for damage. The node tries again");
-                    *self.failure.lock() = Some(error.to_string());
-                    self.metrics.damaged.set(self.damage().len().max(1));
-                }
+            let is_due = is_old && !every.is_zero() || failed_read.is_some();
+            if !is_due && !run.is_requested() {
+                continue;
             }
-            sleep(at_most_every(AGAIN)).await;
+
+            let result = blocking(&state, |(this, pace)| this.scrub(Tables::Remaining, &pace)).await;
+            if let Err(error) = &result {
+                tracing::error!(%error, "cannot check the store for damage. The node tries again");
+                *self.failure.lock() = Some(error.to_string());
+                self.metrics.damaged.set(self.damage().len().max(1));
+            }
+            run.finish(&result);
         }
     }
 }

@@ -171,8 +171,9 @@ impl Files {
 
     pub(super) async fn expire_regularly(&self) {
         let lifetimes = self.lifetimes();
+        let job = self.hub.jobs().register("file_expiry");
         loop {
-            tokio::time::sleep(lifetimes.interval()).await;
+            let run = job.due(lifetimes.interval()).await;
             self.blocks.retain(|_, age| age < self.config.upload_timeout);
             self.index.lock().forget_rates(self.now());
             if self.wait_for_index().await.is_err() {
@@ -187,12 +188,16 @@ impl Files {
                 State::Uploading => self.has_ended(entry.state, entry.at, entry.kept),
                 State::Complete | State::Deleted => removes(entry.state, entry.at, entry.kept),
             });
-            let expire = |id: FileId| async move {
-                if let Err(error) = self.expire(id).await {
+
+            let mut result = Ok(());
+            let mut deletions = stream::iter(ids).map(|id| self.expire(id)).buffer_unordered(PARALLEL);
+            while let Some(deleted) = deletions.next().await {
+                if let Err(error) = deleted {
                     tracing::debug!(%error, "cannot delete an expired file");
+                    result = Err(error);
                 }
-            };
-            stream::iter(ids).for_each_concurrent(PARALLEL, expire).await;
+            }
+            run.finish(&result);
         }
     }
 

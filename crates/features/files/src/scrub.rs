@@ -83,6 +83,8 @@ impl Files {
     pub(super) async fn reread_damaged(&self) {
         // The sender outlives this call.
         let _ = self.loaded.subscribe().wait_for(|is_loaded| *is_loaded).await;
+        let job = self.hub.jobs().register("damaged_files");
+        let mut run = job.due(Duration::ZERO).await;
         loop {
             for (id, stamp) in self.scrub.damaged() {
                 let record = self.copies.keeper.lock().record(id.0);
@@ -94,7 +96,8 @@ impl Files {
                     self.tell(Input::Changed(id.0));
                 }
             }
-            sleep(AGAIN).await;
+            run.succeed();
+            run = job.due(AGAIN).await;
         }
     }
 }

@@ -195,6 +195,12 @@ impl Push {
         tokio::join!(self.registered.run(&self.hub), self.ended.run(&self.hub), read);
     }
 
+    /// Whether no notification is waiting or on its way.
+    #[must_use]
+    pub fn is_idle(&self) -> bool {
+        self.tasks.is_empty()
+    }
+
     /// Sends the waiting notifications before a shutdown. Waits at most two seconds.
     pub async fn flush(&self) {
         self.flushing.cancel();

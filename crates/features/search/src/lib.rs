@@ -47,6 +47,8 @@ pub struct Search {
     /// Held during each step of the background work, and during a purge.
     indexer: Mutex<Indexer>,
     signals: Arc<pace::Signals>,
+    /// The end of the log and the number of discarded parts, when the background work last had nothing left to do.
+    done: Mutex<Option<(Seq, u64)>>,
 }
 
 impl Searcher for Search {
@@ -89,6 +91,7 @@ impl Search {
             indexer: Mutex::new(Indexer::new(&index, pace, config.retention.purge)),
             index,
             signals,
+            done: Mutex::default(),
         })
     }
 
@@ -148,36 +151,60 @@ impl Search {
         Ok(damaged)
     }
 
+    /// Whether the background work has seen the whole log, and has nothing left to do.
+    #[must_use]
+    pub fn is_current(&self) -> bool {
+        !self.enabled || *self.done.lock() == Some(self.state())
+    }
+
+    fn state(&self) -> (Seq, u64) {
+        (self.hub.end(), self.index.discarded())
+    }
+
     /// Keeps the index up to date. Never returns.
     pub async fn run(self: Arc<Self>) {
         let _running = self.signals.run();
-        let (mut done, mut has_failed) = (None, false);
+        let job = self.hub.jobs().register("search_index");
+        let mut pause = Duration::ZERO;
         loop {
-            let (now, state) = (self.hub.now(), (self.hub.end(), self.index.discarded()));
-            let is_due = done != Some(state) || self.indexer.try_lock().is_some_and(|of| of.is_due(now));
-            if !is_due {
-                tokio::time::sleep(CHECK).await;
+            let run = job.due(pause).await;
+            let state = self.state();
+            let has_timed_work = || self.indexer.try_lock().is_some_and(|of| of.is_due(self.hub.now()));
+            if *self.done.lock() == Some(state) && !has_timed_work() {
+                pause = CHECK;
                 continue;
             }
+
+            *self.done.lock() = None;
+            let result = self.catch_up().await;
+            match &result {
+                Ok(state) => {
+                    *self.done.lock() = Some(*state);
+                    pause = CHECK;
+                }
+                Err(error) => {
+                    if job.status().error.is_none() {
+                        tracing::warn!(%error, "cannot update the search index. The node tries again");
+                    }
+                    pause = RETRY;
+                }
+            }
+            run.finish(&result);
+        }
+    }
+
+    /// Works in steps until nothing is left to do. Returns the [state](Self::state) before the last step.
+    async fn catch_up(self: &Arc<Self>) -> anyhow::Result<(Seq, u64)> {
+        loop {
+            let state = self.state();
             let this = self.clone();
             let step = self.hub.read(move |view| {
                 this.load(view)?;
                 Ok(if this.enabled { this.step(view) } else { Ok(false) })
             });
-            match step.await.unwrap_or_else(|error| Err(error.into())) {
-                Ok(false) if !self.enabled => std::future::pending::<()>().await,
-                Ok(true) => (done, has_failed) = (None, false),
-                Ok(false) => {
-                    (done, has_failed) = (Some(state), false);
-                    tokio::time::sleep(CHECK).await;
-                }
-                Err(error) => {
-                    if !std::mem::replace(&mut has_failed, true) {
-                        tracing::warn!(%error, "cannot update the search index. The node tries again");
-                    }
-                    done = None;
-                    tokio::time::sleep(RETRY).await;
-                }
+            let has_more = step.await??;
+            if !has_more {
+                return Ok(state);
             }
         }
     }

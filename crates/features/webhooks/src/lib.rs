@@ -130,6 +130,12 @@ impl Webhooks {
         );
     }
 
+    /// Whether no event is waiting or on its way. Those that are set aside do not count.
+    #[must_use]
+    pub fn is_idle(&self) -> bool {
+        self.sessions.is_reported() && self.all().iter().all(|endpoint| endpoint.waiting() == 0)
+    }
+
     /// Waits until the events in memory are sent, and other nodes know that the sessions have ended. For a shutdown.
     pub async fn finish(&self, deadline: Instant) {
         let deadline = deadline.min(Instant::now() + LAST_EVENTS);

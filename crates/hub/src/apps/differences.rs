@@ -3,7 +3,10 @@
 //! Nodes exchange hashes, and only a single one while their apps are the same.
 
 use super::cluster::ClusterApps;
-use crate::peer_calls::{PeerCalls, Service};
+use crate::{
+    jobs::PeriodicJob,
+    peer_calls::{PeerCalls, Service},
+};
 use futures_util::future::join_all;
 use hongyan_config as config;
 use hongyan_core::model::NodeId;
@@ -87,10 +90,11 @@ impl Differences {
     }
 
     /// Compares the apps every two seconds. Never returns.
-    pub async fn run(self: Arc<Self>) {
+    pub async fn run(self: Arc<Self>, job: PeriodicJob) {
         loop {
-            tokio::time::sleep(INTERVAL).await;
+            let run = job.due(INTERVAL).await;
             self.compare().await;
+            run.succeed();
         }
     }
 

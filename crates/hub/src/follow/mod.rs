@@ -184,7 +184,7 @@ async fn read(hub: &Hub, reader: &Arc<Reader>, pause: Duration, batches: mpsc::S
             Some((id, items)) => permit.send(Batch { items, positions, ticket: Ticket(reader.clone(), id) }),
             None => reader.progress.notify_one(),
         }
-        reader.set_read(next.is_none_or(|wait| !wait.is_zero()).then_some(end.seq));
+        reader.set_read(end.seq, next);
         match next {
             Some(Duration::ZERO) => {}
             Some(wait) => sleep(wait.clamp(pause, CHECK.max(pause))).await,

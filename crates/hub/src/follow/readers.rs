@@ -38,13 +38,22 @@ pub(super) struct Reader {
     pub progress: Notify,
     /// Up to this position of the log, all items that are due were handed out.
     read: AtomicU64,
+    /// Whether the log has items that are not due yet.
+    is_delayed: AtomicBool,
     gaps: AtomicU64,
 }
 
 impl Reader {
-    /// `None`: more items are due.
-    pub fn set_read(&self, seq: Option<Seq>) {
-        self.read.store(seq.unwrap_or_default(), Ordering::Relaxed);
+    /// Records a read of the log, which ended at `end`. `next`: the time until further items are due, if there are any.
+    pub fn set_read(&self, end: Seq, next: Option<Duration>) {
+        self.is_delayed.store(next.is_some(), Ordering::Relaxed);
+        self.read.store(if next == Some(Duration::ZERO) { 0 } else { end }, Ordering::Release);
+    }
+
+    fn has_handled(&self, end: Seq) -> bool {
+        self.read.load(Ordering::Acquire) >= end
+            && !self.is_delayed.load(Ordering::Relaxed)
+            && self.follower.lock().waiting_since().is_none()
     }
 
     /// Stores a position, unless it may pass over a gap. The events of the items in the gap would then never be sent.
@@ -124,6 +133,15 @@ impl Readers {
         self.all().into_iter().map(status).collect()
     }
 
+    /// The names of the readers that have not handled all items up to `end`.
+    pub(crate) fn behind(&self, end: Seq) -> Vec<Arc<str>> {
+        self.all()
+            .iter()
+            .filter(|reader| !reader.has_handled(end))
+            .map(|reader| reader.name.clone())
+            .collect()
+    }
+
     /// Ends all readers for a shutdown, and stores their positions. Consumers that finish in time do not get an item twice.
     ///
     /// `settle` lets the consumers end the requests that are then still in progress.
@@ -184,6 +202,7 @@ impl Readers {
             follower: Mutex::new(follower),
             progress: Notify::new(),
             read: AtomicU64::new(0),
+            is_delayed: AtomicBool::new(false),
             gaps: AtomicU64::new(0),
         });
         let mut running = self.running.lock();

@@ -189,12 +189,14 @@ impl SignIn {
 
     /// Drops old offers, and the records of tokens that no device has collected. Never returns.
     pub async fn sweep_offers(self: Arc<Self>) {
+        let job = self.hub.jobs().register("device_offers");
         loop {
-            tokio::time::sleep(SWEEP).await;
+            let run = job.due(SWEEP).await;
             let uncollected = self.adding.offers.lock().sweep(self.hub.now());
             for added in uncollected {
                 self.forget(&added.user, added.issued).await;
             }
+            run.succeed();
         }
     }
 

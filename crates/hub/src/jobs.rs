@@ -1,0 +1,255 @@
+//! The registry of a node's periodic jobs, such as the scrub and backups.
+//!
+//! A job is a loop that calls [`PeriodicJob::due`], works, and reports the result to the [`Run`]. The registry knows when each job has
+//! last succeeded and failed, and when it runs next. Through it, a job can be held, or run at once.
+//!
+//! Invariant: a job that is held starts only on request. Holds and results are in memory, so a restart ends them.
+
+use hongyan_core::model::Timestamp;
+use parking_lot::Mutex;
+use serde::Serialize;
+use std::{collections::BTreeMap, fmt::Display, sync::Arc, time::Duration};
+use tokio::sync::watch;
+
+/// The periodic jobs of a node.
+#[derive(Default)]
+pub struct Jobs(Mutex<BTreeMap<&'static str, PeriodicJob>>);
+
+impl Jobs {
+    /// The job with this name. A task that starts again after a panic gets the same one.
+    pub fn register(&self, name: &'static str) -> PeriodicJob {
+        let new = || PeriodicJob(Arc::new(watch::Sender::new(JobStatus { name, ..JobStatus::default() })));
+        self.0.lock().entry(name).or_insert_with(new).clone()
+    }
+
+    /// `None` if this node does not have the job, for example because it is turned off.
+    pub fn get(&self, name: &str) -> Option<PeriodicJob> {
+        self.0.lock().get(name).cloned()
+    }
+
+    /// All jobs, sorted by name.
+    pub fn status(&self) -> Vec<JobStatus> {
+        self.0.lock().values().map(PeriodicJob::status).collect()
+    }
+}
+
+/// The state of a job. Times are in milliseconds since 1970.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct JobStatus {
+    /// Its name.
+    pub name: &'static str,
+    /// Whether it is working now.
+    pub running: bool,
+    /// Whether it starts only on request.
+    pub held: bool,
+    /// When it has last succeeded since the start of the node.
+    pub last_success: Option<u64>,
+    /// When it has last failed.
+    pub last_failure: Option<u64>,
+    /// Why it has failed. `None` again after a success.
+    pub error: Option<String>,
+    /// When it next looks for work. `None` while it runs, or if it has no schedule.
+    pub next_run: Option<u64>,
+    /// The number of requests for a run.
+    #[serde(skip)]
+    requested: u64,
+    /// The number of requests that were made before the last completed run began.
+    #[serde(skip)]
+    served: u64,
+}
+
+impl JobStatus {
+    const fn is_requested(&self) -> bool {
+        self.requested > self.served
+    }
+}
+
+/// The handle of a job. Clones refer to the same one.
+#[derive(Clone)]
+pub struct PeriodicJob(Arc<watch::Sender<JobStatus>>);
+
+impl PeriodicJob {
+    /// Waits until `pause` has passed and the job is not held, or until a run is requested. It is cancel safe.
+    pub async fn due(&self, pause: Duration) -> Run {
+        let next_run = crate::now().plus(u64::try_from(pause.as_micros()).unwrap_or(u64::MAX));
+        self.0.send_modify(|job| job.next_run = (next_run <= Timestamp::MAX).then(|| next_run.millis()));
+
+        // The result does not matter: both a request and the end of the pause end this wait.
+        let _ = tokio::time::timeout(pause, self.wait_for(JobStatus::is_requested)).await;
+
+        loop {
+            if let Some(run) = self.begin() {
+                return run;
+            }
+            self.wait_for(|job| !job.held || job.is_requested()).await;
+        }
+    }
+
+    /// `None` if the job is held. The test and the start are one step, so that no run begins after [`Self::hold`] has returned.
+    fn begin(&self) -> Option<Run> {
+        let mut run = None;
+        self.0.send_if_modified(|job| {
+            if job.held && !job.is_requested() {
+                return false;
+            }
+            job.running = true;
+            job.next_run = None;
+            run = Some(Run { job: self.clone(), serves: job.requested, is_requested: job.is_requested() });
+            true
+        });
+        run
+    }
+
+    /// Keeps the job from starting by itself, and waits for the end of the current run.
+    pub async fn hold(&self) {
+        self.0.send_modify(|job| job.held = true);
+        self.wait_for(|job| !job.running).await;
+    }
+
+    /// Ends a hold. A run that has become due in the meantime starts at once.
+    pub fn release(&self) {
+        self.0.send_modify(|job| job.held = false);
+    }
+
+    /// Runs the job, even if it is held, and waits for the end of that run. A run that had already begun does not count.
+    pub async fn run_now(&self) {
+        let mut request = 0;
+        self.0.send_modify(|job| {
+            job.requested += 1;
+            request = job.requested;
+        });
+        self.wait_for(|job| job.served >= request).await;
+    }
+
+    /// Its current state.
+    #[must_use]
+    pub fn status(&self) -> JobStatus {
+        self.0.borrow().clone()
+    }
+
+    async fn wait_for(&self, condition: impl FnMut(&JobStatus) -> bool) {
+        // This handle keeps the sender alive, so the wait cannot fail.
+        let _ = self.0.subscribe().wait_for(condition).await;
+    }
+}
+
+/// A run of a job. If it is dropped without [`Self::finish`], it has found nothing to do, and the job keeps its last result.
+#[must_use]
+pub struct Run {
+    job: PeriodicJob,
+    serves: u64,
+    is_requested: bool,
+}
+
+impl Run {
+    /// Whether somebody has asked for this run. A job with a schedule of its own then works even if that is not due.
+    #[must_use]
+    pub const fn is_requested(&self) -> bool {
+        self.is_requested
+    }
+
+    /// Ends the run with its result.
+    pub fn finish<T>(self, result: &Result<T, impl Display>) {
+        self.record(result.as_ref().err().map(|error| format!("{error:#}")));
+    }
+
+    /// Ends a run that cannot fail.
+    pub fn succeed(self) {
+        self.record(None);
+    }
+
+    fn record(self, error: Option<String>) {
+        let now = Some(crate::now().millis());
+        self.job.0.send_modify(|job| {
+            match error {
+                Some(_) => job.last_failure = now,
+                None => job.last_success = now,
+            }
+            job.error = error;
+        });
+    }
+}
+
+impl Drop for Run {
+    fn drop(&mut self) {
+        self.job.0.send_modify(|job| {
+            job.running = false;
+            job.served = self.serves;
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures_util::FutureExt as _;
+    use std::pin::pin;
+
+    const HOUR: Duration = Duration::from_secs(3_600);
+
+    #[tokio::test]
+    async fn a_job_keeps_its_last_success_and_its_last_error() {
+        let jobs = Jobs::default();
+        let job = jobs.register("backup");
+        job.due(Duration::ZERO).await.finish(&Err::<(), _>("no disk"));
+        assert_eq!(job.status().error.as_deref(), Some("no disk"));
+        assert_eq!(job.status().last_success, None);
+
+        drop(job.due(Duration::ZERO).await);
+        assert_eq!(job.status().error.as_deref(), Some("no disk"), "a run without work changes nothing");
+
+        jobs.register("backup").due(Duration::ZERO).await.succeed();
+        let [status] = &jobs.status()[..] else { panic!("a name has one job") };
+        assert_eq!(status.error, None);
+        assert!(status.last_failure.is_some());
+        assert!(status.last_success >= status.last_failure);
+    }
+
+    #[tokio::test]
+    async fn a_hold_waits_for_the_current_run_and_prevents_the_next() {
+        let job = Jobs::default().register("scrub");
+        let run = job.due(Duration::ZERO).await;
+        let mut hold = pin!(job.hold());
+        assert!(hold.as_mut().now_or_never().is_none());
+
+        run.succeed();
+        hold.await;
+        assert!(job.begin().is_none());
+
+        job.release();
+        assert!(!job.due(Duration::ZERO).await.is_requested());
+    }
+
+    #[tokio::test]
+    async fn a_request_starts_a_held_job_before_its_time() {
+        let job = Jobs::default().register("purge");
+        job.hold().await;
+        let mut due = pin!(job.due(HOUR));
+        assert!(due.as_mut().now_or_never().is_none());
+        assert!(job.status().next_run > Some(crate::now().millis()));
+
+        let mut request = pin!(job.run_now());
+        assert!(request.as_mut().now_or_never().is_none());
+        let run = due.await;
+        assert!(run.is_requested());
+        assert!(request.as_mut().now_or_never().is_none());
+
+        run.succeed();
+        request.await;
+        assert!(job.begin().is_none(), "it is still held");
+    }
+
+    #[tokio::test]
+    async fn a_run_that_began_before_a_request_does_not_serve_it() {
+        let job = Jobs::default().register("retention");
+        let earlier = job.due(Duration::ZERO).await;
+        let mut request = pin!(job.run_now());
+        assert!(request.as_mut().now_or_never().is_none());
+
+        earlier.succeed();
+        assert!(request.as_mut().now_or_never().is_none());
+
+        job.due(Duration::MAX).now_or_never().expect("it is requested").succeed();
+        request.await;
+    }
+}
