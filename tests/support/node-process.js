@@ -4,15 +4,12 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { until } from '../../sdk/js/test/support/clients.js';
+import { until } from './wait.js';
 
 /** The program under test. */
 export const binary = resolve(
   process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(import.meta.dirname, '../../target/debug/hongyan'),
 );
-
-/** Time for a start on a busy machine, ms. */
-const START_TIME = 60_000;
 
 /** The flags for settings such as `{ 'mesh.listen': … }`. */
 export const setFlags = (settings) => Object.entries(settings).flatMap(([key, value]) => ['--set', `${key}=${value}`]);
@@ -67,7 +64,8 @@ export class NodeProcess {
   /** Waits for a sign of the start, and returns it. Fails with the log if the process ends or takes too long. */
   async started(find) {
     let sign;
-    await until(async () => !this.running || (sign = await find()), 'the node has started', START_TIME).catch((error) =>
+    const hasStartedOrEnded = async () => !this.running || (sign = await find());
+    await until(hasStartedOrEnded, 'the node has started').catch((error) =>
       assert.fail(`${error.message}\n${this.log}`),
     );
     assert.ok(this.running, `the node has ended with the exit code ${this.process.exitCode}:\n${this.log}`);
