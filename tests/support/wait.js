@@ -47,3 +47,16 @@ export async function until(condition, what = String(condition)) {
     wait.abort();
   }
 }
+
+/**
+ * A condition for `until` that is true once all assertions of `check` pass: `until(passes(() => assert.equal(…)))`.
+ *
+ * @param {() => unknown} check
+ */
+export function passes(check) {
+  const condition = async () => {
+    await check();
+    return true;
+  };
+  return Object.assign(condition, { toString: () => String(check) });
+}
