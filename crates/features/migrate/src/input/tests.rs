@@ -241,6 +241,10 @@ fn two_stray_quotes_give_nobody_the_token_of_another_row() {
         "userId,name,token,city\nann,\"A,0123456789abcdef\nbo,B\",2,Rome\n",
         "userId\tname\ttoken\nann\t\"A\nbo\tB\"\t2\n",
         "userId\tname\tbio\nann\tA\t\"hi\nbo\tB\tbye\"\n",
+        "userId,name,token\nann,\"A,c2VjcmV0IQ==@a.example;b.example\nbo,B\",2\n",
+        "userId,name,token\n张三,\"A,0123456789abcdef\n李四,B\",2\n",
+        "userId,token,name\nann,1,\"A\nbo,0123456789abcdef,B\"\n",
+        "name,note,userId\nAnn,\"hi,ann\nBo,bye\",bo\n",
     ] {
         let (users, outcomes) = read(text, table(&rows::USERS, options()));
         assert_eq!(users, []);
@@ -254,6 +258,54 @@ fn two_stray_quotes_give_nobody_the_token_of_another_row() {
     let (users, _) =
         read("name,note,userId\nAnn,\"Welcome, all\nBe kind, please\",ann\n", table(&rows::USERS, options()));
     assert_eq!(users, [user("ann", "Ann")]);
+}
+
+#[test]
+fn two_stray_quotes_put_nobody_into_the_group_of_another_row() {
+    for rows in ["club,\"hi,ann\nteam,bye\",bo", "一班,\"hi,张三\n二班,bye\",李四"] {
+        let text = format!("groupId,notice,userId\n{rows}\n");
+        let (members, outcomes) = read(text, table(&rows::MEMBERS, options()));
+        assert!(members.is_empty(), "{rows}");
+        assert_failures(&outcomes, &[(2, "stray quotes")]);
+    }
+}
+
+#[test]
+fn prose_with_line_breaks_is_imported_from_any_column() {
+    let texts = [
+        "Designer, Berlin\nbo.chen@example.com",
+        "Sales, North\nwww.example.com/sales",
+        "Sales,North,www.example.com/sales\nCall me,bo.chen@example.com,any time",
+        "12 Main St\nSpringfield",
+        "欢迎新人,请看群规\n禁止广告,违者踢出",
+        "地址;电话;邮箱\n北京,010-5550100,上午\n欢迎来访",
+        "Dear all,\n\nthanks, and see you\nBo",
+    ];
+    for (text, separator) in texts.iter().flat_map(|text| [",", ";", "\t"].map(|separator| (text, separator)))
+    {
+        for position in 0..=3 {
+            let with_prose = |cells: [&str; 3], prose: &str| {
+                let mut cells = cells.to_vec();
+                cells.insert(position, prose);
+                cells.join(separator)
+            };
+            let quoted = format!("\"{text}\"");
+
+            let header = with_prose(["userId", "name", "token"], "bio");
+            let file = format!("{header}\n{}\n", with_prose(["bo", "Bo", "0123456789abcdef"], &quoted));
+            let (users, _) = read(&file, table(&rows::USERS, options()));
+            assert_eq!(users, [User { token: "0123456789abcdef".into(), ..user("bo", "Bo") }], "{file}");
+
+            let header = with_prose(["groupId", "userId", "city"], "notice");
+            let file = format!("{header}\n{}\n", with_prose(["club", "ann", "Oslo"], &quoted));
+            let (members, outcomes) = read(&file, table(&rows::MEMBERS, options()));
+            assert_eq!(
+                members.iter().map(|member| &member.user).collect::<Vec<_>>(),
+                ["ann"],
+                "{file}{outcomes:?}"
+            );
+        }
+    }
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 mod cell;
 mod csv;
+mod joined;
 mod layout;
 mod marks;
 
@@ -19,7 +20,7 @@ use super::{
 use crate::batch::{Field, Outcome, Reason};
 use csv::{Record, Records};
 use hongyan_core::model::Timestamp;
-use hongyan_hub::imported::OLD_TOKEN_LENGTH;
+use joined::Multiline;
 use layout::Layout;
 use marks::Mark;
 use serde_json::value::RawValue;
@@ -275,24 +276,6 @@ impl Reader<'_> {
         Records::new(lines, separator).try_for_each(|record| self.csv_row(&record, separator, &layout))
     }
 
-    /// Whether an id or a token could belong to another row. `text` is the cell with line breaks, and `joint` is its column.
-    fn would_mix_rows(&self, layout: &Layout, joint: usize, text: &str, separator: u8) -> bool {
-        let separator = char::from(separator);
-        // The last line would be the beginning of a row. In prose, a space follows each comma.
-        let last = text.rsplit('\n').next().unwrap_or_default();
-        let begins_row = last.split(separator).skip(1).filter(|cell| !cell.starts_with(' ')).count() >= joint;
-        let has_token = text.split([separator, '\n']).any(is_token)
-            || begins_row && text.contains(&format!("{separator}\n"));
-        let is_at_risk = |(column, at): (&Column, &Option<usize>)| match column.names[0] {
-            "token" => {
-                has_token && (*at >= Some(joint) || at.is_some() && layout.positions.contains(&Some(joint)))
-            }
-            _ => begins_row && column.is_required && *at >= Some(joint),
-        };
-        // Databases write tabs without quoting.
-        separator == '\t' || self.columns.iter().zip(&layout.positions).any(is_at_risk)
-    }
-
     fn csv_row(&mut self, record: &Record, separator: u8, layout: &Layout) -> Result<(), Stopped> {
         let Record { line, cells } = record;
         let used =
@@ -321,8 +304,10 @@ impl Reader<'_> {
         }
         if let Some(at) = cells.iter().position(|cell| cell.contains('\n')).filter(|_| !layout.is_of_rejected)
         {
-            let may_be_joined = record.may_be_joined(separator) || has_cells(&cells[at], separator);
-            if may_be_joined && self.would_mix_rows(layout, at, &cells[at], separator) {
+            let row =
+                Multiline { columns: self.columns, layout, cells, joint: at, separator: separator.into() };
+            let may_be_joined = record.may_be_joined(separator) || row.has_cells();
+            if may_be_joined && row.would_mix_rows() {
                 return self.refuse(line, csv::JOINED);
             }
             if may_be_joined || layout.last_read() >= Some(at) {
@@ -354,18 +339,6 @@ impl Reader<'_> {
         let row = layout.positions.iter().map(|at| at.map(cell).unwrap_or_default()).collect();
         self.accept(line.number, row, text.unwrap_or_default())
     }
-}
-
-fn is_token(text: &str) -> bool {
-    text.len() >= *OLD_TOKEN_LENGTH.start()
-        && text.bytes().all(|byte| byte.is_ascii_graphic())
-        && !text.contains("://")
-}
-
-/// Whether the text of a cell seems to include further cells.
-fn has_cells(text: &str, separator: u8) -> bool {
-    let mut later = text.lines().flat_map(|line| line.split(char::from(separator)).skip(1));
-    later.any(|part| separator == b'\t' || is_token(part))
 }
 
 fn doubt_of_cell(column: &Column, text: &str, line: &str, separator: u8) -> Option<Cause> {
