@@ -100,7 +100,8 @@ fn invite(
     let time = if seconds % 60 == 0 { format!("{} min", seconds / 60) } else { format!("{seconds} s") };
     eprintln!(
         "This invitation lets one machine join as {node} within {time}, and so read all messages. Keep it secret.\n\
-         That machine has to reach {} over UDP. There, paste it into: hongyan node join --host ITS-HOST-NAME\n",
+         That machine has to reach {} over UDP. There, with the configuration of its service, paste it into:\n\n    \
+         sudo hongyan --config /etc/hongyan/hongyan.toml node join --host ITS-HOST-NAME\n",
         shown::text(&result["address"])
     );
     Ok(output::line(&shown::text(&result["text"]))?)
