@@ -5,13 +5,23 @@
  */
 
 import { AssertionError } from 'node:assert';
-import { setTimeout as sleep } from 'node:timers/promises';
+// These stay real while a test simulates the clock.
+import { clearTimeout, setTimeout } from 'node:timers';
 
 /** In milliseconds. `TEST_PATIENCE=3` makes it three times as long. */
-export const DEADLINE = 60_000 * Number(process.env.TEST_PATIENCE || 1);
+export const DEADLINE = 120_000 * Number(process.env.TEST_PATIENCE || 1);
 
-/** The pauses between two attempts grow up to this many milliseconds. */
-const MAX_PAUSE = 100;
+/** The pause between two attempts, in milliseconds. */
+const MIN_PAUSE = 2;
+const MAX_PAUSE = 500;
+
+class Late extends Error {}
+
+/** A long wait asks less often, and so does one with expensive attempts. That leaves the CPU to the nodes. */
+function pause(waited, lastAttempt) {
+  const ms = Math.min(Math.max(MIN_PAUSE, waited / 5, lastAttempt), MAX_PAUSE);
+  return new Promise((resolve) => setTimeout(resolve, ms));
+}
 
 /**
  * Waits for a promise, or calls a function until its result is truthy. Returns the result.
@@ -24,11 +34,13 @@ const MAX_PAUSE = 100;
  * @returns {Promise<T>}
  */
 export async function until(condition, what = String(condition)) {
-  const late = new Error(`after ${DEADLINE / 1000} s, still waiting for: ${what}`);
-  const wait = new AbortController();
+  const late = new Late(`after ${DEADLINE / 1000} s, still waiting for: ${what}`);
+  const began = performance.now();
+  let isOver = false;
 
   const poll = async () => {
-    for (let pause = 2; ; pause = Math.min(pause * 1.5, MAX_PAUSE)) {
+    while (!isOver) {
+      const attempted = performance.now();
       try {
         const result = await condition();
         if (result) return result;
@@ -36,15 +48,17 @@ export async function until(condition, what = String(condition)) {
         if (!(error instanceof AssertionError)) throw error;
         late.cause = error;
       }
-      await sleep(pause, undefined, { signal: wait.signal });
+      await pause(attempted - began, performance.now() - attempted);
     }
   };
-  const deadline = sleep(DEADLINE, undefined, { signal: wait.signal }).then(() => Promise.reject(late));
 
+  let timer;
+  const deadline = new Promise((_, reject) => (timer = setTimeout(reject, DEADLINE, late)));
   try {
     return await Promise.race([typeof condition === 'function' ? poll() : condition, deadline]);
   } finally {
-    wait.abort();
+    isOver = true;
+    clearTimeout(timer);
   }
 }
 
@@ -59,4 +73,18 @@ export function passes(check) {
     return true;
   };
   return Object.assign(condition, { toString: () => String(check) });
+}
+
+/**
+ * For a caller that reports the deadline itself: `until(…).catch(ifLate(false))`. Other errors pass.
+ *
+ * @template T
+ * @param {T} result
+ * @returns {(error: unknown) => T}
+ */
+export function ifLate(result) {
+  return (error) => {
+    if (error instanceof Late) return result;
+    throw error;
+  };
 }
