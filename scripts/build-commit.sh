@@ -9,11 +9,12 @@ commit=$(git rev-parse --verify --quiet "${1:?Usage: scripts/build-commit.sh COM
     echo "$1 is not a commit" >&2
     exit 2
 }
-target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
+target=${CARGO_TARGET_DIR:-target}
+[[ $target == /* ]] || target=$PWD/$target
 program=$target/upgrade/hongyan-${commit:0:12}
 
 if [ ! -x "$program" ]; then
-    source=$(mktemp --directory)
+    source=$(mktemp -d)
     trap 'rm -rf "$source"' EXIT
     # With the current time on all files, because cargo would take older ones as built already.
     git archive "$commit" | tar -x -m -C "$source"

@@ -108,7 +108,7 @@ test_debian() {
 }
 
 test_guide() {
-    if [ -x /usr/sbin/nginx ] && command -v pebble >/dev/null; then
+    if PATH=$PATH:/usr/sbin command -v nginx >/dev/null && command -v pebble >/dev/null; then
         isolated follow_guide --net --pid --fork --kill-child --mount-proc
     else
         result="skipped, because nginx or pebble is not installed"
@@ -141,4 +141,6 @@ for kind in "$@"; do
     result=passed
     "test_$kind"
     echo "$kind: $result"
+    # CI skips nothing.
+    [ "$result" = passed ] || [ -z "${CI:-}" ]
 done

@@ -34,6 +34,25 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/run
 
+  # The command of the README, as an ordinary user.
+  main-part:
+    if: github.event_name != 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, macos-15]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: cargo-nextest
+      - run: ./scripts/test.sh
+
   advisories:
     runs-on: ubuntu-24.04
     steps:

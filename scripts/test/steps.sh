@@ -1,32 +1,45 @@
 # shellcheck shell=bash
-# The checks and tests. The function of a step is step_NAME. Sourced by scripts/test.sh.
+# The checks and tests. The function of a step is step_NAME, with `_` for `-`. Sourced by scripts/test.sh.
 
-# Whether a Rust test is skipped is decided when it is compiled, see tools/test-needs. A change of these values compiles the tests again.
-look_for_tools() {
-    TEST_TOOLS=$(id -u; PATH=$PATH:/usr/sbin type -P ip pgbouncer patroni etcd promtool systemd-analyze sox openssl; ls -d /usr/lib/postgresql/* 2>/dev/null || true)
-    export TEST_TOOLS
-    # As root, everything could be installed, so these tests fail instead of being skipped.
-    if [ "$(id -u)" -eq 0 ]; then
-        export TEST_NEED_NAMESPACES=${TEST_NEED_NAMESPACES:-1} TEST_NEED_POSTGRES=${TEST_NEED_POSTGRES:-1}
-    fi
-}
+# The Rust test programs that belong to the extended part as a whole. In the others, only modules named `extended` do.
+EXTENDED_PROGRAMS=(--test mesh_faults --test attacks)
+MAIN_PROGRAMS=(--test integration --test mesh_links)
 
-# require PROGRAM: skips the step without it. In CI, the step fails instead.
-require() {
-    command -v "$1" >/dev/null && return
-    echo "$1 is not installed"
+# skip REASON...: ends the step as skipped. In CI, it fails instead.
+skip() {
+    echo "$@"
     [ -z "${CI:-}" ] || exit 1
     exit "$SKIPPED"
+}
+
+require() {
+    has "$1" || skip "$1 is not installed"
+}
+
+# Whether a Rust test is skipped is decided when it is compiled, see tools/test-needs. A change of this value compiles the tests again.
+# In CI, none is skipped.
+look_for_tools() {
+    [ -z "${CI:-}" ] || return 0
+    TEST_TOOLS=$(id -u; type -P ip initdb pgbouncer patroni etcd promtool systemd-analyze sox openssl; ls -d /usr/lib/postgresql/* 2>/dev/null || true)
+    export TEST_TOOLS
 }
 
 # rust_tests ARGUMENTS OF CARGO TEST...
 rust_tests() {
     look_for_tools
-    if cargo nextest --version >/dev/null 2>&1; then
-        cargo nextest run --workspace --no-fail-fast "$@"
-    else
+    if ! cargo nextest --version >/dev/null 2>&1; then
         cargo test --workspace --no-fail-fast "$@"
+        return
     fi
+    # nextest also counts the tests of other steps as skipped. This lists the skipped ones of this step, as cargo test does.
+    cargo nextest list --workspace --cargo-quiet --run-ignored only --message-format oneline "$@" | sed 's/.*/test & ... ignored/'
+    cargo nextest run --workspace --cargo-quiet --no-fail-fast "$@"
+}
+
+# npm_tests DIRECTORY SCRIPT
+npm_tests() {
+    cd "$1"
+    npm run --silent "$2"
 }
 
 # A test target selects the features of a test build, so that nothing is compiled twice. This one needs no installed tool.
@@ -34,9 +47,71 @@ step_program() {
     cargo build --workspace --bins --test mesh_links --quiet
 }
 
+# The main part
+
 step_compile() {
     look_for_tools
-    cargo build --workspace --tests --quiet
+    cargo test --workspace --no-run --quiet --lib --bins "${MAIN_PROGRAMS[@]}"
+}
+
+step_rust() {
+    rust_tests "${MAIN_PROGRAMS[@]}" -- --skip extended::
+}
+
+step_unit() {
+    rust_tests --lib --bins -- --skip sim:: --skip extended::
+}
+
+step_simulator() {
+    SIM_RUNS=${SIM_RUNS:-500} rust_tests --lib -- sim::
+}
+
+step_services() {
+    npm_packages tests/services
+    npm_tests tests/services test
+}
+
+step_browser() {
+    npm_packages sdk/js tests/browser
+    npm_tests tests/browser test
+}
+
+step_sdk() {
+    npm_packages sdk/js
+    npm_tests sdk/js test
+}
+
+step_generated() {
+    npm_packages tests/services
+    npm_tests tests/generated test
+}
+
+step_vendor() {
+    npm_packages tests/vendor
+    npm_tests tests/vendor test
+}
+
+step_page() {
+    node --test --test-reporter=spec web/test/*.test.js
+}
+
+# The extended part
+
+step_compile_extended() {
+    look_for_tools
+    cargo test --workspace --no-run --quiet --lib --bins --test '*'
+}
+
+step_packages() {
+    cargo package --workspace --no-verify --allow-dirty --quiet
+    require dpkg-deb
+    PACKAGE_BINARY=$TEST_HONGYAN PACKAGE_MAX_MB=1000 scripts/test-packages.sh tarball debian guide
+}
+
+step_vendor_extended() {
+    npm_packages tests/vendor
+    (npm_tests tests/vendor python-packages)
+    npm_tests tests/vendor test:extended
 }
 
 step_format() {
@@ -77,56 +152,33 @@ step_rustdoc() {
     RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps --keep-going --quiet
 }
 
-step_unit() {
-    rust_tests --lib --bins -- --skip sim::
+step_rust_extended() {
+    local status=0
+    rust_tests --lib --bins "${MAIN_PROGRAMS[@]}" -- extended:: || status=1
+    rust_tests "${EXTENDED_PROGRAMS[@]}" || status=1
+    return "$status"
 }
 
-step_simulator() {
-    SIM_RUNS=${SIM_RUNS:-500} rust_tests --lib -- sim::
-}
-
-step_rust() {
-    # Lists the tests that lack a tool.
-    NEXTEST_FINAL_STATUS_LEVEL=skip rust_tests --test '*'
-}
-
-step_page() {
-    node --test --test-reporter=spec web/test/*.test.js
-}
-
-step_sdk() {
-    npm_packages sdk/js
-    cd sdk/js
-    npm test --silent
-}
-
-step_vendor() {
-    npm_packages tests/vendor
-    cd tests/vendor
-    npm run --silent python-packages
-    npm test --silent
-}
-
-step_services() {
+step_services_extended() {
     npm_packages tests/services scripts/compare
-    [ -n "${TEST_WEED:-}" ] || conda_program weed seaweedfs || echo "SeaweedFS is missing, so the tests of buckets are SKIPPED." >&2
-    cd tests/services
-    TEST_WEED=${TEST_WEED:-$(command -v weed || true)} npm test --silent
+    TEST_WEED=${TEST_WEED:-$(type -P weed || true)} npm_tests tests/services test:extended
 }
 
-step_generated() {
-    npm_packages tests/services
-    node --test --test-reporter=spec tests/generated/generated.test.js
-}
-
-step_packages() {
-    cargo package --workspace --no-verify --allow-dirty --quiet
-    require dpkg-deb
-    PACKAGE_BINARY=$TEST_HONGYAN PACKAGE_MAX_MB=1000 scripts/test-packages.sh tarball debian guide
-}
-
-step_browser() {
+step_browser_extended() {
     npm_packages sdk/js tests/browser
-    cd tests/browser
-    npm test --silent
+    npm_tests tests/browser test:extended
+}
+
+step_sdk_extended() {
+    npm_packages sdk/js
+    npm_tests sdk/js test:extended
+}
+
+step_generated_extended() {
+    npm_packages tests/services
+    npm_tests tests/generated test:extended
+}
+
+step_manual() {
+    false
 }

@@ -1,0 +1,37 @@
+# Untried: checked with actionlint, but never run on GitHub.
+name: Long tests
+
+on:
+  schedule:
+    - cron: "43 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        command:
+          - scripts/test.sh long
+          # The commit of the last release.
+          - scripts/test.sh debian npm tools && scripts/test-upgrade.sh 560cfffc
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    # The tests install Debian's packages, and create network and mount namespaces.
+    container:
+      image: rust:1.95-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+      - run: rustup component add clippy rustfmt
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: ${{ matrix.command }}
