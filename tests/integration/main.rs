@@ -3,8 +3,6 @@
 //! Tests that need network namespaces are in `tests/mesh_faults`, those of the links between nodes in `tests/mesh_links`.
 
 mod common;
-#[path = "../../crates/store/tests/integration/ports.rs"]
-mod ports;
 
 mod bench;
 mod cli;

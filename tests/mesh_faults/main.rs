@@ -15,10 +15,6 @@
 
 #[path = "../integration/common/mod.rs"]
 mod common;
-#[path = "../../crates/store/tests/integration/ports.rs"]
-mod ports;
-#[path = "../../crates/store/tests/integration/postgres_server.rs"]
-mod postgres_server;
 #[path = "../mesh_links/rogue.rs"]
 mod rogue;
 

@@ -3,7 +3,8 @@
 //! Each machine has its own network and process namespace, so all its processes end together. A switch connects the machines with the
 //! nodes.
 
-use super::{common, namespace::Namespace, postgres_server::program};
+use super::{common, namespace::Namespace};
+use hongyan_test_support::postgres::program;
 use serde_json::Value;
 use std::{
     fs,

@@ -5,9 +5,9 @@ use super::{
     cluster::{Cluster, NODES, binary},
     common,
     namespace::Namespace,
-    postgres_server::Server,
     workload::{self, USERS, Workload, no_message},
 };
+use hongyan_test_support::postgres::Server;
 use std::{
     net::{SocketAddr, TcpListener as StdListener},
     sync::Arc,

@@ -1,12 +1,10 @@
 //! Tests of links and lanes.
 
-use crate::{
-    cluster::{Cluster, Node, TIMEOUT, exchange_frames, wait_until_linked},
-    ports::free_address,
-};
+use crate::cluster::{Cluster, Node, TIMEOUT, exchange_frames, wait_until_linked};
 use bytes::Bytes;
 use hongyan_core::model::NodeId;
 use hongyan_mesh::{Event, Lane, LaneStatus, MeshHandle, MeshOptions, PROTOCOL, PeerState, SendError};
+use hongyan_test_support::ports::free_address;
 use std::{collections::BTreeMap, time::Duration};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -1,8 +1,5 @@
 //! Tests of the mesh with real QUIC connections on loopback.
 
-#[path = "../../crates/store/tests/integration/ports.rs"]
-mod ports;
-
 mod calls;
 mod cluster;
 mod links;

@@ -3,13 +3,11 @@
 #[path = "../../crates/bench/src/network.rs"]
 mod network;
 
-use crate::{
-    cluster::{Cluster, Node, exchange_frames, wait_until_linked},
-    ports::free_address,
-};
+use crate::cluster::{Cluster, Node, exchange_frames, wait_until_linked};
 use bytes::Bytes;
 use hongyan_config::CongestionControl;
 use hongyan_mesh::{Event, Lane, MeshOptions, SendError};
+use hongyan_test_support::ports::free_address;
 use network::{Conditions, Network};
 use std::time::{Duration, Instant};
 

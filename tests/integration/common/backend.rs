@@ -1,7 +1,7 @@
 //! An app's back end, which calls the server API.
 
 use super::{
-    http::{Response, http},
+    Response, http,
     node::{KEY, SECRET},
 };
 use serde_json::Value;

@@ -1,9 +1,6 @@
 //! A client's connection over WebSocket or polling. It sends and receives frames without checking them.
 
-use super::{
-    http::{Response, http},
-    in_time,
-};
+use super::{Response, http, in_time};
 use futures_util::{SinkExt as _, StreamExt as _};
 use serde_json::{Value, json};
 use std::{collections::VecDeque, net::SocketAddr};

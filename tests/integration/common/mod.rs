@@ -6,7 +6,6 @@ mod backend;
 mod cids;
 mod connection;
 mod device;
-mod http;
 mod node;
 mod process;
 
@@ -14,7 +13,7 @@ pub use backend::Backend;
 pub use cids::{Cids, cid, time_of};
 pub use connection::{Closed, Connection, hello};
 pub use device::{BEGINNING, Device, Hello, Seen, text_message, texts};
-pub use http::{Response, http, http_over};
+pub use hongyan_test_support::http::{Response, http, http_over};
 pub use node::{KEY, SECRET, TestNode, token, user};
 pub use process::NodeProcess;
 

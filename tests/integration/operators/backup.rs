@@ -1,11 +1,9 @@
 //! `hongyan backup`, and the return of a node with an old copy of its data.
 
 use super::program::run;
-use crate::{
-    common::{TestNode, until},
-    ports::free_address,
-};
+use crate::common::{TestNode, until};
 use hongyan_mesh::certs::{self, Issue};
+use hongyan_test_support::ports::free_address;
 use std::{fs, net::SocketAddr, path::Path};
 
 /// Starts one of two nodes.

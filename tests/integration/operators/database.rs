@@ -1,11 +1,9 @@
 //! `hongyan check`, `hongyan status` and the metrics with a shared database, and retention with both kinds of store.
 
-use super::{
-    postgres_server::Server,
-    program::{run, status},
-};
+use super::program::{run, status};
 use crate::common::{TestNode, text_message, until};
 use hongyan_core::{model::UserId, store::Seq};
+use hongyan_test_support::postgres::Server;
 use std::time::Duration;
 
 #[hongyan_test_needs::needs(postgres)]

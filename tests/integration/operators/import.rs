@@ -1,7 +1,8 @@
 //! `hongyan import`: messages move from files to a database and back.
 
-use super::{postgres_server::Server, program::run};
+use super::program::run;
 use crate::common::TestNode;
+use hongyan_test_support::postgres::Server;
 use std::{fs, path::Path};
 
 #[hongyan_test_needs::needs(postgres)]

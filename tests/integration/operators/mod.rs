@@ -5,9 +5,6 @@ mod database;
 mod documents;
 mod import;
 mod metrics;
-#[expect(dead_code, reason = "these tests do not crash the server")]
-#[path = "../../../crates/store/tests/integration/postgres_server.rs"]
-mod postgres_server;
 mod problems;
 mod program;
 

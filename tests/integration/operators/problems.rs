@@ -3,9 +3,9 @@
 use crate::{
     common::{KEY, SECRET, TIMEOUT, until},
     operators::program::{Output, command, is_running, run, status},
-    ports::free_address,
 };
 use hongyan_mesh::{Events, Mesh, MeshHandle, MeshOptions, PeerState, PeerStatus, WallClock};
+use hongyan_test_support::ports::free_address;
 use serde_json::{Value, json};
 use std::{
     fs,

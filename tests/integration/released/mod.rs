@@ -4,14 +4,11 @@ mod console;
 mod contents;
 mod link;
 mod names;
-#[allow(dead_code, clippy::duplicate_mod, reason = "these tests only start a server")]
-#[path = "../../../crates/store/tests/integration/postgres_server.rs"]
-mod postgres_server;
 mod replay;
 mod webhooks;
 
 use crate::common::{TestNode, until};
-use postgres_server::Server;
+use hongyan_test_support::postgres::{self, Server};
 use replay::{Replay, Transport};
 use serde_json::Value;
 use std::{
@@ -53,7 +50,7 @@ fn unpack(recording: &Path) -> TempDir {
 /// Creates a database from the dump of a recording. Returns its URL.
 fn restore(server: &Server, name: &str, recording: &Path) -> String {
     let psql = |url: &str| {
-        let mut command = Command::new(postgres_server::program("psql").expect("psql is installed"));
+        let mut command = Command::new(postgres::program("psql").expect("psql is installed"));
         command.args(["--no-psqlrc", "--set=ON_ERROR_STOP=1", url]);
         command
     };

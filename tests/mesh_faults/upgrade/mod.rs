@@ -8,12 +8,12 @@ use super::{
     cluster::{Cluster, NAMES, NODES, Node, binary},
     common, ms,
     namespace::Namespace,
-    postgres_server::Server,
     region::{DATABASE, Link},
     workload::{self, Workload, no_message},
 };
 use groups::Groups;
 use hongyan_core::replica::LEVEL;
+use hongyan_test_support::postgres::Server;
 use serde_json::Value;
 use std::{
     path::PathBuf,

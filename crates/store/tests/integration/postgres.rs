@@ -1,6 +1,5 @@
 //! The shared store passes the common tests of all stores, and loses nothing if the database crashes.
 
-use crate::postgres_server::Server;
 use hongyan_core::{
     log::ItemId,
     model::{Kind, Timestamp},
@@ -10,6 +9,7 @@ use hongyan_core::{
     },
 };
 use hongyan_store::Postgres;
+use hongyan_test_support::postgres::Server;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use rustix::process::{Pid, Signal, kill_process};
 use std::{

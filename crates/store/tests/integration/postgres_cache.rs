@@ -3,10 +3,10 @@
 use crate::{
     postgres::execute,
     postgres_operations::{batch, open},
-    postgres_server::Server,
     support::Random,
 };
 use hongyan_core::store::{Batch, Store as _, conformance::Author};
+use hongyan_test_support::postgres::Server;
 use std::{thread, time::Duration};
 
 #[hongyan_test_needs::needs(postgres)]

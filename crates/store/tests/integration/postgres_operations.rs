@@ -1,14 +1,12 @@
 //! What operators do with a database: wrong settings, upgrades and restored backups.
 
-use crate::{
-    postgres::{execute, query},
-    postgres_server::Server,
-};
+use crate::postgres::{execute, query};
 use hongyan_core::{
     model::Kind,
     store::{Batch, Indexer, Store as _, StoreError, conformance::Author},
 };
 use hongyan_store::{Postgres, Schema};
+use hongyan_test_support::postgres::Server;
 use std::{net::TcpListener, thread, time::Duration};
 
 pub fn open(url: &str) -> Postgres {

@@ -1,10 +1,8 @@
 //! The shared store behind a real PgBouncer, and with settings that change what a commit or a read means.
 
 use crate::{
-    ports::free_address,
     postgres::{execute, query},
     postgres_operations::{batch, open},
-    postgres_server::{Server, command, program},
 };
 use hongyan_core::{
     model::UserId,
@@ -14,6 +12,10 @@ use hongyan_core::{
     },
 };
 use hongyan_store::Postgres;
+use hongyan_test_support::{
+    ports::free_address,
+    postgres::{Server, command, program},
+};
 use std::{
     fs::{self, Permissions},
     net::TcpStream,

@@ -3,7 +3,6 @@
 use crate::{
     postgres::{execute, query},
     postgres_operations::open,
-    postgres_server::Server,
 };
 use hongyan_core::{
     log::{FactKey, FactValue, Item},
@@ -14,6 +13,7 @@ use hongyan_core::{
     },
 };
 use hongyan_store::{Postgres, Schema};
+use hongyan_test_support::postgres::Server;
 use std::sync::Arc;
 
 /// Removes what versions at level 0 do not create.

@@ -4,7 +4,7 @@
 //! cargo test --release -p hongyan-store --test integration scale -- --ignored --nocapture --test-threads 1
 //! ```
 
-use crate::{postgres_operations::open, postgres_server::Server};
+use crate::postgres_operations::open;
 use hongyan_core::{
     log::{FactKey, FactValue, Item},
     model::{ConversationId, Kind, Timestamp, UserKey},
@@ -14,6 +14,7 @@ use hongyan_core::{
     },
 };
 use hongyan_store::{Embedded, Options};
+use hongyan_test_support::postgres::Server;
 use std::{sync::Arc, time::Instant};
 
 const NOW: u64 = 1_800_000_000_000;

@@ -12,9 +12,11 @@ use std::{
 /// `nobody`. The server refuses to run as root.
 const USER: u32 = 65_534;
 
+/// A running server. It ends when it is dropped.
 pub struct Server {
     directory: tempfile::TempDir,
     process: Child,
+    /// Its port on `127.0.0.1`.
     pub port: u16,
 }
 

@@ -10,8 +10,11 @@ use tokio::{
 /// An HTTP response.
 #[derive(Debug)]
 pub struct Response {
+    /// The status code.
     pub status: u16,
+    /// The status line and the headers.
     pub head: String,
+    /// The body as it was sent.
     pub body: Vec<u8>,
 }
 
@@ -33,10 +36,12 @@ impl Response {
         })
     }
 
+    /// The body as text.
     pub fn text(&self) -> &str {
         std::str::from_utf8(&self.body).unwrap()
     }
 
+    /// The body as JSON.
     pub fn json(&self) -> Value {
         serde_json::from_slice(&self.body).unwrap_or_else(|_| panic!("not JSON: {self:?}"))
     }
@@ -52,7 +57,7 @@ pub async fn http(
     http_over(TcpStream::connect(address).await.ok()?, address, request, headers, body).await
 }
 
-/// Like [`http`], over an existing TCP connection.
+/// Like [`http()`], over an existing TCP connection.
 pub async fn http_over(
     mut stream: TcpStream,
     address: SocketAddr,

@@ -1,0 +1,7 @@
+//! What the Rust tests share. `tests/support` has the same for the JavaScript tests.
+//!
+//! All functions panic if they fail, which fails the test.
+
+pub mod http;
+pub mod ports;
+pub mod postgres;
