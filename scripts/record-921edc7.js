@@ -12,9 +12,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../sdk/js/test/support/clients.js';
 import { callApi } from '../sdk/js/test/support/real-node.js';
 import { open, view } from '../tests/services/support/frames.js';
+import { until } from '../tests/support/wait.js';
 
 const program = resolve(process.argv[2]);
 const cwd = mkdtempSync(join(tmpdir(), 'hongyan-record-'));
@@ -46,7 +46,7 @@ async function start(name, port) {
   ];
   nodes.push(spawn(program, flags, { cwd, stdio: 'ignore' }));
   const url = `http://127.0.0.1:${port}`;
-  await until(() => fetch(`${url}/v1/ping`).catch(() => false), 'the node is up', 30_000);
+  await until(() => fetch(`${url}/v1/ping`).catch(() => false), 'the node is up');
   return url;
 }
 

@@ -13,9 +13,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { file, migrate } from '../../tests/services/support/migrate.js';
 import { Device, call } from '../../tests/services/support/push.js';
-import { eventually } from '../../tests/services/support/users.js';
 import { BINARY, KEY, Nodes, SECRET } from '../../tests/services/support/webhooks.js';
 import { say, to } from '../../tests/services/support/wire.js';
+import { until } from '../../tests/support/wait.js';
 import { options, report } from './support/webhooks.js';
 
 const { friends, users, messages, rounds } = options({ friends: 3000, users: 100_000, messages: 50_000, rounds: 5 });
@@ -153,7 +153,7 @@ async function startChat(node, contacts) {
         let last;
         for (let n = 0; n < each; n++)
           last = await sender.ok(say(to(target), `message ${n} `.padEnd(100, 'and so on ')));
-        await eventually(() => reader.frames.some(({ m }) => m?.id === last.id));
+        await until(() => reader.frames.some(({ m }) => m?.id === last.id));
         for (const { frames } of [sender, reader]) frames.length = 0;
       }),
     );

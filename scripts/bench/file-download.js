@@ -11,8 +11,9 @@ import { writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { MIB, apiUpload, eventually, onDisk, startNode } from '../../tests/services/support/files.js';
+import { MIB, apiUpload, onDisk, startNode } from '../../tests/services/support/files.js';
 import { freePort } from '../../sdk/js/test/support/cluster.js';
+import { until } from '../../tests/support/wait.js';
 import { spread, withCleanup } from './support/files.js';
 
 const options = {
@@ -47,7 +48,7 @@ await withCleanup(async (t) => {
   const nginx = spawn('nginx', ['-e', 'stderr', '-p', node.directory, '-c', 'nginx.conf'], { stdio: 'inherit', env });
   t.after(() => nginx.kill() && once(nginx, 'exit'));
   const reference = `http://127.0.0.1:${port}/file`;
-  await eventually(
+  await until(
     () =>
       fetch(reference, { method: 'HEAD' }).then(
         ({ ok }) => ok,

@@ -11,7 +11,6 @@ import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { freePort } from '../../tests/support/ports.js';
 import { memory, report, startNode } from './support/api-load.js';
 import { options } from './support/webhooks.js';
 
@@ -31,7 +30,6 @@ async function measure(program, runs) {
   const node = await startNode(false, program);
   try {
     await node.end('SIGTERM');
-    node.adminListen = `127.0.0.1:${await freePort()}`;
     await node.start();
     const path = join(node.directory, 'members.csv');
     await pipeline(table(), createWriteStream(path));

@@ -12,7 +12,8 @@ import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { BINARY, KEY, Nodes, postgres } from '../../tests/services/support/webhooks.js';
+import { postgres } from '../../tests/services/support/postgres.js';
+import { BINARY, KEY, Nodes } from '../../tests/services/support/webhooks.js';
 import { memory } from './support/api-load.js';
 import { options, report } from './support/webhooks.js';
 

@@ -9,10 +9,11 @@
 
 import { createServer as createSite } from 'node:http';
 import { connect, createServer } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { launch } from '../../tests/browser/support/browser.js';
 import { Server } from '../../tests/browser/support/server.js';
-import { sleep, until } from '../../tests/browser/support/wait.js';
+import { DEADLINE } from '../../tests/support/wait.js';
 
 const RUNS = Number(process.argv[2] ?? 5);
 const ROUND_TRIP = 150;
@@ -69,7 +70,8 @@ async function load(context, address, selector) {
   await page.addInitScript(watch, selector);
   Object.assign(traffic, { requests: 0, bytes: 0 });
   await page.goto(address, { waitUntil: 'commit' });
-  const result = { ms: await until(selector, () => page.evaluate('window.usable')), ...traffic };
+  await page.waitForFunction('window.usable', undefined, { polling: 20, timeout: DEADLINE });
+  const result = { ...traffic, ms: await page.evaluate('window.usable') };
   if (address === url) await page.evaluate('navigator.serviceWorker.ready');
   await page.close();
   return result;

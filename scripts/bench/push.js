@@ -10,7 +10,8 @@
 import { execFile } from 'node:child_process';
 import { parseArgs, promisify } from 'node:util';
 import { environment } from '../../sdk/js/test/support/real-node.js';
-import { PushService, absent, binary, call, say, startNodes, until } from '../../tests/services/support/push.js';
+import { PushService, absent, binary, call, say, startNodes } from '../../tests/services/support/push.js';
+import { until } from '../../tests/support/wait.js';
 
 const { values } = parseArgs({
   options: { members: { type: 'string', default: '10000' }, rounds: { type: 'string', default: '3' } },

@@ -12,7 +12,6 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { freePort } from '../../tests/support/ports.js';
 import { idle, memory, messageId, openSession, percentile, report, sendFrame, startNode } from './support/api-load.js';
 import { options } from './support/webhooks.js';
 
@@ -20,19 +19,18 @@ const PAIRS = 20;
 const { messages, rate, rounds, seconds } = options({ messages: 5_000_000, rate: 2000, rounds: 3, seconds: 5 });
 const node = await startNode();
 const backups = join(node.directory, 'backups');
-node.adminListen = `127.0.0.1:${await freePort()}`;
 
 // An error in a session does not reach `finally`.
 process.on('exit', () => node.process.kill('SIGKILL'));
 
 /** @param {string[]} words */
 function command(...words) {
-  const flags = ['--data', join(node.directory, 'data'), '--admin-listen', node.adminListen];
+  const flags = ['--data', node.data, '--admin-listen', new URL(node.admin).host];
   return promisify(execFile)(node.binary, [...flags, ...words], { env: node.environment });
 }
 
 /** @returns {Promise<{items: number, backup?: {at?: number}}>} */
-const status = async () => (await fetch(`http://${node.adminListen}/status`)).json();
+const status = async () => (await fetch(`${node.admin}/status`)).json();
 
 /** Each job gets a new process, so that its memory is not that of an earlier one. @param {boolean} [hasSchedule] */
 async function restart(hasSchedule = false) {

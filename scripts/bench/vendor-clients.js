@@ -13,10 +13,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Hongyan } from '../../sdk/js/hongyan.js';
 import { memoryStorage } from '../../sdk/js/storage.js';
-import { until } from '../../sdk/js/test/support/clients.js';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { TinyWebSocket } from '../../sdk/js/test/support/ws-client.js';
 import { RongClient } from '../../tests/services/support/rong-client.js';
+import { until } from '../../tests/support/wait.js';
 
 const defaults = { rounds: 3, seconds: 1, rate: 1000, pairs: 50, idle: 2000 };
 const options = Object.fromEntries(

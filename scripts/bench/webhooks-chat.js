@@ -6,8 +6,8 @@
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { eventually } from '../../tests/services/support/users.js';
 import { KEY, Nodes, freePort } from '../../tests/services/support/webhooks.js';
+import { until } from '../../tests/support/wait.js';
 import { options, report } from './support/webhooks.js';
 
 const { pairs, every, seconds, rounds } = options({ pairs: 50, every: 50, seconds: 1, rounds: 3 });
@@ -38,7 +38,7 @@ try {
   for (let round = 0; round < rounds; round++) {
     for (const [state, messages] of Object.entries(states)) {
       for (const node of nodes) node.configure({ messages });
-      await eventually(async () => 'webhooks' in (await nodes[0].status()) === (state !== 'off'));
+      await until(async () => 'webhooks' in (await nodes[0].status()) === (state !== 'off'));
       const { code, text } = await nodes[0].command('bench', ...load, '--no-echo', '--json');
       if (code !== 0) throw new Error(text);
       p99[state].push(JSON.parse(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1)).end_to_end_us.p99 / 1000);

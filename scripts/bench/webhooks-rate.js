@@ -6,14 +6,18 @@
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { eventually } from '../../tests/services/support/users.js';
 import { Nodes, freePort } from '../../tests/services/support/webhooks.js';
+import { until } from '../../tests/support/wait.js';
 import { options, publish, report } from './support/webhooks.js';
 
 const { events, rounds } = options({ events: 30_000, rounds: 3 });
 let received = 0;
+let lastReceivedAt = 0;
 const receiver = createServer((request, response) =>
-  request.resume().on('end', () => response.end(`${(received += 1)}`)),
+  request.resume().on('end', () => {
+    lastReceivedAt = performance.now();
+    response.end(`${(received += 1)}`);
+  }),
 );
 const port = await freePort();
 await once(receiver.listen(port, '127.0.0.1'), 'listening');
@@ -24,8 +28,8 @@ try {
   for (let round = 1; round <= rounds; round++) {
     const start = performance.now();
     await publish(node, events);
-    await eventually(() => received >= round * events, 120_000);
-    rates.push(events / ((performance.now() - start) / 1000));
+    await until(() => received >= round * events);
+    rates.push(events / ((lastReceivedAt - start) / 1000));
   }
   console.log(`${received} events for ${rounds * events} messages\nminimum / median / maximum`);
   report('events per second', rates, 0);

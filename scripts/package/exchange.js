@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { NodeProcess } from '../../tests/support/node-process.js';
-import { client, text, until } from '../../sdk/js/test/support/clients.js';
+import { client, text } from '../../sdk/js/test/support/clients.js';
 import { login } from '../../sdk/js/test/support/real-node.js';
+import { until } from '../../tests/support/wait.js';
 
 const [program, ...list] = process.argv.slice(2);
 const env = { PATH: process.env.PATH, HONGYAN_APPS: `test:${randomBytes(16).toString('hex')}` };
@@ -23,7 +24,7 @@ try {
     await clients.at(-1).connect(await login(url, name));
   }
   await clients[0].send(text('hello'));
-  await until(() => clients[1].texts().includes('hello'), 'the message arrives', 60_000);
+  await until(() => clients[1].texts().includes('hello'), 'the message arrives');
 } finally {
   clients.forEach((one) => one.disconnect());
   node.drain();

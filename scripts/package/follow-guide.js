@@ -9,7 +9,8 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { client, text, until } from '../../sdk/js/test/support/clients.js';
+import { client, text } from '../../sdk/js/test/support/clients.js';
+import { until } from '../../tests/support/wait.js';
 
 const url = 'https://chat.example.com';
 const FILE_BYTES = 3 << 20;
@@ -87,7 +88,7 @@ async function firstChat() {
   await chat(tokens, async (ann, bo) => {
     link = (await ann.upload(new Blob([Buffer.alloc(FILE_BYTES)]))).url;
     await ann.send(text('first'));
-    await until(() => bo.texts().includes('first'), 'the message arrives', 60_000);
+    await until(() => bo.texts().includes('first'), 'the message arrives');
   });
   assert.ok(link.startsWith(`${url}/`), link);
   await checkFile(link);
@@ -161,7 +162,7 @@ await chat(tokens, async (ann, bo) => {
   const load = setInterval(() => sends.push(send(`load ${sends.length}`)), 40);
   await growAndReplace().finally(() => clearInterval(load));
   await Promise.all(sends);
-  await until(() => new Set(bo.texts()).has(acknowledged.at(-1)), 'the last message arrives', 60_000);
+  await until(() => new Set(bo.texts()).has(acknowledged.at(-1)), 'the last message arrives');
   console.log(`${acknowledged.length} messages were acknowledged, the slowest after ${longest} ms`);
 });
 for (const machine of ['chat', 'us', 'ap']) {

@@ -2,20 +2,18 @@
 
 import {
   COMPARED,
-  COMPARISON_MS,
   DIFFERENCES,
   MAX_EPOCHS,
   alarmIn,
+  compareAll,
+  compareOnce,
   takeSnapshot,
 } from '../services/support/agreement.js';
 import { call } from './clients/http.js';
-import { repeat } from './waiting.js';
 
 const DAY_MS = 86_400_000;
 /** Messages must not expire before a barrier has found them. */
 const MIN_AGE_MS = 15_000;
-/** Longer than a difference has to last until a node reports it. */
-const WATCH_MS = 8_000;
 
 async function restart(step, node, meanwhile) {
   await node.stop();
@@ -24,15 +22,9 @@ async function restart(step, node, meanwhile) {
   await step.settle();
 }
 
-/** Waits until `node` has found further items to be equal, or has reported a difference. */
-async function awaitComparison(step, node, before) {
-  const hasCompared = await repeat(COMPARISON_MS, async () => alarmIn(node) || (await node.metric(COMPARED)) > before);
-  if (!hasCompared) step.violation('a node does not compare its data', node.name);
-}
-
 /** Turns retention on, one node after the other, and wipes a node. Each deletes at its own time, which is no difference. */
 export async function expire(step, ageMs) {
-  const { cluster, options } = step;
+  const { cluster } = step;
   const settings = { 'retention.messages': Math.max(ageMs, MIN_AGE_MS) / DAY_MS, 'retention.unsent': 0 };
   const oldest = { userId: 'barrier-1', targetId: 'barrier', startTime: Date.now(), endTime: 0 };
   const countOldest = async (node) => (await call(node, 'v3/message/private/query', oldest)).body?.data?.length;
@@ -43,24 +35,25 @@ export async function expire(step, ageMs) {
       node.configure(settings);
       if (node === cluster.nodes.at(-1)) node.disk.wipe();
     });
-    if (!(await repeat(options.recovery, async () => (await countOldest(node)) === 0)))
-      step.violation('a message does not expire', node.name);
+    await step.expect(async () => (await countOldest(node)) === 0, 'a message does not expire', node);
   }
-  // The counters have begun with the restarts.
-  await Promise.all(cluster.nodes.map((node) => awaitComparison(step, node, 0)));
-  const end = Date.now() + WATCH_MS;
-  while (Date.now() < end) {
-    const counts = await Promise.all(cluster.nodes.map((node) => node.metric(COMPARED)));
-    await step.settle();
-    await Promise.all(cluster.nodes.map((node, index) => awaitComparison(step, node, counts[index])));
+
+  const counts = await Promise.all(cluster.nodes.map((node) => node.metric(COMPARED)));
+  // That writes further items.
+  await step.settle();
+  await compareAll(cluster.nodes);
+  for (const [index, node] of cluster.nodes.entries()) {
+    const hasCompared = (await node.metric(COMPARED)) > counts[index];
+    if (!hasCompared && !alarmIn(node)) step.violation('a node does not compare its data', node.name);
   }
+
   for (const node of cluster.nodes.filter(alarmIn))
     step.violation('a node reports a difference with retention', `${node}: ${alarmIn(node)}`);
 }
 
 /** A node without a spare epoch starts from a snapshot while it is cut off, and writes. It then lacks a message for good. */
 export async function plantDifference(step) {
-  const { cluster, options } = step;
+  const { cluster } = step;
   const victim = step.random.pick(cluster.nodes);
   for (let epochs = 1; epochs < MAX_EPOCHS; epochs += 1) await restart(step, victim, () => victim.disk.wipe());
   const restore = takeSnapshot(victim, victim.disk.path);
@@ -73,18 +66,21 @@ export async function plantDifference(step) {
   cluster.links.setCut(victim, true);
   victim.start();
   const message = { fromUserId: 'planter', toUserId: 'planter', objectName: 'Test:Planted', content: '{}' };
-  await repeat(options.recovery, async () => (await call(victim, 'message/private/publish', message)).isOk);
+  const isSent = async () => (await call(victim, 'message/private/publish', message)).isOk;
+  await step.expect(isSent, 'a node that is cut off accepts no message', victim);
   cluster.links.setCut(victim, false);
 
   // Only the digests tell which node has the data.
   const problem = new RegExp(`^${victim.name} lacks data of (?!another node)`);
   for (const node of cluster.nodes) {
-    const isReported = await repeat(COMPARISON_MS, async () =>
-      (await node.status())?.problems.some((text) => problem.test(text)),
-    );
-    if (!isReported) step.violation('the status does not show a real difference', node.name);
+    const isReported = async () => {
+      await compareOnce(cluster.nodes);
+      return (await node.status())?.problems.some((text) => problem.test(text));
+    };
+    await step.expect(isReported, 'the status does not show a real difference', node);
   }
   if (!alarmIn(victim)) step.violation('the log does not show a real difference', victim.lastWords);
-  if (!(await repeat(options.patience, async () => (await victim.metric(DIFFERENCES)) > 0)))
-    step.violation('the metric does not show a real difference', victim.name);
+
+  const isCounted = async () => (await victim.metric(DIFFERENCES)) > 0;
+  await step.expect(isCounted, 'the metric does not show a real difference', victim);
 }

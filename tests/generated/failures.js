@@ -14,7 +14,6 @@ import { CONDITIONS } from './model/visibility.js';
 import { erase } from './operations/accounts.js';
 import { keepWriting } from './operations/index.js';
 import { goodCopy } from './readers/files.js';
-import { repeat } from './waiting.js';
 
 /** Stops a node while a user writes. */
 function stop(step, node, signal) {
@@ -33,8 +32,8 @@ function start(node) {
 async function awaitLoss(step, node) {
   for (const other of step.cluster.running) {
     const expected = other === node ? 0 : step.cluster.nodes.length - 2;
-    const hasNoticed = await repeat(step.options.recovery, async () => (await other.linked()) === expected);
-    if (!hasNoticed) step.violation('the status shows a link that does not exist', other.name);
+    const hasNoticed = async () => (await other.linked()) === expected;
+    await step.expect(hasNoticed, 'the status shows a link that does not exist', other);
   }
 }
 
@@ -71,7 +70,7 @@ async function heal(step, node) {
     if ((await node.command('verify')).code !== 1) step.violation('verify misses a damaged table', node.name);
     const isHealed = () =>
       node.output.includes('the store is healed', logged) && !existsSync(join(path, 'db-replaced'));
-    if (!(await repeat(step.options.recovery, isHealed))) step.violation('a node does not heal', node.lastWords);
+    await step.expect(isHealed, 'a node does not heal', node);
   });
   node.state = 'healthy';
 }
@@ -127,8 +126,7 @@ export const FAILURES = [
     async run(step, node, meanwhile) {
       await step.settle();
       node.disk.fill(Math.floor(RESERVE_MIB * 0.8));
-      const hasNoticed = await repeat(step.options.patience, async () => (await node.readiness()) === 503);
-      if (!hasNoticed) step.violation('a full node says that it is ready', node.name);
+      await step.expect(async () => (await node.readiness()) === 503, 'a full node says that it is ready', node);
       node.state = 'full';
       await meanwhile();
       node.state = 'healthy';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { COMPARED } from '../services/support/agreement.js';
 import { binary } from '../services/support/machine.js';
-import { POSTGRES } from '../services/support/webhooks.js';
+import { needs } from '../support/needs.js';
 import { OPERATIONS } from './operations/index.js';
 import { READERS } from './readers/index.js';
 import { summarise } from './report.js';
@@ -40,10 +40,6 @@ test(
   },
 );
 
-test(
-  'with a shared database, all readers agree with the model',
-  { skip: !POSTGRES && 'PostgreSQL is not installed' },
-  async (context) => {
-    await play(context, 2, { phases: 3, postgres: true });
-  },
-);
+test('with a shared database, all readers agree with the model', { skip: needs('postgres') }, async (context) => {
+  await play(context, 2, { phases: 3, postgres: true });
+});

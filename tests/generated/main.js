@@ -16,8 +16,8 @@ const USAGE = `Usage: scripts/test-generated.sh [OPTION…]
   --program PATH  default: TEST_HONGYAN, or target/debug/hongyan
   --quick         leave out the slow operations and failures
   --plant         end each seed with a real difference, which the nodes have to report
+  --no-retention  do not end with retention. Programs before release 0.5 need this
   --keep-going    go on after violations, and summarise them by kind
-  --patience S    seconds for an answer, and until a reader has to be right. Default: ${DEFAULTS.patience / 1000}
   --verbose       print each step, and how often each operation and reader has counted`;
 
 const text = { type: 'string' };
@@ -28,10 +28,10 @@ const { values } = parseArgs({
     minutes: text,
     phases: text,
     program: text,
-    patience: text,
     postgres: flag,
     quick: flag,
     plant: flag,
+    'no-retention': flag,
     'keep-going': flag,
     verbose: flag,
     help: flag,
@@ -58,10 +58,10 @@ const end = began + number('minutes', 0) * 60_000;
 const options = {
   program: resolve(values.program ?? binary),
   phases: number('phases', DEFAULTS.phases),
-  patience: number('patience', DEFAULTS.patience / 1000) * 1000,
   postgres: values.postgres,
   quick: values.quick,
   plant: values.plant,
+  retention: !values['no-retention'],
   keepGoing: values['keep-going'],
   onStep: (step) => values.verbose && console.log(`${seconds().padStart(7)} s  ${step}`),
   signal: interrupt.signal,

@@ -57,6 +57,7 @@ export class Report {
   /** The command that runs this seed again. */
   get command() {
     const flags = ['postgres', 'quick', 'plant'].filter((name) => this.options[name]).map((name) => ` --${name}`);
+    if (!this.options.retention) flags.push(' --no-retention');
     return `scripts/test-generated.sh --seed ${this.seed} --phases ${this.options.phases}${flags.join('')}`;
   }
 

@@ -15,10 +15,6 @@ export const DEFAULTS = {
   /** Operations of a phase before its failure, and during it. */
   operations: 95,
   operationsInFailure: 40,
-  /** Milliseconds for an answer, or until a reader has to be right. */
-  patience: 90_000,
-  /** Milliseconds for a node to start, to link and to catch up. */
-  recovery: 180_000,
   postgres: false,
   /** Whether the rows that are marked `isSlow` are left out. */
   quick: false,

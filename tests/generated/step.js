@@ -1,10 +1,10 @@
 /** One operation, failure or reading: its random choices, its line in a report, and what most of them need. */
 
+import { ifLate, until } from '../support/wait.js';
 import { Device } from './clients/device.js';
 import { TRANSPORTS } from './clients/session.js';
 import { NO, YES, and } from './model/logic.js';
 import { Random } from './random.js';
-import { repeat } from './waiting.js';
 
 /** Requests of a step that are printed. */
 const MAX_NOTES = 3;
@@ -81,9 +81,21 @@ export class Step {
     this.report.add({ kind, subject: `step ${this.number}`, detail, steps: [...steps, this] });
   }
 
+  /** Repeats a request while the node is busy, and returns the last outcome. */
+  async whileBusy(request) {
+    let outcome;
+    await until(async () => !(outcome = await request()).isBusy).catch(ifLate());
+    return outcome;
+  }
+
+  /** Waits for a condition. At the deadline, reports a violation of this kind by `node`. */
+  async expect(condition, kind, node) {
+    if (!(await until(condition).catch(ifLate(false)))) this.violation(kind, `${node.name}: ${node.lastWords}`);
+  }
+
   /** Repeats a request that every running node has to carry out, even a full one. */
   async insist(text, request) {
-    const outcome = await repeat(this.options.patience, request, (last) => !last.isBusy);
+    const outcome = await this.whileBusy(request);
     if (!outcome.isOk)
       this.violation('a node does not carry out a ban, revocation, erasure or deletion', `${text} → ${outcome}`);
     return this.did(text, outcome);

@@ -7,9 +7,9 @@ import { createServer as createSocket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
 import { connect } from 'node:tls';
+import { until } from '../support/wait.js';
 import { exits, healthy, invite, join, machine, reports, serve } from './support/joining.js';
 import { Machine, accepts, freePort } from './support/machine.js';
-import { eventually } from './support/users.js';
 
 const NAME = 'chat.example.com';
 
@@ -36,7 +36,7 @@ async function authority(t, seconds = 86_400) {
     ['-config', host.write('pebble.json', JSON.stringify({ pebble })), `-dnsserver=127.0.0.1:${dns}`],
     options,
   );
-  for (const open of [host.port, host.admin, control]) await eventually(() => accepts(open));
+  for (const open of [host.port, host.admin, control]) await until(() => accepts(open));
   const ask = async (more, body) =>
     (await once(request({ host: '127.0.0.1', ca: host.read('api.pem'), ...more }).end(body), 'response'))[0];
   const ca = {
@@ -115,7 +115,7 @@ describe('ACME', { concurrency: 3, skip: spawnSync('pebble', ['-h']).error && 'p
     const ca = await authority(t, 15);
     const one = await serve(await machine(t, ca.own(), undefined));
     const first = await serial(one, ca);
-    await eventually(async () => (await serial(one, ca).catch(() => first)) !== first);
+    await until(async () => (await serial(one, ca).catch(() => first)) !== first);
     assert.equal(ca.orders.length, 2);
   });
 
@@ -125,7 +125,7 @@ describe('ACME', { concurrency: 3, skip: spawnSync('pebble', ['-h']).error && 'p
     const first = await serial(one, ca);
     ca.window = { start: new Date(0), end: new Date(60_000) };
     one.process.kill('SIGHUP');
-    await eventually(async () => (await serial(one, ca)) !== first);
+    await until(async () => (await serial(one, ca)) !== first);
     assert.match(ca.orders[1].replaces, /^[\w-]+\.[\w-]+$/);
     ca.isBroken = true;
     one.process.kill('SIGHUP');
@@ -156,6 +156,6 @@ describe('ACME', { concurrency: 3, skip: spawnSync('pebble', ['-h']).error && 'p
       us.read('data/acme/certificate.pem').replace(/\w(?=[^]{20,30}-----END CERT)/, (old) => (old === 'A' ? 'B' : 'A')),
     );
     await us.start();
-    await eventually(async () => (await serial(us, ca).catch(() => first)) !== first);
+    await until(async () => (await serial(us, ca).catch(() => first)) !== first);
   });
 });

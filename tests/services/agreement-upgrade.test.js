@@ -5,21 +5,18 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { environment } from '../../sdk/js/test/support/real-node.js';
-import { COMPARED, COMPARISON_MS, DIFFERENCES, alarmIn } from './support/agreement.js';
+import { settled } from '../support/admin.js';
+import { passes, until } from '../support/wait.js';
+import { COMPARED, DIFFERENCES, alarmIn, compareAll } from './support/agreement.js';
 import { Backend } from './support/backend.js';
-import { soon } from './support/console.js';
 import { binary, restart, startCluster } from './support/files.js';
 import { metric, status } from './support/push.js';
-import { eventually } from './support/users.js';
 import { KEY, SECRET } from './support/webhooks.js';
 
 const old = process.env.TEST_BELOW_LEVEL_4;
-/** Nodes with small stores report a difference within this time. */
-const ALARM_MS = 10_000;
 const OUTDATED = /runs an older version/;
 
 /** Writes what stores keep in different forms: an edit, a recall, a superseded fact and an erased user. */
@@ -39,10 +36,11 @@ async function write(node, round) {
 async function assertNoAlarm(nodes, upgraded, round) {
   const counts = await Promise.all(upgraded.map((node) => metric(node, COMPARED)));
   for (const node of nodes) await write(node, round);
-  await sleep(ALARM_MS);
+  await settled(...upgraded);
+  await compareAll(upgraded);
   for (const [index, node] of upgraded.entries()) {
-    await eventually(async () => alarmIn(node) || (await metric(node, COMPARED)) > counts[index], COMPARISON_MS);
     assert.equal(alarmIn(node), undefined);
+    assert.ok((await metric(node, COMPARED)) > counts[index]);
     assert.equal(await metric(node, DIFFERENCES), 0);
     assert.doesNotMatch(`${(await status(node)).problems}`, /lacks data/);
   }
@@ -76,11 +74,11 @@ test(
     assert.ok((await status(east)).level < 4);
 
     await restart(north);
-    for (const node of nodes) await eventually(async () => (await status(node)).level >= 4);
+    for (const node of nodes) await until(async () => (await status(node)).level >= 4);
     await chooseEdition();
     for (const node of nodes) {
       for (const key of [KEY, 'early'])
-        await soon(async () => assert.match((await expireInSeconds(node, key)).errorMessage, /milliseconds/));
+        await until(passes(async () => assert.match((await expireInSeconds(node, key)).errorMessage, /milliseconds/)));
     }
     await assertNoAlarm(nodes, nodes, 'new');
   },

@@ -6,15 +6,15 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { COMPARED, COMPARISON_MS, DIFFERENCES, MAX_EPOCHS, alarmIn, takeSnapshot } from './support/agreement.js';
-import { Caller, admission, post, soon } from './support/console.js';
+import { passes, until } from '../support/wait.js';
+import { COMPARED, DIFFERENCES, MAX_EPOCHS, alarmIn, compareOnce, takeSnapshot } from './support/agreement.js';
+import { Caller, admission, post } from './support/console.js';
 import { becomes, ids, startWithRelay } from './support/contacts.js';
 import { succeeds } from './support/features.js';
 import { say as publish } from './support/push.js';
-import { eventually } from './support/users.js';
 import { device, messages, newId, received, say, texts, to } from './support/wire.js';
 
-/** Within this time, a node stores the position of its webhook. */
+/** A node stores the position of a webhook this long after the previous one, at the latest. */
 const POSITION_MS = 2_500;
 
 /** The texts from ann to `user` that the back end finds at a node, sorted. */
@@ -27,8 +27,8 @@ async function stored(node, user = 'bo') {
 /** Waits until `peer` has all that `author` has written. */
 async function replicate(author, peer) {
   const user = newId();
-  await soon(() => author.backend.send('ann', user, 'barrier'));
-  await eventually(async () => (await stored(peer, user))?.length, 60_000);
+  await until(passes(() => author.backend.send('ann', user, 'barrier')));
+  await until(async () => (await stored(peer, user))?.length);
 }
 
 async function wipe(node) {
@@ -70,6 +70,7 @@ async function restoreWhileCutOff(t, epochs) {
   assert.equal(await admission(east, tokens.eve), 'welcome', 'a node that is cut off serves with what it has');
   await east.token('new');
   await east.publish('ann', 'bo', '3 while cut off');
+  // Passing time is the input: the position becomes due while the node cannot know what it lacks.
   await sleep(POSITION_MS);
   await setCut(false);
   return { nodes, links, receiver, east, west, tokens, root };
@@ -78,19 +79,23 @@ async function restoreWhileCutOff(t, epochs) {
 const ALL_TEXTS = ['1 before the snapshot', '2 after the snapshot', '3 while cut off'];
 
 async function assertHealed({ nodes, receiver, tokens }) {
-  await soon(() => assert.ok(receiver.accepted.some(({ text }) => text === '2 after the snapshot')));
+  await until(() => receiver.texts().includes('2 after the snapshot'));
   for (const node of nodes) {
     await becomes(() => stored(node), ALL_TEXTS);
     assert.equal(await admission(node, tokens.ann), 'welcome');
     assert.notEqual(await admission(node, tokens.eve), 'welcome');
-    await eventually(async () => (await node.metric(COMPARED)) > 0, COMPARISON_MS);
+    await until(async () => {
+      await compareOnce(nodes);
+      return (await node.metric(COMPARED)) > 0;
+    });
     await becomes(async () => (await node.status()).problems, []);
     assert.equal(await node.metric(DIFFERENCES), 0);
   }
 }
 
 async function assertServesNobody(node, tokens) {
-  await soon(async () => assert.match(await (await fetch(`${node.admin}/readyz`)).text(), /serves nobody/));
+  const readiness = async () => (await fetch(`${node.admin}/readyz`).catch(() => undefined))?.text();
+  await until(async () => /serves nobody/.test(await readiness()), 'the node serves nobody');
   for (const token of Object.values(tokens)) assert.notEqual(await admission(node, token), 'welcome');
   assert.equal(await stored(node), undefined, 'the back end cannot read');
   const { status } = await node.backend.try('user/getToken', { userId: 'ann', name: 'Ann' });
@@ -113,7 +118,10 @@ describe('agreement', { concurrency: true }, () => {
 
     const problem = /east lacks data of west for good, and serves nobody/;
     for (const node of nodes) {
-      await eventually(async () => problem.test((await node.status()).problems), COMPARISON_MS);
+      await until(async () => {
+        await compareOnce(nodes);
+        return problem.test((await node.status()).problems);
+      });
       const { code, text } = await node.command('status');
       assert.notEqual(code, 0);
       assert.match(text, problem);
@@ -138,7 +146,9 @@ describe('agreement', { concurrency: true }, () => {
     await assertServesNobody(east, tokens);
     await becomes(() => east.metric(DIFFERENCES), 1);
     // Without a link, it knows its peer only by the id.
-    await soon(async () => assert.match(`${(await east.status()).problems}`, /east lacks data of \S+ for good/));
+    await until(
+      passes(async () => assert.match(`${(await east.status()).problems}`, /east lacks data of \S+ for good/)),
+    );
     cluster.links.setCut(east, false);
 
     await wipe(east);

@@ -6,7 +6,8 @@ import { binary } from '../support/node-process.js';
 import { applyAmendment } from '../../sdk/js/hongyan.js';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
-import { Users, eventually, levelReached, oldClient } from './support/users.js';
+import { until } from '../support/wait.js';
+import { Users, levelReached, oldClient } from './support/users.js';
 
 const cluster = new Cluster(binary, ['east', 'west']);
 const users = new Users();
@@ -36,11 +37,11 @@ const group = (id, members) =>
 test('events and history agree on edits, reactions and expansions, in both regions', async () => {
   const [ann, bo] = [await users.connect(east, 'ann1'), await users.connect(west, 'bo1')];
   const sent = await ann.send(text('helo', 'bo1'));
-  const received = await eventually(() => bo.events('message')[0]);
+  const received = await until(() => bo.events('message')[0]);
   await ann.edit(sent, { content: 'hello' });
   await bo.react(received, '👍');
   await bo.react(received, '🎉');
-  await eventually(() => ann.events('amended').length === 3);
+  await until(() => ann.events('amended').length === 3);
   await ann.react(sent, '👍');
   await bo.react(received, '🎉', false);
   await bo.setExpansion(received, { state: 'open', ['__proto__']: 'x', gone: '1' });
@@ -49,7 +50,7 @@ test('events and history agree on edits, reactions and expansions, in both regio
     [ann, sent, 'bo1'],
     [bo, received, 'ann1'],
   ]) {
-    await eventually(() => client.events('amended').length === 7);
+    await until(() => client.events('amended').length === 7);
     const [stored] = await history(client, 1, other);
     for (const shown of [
       stored,
@@ -68,7 +69,7 @@ test('events and history agree on edits, reactions and expansions, in both regio
   assert.equal(await bo.unread(), 1);
   assert.equal(await code(bo.edit(received, { content: 'forged' })), 'not_allowed');
   await bo.block('ann1');
-  await eventually(async () => (await code(ann.edit(sent, { content: 'hello' }))) === 'blocked');
+  await until(async () => (await code(ann.edit(sent, { content: 'hello' }))) === 'blocked');
   await ann.recall(sent);
   const [recalled] = await history(ann, 1, 'bo1');
   assert.deepEqual([recalled.content, recalled.reactions, recalled.edited], [{}, undefined, undefined]);
@@ -77,7 +78,7 @@ test('events and history agree on edits, reactions and expansions, in both regio
     await code(
       bo
         .react(received, '👍')
-        .then(() => eventually(() => bo.events('recall')[0]))
+        .then(() => until(() => bo.events('recall')[0]))
         .then(() => bo.react(received, '👍')),
     ),
     'not_found',
@@ -87,19 +88,19 @@ test('events and history agree on edits, reactions and expansions, in both regio
 test('an emoji with and without U+FE0F is one reaction, also for clients that compare strings', async () => {
   const [ann, bo] = [await users.connect(east, 'ann-emoji'), await users.connect(west, 'bo-emoji')];
   const sent = await ann.send(text('hi', 'bo-emoji'));
-  const received = await eventually(() => bo.events('message')[0]);
+  const received = await until(() => bo.events('message')[0]);
   await ann.react(sent, '👍');
   await ann.react(sent, '❤\ufe0f');
-  await eventually(() => bo.events('amended').length === 2);
+  await until(() => bo.events('amended').length === 2);
   await bo.react(received, '👍\ufe0f');
   await bo.react(received, '❤');
-  await eventually(() => ann.events('amended').length === 4);
+  await until(() => ann.events('amended').length === 4);
   await ann.react(sent, '❤', false);
   for (const [client, other] of [
     [ann, 'bo-emoji'],
     [bo, 'ann-emoji'],
   ]) {
-    await eventually(() => client.events('amended').length === 5);
+    await until(() => client.events('amended').length === 5);
     assert.deepEqual(
       client.events('amended').map(({ emoji }) => emoji),
       ['👍', '❤\ufe0f', '👍', '❤\ufe0f', '❤\ufe0f'],
@@ -130,7 +131,7 @@ test('an edit adds, moves and removes an unread mention', async () => {
     for (const named of ['bo-at', 'cy-at', undefined]) {
       const known = bo.events('amended').length;
       await ann.edit(sent, naming(named));
-      await eventually(() => bo.events('amended').length > known);
+      await until(() => bo.events('amended').length > known);
       for (const [client, user] of [
         [bo, 'bo-at'],
         [cy, 'cy-at'],
@@ -148,10 +149,10 @@ test('a client that has not asked gets no amendments, but their result', async (
   const sent = await ann.send(text('first', 'bo2'));
   await ann.edit(sent, { content: 'second' });
   const bo = await oldClient(east, 'bo2');
-  await eventually(() => bo.frames.some(({ t }) => t === 'live'));
+  await until(() => bo.frames.some(({ t }) => t === 'live'));
   await ann.edit(sent, { content: 'third' });
   await ann.send(text('next', 'bo2'));
-  await eventually(() => bo.frames.findLast(({ t }) => t === 'cursor')?.n === 2);
+  await until(() => bo.frames.findLast(({ t }) => t === 'cursor')?.n === 2);
   assert.deepEqual(
     bo.frames.filter(({ t }) => t === 'msg' || t === 'amend').map(({ m }) => m.content.content),
     ['second', 'next'],
@@ -168,7 +169,7 @@ test('a device that returns gets the amendments of a group, or a gap; others get
   ];
   const old = await ann.send({ ...text('old', 'g3'), kind: 3 });
   const secret = await ann.send({ ...text('secret', 'g3', { to: ['bo3'] }), kind: 3 });
-  await eventually(() => bo.events('message').length === 2);
+  await until(() => bo.events('message').length === 2);
   await bo.history(3, 'g3');
   await bo.disconnect();
   await east.api('group/join', { groupId: 'g3', groupName: 'g3', userId: 'di3' });
@@ -178,11 +179,11 @@ test('a device that returns gets the amendments of a group, or a gap; others get
   assert.equal(await code(cy.react(secret, '👀')), 'not_found');
   assert.equal(await code(di.react(old, '👀')), 'not_found');
   await bo.connect(await east.token('bo3'));
-  await eventually(() => bo.events('amended').length === 2);
+  await until(() => bo.events('amended').length === 2);
   await bo.disconnect();
   for (let n = 0; n < 30; n += 1) await ann.setExpansion(old, { n: `${n}` });
   await bo.connect(await east.token('bo3'));
-  const gap = await eventually(() => bo.events('gap')[0]);
+  const gap = await until(() => bo.events('gap')[0]);
   assert.ok(gap.since <= old.id && gap.missed === 0);
   assert.deepEqual((await history(bo, 3, 'g3'))[0].expansion, { n: '29' });
   assert.deepEqual(
@@ -201,7 +202,7 @@ test('deleting for oneself reaches all devices of the user, and nobody else', as
   for (const word of ['one', 'two', 'three']) await ann.send(text(word, 'bo4'));
   const [one, , three] = await history(bo, 1, 'ann4');
   await bo.deleteForMe(three);
-  assert.equal((await eventually(() => phone.events('amended')[0])).what, 'hide');
+  assert.equal((await until(() => phone.events('amended')[0])).what, 'hide');
   const listed = await phone.conversation(1, 'ann4');
   assert.deepEqual(
     [await texts(phone, 1, 'ann4'), listed.unread, listed.last.content.content],
@@ -235,7 +236,7 @@ test('members of a chatroom get its amendments', async () => {
   await ann.joinRoom('r5');
   await bo.joinRoom('r5');
   await ann.react(await ann.send({ ...text('hi', 'r5'), kind: 4 }), '👋');
-  assert.equal((await eventually(() => bo.events('amended')[0])).emoji, '👋');
+  assert.equal((await until(() => bo.events('amended')[0])).emoji, '👋');
 });
 
 test('a back end changes a message through another node at once', async () => {
@@ -283,7 +284,7 @@ test('sensitive words apply to edits, reactions, and streamed text across pieces
     ['rn, for', '**, for'],
   ]) {
     stream.append(piece);
-    await eventually(() => bo.events('stream').at(-1)?.content.content === shown);
+    await until(() => bo.events('stream').at(-1)?.content.content === shown);
   }
   stream.append('bidden');
   await new Promise((resolve) => setTimeout(resolve, 200));

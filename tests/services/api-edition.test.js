@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { passes, until } from '../support/wait.js';
 import { Backend, history } from './support/backend.js';
-import { Caller, soon } from './support/console.js';
+import { Caller } from './support/console.js';
 import { becomes, ids, setApp, start, startWithRelay } from './support/contacts.js';
 import { succeeds, vendorClient } from './support/features.js';
 import { decode } from './support/rong-client.js';
-import { eventually } from './support/users.js';
 import { newId } from './support/wire.js';
 
 const SYSTEM = 6;
@@ -235,7 +235,7 @@ async function play(t, site, run) {
 async function finalWarnings(node) {
   await node.backend.close();
   await node.stop('SIGTERM');
-  await eventually(() => node.process.stdout.closed && node.process.stderr.closed);
+  await until(() => node.process.stdout.closed && node.process.stderr.closed);
   return node.output.split('\n').filter((line) => line.includes('api_edition = 2'));
 }
 
@@ -295,17 +295,19 @@ describe('editions of the server API', { concurrency: true }, () => {
     const link = (await succeeds(node, 'console', '--name', 'root')).match(/#link=(\w+)/)[1];
     const root = await new Caller(node.admin).useLink(link);
     const assertEdition = (app, edition) =>
-      soon(async () => {
-        const { settings, secret } = await root.call('apps.secrets', { app });
-        assert.equal(settings.find(({ name }) => name === 'api_edition').value, edition);
-        for (const one of nodes) {
-          const { status } = await new Backend(one, `${app}:${secret}`).try('user/token/expire', {
-            userId: 'ann',
-            time: 1_700_000_000,
-          });
-          assert.equal(status, edition === 2 ? 400 : 200);
-        }
-      });
+      until(
+        passes(async () => {
+          const { settings, secret } = await root.call('apps.secrets', { app });
+          assert.equal(settings.find(({ name }) => name === 'api_edition').value, edition);
+          for (const one of nodes) {
+            const { status } = await new Backend(one, `${app}:${secret}`).try('user/token/expire', {
+              userId: 'ann',
+              time: 1_700_000_000,
+            });
+            assert.equal(status, edition === 2 ? 400 : 200);
+          }
+        }),
+      );
     await succeeds(node, 'app', 'create', '--key', 'shop');
     await root.call('apps.create', { key: 'plain', name: 'Plain' });
     await root.call('apps.create', { key: 'chosen', name: 'Chosen', apiEdition: 2 });

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
-import { Backend, SETTINGS, binary, eventually } from './support/backend.js';
+import { until } from '../support/wait.js';
+import { Backend, SETTINGS, binary } from './support/backend.js';
 import { RongClient } from './support/rong-client.js';
 
 const node = new RealNode(binary, SETTINGS);
@@ -34,7 +35,7 @@ test('each receiver of a private, group or template message gets the keys', asyn
   const {
     messageUIDs: [, sent],
   } = await backend.call('message/private/publish', form);
-  await eventually(() => vendor.messages.length === 2);
+  await until(() => vendor.messages.length === 2);
   await vendor.close();
   assert.deepEqual(vendor.messages[1].content, { mid: sent.messageUID, put: ORDER.extraContent });
   await backend.call('message/private/publish_template', {

@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
-import { Backend, binary, eventually, history } from './support/backend.js';
+import { until } from '../support/wait.js';
+import { Backend, binary, history } from './support/backend.js';
 
 const cluster = new Cluster(binary, ['east', 'west']);
 let east, west;
@@ -43,9 +44,9 @@ test('the list follows registrations and deletions at any node, and those that c
   await east.token('dee');
   await east.call('user/delusers', { userId: 'cy' });
   assert.deepEqual(await ids(), ['ann', 'bo', 'dee']);
-  await eventually(async () => (await west.call('user/query')).users[0]?.userId === 'ann');
+  await until(async () => (await west.call('user/query')).users[0]?.userId === 'ann');
   await west.token('cy');
-  await eventually(async () => (await ids()).join() === 'ann,bo,dee,cy');
+  await until(async () => (await ids()).join() === 'ann,bo,dee,cy');
   await east.register(Array.from({ length: 1100 }, (_, n) => `listed${n}`));
   const all = [...(await ids()), ...(await ids({ page: 2 }))];
   assert.deepEqual(
@@ -67,7 +68,7 @@ test('a white list refuses all others, even those who have just sent a message',
     [await sends(ann, 'bo'), await sends(cy, 'bo'), await sends(bo, 'cy'), await sends(bo, 'bo')],
     ['sent', 'blocked', 'sent', 'sent'],
   );
-  await eventually(async () => (await sends(far, 'bo')) === 'blocked');
+  await until(async () => (await sends(far, 'bo')) === 'blocked');
   assert.ok(await east.send('cy', 'bo', 'from the back end'));
   assert.equal(await east.send('cy', 'bo', 'checked', { verifyBlacklist: 1 }), undefined);
 
@@ -154,7 +155,7 @@ test('a deactivated user is cut off on all nodes, and returns without data or to
   await east.token('a,b');
 
   assert.ok((await east.call('user/deactivate', new URLSearchParams('userId=gus,hal&userId=a,b'))).operateId);
-  await eventually(() => devices.every((device) => device.state === 'closed'));
+  await until(() => devices.every((device) => device.state === 'closed'));
   assert.deepEqual((await east.call('user/deactivate/query')).users, ['a,b', 'gus', 'hal']);
   assert.deepEqual((await east.call('user/deactivate/query', { pageNo: 2, pageSize: 2 })).users, ['hal']);
   await east.refused('user/getToken', { userId: 'gus', name: 'Gus' }, /deactivated/);

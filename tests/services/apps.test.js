@@ -9,7 +9,8 @@ import { after, before, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { environment } from '../../sdk/js/test/support/real-node.js';
-import { Backend, binary, eventually } from './support/backend.js';
+import { until } from '../support/wait.js';
+import { Backend, binary } from './support/backend.js';
 import { withPlainBlocks } from './support/tables.js';
 
 const cluster = new Cluster(binary, ['east', 'west']);
@@ -63,20 +64,20 @@ function file(name, content) {
 test('an app is created, changed and disabled at any node', async () => {
   const secret = secretIn(await app(east, 'create', '--key', 'shop', '--name', 'Shop', '--show-secret'));
   const shop = backend(west, 'shop', secret);
-  await eventually(async () => (await code(shop)) === 200);
+  await until(async () => (await code(shop)) === 200);
   const ann = await shop.connect('ann');
   assert.match((await run(west, 'app', 'create', '--key', 'shop')).stderr, /already exists/);
   await shop.connect('bo', (await run(west, 'token', '--app', 'shop', '--user', 'bo')).stdout.trim());
 
   await app(west, 'update', 'shop', '--name', '商店');
-  await eventually(async () => /^shop +enabled +商店$/m.test(await app(east, 'list')));
+  await until(async () => /^shop +enabled +商店$/m.test(await app(east, 'list')));
   await app(west, 'update', 'shop', '--file', file('shop.toml', '[[apps]]\nkey = "shop"\nname = "From a file"\n'));
   assert.match(await app(west, 'list', '--show-secret'), new RegExp(`^shop +enabled +${secret} +From a file$`, 'm'));
-  await eventually(async () => (await app(east, 'list')).includes('From a file'));
+  await until(async () => (await app(east, 'list')).includes('From a file'));
   await ann.send(text('still connected'));
 
   await app(east, 'disable', 'shop');
-  await eventually(() => ann.state === 'closed');
+  await until(() => ann.state === 'closed');
   assert.equal(await code(shop), 1006);
   await app(west, 'enable', 'shop');
   await west.kill();
@@ -91,10 +92,10 @@ test('the settings of an app apply on all nodes', async (t) => {
   await once(server, 'listening');
   const mail = backend(west, 'mail', secretIn(await app(west, 'create', '--key', 'mail', '--show-secret')));
   const ann = await mail.connect('ann');
-  await eventually(async () => (await app(east, 'list')).includes('mail'));
+  await until(async () => (await app(east, 'list')).includes('mail'));
   const settings = `[[apps]]\nkey = "mail"\nwebhooks.before_send = "http://127.0.0.1:${server.address().port}/"\n`;
   await app(east, 'update', 'mail', '--file', file('mail.toml', settings));
-  await eventually(() =>
+  await until(() =>
     ann.send(text('hi')).then(
       () => false,
       (error) => error.code === 'not_allowed',
@@ -106,9 +107,9 @@ test('the old secret and its tokens are valid during the overlap only', async ()
   const old = backend(west, 'blog', secretIn(await app(west, 'create', '--key', 'blog', '--show-secret')));
   const token = await old.token('ann');
   const early = await old.connect('ann', token);
-  await eventually(async () => (await app(east, 'list')).includes('blog'));
+  await until(async () => (await app(east, 'list')).includes('blog'));
   const middle = backend(west, 'blog', secretIn(await app(east, 'rotate', 'blog', '--overlap', '1h', '--show-secret')));
-  await eventually(async () => (await code(middle)) === 200);
+  await until(async () => (await code(middle)) === 200);
   assert.equal(await code(old), 200);
   await old.connect('ann', token);
   await early.send(text('hi'));
@@ -121,21 +122,21 @@ test('the old secret and its tokens are valid during the overlap only', async ()
   );
   const current = backend(west, 'blog', secret);
   const late = await current.connect('bo');
-  await eventually(() => early.state === 'closed');
+  await until(() => early.state === 'closed');
   assert.deepEqual([await code(old), await code(middle), await code(current)], [1004, 1004, 200]);
   await assert.rejects(old.connect('ann', token), { code: 'bad_token' });
   await late.send(text('hi', 'ann'));
   assert.equal(late.states().filter((state) => state === 'connected').length, 1);
 
-  await eventually(async () => (await code(backend(east, 'blog', secret))) === 200);
+  await until(async () => (await code(backend(east, 'blog', secret))) === 200);
   await app(east, 'rotate', 'blog', '--overlap', '0');
-  await eventually(() => late.state === 'closed');
+  await until(() => late.state === 'closed');
   assert.ok(!east.output.includes(secret) && !west.output.includes(secret));
 });
 
 test('a change at a node that has missed a rotation and a disable does not undo them', async () => {
   const leaked = secretIn(await app(east, 'create', '--key', 'wiki', '--show-secret'));
-  await eventually(async () => (await code(backend(west, 'wiki', leaked))) === 200);
+  await until(async () => (await code(backend(west, 'wiki', leaked))) === 200);
   await west.kill();
   const secret = secretIn(await app(east, 'rotate', 'wiki', '--overlap', '0', '--show-secret'));
   await app(east, 'disable', 'wiki');
@@ -144,7 +145,7 @@ test('a change at a node that has missed a rotation and a disable does not undo 
   await app(west, 'update', 'wiki', '--name', 'Renamed');
   await east.start();
   for (const node of [east, west]) {
-    await eventually(async () =>
+    await until(async () =>
       new RegExp(`^wiki +disabled +${secret} +Renamed$`, 'm').test(await app(node, 'list', '--show-secret')),
     );
   }
@@ -156,19 +157,19 @@ test('a change at a node that has missed a rotation and a disable does not undo 
 test('status reports configured apps that differ, until one is shared', async () => {
   const secret = secretIn(await app(east, 'create', '--key', 'game', '--local', '--show-secret'));
   for (const node of [east, west]) {
-    await eventually(async () => /^the app game is configured on east, but not on west\./.test(await problems(node)));
+    await until(async () => /^the app game is configured on east, but not on west\./.test(await problems(node)));
   }
   assert.match((await run(west, 'app', 'create', '--key', 'game')).stderr, /already exists/);
   const own = secretIn(await app(west, 'create', '--key', 'game', '--local', '--show-secret'));
-  await eventually(async () => /^the app game has different secrets on west and east\./.test(await problems(west)));
+  await until(async () => /^the app game has different secrets on west and east\./.test(await problems(west)));
   const { stdout } = await run(west, 'status');
   assert.match(stdout, /hongyan app share game/);
   assert.ok(!stdout.includes(secret) && !stdout.includes(own));
 
   await app(east, 'share', 'game');
-  await eventually(async () => (await code(backend(west, 'game', secret))) === 200);
+  await until(async () => (await code(backend(west, 'game', secret))) === 200);
   assert.equal(await code(backend(west, 'game', own)), 1004);
-  await eventually(async () => [...(await problems(east)), ...(await problems(west))].length === 0);
+  await until(async () => [...(await problems(east)), ...(await problems(west))].length === 0);
   await app(west, 'unshare', 'game');
   assert.equal(await code(backend(west, 'game', own)), 200);
   await app(west, 'share', 'game');
@@ -208,7 +209,7 @@ test('with a key file, the store has no secrets, and a node without the key is r
   await cluster.settled();
   const secret = secretIn(await app(east, 'create', '--key', 'bank', '--show-secret'));
   for (const node of [east, west])
-    await eventually(async () => /^west cannot decrypt the app bank\./.test(await problems(node)));
+    await until(async () => /^west cannot decrypt the app bank\./.test(await problems(node)));
   const files = readdirSync(data(west), { recursive: true })
     .map((name) => join(data(west), name))
     .filter((path) => statSync(path).isFile());

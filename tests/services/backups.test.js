@@ -6,11 +6,13 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync
 import { dirname, join } from 'node:path';
 import { describe, test } from 'node:test';
 import { promisify } from 'node:util';
+import { needs, postgresProgram } from '../support/needs.js';
+import { until } from '../support/wait.js';
 import { start, succeeds } from './support/features.js';
+import { postgres } from './support/postgres.js';
 import { TEXTS, fails, readChat, writeChat } from './support/stored-chat.js';
 import { flipBit, logTable } from './support/tables.js';
-import { eventually } from './support/users.js';
-import { BINARY, POSTGRES, postgres } from './support/webhooks.js';
+import { BINARY } from './support/webhooks.js';
 
 const MANUAL = readFileSync(new URL('../../docs/backups.md', import.meta.url), 'utf8');
 const RECIPES = [...MANUAL.matchAll(/```sh\n(.*?)```/gs)].map(([, script]) => script);
@@ -28,7 +30,7 @@ function follow(words, node, variables) {
     /\/(var\/\w+|etc)\/hongyan(-backup)?/g,
     (path) => paths[path],
   );
-  const PATH = [dirname(BINARY), POSTGRES, process.env.PATH].filter(Boolean).join(':');
+  const PATH = [dirname(BINARY), dirname(postgresProgram('pg_dump')), process.env.PATH].join(':');
   const env = { PATH, HONGYAN_DATA: node.data, HONGYAN_ADMIN_LISTEN: new URL(node.admin).host, ...variables };
   return promisify(execFile)('sh', ['-ec', script], { cwd: directory, env });
 }
@@ -95,14 +97,14 @@ describe('backups', { concurrency: true }, () => {
     await node.stop();
     node.settings = { 'backup.to': to, 'backup.every': 2 / 86_400, 'backup.keep': 2 };
     await node.start();
-    await eventually(async () => (await node.metric('hongyan_backup_problems')) > 0);
+    await until(async () => (await node.metric('hongyan_backup_problems')) > 0);
     assert.match(await fails(node, 'status'), /the backup of east has failed/);
 
     mkdirSync(to);
     await succeeds(node, 'backup', join(to, 'manual'));
     const newest = async () => (await node.status()).backup.directory;
-    const first = await eventually(newest);
-    await eventually(() => !existsSync(first), 60_000);
+    const first = await until(newest);
+    await until(() => !existsSync(first));
     assert.equal(await node.metric('hongyan_backup_problems'), 0);
     const last = await newest();
     await lose(node);
@@ -119,13 +121,13 @@ describe('backups', { concurrency: true }, () => {
       await node.stop();
       node.settings = { 'backup.to': to };
       await node.start();
-      await eventually(async () => (await node.status()).backup.directory);
+      await until(async () => (await node.status()).backup.directory);
     } finally {
       await node.stop();
       spawnSync('umount', ['--lazy', to]);
     }
     await node.start();
-    await eventually(async () => /is no longer mounted/.test((await node.status()).problems));
+    await until(async () => /is no longer mounted/.test((await node.status()).problems));
     assert.deepEqual(readdirSync(to), []);
   });
 
@@ -135,11 +137,11 @@ describe('backups', { concurrency: true }, () => {
     node.settings = { 'backup.to': directory, 'backup.every': 1 / 86_400, 'backup.keep': 1 };
     await node.start();
     const newest = async () => (await node.status()).backup.directory;
-    await eventually(newest);
+    await until(newest);
     writeFileSync(join(node.data, 'apps.toml'), '# cut here');
-    const [, kept] = await eventually(async () => /the backup (\S+) is kept/.exec((await node.command('status')).text));
+    const [, kept] = await until(async () => /the backup (\S+) is kept/.exec((await node.command('status')).text));
     const seen = await newest();
-    await eventually(() => !existsSync(seen));
+    await until(() => !existsSync(seen));
     assert.match(readFileSync(join(kept, 'apps.toml'), 'utf8'), /secret/);
   });
 
@@ -154,7 +156,7 @@ describe('backups', { concurrency: true }, () => {
     await restoresChat(node, join(directory, 'fetched', directory, 'outgoing'));
   });
 
-  test('the recipe for PostgreSQL', { skip: !POSTGRES && 'PostgreSQL is missing' }, async (t) => {
+  test('the recipe for PostgreSQL', { skip: needs('postgres') }, async (t) => {
     const [old, empty] = [await postgres(t), await postgres(t)];
     const { node } = await start(t, { settings: () => ({ 'store.url': old }) });
     await writeChat(node);

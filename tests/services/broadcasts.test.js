@@ -3,7 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { describe, test } from 'node:test';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { RealNode, environment } from '../../sdk/js/test/support/real-node.js';
-import { Backend, SETTINGS, binary, eventually, history } from './support/backend.js';
+import { until } from '../support/wait.js';
+import { Backend, SETTINGS, binary, history } from './support/backend.js';
 
 const SYSTEM = 6;
 const OTHER = 'other:another-test-secret';
@@ -41,7 +42,7 @@ test('a broadcast reaches the registered users of its app once, and can be recal
   for (const n of [1, 2, 3, 4]) sent.push(await backend.call('message/broadcast', news(`${n}`, { msgRandom: n })));
   const late = await backend.connect('late');
   assert.equal((await backend.call('message/broadcast', news('1', { msgRandom: 1 }))).messageUID, sent[0].messageUID);
-  await eventually(() => ann.texts().length === 4);
+  await until(() => ann.texts().length === 4);
   const bo = await backend.connect('bo', token);
   assert.deepEqual(await history(bo, SYSTEM, 'news'), ['1', '2', '3', '4']);
   assert.equal(await bo.unread(), 4);
@@ -57,7 +58,7 @@ test('a broadcast reaches the registered users of its app once, and can be recal
     objectName: 'RC:RcCmd',
     content: { messageUId: sent[2].messageUID, conversationType: 6, isAdmin: 1 },
   });
-  await eventually(() => ann.log.filter(([name]) => name === 'recall').length === 3);
+  await until(() => ann.log.filter(([name]) => name === 'recall').length === 3);
   assert.deepEqual(await history(bo, SYSTEM, 'news'), ['(recalled)', '(recalled)', '(recalled)', '4']);
   assert.deepEqual([await history(late, SYSTEM, 'news'), await history(stranger, SYSTEM, 'news')], [[], []]);
 });
@@ -67,7 +68,7 @@ test('a broadcast to those online is not stored', async (t) => {
   const [ann, token] = [await backend.connect('ann'), await backend.token('bo')];
   for (const words of ['now', 'now', 'end'])
     await backend.call('message/online/broadcast', news(words, { msgRandom: words }));
-  await eventually(() => ann.texts().includes('end'));
+  await until(() => ann.texts().includes('end'));
   const bo = await backend.connect('bo', token);
   assert.deepEqual(
     [ann.texts(), await history(ann, SYSTEM, 'news'), await history(bo, SYSTEM, 'news'), bo.texts()],
@@ -84,11 +85,11 @@ test('a broadcast continues after crashes, and nobody gets it twice', async (t) 
   // A large content makes the batches small.
   await backend.call('message/broadcast', news('x'.repeat(1_500)));
   for (const watcher of watchers) {
-    await eventually(() => watcher.texts().length > 0);
+    await until(() => watcher.texts().length > 0);
     await backend.node.kill();
     await backend.node.start();
   }
-  await eventually(() => last.texts().length > 0);
+  await until(() => last.texts().length > 0);
   assert.deepEqual(await receivers(backend, begin), all);
 });
 
@@ -109,11 +110,11 @@ test('another node completes the broadcast of a forgotten one', async (t) => {
     await west.connect(all.at(-1), await east.token(all.at(-1))),
   ];
   await east.call('message/broadcast', news('x'.repeat(70_000)));
-  await eventually(() => first.texts().length > 0);
+  await until(() => first.texts().length > 0);
   await east.node.kill();
   assert.deepEqual(last.texts(), []);
-  await eventually(async () => (await fetch(`${west.node.admin}/forget?nodes=east`, { method: 'POST' })).ok);
-  await eventually(() => last.texts().length > 0);
+  await until(async () => (await fetch(`${west.node.admin}/forget?nodes=east`, { method: 'POST' })).ok);
+  await until(() => last.texts().length > 0);
   assert.deepEqual(await receivers(west, begin), all);
 });
 
@@ -134,7 +135,7 @@ describe('a node dies during a broadcast', { concurrency: true }, () => {
       await west.connect(all.at(-1), await east.token(all.at(-1))),
     ];
     const { messageUID } = await east.call('message/broadcast', news('x'.repeat(70_000)));
-    await eventually(() => first.texts().length > 0);
+    await until(() => first.texts().length > 0);
     await east.node.kill();
     assert.deepEqual(last.texts(), []);
     return { east, west, all, begin, first, last, messageUID };
@@ -142,7 +143,7 @@ describe('a node dies during a broadcast', { concurrency: true }, () => {
 
   test('another node completes it', async (t) => {
     const { west, all, begin, last } = await interrupt(t);
-    await eventually(() => last.texts().length > 0);
+    await until(() => last.texts().length > 0);
     assert.deepEqual(await receivers(west, begin), all);
   });
 
@@ -151,16 +152,16 @@ describe('a node dies during a broadcast', { concurrency: true }, () => {
     await west.call('user/erase', { userId: 'news' });
     await east.node.start();
     await east.call('message/broadcast', news('next', { fromUserId: 'desk' }));
-    await eventually(() => last.texts().length > 0);
+    await until(() => last.texts().length > 0);
     assert.deepEqual([last.texts(), await history(first, SYSTEM, 'news')], [['next'], []]);
   });
 
   test('another node recalls it, and the first one recalls the rest when it returns', async (t) => {
     const { east, west, all, first, last, messageUID } = await interrupt(t);
     await west.call('message/broadcast/recall', { fromUserId: 'news', messageUID });
-    await eventually(async () => `${await history(first, SYSTEM, 'news')}` === '(recalled)');
+    await until(async () => `${await history(first, SYSTEM, 'news')}` === '(recalled)');
     await east.node.start();
-    await eventually(() => /-recall-/.test(east.node.output));
+    await until(() => /-recall-/.test(east.node.output));
     for (const user of all.slice(0, 20))
       assert.match(`${await history(await east.connect(user), SYSTEM, 'news')}`, /^(\(recalled\))?$/);
     assert.deepEqual(last.texts(), []);

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ROOT, find } from '../../scripts/compare/brokers.js';
+import { DEADLINE } from '../support/wait.js';
 import { binary } from './support/backend.js';
 
 const SMALL = '--rounds 1 --seconds 0.3 --messages 0 --warmup 0 --pairs 3 --members 5 --sessions 5 --no-pin';
@@ -29,7 +30,7 @@ function compare(directory, options, ...more) {
     directory,
     ...more,
   ];
-  return spawnSync(join(ROOT, 'scripts/compare.sh'), flags, { encoding: 'utf8', timeout: 300_000 });
+  return spawnSync(join(ROOT, 'scripts/compare.sh'), flags, { encoding: 'utf8', timeout: 2 * DEADLINE });
 }
 
 /** Runs a comparison in which exactly the servers in `expected` must deliver messages. */

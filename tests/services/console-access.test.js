@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { passes, until } from '../support/wait.js';
 import { Backend } from './support/backend.js';
-import { Caller, Site, adminToken, administrator, send, soon } from './support/console.js';
+import { Caller, Site, adminToken, administrator, send } from './support/console.js';
 import { PushService, absent } from './support/push.js';
 import { Receiver } from './support/webhooks.js';
 
@@ -108,7 +109,7 @@ before(async () => {
     'contacts.enabled': 'on',
   };
   await root.call('apps.set', { app: 'test', settings });
-  await soon(async () => assert.equal((await root.call('apps.show', { app: 'test' })).webhooks.length, 1));
+  await until(passes(async () => assert.equal((await root.call('apps.show', { app: 'test' })).webhooks.length, 1)));
   receiver.answer = () => 422;
   [untouched, ...scenes] = await Promise.all([1, 2, 3, 4, 5].map(newScene));
   // The node tries these events again by itself after a minute. They have to stay until an operation concerns them.
@@ -141,9 +142,10 @@ async function newScene(number) {
   await backend.call('sensitiveword/add', { word, replaceWord: 'OURS' });
   await root.call('users.remove', { app, user: removed });
   const { login } = await root.call('logins.link', { name: 'spare', role: 'read' });
-  const events = await soon(async () => {
+  const events = await until(async () => {
     const listed = await root.rows('events.list', { app }, 'events');
-    return sent.map(({ messageUID }) => listed.find(({ id }) => id.includes(messageUID)).id);
+    const found = sent.map(({ messageUID }) => listed.find(({ id }) => id.includes(messageUID))?.id);
+    return found.every(Boolean) && found;
   });
   const message = { id: sent[0].messageUID, kind: 'private', from: user, to: other };
   return {
@@ -285,7 +287,7 @@ test('nothing but a valid login opens the console', async () => {
   const revoked = await newLogin(east.admin, 'all');
   const { id } = (await revoked.call('session')).login;
   await root.call('logins.revoke', { id });
-  await soon(() => expired.refused('session', {}, 'unauthorized'));
+  await until(passes(() => expired.refused('session', {}, 'unauthorized')));
   const rootId = (await root.call('session')).login.id;
   await withoutChanges(async (scene) => {
     const others = [scene.token, scene.secret, adminToken(east), expired.token, revoked.token, rootId];

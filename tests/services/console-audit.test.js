@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { Caller, OPERATOR, Site, administrator, soon } from './support/console.js';
+import { passes, until } from '../support/wait.js';
+import { Caller, OPERATOR, Site, administrator } from './support/console.js';
 
 const app = 'test';
 
@@ -42,15 +43,17 @@ test('the log says who has changed, read and tried what, on every node', async (
   await ida.at(west.admin).call('users.unban', { user: 'ann' });
   await ida.call('sign-out');
   await rex.refused('users.erase', { user: 'bo' }, 'forbidden');
-  await soon(async () =>
-    assert.deepEqual(await linesOf('Ida'), [
-      'change sign-in role=all via=link',
-      'read users.show [test] user=ann',
-      'change users.ban [test] user=ann seconds=60',
-      'change users.ban [test] user=nobody failed: unknown_user',
-      'change users.unban [test] user=ann',
-      'change sign-out',
-    ]),
+  await until(
+    passes(async () =>
+      assert.deepEqual(await linesOf('Ida'), [
+        'change sign-in role=all via=link',
+        'read users.show [test] user=ann',
+        'change users.ban [test] user=ann seconds=60',
+        'change users.ban [test] user=nobody failed: unknown_user',
+        'change users.unban [test] user=ann',
+        'change sign-out',
+      ]),
+    ),
   );
   assert.deepEqual(await linesOf('Rex'), [
     'change sign-in role=read via=link',
@@ -61,7 +64,7 @@ test('the log says who has changed, read and tried what, on every node', async (
   assert.deepEqual([via, address, node], ['console', '127.0.0.1', 'west']);
   assert.ok(at >= began && at <= Date.now() + 1000);
   const changes = await entries({ changesOnly: true });
-  await soon(async () => assert.deepEqual(await west.commands.rows('audit', '--changes'), changes));
+  await until(passes(async () => assert.deepEqual(await west.commands.rows('audit', '--changes'), changes)));
   assert.match(
     await west.commands.run('audit', '--search', 'nobody'),
     /^TIME +WHO +VIA +APP +ACTION +TARGET\n.* UTC +Ida +console +test +users.ban \(failed: unknown_user\) +user=nobody$/,
@@ -187,10 +190,10 @@ test('the log is paged, and searched by text and time', async () => {
     users.map((id) => `users=${id}`).reverse(),
   );
   assert.equal((await root.call('audit.list', { text: 'emile', limit: 7 })).entries.length, 7);
-  const [since, until] = [all[19].at, all[4].at];
+  const [since, latest] = [all[19].at, all[4].at];
   assert.deepEqual(
-    await entries({ text: 'emile', since, until, limit: 3 }),
-    all.filter(({ at }) => at >= since && at <= until),
+    await entries({ text: 'emile', since, until: latest, limit: 3 }),
+    all.filter(({ at }) => at >= since && at <= latest),
   );
   assert.deepEqual(await entries({ text: 'emile', app: 'shop' }), []);
   assert.deepEqual(await east.commands.rows('audit', '--until', '2020-01-01 08:00+8'), []);
@@ -206,6 +209,6 @@ test('entries outlast a restart, and are deleted on all nodes after retention.au
   // East deletes, because the hash of its name is the lower one. West keeps its long retention, so it hides nothing.
   site.configure({ 'retention.audit': (2 / 86_400).toFixed(8) });
   await site.restart(east);
-  for (const node of [east, west]) await soon(async () => assert.deepEqual(await changesAt(node), []));
+  for (const node of [east, west]) await until(passes(async () => assert.deepEqual(await changesAt(node), [])));
   assert.equal((await root.call('users.show', { app, user: 'ann' })).user.name, 'ann');
 });

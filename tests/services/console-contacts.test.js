@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { Site, administrator, soon } from './support/console.js';
+import { passes, until } from '../support/wait.js';
+import { Site, administrator } from './support/console.js';
 import { device } from './support/wire.js';
 
 const app = 'test';
@@ -119,8 +120,10 @@ test('a transfer and a change of managers reach the other node, and need members
   await rejected('groups.managers', { group, users: ['di'], on: true });
   await rejected('groups.managers', { group, users: ['bo'], on: true });
   assert.deepEqual(await roles(group), { ann: 'member', bo: 'owner', cy: 'member' });
-  await soon(async () =>
-    assert.deepEqual(await root.at(west.admin).call('groups.show', { app, group }), await show(group)),
+  await until(
+    passes(async () =>
+      assert.deepEqual(await root.at(west.admin).call('groups.show', { app, group }), await show(group)),
+    ),
   );
 });
 

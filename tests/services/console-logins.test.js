@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
+import { passes, until } from '../support/wait.js';
 import {
   Caller,
   Endpoint,
@@ -14,7 +15,6 @@ import {
   admission,
   post,
   send,
-  soon,
 } from './support/console.js';
 import { Machine, binary } from './support/machine.js';
 
@@ -114,7 +114,7 @@ describe('in a cluster', () => {
   test('a link expires, and can be revoked', async () => {
     const [brief, revoked] = [await newLink({ expires: 1 }), await newLink()];
     await west.commands.run('console', 'revoke', revoked.login.id);
-    await soon(() => assert.ok(Date.now() > brief.login.expires + 1));
+    await until(() => Date.now() > brief.login.expires + 1, 'the link has expired');
     for (const node of [east, west]) {
       for (const { link } of [brief, revoked])
         await visitor.at(node.admin).refused('sign-in.link', { link }, 'link_invalid');
@@ -132,7 +132,7 @@ describe('in a cluster', () => {
       const callback = provider.authorize(await begin(), claims);
       const { token } = await visitor.at(west.admin).call('sign-in.finish', callback);
       secrets.push(token, callback.flow, callback.code);
-      const { login } = await soon(() => new Caller(east.admin, token).call('session'));
+      const { login } = await until(() => new Caller(east.admin, token).call('session'));
       assert.deepEqual([login.name, login.role, login.app, login.via], [claims.email, role, app, 'provider']);
       await visitor.refused('sign-in.finish', callback, 'sign_in_expired');
     }
@@ -182,7 +182,7 @@ describe('in a cluster', () => {
     const release = provider.hold('held');
     const options = { headers: { 'content-type': 'application/json' }, body: JSON.stringify(wrong), from: '127.0.0.2' };
     const flood = Array.from({ length: 260 }, () => send(`${east.admin}/console/api/sign-in.finish`, options));
-    await soon(() => assert.ok(provider.held >= 32));
+    await until(() => provider.held >= 32);
     await visitor.call('sign-in.finish', provider.authorize(await begin(), account('ann@example.com')));
     assert.equal(provider.held, 32);
     release();
@@ -263,8 +263,8 @@ describe('in a cluster', () => {
     await east.backend.send('ann', 'bo', 'guarded');
     const errorAt = async (node) =>
       (await manager.at(node.admin).call('apps.show')).webhooks.find(({ webhook }) => webhook === 'messages')?.error;
-    await soon(async () =>
-      assert.match(`${await errorAt(east)} ${await errorAt(west)}`, /public|private|https|allowed/),
+    await until(
+      passes(async () => assert.match(`${await errorAt(east)} ${await errorAt(west)}`, /public|private|https|allowed/)),
     );
     assert.deepEqual([allowed.requests.length, forbidden.requests.length], [hooks.length, 0]);
 
@@ -292,7 +292,7 @@ describe('in a cluster', () => {
     const { link } = await newLink();
     await visitor.useLink(link);
     secrets.push(kept.token, revoked.token);
-    const idOf = async (login) => (await soon(() => login.at(west.admin).call('session'))).login.id;
+    const idOf = async (login) => (await until(() => login.at(west.admin).call('session'))).login.id;
     const missedId = await idOf(missed);
     await root.at(west.admin).call('logins.revoke', { id: await idOf(revoked) });
     await left.call('sign-out');
@@ -306,11 +306,11 @@ describe('in a cluster', () => {
       await kept.at(node.admin).call('session');
       for (const login of [revoked, missed, left]) await login.at(node.admin).refused('session', {}, 'unauthorized');
       await visitor.at(node.admin).refused('sign-in.link', { link }, 'link_invalid');
-      await soon(() => brief.at(node.admin).refused('session', {}, 'unauthorized'));
+      await until(passes(() => brief.at(node.admin).refused('session', {}, 'unauthorized')));
     }
     await west.commands.run('console', 'revoke', '--all');
     assert.deepEqual(await west.commands.rows('console', 'list'), []);
-    await soon(() => root.refused('session', {}, 'unauthorized'));
+    await until(passes(() => root.refused('session', {}, 'unauthorized')));
   });
 
   test('no link or token is in a log', async () => {
@@ -330,7 +330,7 @@ describe('on one machine', () => {
     machine.configure(lines);
     await machine.start();
     machine.adminUrl = `http://127.0.0.1:${machine.admin}`;
-    await soon(() => machine.succeeds('console'));
+    await until(passes(() => machine.succeeds('console')));
     return machine;
   }
 
@@ -435,7 +435,7 @@ describe('on one machine', () => {
         const child = machine.spawn(program, words, { env: { PATH: process.env.PATH } });
         let output = '';
         child.stdout.on('data', (chunk) => (output += chunk));
-        await soon(() => assert.match(output, /Console[^]*hongyan console/));
+        await until(passes(() => assert.match(output, /Console[^]*hongyan console/)));
         return { child, output };
       };
       const piped = await banner(binary, flags);

@@ -4,8 +4,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
+import { passes, until } from '../support/wait.js';
 import { Backend } from './support/backend.js';
-import { Endpoint, Site, accept, administrator, admission, post, soon } from './support/console.js';
+import { Endpoint, Site, accept, administrator, admission, post } from './support/console.js';
 import { PushService, absent } from './support/push.js';
 import { device, messages, refused, say, texts, to } from './support/wire.js';
 
@@ -32,7 +33,7 @@ before(async () => {
     app: 'picky',
     settings: { ...picky.settings('messages'), 'webhooks.server_messages': true },
   });
-  await soon(async () => assert.equal((await root.call('apps.show', { app: 'picky' })).webhooks.length, 1));
+  await until(passes(async () => assert.equal((await root.call('apps.show', { app: 'picky' })).webhooks.length, 1)));
   const sender = new Backend(east, `picky:${secret}`);
   failing = [
     (await sender.send('ann', 'bo', 'first')).messageUID,
@@ -89,8 +90,10 @@ test('a list of invitations has a link or an error for each row', async () => {
   await fails('users.show', { user: 'long' }, 'unknown_user');
   const { link } = invitations.at(-1);
   assert.ok(link.startsWith(`${east.url}/#invite=`), link);
-  await soon(async () =>
-    assert.equal((await post(west, 'sign-in/invitation', { invitation: link.split('=')[1] })).name, '新人 29'),
+  await until(
+    passes(async () =>
+      assert.equal((await post(west, 'sign-in/invitation', { invitation: link.split('=')[1] })).name, '新人 29'),
+    ),
   );
   const { userId, token } = await accept(west, link);
   assert.deepEqual([userId, await admission(west, token)], ['new29', 'welcome']);
@@ -135,7 +138,7 @@ test('find lists the messages of a sender in all conversations, without duplicat
     (await find({ from: 'di', ...fields })).filter((message) => message.class === 'RC:TxtMsg');
   const keys = (rows) => rows.map(({ id, kind, from, to: receiver }) => ({ id, kind, from, to: receiver }));
   const byId = [...sent].sort((a, b) => (a.id < b.id ? 1 : -1));
-  await soon(async () => assert.deepEqual(keys(await written()), byId));
+  await until(passes(async () => assert.deepEqual(keys(await written()), byId)));
   assert.equal((await call('messages.find', { from: 'di' })).messages.length, 50);
   for (const [, { target: receiver }] of places)
     assert.deepEqual(
@@ -144,18 +147,20 @@ test('find lists the messages of a sender in all conversations, without duplicat
     );
 
   const all = await written();
-  const [since, until] = [all[100].at, all[20].at];
+  const [since, latest] = [all[100].at, all[20].at];
   assert.deepEqual(
-    await written({ since, until }),
-    all.filter(({ at }) => at >= since && at <= until),
+    await written({ since, until: latest }),
+    all.filter(({ at }) => at >= since && at <= latest),
   );
   assert.deepEqual(await find({ id: all[70].id }), [all[70]]);
   await di.ok({ t: 'room_join', target: 'lobby' });
   const inRoom = await di.ok(say(to('lobby', ROOM), 'hello'));
-  await soon(async () =>
-    assert.deepEqual(keys(await written({ to: 'lobby' })), [
-      { id: inRoom.id, kind: 'chatroom', from: 'di', to: 'lobby' },
-    ]),
+  await until(
+    passes(async () =>
+      assert.deepEqual(keys(await written({ to: 'lobby' })), [
+        { id: inRoom.id, kind: 'chatroom', from: 'di', to: 'lobby' },
+      ]),
+    ),
   );
   await fails('messages.find', { from: 'Di' }, 'unknown_user');
   await fails('messages.find', { from: 'di', after: 'nonsense' }, 'invalid');
@@ -166,7 +171,7 @@ test('find without a receiver includes what the back end has sent', async () => 
   await backend.token('clerk');
   const { messageUID } = await backend.send('clerk', 'ann', 'your order');
   await call('messages.send', { from: 'clerk', to: ['bo'], text: 'your invoice' });
-  const [notice] = await soon(async () => {
+  const [notice] = await until(async () => {
     const found = await find({ from: 'clerk', to: 'bo' });
     assert.equal(found.length, 1);
     return found;
@@ -176,8 +181,10 @@ test('find without a receiver includes what the back end has sent', async () => 
 
 test('find shows the refusals of another node', async (t) => {
   await backend.call('user/blacklist/add', { userId: 'cy', blackUserId: 'ed' });
-  await soon(async () =>
-    assert.deepEqual((await west.backend.call('user/blacklist/query', { userId: 'cy' })).users, ['ed']),
+  await until(
+    passes(async () =>
+      assert.deepEqual((await west.backend.call('user/blacklist/query', { userId: 'cy' })).users, ['ed']),
+    ),
   );
   const ed = await device(t, west, 'ed');
   await refused(ed, say(to('cy'), 'let me in'), 'blocked');
@@ -193,7 +200,7 @@ test('why follows a message over the nodes to its receiver', async (t) => {
   const [fay, gus] = [await device(t, west, 'fay'), await device(t, east, 'gus')];
   const { id } = await fay.ok(say(to('gus'), 'are you there?'));
   const key = { id, kind: 'private', from: 'fay', to: 'gus' };
-  const why = await soon(async () => {
+  const why = await until(async () => {
     const report = await call('messages.why', key);
     assert.deepEqual(report.nodes.map(({ name, has, storedBy }) => [name, has, typeof storedBy]).sort(), [
       ['east', true, 'number'],
@@ -213,16 +220,18 @@ test('why follows a message over the nodes to its receiver', async (t) => {
   );
   assert.doesNotMatch(JSON.stringify(why), /are you there/);
   const state = async (fields) => (await call('messages.why', fields)).receiver?.state;
-  await soon(async () => {
-    await gus.ok({ t: 'read', ...to('fay'), id, upto: gus.cursor });
-    assert.equal(await state(key), 'read');
-  });
+  await until(
+    passes(async () => {
+      await gus.ok({ t: 'read', ...to('fay'), id, upto: gus.cursor });
+      assert.equal(await state(key), 'read');
+    }),
+  );
 
   await backend.call('group/create', { groupId: 'team', groupName: 'Team', userId: ['gus', 'ann'] });
   const inGroup = { id: (await gus.ok(say(to('team', GROUP), 'hello'))).id, kind: 'group', from: 'gus', to: 'team' };
   await call('groups.add', { group: 'team', users: ['bo'] });
   const states = () => Promise.all([undefined, 'gus', 'ann', 'bo'].map((user) => state({ ...inGroup, user })));
-  await soon(async () => assert.deepEqual(await states(), [undefined, 'sent', 'unread', 'not_member']));
+  await until(passes(async () => assert.deepEqual(await states(), [undefined, 'sent', 'unread', 'not_member'])));
 });
 
 test('content is shown on request, until the message is recalled or erased', async (t) => {
@@ -235,25 +244,31 @@ test('content is shown on request, until the message is recalled or erased', asy
     ['discussion', to(target, DISCUSSION)],
   ]) {
     const key = { id: (await hal.ok(say(where, '<b>rude</b>'))).id, kind, from: 'hal', to: where.target };
-    assert.deepEqual(JSON.parse((await soon(() => call('messages.content', key))).content), { content: '<b>rude</b>' });
+    assert.deepEqual(JSON.parse((await until(() => call('messages.content', key))).content), {
+      content: '<b>rude</b>',
+    });
     await fails('messages.content', { ...key, from: 'bo', to: (seen ?? where).target }, 'unknown_message');
     await hal.ok({ t: 'edit', ...where, id: key.id, content: { content: 'ruder' } });
     const { content, edited } = await call('messages.content', key);
     assert.deepEqual([JSON.parse(content), typeof edited], [{ content: 'ruder' }, 'number']);
     await call('messages.recall', key);
-    await soon(async () =>
-      assert.equal((await messages(bo, seen ?? where)).find(({ id }) => id === key.id).recalled, true),
+    await until(
+      passes(async () =>
+        assert.equal((await messages(bo, seen ?? where)).find(({ id }) => id === key.id).recalled, true),
+      ),
     );
-    await soon(async () => assert.equal((await find({ id: key.id }))[0].isRecalled, true));
+    await until(passes(async () => assert.equal((await find({ id: key.id }))[0].isRecalled, true)));
     assert.doesNotMatch((await root.try('messages.content', { app, ...key })).text, /rude/);
   }
   const key = { id: (await hal.ok(say(to('bo'), 'my diary'))).id, kind: 'private', from: 'hal', to: 'bo' };
-  await soon(async () =>
-    assert.match(JSON.stringify(await root.rows('users.export', { app, user: 'hal' }, 'items')), /my diary/),
+  await until(
+    passes(async () =>
+      assert.match(JSON.stringify(await root.rows('users.export', { app, user: 'hal' }, 'items')), /my diary/),
+    ),
   );
   await call('users.erase', { user: 'hal' });
   for (const node of [east, west])
-    await soon(() => root.at(node.admin).refused('messages.content', { app, ...key }, 'unknown_message'));
+    await until(passes(() => root.at(node.admin).refused('messages.content', { app, ...key }, 'unknown_message')));
 });
 
 test('a system message reaches its receivers, and a broadcast everybody', async (t) => {
@@ -264,16 +279,18 @@ test('a system message reaches its receivers, and a broadcast everybody', async 
   await call('messages.send', { from: 'hr', to: ['ann', 'bo'], text: '"发薪" day' });
   await call('messages.broadcast', { from: 'hr', text: 'fire drill' });
   const expected = [['"发薪" day', 'fire drill'], ['"发薪" day', 'fire drill'], ['fire drill']];
-  await soon(async () =>
-    assert.deepEqual(await Promise.all([ann, bo, cy].map((one) => texts(one, to('hr', SYSTEM)))), expected),
+  await until(
+    passes(async () =>
+      assert.deepEqual(await Promise.all([ann, bo, cy].map((one) => texts(one, to('hr', SYSTEM)))), expected),
+    ),
   );
   const [drill, notice] = await find({ from: 'hr', to: 'ann' });
   assert.equal(notice.kind, 'system');
   await call('messages.recall', notice);
-  await soon(async () => assert.equal((await messages(ann, to('hr', SYSTEM)))[0].recalled, true));
+  await until(passes(async () => assert.equal((await messages(ann, to('hr', SYSTEM)))[0].recalled, true)));
   assert.deepEqual(await texts(bo, to('hr', SYSTEM)), expected[1]);
   await call('messages.recall', drill);
-  await soon(async () => assert.equal((await messages(cy, to('hr', SYSTEM)))[0].recalled, true));
+  await until(passes(async () => assert.equal((await messages(cy, to('hr', SYSTEM)))[0].recalled, true)));
 });
 
 test('texts that are too long for a key of the store are refused', async () => {
@@ -297,13 +314,15 @@ test('mutes of a member and of a whole group or discussion', async (t) => {
   for (const where of [to('choir', GROUP), to(target, DISCUSSION)]) {
     const group = where.target;
     const expectAnswers = (...codes) =>
-      soon(async () => {
-        assert.deepEqual(
-          await Promise.all([ann, bo].map(async (one) => (await one.ask(say(where, 'la'))).code ?? 'ok')),
-          codes,
-        );
-      });
-    await soon(() => call('groups.mute', { group, user: 'bo', seconds: 3600 }));
+      until(
+        passes(async () => {
+          assert.deepEqual(
+            await Promise.all([ann, bo].map(async (one) => (await one.ask(say(where, 'la'))).code ?? 'ok')),
+            codes,
+          );
+        }),
+      );
+    await until(passes(() => call('groups.mute', { group, user: 'bo', seconds: 3600 })));
     await expectAnswers('ok', 'muted');
     const hours = (await call('groups.show', { group })).members.map(
       ({ mutedUntil }) => mutedUntil && Math.round((mutedUntil - Date.now()) / 3_600_000),
@@ -330,18 +349,22 @@ test('a new app works on all nodes, and a rotation keeps or ends its tokens', as
   for (const taken of [key, app]) await root.refused('apps.create', { name: 'Again', key: taken }, 'conflict');
   await root.refused('apps.create', { name: 'Bad', key: 'a b' }, 'invalid');
   await root.refused('users.list', {}, 'invalid');
-  const token = await soon(() => new Backend(west, `${key}:${secret}`).token('ann'));
+  const token = await until(() => new Backend(west, `${key}:${secret}`).token('ann'));
   const statusWith = async (one) =>
     (await new Backend(west, `${key}:${one}`).try('user/info', { userId: 'ann' })).status;
   const second = (await root.call('apps.rotate', { app: key, overlap: 3600 })).secret;
-  await soon(async () =>
-    assert.deepEqual(
-      [await statusWith(secret), await statusWith(second), await admission(west, token)],
-      [200, 200, 'welcome'],
+  await until(
+    passes(async () =>
+      assert.deepEqual(
+        [await statusWith(secret), await statusWith(second), await admission(west, token)],
+        [200, 200, 'welcome'],
+      ),
     ),
   );
   const third = (await root.call('apps.rotate', { app: key, overlap: 0 })).secret;
-  await soon(async () => assert.deepEqual(await Promise.all([secret, second, third].map(statusWith)), [401, 401, 200]));
+  await until(
+    passes(async () => assert.deepEqual(await Promise.all([secret, second, third].map(statusWith)), [401, 401, 200])),
+  );
   assert.equal(await admission(west, token), 'bad_token');
   assert.equal((await root.at(west.admin).call('apps.secrets', { app: key })).secret, third);
   await root.call('apps.set', { app: key, settings: { disabled: true } });
@@ -358,11 +381,11 @@ test('sensitive words block and replace', async (t) => {
     ['forbidden', null],
     ['笨蛋', '**'],
   ]);
-  await soon(() => refused(ann, say(to('bo'), 'it is forbidden'), 'sensitive_word'));
+  await until(passes(() => refused(ann, say(to('bo'), 'it is forbidden'), 'sensitive_word')));
   assert.equal((await ann.ok(say(to('bo'), '你这个笨蛋'))).content.content, '你这个**');
   await call('words.remove', { words: ['forbidden'] });
   assert.deepEqual(await listed(), [['笨蛋', '**']]);
-  await soon(() => ann.ok(say(to('bo'), 'it is forbidden')));
+  await until(passes(() => ann.ok(say(to('bo'), 'it is forbidden'))));
   for (const words of [[], [{ word: '' }], Array(51).fill({ word: 'a' })])
     await fails('words.add', { words }, 'invalid');
 });
@@ -440,7 +463,7 @@ test('any call of the server API can be tried, and nothing else', async () => {
 test('events that were set aside are listed, sent again and discarded', async () => {
   const list = async (node) => (await root.at(node.admin).call('events.list', { app: 'picky' })).events;
   for (const node of [east, west])
-    await soon(async () => assert.deepEqual(ids(await list(node)).sort(), [...failing].sort()));
+    await until(passes(async () => assert.deepEqual(ids(await list(node)).sort(), [...failing].sort())));
   for (const { webhook, reason } of await list(east))
     assert.deepEqual([webhook, /422/.test(reason)], ['messages', true]);
   const { webhook } = await root.call('messages.why', {
@@ -451,9 +474,11 @@ test('events that were set aside are listed, sent again and discarded', async ()
     to: 'bo',
   });
   assert.deepEqual([webhook.state, /422/.test(webhook.reason)], ['set_aside', true]);
-  await soon(async () =>
-    assert.ok(
-      (await root.call('overview')).nodes.some(({ problems }) => problems.some(({ kind }) => kind === 'webhook')),
+  await until(
+    passes(async () =>
+      assert.ok(
+        (await root.call('overview')).nodes.some(({ problems }) => problems.some(({ kind }) => kind === 'webhook')),
+      ),
     ),
   );
   const [first, second] = failing.map((id) => ({ app: 'picky', id }));
@@ -467,28 +492,30 @@ test('events that were set aside are listed, sent again and discarded', async ()
     picky.requests.map(({ headers }) => headers['webhook-id']),
     [`msg_${first.id}`],
   );
-  for (const node of [east, west]) await soon(async () => assert.deepEqual(await list(node), []));
+  for (const node of [east, west]) await until(passes(async () => assert.deepEqual(await list(node), [])));
   await root.refused('events.retry', second, 'not_found');
 });
 
 test('the overview shows a node fail and return, and its charts outlast the restart', async () => {
   const nodes = async () => Object.fromEntries((await root.call('overview')).nodes.map((node) => [node.name, node]));
   const expectHealth = () =>
-    soon(async () => {
-      // A webhook counts as failing for a while after its last failure.
-      const isOfNode = ({ kind }) => kind !== 'webhook';
-      const summary = Object.values(await nodes()).map(({ name, status, problems }) => [
-        name,
-        status.nodes.map(({ link }) => link),
-        problems.filter(isOfNode),
-      ]);
-      assert.deepEqual(summary, [
-        ['east', ['up'], []],
-        ['west', ['up'], []],
-      ]);
-    });
+    until(
+      passes(async () => {
+        // A webhook counts as failing for a while after its last failure.
+        const isOfNode = ({ kind }) => kind !== 'webhook';
+        const summary = Object.values(await nodes()).map(({ name, status, problems }) => [
+          name,
+          status.nodes.map(({ link }) => link),
+          problems.filter(isOfNode),
+        ]);
+        assert.deepEqual(summary, [
+          ['east', ['up'], []],
+          ['west', ['up'], []],
+        ]);
+      }),
+    );
   await expectHealth();
-  const charts = await soon(async () => {
+  const charts = await until(async () => {
     const history = await root.call('history', { hours: 1 });
     assert.deepEqual(
       history.nodes.map(({ name, samples }) => [name, samples.some((sample) => sample.messages > 0)]),
@@ -509,28 +536,32 @@ test('the overview shows a node fail and return, and its charts outlast the rest
 
   await west.kill();
   const { messageUID: id } = await backend.send('ann', 'bo', 'meanwhile');
-  await soon(async () => {
-    const all = await nodes();
-    assert.deepEqual(Object.keys(all), ['east']);
-    assert.ok(
-      all.east.problems.some(({ kind, text }) => ['no_link', 'silent_peer'].includes(kind) && text.includes('west')),
-      JSON.stringify(all.east.problems),
-    );
-    assert.deepEqual(
-      all.east.problems.map(({ text }) => text),
-      all.east.status.problems,
-    );
-  });
+  await until(
+    passes(async () => {
+      const all = await nodes();
+      assert.deepEqual(Object.keys(all), ['east']);
+      assert.ok(
+        all.east.problems.some(({ kind, text }) => ['no_link', 'silent_peer'].includes(kind) && text.includes('west')),
+        JSON.stringify(all.east.problems),
+      );
+      assert.deepEqual(
+        all.east.problems.map(({ text }) => text),
+        all.east.status.problems,
+      );
+    }),
+  );
   assert.deepEqual((await call('users.show', { user: 'ann' })).unreachable, ['west']);
   const why = await call('messages.why', { id, kind: 'private', from: 'ann', to: 'bo' });
   assert.deepEqual(why.nodes.map(({ name, has, error }) => [name, has, typeof error]).sort(), [
     ['east', true, 'undefined'],
     ['west', undefined, 'string'],
   ]);
-  await soon(async () => {
-    const later = await call('messages.why', { id, kind: 'private', from: 'ann', to: 'bo' });
-    assert.equal(later.nodes.find(({ name }) => name === 'west').reason, 'not_linked');
-  });
+  await until(
+    passes(async () => {
+      const later = await call('messages.why', { id, kind: 'private', from: 'ann', to: 'bo' });
+      assert.equal(later.nodes.find(({ name }) => name === 'west').reason, 'not_linked');
+    }),
+  );
 
   await west.start();
   await expectHealth();

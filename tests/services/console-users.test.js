@@ -5,7 +5,8 @@ import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { Provider, Site, accept, admission, post, send, soon } from './support/console.js';
+import { passes, until } from '../support/wait.js';
+import { Provider, Site, accept, admission, post, send } from './support/console.js';
 import { PNG } from './support/files.js';
 import { open } from './support/frames.js';
 import { Device, PushService, absent } from './support/push.js';
@@ -44,7 +45,7 @@ function file(name, content) {
 
 /** A session until the end of the test. `ended` resolves to the code with which the node ends it, or refuses the reconnect that it has asked for. */
 async function session(t, node, token) {
-  await soon(async () => assert.equal(await admission(node, token), 'welcome'));
+  await until(passes(async () => assert.equal(await admission(node, token), 'welcome')));
   const one = await open(node.url, { token, device: newId() });
   t.after(one.close);
   const ended = async () => {
@@ -56,7 +57,8 @@ async function session(t, node, token) {
 
 /** Waits until both nodes answer the token with this code. */
 async function expectAdmission(token, code) {
-  for (const node of [east, west]) await soon(async () => assert.equal(await admission(node, token), code, node.name));
+  for (const node of [east, west])
+    await until(passes(async () => assert.equal(await admission(node, token), code, node.name)));
 }
 
 describe('users', () => {
@@ -96,17 +98,19 @@ describe('users', () => {
     await absent(east, service, 'di', {}, { token });
     await backend.call('group/create', { groupId: 'chess', groupName: 'Chess', userId: 'di' });
     await session(t, west, token);
-    await soon(async () => {
-      const shown = await user('show', 'di');
-      assert.deepEqual(
-        [shown.devices.map(({ via }) => via), shown.sessions.map(({ node }) => node)],
-        [['invitation'], ['west']],
-      );
-      assert.deepEqual(
-        [shown.push, shown.groups, shown.unreachable],
-        [['webpush'], [{ id: 'chess', kind: 'group', name: 'Chess' }], []],
-      );
-    });
+    await until(
+      passes(async () => {
+        const shown = await user('show', 'di');
+        assert.deepEqual(
+          [shown.devices.map(({ via }) => via), shown.sessions.map(({ node }) => node)],
+          [['invitation'], ['west']],
+        );
+        assert.deepEqual(
+          [shown.push, shown.groups, shown.unreachable],
+          [['webpush'], [{ id: 'chess', kind: 'group', name: 'Chess' }], []],
+        );
+      }),
+    );
     assert.match(
       await commands.run('user', 'show', '--user', 'di'),
       /^User +di\nName +di\nState +active\n[^]*Session .* on west\nPush +webpush\nGroup +chess +Chess$/,
@@ -199,7 +203,7 @@ describe('users', () => {
 
     assert.equal((await user('remove', 'gus')).user.isRemoved, true);
     for (const one of sessions) assert.equal(await one.ended(), 'token_expired');
-    await soon(async () => assert.deepEqual((await user('show', 'gus')).sessions, []));
+    await until(passes(async () => assert.deepEqual((await user('show', 'gus')).sessions, [])));
     await backend.call('user/unblock', { userId: 'gus' });
     await backend.call('user/reactivate', { userId: 'gus' });
     await user('unban', 'gus');
@@ -380,13 +384,15 @@ describe('groups', () => {
       await commands.run('group', 'add', '--group', where.target, '--user', 'cy');
       await commands.run('group', 'remove', '--group', where.target, '--user', 'bo');
       assert.deepEqual(await members(where.target), ['ann', 'cy']);
-      await soon(() => cy.ok(say(where, 'after')));
+      await until(passes(() => cy.ok(say(where, 'after'))));
       await refused(bo, say(where, 'refused'), 'not_member');
       const written = async (one) => (await texts(one, where)).filter(Boolean);
-      await soon(async () =>
-        assert.deepEqual(
-          [await written(ann), await written(bo), await written(cy)],
-          [['before', 'after'], ['before'], ['after']],
+      await until(
+        passes(async () =>
+          assert.deepEqual(
+            [await written(ann), await written(bo), await written(cy)],
+            [['before', 'after'], ['before'], ['after']],
+          ),
         ),
       );
     }
@@ -406,9 +412,9 @@ describe('groups', () => {
       (await backend.call('group/user/gag/list', { groupId })).users.map(({ userId }) => userId),
       ['cy'],
     );
-    await soon(() => refused(cy, say(where, 'muted'), 'muted'));
+    await until(passes(() => refused(cy, say(where, 'muted'), 'muted')));
     await backend.call('group/user/gag/rollback', { groupId, userId: 'cy' });
-    await soon(() => cy.ok(say(where, 'allowed')));
+    await until(passes(() => cy.ok(say(where, 'allowed'))));
     await backend.refused('group/create', { groupId, userId: 'ann', groupName: 'Other' }, /names a discussion/);
     await backend.refused('group/sync', { userId: 'ann', [`group[${groupId}]`]: 'Other' }, /names a discussion/);
     await backend.refused('group/dismiss', { groupId, userId: 'ann' }, /names a discussion/);
@@ -438,8 +444,10 @@ describe('apps', () => {
       headers,
     );
     const expected = { ...earlier, name: '123', 'profile.name': true, 'webhooks.timeout': 3, 'webhooks.headers': null };
-    await soon(async () =>
-      assert.deepEqual(await west.commands.json('app', 'show'), { key: 'test', isStored: true, settings: expected }),
+    await until(
+      passes(async () =>
+        assert.deepEqual(await west.commands.json('app', 'show'), { key: 'test', isStored: true, settings: expected }),
+      ),
     );
     const text = await commands.run('app', 'show', 'test');
     assert.match(text, /^name = "123"$[^]*^webhooks.headers = \(hidden/m);
@@ -520,7 +528,7 @@ test('why finds a message by sender, receiver and time', async () => {
 
   await backend.call('user/blacklist/add', { userId: 'cy', blackUserId: 'ivy' });
   const ivy = await Device.connect(west, 'ivy');
-  await soon(() => refused(ivy, say(to('cy'), 'blocked'), 'blocked')).finally(() => ivy.close());
+  await until(passes(() => refused(ivy, say(to('cy'), 'blocked'), 'blocked'))).finally(() => ivy.close());
   assert.match((await commands.try('why', '--from', 'ivy', '--to', 'cy')).out, /were refused:\n.*block/);
 });
 
@@ -529,7 +537,7 @@ describe('a node that has missed a removal', () => {
     const token = await backend.token('kim');
     await expectAdmission(token, 'welcome');
     await west.kill();
-    await soon(async () => assert.deepEqual((await user('remove', 'kim')).unreachable, ['west']));
+    await until(passes(async () => assert.deepEqual((await user('remove', 'kim')).unreachable, ['west'])));
     await west.start();
     assert.equal(await admission(west, token), 'token_expired');
     await site.settled();

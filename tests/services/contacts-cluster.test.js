@@ -3,15 +3,15 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
+import { until } from '../support/wait.js';
 import { becomes, start, startWithRelay } from './support/contacts.js';
-import { eventually } from './support/users.js';
 
 /** Makes a change, and waits until each of the devices has a hint after which `read` shows it. */
 async function expectHint(devices, hint, change, read) {
   for (const { frames } of devices) frames.length = 0;
   await change();
   for (const one of devices) {
-    await eventually(async () => {
+    await until(async () => {
       // As a client does, it reads once for each hint.
       const hints = one.frames.splice(0).filter((frame) => isDeepStrictEqual(frame, { t: 'changed', ...hint }));
       return hints.length > 0 && read(one);
@@ -65,7 +65,7 @@ describe('two nodes', { concurrency: true }, () => {
     for (const one of [ann, bo]) await one.ok('room_set', { ...room, key: one.id, value: 'on', auto_delete: true });
     for (const one of [ann, bo]) await one.ok('room_leave', room);
     await bo.ok('room_join', room);
-    await eventually(async () => !(await keys()).includes('bo'));
+    await until(async () => !(await keys()).includes('bo'));
     assert.deepEqual(await keys(), ['ann']);
     await ann.ok('room_join', room);
     await Promise.all([ann, tablet].map((one) => one.ok('room_leave', room)));

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Webhook } from 'standardwebhooks';
+import { until } from '../support/wait.js';
 import { NOW, becomes, createClub, ids, start, timeless, uploadPicture } from './support/contacts.js';
 import { marksBelow, marksIn, succeeds } from './support/features.js';
 import { DAY, file, migrate } from './support/migrate.js';
-import { eventually } from './support/users.js';
 import { SECRET } from './support/webhooks.js';
 
 describe('the webhook contacts', { concurrency: 3 }, () => {
@@ -17,7 +17,7 @@ describe('the webhook contacts', { concurrency: 3 }, () => {
     /** Waits for the event of a change that has been made. */
     const expect = async (event, operatorId, userIds, groupId = null) => {
       expected.push({ event, operatorId, userIds, groupId, time: NOW });
-      await eventually(() => receiver.accepted.length >= expected.length);
+      await until(() => receiver.accepted.length >= expected.length);
       assert.deepEqual(timeless(receiver.events('contacts')), expected);
     };
     await ann.ok('card_set', { set: { location: 'Rome' } });
@@ -64,7 +64,7 @@ describe('the webhook contacts', { concurrency: 3 }, () => {
     const { api, receiver } = await start(t, { hooks: ['contacts'] });
     receiver.answer = () => (receiver.requests.length === 1 ? 503 : 200);
     await api.call('user/profile/set', { userId: 'ann', userProfile: { location: 'Rome' } });
-    await eventually(() => receiver.accepted.length === 1);
+    await until(() => receiver.accepted.length === 1);
     const [first, second] = receiver.requests;
     assert.deepEqual([second.body, second.headers['webhook-id']], [first.body, first.headers['webhook-id']]);
     const events = new Webhook(`whsec_${Buffer.from(SECRET).toString('base64')}`).verify(second.body, second.headers);
@@ -264,7 +264,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       [await ann.friends(), (await ann.card('bo')).remark, (await bo.card('bo')).profile.location],
       [['bo', 'di'], 'Boss', 'Rome'],
     );
-    await eventually(() => receiver.events('contacts').some(({ event }) => event === 'friend.removed'));
+    await until(() => receiver.events('contacts').some(({ event }) => event === 'friend.removed'));
     assert.deepEqual(
       receiver.events('contacts').filter(({ operatorId }) => operatorId === null),
       [],

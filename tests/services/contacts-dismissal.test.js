@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../support/wait.js';
 import { becomes, ids, numbered, start, startWithRelay, uploadPicture } from './support/contacts.js';
-import { eventually } from './support/users.js';
 import { newId } from './support/wire.js';
 
 const entrust = (node, path, groupId, fields) => node.forms.call(`entrust/group/${path}`, { groupId, ...fields });
@@ -194,7 +194,7 @@ describe('a dismissal', { concurrency: true }, () => {
       return names.filter((_, n) => statuses[n] !== 410);
     };
     await upload('unused');
-    await eventually(async () => (await status('unused')) === 410, 60_000);
+    await until(async () => (await status('unused')) === 410);
     await becomes(remaining, ['used', 'shared', winner]);
   });
 });

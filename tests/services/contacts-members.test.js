@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
+import { until } from '../support/wait.js';
 import { becomes, createClub, ids, setApp, start } from './support/contacts.js';
 import { file, migrate } from './support/migrate.js';
-import { eventually } from './support/users.js';
 import { newId, say, to } from './support/wire.js';
 
 async function scene(t, options) {
@@ -121,7 +121,7 @@ describe('a user who is gone', { concurrency: 3 }, () => {
     await guest.ok('hosted_join', { target });
     member.frames.length = 0;
     await account('remove', 'owner');
-    await eventually(() => member.frames.some((frame) => isDeepStrictEqual(frame, { t: 'changed', what: 'requests' })));
+    await until(() => member.frames.some((frame) => isDeepStrictEqual(frame, { t: 'changed', what: 'requests' })));
     assert.equal((await member.group(target)).owner, 'member');
     assert.equal((await member.requests())[0].answerable, true);
 

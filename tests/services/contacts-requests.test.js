@@ -5,8 +5,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { until } from '../support/wait.js';
 import { createClub, ids, numbered, start } from './support/contacts.js';
-import { eventually } from './support/users.js';
 import { newId } from './support/wire.js';
 
 const CONSENT = { permissions: { consent: true } };
@@ -257,9 +257,7 @@ describe('a link', { concurrency: 3 }, () => {
     // Removals may use half of the reserve.
     const { bavail, bsize } = statfsSync(node.data);
     execFileSync('fallocate', ['-l', `${bavail * bsize - 0.8 * RESERVE * 2 ** 20}`, join(node.data, 'other')]);
-    await eventually(
-      async () => (await owner.outcome('hosted_set', { target, set: { announcement: newId() } })) === 'busy',
-    );
+    await until(async () => (await owner.outcome('hosted_set', { target, set: { announcement: newId() } })) === 'busy');
     await guest.ok('hosted', { target, link });
     await owner.ok('hosted_remove', { target, users: ['member'] });
     await guest.refused('hosted', { target, link }, 'not_found');

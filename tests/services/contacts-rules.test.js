@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { until } from '../support/wait.js';
 import { becomes, createClub, ids, numbered, setApp, start } from './support/contacts.js';
 import { vendorClient } from './support/features.js';
 import { absent, expectOutcome } from './support/push.js';
-import { eventually } from './support/users.js';
 import { newId, received, say, texts, to } from './support/wire.js';
 
 describe('friends_only', { concurrency: 3 }, () => {
@@ -146,9 +146,7 @@ describe('the rules for texts and requests', { concurrency: 3 }, () => {
     const answers = { casino: { pass: 0 }, darn: { pass: 1, replaceContent: '{"content":"***"}' } };
     receiver.answer = ({ text }) => answers[text] ?? { pass: 1 };
     node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
-    await eventually(
-      async () => (await ann.ok('card_set', { set: { location: newId() } })) && receiver.requests.length > 0,
-    );
+    await until(async () => (await ann.ok('card_set', { set: { location: newId() } })) && receiver.requests.length > 0);
     for (const [name, list] of Object.entries(await requests('casino'))) {
       for (const [type, fields] of list) {
         receiver.requests.length = 0;
@@ -315,12 +313,10 @@ describe('a hosted group', { concurrency: 3 }, () => {
     t.after(() => vendor.close());
     const target = await createClub(ann, bo, [{ id: 'cy' }]);
     await ann.say(target, 'hello');
-    await eventually(() => vendor.texts().includes('hello'));
+    await until(() => vendor.texts().includes('hello'));
     assert.ok(vendor.messages.some(({ type, content }) => type === 'RC:GrpNtf' && content.operation === 'SetManager'));
     assert.equal(await vendor.say(target, '你好', 'pgMsgP'), 0);
-    await eventually(() =>
-      bo.frames.some(({ m }) => m?.content.content === '你好' && m.from === 'cy' && m.to === target),
-    );
+    await until(() => bo.frames.some(({ m }) => m?.content.content === '你好' && m.from === 'cy' && m.to === target));
     await ann.ok('hosted_remove', { target, users: ['cy'] });
     assert.equal(await vendor.say(target, 'removed', 'pgMsgP'), 22_406);
     assert.deepEqual(ids((await backend.call('group/user/query', { groupId: target })).users).sort(), ['ann', 'bo']);

@@ -5,20 +5,20 @@ import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { meshSettings, setFlags } from '../support/node-process.js';
+import { until } from '../support/wait.js';
 import { start, succeeds } from './support/features.js';
 import { TEXTS, fails, readChat, sendChat, writeChat } from './support/stored-chat.js';
 import { flipBit, logTable } from './support/tables.js';
-import { eventually } from './support/users.js';
 
 const damagedFiles = (node) => node.metric('hongyan_store_damaged_files');
-const reports = (node, pattern) => eventually(async () => pattern.test((await node.command('status')).text), 60_000);
-const healed = (node) => eventually(() => node.log.includes('the store is healed'), 90_000);
+const reports = (node, pattern) => until(async () => pattern.test((await node.command('status')).text));
+const healed = (node) => until(() => node.log.includes('the store is healed'));
 
 /** Nodes that all have the chat in a table. */
 async function cluster(t, settings, count = 2) {
   const { nodes } = await start(t, { count, settings });
   await writeChat(nodes[0]);
-  await eventually(async () => (await readChat(nodes[1])).length === TEXTS.length);
+  await until(async () => (await readChat(nodes[1])).length === TEXTS.length);
   await succeeds(nodes[1], 'purge');
   return nodes;
 }
@@ -29,7 +29,7 @@ describe('damage', { concurrency: true }, () => {
     await writeChat(node);
     await succeeds(node, 'verify');
     const table = flipBit(logTable(node.data));
-    await eventually(async () => (await damagedFiles(node)) === 1);
+    await until(async () => (await damagedFiles(node)) === 1);
     await node.stop();
     node.settings = { 'store.scrub': 0 };
     await node.start();
@@ -44,7 +44,7 @@ describe('damage', { concurrency: true }, () => {
     await node.start();
     const left = await readChat(node);
     assert.ok(left.length > 0.8 * TEXTS.length && left.length < TEXTS.length, `${left.length}`);
-    await eventually(async () => (await damagedFiles(node)) === 0);
+    await until(async () => (await damagedFiles(node)) === 0);
   });
 
   test('a journal that is deleted or damaged while the node runs loses nothing', async (t) => {
@@ -57,7 +57,7 @@ describe('damage', { concurrency: true }, () => {
       );
     await node.publish('ann', 'bo', 'deleted');
     rmSync(journal());
-    await eventually(() => node.log.includes('has saved its content from memory'), 60_000);
+    await until(() => node.log.includes('has saved its content from memory'));
     await node.stop();
     await node.start();
     await node.publish('ann', 'bo', 'damaged');
@@ -78,7 +78,7 @@ describe('damage', { concurrency: true }, () => {
       assert.ok((await fails(node, 'status')).includes(join(node.data, name)));
       assert.equal(await damagedFiles(node), 1);
       await succeeds(node, 'repair', '--accept-loss');
-      await eventually(async () => (await damagedFiles(node)) === 0);
+      await until(async () => (await damagedFiles(node)) === 0);
     }
   });
 
@@ -90,9 +90,9 @@ describe('damage', { concurrency: true }, () => {
     flipBit(logTable(east.data));
     await succeeds(east, 'repair');
     await Promise.all([east.start(), west.start()]);
-    await eventually(async () => (await readChat(west)).at(-1) === 'later');
+    await until(async () => (await readChat(west)).at(-1) === 'later');
     await succeeds(east, 'repair', '--accept-loss');
-    await eventually(async () => !/east has lost data/.test((await west.status()).problems));
+    await until(async () => !/east has lost data/.test((await west.status()).problems));
     flipBit(logTable(west.data));
     await fails(west, 'verify');
     await reports(west, /west cannot replace its store.*(east has lost data in a repair|a linked node lacks data)/);
@@ -134,7 +134,7 @@ describe('damage', { concurrency: true }, () => {
     const [east, west, north] = (await start(t, { count: 3 })).nodes;
     await north.stop();
     await sendChat(east);
-    await eventually(async () => (await readChat(west)).length === TEXTS.length);
+    await until(async () => (await readChat(west)).length === TEXTS.length);
     await west.stop();
     // It writes the table, although it cannot reach the others.
     await fails(east, 'purge');
@@ -145,7 +145,7 @@ describe('damage', { concurrency: true }, () => {
     await reports(east, /east sends north no data/);
     assert.match(await fails(east, 'purge'), /north: not purged: it is behind/);
     await west.start();
-    await eventually(async () => (await readChat(north)).length === TEXTS.length, 60_000);
-    await eventually(async () => !/sends north no data/.test((await east.status()).problems));
+    await until(async () => (await readChat(north)).length === TEXTS.length);
+    await until(async () => !/sends north no data/.test((await east.status()).problems));
   });
 });

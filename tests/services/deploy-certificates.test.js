@@ -6,7 +6,8 @@ import { once } from 'node:events';
 import { chmodSync, utimesSync } from 'node:fs';
 import { test } from 'node:test';
 import { connect } from 'node:tls';
-import { Machine, accepts, until } from './support/machine.js';
+import { until } from '../support/wait.js';
+import { Machine, accepts } from './support/machine.js';
 
 const TLS = 'tls.certificate = "chain"\ntls.key = "key"';
 const BOM = '\ufeff';

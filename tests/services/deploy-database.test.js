@@ -1,21 +1,15 @@
 /** URLs of a real PostgreSQL server, compared with psql. */
 
 import assert from 'node:assert/strict';
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, chownSync, copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { chmodSync, chownSync, copyFileSync, mkdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { after, before, describe, it } from 'node:test';
-import { Machine, freePort, until } from './support/machine.js';
-
-const DEBIAN = '/usr/lib/postgresql';
-const directories = [
-  ...(existsSync(DEBIAN) ? readdirSync(DEBIAN).map((version) => `${DEBIAN}/${version}/bin`) : []),
-  ...process.env.PATH.split(':'),
-];
-const bin = directories.find((directory) => existsSync(`${directory}/initdb`) && existsSync(`${directory}/psql`));
-/** The server refuses to run as root. */
-const user = process.getuid() === 0 ? { uid: 65534, gid: 65534 } : {};
+import { needs, postgresProgram } from '../support/needs.js';
+import { until } from '../support/wait.js';
+import { Machine, freePort } from './support/machine.js';
+import { POSTGRES_USER, initDatabase } from './support/postgres.js';
 
 const ACCESS = `local all all trust
 hostssl all secure all trust
@@ -25,13 +19,13 @@ host all known all scram-sha-256
 host all admin all trust
 `;
 
-describe('store.url', { skip: !bin && 'PostgreSQL is not installed' }, () => {
+describe('store.url', { skip: needs('postgres', 'openssl') }, () => {
   let machine, port, server;
 
   const psql = (url, sql = 'select 1') =>
     new Promise((done) => {
       const options = { cwd: machine.directory, env: { HOME: machine.directory } };
-      execFile(`${bin}/psql`, ['-XwAtc', sql, url], options, (error, out) => done(error ? null : out.trim()));
+      execFile(postgresProgram('psql'), ['-XwAtc', sql, url], options, (error, out) => done(error ? null : out.trim()));
     });
   const url = (login, query = '', host = 'localhost') =>
     `postgres://${login}@${host}:${port}/postgres${query && `?${query}`}`;
@@ -46,7 +40,7 @@ describe('store.url', { skip: !bin && 'PostgreSQL is not installed' }, () => {
       ['key', 'key'],
     ]) {
       copyFileSync(machine.path(`${name}.${from}`), machine.path(`db/server.${to}`));
-      chownSync(machine.path(`db/server.${to}`), user.uid ?? -1, user.gid ?? -1);
+      chownSync(machine.path(`db/server.${to}`), POSTGRES_USER.uid ?? -1, POSTGRES_USER.gid ?? -1);
     }
     const settings = [
       'fsync=off',
@@ -57,10 +51,14 @@ describe('store.url', { skip: !bin && 'PostgreSQL is not installed' }, () => {
       `ssl_ca_file=${machine.path('ca.pem')}`,
       `ssl_max_protocol_version=${protocol}`,
     ];
-    server = machine.spawn(`${bin}/postgres`, ['-D', 'db', ...settings.flatMap((setting) => ['-c', setting])], {
-      ...user,
-      stdio: 'ignore',
-    });
+    server = machine.spawn(
+      postgresProgram('postgres'),
+      ['-D', 'db', ...settings.flatMap((setting) => ['-c', setting])],
+      {
+        ...POSTGRES_USER,
+        stdio: 'ignore',
+      },
+    );
     server.stopSignal = 'SIGQUIT';
     await until(() => psql(url('admin')), 'the database runs');
   }
@@ -77,12 +75,7 @@ describe('store.url', { skip: !bin && 'PostgreSQL is not installed' }, () => {
     chmodSync(machine.directory, 0o711);
     chmodSync(machine.path('hongyan.toml'), 0o600);
     mkdirSync(machine.path('db'), 0o700);
-    chownSync(machine.path('db'), user.uid ?? -1, user.gid ?? -1);
-    execFileSync(`${bin}/initdb`, ['--no-sync', '--username=admin', '--wal-segsize=1', 'db'], {
-      cwd: machine.directory,
-      ...user,
-      stdio: 'pipe',
-    });
+    await initDatabase(machine.path('db'), 'admin');
     machine.write('db/pg_hba.conf', ACCESS);
     machine.certificate('ca', '');
     machine.certificate('other', '');

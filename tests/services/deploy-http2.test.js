@@ -6,7 +6,8 @@ import { connect } from 'node:http2';
 import { get } from 'node:https';
 import { test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
-import { Machine, until } from './support/machine.js';
+import { until } from '../support/wait.js';
+import { Machine } from './support/machine.js';
 
 async function started(t, lines = '') {
   const machine = await Machine.create(t);

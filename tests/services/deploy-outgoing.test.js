@@ -6,7 +6,8 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import { describe, test } from 'node:test';
 import { callApi } from '../../sdk/js/test/support/real-node.js';
-import { Machine, until } from './support/machine.js';
+import { until } from '../support/wait.js';
+import { Machine } from './support/machine.js';
 
 async function listen(t, server) {
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -5,7 +5,8 @@ import { once } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
 import { test } from 'node:test';
-import { Machine, nginx, until } from './support/machine.js';
+import { until } from '../support/wait.js';
+import { Machine, nginx } from './support/machine.js';
 
 async function send(url, options = {}, body = undefined) {
   const request = (url.startsWith('https') ? https : http).request(url, {

@@ -10,7 +10,8 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { client, text } from '../../sdk/js/test/support/clients.js';
 import { callApi } from '../../sdk/js/test/support/real-node.js';
-import { Machine, binary, freePort, root, until } from './support/machine.js';
+import { until } from '../support/wait.js';
+import { Machine, binary, freePort, root } from './support/machine.js';
 
 const namespaces = {
   skip: spawnSync('unshare', ['--mount', '--net', 'true']).status !== 0 && 'needs root with namespaces',

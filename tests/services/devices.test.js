@@ -14,7 +14,8 @@ import jsQR from 'jsqr';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { environment } from '../../sdk/js/test/support/real-node.js';
 import { Regions } from '../browser/support/regions.js';
-import { Backend, binary, eventually } from './support/backend.js';
+import { until } from '../support/wait.js';
+import { Backend, binary } from './support/backend.js';
 import { variables } from './support/files.js';
 import { open } from './support/frames.js';
 import { PushService, expectOutcome } from './support/push.js';
@@ -190,7 +191,7 @@ describe('two nodes', () => {
     assert.ok(expiryOf(token) > 0n);
     assert.equal(expiryOf(granted.token), expiryOf(token));
 
-    await eventually(async () => (await list(west, granted.token)).devices.length === 2, 'the other node lists both');
+    await until(async () => (await list(west, granted.token)).devices.length === 2, 'the other node lists both');
     const { devices, can_add: canAdd, more } = await list(west, granted.token);
     assert.deepEqual(
       devices.map(({ label, via, current }) => [label, via, current]),
@@ -392,7 +393,7 @@ describe('two nodes', () => {
 
   test('a code works only where its node can be reached, and ends with that node', async () => {
     const token = await signIn(east, 'lu');
-    await eventually(async () => (await list(west, token)).can_add, 'the other node knows the login');
+    await until(async () => (await list(west, token)).can_add, 'the other node knows the login');
     const [{ code }, key] = [await offer(west, token), randomUUID()];
     cluster.isCut = true;
     const [far, added] = await Promise.all([request(east, code), add(east, token)]);
@@ -405,7 +406,7 @@ describe('two nodes', () => {
     await west.start();
     assert.equal((await request(west, code, key)).code, 'code_expired');
     assert.equal((await status(west, token, code)).state, 'expired');
-    await eventually(async () => (await list(west, token)).devices.length === 2, 'both devices are listed');
+    await until(async () => (await list(west, token)).devices.length === 2, 'both devices are listed');
   });
 });
 
@@ -429,7 +430,7 @@ test('a full disk refuses an added device, but neither a sign-in nor a sign-out'
   await add(node, token);
   const { bavail, bsize } = statfsSync(disk);
   execFileSync('fallocate', ['-l', `${bavail * bsize - 80 * 2 ** 20}`, join(disk, 'other')]);
-  await eventually(
+  await until(
     async () => /the disk is full/.test(await (await fetch(`${node.admin}/readyz`)).text()),
     'the disk is full',
   );

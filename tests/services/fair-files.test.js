@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { at, download, eventually, request, startCluster, startNode } from './support/files.js';
+import { until } from '../support/wait.js';
+import { at, download, request, startCluster, startNode } from './support/files.js';
 import { startBucket } from './support/s3.js';
 
 /** Requests of the greedy user. */
@@ -47,7 +48,7 @@ describe('fair shares', () => {
     const statuses = [];
     const send = async () => statuses.push((await fetch(url, { method: 'POST', body: '{}' })).status);
     const all = Array.from({ length: 2 * MANY }, send);
-    await eventually(() => statuses.includes(503) || statuses.length === all.length);
+    await until(() => statuses.includes(503) || statuses.length === all.length);
     assert.ok(statuses.includes(503));
     await Promise.all(all);
   });
@@ -80,9 +81,9 @@ describe('fair shares', () => {
     const wait = (step) => step === 'begin' && ++waiting && held;
     const node = await startNode(t, await startBucket(t, { wait }));
     const uploads = Array.from({ length: 40 }, await uploader(node, 'eve'));
-    await eventually(() => waiting >= 16);
+    await until(() => waiting >= 16);
     uploads.push((await uploader(node, 'ann'))());
-    await eventually(() => waiting >= 17);
+    await until(() => waiting >= 17);
     await sleep(300);
     const reached = waiting;
     release();

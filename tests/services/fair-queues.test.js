@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../support/wait.js';
 import { becomes, numbered, start } from './support/contacts.js';
 import { PushService, absent, say as publish } from './support/push.js';
-import { eventually } from './support/users.js';
 import { newId, say, to } from './support/wire.js';
 
 /** Requests of a webhook at a time. */
@@ -21,8 +21,6 @@ const MANY = 4_200;
 const SHARE = 50_000;
 /** While a backlog lasts, a node records at this interval what it has delivered beyond it. */
 const RECORD_MS = 10_000;
-/** Time for a whole backlog on a busy machine. */
-const DRAIN_MS = 240_000;
 
 /** Holds answers until the test releases them. */
 class Gate {
@@ -67,7 +65,7 @@ async function startHolding(t, hook) {
   const waiting = async () => (await node.status()).webhooks[0].waiting;
   if (hook === 'rooms') {
     await backend.call('chatroom/create_new', { chatroomId: 'quiet' });
-    await eventually(async () => receiver.accepted.length === 1 && (await waiting()) === 0);
+    await until(async () => receiver.accepted.length === 1 && (await waiting()) === 0);
     receiver.requests.length = 0;
   }
   const gate = new Gate();
@@ -80,7 +78,9 @@ async function startHolding(t, hook) {
 
 /** Waits until `count` requests have arrived, and no event waits. */
 async function drained(receiver, count, waiting) {
-  await eventually(async () => receiver.requests.length >= count && (await waiting()) === 0, DRAIN_MS);
+  // The deadline applies to each part, because the rate depends on the machine.
+  for (let part = 0; part < count; part += 500) await until(() => receiver.requests.length >= part);
+  await until(async () => receiver.requests.length >= count && (await waiting()) === 0);
 }
 
 const visit = (target) => [
@@ -140,13 +140,13 @@ const FLOODS = [
 async function passFlood(t, { hook, frames, together, labels, laneOf }) {
   const { receiver, gate, waiting, ann, bo, ofAnn, ofBo } = await startHolding(t, hook);
   await sendAll(ann, frames(), together);
-  await eventually(() => gate.length >= (laneOf ? PARALLEL : 1));
+  await until(() => gate.length >= (laneOf ? PARALLEL : 1));
   await bo.device.ok(hook === 'rooms' ? { t: 'room_join', target: 'quiet' } : say(to('cy'), 'hello'));
   if (laneOf) {
     // Ann occupies all requests. Of the next two, one is bo's.
     await becomes(waiting, labels.length + 1);
     gate.release(2);
-    await eventually(() => receiver.requests.length >= PARALLEL + 2);
+    await until(() => receiver.requests.length >= PARALLEL + 2);
     assert.equal(ofBo().length, 1, "bo's event has the next turn");
   } else {
     await becomes(() => ofBo().length, 1);
@@ -176,14 +176,14 @@ async function startSlowPush(t, count) {
   );
   const flood = async (senderIn) => {
     await Promise.all(groups.map((group) => publish(node, senderIn(group), { group }, 'flood')));
-    await eventually(() => cy.requests.length > 0);
+    await until(() => cy.requests.length > 0);
   };
   // The node can read bo's first message together with the flood. The second one is certainly behind it.
   const notifyOthers = async (isTooLate = () => false) => {
     for (const [user, { requests }] of Object.entries(others)) {
       const before = requests.length;
       await publish(node, 'bo', user, 'hello');
-      await eventually(() => requests.length > before || isTooLate(), DRAIN_MS);
+      await until(() => requests.length > before || isTooLate());
       assert.ok(!isTooLate(), `the notification for ${user} waits behind ${di.requests.length} groups`);
     }
   };
@@ -217,7 +217,7 @@ describe('fair queues', { concurrency: true }, () => {
     await becomes(attempt, 'rate_limited');
     await ann.device.ok({ t: 'block', user: 'eve' });
     await bo.device.ok(say(to('di'), 'hello'));
-    await eventually(() => (gate.release(1), ofBo().length === 1));
+    await until(() => (gate.release(1), ofBo().length === 1));
 
     gate.open();
     await becomes(attempt, undefined);
@@ -242,10 +242,10 @@ describe('fair queues', { concurrency: true }, () => {
     const late = new Gate();
     receiver.answer = (request) => (request.text === 'late' ? late : gate).wait();
     await sendAll(bo, [say(to('cy'), 'late'), say(to('cy'), 'waiting')]);
-    await eventually(() => late.length > 0);
+    await until(() => late.length > 0);
     const { items } = await node.status();
     late.open();
-    await eventually(async () => (await node.status()).items > items && ofBo().includes('waiting'));
+    await until(async () => (await node.status()).items > items && ofBo().includes('waiting'));
     await bo.device.ok(say(to('cy'), 'newest'));
 
     await node.stop('SIGKILL');
@@ -266,7 +266,7 @@ describe('fair queues', { concurrency: true }, () => {
       const gate = new Gate();
       receiver.answer = () => gate.wait();
       await api.call('entrust/group/create', { groupId, name: 'Club', owner: 'ann' });
-      await eventually(() => requests().length > 0);
+      await until(() => requests().length > 0);
       for (const user of users) await api.call('entrust/group/join', { groupId, userIds: user });
       await node.stop(groupId);
       gate.open();
@@ -282,7 +282,7 @@ describe('fair queues', { concurrency: true }, () => {
     await flood(() => 'ann');
     await notifyOthers(twoMoreTimeouts(cy));
     gate.open();
-    await eventually(() => [cy, di].every((one) => countConversations(one) === count), DRAIN_MS);
+    await until(() => [cy, di].every((one) => countConversations(one) === count));
   });
 
   test('a notification passes those of another sender that wait for the same device', async (t) => {
@@ -294,10 +294,10 @@ describe('fair queues', { concurrency: true }, () => {
     await publish(node, 'bo', 'cy', 'hello');
     for (let position = before; ; position += 1) {
       assert.ok(position < before + 2 * PER_DEVICE, `${position} of ann's notifications come first`);
-      if (cy.open(await eventually(() => cy.requests[position])).body === 'hello') break;
+      if (cy.open(await until(() => cy.requests[position])).body === 'hello') break;
     }
     gate.open();
-    await eventually(() => countConversations(cy) === count + 1, DRAIN_MS);
+    await until(() => countConversations(cy) === count + 1);
   });
 
   test('a member of many groups whose push service hangs does not hold up the notifications of others', async (t) => {
@@ -323,7 +323,7 @@ describe('fair queues', { concurrency: true }, () => {
     await Promise.all(groups.map((group) => publish(node, 'ann', { group }, 'flood')));
     await sleep(500);
     await publish(node, 'bo', 'zed', 'hello');
-    await eventually(() => zed.requests.length > 0, DRAIN_MS);
+    await until(() => zed.requests.length > 0);
     const earlier = subscriptions.flatMap(({ requests }) => requests).length;
     assert.ok(earlier < (members.length * groups.length) / 2, `${earlier} of ann's notifications come first`);
   });

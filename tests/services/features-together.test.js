@@ -5,11 +5,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
+import { until } from '../support/wait.js';
 import { Backend } from './support/backend.js';
 import { start, succeeds, vendorClient } from './support/features.js';
 import { absent, expectOutcome } from './support/push.js';
 import { decode, encode } from './support/rong-client.js';
-import { eventually } from './support/users.js';
 
 const message = (type, content, more) => ({ 1: 3, 2: type, 3: JSON.stringify(content), ...more });
 
@@ -47,7 +47,7 @@ describe('features together', { concurrency: 4 }, () => {
     await answer.finish();
     const { body, unread } = await subscription.next();
     assert.deepEqual([body, unread], ['ann: cd', 2]);
-    await eventually(() => receiver.accepted.length >= 2 && cy.messages.length >= 2);
+    await until(() => receiver.accepted.length >= 2 && cy.messages.length >= 2);
     assert.deepEqual(
       [receiver.texts(), receiver.events('messages').map(({ source }) => source)],
       [
@@ -69,7 +69,7 @@ describe('features together', { concurrency: 4 }, () => {
     const notice = { fromUserId: 'shop', objectName: 'RC:TxtMsg', content: { content: 'sale' } };
     const { messageUID } = await backend.call('message/broadcast', { ...notice, pushExt: { title: 'Shop' } });
     assert.deepEqual(await subscription.next().then(({ title, body }) => [title, body]), ['Shop', 'sale']);
-    await eventually(() => receiver.accepted.length === 2);
+    await until(() => receiver.accepted.length === 2);
     assert.deepEqual(
       receiver
         .events('messages')
@@ -78,7 +78,7 @@ describe('features together', { concurrency: 4 }, () => {
       ['bo NOTIFY', 'cy NOTIFY'],
     );
     await backend.call('message/broadcast/recall', { fromUserId: 'shop', messageUID });
-    await eventually(() => cy.messages.length === 2);
+    await until(() => cy.messages.length === 2);
     assert.deepEqual(
       cy.messages.map(({ type }) => type),
       ['RC:TxtMsg', 'RC:RcCmd'],
@@ -129,7 +129,7 @@ describe('features together', { concurrency: 4 }, () => {
       [20605, 21501, 21501],
     );
     assert.equal(await cy.say('bo', 'last darn'), 0);
-    await eventually(() => bo.texts().includes('last ***') && receiver.texts().length >= 3);
+    await until(() => bo.texts().includes('last ***') && receiver.texts().length >= 3);
     assert.deepEqual(
       [bo.texts(), bo.events('stream'), receiver.texts().sort()],
       [['hello', '*** it', 'last ***'], [], ['*** it', 'hello', 'last ***']],
@@ -147,7 +147,7 @@ describe('features together', { concurrency: 4 }, () => {
       await system.send({ kind: 1, target: 'bo', type, content: { uri: 'https://logs.example' } });
     await system.send(text('an ordinary user'));
     await node.backend.send('rongcloudsystem', 'bo', 'of the back end', { objectName: 'RC:LogCmdMsg' });
-    await eventually(() => bo.messages.length === types.length + 2);
+    await until(() => bo.messages.length === types.length + 2);
     assert.deepEqual(
       bo.messages.map(({ type }) => type),
       [...types.map(() => 'RC:CmdMsg'), 'RC:TxtMsg', 'RC:LogCmdMsg'],
@@ -221,7 +221,7 @@ describe('features together', { concurrency: 4 }, () => {
     );
     await succeeds(east, 'app', 'update', 'shop', '--file', file);
     const shop = (west.backend = new Backend(west, `shop:${secret}`));
-    await eventually(async () => (await west.command('webhooks')).text.includes('shop'));
+    await until(async () => (await west.command('webhooks')).text.includes('shop'));
     const [token, bo] = [
       await shop.token('ann'),
       await absent(west, service, 'bo', {}, { token: await shop.token('bo') }),
@@ -230,7 +230,7 @@ describe('features together', { concurrency: 4 }, () => {
     const { url } = await native.upload(new Blob(['a file']));
     bo.answers.push(...Array(9).fill([503, { 'retry-after': '2' }]));
     assert.equal(await vendor.say('bo', url), 0);
-    await eventually(() => receiver.accepted.length === 1);
+    await until(() => receiver.accepted.length === 1);
     assert.deepEqual(
       [receiver.texts(), receiver.accepted[0].headers['rc-app-key'], (await bo.next()).body],
       [[url], 'shop', url],
@@ -238,7 +238,7 @@ describe('features together', { concurrency: 4 }, () => {
 
     // The notification that waits for its second attempt is not sent.
     await expectOutcome([east, west], 'banned', () => succeeds(east, 'app', 'disable', 'shop'));
-    await eventually(() => vendor.closed && native.state === 'closed');
+    await until(() => vendor.closed && native.state === 'closed');
     assert.deepEqual(
       [(await vendorClient(west, token)).status, (await shop.try('user/query')).code, (await fetch(url)).status],
       [4, 1006, 403],

@@ -5,9 +5,10 @@ import { once } from 'node:events';
 import { statSync } from 'node:fs';
 import { request as httpRequest } from 'node:http';
 import { describe, test } from 'node:test';
+import { until } from '../support/wait.js';
 import { Backend } from './support/backend.js';
 import { beginForm, start, succeeds, vendorClient } from './support/features.js';
-import { MIB, apiUpload, assertContent, at, download, eventually, onDisk, request } from './support/files.js';
+import { MIB, apiUpload, assertContent, at, download, onDisk, request } from './support/files.js';
 import { decode } from './support/rong-client.js';
 import { KEY } from './support/webhooks.js';
 
@@ -31,10 +32,10 @@ describe('access to files', { concurrency: true }, () => {
         (await beginForm(west, large, stranger).finish(token)).msg,
         /more than 8 MiB .* address that has asked for the token/,
       );
-      await eventually(() => stored(west) === 0);
+      await until(() => stored(west) === 0);
 
       const waiting = beginForm(west, Buffer.alloc(6 * MIB), stranger);
-      await eventually(() => stored(west) > 5 * MIB);
+      await until(() => stored(west) > 5 * MIB);
       assert.equal((await beginForm(west, Buffer.alloc(4 * MIB), stranger).finish('none')).code, 'busy');
       const { url } = await beginForm(west, large).finish(token);
       await assertContent(url, large);
@@ -59,10 +60,10 @@ describe('access to files', { concurrency: true }, () => {
       outgoing.write(body.slice(0, 4));
       return async () => (await once(outgoing.end(body.slice(4)), 'response'))[0].resume().statusCode;
     });
-    await eventually(() => onDisk(node).length === 2);
+    await until(() => onDisk(node).length === 2);
     await node.backend.call('user/erase', { userId: 'ann' });
     assert.deepEqual(await Promise.all(uploads.map((finish) => finish())), [401, 401, 401]);
-    await eventually(() => onDisk(node).length === 0);
+    await until(() => onDisk(node).length === 0);
   });
 
   test('two nodes that accept the same key keep both files', async (t) => {
@@ -81,7 +82,7 @@ describe('access to files', { concurrency: true }, () => {
     const second = await upload(west, 'bo');
     await east.start();
     for (const node of [east, west]) {
-      await eventually(
+      await until(
         async () =>
           (await download(at(node, first.url))).status === 200 && (await download(at(node, second.url))).status === 200,
       );
@@ -123,7 +124,7 @@ describe('access to files', { concurrency: true }, () => {
       await succeeds(east, 'app', 'rotate', KEY, '--overlap', '1h', '--show-secret'),
     )[1];
     const current = new Backend(west, `${KEY}:${secret}`);
-    await eventually(async () => (await current.try('user/query')).code === 200);
+    await until(async () => (await current.try('user/query')).code === 200);
 
     assert.equal((await fetch(west.url + upload.parts[0].url, { method: 'PUT', body: 'part' })).status, 200);
     await assertContent((await request(west, token, 'POST', `/v1/uploads/${upload.id}/finish`)).url, 'part');
@@ -135,7 +136,7 @@ describe('access to files', { concurrency: true }, () => {
     assert.equal((await request(west, token, 'GET', '/v1/files')).code, 'bad_token');
     assert.equal((await beginForm(west, 'later').finish(uploadToken)).code, 'bad_token');
     await succeeds(west, 'app', 'disable', KEY);
-    await eventually(async () => (await download(url)).status === 403);
+    await until(async () => (await download(url)).status === 403);
     await succeeds(west, 'app', 'enable', KEY);
     await assertContent(at(west, url), 'early');
   });

@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { basename } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
+import { until } from '../support/wait.js';
 import {
   MIB,
   PNG,
@@ -13,7 +14,6 @@ import {
   assertContent,
   at,
   download,
-  eventually,
   onDisk,
   portOf,
   request,
@@ -94,7 +94,7 @@ describe('a bucket', { skip: noS3 }, () => {
     const hasVersion = async () => (await s3.request('GET', '/versioned?versions=')).includes(basename(url));
     assert.ok(await hasVersion());
     assert.equal((await node.api('user/erase', { userId: 'ann' })).code, 200);
-    await eventually(async () => !(await hasVersion()));
+    await until(async () => !(await hasVersion()));
   });
 
   test('a part of the wrong length is refused, and unfinished uploads and old files expire in it', async (t) => {
@@ -109,7 +109,7 @@ describe('a bucket', { skip: noS3 }, () => {
       assert.equal((await fetch(part.url, { method: 'PUT', body: randomBytes(size) })).status, 403);
     assert.equal((await request(node, ann.userToken, 'POST', `/v1/uploads/${id}/finish`)).code, 'incomplete');
     assert.ok(await isInBucket(id));
-    await eventually(async () => !(await isInBucket(url)) && !(await isInBucket(id)));
+    await until(async () => !(await isInBucket(url)) && !(await isInBucket(id)));
   });
 
   test('while it is down, uploads fail, chat goes on, and deletions wait', async (t) => {
@@ -132,7 +132,7 @@ describe('a bucket', { skip: noS3 }, () => {
     );
     assert.match((await run(['--data', node.data, ...admin(node), 'purge'])).text, /not purged: the bucket/);
     proxy.isDown = false;
-    await eventually(async () => !(await isInBucket(url)) && onDisk(node).length === 0);
+    await until(async () => !(await isInBucket(url)) && onDisk(node).length === 0);
   });
 
   test(

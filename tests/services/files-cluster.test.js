@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { DEADLINE, until } from '../support/wait.js';
 import {
   MIB,
   admin,
@@ -12,7 +13,6 @@ import {
   assertContent,
   at,
   download,
-  eventually,
   has,
   onDisk,
   request,
@@ -44,17 +44,17 @@ test('any node takes parts and answers links, and files survive their nodes', as
   }
 
   const doomed = await apiUpload(a, {}, 'deleted while its node is down');
-  await eventually(
+  await until(
     async () =>
       (await download(at(b, doomed.url))).status === 200 && (await download(at(c, doomed.url))).status === 200,
   );
   await a.kill();
   for (const node of [b, c]) await assertContent(at(node, url), bytes);
   assert.equal((await b.api('file/delete', { url: doomed.url })).code, 200);
-  await eventually(() => holders(nodes, url).length === 2, 'the lost copy is replaced');
+  await until(() => holders(nodes, url).length === 2, 'the lost copy is replaced');
   await a.start();
-  await eventually(() => !nodes.some((node) => has(node, doomed.url)), 'all nodes have deleted the file');
-  await eventually(() => holders(nodes, url).length === 2, 'the third copy is deleted');
+  await until(() => !nodes.some((node) => has(node, doomed.url)), 'all nodes have deleted the file');
+  await until(() => holders(nodes, url).length === 2, 'the third copy is deleted');
 });
 
 test('a backup has the files of all nodes, import copies them, and a drain leaves none behind', async (t) => {
@@ -102,7 +102,7 @@ test('an upload begins again elsewhere if its node is lost', async (t) => {
   const [ann, bytes] = [await user(t, a, 'ann', { node: 'nearest' }), randomBytes(12 * MIB)];
   const first = ann.node.name === 'a' ? a : b;
   const file = await ann.upload(new Blob([bytes]), {
-    timeout: 20_000,
+    timeout: DEADLINE,
     onProgress: ({ loaded }) => loaded > 4 * MIB && first.kill(),
   });
   assert.equal(first.running, false);

@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { until } from '../../sdk/js/test/support/clients.js';
+import { until } from '../support/wait.js';
 import { MIB, apiUpload, has, randomFile, startNode } from './support/files.js';
 
 const noMounts = spawnSync('unshare', ['-rm', 'true']).status !== 0 && 'mount namespaces are not available';
@@ -30,7 +30,7 @@ test('a deletion and the retention free the space of a full node', { skip: noMou
   await new Promise((resolve) => setTimeout(resolve, 1_500));
 
   const answer = node.api('file/delete', { url: deleted.url });
-  await until(() => !has(disk, deleted.url), 'the deleted file is gone', 3_000);
+  await until(() => !has(disk, deleted.url), 'the deleted file is gone');
   assert.equal((await answer).code, 200);
-  await until(() => !has(disk, expired.url), 'the expired file is gone', 20_000);
+  await until(() => !has(disk, expired.url), 'the expired file is gone');
 });

@@ -5,17 +5,8 @@ import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import { FakePage, plain } from '../../sdk/js/test/support/page.js';
 import { ask } from '../../sdk/js/test/support/rong-pages.js';
-import {
-  MIB,
-  PNG,
-  assertContent,
-  download,
-  eventually,
-  onDisk,
-  startCluster,
-  startNode,
-  user,
-} from './support/files.js';
+import { until } from '../support/wait.js';
+import { MIB, PNG, assertContent, download, onDisk, startCluster, startNode, user } from './support/files.js';
 
 async function connected(t, node, name) {
   const page = new FakePage({ navi: node.url, token: await node.token(name), isConnected: false }).load('RongIMLib.js');
@@ -24,7 +15,7 @@ async function connected(t, node, name) {
     RongIMClient.setOnReceiveMessageListener({ onReceived() {} });
     RongIMClient.connect(token, { onSuccess() { isConnected = true; }, onTokenIncorrect() {}, onError() {} });`);
   t.after(() => page.run('RongIMClient.getInstance().disconnect()'));
-  await eventually(() => page.window.isConnected);
+  await until(() => page.window.isConnected);
   const {
     ok: [{ token }],
   } = await ask(page, 'getFileToken', 4, '$cb');
@@ -113,7 +104,7 @@ test('invalid requests of the script store nothing', async (t) => {
     ['/mkfile/1', 'x', token, 'bad_request'],
   ])
     assert.equal((await post(node.url + path, body, authorization)).code, code, path);
-  await eventually(() => onDisk(node).length === 0);
+  await until(() => onDisk(node).length === 0);
   const foreign = await fetch(node.url, {
     method: 'OPTIONS',
     headers: { origin: 'https://other.example', 'access-control-request-method': 'POST' },

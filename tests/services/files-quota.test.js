@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { request as open } from 'node:http';
 import { describe, test } from 'node:test';
-import { MIB, apiUpload, assertContent, eventually, onDisk, request, startNode } from './support/files.js';
+import { until } from '../support/wait.js';
+import { MIB, apiUpload, assertContent, onDisk, request, startNode } from './support/files.js';
 
 const SIZE = 1_500_000;
 
@@ -33,7 +34,7 @@ describe('quotas', { concurrency: true }, () => {
     const node = await startNode(t, { 'files.user_quota': 2 });
     const token = await uploadToken(node, 'ann');
     const first = block(node, token);
-    await eventually(() => onDisk(node).length === 1);
+    await until(() => onDisk(node).length === 1);
     const others = await Promise.all(Array.from({ length: 4 }, () => block(node, token).finish()));
     assert.deepEqual(
       others.map(({ code }) => code),
@@ -66,14 +67,14 @@ describe('quotas', { concurrency: true }, () => {
       ['/', form, { 'content-type': 'multipart/form-data; boundary=end' }],
     ]) {
       const arriving = begin(node, token, path, body, headers);
-      await eventually(() => onDisk(node).length === 1);
+      await until(() => onDisk(node).length === 1);
       assert.match(
         (await apiUpload(node, { userId: 'ann' }, Buffer.alloc(SIZE))).errorMessage ?? '',
         /files\.user_quota/,
         path,
       );
       assert.equal((await arriving.finish()).code, 'bad_request');
-      await eventually(() => onDisk(node).length === 0);
+      await until(() => onDisk(node).length === 0);
     }
     assert.equal((await apiUpload(node, { userId: 'ann' }, Buffer.alloc(2 * MIB))).code, 200);
   });

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, test } from 'node:test';
-import { until } from '../../sdk/js/test/support/clients.js';
+import { until } from '../support/wait.js';
 import {
   MIB,
   admin,
@@ -28,8 +28,6 @@ import {
 const BLOCK = 64 << 10;
 const FULL = { 'files.reserve': 1_000_000_000 };
 
-/** Far less than `files.repair_delay`. */
-const soon = (condition, what) => until(condition, what, 30_000);
 const isSound = async (node) => {
   const { problems, replicated } = await statusOf(node);
   return replicated && problems.length === 0;
@@ -62,12 +60,12 @@ describe('copies of files', { concurrency: 3 }, () => {
       const backup = await backUp(a, name);
       assert.equal(backup.code, 0, backup.text);
       assert.ok(hasBytes(backup, saved.url, saved.bytes), name);
-      await soon(
+      await until(
         () => [read, saved].every(({ url, bytes }) => hasBytes(a, url, bytes) && hasBytes(b, url, bytes)),
         `${name}: the copies are replaced`,
       );
     }
-    await soon(() => isSound(a), 'no problem is left');
+    await until(() => isSound(a), 'no problem is left');
   });
 
   test('the last copy stays although it is damaged, and only its good blocks are served', async (t) => {
@@ -81,7 +79,7 @@ describe('copies of files', { concurrency: 3 }, () => {
     for (const node of [a, b])
       assert.equal((await download(at(node, url), { range: `bytes=${2 * MIB}-` })).status, 503);
     for (const node of [a, b])
-      await soon(async () => (await metric(node, 'hongyan_files_unavailable')) === 1, 'both nodes know');
+      await until(async () => (await metric(node, 'hongyan_files_unavailable')) === 1, 'both nodes know');
     const status = await run(['status', ...admin(a)]);
     assert.equal(status.code, 1);
     assert.match(status.text, new RegExp(`no good copy.*${basename(url)}\\n.*a damaged copy on a`));
@@ -94,7 +92,7 @@ describe('copies of files', { concurrency: 3 }, () => {
     assert.deepEqual([hasBytes(a, url, damaged), has(b, url)], [true, false]);
 
     writeFileSync(pathOf(a, url), bytes);
-    await soon(() => hasBytes(b, url, bytes), 'the restored file is copied');
+    await until(() => hasBytes(b, url, bytes), 'the restored file is copied');
   });
 
   test('damage is found in files that nobody reads', async (t) => {
@@ -103,7 +101,7 @@ describe('copies of files', { concurrency: 3 }, () => {
     flip(b, files[0].url, 0);
     truncateSync(pathOf(b, files[1].url), 0);
     rmSync(pathOf(a, files[2].url));
-    await soon(
+    await until(
       () => files.every(({ url, bytes }) => hasBytes(a, url, bytes) && hasBytes(b, url, bytes)),
       'the copies are replaced',
     );
@@ -118,10 +116,10 @@ describe('copies of files', { concurrency: 3 }, () => {
     flip(a, url, 15 * MIB);
     await restart(a);
     await assert.rejects(download(url));
-    await soon(() => existsSync(join(a.data, 'files-scrub.json')), 'the finding is stored');
+    await until(() => existsSync(join(a.data, 'files-scrub.json')), 'the finding is stored');
     await restart(a);
     let files;
-    await soon(async () => ({ files } = await statusOf(a)) && files?.unconfirmed === 0, 'the copies are counted');
+    await until(async () => ({ files } = await statusOf(a)) && files?.unconfirmed === 0, 'the copies are counted');
     assert.equal(files.damaged, 1);
   });
 
@@ -151,13 +149,13 @@ describe('copies of files', { concurrency: 3 }, () => {
       );
     const before = copies();
     await restart(a);
-    for (const node of nodes) await soon(() => isSound(node), 'the copies are counted');
+    for (const node of nodes) await until(() => isSound(node), 'the copies are counted');
     assert.deepEqual(copies(), before);
 
     await a.kill();
     rmSync(a.data, { recursive: true });
     await a.start();
-    await soon(
+    await until(
       () => files.every(({ url, bytes }) => nodes.filter((node) => hasBytes(node, url, bytes)).length >= 2),
       'all files have two copies',
     );
@@ -177,7 +175,7 @@ describe('copies of files', { concurrency: 3 }, () => {
     await restart(c, FULL);
     const { url, bytes } = await randomFile(a, 2000);
     assert.equal((await statusOf(a)).replicated, false);
-    await soon(
+    await until(
       async () =>
         (await metric(a, 'hongyan_files_without_copy')) === 1 && (await metric(b, 'hongyan_files_single')) === 1,
       'the metrics count it',
@@ -189,6 +187,6 @@ describe('copies of files', { concurrency: 3 }, () => {
     assert.ok(/expr: .*hongyan_files_without_copy > 0/.test(rules), 'an alert uses the metric');
 
     await restart(b);
-    await soon(async () => hasBytes(b, url, bytes) && isSound(a), 'the file is copied when there is room');
+    await until(async () => hasBytes(b, url, bytes) && isSound(a), 'the file is copied when there is room');
   });
 });

@@ -4,13 +4,13 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, test } from 'node:test';
+import { until } from '../support/wait.js';
 import { beginForm } from './support/features.js';
 import {
   assertContent,
   at,
   binary,
   download,
-  eventually,
   flip,
   has,
   hasBytes,
@@ -38,12 +38,12 @@ describe('an upgrade', { concurrency: true, skip: !old && 'TEST_WITHOUT_CHECKSUM
     flip(a, different.url, 9);
     const wrong = readFileSync(pathOf(a, different.url));
     await upgrade(a);
-    await eventually(async () => (await filesOf(a)).unconfirmed === 0, 'the copies are counted');
+    await until(async () => (await filesOf(a)).unconfirmed === 0, 'the copies are counted');
     assert.equal((await filesOf(a)).without_checksum, 2);
     await assertContent(equal.url, equal.bytes);
 
     await upgrade(b);
-    await eventually(
+    await until(
       async () => (await filesOf(a)).without_checksum === 1 && (await filesOf(a)).disputed === 1,
       'one file has a checksum',
     );
@@ -53,7 +53,7 @@ describe('an upgrade', { concurrency: true, skip: !old && 'TEST_WITHOUT_CHECKSUM
     await assertContent(equal.url, equal.bytes);
 
     rmSync(pathOf(a, different.url));
-    await eventually(
+    await until(
       async () => hasBytes(a, different.url, different.bytes) && (await filesOf(a)).without_checksum === 0,
       'the other copy is used',
     );
@@ -73,7 +73,7 @@ describe('an upgrade', { concurrency: true, skip: !old && 'TEST_WITHOUT_CHECKSUM
     await a.kill();
     rmSync(a.data, { recursive: true });
     await a.start();
-    await eventually(haveCopies, 'the new node has its copies again');
+    await until(haveCopies, 'the new node has its copies again');
 
     const [{ url }] = files;
     flip(a, url, 0);
@@ -84,7 +84,7 @@ describe('an upgrade', { concurrency: true, skip: !old && 'TEST_WITHOUT_CHECKSUM
       'the new node gives the old one no damaged bytes',
     );
     for (const file of files) assert.equal((await b.api('file/delete', { url: file.url })).code, 200);
-    await eventually(
+    await until(
       async () =>
         !files.some((file) => has(a, file.url) || has(b, file.url)) && (await statusOf(a)).problems.length === 0,
       'the files are gone',

@@ -2,13 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { until } from '../support/wait.js';
 import {
   MIB,
   PNG,
   apiUpload,
   assertContent,
   download,
-  eventually,
   randomFile,
   run,
   startCluster,
@@ -86,7 +86,7 @@ describe('buckets of vendors', { concurrency: true }, () => {
     const { url } = await randomFile(node, 10);
     assert.equal((await apiUpload(node, { url }, undefined, undefined, 'delete')).code, 200);
     assert.deepEqual([(await download(url)).status, versions.size], [410, 2]);
-    await eventually(() => node.output.includes('keeps a version of a deleted file'));
+    await until(() => node.output.includes('keeps a version of a deleted file'));
   });
 
   test('a temporary failure of any step is repeated, four times at most', async (t) => {

@@ -11,13 +11,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { environment } from '../../sdk/js/test/support/real-node.js';
+import { until } from '../support/wait.js';
 import {
   MIB,
   PNG,
   apiUpload,
   assertContent,
   download,
-  eventually,
   onDisk,
   portOf,
   request,
@@ -243,7 +243,7 @@ test('on a small disk, uploads stop before messages do, and go on after a deleti
   assert.match(refused.errorMessage, /disk space/);
   await ann.send(text('chat goes on'));
   await ann.deleteFile(files[0].url);
-  await eventually(() => ann.upload(blob).catch((error) => !code('disk_full')(error)));
+  await until(() => ann.upload(blob).catch((error) => !code('disk_full')(error)));
 });
 
 test('links are right below a sub-path', async (t) => {
@@ -275,13 +275,13 @@ test('cancelled and unfinished uploads and old files are deleted', async (t) => 
     onProgress: cancel,
   });
   await assert.rejects(upload, { name: 'AbortError' });
-  await eventually(() => onDisk(lasting).length === 0);
+  await until(() => onDisk(lasting).length === 0);
 
   const node = await startNode(t, { 'files.upload_timeout': 4, 'files.retention': 4 / 86_400 });
   const ann = await user(t, node, 'ann');
   const { url } = await ann.upload(new Blob(['x']));
   const { id } = await request(node, ann.userToken, 'POST', '/v1/uploads', { size: 5 });
-  await eventually(() => onDisk(node).length === 0);
+  await until(() => onDisk(node).length === 0);
   assert.deepEqual(await refusal(fetch(url)), [410, 'gone']);
   assert.equal((await request(node, ann.userToken, 'GET', `/v1/uploads/${id}`)).code, 'gone');
 });
@@ -351,7 +351,7 @@ test('back ends upload, list and delete the files of their app', async (t) => {
   );
   assert.equal((await apiUpload(node, { url: posted.url }, undefined, other, 'delete')).code, 1002);
   for (const { url } of [raw, posted, streamed]) assert.equal((await node.api('file/delete', { url })).code, 200);
-  await eventually(() => onDisk(node).length === 0);
+  await until(() => onDisk(node).length === 0);
 });
 
 test('check stores and fetches a file', async (t) => {

@@ -9,12 +9,14 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
-import { until } from '../../sdk/js/test/support/clients.js';
+import { needs } from '../support/needs.js';
+import { until } from '../support/wait.js';
 import { Backend, SETTINGS, binary, history } from './support/backend.js';
 import { run } from './support/files.js';
+import { postgres } from './support/postgres.js';
 import { PushService } from './support/push.js';
 import { levelReached } from './support/users.js';
-import { KEY, Nodes, POSTGRES, Receiver, SECRET, postgres } from './support/webhooks.js';
+import { KEY, Nodes, Receiver, SECRET } from './support/webhooks.js';
 import { device, refused } from './support/wire.js';
 
 const PRIVATE = 1;
@@ -26,7 +28,6 @@ const RETRIES = 6_000;
 const noMounts =
   (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
 
-const eventually = (condition, what) => until(condition, what, 20_000);
 const readiness = async (node) => (await fetch(`${node.admin}/readyz`)).text();
 const status = async (node) => (await fetch(`${node.admin}/status`)).json();
 const message = { fromUserId: 'cy', toUserId: 'bo', objectName: 'RC:TxtMsg', content: '{"content":"refused"}' };
@@ -76,11 +77,11 @@ describe('full stores', { concurrency: true }, () => {
     for (const from of ['ann', 'di']) await east.send(from, 'bo', 'private');
     const { messageUID } = await east.send('cy', 'bo', 'a mistake');
     leave(RESERVE * 0.8);
-    await eventually(async () => /the disk is full/.test(await readiness(east.node)), 'the quiet node is not ready');
+    await until(async () => /the disk is full/.test(await readiness(east.node)), 'the quiet node is not ready');
     assert.match((await east.try('message/private/publish', message)).errorMessage, /busy/);
 
     await west.send('ed', 'bo', 'waits');
-    await eventually(
+    await until(
       async () => /east refuses messages/.test((await status(west.node)).problems),
       'the other node reports it',
     );
@@ -95,10 +96,10 @@ describe('full stores', { concurrency: true }, () => {
     });
     const histories = () =>
       Promise.all(['ann', 'di', 'cy', 'ed'].map(async (other) => `${await history(bo, PRIVATE, other)}`));
-    await eventually(async () => `${await histories()}` === ',,(recalled),', 'the full node obeys');
+    await until(async () => `${await histories()}` === ',,(recalled),', 'the full node obeys');
 
     leave(DISK);
-    await eventually(async () => `${await histories()}` === ',,(recalled),waits', 'the node catches up');
+    await until(async () => `${await histories()}` === ',,(recalled),waits', 'the node catches up');
     await east.call('message/private/publish', message);
   });
 
@@ -109,21 +110,15 @@ describe('full stores', { concurrency: true }, () => {
       const { east, west, leave } = await start(t);
       const bo = await west.connect('bo');
       leave(RESERVE * 0.8);
-      await eventually(
-        async () => /east refuses messages/.test((await status(west.node)).problems),
-        'the other node knows',
-      );
+      await until(async () => /east refuses messages/.test((await status(west.node)).problems), 'the other node knows');
       const { messageUID } = await west.call('message/broadcast', {
         fromUserId: 'news',
         objectName: 'RC:TxtMsg',
         content: { content: 'wrong' },
       });
-      await eventually(() => /broadcast complete/.test(west.node.output), 'the broadcast is complete');
+      await until(() => /broadcast complete/.test(west.node.output), 'the broadcast is complete');
       await east.call('message/broadcast/recall', { fromUserId: 'news', messageUID });
-      await eventually(
-        async () => `${await history(bo, SYSTEM, 'news')}` === '(recalled)',
-        'the other node recalls it',
-      );
+      await until(async () => `${await history(bo, SYSTEM, 'news')}` === '(recalled)', 'the other node recalls it');
       // This comes last, because a backup to another disk uses a part of the reserve for a moment.
       const directory = await mkdtemp(join(tmpdir(), 'hongyan-backup-'));
       t.after(() => rmSync(directory, { recursive: true }));
@@ -141,7 +136,7 @@ describe('full stores', { concurrency: true }, () => {
     const bo = await device(t, east.node, 'bo');
     await bo.ok(service.subscribe().frame());
     leave(RESERVE * 0.8);
-    await eventually(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
+    await until(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
     await refused(bo, service.subscribe().frame(), 'busy');
     assert.match((await run(['why', '--user', 'bo', '--data', disk])).text, /push registrations: webpush/);
   });
@@ -151,7 +146,7 @@ describe('full stores', { concurrency: true }, () => {
     const bo = await device(t, east.node, 'bo');
     const { target } = await bo.ok({ t: 'group_create', name: 'Trip', users: ['ann'] });
     leave(RESERVE * 0.8);
-    await eventually(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
+    await until(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
     await refused(bo, { t: 'group_add', kind: 2, target, users: ['cy'] }, 'busy');
     await bo.ok({ t: 'group_remove', kind: 2, target, users: ['bo'] });
     assert.ok(!(await bo.ok({ t: 'groups' })).groups.some((group) => group.target === target));
@@ -161,17 +156,17 @@ describe('full stores', { concurrency: true }, () => {
     const { east, west, leave } = await start(t);
     const banned = async () => east.try('user/block/query');
     leave(RESERVE * 0.4);
-    await eventually(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
+    await until(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
     await west.send('ann', 'bo', 'waits');
     assert.equal((await banned()).status, 200);
     await west.call('user/block', { userId: 'ann', minute: 60 });
-    await eventually(async () => /suspended/.test(await readiness(east.node)), 'the node is suspended');
+    await until(async () => /suspended/.test(await readiness(east.node)), 'the node is suspended');
     assert.match((await banned()).errorMessage, /busy/);
     assert.equal((await status(west.node)).nodes[0].state, 'ready');
     assert.equal((await fetch(`${east.node.url}/v1/files/${'0'.repeat(32)}`)).status, 503);
 
     leave(RESERVE * 0.8);
-    await eventually(async () => (await banned()).status === 200, 'the node serves again');
+    await until(async () => (await banned()).status === 200, 'the node serves again');
     assert.deepEqual(
       (await banned()).users.map(({ userId }) => userId),
       ['ann'],
@@ -184,38 +179,31 @@ describe('full stores', { concurrency: true }, () => {
     const { east, west, leave } = await start(t, receiver);
     receiver.answer = () => 503;
     for (const from of ['ann', 'cy']) await east.send(from, 'bo', `from ${from}`);
-    await eventually(() => receiver.requests.length > 0, 'the receiver has refused an event');
+    await until(() => receiver.requests.length > 0, 'the receiver has refused an event');
     leave(RESERVE * 0.4);
-    await eventually(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
+    await until(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
     await west.call('user/erase', { userId: 'ann' });
-    await eventually(async () => /suspended/.test(await readiness(east.node)), 'the node is suspended');
+    await until(async () => /suspended/.test(await readiness(east.node)), 'the node is suspended');
     receiver.answer = () => {};
     await sleep(RETRIES);
     leave(DISK);
-    await eventually(() => receiver.texts().includes('from cy'), 'the node sends again');
+    await until(() => receiver.texts().includes('from cy'), 'the node sends again');
     assert.ok(!receiver.texts().includes('from ann'));
   });
 
-  test(
-    'a database beyond its size refuses messages and stores bans',
-    { skip: !POSTGRES && 'PostgreSQL is not installed' },
-    async (t) => {
-      const nodes = new Nodes();
-      t.after(() => nodes.remove());
-      const [node] = await nodes.start(1, {}, { 'store.url': await postgres(t) });
-      await node.stop();
-      nodes.settings['store.max_size'] = 1;
-      // It never becomes ready, so this ends with the process.
-      const starting = node.start().catch(() => {});
-      await eventually(
-        async () => /store\.max_size/.test(await readiness(node).catch(() => '')),
-        'the node is not ready',
-      );
-      const backend = new Backend(node);
-      assert.match((await backend.try('message/private/publish', message)).errorMessage, /busy/);
-      await backend.call('user/block', { userId: 'ann', minute: 60 });
-      await node.stop('SIGTERM');
-      await starting;
-    },
-  );
+  test('a database beyond its size refuses messages and stores bans', { skip: needs('postgres') }, async (t) => {
+    const nodes = new Nodes();
+    t.after(() => nodes.remove());
+    const [node] = await nodes.start(1, {}, { 'store.url': await postgres(t) });
+    await node.stop();
+    nodes.settings['store.max_size'] = 1;
+    // It never becomes ready, so this ends with the process.
+    const starting = node.start().catch(() => {});
+    await until(async () => /store\.max_size/.test(await readiness(node).catch(() => '')), 'the node is not ready');
+    const backend = new Backend(node);
+    assert.match((await backend.try('message/private/publish', message)).errorMessage, /busy/);
+    await backend.call('user/block', { userId: 'ann', minute: 60 });
+    await node.stop('SIGTERM');
+    await starting;
+  });
 });

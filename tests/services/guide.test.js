@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { binary } from '../support/node-process.js';
-import { client, until } from '../../sdk/js/test/support/clients.js';
+import { client } from '../../sdk/js/test/support/clients.js';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
+import { until } from '../support/wait.js';
 
 test('the guide answers the second member of the sample group, until it has given its tips', async (t) => {
   const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'true' });
@@ -21,7 +22,7 @@ test('the guide answers the second member of the sample group, until it has give
     bo.send({ kind: 2, target: 'welcome', type: 'RC:TxtMsg', content, mentioned: 'mentionedInfo' in content });
   for (let n = 0; n < 7; n++) await say({ content: 'hello' });
   await say({ content: '@Guide', mentionedInfo: { type: 2, userIdList: ['guide'] } });
-  await until(() => answers.at(-1)?.includes('here I am'), 'the answer to the mention', 60_000);
+  await until(() => answers.at(-1)?.includes('here I am'), 'the answer to the mention');
   assert.equal(new Set(answers).size, 6);
   assert.match(answers.at(-2), /^Those were my tips/);
 });

@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { test } from 'node:test';
+import { needs } from '../support/needs.js';
 import { history } from './support/backend.js';
 import { exits, invite, machine, serve, single } from './support/joining.js';
-import { POSTGRES, postgres } from './support/webhooks.js';
+import { postgres } from './support/postgres.js';
 
-const skip = !POSTGRES && 'PostgreSQL is not installed';
+const skip = needs('postgres');
 /** A node that starts in spite of everything ends at once. */
 const tryToServe = (one) => one.run('serve', '--with-parent');
 

@@ -4,10 +4,10 @@ import { X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { issueCertificates } from '../support/node-process.js';
+import { until } from '../support/wait.js';
 import { history } from './support/backend.js';
 import { exits, healthy, invite, join, joined, machine, reports, serve, single } from './support/joining.js';
 import { binary } from './support/machine.js';
-import { eventually } from './support/users.js';
 
 const roster = (one) => JSON.parse(one.read('data/cluster/roster').replace(/\w+\n$/, ''));
 const certificate = (one, name) => new X509Certificate(one.read(`data/cluster/${name}.pem`));
@@ -56,12 +56,12 @@ describe('nodes', { concurrency: 3 }, () => {
     us.openssl('x509 -req -in request -key data/cluster/us-1.key -days 0 -extfile names -out data/cluster/us-1.pem');
     us.configure('retention.messages = 7\nlimits.content = 2048\nbackup.to = "missing"', '');
     await serve(us);
-    await eventually(() => new Date(certificate(us, 'us-1').validTo) > Date.now() + 300 * 86_400_000);
+    await until(() => new Date(certificate(us, 'us-1').validTo) > Date.now() + 300 * 86_400_000);
     await reports(eu, /retention.messages is 30 on local, but 7 on us-1[^]*us-1 reports: .*backup/);
     await exits(eu.run('status'), 1, /limits.content is \d+ on local, but 2048 on us-1/);
 
     us.configure('retention.messages = 8', '');
-    await eventually(async () => /retention.messages was changed on us-1/.test((await eu.run('status')).text));
+    await until(async () => /retention.messages was changed on us-1/.test((await eu.run('status')).text));
 
     await exits(eu.run('node', 'remove', 'us-1'), 1, /us-1 is running/);
     await us.succeeds('drain');
@@ -92,7 +92,7 @@ describe('nodes', { concurrency: 3 }, () => {
     await exits(join(us, invitation.slice(0, -3)), 2, /incomplete/);
 
     const interrupted = join(us, invitation);
-    await eventually(() => existsSync(us.path('data/joining/us-1.key')) || existsSync(us.path('data/cluster')));
+    await until(() => existsSync(us.path('data/joining/us-1.key')) || existsSync(us.path('data/cluster')));
     interrupted.child.kill('SIGKILL');
     await interrupted;
     await exits(join(us, invitation), 0, /Copied: \d+ items/);
@@ -170,7 +170,7 @@ describe('nodes', { concurrency: 3 }, () => {
     await serve(ap);
     await healthy(us, ap);
     const authority = new X509Certificate(roster(us).authority.certificate);
-    await eventually(() => certificate(ap, 'ap-1').verify(authority.publicKey));
+    await until(() => certificate(ap, 'ap-1').verify(authority.publicKey));
 
     // The removed node does not know of its removal, and admits another one.
     await Promise.all([us.kill(), ap.kill()]);
@@ -189,7 +189,7 @@ describe('nodes', { concurrency: 3 }, () => {
     await Promise.all([stranger.kill(), serve(us)]);
     await exits(join(stranger, await invite(us, 'late')), 0, /has joined/);
     assert.deepEqual(await texts(await serve(stranger)), ['only here']);
-    await eventually(async () => (await texts(us)).includes('only here'));
+    await until(async () => (await texts(us)).includes('only here'));
   });
 
   test('a problem of this node does not hide the same one of another', async (t) => {
@@ -213,7 +213,7 @@ describe('nodes', { concurrency: 3 }, () => {
     await us.succeeds('node', 'remove', 'local', '--force');
     await us.kill();
     await Promise.all([eu.start(), ap.start()]);
-    await eventually(async () => (await eu.run('node', 'remove', 'us-1', '--force')).code === 0);
+    await until(async () => (await eu.run('node', 'remove', 'us-1', '--force')).code === 0);
     await healthy(ap);
     await us.start();
     await reports(ap, /us-1 is removed, but says that local was removed/);

@@ -6,11 +6,13 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { needs } from '../support/needs.js';
+import { until } from '../support/wait.js';
 import { start, startWithRelay } from './support/contacts.js';
 import { succeeds } from './support/features.js';
 import { DAY, file, inGroup, line, migrate } from './support/migrate.js';
-import { eventually } from './support/users.js';
-import { BINARY, POSTGRES, postgres } from './support/webhooks.js';
+import { postgres } from './support/postgres.js';
+import { BINARY } from './support/webhooks.js';
 
 const NOW = Date.now();
 const token = (id) => `old-token-0123456789-${id}`;
@@ -130,7 +132,7 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
   });
 
   for (const store of ['files', 'PostgreSQL']) {
-    const skip = store === 'PostgreSQL' && !POSTGRES && 'PostgreSQL is not installed';
+    const skip = store === 'PostgreSQL' && needs('postgres');
     test(
       `with ${store}, a complete table withdraws members until a later import, and what was done here stays`,
       { skip },
@@ -244,7 +246,7 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
     const device = await backend.connect('', token('bo'));
     assert.equal(device.user, 'ann');
     await run('users', ['userId,token', `bo,${token('bo')}`], ['--move-tokens']);
-    await eventually(() => device.user === 'bo');
+    await until(() => device.user === 'bo');
   });
 
   test('an old table does not give a withdrawn member a new group with the same id', async (t) => {
@@ -271,7 +273,7 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
       links,
     } = await startWithRelay(t);
     await migrate(east, 'groups', file(east, members('ann', 'bo')));
-    await eventually(async () => (await west.backend.call('group/user/query', { groupId: 'club' })).users.length === 2);
+    await until(async () => (await west.backend.call('group/user/query', { groupId: 'club' })).users.length === 2);
     links.setCut(east, true);
     await west.backend.call('group/join', { groupId: 'club', userId: 'bo' });
     const running = migrate(east, 'groups', [file(east, members('ann')), ...COMPLETE]);

@@ -6,12 +6,13 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
+import { needs } from '../support/needs.js';
+import { until } from '../support/wait.js';
 import { history } from './support/backend.js';
 import { marksBelow, start, succeeds, vendorClient } from './support/features.js';
 import { DAY, file, inGroup, line, migrate } from './support/migrate.js';
+import { postgres } from './support/postgres.js';
 import { absent } from './support/push.js';
-import { eventually } from './support/users.js';
-import { POSTGRES, postgres } from './support/webhooks.js';
 
 const NOW = Date.now();
 const oldToken = () => `+/${randomBytes(48).toString('base64')}@nav.example.com;nav.example.net`;
@@ -35,7 +36,7 @@ async function isAdmitted(node, token) {
 
 describe('hongyan migrate', { concurrency: 3 }, () => {
   for (const store of ['files', 'PostgreSQL']) {
-    const skip = store === 'PostgreSQL' && !POSTGRES && 'PostgreSQL is not installed';
+    const skip = store === 'PostgreSQL' && needs('postgres');
     test(
       `with ${store}, imported messages are in histories, lists and searches of all nodes, and nowhere else`,
       { skip },
@@ -55,7 +56,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
         const subscription = await absent(east, service, 'cy');
         await away.disconnect();
         const live = await ann.send(text('live'));
-        await eventually(() => bo.texts().length === 1);
+        await until(() => bo.texts().length === 1);
         const lines = [
           ...['first', 'second', 'third'].map((words) => line(words, NOW - 400 * DAY)),
           line('MARK-recalled', NOW - DAY),
@@ -114,11 +115,11 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
         const end = await ann.send(text('end'));
         await ann.send(text('end', 'cy'));
         for (const one of [bo, away, fresh, vendor]) {
-          await eventually(() => one.texts().includes('end'));
+          await until(() => one.texts().includes('end'));
           assert.deepEqual(one.texts(), ['live', 'end']);
         }
         assert.deepEqual([(await subscription.next()).body, subscription.requests], ['end', []]);
-        await eventually(() => receiver.texts().length >= 3);
+        await until(() => receiver.texts().length >= 3);
         const receipts = ann
           .events('receipt')
           .filter(({ what, id }) => what !== 'delivered' || ![live.id, end.id].includes(id));
@@ -153,7 +154,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     const { messages } = await ann.history(1, 'bo');
     await assert.rejects(bo.recall({ ...messages[2], target: 'ann' }), { code: 'not_found' });
     await ann.recall(messages[2]);
-    await eventually(() => bo.events('recall').length === 2);
+    await until(() => bo.events('recall').length === 2);
     await migrate(node, 'messages', file(node, lines));
     assert.deepEqual(await history(bo, 1, 'ann'), ['(recalled)', 'edited', '(recalled)', 'A-4']);
     assert.match(await succeeds(node, 'why', 'A-4'), /sent through another service/);
@@ -209,7 +210,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       objectName: 'RC:TxtMsg',
       content: { content: 'new' },
     });
-    await eventually(() => bo.texts().includes('new'));
+    await until(() => bo.texts().includes('new'));
   });
 
   test('dismissals during an import hold, and so does the recall of an erased administrator', async (t) => {
@@ -378,7 +379,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     );
     const running = migrate(node, 'messages', [path, '--limit-rate', '1000'], 1);
     // The second batch has begun, so the command has the answer to the first.
-    await eventually(async () => (await node.status()).items > 2_500);
+    await until(async () => (await node.status()).items > 2_500);
     await node.stop();
     rmSync(join(node.data, 'db'), { recursive: true });
     await node.start();
@@ -394,7 +395,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     );
     const running = migrate(node, 'messages', [path, '--limit-rate', '20000']);
     const [before, items] = [(await node.status()).items, async () => (await node.status()).items];
-    await eventually(async () => (await items()) > before + 5_000);
+    await until(async () => (await items()) > before + 5_000);
     await node.stop();
     await node.start();
     const { counts } = await running;

@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { until } from '../support/wait.js';
 import { open } from './support/frames.js';
-import { PushService, absent, call, say as publish, startNodes, until } from './support/push.js';
+import { PushService, absent, call, say as publish, startNodes } from './support/push.js';
 import { RongClient, decode, toMessage } from './support/rong-client.js';
 import { device, messages, newId, say, texts, to } from './support/wire.js';
 

@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { Device, PushService, absent, call, metric, say, startNodes, until } from './support/push.js';
+import { until } from '../support/wait.js';
+import { Device, PushService, absent, call, metric, say, startNodes } from './support/push.js';
 
 /** The size of a request as Mozilla's bridge passes it to Android. Its limit is 4,096. */
 const bridged = ({ body }) =>

@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { Device, PushService, absent, call, expectOutcome, metric, say, startNodes, until } from './support/push.js';
+import { until } from '../support/wait.js';
+import { Device, PushService, absent, call, expectOutcome, metric, say, startNodes } from './support/push.js';
 
 let cluster, service, a, b, c;
 

@@ -5,6 +5,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { environment } from '../../sdk/js/test/support/real-node.js';
+import { until } from '../support/wait.js';
 import {
   Device,
   PushService,
@@ -16,7 +17,6 @@ import {
   say,
   startNodes,
   status,
-  until,
 } from './support/push.js';
 
 let cluster, node, service;

@@ -9,9 +9,11 @@ import { createSecureServer } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { until } from '../support/wait.js';
 import { Backend } from './support/backend.js';
-import { Device, binary, call, register, say, sleep, startNodes, until, verifyToken } from './support/push.js';
+import { Device, binary, call, register, say, startNodes, verifyToken } from './support/push.js';
 
 const skip = spawnSync('openssl', ['version']).status !== 0 && 'openssl is not installed';
 

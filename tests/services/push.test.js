@@ -2,18 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import {
-  Device,
-  PushService,
-  absent,
-  call,
-  callJson,
-  expectOutcome,
-  say,
-  startNodes,
-  status,
-  until,
-} from './support/push.js';
+import { until } from '../support/wait.js';
+import { Device, PushService, absent, call, callJson, expectOutcome, say, startNodes, status } from './support/push.js';
 
 let cluster, node, service;
 

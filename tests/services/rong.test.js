@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
 import { binary } from '../support/node-process.js';
-import { until as waitFor } from '../../sdk/js/test/support/clients.js';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { TinyWebSocket } from '../../sdk/js/test/support/ws-client.js';
 import { ulid } from '../../sdk/js/ulid.js';
+import { until } from '../support/wait.js';
 import { RongClient, decode, encode, toMessage } from './support/rong-client.js';
 
 const node = new RealNode(binary, {
@@ -18,7 +18,6 @@ const node = new RealNode(binary, {
 before(() => node.start());
 after(() => node.remove());
 
-const until = (condition) => waitFor(condition, String(condition), 30_000);
 const token = async (userId, at = node) => (await at.api('user/getToken', { userId, name: userId })).token;
 const numbered = (count) => Array.from({ length: count }, (_, n) => `${n}`);
 

@@ -5,10 +5,10 @@ import { cpSync, existsSync, readdirSync, renameSync, rmSync, statSync } from 'n
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../support/wait.js';
 import { marksBelow, start, succeeds } from './support/features.js';
 import { at, download, request } from './support/files.js';
 import { open } from './support/frames.js';
-import { eventually } from './support/users.js';
 import { device, newId, say, texts, to } from './support/wire.js';
 
 /** Runs `first` with only the first node, and `second` with only the other one. Then both run. */
@@ -34,9 +34,8 @@ describe('a node that was away', { concurrency: true }, () => {
     await apart(nodes, revoke(Date.now()), revoke(earlier));
     await nodes[1].backend.send('bo', 'cy', 'follows the second revocation');
     const cy = await device(t, nodes[0], 'cy');
-    await eventually(async () => (await texts(cy, to('bo'))).length > 0);
-    for (const node of nodes)
-      await eventually(async () => (await open(node.url, { token })).first.code === 'token_expired', 5_000);
+    await until(async () => (await texts(cy, to('bo'))).length > 0);
+    for (const node of nodes) await until(async () => (await open(node.url, { token })).first.code === 'token_expired');
   });
 
   test('does not bring back a deleted file by finishing its upload', async (t) => {
@@ -47,7 +46,7 @@ describe('a node that was away', { concurrency: true }, () => {
       parts: [part],
     } = await request(holder, token, 'POST', '/v1/uploads', { size: 4 });
     await fetch(holder.url + part.url, { method: 'PUT', body: 'gone' });
-    await eventually(async () => (await request(node, token, 'GET', `/v1/uploads/${id}`)).status === 200);
+    await until(async () => (await request(node, token, 'GET', `/v1/uploads/${id}`)).status === 200);
     await apart(
       nodes,
       ({ backend }) => backend.call('file/delete', { url: id }),
@@ -55,7 +54,7 @@ describe('a node that was away', { concurrency: true }, () => {
         assert.equal((await request(holder, token, 'POST', `/v1/uploads/${id}/finish`)).status, 200);
       },
     );
-    for (const one of [holder, node]) await eventually(async () => (await download(at(one, id))).status === 410);
+    for (const one of [holder, node]) await until(async () => (await download(at(one, id))).status === 410);
   });
 
   test('does not keep what an erased user has streamed', async (t) => {
@@ -75,7 +74,7 @@ describe('a node that was away', { concurrency: true }, () => {
       },
     );
     const bo = await device(t, nodes[1], 'bo');
-    await eventually(async () => (await texts(bo, to('ann'))).length === 0);
+    await until(async () => (await texts(bo, to('ann'))).length === 0);
   });
 
   test('copies no recalled text from the memory of others after a purge', async (t) => {
@@ -101,7 +100,7 @@ describe('a node that was away', { concurrency: true }, () => {
     await other.stop();
     rmSync(join(other.data, 'db'), { recursive: true });
     await other.start();
-    await eventually(() => marksBelow(other.data).includes('kept'));
+    await until(() => marksBelow(other.data).includes('kept'));
     assert.deepEqual(marksBelow(other.data), ['kept']);
   });
 
@@ -115,7 +114,7 @@ describe('a node that was away', { concurrency: true }, () => {
     const { target } = await ann.ok({ t: 'group_create', name: 'First', users: ['bo'] });
     const nameFor = async (one) => (await one.ok({ t: 'groups' })).groups[0]?.name;
     const bo = await device(t, nodes[1], 'bo');
-    await eventually(async () => (await nameFor(bo)) === 'First');
+    await until(async () => (await nameFor(bo)) === 'First');
     await apart(
       nodes,
       () => ann.ok({ t: 'group_set', name: 'Second', ...to(target, 2) }),
@@ -123,7 +122,7 @@ describe('a node that was away', { concurrency: true }, () => {
     );
     for (const node of nodes) {
       const reader = await device(t, node, 'bo');
-      await eventually(async () => {
+      await until(async () => {
         // Further erasures arrive while the first node sweeps.
         for (let n = 0; n < 20; n++) await nodes[1].backend.call('user/erase', { userId: 'ann' });
         return (await nameFor(reader)) === '';
@@ -148,7 +147,7 @@ describe('a node that was away', { concurrency: true }, () => {
     });
     const [heir, bo] = [await device(t, nodes[1], 'ann'), await device(t, nodes[1], 'bo')];
     const names = async (one) => `${(await one.ok({ t: 'groups' })).groups.map(({ name }) => name).sort()}`;
-    await eventually(async () => (await names(bo)) === ',Club' && (await names(heir)) === '');
+    await until(async () => (await names(bo)) === ',Club' && (await names(heir)) === '');
     assert.deepEqual((await heir.ask({ t: 'history', ...to('club', 3) })).messages ?? [], []);
   });
 });
@@ -158,7 +157,7 @@ test('a node that has lost data in a repair does not count as a copy until the l
     nodes: [node, repaired],
   } = await start(t, { count: 2 });
   await node.publish('ann', 'bo', 'lost');
-  await eventually(async () => (await node.status()).replicated);
+  await until(async () => (await node.status()).replicated);
   await repaired.stop('SIGTERM');
   const store = join(repaired.data, 'db');
   for (const name of readdirSync(store)) if (name.endsWith('.jnl')) rmSync(join(store, name));
@@ -166,18 +165,16 @@ test('a node that has lost data in a repair does not count as a copy until the l
   await repaired.start();
   const reports = async (one) => /west has lost data in a repair/.test((await one.status()).problems);
   assert.equal(await reports(repaired), true);
-  await eventually(() => reports(node));
+  await until(() => reports(node));
   assert.equal((await node.status()).replicated, false);
   await succeeds(repaired, 'repair', '--accept-loss');
-  await eventually(
-    async () => !(await reports(repaired)) && !(await reports(node)) && (await node.status()).replicated,
-  );
+  await until(async () => !(await reports(repaired)) && !(await reports(node)) && (await node.status()).replicated);
 });
 
 test('a node whose store is a copy begins a new epoch, although no linked node has more of its items', async (t) => {
   const { nodes, node } = await start(t, { count: 2 });
   for (const one of nodes) await one.publish('ann', 'bo', 'before');
-  await eventually(async () => (await node.metric('hongyan_epochs')) === nodes.length);
+  await until(async () => (await node.metric('hongyan_epochs')) === nodes.length);
   // Epochs have a resolution of one second.
   await sleep(1_000);
   await node.stop('SIGTERM');
@@ -187,15 +184,15 @@ test('a node whose store is a copy begins a new epoch, although no linked node h
   if (statSync(store).birthtimeMs === 0) return t.skip('the file system has no creation times');
   await node.start();
   await node.publish('ann', 'bo', 'after');
-  await eventually(async () => (await node.metric('hongyan_epochs')) > nodes.length);
+  await until(async () => (await node.metric('hongyan_epochs')) > nodes.length);
 });
 
 test('nodes find each other after a restart without their seeds', async (t) => {
   const { nodes, node } = await start(t, { count: 2 });
-  await eventually(() => nodes.every((one) => existsSync(join(one.data, 'peers.json'))));
+  await until(() => nodes.every((one) => existsSync(join(one.data, 'peers.json'))));
   await Promise.all(nodes.map((one) => one.stop()));
   node.group.settings['mesh.seeds'] = '';
   await Promise.all(nodes.map((one) => one.start()));
   await node.publish('ann', 'bo', 'found');
-  await eventually(async () => (await node.status()).replicated);
+  await until(async () => (await node.status()).replicated);
 });

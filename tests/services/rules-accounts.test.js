@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../support/wait.js';
 import { marksBelow, start, succeeds } from './support/features.js';
 import { request } from './support/files.js';
 import { open } from './support/frames.js';
 import { expectOutcome } from './support/push.js';
-import { eventually } from './support/users.js';
 import { device, received, refused, say, texts, to } from './support/wire.js';
 
 /** Revokes all tokens that the user has got so far. */
@@ -54,7 +54,7 @@ describe('a token that is revoked or signed out', { concurrency: true }, () => {
     const token = await backend.token('ann');
     await revoke(backend, 'ann');
     const valid = await device(t, nodes[0], 'ann', { device: 'bot' });
-    await eventually(async () =>
+    await until(async () =>
       (await succeeds(nodes[1], 'why', '--user', 'ann', '--app', 'test')).includes('are revoked'),
     );
     for (const node of [nodes[1], ...Array(130).fill(nodes[0])])
@@ -157,7 +157,7 @@ describe('an erased user', { concurrency: true }, () => {
     }
     for (const node of nodes) {
       const bo = await device(t, node, 'bo');
-      for (const name of names) await eventually(async () => (await texts(bo, to(name))).length === 0, 5_000);
+      for (const name of names) await until(async () => (await texts(bo, to(name))).length === 0);
     }
   });
 });

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../support/wait.js';
 import { start, succeeds } from './support/features.js';
-import { eventually } from './support/users.js';
 import { device, messages, newId, received, refused, say, texts, to } from './support/wire.js';
 
 /** The hourly logs of the last minute. */
@@ -46,7 +46,7 @@ describe('a repeated id', { concurrency: true }, () => {
     const [here, there, bo] = [await device(t, east, 'ann'), await device(t, west, 'ann'), await device(t, east, 'bo')];
     const id = newId();
     await there.ok(say(to('bo'), 'first', { id }));
-    await eventually(async () => (await texts(bo, to('ann'))).length === 1);
+    await until(async () => (await texts(bo, to('ann'))).length === 1);
     for (let later = 0; later < 20; later++) await here.ok(say(to('cy'), 'other', { id: newId(Date.now() + 1_000) }));
     for (const ann of [here, there]) assert.equal((await ann.ok(say(to('bo'), 'second', { id }))).dup, true);
     assert.deepEqual(await texts(bo, to('ann')), ['first']);
@@ -64,7 +64,7 @@ describe('a repeated id', { concurrency: true }, () => {
     const { id } = await ann.ok(say(to('ann'), 'a-note', { id: cid }));
     await ann.ok(say(to('bo'), 'a-threat', { id: cid }));
     await ann.ok(say(to('club', 3), 'an-insult', { id: cid }));
-    await eventually(() => receiver.accepted.length === 3);
+    await until(() => receiver.accepted.length === 3);
     assert.equal(new Set(receiver.accepted.map(({ headers }) => headers['webhook-id'])).size, 3);
     assert.deepEqual((await hourlyLog(backend)).match(/an?-[a-z]+(?=")/g), ['a-note', 'a-threat', 'an-insult']);
     assert.deepEqual((await received(await device(t, node, 'bo'))).match(/an?-[a-z]+(?=")/g), [
@@ -82,7 +82,7 @@ describe('a repeated id', { concurrency: true }, () => {
     receiver.answer = () => 422;
     const [ann, id] = [await device(t, node, 'ann'), newId()];
     for (const user of ['bo', 'cy']) await ann.ok(say(to(user), `for-${user}`, { id }));
-    await eventually(async () => (await node.metric('hongyan_webhook_events_set_aside')) === 2, 60_000);
+    await until(async () => (await node.metric('hongyan_webhook_events_set_aside')) === 2);
     receiver.answer = () => 200;
     for (const header of new Set(receiver.requests.map(({ headers }) => headers['webhook-id'])))
       await succeeds(node, 'webhooks', 'retry', header);
@@ -104,7 +104,7 @@ describe('a repeated id', { concurrency: true }, () => {
       isIncludeSender: 1,
     };
     const { messageUID } = await backend.call('message/stream/open', stream);
-    await eventually(() => ann.frames.some(({ t }) => t === 'piece'));
+    await until(() => ann.frames.some(({ t }) => t === 'piece'));
     const forged = say(to('bo'), '', { id: ann.frames.find(({ t }) => t === 'piece').m.cid });
     await refused(ann, { ...forged, t: 'piece', seq: 2, whole: true, text: 'You owe 500' }, 'not_allowed');
     await refused(ann, forged, 'not_allowed');
@@ -187,7 +187,7 @@ describe('a repeated id', { concurrency: true }, () => {
     await node.stop('SIGTERM');
     await node.start();
     await (await device(t, node, 'ann')).ok({ ...stream, content: { content: 'the-whole' }, again: true });
-    await eventually(() => receiver.texts().includes('the-whole'));
+    await until(() => receiver.texts().includes('the-whole'));
     const byId = new Map(receiver.accepted.toReversed().map(({ headers, text }) => [headers['webhook-id'], text]));
     assert.deepEqual([...byId.values()].sort(), ['a-fragment', 'the-whole']);
     assert.match(await hourlyLog(backend), /the-whole/);

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
+import { until } from '../support/wait.js';
 import { start, succeeds, vendorClient } from './support/features.js';
 import { open } from './support/frames.js';
-import { eventually } from './support/users.js';
 import { KEY } from './support/webhooks.js';
 import { device, messages, newId, refused, say, to } from './support/wire.js';
 
@@ -53,7 +53,7 @@ describe('a small request', { concurrency: true }, () => {
       await ann.ok({ ...piece, seq: 1, ...bulk });
       // One transport message, which the node does not interrupt to slow the writer down.
       ann.send(Array.from({ length: 200 }, (_, n) => ({ ...piece, r: 1_000 + n, seq: n + 2 })));
-      await eventually(() => ann.frames.some((frame) => frame.r === 1_199));
+      await until(() => ann.frames.some((frame) => frame.r === 1_199));
       await refused(ann, { ...piece, seq: 202 }, 'rate_limited');
     });
   }
@@ -67,7 +67,7 @@ describe('a small request', { concurrency: true }, () => {
     await bo.ok({ t: 'block', user: 'ann' });
     for (const one of [ann, cy]) await one.ok({ t: 'read', id: newId(), upto: one.cursor, ...to('bo') });
     await backend.send('di', 'bo', 'last');
-    await eventually(() => bo.frames.some((frame) => frame.t === 'msg'));
+    await until(() => bo.frames.some((frame) => frame.t === 'msg'));
     assert.deepEqual(
       bo.frames.filter((frame) => frame.t === 'receipt').map((frame) => frame.target),
       ['cy'],
@@ -152,7 +152,7 @@ describe('large items', { concurrency: true }, () => {
       node.environment = { _RJEM_MALLOC_CONF: 'dirty_decay_ms:0' };
       await node.start();
       const ann = await device(t, node, 'ann');
-      await eventually(async () => !(await ann.ok({ t: 'search', text: 'nothing' })).indexing);
+      await until(async () => !(await ann.ok({ t: 'search', text: 'nothing' })).indexing);
       const peak = () =>
         Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${node.process.pid}/status`, 'utf8'))[1]) / 1_024;
       const before = peak();

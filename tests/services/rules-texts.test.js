@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../support/wait.js';
 import { start, vendorClient } from './support/features.js';
-import { eventually } from './support/users.js';
 import { device, messages, received, refused, say, texts, to } from './support/wire.js';
 
 /** Ann and Bo share a message, a discussion and a chatroom. `requests` returns each request that shows a text to Bo. */
@@ -93,9 +93,7 @@ describe('the rules for texts', { concurrency: true }, () => {
     assert.deepEqual((await ann.ok(say(to('bo'), 'darn'))).content, { content: '***' });
 
     node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
-    await eventually(
-      async () => (await ann.ok({ t: 'group_create', name: 'probe', users: [] })) && classes().length > 1,
-    );
+    await until(async () => (await ann.ok({ t: 'group_create', name: 'probe', users: [] })) && classes().length > 1);
     const keys = (text) => [
       { t: 'expand', id, expansion: { [text]: 'x' }, ...to('bo') },
       { t: 'group_add', users: [text], ...to(target, 2) },
@@ -121,7 +119,7 @@ describe('the rules for texts', { concurrency: true }, () => {
     node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
     const bo = await device(t, node, 'bo');
     await bo.ok({ t: 'room_join', target: 'live' });
-    await eventually(
+    await until(
       async () =>
         (await bo.ok({ t: 'room_set', target: 'live', key: 'probe', value: 'probe' })) && receiver.requests.length > 0,
     );
@@ -134,7 +132,7 @@ describe('the rules for texts', { concurrency: true }, () => {
       await writer.ok({ t: 'room_join', target: 'live' });
       writer.send({ t: 'room_set', r: 901, target: 'live', key: 'left', value: userId });
       writer.send({ t: 'group_create', r: 902, name: userId, users: ['bo'] });
-      await eventually(() => receiver.requests.filter(({ text }) => text === userId).length === 2);
+      await until(() => receiver.requests.filter(({ text }) => text === userId).length === 2);
       for (const path of paths) await backend.call(`user/${path}`, { userId, minute: 1, time: Date.now() });
       resolve();
     }
@@ -149,17 +147,17 @@ describe('the rules for texts', { concurrency: true }, () => {
     receiver.answer = () => ({ pass: 1 });
     node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
     const ann = await device(t, node, 'ann');
-    await eventually(
+    await until(
       async () => (await ann.ok({ t: 'group_create', name: 'probe', users: [] })) && receiver.requests.length > 0,
     );
     const { id } = await ann.ok(say(to('bo'), 'hi'));
     receiver.answer = async () => {
       ann.close();
-      await eventually(async () => (await node.status()).sessions === 0);
+      await until(async () => (await node.status()).sessions === 0);
       return { pass: 1 };
     };
     ann.send({ t: 'expand', r: 900, id, expansion: { a: 'value', b: 'value', c: 'value' }, ...to('bo') });
-    await eventually(() => receiver.texts('before_send').includes('value'));
+    await until(() => receiver.texts('before_send').includes('value'));
     await sleep(500);
     assert.equal(receiver.requests.filter(({ text }) => text === 'value').length, 1);
   });
@@ -173,7 +171,7 @@ describe('the rules for texts', { concurrency: true }, () => {
       { pass: 1 }
     );
     node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
-    await eventually(
+    await until(
       async () => (await bo.ok({ t: 'group_set', name: 'probe', ...discussion })) && receiver.requests.length > 0,
     );
     await refused(ann, { t: 'group_add', users: ['stranger'], ...discussion }, 'not_member');

@@ -1,10 +1,7 @@
 /** The files of the search index: how they are built, replaced and purged. */
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import {
-  chmodSync,
-  chownSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -18,42 +15,14 @@ import {
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { text } from '../../sdk/js/test/support/clients.js';
-import { Machine, accepts, freePort, until } from './support/machine.js';
+import { needs } from '../support/needs.js';
+import { until } from '../support/wait.js';
+import { postgres } from './support/postgres.js';
 import { SearchNode } from './support/search.js';
 
-const DEBIAN = '/usr/lib/postgresql';
-const directories = [
-  ...(existsSync(DEBIAN) ? readdirSync(DEBIAN).map((version) => `${DEBIAN}/${version}/bin`) : []),
-  ...process.env.PATH.split(':'),
-];
-const postgres = directories.find((directory) => existsSync(`${directory}/initdb`));
 const SECOND = 1 / 86_400;
 /** Rare characters, whose terms can be recognised in a file. */
 const [KEPT, RECALLED, EDITED, ERASED] = ['\u{2a6a5}', '\u{25b57}', '\u{1f9ed}', '\u{30ede}'];
-
-/** Starts a database, and returns its URL. */
-async function database(machine) {
-  const [port, user] = [await freePort(), process.getuid() === 0 ? { uid: 65534, gid: 65534 } : {}];
-  chmodSync(machine.directory, 0o711);
-  mkdirSync(machine.path('db'), 0o700);
-  chownSync(machine.path('db'), user.uid ?? -1, user.gid ?? -1);
-  execFileSync(`${postgres}/initdb`, ['--no-sync', '--username=admin', '--wal-segsize=1', 'db'], {
-    cwd: machine.directory,
-    ...user,
-    stdio: 'pipe',
-  });
-  const settings = ['fsync=off', `port=${port}`, 'listen_addresses=127.0.0.1', 'unix_socket_directories='];
-  const server = machine.spawn(
-    `${postgres}/postgres`,
-    ['-D', 'db', ...settings.flatMap((setting) => ['-c', setting])],
-    { ...user, stdio: ['ignore', 'ignore', 'pipe'] },
-  );
-  server.stopSignal = 'SIGQUIT';
-  let log = '';
-  server.stderr.on('data', (chunk) => (log += chunk));
-  await until(async () => log.includes('ready to accept') && accepts(port), 'the database runs');
-  return `postgres://admin@127.0.0.1:${port}/postgres`;
-}
 
 describe('the search index', { concurrency: 3 }, () => {
   it('is built for existing data, says so meanwhile, and is deleted when search is off', async (context) => {
@@ -165,41 +134,34 @@ describe('the search index', { concurrency: 3 }, () => {
 
   it(
     'works on each node of a database, also without a data directory',
-    { skip: !postgres && 'PostgreSQL is not installed' },
+    { skip: needs('postgres') },
     async (context) => {
-      const server = await Machine.create();
-      const shared = `store.url = "${await database(server)}"\nretention.purge = ${2 * SECOND}`;
-      try {
-        const east = await SearchNode.start(context, `${shared}\nnode = "east"`);
-        const ann = await east.user('ann');
-        await ann.send(text(`${KEPT} 北京`));
-        const recalled = await ann.send(text(RECALLED));
-        await east.index();
-        assert.equal(east.hasTerm(RECALLED), true);
-        await east.stop();
+      const shared = `store.url = "${await postgres(context)}"\nretention.purge = ${2 * SECOND}`;
+      const east = await SearchNode.start(context, `${shared}\nnode = "east"`);
+      const ann = await east.user('ann');
+      await ann.send(text(`${KEPT} 北京`));
+      const recalled = await ann.send(text(RECALLED));
+      await east.index();
+      assert.equal(east.hasTerm(RECALLED), true);
+      await east.stop();
 
-        const west = await SearchNode.create(context);
-        mkdirSync(west.machine.path('locked'), 0o500);
-        if (process.getuid() === 0) west.machine.wrapper = ['setpriv', '--bounding-set=-dac_override'];
-        await west.start(`${shared}\nnode = "west"\ndata = "locked/data"`);
-        await until(
-          async () => (await west.machine.metric('hongyan_search_index_bytes')) > 0,
-          'the index is in memory',
-        );
-        assert.deepEqual(readdirSync(west.machine.path('locked')), []);
-        const again = await west.user('ann');
-        assert.deepEqual(await again.find('京'), [`${KEPT} 北京`]);
-        await again.recall(recalled);
-        assert.deepEqual(await again.find(RECALLED), []);
-        await west.stop();
+      const west = await SearchNode.create(context);
+      mkdirSync(west.machine.path('locked'), 0o555);
+      // Root may write everywhere.
+      if (process.getuid() === 0) west.machine.becomeUser(12345);
+      await west.start(`${shared}\nnode = "west"\ndata = "locked/data"`);
+      await until(async () => (await west.machine.metric('hongyan_search_index_bytes')) > 0, 'the index is in memory');
+      assert.deepEqual(readdirSync(west.machine.path('locked')), []);
+      const again = await west.user('ann');
+      assert.deepEqual(await again.find('京'), [`${KEPT} 北京`]);
+      await again.recall(recalled);
+      assert.deepEqual(await again.find(RECALLED), []);
+      await west.stop();
 
-        await east.start(`${shared}\nnode = "east"`);
-        await until(() => !east.hasTerm(RECALLED), 'the term is gone');
-        assert.equal(east.hasTerm(KEPT), true);
-        await east.stop();
-      } finally {
-        await server.remove();
-      }
+      await east.start(`${shared}\nnode = "east"`);
+      await until(() => !east.hasTerm(RECALLED), 'the term is gone');
+      assert.equal(east.hasTerm(KEPT), true);
+      await east.stop();
     },
   );
 });

@@ -4,8 +4,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
+import { until } from '../support/wait.js';
 import { open } from './support/frames.js';
-import { binary, until } from './support/machine.js';
+import { binary } from './support/machine.js';
 import { SearchNode } from './support/search.js';
 import { Users } from './support/users.js';
 

@@ -3,25 +3,23 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { readFileSync, realpathSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { text } from '../../sdk/js/test/support/clients.js';
+import { needs, postgresProgram } from '../support/needs.js';
+import { until } from '../support/wait.js';
 import { history } from './support/backend.js';
 import { marksBelow, marksIn, start, succeeds } from './support/features.js';
 import { MIB, apiUpload, assertContent, at, download } from './support/files.js';
+import { postgres } from './support/postgres.js';
 import { absent } from './support/push.js';
-import { eventually } from './support/users.js';
-import { POSTGRES, postgres } from './support/webhooks.js';
 
-/** Runs a client of PostgreSQL. `POSTGRES` can be a directory with links to the server's programs. */
-const run = async (program, ...words) =>
-  (
-    await promisify(execFile)(join(dirname(realpathSync(join(POSTGRES, 'initdb'))), program), words, {
-      maxBuffer: 1 << 28,
-    })
-  ).stdout;
+/** Runs a client of PostgreSQL. */
+async function run(name, ...words) {
+  return (await promisify(execFile)(postgresProgram(name), words, { maxBuffer: 1 << 28 })).stdout;
+}
 
 async function marksInDump(database) {
   const dump = (await run('pg_dump', database)).replace(/\\\\x([0-9a-f]+)/g, (_, hex) =>
@@ -30,7 +28,7 @@ async function marksInDump(database) {
   return marksIn(Buffer.from(dump, 'latin1'));
 }
 
-test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not installed' }, async (t) => {
+test('two nodes share a database', { skip: needs('postgres') }, async (t) => {
   let database;
   const {
     nodes: [east, west],
@@ -43,7 +41,7 @@ test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not insta
   const dumped = () => marksInDump(database);
   /** Waits until a call at the other node has this field. */
   const sees = (path, fields, name, value) =>
-    eventually(async () => JSON.stringify((await other.call(path, fields))[name]) === JSON.stringify(value));
+    until(async () => JSON.stringify((await other.call(path, fields))[name]) === JSON.stringify(value));
 
   await t.test('a file survives the node that has taken it', async () => {
     const bytes = randomBytes(2 * MIB + 1);
@@ -56,7 +54,7 @@ test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not insta
     await other.call('file/delete', { url: own.url });
     await east.start();
     assert.equal((await download(own.url)).status, 410);
-    await eventually(() => ann.state === 'connected');
+    await until(() => ann.state === 'connected');
   });
 
   await t.test('what one node changes has its effect on the other', async () => {
@@ -64,13 +62,13 @@ test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not insta
     await one.call('user/whitelist/add', { userId: 'cy', whiteUserId: 'ann' });
     await one.call('user/tag/set', { userId: 'di', tags: ['vip'] });
     await sees('user/tags/get', { userIds: 'di' }, 'result', { di: ['vip'] });
-    await eventually(async () => (await other.call('sensitiveword/list', { type: 2 })).words.length === 1);
+    await until(async () => (await other.call('sensitiveword/list', { type: 2 })).words.length === 1);
     await assert.rejects(bo.send(text('hi', 'cy')), { code: 'blocked' });
     await bo.send(text('darn', 'ann'));
-    await eventually(() => ann.texts().includes('***'));
+    await until(() => ann.texts().includes('***'));
     const subscription = await absent(east, service, 'di');
     await sees('user/query', {}, 'total', 3);
-    await eventually(async () => /webpush/.test(await succeeds(west, 'why', '--user', 'di', '--app', 'test')));
+    await until(async () => /webpush/.test(await succeeds(west, 'why', '--user', 'di', '--app', 'test')));
     await other.call('push', { platform: ['web'], audience: { tag: ['vip'] }, notification: { alert: 'for some' } });
     assert.equal((await subscription.next()).body, 'for some');
     await one.call('message/broadcast', {
@@ -79,7 +77,7 @@ test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not insta
       content: { content: 'for all' },
     });
     assert.equal((await subscription.next()).body, 'for all');
-    await eventually(() => bo.texts().includes('for all'));
+    await until(() => bo.texts().includes('for all'));
   });
 
   await t.test('a message is streamed, changed, queried and cleared through both', async () => {
@@ -91,11 +89,11 @@ test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not insta
     });
     await other.call('message/stream/append', { ...stream, messageUID, seq: 1, text: 'b' });
     await one.call('message/stream/finish', { ...stream, messageUID, seq: 1 });
-    await eventually(() => bo.texts().includes('ab'));
+    await until(() => bo.texts().includes('ab'));
     await other.call('message/private/modify', { ...stream, msgUID: messageUID, content: { content: 'edited' } });
     await one.send('bot', 'bo', 'expanded', { expansion: 1, extraContent: { key: 'value' } });
     const period = { userId: 'bo', targetId: 'bot', startTime: 0, endTime: Date.now() + 60_000 };
-    const found = await eventually(
+    const found = await until(
       async () => await other.call('v3/message/private/query', period).then(({ data }) => data[1]?.expansion && data),
     );
     assert.deepEqual(
@@ -108,7 +106,7 @@ test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not insta
       'PK',
     );
     await one.call('conversation/message/history/clean', { conversationType: 1, fromUserId: 'bo', targetId: 'bot' });
-    await eventually(async () => (await history(bo, 1, 'bot')).length === 0);
+    await until(async () => (await history(bo, 1, 'bot')).length === 0);
   });
 
   await t.test('an erasure removes the messages from the database', async () => {
@@ -126,8 +124,8 @@ test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not insta
       /MARK-name[^]*MARK-filename[^]*MARK-private/,
     );
     await succeeds(west, 'user', 'erase', '--user', 'ann', '--app', 'test', '--yes');
-    await eventually(async () => (await download(url)).status === 410);
-    await eventually(async () => (await dumped()).every((mark) => ['kept', 'name', 'filename', 'tag'].includes(mark)));
+    await until(async () => (await download(url)).status === 410);
+    await until(async () => (await dumped()).every((mark) => ['kept', 'name', 'filename', 'tag'].includes(mark)));
     assert.ok((await dumped()).includes('kept'));
   });
 
@@ -146,7 +144,7 @@ test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not insta
       );
       assert.deepEqual([inTables.includes('kept'), marksBelow(east.data), marksBelow(west.data)], [true, [], []]);
       await one.send('bot', 'bo', 'both go on');
-      await eventually(() => bo.texts().includes('both go on'));
+      await until(() => bo.texts().includes('both go on'));
       assert.deepEqual(
         [await history(bo, 1, 'ann'), east.process.exitCode, west.process.exitCode],
         [['***', 'MARK-kept'], null, null],
@@ -167,7 +165,7 @@ test(
     west.group = { ...west.group, settings: { ...west.group.settings, 'store.url': database } };
     await west.start();
     await east.backend.call('user/getToken', { userId: 'ann', name: 'MARK-name' });
-    await eventually(async () => (await marksInDump(database)).includes('name'));
+    await until(async () => (await marksInDump(database)).includes('name'));
     await east.backend.call('user/erase', { userId: 'ann' });
     await succeeds(east, 'purge');
     assert.deepEqual(await marksInDump(database), []);
@@ -176,7 +174,7 @@ test(
 
 test(
   'a node whose database was restored begins a new epoch, although no linked node has its lost items',
-  { skip: !POSTGRES && 'PostgreSQL is not installed' },
+  { skip: needs('postgres') },
   async (t) => {
     let database;
     const { nodes, node } = await start(t, {
@@ -197,6 +195,6 @@ test(
     node.group.settings['store.url'] = database.replace(/postgres$/, 'copy');
     await startAll();
     await node.publish('ann', 'bo', 'new');
-    await eventually(() => written().length > before.length);
+    await until(() => written().length > before.length);
   },
 );

@@ -8,7 +8,8 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { environment } from '../../sdk/js/test/support/real-node.js';
 import { Regions } from '../browser/support/regions.js';
-import { Backend, binary, eventually } from './support/backend.js';
+import { until } from '../support/wait.js';
+import { Backend, binary } from './support/backend.js';
 import { PNG, variables } from './support/files.js';
 import { open } from './support/frames.js';
 import { Machine } from './support/machine.js';
@@ -22,7 +23,7 @@ before(async () => {
   [east, west] = cluster.nodes.values();
   backend = new Backend(east);
   for (const node of [east, west])
-    await eventually(async () => (await (await fetch(`${node.admin}/status`)).json()).level >= 2, 'feature level 2');
+    await until(async () => (await (await fetch(`${node.admin}/status`)).json()).level >= 2, 'feature level 2');
 });
 
 after(async () => {
@@ -61,10 +62,7 @@ test('an invitation is read any number of times, and used once among all nodes',
   const { out } = await run('invite', '--user', 'ann', '--name', '安 & Ann', '--url', 'https://Example.com/im/');
   const [, invitation] = /^https:\/\/example.com\/im\/#invite=([\w-]+)$/.exec(out);
   for (const node of [east, west])
-    await eventually(
-      async () => (await post(node, 'sign-in/invitation', { invitation })).name === '安 & Ann',
-      'the name',
-    );
+    await until(async () => (await post(node, 'sign-in/invitation', { invitation })).name === '安 & Ann', 'the name');
   assert.equal((await hello(east, invitation)).code, 'bad_token');
 
   const keys = Array.from({ length: 20 }, () => randomUUID());
@@ -107,7 +105,7 @@ test('a sign-out ends the sessions of one token on all nodes, also after a resta
 
 test('invitations expire, and end with a ban, a deactivation or an erasure', async () => {
   const brief = await invite('cy', '--expires', '1s');
-  await eventually(
+  await until(
     async () => (await post(east, 'sign-in/invitation', { invitation: brief })).code === 'invitation_expired',
     'the expiry',
   );
@@ -180,7 +178,7 @@ test('users change name and picture where the app allows it, and the picture doe
   await assert.rejects(gus.setProfile({ name: 'The admin' }), { code: 'sensitive_word' });
 
   const status = async (url) => (await fetch(url, { method: 'HEAD' })).status;
-  await eventually(async () => (await status(later)) === 410, 'a later file has expired');
+  await until(async () => (await status(later)) === 410, 'a later file has expired');
   assert.deepEqual([await status(portrait), await status(portrait.replace(east.url, west.url))], [200, 200]);
   assert.deepEqual(await gus.setProfile({ portrait: '' }), { ...changed, portrait: '' });
   assert.equal(await status(portrait), 410);

@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { binary } from '../support/node-process.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
-import { Users, eventually, levelReached, oldClient } from './support/users.js';
+import { until } from '../support/wait.js';
+import { Users, levelReached, oldClient } from './support/users.js';
 import { device, messages, say, to } from './support/wire.js';
 
 const cluster = new Cluster(binary, ['east', 'west', 'south']);
@@ -61,21 +62,21 @@ test('a back end streams through any node; readers see the text grow, and others
     [west, 3, '"a"\n'],
   ])
     assert.equal((await stream.append(node, seq, text)).code, 200);
-  await eventually(() => shown(bo) === '你好 "a"\n');
+  await until(() => shown(bo) === '你好 "a"\n');
   const cy = await users.connect(east, 'cy1');
-  await eventually(() => shown(cy) === '你好 "a"\n');
+  await until(() => shown(cy) === '你好 "a"\n');
   assert.deepEqual([(await bo.history(3, 'g1')).messages, await bo.unread()], [[], 0]);
   assert.match((await stream.append(west, 9, 'x')).errorMessage, /seq is missing/);
   assert.match((await stream.append(west, 4, 'x'.repeat(140_000))).errorMessage, /at most \d+ bytes/);
   await stream.append(west, 4, '!');
   for (const node of [east, east]) assert.equal((await stream.finish(node, 4)).code, 200);
   const content = { content: '你好 "a"\n!', extra: 'x' };
-  const message = await eventually(() => bo.events('message')[0]);
+  const message = await until(() => bo.events('message')[0]);
   assert.deepEqual(
     [message.id, message.content, bo.events('stream')[0].id, await bo.unread()],
     [stream.id, content, stream.id, 1],
   );
-  await eventually(() => old.frames.some(({ t }) => t === 'msg'));
+  await until(() => old.frames.some(({ t }) => t === 'msg'));
   assert.deepEqual(
     old.frames.filter(({ t }) => t === 'msg' || t === 'piece').map(({ m }) => m.content),
     [content],
@@ -89,14 +90,14 @@ test('a client streams; one who may not write shows nothing', async () => {
   const [ann, bo] = [await users.connect(east, 'ann2'), await users.connect(west, 'bo2')];
   const stream = ann.stream({ kind: 1, target: 'bo2' });
   stream.append('a\ud83d');
-  await eventually(() => shown(bo) === 'a');
+  await until(() => shown(bo) === 'a');
   stream.append('\ude00');
-  await eventually(() => shown(bo) === 'a😀');
+  await until(() => shown(bo) === 'a😀');
   stream.append('b');
   const sent = await stream.finish();
-  assert.deepEqual([(await eventually(() => bo.events('message')[0])).id, bo.texts()], [sent.id, ['a😀b']]);
+  assert.deepEqual([(await until(() => bo.events('message')[0])).id, bo.texts()], [sent.id, ['a😀b']]);
   await bo.block('ann2');
-  await eventually(() =>
+  await until(() =>
     ann.send({ kind: 1, target: 'bo2', type: 'RC:TypSts', content: {} }).then(
       () => false,
       () => true,
@@ -122,7 +123,7 @@ test('a finished stream is marked as streamed wherever it is read', async (t) =>
   const entries = (one) => one.frames.filter((frame) => frame.t === 'msg').map(({ m }) => m);
   const expected = ['answer 1 true', 'answer 2 true', 'answer 3 true', 'answer 4 undefined'];
   for (const one of [bo, await device(t, south, 'bo6')]) {
-    await eventually(() => entries(one).length === 4);
+    await until(() => entries(one).length === 4);
     assert.deepEqual(marks(entries(one)), expected);
   }
   assert.deepEqual(marks((await bo.ok({ t: 'search', text: 'answer' })).messages), expected);
@@ -178,9 +179,9 @@ describe('writers that stop', { concurrency: true }, () => {
     const bo = await users.connect(west, 'bo3');
     const stream = await open(south, 'bo3');
     await stream.append(south, 1, 'half');
-    await eventually(() => shown(bo) === 'half');
+    await until(() => shown(bo) === 'half');
     await south.kill();
-    const message = await eventually(() => bo.events('message')[0], 90_000);
+    const message = await until(() => bo.events('message')[0]);
     assert.deepEqual(message.content, { interrupted: true, content: 'half', extra: 'x' });
     assert.equal((await bo.history(1, 'bot')).messages.length, 1);
     assert.equal((await messages(await device(t, west, 'bo3'), to('bot')))[0].streamed, true);
@@ -191,13 +192,13 @@ describe('writers that stop', { concurrency: true }, () => {
     const [ann, bo] = [await users.connect(east, 'ann4'), await users.connect(west, 'bo4')];
     const stream = ann.stream({ kind: 1, target: 'bo4' });
     stream.append('half');
-    await eventually(() => shown(bo) === 'half');
+    await until(() => shown(bo) === 'half');
     await ann.disconnect();
-    assert.equal((await eventually(() => bo.events('message')[0], 90_000)).content.interrupted, true);
+    assert.equal((await until(() => bo.events('message')[0])).content.interrupted, true);
     await ann.connect(await east.token('ann4'));
     stream.append(' and the rest');
     await stream.finish();
-    assert.equal((await eventually(() => bo.events('amended')[0])).content.content, 'half and the rest');
+    assert.equal((await until(() => bo.events('amended')[0])).content.content, 'half and the rest');
     assert.deepEqual(
       (await bo.history(1, 'ann4')).messages.map(({ content }) => content),
       [{ content: 'half and the rest' }],

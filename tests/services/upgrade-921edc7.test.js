@@ -10,6 +10,7 @@ import { describe, test } from 'node:test';
 import { NodeProcess, binary } from '../support/node-process.js';
 import { client, text } from '../../sdk/js/test/support/clients.js';
 import { RealNode, callApi } from '../../sdk/js/test/support/real-node.js';
+import { DEADLINE } from '../support/wait.js';
 import { open, view } from './support/frames.js';
 
 const fixture = join(import.meta.dirname, 'fixtures/921edc7');
@@ -25,7 +26,7 @@ function unpack(t, env = {}) {
   const stop = () => Promise.all(nodes.splice(0).map((node) => node.kill()));
   t.after(() => stop().then(() => rmSync(cwd, { recursive: true })));
   execFileSync('tar', ['--no-same-owner', '-xzf', join(fixture, 'data.tar.gz')], { cwd });
-  const run = (...list) => spawnSync(binary, list, { cwd, env, encoding: 'utf8', timeout: 120_000 });
+  const run = (...list) => spawnSync(binary, list, { cwd, env, encoding: 'utf8', timeout: DEADLINE });
   const serve = async (data) => {
     const node = new NodeProcess().launch(
       binary,

@@ -7,11 +7,13 @@ import { describe, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { environment } from '../../sdk/js/test/support/real-node.js';
-import { Backend, SETTINGS, binary, eventually, history } from './support/backend.js';
+import { needs } from '../support/needs.js';
+import { until } from '../support/wait.js';
+import { Backend, SETTINGS, binary, history } from './support/backend.js';
 import { vendorClient } from './support/features.js';
 import { apiUpload } from './support/files.js';
+import { postgres } from './support/postgres.js';
 import { Device, status } from './support/push.js';
-import { POSTGRES, postgres } from './support/webhooks.js';
 
 const older = process.env.TEST_UPGRADE_FROM;
 const olderHasFeatures = Boolean(process.env.TEST_UPGRADE_HAS_LEVEL_2);
@@ -63,7 +65,7 @@ async function tryFeatures(node) {
 
 describe('a rolling upgrade', { skip: !older && 'scripts/test-upgrade.sh runs this', concurrency: true }, () => {
   for (const store of ['files', 'PostgreSQL']) {
-    const skip = store === 'PostgreSQL' && !POSTGRES && 'PostgreSQL is not installed';
+    const skip = store === 'PostgreSQL' && needs('postgres');
     const behaviour = olderHasFeatures
       ? 'features keep working'
       : 'new features name the old node until it is upgraded';
@@ -89,7 +91,7 @@ describe('a rolling upgrade', { skip: !older && 'scripts/test-upgrade.sh runs th
       await other.send('ann', 'bo', 'before');
       await upgrade(east);
 
-      if (olderHasFeatures) await eventually(async () => (await status(east)).level >= 2);
+      if (olderHasFeatures) await until(async () => (await status(east)).level >= 2);
       for (const line of await tryFeatures(east))
         assert.match(line, olderHasFeatures ? /: works$/ : /node \S+ runs an older version/);
       const [bo, vendor] = [await other.connect('bo', token), await vendorClient(east, await one.token('ann'))];
@@ -101,11 +103,11 @@ describe('a rolling upgrade', { skip: !older && 'scripts/test-upgrade.sh runs th
       });
       assert.equal(await vendor.say('bo', 'of the vendor'), 0);
       await bo.send(text('of the old node', 'ann'));
-      await eventually(() => bo.texts().includes('of the vendor') && vendor.texts().includes('of the old node'));
+      await until(() => bo.texts().includes('of the vendor') && vendor.texts().includes('of the old node'));
       await Promise.all([bo.disconnect(), vendor.close()]);
 
       await upgrade(west);
-      for (const node of [east, west]) await eventually(async () => (await status(node)).level >= 2);
+      for (const node of [east, west]) await until(async () => (await status(node)).level >= 2);
       for (const line of await tryFeatures(west)) assert.match(line, /: works$/);
       assert.deepEqual((await history(await one.connect('bo', token), 1, 'ann')).sort(), [
         'before',

@@ -8,8 +8,9 @@ import { binary } from '../support/node-process.js';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { environment, RealNode } from '../../sdk/js/test/support/real-node.js';
+import { until } from '../support/wait.js';
 import { marksBelow as marks } from './support/features.js';
-import { Users, eventually, levelReached } from './support/users.js';
+import { Users, levelReached } from './support/users.js';
 
 const cluster = new Cluster(binary, ['east', 'west', 'south']);
 const users = new Users();
@@ -65,10 +66,10 @@ test('a user is exported, then erased from three nodes, one of which was down', 
   const { url } = await ann.upload(new Blob(['MARK-file.']), { name: 'MARK-filename.txt' });
   await bo.recall(await bo.send(text('MARK-recalled.', 'cy')));
   await bo.send(text('MARK-kept.', 'ann'));
-  await ann.react(await eventually(() => ann.events('message').find(({ from }) => from === 'bo')), 'MARK-reaction.');
+  await ann.react(await until(() => ann.events('message').find(({ from }) => from === 'bo')), 'MARK-reaction.');
 
   const phone = await users.connect(south, 'ann', 'phone');
-  await eventually(async () => (await history(phone, 1, 'bo')).at(-1)?.reactions);
+  await until(async () => (await history(phone, 1, 'bo')).at(-1)?.reactions);
   await east.api('user/refresh', {
     userId: 'ann',
     name: 'MARK-name.',
@@ -103,17 +104,17 @@ test('a user is exported, then erased from three nodes, one of which was down', 
   assert.deepEqual(paged, exported);
   assert.equal(marks(join(cluster.directory, 'south')).includes('unreplicated'), true);
 
-  await eventually(() => ann.state === 'connected');
+  await until(() => ann.state === 'connected');
   assert.equal((await hongyan(east, 'user', 'erase', '--user', 'ann')).code, 2);
   assert.equal((await hongyan(east, 'user', 'erase', '--user', 'ann', '--yes')).code, 0);
-  await eventually(() => ann.state === 'closed');
+  await until(() => ann.state === 'closed');
   await assert.rejects(ann.connect(token), { code: 'token_expired' });
-  await eventually(async () => (await texts(bo, 3, 'g')).length === 0);
+  await until(async () => (await texts(bo, 3, 'g')).length === 0);
   assert.deepEqual(
     (await history(bo, 1, 'ann')).map(({ content, reactions }) => [content.content, reactions]),
     [['MARK-kept.', undefined]],
   );
-  await eventually(async () => (await bo.members(3, 'g')).total === 1);
+  await until(async () => (await bo.members(3, 'g')).total === 1);
   assert.equal((await fetch(url)).status, 410);
   const partial = await hongyan(east, 'purge');
   assert.equal(partial.code, 1);
@@ -122,7 +123,7 @@ test('a user is exported, then erased from three nodes, one of which was down', 
   await south.start();
   await cluster.settled();
   await (await users.connect(south, 'di')).send(text('after the old ones', 'bo'));
-  await eventually(() => bo.texts().includes('after the old ones'));
+  await until(() => bo.texts().includes('after the old ones'));
   assert.ok(!bo.texts().includes('MARK-unreplicated.'));
   const purged = await hongyan(west, 'purge');
   assert.equal(purged.code, 0, purged.err);
@@ -138,7 +139,7 @@ test('a user is exported, then erased from three nodes, one of which was down', 
     [[], [], []],
   );
   await again.send(text('a new user', 'bo'));
-  await eventually(async () => (await texts(bo, 1, 'ann')).join() === 'MARK-kept.,a new user');
+  await until(async () => (await texts(bo, 1, 'ann')).join() === 'MARK-kept.,a new user');
 });
 
 test('expired messages leave the files by themselves', async () => {
@@ -153,10 +154,7 @@ test('expired messages leave the files by themselves', async () => {
     await ann.send(text('MARK-expired.'));
     await ann.disconnect();
     assert.deepEqual(marks(node.directory), ['expired']);
-    await eventually(
-      () => new Promise((resolve) => setTimeout(() => resolve(marks(node.directory).length === 0), 2000)),
-      90_000,
-    );
+    await until(() => new Promise((resolve) => setTimeout(() => resolve(marks(node.directory).length === 0), 2000)));
     await node.kill();
     await node.start();
     await (await users.connect(node, 'ann')).send(text('the store opens'));
@@ -174,9 +172,9 @@ test('why names nodes, devices, read state and refusals, but no content', async 
   ]);
   const [eve, fay] = [await users.connect(east, 'eve', 'laptop'), await users.connect(west, 'fay', 'tablet')];
   const sent = await eve.send(text('secret words', 'fay'));
-  await eventually(() => fay.texts().length === 1);
+  await until(() => fay.texts().length === 1);
   const why = async (...words) => (await hongyan(south, 'why', ...words)).out;
-  const report = await eventually(async () => /south has it/.test(await why(sent.id)) && why(sent.id));
+  const report = await until(async () => /south has it/.test(await why(sent.id)) && why(sent.id));
   for (const line of [
     /from eve to the user fay/,
     /accepted by east at/,
@@ -189,9 +187,9 @@ test('why names nodes, devices, read state and refusals, but no content', async 
     assert.match(report, line);
   assert.doesNotMatch(report, /secret/);
   await fay.read(1, 'eve', sent.id);
-  await eventually(async () => /fay has read it/.test(await why(sent.id)));
+  await until(async () => /fay has read it/.test(await why(sent.id)));
   const inGroup = await eve.send({ ...text('hi', 'w'), kind: 3 });
-  await eventually(async () => /gil does not get it: was not a member/.test(await why(inGroup.id, '--user', 'gil')));
+  await until(async () => /gil does not get it: was not a member/.test(await why(inGroup.id, '--user', 'gil')));
   for (let n = 0; n < 3; n += 1)
     await assert.rejects(eve.send({ ...text('secret', 'other'), kind: 3 }), { code: 'not_member' });
   assert.match(await why('--user', 'eve'), /refused on east: .* 3×: not_member: the user is not a member of other/);

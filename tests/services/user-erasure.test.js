@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
+import { until } from '../support/wait.js';
 import { marksBelow, start, succeeds, vendorClient } from './support/features.js';
 import { at, download, onDisk } from './support/files.js';
 import { absent, expectOutcome } from './support/push.js';
-import { eventually } from './support/users.js';
 
 describe('an erasure', { concurrency: true }, () => {
   test('ends open streams and sessions, and removes registrations, tags and what waits for a receiver', async (t) => {
@@ -45,12 +45,12 @@ describe('an erasure', { concurrency: true }, () => {
     await other.next();
 
     await expectOutcome(node, 'recalled', () => backend.call('user/erase', { userId: 'ann' }));
-    await eventually(() => vendor.closed);
+    await until(() => vendor.closed);
     receiver.answer = () => 200;
     for (const stream of streams)
       await backend.refused('message/stream/finish', { ...stream, seq: 0 }, /the stream has ended/);
     assert.deepEqual((await users.connect(node, 'cy')).events('stream'), []);
-    await eventually(() => receiver.accepted.length === 1);
+    await until(() => receiver.accepted.length === 1);
     assert.deepEqual(
       receiver.events('messages').map(({ content, recalled }) => [content, recalled]),
       [['{}', 'true']],
@@ -70,10 +70,10 @@ describe('an erasure', { concurrency: true }, () => {
     const count = async () => (await succeeds(node, 'webhooks')).match(/^\w{26} /gm)?.length;
     const [gone] = [await users.connect(node, 'MARK-gone'), await users.connect(node, 'MARK-kept')];
     await gone.joinRoom('room');
-    await eventually(async () => (await node.metric('hongyan_webhook_events_set_aside')) === 3, 60_000);
+    await until(async () => (await node.metric('hongyan_webhook_events_set_aside')) === 3);
     await node.backend.call('user/erase', { userId: 'MARK-gone' });
-    await eventually(() => node.output.match(/an event was set aside.*presence/g).length >= 3, 60_000);
-    await eventually(async () => (await count()) === 1);
+    await until(() => node.output.match(/an event was set aside.*presence/g).length >= 3);
+    await until(async () => (await count()) === 1);
     receiver.answer = ({ event }) => (event.userid ? 200 : 422);
     await node.command('webhooks', 'retry');
     assert.deepEqual(
@@ -87,7 +87,7 @@ describe('an erasure', { concurrency: true }, () => {
     receiver.answer = ({ event }) => (event.userid === 'gone' ? 422 : 200);
     await (await users.connect(node, 'gone')).disconnect();
     await users.connect(node, 'kept');
-    await eventually(async () => (await node.metric('hongyan_webhook_events_set_aside')) === 2, 90_000);
+    await until(async () => (await node.metric('hongyan_webhook_events_set_aside')) === 2);
     receiver.answer = () => 200;
     await node.backend.call('user/erase', { userId: 'gone' });
     await succeeds(node, 'webhooks', 'retry');
@@ -110,12 +110,10 @@ describe('an erasure', { concurrency: true }, () => {
     await east.start();
     await east.backend.call('user/erase', { userId: 'ann' });
     await west.start();
-    await eventually(
-      async () => (await download(url)).status === 410 && (await download(at(east, url))).status === 410,
-    );
-    await eventually(() => onDisk(east).length + onDisk(west).length === 0);
+    await until(async () => (await download(url)).status === 410 && (await download(at(east, url))).status === 410);
+    await until(() => onDisk(east).length + onDisk(west).length === 0);
     const again = await (await users.connect(west, 'ann')).upload(new Blob(['of the new user']));
-    await eventually(async () => (await west.command('purge')).code === 0 && (await east.command('purge')).code === 0);
+    await until(async () => (await west.command('purge')).code === 0 && (await east.command('purge')).code === 0);
     assert.deepEqual([marksBelow(east.data), marksBelow(west.data), (await download(again.url)).status], [[], [], 200]);
   });
 });

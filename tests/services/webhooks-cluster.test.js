@@ -5,8 +5,11 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Users, eventually, oldClient } from './support/users.js';
-import { KEY, Nodes, POSTGRES, Receiver, never, postgres } from './support/webhooks.js';
+import { needs } from '../support/needs.js';
+import { until } from '../support/wait.js';
+import { postgres } from './support/postgres.js';
+import { Users, oldClient } from './support/users.js';
+import { KEY, Nodes, Receiver, never } from './support/webhooks.js';
 
 async function setUp(t, names, settings) {
   const [receiver, group] = [await new Receiver().start(), new Nodes()];
@@ -46,7 +49,7 @@ async function moreEvents({ accepted }, count) {
   const goal = accepted.length + count;
   while (accepted.length <= goal) {
     const step = Math.min(accepted.length + 25, goal);
-    await eventually(() => accepted.length > step);
+    await until(() => accepted.length > step);
   }
 }
 
@@ -70,7 +73,7 @@ async function stored(nodes, node) {
 
 describe('webhooks of a cluster', { concurrency: 4 }, () => {
   for (const store of ['files', 'PostgreSQL']) {
-    const skip = store === 'PostgreSQL' && !POSTGRES && 'PostgreSQL is not installed';
+    const skip = store === 'PostgreSQL' && needs('postgres');
     test(`with ${store}, each message has one event, and at least one after failures`, { skip }, async (t) => {
       const settings = async () => (store === 'files' ? { 'replication.acks': 1 } : { 'store.url': await postgres(t) });
       const { receiver, nodes } = await setUp(t, ['messages'], settings);
@@ -85,7 +88,7 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
       await west.start();
       await moreEvents(receiver, 200);
       const calm = await stop();
-      await eventually(() => hasAll(calm), 60_000);
+      await until(() => hasAll(calm));
       assert.equal(new Set(delivered()).size, receiver.requests.length, 'no event is sent twice');
 
       stop = load(t, nodes);
@@ -103,10 +106,10 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
       await receiver.start();
       const acknowledged = await stop();
       // East does not return, so another node has to send its events.
-      await eventually(() => hasAll(acknowledged), 120_000);
+      await until(() => hasAll(acknowledged));
       const all = await stored(nodes, west);
       assert.ok(all.length >= calm.length + acknowledged.length);
-      await eventually(() => hasAll(all), 60_000);
+      await until(() => hasAll(all));
       const ids = new Map(receiver.requests.map(({ headers, event }) => [event.msgUID, headers['webhook-id']]));
       assert.ok(receiver.requests.every(({ headers, event }) => headers['webhook-id'] === ids.get(event.msgUID)));
       assert.ok([...ids].every(([uid, id]) => id.startsWith(`msg_${uid}`)));
@@ -133,7 +136,7 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     );
     const updated = await west.command('app', 'update', KEY, '--file', file);
     assert.equal(updated.code, 0, updated.text);
-    await eventually(async () => (await east.status()).webhooks);
+    await until(async () => (await east.status()).webhooks);
     receiver.answer = () => 503;
     await sleep(1500);
     await east.publish('ann', 'bo', 'waits');
@@ -141,7 +144,7 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     rmSync(east.data, { recursive: true });
     receiver.answer = () => 200;
     await east.start();
-    await eventually(() => receiver.texts().includes('waits'), 60_000);
+    await until(() => receiver.texts().includes('waits'));
   });
 
   test('owners send the events of sessions, and end those of a lost node', async (t) => {
@@ -158,22 +161,22 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     const requests = (node) => node.metric('hongyan_webhook_requests_total{webhook="presence"}');
 
     const older = await oldClient(east, 'ann');
-    await eventually(() => statuses('ann') === '0');
+    await until(() => statuses('ann') === '0');
     const ann = await users.connect(west, 'ann');
     await ann.joinRoom('live');
-    await eventually(
+    await until(
       async () =>
         statuses('ann') === '00' &&
         (await east.api('chatroom/user/exist', { chatroomId: 'live', userId: 'ann' })).isInChrm,
     );
     older.close();
-    await eventually(async () => statuses('ann') === '001' && (await requests(west)) === 2);
+    await until(async () => statuses('ann') === '001' && (await requests(west)) === 2);
     assert.deepEqual([await requests(east), await requests(north)], [1, 0]);
 
     const bo = await users.connect(north, 'bo');
     await bo.joinRoom('live');
     await oldClient(east, 'cy');
-    await eventually(
+    await until(
       async () =>
         statuses('cy') === '0' &&
         (await west.api('chatroom/user/exist', { chatroomId: 'live', userId: 'bo' })).isInChrm,
@@ -181,9 +184,9 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     await sleep(1500);
     await east.stop();
     await east.start();
-    await eventually(() => statuses('cy') === '01');
+    await until(() => statuses('cy') === '01');
     await north.stop();
-    await eventually(() => statuses('bo') === '01' && receiver.events('rooms').length === 4, 60_000);
+    await until(() => statuses('bo') === '01' && receiver.events('rooms').length === 4);
     await sleep(1500);
     assert.deepEqual(['ann', 'bo', 'cy'].map(statuses), ['001', '01', '01']);
     assert.deepEqual(
@@ -193,12 +196,12 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
 
     // A node that only pauses still has its sessions afterwards.
     await oldClient(east, 'di');
-    await eventually(() => statuses('di') === '0');
+    await until(() => statuses('di') === '0');
     await sleep(1500);
     east.process.kill('SIGSTOP');
-    await eventually(() => statuses('di') === '01', 60_000);
+    await until(() => statuses('di') === '01');
     east.process.kill('SIGCONT');
-    await eventually(() => statuses('di') === '010', 60_000);
+    await until(() => statuses('di') === '010');
     assert.equal(
       new Set(
         receiver

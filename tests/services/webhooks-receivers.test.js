@@ -5,7 +5,8 @@ import { spawnSync } from 'node:child_process';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { text } from '../../sdk/js/test/support/clients.js';
-import { Users, eventually } from './support/users.js';
+import { until } from '../support/wait.js';
+import { Users } from './support/users.js';
 import { Nodes, Receiver } from './support/webhooks.js';
 
 const noPhp = spawnSync('php', ['--version']).status !== 0 && 'PHP is not installed';
@@ -29,7 +30,7 @@ describe('receivers', { concurrency: true }, () => {
     const ann = await connect('ann');
     await ann.send(text('hello'));
     await ann.joinRoom('live');
-    await eventually(() => new Set(receiver.accepted.map(({ hook }) => hook)).size === 4);
+    await until(() => new Set(receiver.accepted.map(({ hook }) => hook)).size === 4);
     for (const request of receiver.requests)
       assert.deepEqual([request.headers.authorization, request.headers['x-api-key']], ['Bearer s3cret', '7']);
     assert.match(node.output, /401/);
@@ -40,7 +41,7 @@ describe('receivers', { concurrency: true }, () => {
     const { receiver, node } = await setUp(t, ['messages'], { timeout: 20 });
     receiver.answer = (request) => (request.text === 'slow' ? sleep(5500) : undefined);
     for (const content of ['slow', 'next']) await node.publish('ann', 'bo', content);
-    await eventually(() => receiver.texts().includes('next'));
+    await until(() => receiver.texts().includes('next'));
     assert.deepEqual(
       receiver.requests.map((request) => request.text),
       ['slow', 'next'],
@@ -60,7 +61,7 @@ describe('receivers', { concurrency: true }, () => {
     const ann = await connect('ann');
     await ann.send(text('directed', 'club', { kind: 3, to: ['543', '567'] }));
     await ann.send(text('for all', 'club', { kind: 3 }));
-    await eventually(() => receiver.accepted.length === 4);
+    await until(() => receiver.accepted.length === 4);
     for (const request of receiver.accepted) {
       assert.deepEqual(
         new URLSearchParams(request.body).getAll('groupUserIds'),

@@ -10,8 +10,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Webhook } from 'standardwebhooks';
 import { text } from '../../sdk/js/test/support/clients.js';
+import { until } from '../support/wait.js';
 import { RongClient } from './support/rong-client.js';
-import { Users, eventually, oldClient } from './support/users.js';
+import { Users, oldClient } from './support/users.js';
 import { KEY, Nodes, Receiver, SECRET, freePort, never } from './support/webhooks.js';
 
 async function setUp(t, names, more = {}, settings = {}) {
@@ -34,7 +35,7 @@ const outcome = (sent) =>
 
 /** Waits until the node has written nothing for longer than it delays a position. */
 function idle(node) {
-  return eventually(async () => {
+  return until(async () => {
     const { items } = await node.status();
     await sleep(2500);
     return (await node.status()).items === items;
@@ -45,12 +46,12 @@ describe('webhooks', { concurrency: 4 }, () => {
   test('all four have both signatures, which the server API refuses', async (t) => {
     const { receiver, node, connect } = await setUp(t, ['messages', 'presence', 'rooms', 'before_send']);
     node.configure({ ...node.group.webhooks, rooms: `${node.group.webhooks.rooms}?tenant=7` });
-    await eventually(() => node.output.includes('apps'));
+    await until(() => node.output.includes('apps'));
     receiver.answer = () => ({ pass: 1 });
     const ann = await connect('ann');
     await ann.send(text('雁 & a=b\r\nX: y'));
     await ann.joinRoom('live');
-    await eventually(() => new Set(receiver.accepted.map(({ hook }) => hook)).size === 4);
+    await until(() => new Set(receiver.accepted.map(({ hook }) => hook)).size === 4);
     const verifier = new Webhook(`whsec_${Buffer.from(SECRET).toString('base64')}`);
     for (const { url, headers, body } of receiver.accepted) {
       verifier.verify(body, headers, { jsonParse: false });
@@ -79,7 +80,7 @@ describe('webhooks', { concurrency: 4 }, () => {
       });
       assert.equal(response.status, 401, `split at ${at}`);
     }
-    await eventually(async () => {
+    await until(async () => {
       await node.api('chatroom/create', { [`chatroom[r${Date.now()}]`]: 'Room' });
       return receiver.accepted.some(
         ({ url }) => url.searchParams.get('tenant') === '7' && url.searchParams.has('signature'),
@@ -91,7 +92,7 @@ describe('webhooks', { concurrency: 4 }, () => {
     const { receiver, node } = await setUp(t, ['messages']);
     const [, newest] = /App secret +(\S+)/.exec((await node.command('app', 'rotate', KEY, '--show-secret')).text);
     await node.publish('ann', 'bo', 'hello');
-    const { body, headers } = await eventually(() => receiver.accepted[0]);
+    const { body, headers } = await until(() => receiver.accepted[0]);
     for (const secret of [SECRET, newest])
       new Webhook(secret, { format: 'raw' }).verify(body, headers, { jsonParse: false });
   });
@@ -115,7 +116,7 @@ describe('webhooks', { concurrency: 4 }, () => {
       objectName: 'App:Plain',
       content: 'no JSON',
     });
-    await eventually(() => receiver.accepted.length === 3);
+    await until(() => receiver.accepted.length === 3);
     const by = (channel) => receiver.accepted.find(({ event }) => event.channelType === channel);
     const { msgTimestamp, ...fields } = by('PERSON').event;
     assert.deepEqual(fields, {
@@ -144,7 +145,7 @@ describe('webhooks', { concurrency: 4 }, () => {
     const switchTo = async (webhooks) => {
       await idle(node);
       node.configure(webhooks);
-      await eventually(async () => ((await node.status()).webhooks ?? []).length === Number('messages' in webhooks));
+      await until(async () => ((await node.status()).webhooks ?? []).length === Number('messages' in webhooks));
     };
     await ann.send(text('before'));
     await switchTo({ ...receiver.hooks('messages'), server_messages: false });
@@ -154,7 +155,7 @@ describe('webhooks', { concurrency: 4 }, () => {
     await ann.send(text('off'));
     await switchTo(receiver.hooks('messages'));
     await ann.send(text('on again'));
-    await eventually(() => receiver.texts().includes('on again'));
+    await until(() => receiver.texts().includes('on again'));
     assert.deepEqual(receiver.texts(), ['on', 'on again']);
   });
 
@@ -163,7 +164,7 @@ describe('webhooks', { concurrency: 4 }, () => {
     await idle(node);
     receiver.answer = () => 503;
     for (const n of numbers(20)) await node.publish('ann', 'bo', n);
-    await eventually(async () =>
+    await until(async () =>
       /the webhook messages of app test has failed for \d+ s: HTTP 503/.test((await node.status()).problems),
     );
     assert.match(
@@ -175,12 +176,12 @@ describe('webhooks', { concurrency: 4 }, () => {
     await node.stop();
     receiver.answer = () => 200;
     await node.start();
-    await eventually(() => receiver.accepted.length === 20);
+    await until(() => receiver.accepted.length === 20);
     await node.publish('ann', 'bo', '20');
     await node.stop('SIGTERM');
     await node.start();
     await node.publish('ann', 'bo', '21');
-    await eventually(() => receiver.texts().includes('21'));
+    await until(() => receiver.texts().includes('21'));
     assert.deepEqual(receiver.texts(), numbers(22));
     assert.ok(!node.output.includes(SECRET) && !node.output.includes('signature='));
   });
@@ -190,11 +191,11 @@ describe('webhooks', { concurrency: 4 }, () => {
     receiver.answer = ({ text }) => sleep(text === 'quick' ? 0 : 3000);
     for (const n of numbers(5)) await node.publish('ann', 'bo', n);
     await node.publish('ann', 'cy', 'quick');
-    await eventually(() => receiver.texts().includes('quick'));
+    await until(() => receiver.texts().includes('quick'));
     await node.stop('SIGTERM');
     receiver.answer = () => 200;
     await node.start();
-    await eventually(() => receiver.texts().includes('4'));
+    await until(() => receiver.texts().includes('4'));
     assert.deepEqual(receiver.requests.map(({ text }) => text).sort(), [...numbers(5), 'quick']);
   });
 
@@ -203,12 +204,12 @@ describe('webhooks', { concurrency: 4 }, () => {
     receiver.answer = ({ text }) => (text === 'quick' ? 200 : never());
     await node.publish('ann', 'bo', 'hangs');
     await node.publish('ann', 'cy', 'quick');
-    await eventually(() => receiver.requests.length === 2);
+    await until(() => receiver.requests.length === 2);
     await node.stop('SIGTERM');
     receiver.answer = () => 200;
     await node.start();
     await node.publish('ann', 'cy', 'last');
-    await eventually(() => ['hangs', 'last'].every((text) => receiver.texts().includes(text)));
+    await until(() => ['hangs', 'last'].every((text) => receiver.texts().includes(text)));
     assert.deepEqual(receiver.texts().sort(), ['hangs', 'last', 'quick']);
   });
 
@@ -217,9 +218,8 @@ describe('webhooks', { concurrency: 4 }, () => {
     receiver.answer = (request) => ({ poison: 500, invalid: 422 })[request.text];
     const [poison, invalid] = [await node.publish('ann', 'bo', 'poison'), await node.publish('cy', 'di', 'invalid')];
     for (const n of numbers(5)) await node.publish('ann', 'bo', n);
-    await eventually(
+    await until(
       async () => receiver.accepted.length === 5 && (await node.metric('hongyan_webhook_events_set_aside')) === 2,
-      60_000,
     );
     assert.deepEqual(receiver.texts(), numbers(5));
     assert.match(`${(await node.status()).problems}`, /set aside \(2\)/);
@@ -263,11 +263,11 @@ describe('webhooks', { concurrency: 4 }, () => {
     const bo = await connect('bo');
     const stored = async () => (await bo.history(1, 'ann')).messages.length;
     await node.publish('ann', 'bo', 'delivered');
-    await eventually(async () => (await stored()) === 0);
+    await until(async () => (await stored()) === 0);
     receiver.answer = () => 500;
     const start = Date.now();
     await node.publish('ann', 'bo', 'unsent');
-    await eventually(async () => (await sleep(100), (await stored()) === 0), 60_000);
+    await until(async () => (await sleep(100), (await stored()) === 0));
     assert.ok(Date.now() - start >= 12_000);
     assert.ok((await node.metric('hongyan_reader_gaps_total')) >= 1);
     assert.match(node.output, /retention deletes messages whose events were not sent/);
@@ -277,11 +277,11 @@ describe('webhooks', { concurrency: 4 }, () => {
     const { receiver, node, connect } = await setUp(t, ['presence']);
     const web = await connect('ann');
     const other = await oldClient(node, 'ann');
-    await eventually(() => receiver.accepted.length === 2);
+    await until(() => receiver.accepted.length === 2);
     other.close();
-    await eventually(() => receiver.accepted.length === 3);
+    await until(() => receiver.accepted.length === 3);
     await web.disconnect();
-    await eventually(() => receiver.accepted.length === 4);
+    await until(() => receiver.accepted.length === 4);
     const events = receiver.events('presence');
     const [first, second] = events.map(({ sessionId }) => sessionId);
     assert.notEqual(first, second);
@@ -299,7 +299,7 @@ describe('webhooks', { concurrency: 4 }, () => {
       { userid: 'ann', status: '0', os: 'Websocket', time: 'number', clientIp: '127.0.0.1:0', sessionId: first },
     );
     const vendor = await RongClient.connect(node.url, await node.token('bo'));
-    await eventually(() => receiver.accepted.length === 5);
+    await until(() => receiver.accepted.length === 5);
     await node.stop('SIGTERM');
     await vendor.close();
     assert.deepEqual(
@@ -323,9 +323,9 @@ describe('webhooks', { concurrency: 4 }, () => {
     for (const one of [ann, phone, bo, cy]) await one.joinRoom('live');
     for (const one of [ann, phone]) await one.leaveRoom('live');
     await node.api('chatroom/user/block/add', { chatroomId: 'live', userId: 'bo', minute: '5' });
-    await eventually(() => receiver.accepted.length === 6);
+    await until(() => receiver.accepted.length === 6);
     await node.api('chatroom/destroy', { chatroomId: 'live' });
-    await eventually(() => receiver.accepted.length === 7);
+    await until(() => receiver.accepted.length === 7);
     assert.deepEqual(
       receiver
         .events('rooms')
@@ -352,7 +352,7 @@ describe('webhooks', { concurrency: 4 }, () => {
     const expected = numbers(200)
       .filter((n) => n % 4 > 0)
       .map((n) => (n % 4 === 1 ? '***' : n));
-    await eventually(() => bo.texts().length === 150 && receiver.texts().length === 150);
+    await until(() => bo.texts().length === 150 && receiver.texts().length === 150);
     assert.deepEqual([bo.texts(), receiver.texts()], [expected, expected]);
     assert.equal(receiver.texts('before_send').length, 200, 'each message is checked once');
     const { msgTimeStamp, messageId, ...fields } = receiver
@@ -377,7 +377,7 @@ describe('webhooks', { concurrency: 4 }, () => {
     );
     await vendor.close();
     await node.publish('shop', 'bo', '0');
-    await eventually(() => bo.texts().length === 153);
+    await until(() => bo.texts().length === 153);
     assert.deepEqual(bo.texts().slice(150), ['***', '6', '0']);
     receiver.answer = () => ({ pass: 1, replaceContent: 'x'.repeat(200_000) });
     assert.match(await outcome(ann.send(text('large'))), /^not_allowed: .* the limit is/);
@@ -438,7 +438,7 @@ describe('webhooks', { concurrency: 4 }, () => {
     await ann.send(text('not for the bot'));
     for (const words of ['你好', 'a & b']) await ann.send(text(words, 'bot'));
     const answers = () => ann.texts().filter((words) => words.startsWith('You said'));
-    await eventually(() => answers().length === 2);
+    await until(() => answers().length === 2);
     assert.deepEqual(answers(), ['You said: 你好', 'You said: a & b']);
     assert.equal((await fetch(`http://127.0.0.1:${port}/`, { method: 'POST', body: 'toUserId=bot' })).status, 401);
   });
@@ -456,6 +456,6 @@ test('the first message after a webhook was added has an event, even if the node
   receiver.answer = () => 200;
   await node.start();
   await node.publish('ann', 'bo', 'last');
-  await eventually(() => receiver.texts().includes('last'));
+  await until(() => receiver.texts().includes('last'));
   assert.deepEqual(receiver.texts(), ['after', 'last']);
 });

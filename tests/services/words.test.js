@@ -3,7 +3,8 @@ import { after, before, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { RealNode, environment } from '../../sdk/js/test/support/real-node.js';
-import { Backend, SETTINGS, binary, eventually } from './support/backend.js';
+import { until } from '../support/wait.js';
+import { Backend, SETTINGS, binary } from './support/backend.js';
 
 const OTHER = 'other:another-test-secret';
 const node = new RealNode(binary, {
@@ -97,7 +98,7 @@ test('a blocked message does not stop those that follow it', async () => {
     [undefined, 'sensitive_word', undefined, 'sensitive_word', undefined],
   );
   await backend.send('ann', 'cy', 'casino');
-  await eventually(() => cy.texts().length === 4);
+  await until(() => cy.texts().length === 4);
   assert.deepEqual(cy.texts(), ['1', '2', '3', 'casino']);
 });
 
@@ -160,10 +161,10 @@ test('a word applies on all nodes', async (t) => {
   await cluster.start();
   const di = await west.connect('di');
   await east.call('sensitiveword/add', { word: 'casino' });
-  await eventually(async () => (await west.call('sensitiveword/list')).words.length === 1);
+  await until(async () => (await west.call('sensitiveword/list')).words.length === 1);
   assert.equal(await said('casino', di), 'sensitive_word');
   await east.call('sensitiveword/delete', { word: 'casino' });
-  await eventually(async () => (await said('casino', di)) === 'casino');
+  await until(async () => (await said('casino', di)) === 'casino');
 });
 
 test('api.whole_words spares longer words and links, and sees through separators', async (t) => {

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { until } from '../../../tests/support/wait.js';
 import { applyAmendment } from '../amendments.js';
 import { anyJson, CLASSES } from './support/any-json.js';
-import { until } from './support/clients.js';
 import { FakePage, plain } from './support/page.js';
 import { forSeeds, seeded } from './support/random.js';
 import { ask, rongPages } from './support/rong-pages.js';

@@ -4,7 +4,8 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { client, text, until } from './support/clients.js';
+import { until } from '../../../tests/support/wait.js';
+import { client, text } from './support/clients.js';
 import { Cluster } from './support/cluster.js';
 import { TinyWebSocket } from './support/ws-client.js';
 
@@ -170,7 +171,7 @@ describe('with three nodes', { skip: !binary }, () => {
     await Promise.all(sends);
     console.log(`messages were sent through another node ${Date.now() - killed} ms after the kill`);
     await Promise.all(back);
-    await until(() => bo.texts().length === 5 && ann.texts().length === 2, 'both users are connected to other nodes', 15_000);
+    await until(() => bo.texts().length === 5 && ann.texts().length === 2, 'both users are connected to other nodes');
     assert.deepEqual([bo.sorted(), ann.sorted()], [['a', 'b', 'c', 'd', 'e'], ['f', 'g']]);
     console.log(`both users received all messages ${Date.now() - killed} ms after the kill`);
     await node('eu').start();
@@ -179,7 +180,7 @@ describe('with three nodes', { skip: !binary }, () => {
     await until(() => bo.texts().includes('h'), 'message after the restart');
     assert.deepEqual(bo.sorted(), ['a', 'b', 'c', 'd', 'e', 'h']);
     const loadHistory = async () => (await ann.history(1, 'kim', { limit: 50 })).messages;
-    await until(async () => (await loadHistory()).length >= 8, 'eu has sent its remaining items', 15_000);
+    await until(async () => (await loadHistory()).length >= 8, 'eu has sent its remaining items');
     const messages = await loadHistory();
     assert.deepEqual(messages.map((m) => m.content.content).sort(), ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']);
   });
@@ -209,7 +210,7 @@ describe('with three nodes', { skip: !binary }, () => {
     }
     sending = false;
     await Promise.all(floods);
-    await until(() => bo.texts().length >= sent.lee.length && ann.texts().length >= sent.mia.length, 'all messages have arrived', 15_000);
+    await until(() => bo.texts().length >= sent.lee.length && ann.texts().length >= sent.mia.length, 'all messages have arrived');
     // A message through the new node can overtake the one before, through the old node.
     assert.deepEqual(bo.sorted(), sent.lee);
     assert.deepEqual(ann.sorted(), sent.mia);
@@ -238,7 +239,7 @@ describe('with three nodes', { skip: !binary }, () => {
     sending = false;
     await Promise.all(talks);
     const [nia, oli] = members;
-    await until(() => oli.texts().length >= sent.nia.length && nia.texts().length >= sent.oli.length, 'all messages have arrived', 15_000);
+    await until(() => oli.texts().length >= sent.nia.length && nia.texts().length >= sent.oli.length, 'all messages have arrived');
     assert.deepEqual([oli.sorted(), nia.sorted()], [sent.nia, sent.oli]);
     assert.deepEqual(members.flatMap((one) => one.log.filter(([name]) => name === 'room')), []);
   });

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, beforeEach, describe, test } from 'node:test';
+import { until } from '../../../tests/support/wait.js';
 import { HongyanError, Hongyan } from '../hongyan.js';
 import { memoryStorage } from '../storage.js';
-import { client, text, until } from './support/clients.js';
+import { client, text } from './support/clients.js';
 import { cursorOf } from './support/fake-service.js';
 import { FakeServer } from './support/fake-server.js';
 import { forSeeds } from './support/random.js';
@@ -455,7 +456,7 @@ test('over sockets that fail at random, no message is lost, repeated or out of o
       await new Promise((resolve) => setTimeout(resolve, 100));
       faulty.fault = () => false;
       await Promise.all(answers);
-      await until(() => bo.texts().length >= expected.length, 'bo has received all messages', 20_000);
+      await until(() => bo.texts().length >= expected.length, 'bo has received all messages');
       assert.deepEqual(bo.texts(), expected);
       assert.equal(faulty.service.user('bo').entries.length, expected.length);
     } finally {

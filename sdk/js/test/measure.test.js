@@ -2,9 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { afterEach, describe, test } from 'node:test';
+import { until } from '../../../tests/support/wait.js';
 import { measure } from '../measure.js';
 import { memoryStorage } from '../storage.js';
-import { QUICK, client, text, until } from './support/clients.js';
+import { QUICK, client, text } from './support/clients.js';
 import { FakeService } from './support/fake-service.js';
 import { FakeServer } from './support/fake-server.js';
 import { FakePage } from './support/page.js';
@@ -179,7 +180,7 @@ describe('node selection over sockets', () => {
       RongIMClient.connect('token-ann', { onSuccess: function (id) { log.push(id); } });
     `);
     await until(() => page.window.log.includes('ann'));
-    await until(() => [...near.service.sessions].some(({ node }) => node.name === 'near'), 'the session has moved', 10_000);
+    await until(() => [...near.service.sessions].some(({ node }) => node.name === 'near'), 'the session has moved');
     home.service.deliver('bo', 'ann', { content: 'hello' });
     await until(() => page.window.log.includes('hello'));
     assert.deepEqual([...page.window.statuses], [1, 0]);

@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { client, until } from './support/clients.js';
+import { until } from '../../../tests/support/wait.js';
+import { client } from './support/clients.js';
 import { FakeServer } from './support/fake-server.js';
 
 let server;

@@ -9,13 +9,13 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { until } from '../../../tests/support/wait.js';
 import * as browserSdk from '../hongyan.js';
 import { loadStorage } from '../platforms/async-storage.js';
 import { decodeBase64, encodeBase64 } from '../platforms/base64.js';
 import { SimpleAbortController, SimpleEvent, SimpleEventTarget } from '../platforms/event-target.js';
 import { SimpleQuery, SimpleUrl } from '../platforms/url.js';
 import { BUNDLES, bundlePlatform } from '../tools/platforms.js';
-import { until } from './support/clients.js';
 import { App, Phone } from './support/phone.js';
 import { startReactNative, startUniApp, startWeChat } from './support/platform-apis.js';
 

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
-import { QUICK, client, text, until } from './support/clients.js';
+import { until } from '../../../tests/support/wait.js';
+import { QUICK, client, text } from './support/clients.js';
 import { FakePage, plain } from './support/page.js';
 import { Phone } from './support/phone.js';
 import { asyncStorage, startReactNative, startUniApp, startWeChat } from './support/platform-apis.js';
@@ -277,7 +278,7 @@ describe('on other platforms', { skip: !binary && 'TEST_HONGYAN is not set' }, (
     assert.equal(one.transport, 'poll');
   });
 
-  test('timeouts of a mini program work after its clock was set back', { timeout: 20_000 }, async (t) => {
+  test('timeouts of a mini program work after its clock was set back', async (t) => {
     const { phone, connected, toPeer } = await setUp(t, startWeChat);
     const { app, one } = await connected({ ...PATIENT, sendTimeout: 50 });
     phone.cut();
@@ -285,7 +286,7 @@ describe('on other platforms', { skip: !binary && 'TEST_HONGYAN is not set' }, (
     const late = one.send(toPeer('late'));
     app.clockShift -= 3_600_000;
     one.unread().catch(() => {}); // the driver sets its timer again
-    await assert.rejects(late, { code: 'timeout' });
+    await assert.rejects(until(late), { code: 'timeout' });
   });
 
   test('a version of uni-app without `onAppHide` calls `setVisible`', async (t) => {

@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { QUICK, client, text, until } from './support/clients.js';
+import { until } from '../../../tests/support/wait.js';
+import { QUICK, client, text } from './support/clients.js';
 import { FakeServer } from './support/fake-server.js';
 
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -32,7 +33,7 @@ async function behind(t, proxy, times = { ...QUICK, requestRetryDelay: 20 }, lim
 async function receives({ server, ann }, ...texts) {
   for (const content of texts) {
     server.service.deliver('bo', 'ann', { content });
-    await until(() => ann.texts().at(-1) === content, content, 20_000);
+    await until(() => ann.texts().at(-1) === content, content);
   }
   assert.deepEqual(ann.texts(), texts);
 }
@@ -59,7 +60,7 @@ describe('a proxy', { concurrency: true }, () => {
     test(`that answers each poll with ${name} causes few requests, and the state shows it`, async (t) => {
       let broken = true;
       const scene = await behind(t, (request) => (broken && request.isPoll ? answer(request) : null));
-      await until(() => scene.ann.states().includes('waiting'), 'waiting', 20_000);
+      await until(() => scene.ann.states().includes('waiting'), 'waiting');
       assert.ok(scene.requests.length <= 8, `${scene.requests.length} requests`);
       broken = false;
       await receives(scene, 'afterwards');

@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { beforeEach, describe, test } from 'node:test';
+import { until } from '../../../tests/support/wait.js';
 import { ulidTime } from '../ulid.js';
-import { text, until } from './support/clients.js';
+import { text } from './support/clients.js';
 import { plain } from './support/page.js';
 import { ask, rongPages } from './support/rong-pages.js';
 

@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { client, text, until } from './support/clients.js';
+import { until } from '../../../tests/support/wait.js';
+import { client, text } from './support/clients.js';
 import { FakePage, plain } from './support/page.js';
 import { seeded } from './support/random.js';
 import { RealNode } from './support/real-node.js';
@@ -169,7 +170,7 @@ describe('with a real node', { skip: !binary }, () => {
     page.run(
       "var log = []; for (var i = 0; i < 100; i++) im.getHistoryMessages(1, i, 0, 5, { onSuccess: function () { log.push('ok'); }, onError: function (code) { log.push(code); } });",
     );
-    await until(() => page.window.log.length === 100, 'all are answered', 20_000);
+    await until(() => page.window.log.length === 100, 'all are answered');
     assert.deepEqual(new Set(page.window.log), new Set(['ok']));
   });
 

@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { until } from '../../../tests/support/wait.js';
 import { ulidTime } from '../ulid.js';
-import { text, until } from './support/clients.js';
+import { text } from './support/clients.js';
 import { plain } from './support/page.js';
 import { ask, rongPages } from './support/rong-pages.js';
 
@@ -146,10 +147,10 @@ describe('messages', () => {
     t.mock.method(performance, 'now', () => Date.now());
     const page = load();
     page.run("RongIMClient.connect('token-ann', { onSuccess: function (id) { log.push('in as ' + id); } })");
-    while (!page.window.log.includes('in as ann')) await new Promise(setImmediate);
+    await until(() => page.window.log.includes('in as ann'));
     for (const session of rong.server.service.sessions) session.on_send = () => (session.requested = true);
     const asking = ask(page, 'sendTextMessage', 1, 'bo', 'x', '$cb');
-    while (!rong.server.service.sessions.values().next().value.requested) await new Promise(setImmediate);
+    await until(() => rong.server.service.sessions.values().next().value.requested);
     t.mock.timers.tick(29_900);
     for (const session of rong.server.service.sessions) session.push([{ t: 'pong' }]);
     await new Promise(setImmediate);

@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { text, until } from './support/clients.js';
+import { until } from '../../../tests/support/wait.js';
+import { text } from './support/clients.js';
 import { endRoom } from './support/fake-rooms.js';
 import { plain } from './support/page.js';
 import { ask, rongPages } from './support/rong-pages.js';

@@ -7,8 +7,8 @@ import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import vm from 'node:vm';
+import { until } from '../../../tests/support/wait.js';
 import { bundleRongIMLib } from '../tools/bundle.js';
-import { until } from './support/clients.js';
 import { FakeServer } from './support/fake-server.js';
 import { FakePage, plain } from './support/page.js';
 

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from './support/clients.js';
+import { until } from '../../../tests/support/wait.js';
 import { plain } from './support/page.js';
 import { ask, rongPages } from './support/rong-pages.js';
 

@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { client, text, until } from './support/clients.js';
+import { until } from '../../../tests/support/wait.js';
+import { client, text } from './support/clients.js';
 import { deliverToRoom, endRoom } from './support/fake-rooms.js';
 import { FakeServer } from './support/fake-server.js';
 import { SessionHarness, entry, transmitted } from './support/session-harness.js';

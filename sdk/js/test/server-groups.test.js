@@ -4,7 +4,8 @@
 
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
-import { client, text, until } from './support/clients.js';
+import { until } from '../../../tests/support/wait.js';
+import { client, text } from './support/clients.js';
 import { FakePage, plain } from './support/page.js';
 import { RealNode } from './support/real-node.js';
 import { ask } from './support/rong-pages.js';

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { client, text, until } from './support/clients.js';
+import { until } from '../../../tests/support/wait.js';
+import { client, text } from './support/clients.js';
 import { RealNode } from './support/real-node.js';
 import { SlowLine } from './support/slow-line.js';
 
@@ -52,7 +53,7 @@ describe('on a slow line', { skip: !binary && 'TEST_HONGYAN is not set', concurr
     await sender.connect(await node.token('dan'));
     const send = (content) => sender.send(text(content, receiver.user));
     const sends = [send('a')];
-    await until(() => batches.length === 1, 'the node has received the first message', 20_000);
+    await until(() => batches.length === 1, 'the node has received the first message');
     for (const content of ['b', 'c']) {
       sends.push(send(content));
       await sleep(1);
@@ -60,7 +61,7 @@ describe('on a slow line', { skip: !binary && 'TEST_HONGYAN is not set', concurr
     loseResponse();
     await Promise.all(sends);
     await send('end');
-    await until(() => receiver.texts().includes('end'), 'the last message arrives', 20_000);
+    await until(() => receiver.texts().includes('end'), 'the last message arrives');
     assert.deepEqual(batches.slice(0, 2), [['a'], ['a', 'b', 'c']]);
     assert.deepEqual(receiver.texts(), ['a', 'b', 'c', 'end']);
     assert.deepEqual(sender.states(), ['connecting', 'connected']);
@@ -79,7 +80,7 @@ describe('on a slow line', { skip: !binary && 'TEST_HONGYAN is not set', concurr
       );
       assert.deepEqual(one.states(), ['connecting', 'connected']);
       line.die();
-      await until(() => one.state !== 'connected', 'the SDK notices it', 20_000);
+      await until(() => one.state !== 'connected', 'the SDK notices it');
     });
 
     test(`an upload over ${transport} keeps its connection`, async (t) => {

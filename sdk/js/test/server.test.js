@@ -4,7 +4,8 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { client, text, until } from './support/clients.js';
+import { until } from '../../../tests/support/wait.js';
+import { client, text } from './support/clients.js';
 import { FakePage } from './support/page.js';
 import { RealNode } from './support/real-node.js';
 import { rongIMLib } from './support/rongimlib-script.js';
@@ -82,7 +83,7 @@ describe('with a real node', { skip: !binary }, () => {
     const [annName, boName] = [`ann-${transport}`, `bo-${transport}`];
 
     test(`over ${transport}, a push text with half of an emoji does not block later messages`, async () => {
-      const cy = await connected(`cy-${transport}`, { transports, sendTimeout: 10_000 });
+      const cy = await connected(`cy-${transport}`, { transports });
       const invalid = cy.send(text('one', 'dee', { push: { text: '😀'.slice(0, 1) } }));
       await Promise.all([assert.rejects(invalid, { code: 'bad_frame' }), cy.send(text('two', 'dee'))]);
     });
@@ -150,7 +151,7 @@ describe('with a real node', { skip: !binary }, () => {
         await node.start();
       }
       await Promise.all(sends);
-      await until(() => bo.texts().length >= expected.length, 'bo has received all messages', 20_000);
+      await until(() => bo.texts().length >= expected.length, 'bo has received all messages');
       assert.deepEqual(bo.texts(), expected);
       const { messages } = await bo.history(1, ann.user, { limit: 100 });
       assert.deepEqual(messages.map((m) => m.content.content), expected.slice(-100));

@@ -3,10 +3,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, test } from 'node:test';
+import { until } from '../../../tests/support/wait.js';
 import { Hongyan } from '../hongyan.js';
 import { Tab } from '../tab.js';
 import { appOf } from '../token.js';
-import { client, text, until } from './support/clients.js';
+import { client, text } from './support/clients.js';
 import { cursorText } from './support/cursors.js';
 import { FakeServer } from './support/fake-server.js';
 

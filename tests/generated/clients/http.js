@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { request } from 'node:http';
+import { ifLate, until } from '../../support/wait.js';
 import { Outcome } from './outcome.js';
 
 export const APP = { key: 'test', secret: 'not-a-secret-but-a-test' };
@@ -16,25 +17,28 @@ export const SIGNED = {
  * `target` is a path at the node's address for clients, or a URL of the node.
  * @returns {Promise<{status: number | 'lost' | 'silent', bytes?: Buffer, json?: any}>}
  */
-export function http(node, method, target, { headers, body, ms = node.patience } = {}) {
-  return new Promise((resolve) => {
-    const outgoing = request(new URL(target, node.url), { method, headers, agent: false });
-    const timer = setTimeout(() => end({ status: 'silent' }), ms);
-    const end = (response) => {
-      clearTimeout(timer);
-      resolve(response);
-      outgoing.destroy();
-    };
-    outgoing.on('error', () => end({ status: 'lost' }));
-    outgoing.on('response', async (incoming) => {
-      const chunks = await incoming.toArray().catch(() => undefined);
-      if (!chunks) return end({ status: 'lost' });
-      const bytes = Buffer.concat(chunks);
-      const isJson = incoming.headers['content-type']?.startsWith('application/json');
-      end({ status: incoming.statusCode, bytes, json: isJson ? JSON.parse(bytes) : undefined });
-    });
-    outgoing.end(body);
+export async function http(node, method, target, { headers, body } = {}) {
+  const outgoing = request(new URL(target, node.url), { method, headers, agent: false });
+  const response = new Promise((resolve) => {
+    outgoing.on('error', () => resolve({ status: 'lost' }));
+    outgoing.on('response', (incoming) => resolve(read(incoming)));
   });
+  outgoing.end(body);
+
+  try {
+    return await until(response).catch(ifLate({ status: 'silent' }));
+  } finally {
+    outgoing.destroy();
+  }
+}
+
+async function read(incoming) {
+  const chunks = await incoming.toArray().catch(() => undefined);
+  if (!chunks) return { status: 'lost' };
+
+  const bytes = Buffer.concat(chunks);
+  const isJson = incoming.headers['content-type']?.startsWith('application/json');
+  return { status: incoming.statusCode, bytes, json: isJson ? JSON.parse(bytes) : undefined };
 }
 
 export function outcomeOf({ status, json }) {

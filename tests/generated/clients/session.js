@@ -1,8 +1,8 @@
 /** A session of the native protocol, over WebSocket or polling. It acknowledges all entries, and is never visible. */
 
 import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
+import { ifLate, until } from '../../support/wait.js';
 import { marksIn } from '../model/markers.js';
-import { within } from '../waiting.js';
 import { http } from './http.js';
 import { Outcome } from './outcome.js';
 
@@ -28,8 +28,7 @@ export const TRANSPORTS = {
       path = `/v1/poll/${response.json?.sid}`;
       while (isOpen && response.status === 200) {
         receive(response.json.frames);
-        const ms = node.patience + POLL_SECONDS * 1000;
-        response = await http(node, 'GET', `${path}?wait=${POLL_SECONDS}&seq=${response.json.seq}`, { ms });
+        response = await http(node, 'GET', `${path}?wait=${POLL_SECONDS}&seq=${response.json.seq}`);
       }
       ended(response.json?.code ?? `status ${response.status}`);
     };
@@ -78,7 +77,7 @@ export class Session {
       (why) => session.close(why),
     );
     session.#pings = setInterval(() => session.isWelcome && session.#transport.send({ t: 'ping' }), PING_MS).unref();
-    if (!(await within(node.patience, started, false))) session.close('silent');
+    if (!(await until(started).catch(ifLate(false)))) session.close('silent');
     return session;
   }
 
@@ -125,7 +124,7 @@ export class Session {
     const r = ++this.#requests;
     const answer = new Promise((resolve) => this.#answers.set(r, resolve));
     this.#transport.send({ ...frame, r });
-    return within(this.node.patience, answer, Outcome.unknown('silent'));
+    return until(answer).catch(ifLate(Outcome.unknown('silent')));
   }
 
   close(why = 'closed by the test') {

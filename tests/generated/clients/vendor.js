@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { RongClient } from '../../services/support/rong-client.js';
-import { within } from '../waiting.js';
+import { ifLate, until } from '../../support/wait.js';
 import { Outcome } from './outcome.js';
 
 /** The statuses that name a rule or a limit. Nothing is stored after them. */
@@ -23,10 +23,8 @@ export class Vendor {
 
   /** Calls `work` with a connected client, and returns its result. Returns `undefined` if the node does not admit the token. */
   static async use(node, token, work) {
-    const client = await within(
-      node.patience,
-      RongClient.connect(node.url, token.value, { pulls: false }).catch(() => undefined),
-    );
+    const connecting = RongClient.connect(node.url, token.value, { pulls: false });
+    const client = await until(connecting).catch(() => undefined);
     try {
       if (client?.status !== 0) return undefined;
       const vendor = Object.assign(new Vendor(), { node });
@@ -53,7 +51,7 @@ export class Vendor {
   }
 
   async #outcome(pending, read) {
-    const answer = await within(this.node.patience, Promise.race([pending, this.#closed]), 'silent');
+    const answer = await until(Promise.race([pending, this.#closed])).catch(ifLate('silent'));
     if (answer === undefined || answer === 'silent') return Outcome.unknown(answer ?? 'lost');
     if (answer.status === 0) return Outcome.ok(read(answer.body));
     return REFUSALS.has(answer.status)

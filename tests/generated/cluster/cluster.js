@@ -4,9 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { postgres } from '../../services/support/webhooks.js';
+import { postgres } from '../../services/support/postgres.js';
+import { ifLate, until } from '../../support/wait.js';
 import { call } from '../clients/http.js';
-import { repeat } from '../waiting.js';
 import { Links } from './links.js';
 import { Node } from './node.js';
 import { Receivers } from './receivers.js';
@@ -75,8 +75,8 @@ export class Cluster {
       (await node.linked()) === NAMES.length - 1 &&
       (await node.status())?.level >= LEVEL;
     for (const node of this.nodes) {
-      await repeat(this.options.recovery, async () => !node.running || isReady(node));
-      if (!(await repeat(node.running ? this.options.patience : 0, () => isReady(node)))) return node;
+      const isInTime = await until(() => !node.running || isReady(node)).catch(ifLate(false));
+      if (!isInTime || !node.running) return node;
     }
     return undefined;
   }
@@ -90,14 +90,13 @@ export class Cluster {
     const [reader, content] = [`barrier-${++this.#barriers}`, '{}'];
     const message = { fromUserId: 'barrier', toUserId: reader, objectName: 'Test:Barrier', content };
     const query = { userId: reader, targetId: 'barrier', startTime: Date.now() + 60_000, endTime: 0 };
-    const { recovery } = this.options;
-    if (!(await repeat(recovery, async () => (await call(author, 'message/private/publish', message)).isOk)))
-      return author;
+
+    const isSent = async () => (await call(author, 'message/private/publish', message)).isOk;
+    if (!(await until(isSent).catch(ifLate(false)))) return author;
+
     for (const node of this.healthy.filter((other) => other !== author)) {
-      if (
-        !(await repeat(recovery, async () => (await call(node, 'v3/message/private/query', query)).body?.data?.length))
-      )
-        return node;
+      const isStored = async () => (await call(node, 'v3/message/private/query', query)).body?.data?.length;
+      if (!(await until(isStored).catch(ifLate(false)))) return node;
     }
     return undefined;
   }

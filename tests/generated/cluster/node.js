@@ -5,16 +5,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { NodeProcess } from '../../support/node-process.js';
 import { freePort } from '../../support/ports.js';
+import { DEADLINE } from '../../support/wait.js';
 import { APP, http } from '../clients/http.js';
 import { Disk } from './disk.js';
 
 export const RESERVE_MIB = 256;
 export const QUOTA_MIB = 2;
-/** A purge of a database takes more than a minute. */
-const COMMAND_MS = 300_000;
-/** An upload waits up to 20 s for its second copy. */
-const MIN_ANSWER_MS = 25_000;
-
 /** Rates are off, because the test is faster than a person. Limits on sizes have their defaults. */
 const SETTINGS = {
   'limits.sends_per_second': 0,
@@ -66,7 +62,7 @@ export class Node extends NodeProcess {
   #settings = {};
   #webhooks;
 
-  static async create(name, directory, { program, patience }) {
+  static async create(name, directory, { program }) {
     const ports = {
       clients: await freePort(),
       admin: await freePort(),
@@ -76,13 +72,16 @@ export class Node extends NodeProcess {
     return Object.assign(new Node(), {
       name,
       program,
-      patience: Math.max(patience, MIN_ANSWER_MS),
       ports,
       url: `http://127.0.0.1:${ports.clients}`,
       admin: `http://127.0.0.1:${ports.admin}`,
       configuration: join(directory, `${name}.toml`),
       disk: new Disk(join(directory, name)),
     });
+  }
+
+  get data() {
+    return this.disk.path;
   }
 
   /** Adds settings for the next start. */
@@ -118,7 +117,8 @@ export class Node extends NodeProcess {
 
   /** Runs a command of the program. Returns its exit code and its output. */
   command(...words) {
-    const options = { env: {}, timeout: COMMAND_MS, maxBuffer: 1 << 30 };
+    // A purge of a database takes more than a minute.
+    const options = { env: {}, timeout: 2 * DEADLINE, maxBuffer: 1 << 30 };
     return new Promise((resolve) => {
       execFile(this.program, ['--config', this.configuration, ...words], options, (error, out, err) => {
         resolve({ code: error ? (error.code ?? error.signal) : 0, text: out + err });

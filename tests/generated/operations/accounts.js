@@ -1,6 +1,7 @@
 /** Tokens, sessions, push registrations, profiles, removals and erasures. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { nextMillisecond } from '../../support/time.js';
+import { ifLate, until } from '../../support/wait.js';
 import { call, http, outcomeOf } from '../clients/http.js';
 import { operate } from '../clients/operator.js';
 import { Outcome } from '../clients/outcome.js';
@@ -8,7 +9,6 @@ import { erasingContacts } from '../model/contacts.js';
 import { endingRoles } from '../model/hosted.js';
 import { NO, YES, or } from '../model/logic.js';
 import { Account, KIND } from '../model/model.js';
-import { repeat } from '../waiting.js';
 import { anyWord } from './inputs.js';
 import { withDevice } from './messages.js';
 import { write } from './writing.js';
@@ -16,21 +16,13 @@ import { write } from './writing.js';
 /** The facts about a user that an erasure resets. Bans, removals, mutes and the blocks of others stay. */
 const PERSONAL = ['blocks', 'has a white list', 'lists', 'level', 'member', 'registered'];
 
-/** Tokens and revocations have times in milliseconds. This keeps them apart. */
-const nextMillisecond = () => sleep(2);
-
 /** Registers the account, and gives it one more token, unless it may be removed. */
 export async function issueToken(step, account) {
   const { cluster, model, random } = step;
   if (model.fact('removed', account).value !== NO) return;
   const node = random.pick(cluster.healthy);
   await nextMillisecond();
-  const request = () =>
-    repeat(
-      step.options.patience,
-      () => call(node, 'user/getToken', { userId: account.id, name: account.id }),
-      (last) => !last.isBusy,
-    );
+  const request = () => step.whileBusy(() => call(node, 'user/getToken', { userId: account.id, name: account.id }));
   const outcome = await step.change(node, [[model.fact('registered', account), YES]], async () =>
     step.did(`${node} issues a token for ${account}`, await request()),
   );
@@ -97,7 +89,7 @@ export async function erase(step) {
   if (!outcome.isOk) step.report.abort({ kind: 'no node erases a user', subject: account.id, steps: [step] });
   account.erased = YES;
   // A session that remains would get the messages of the new account. The reader of sessions reports it.
-  await repeat(step.options.patience, () => account.devices.every((device) => !device.isOnline));
+  await until(() => account.devices.every((device) => !device.isOnline)).catch(ifLate());
   model.erased.push(account);
   const successor = new Account(account.user);
   for (const conversation of model.conversations) {

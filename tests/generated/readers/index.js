@@ -9,7 +9,7 @@
  * @property {(check: Check, prepared: any) => Promise<unknown>} read
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { ifLate, until } from '../../support/wait.js';
 import { AGREEMENT } from './agreement.js';
 import { BACK_END } from './back-end.js';
 import { Check } from './check.js';
@@ -34,37 +34,41 @@ export const READERS = [
   ...NODES,
 ];
 
-/** Once a reader has used up its time, the phase has failed. Later readers get only this much, in milliseconds. */
-const SHORT_PATIENCE = 1500;
+/** Once a reader has reached the deadline, the phase has failed. Later readers get only this many attempts. */
+const FEW_ATTEMPTS = 10;
 
-/** Returns whether the reader was right within `patience`. */
-async function readUntilRight(step, reader, victim, patience) {
+/** Returns whether the reader was right before the deadline, and within `maxAttempts`. */
+async function readUntilRight(step, reader, victim, maxAttempts) {
   const { report } = step;
   const prepared = await reader.prepare?.(new Check(step, reader, victim));
-  const deadline = Date.now() + patience;
-  for (let pause = 100; ; pause = Math.min(2 * pause, 3000)) {
-    const isLast = Date.now() > deadline;
+  let attempts = 0;
+  let latest;
+
+  const attempt = async () => {
     const check = new Check(step, reader, victim);
     await check.attempt(check.node.name, () => reader.read(check, prepared));
     for (const finding of check.findings.filter(({ isPermanent }) => isPermanent)) report.add(finding);
-    const open = check.findings.filter((finding) => !report.knows(finding));
-    if (open.length === 0 || isLast) {
-      report.count(reader.name, check.compared);
-      for (const finding of open) report.add(finding);
-      return open.length === 0;
-    }
-    await sleep(pause);
-  }
+    latest = check;
+    attempts += 1;
+    return attempts >= maxAttempts || check.findings.every((finding) => report.knows(finding));
+  };
+  await until(attempt).catch(ifLate());
+  if (!latest) report.abort({ kind: 'a reader gets no answer', subject: reader.name, steps: [step] });
+
+  const open = latest.findings.filter((finding) => !report.knows(finding));
+  report.count(reader.name, latest.compared);
+  for (const finding of open) report.add(finding);
+  return open.length === 0;
 }
 
 /** Runs the readers. `victim` has had the last failure. */
 export async function read(step, victim) {
-  let { patience } = step.options;
+  let maxAttempts = Infinity;
   for (const reader of READERS.filter(({ inFailure }) => inFailure || step.cluster.isHealthy)) {
     const ended = step.cluster.running.find((node) => !node.running);
     if (ended) step.report.abort({ kind: 'a node ends by itself', subject: ended.name, detail: ended.lastWords });
     const began = Date.now();
-    if (!(await readUntilRight(step, reader, victim, patience))) patience = SHORT_PATIENCE;
+    if (!(await readUntilRight(step, reader, victim, maxAttempts))) maxAttempts = FEW_ATTEMPTS;
     if (Date.now() - began > 1000) step.note(`${reader.name} in ${Date.now() - began} ms`);
   }
 }

@@ -1,11 +1,9 @@
 /** The nodes themselves: their disks after a purge, their status, their logs and their memory. */
 
 import { execFileSync } from 'node:child_process';
-import { realpathSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { COMPARED, alarmIn } from '../../services/support/agreement.js';
 import { withPlainBlocks } from '../../services/support/tables.js';
-import { POSTGRES } from '../../services/support/webhooks.js';
+import { postgresProgram } from '../../support/needs.js';
 import { filesBelow, readIfPresent } from '../cluster/disk.js';
 import { markerOf, marksIn } from '../model/markers.js';
 import { stepsOf } from '../model/visibility.js';
@@ -16,8 +14,7 @@ const ITEMS = ['message', 'piece', 'edit', 'reaction', 'expansion', 'explanation
 
 /** The markers in a dump of the database, which has bytes in hexadecimal. */
 function markersInDatabase(url) {
-  const programs = dirname(realpathSync(join(POSTGRES, 'initdb')));
-  const dump = execFileSync(join(programs, 'pg_dump'), ['--data-only', url], {
+  const dump = execFileSync(postgresProgram('pg_dump'), ['--data-only', url], {
     encoding: 'latin1',
     maxBuffer: 1 << 30,
   });

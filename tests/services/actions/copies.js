@@ -1,7 +1,7 @@
 /** Looks for a text in all that bo can request, after it was removed or while it is not meant for bo. Each test takes the stage. */
 
 import assert from 'node:assert/strict';
-import { soon } from '../support/console.js';
+import { until } from '../../support/wait.js';
 import { DISCUSSION, GROUP, api, create, frame, hosted, operation, query, say } from './steps.js';
 
 const SECRET = 'xyzzy';
@@ -47,7 +47,7 @@ async function places(scene, where = GROUP) {
 async function assertShown(scene, expected, where) {
   if (expected.includes('search')) {
     const search = frame('bo', 'search', { text: SECRET });
-    await soon(async () => assert.ok((await scene.run(search)).messages.length > 0));
+    await until(async () => (await scene.run(search)).messages.length > 0);
   }
   const found = await places(scene, where);
   assert.deepEqual(

@@ -15,9 +15,8 @@
  * - `events` of the webhook `contacts`; `frames`, with the users who get them; `isRefused`.
  */
 
-import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import { soon } from '../support/console.js';
+import { until } from '../../support/wait.js';
 import { newId, say } from '../support/wire.js';
 import { each } from './stage.js';
 
@@ -163,8 +162,7 @@ class Trial {
 
   async act() {
     this.result = await this.way.call(this.scene);
-    const { until } = this.row;
-    if (until && this.result.isDone) await soon(async () => assert.ok(await until(this), 'the action ends'));
+    if (this.row.until && this.result.isDone) await until(() => this.row.until(this), 'the action ends');
   }
 
   async observe({ posts, events, audit }) {

@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { binary, eventually } from '../support/backend.js';
-import { Caller, soon } from '../support/console.js';
+import { passes, until } from '../../support/wait.js';
+import { binary } from '../support/backend.js';
+import { Caller } from '../support/console.js';
 import { start } from '../support/contacts.js';
 import { open } from '../support/frames.js';
 import { newId } from '../support/wire.js';
@@ -140,10 +141,12 @@ export class Stage {
    */
   async eventsDelivered() {
     const marker = await this.scene(...create.hosted());
-    await soon(async () => {
-      for (const hook of ['messages', 'contacts']) assert.ok(marker.own(this.receiver.events(hook)).length > 0, hook);
-      for (const { waiting } of (await this.node.status()).webhooks) assert.equal(waiting, 0);
-    });
+    await until(
+      passes(async () => {
+        for (const hook of ['messages', 'contacts']) assert.ok(marker.own(this.receiver.events(hook)).length > 0, hook);
+        for (const { waiting } of (await this.node.status()).webhooks) assert.equal(waiting, 0);
+      }),
+    );
     return marker;
   }
 
@@ -151,7 +154,7 @@ export class Stage {
   async settled() {
     const marker = await this.eventsDelivered();
     const { frames } = await marker.device('ann');
-    await eventually(() => frames.some(({ t }) => t === 'group_changed'), 'the frame group_changed');
+    await until(() => frames.some(({ t }) => t === 'group_changed'), 'the frame group_changed');
     marker.close();
   }
 }

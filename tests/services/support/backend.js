@@ -3,13 +3,10 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { binary } from '../../support/node-process.js';
-import { client, until } from '../../../sdk/js/test/support/clients.js';
+import { client } from '../../../sdk/js/test/support/clients.js';
 import { environment } from '../../../sdk/js/test/support/real-node.js';
 
 export { binary };
-
-/** Waits for a condition, on a machine that may be busy. */
-export const eventually = (condition, what) => until(condition, what, 60_000);
 
 /** Environment of a node without the sample group and without rate limits. */
 export const SETTINGS = { HONGYAN_GROUPS_SAMPLE: 'false', HONGYAN_LIMITS_SENDS_PER_SECOND: '0' };

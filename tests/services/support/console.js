@@ -8,29 +8,15 @@ import { readFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { environment } from '../../../sdk/js/test/support/real-node.js';
 import { Regions } from '../../browser/support/regions.js';
+import { until } from '../../support/wait.js';
 import { Backend, SETTINGS, binary } from './backend.js';
-import { variables } from './files.js';
+import { statusOf, variables } from './files.js';
 import { open } from './frames.js';
 
 /** The account that runs the commands. */
 export const OPERATOR = 'olga';
-const PATIENCE_MS = 60_000;
-
-/** Repeats `check` until it throws nothing, and returns its result. */
-export async function soon(check) {
-  const deadline = Date.now() + PATIENCE_MS;
-  for (;;) {
-    try {
-      return await check();
-    } catch (error) {
-      if (Date.now() > deadline) throw error;
-    }
-    await sleep(50);
-  }
-}
 
 /** Sends exactly these headers. The response has `status`, `headers`, `text`, and `body` if it is JSON. */
 export async function send(url, { method = 'POST', headers, body, from } = {}) {
@@ -65,11 +51,10 @@ export class Caller {
       ...(this.token && { 'hongyan-console-token': this.token }),
       ...this.headers,
     };
-    for (;;) {
+    return until(async () => {
       const response = await send(`${this.base}/console/api/${name}`, { headers, body: JSON.stringify(fields) });
-      if (response.status !== 429) return response;
-      await sleep(100);
-    }
+      return response.status !== 429 && response;
+    }, `the rate allows ${name}`);
   }
 
   async call(name, fields) {
@@ -174,10 +159,9 @@ export class Site extends Regions {
     await this.start();
     const nodes = [...this.nodes.values()];
     for (const node of nodes) {
-      node.data = join(this.directory, node.name);
       node.backend = new Backend(node);
       node.commands = new Commands(this, node);
-      await soon(async () => assert.ok((await (await fetch(`${node.admin}/status`)).json()).level >= 3));
+      await until(async () => (await statusOf(node)).level >= 3);
     }
     return nodes;
   }

@@ -2,12 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { devNull } from 'node:os';
-import { isDeepStrictEqual } from 'node:util';
 import { Links } from '../../generated/cluster/links.js';
+import { passes, until } from '../../support/wait.js';
 import { Backend } from './backend.js';
 import { PNG } from './files.js';
 import { Device, PushService } from './push.js';
-import { eventually } from './users.js';
 import { Nodes, Receiver, freePort } from './webhooks.js';
 import { messages, newId, say, to } from './wire.js';
 
@@ -59,9 +58,10 @@ export const numbered = (prefix, count) =>
 export const ids = (list) => list.map(({ id, userId, groupId }) => id ?? userId ?? groupId);
 
 /** Waits until `read` returns `expected`. Fails with the difference. */
-export async function becomes(read, expected) {
-  await eventually(async () => isDeepStrictEqual(await read(), expected)).catch(async () =>
-    assert.deepEqual(await read(), expected),
+export function becomes(read, expected) {
+  return until(
+    passes(async () => assert.deepEqual(await read(), expected)),
+    String(read),
   );
 }
 
@@ -252,7 +252,7 @@ export async function startWithRelay(t, options) {
     const peers = all.nodes.length - 1;
     for (const node of all.nodes) {
       const duringCut = node === all.node ? 0 : peers - 1;
-      await eventually(async () => (await node.metric('hongyan_mesh_links')) === (isCut ? duringCut : peers), 60_000);
+      await until(async () => (await node.metric('hongyan_mesh_links')) === (isCut ? duringCut : peers));
     }
   };
   return { ...all, links, setCut };

@@ -7,16 +7,16 @@ import { closeSync, existsSync, openSync, readFileSync, readSync, readdirSync, w
 import { connect, createServer } from 'node:net';
 import { basename, join } from 'node:path';
 import { binary } from '../../support/node-process.js';
-import { client, until } from '../../../sdk/js/test/support/clients.js';
+import { client } from '../../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../../sdk/js/test/support/cluster.js';
 import { RealNode, environment } from '../../../sdk/js/test/support/real-node.js';
+import { until } from '../../support/wait.js';
 
 export { binary };
 export const MIB = 1 << 20;
 export const PNG = Buffer.from('89504e470d0a1a0a0000000d49484452', 'hex');
 
 export const sha256 = (bytes) => createHash('sha256').update(bytes).digest('hex');
-export const eventually = (condition, what) => until(condition, what, 60_000);
 
 /** Settings as environment variables. The reserves are small, so that the tests need little free space. */
 export function variables(settings = {}) {
@@ -29,7 +29,6 @@ export function variables(settings = {}) {
 /** A node without peers. `t.after` removes it. */
 export async function startNode(t, settings, prepare = () => {}) {
   const node = new RealNode(binary, variables(settings));
-  node.data = join(node.directory, 'data');
   prepare(node);
   t.after(() => (node.process.signalCode ? undefined : node.remove()));
   await node.start();
@@ -42,12 +41,8 @@ export async function startCluster(t, names, settings, program = binary) {
   t.after(() => cluster.stop());
   await cluster.start();
   const nodes = [...cluster.nodes.values()];
-  for (const node of nodes) node.data = join(cluster.directory, node.name);
   for (const node of nodes)
-    await eventually(
-      async () => (await (await fetch(`${node.admin}/status`)).json()).level >= 2,
-      'all nodes have files',
-    );
+    await until(async () => (await (await fetch(`${node.admin}/status`)).json()).level >= 2, 'all nodes have files');
   return nodes;
 }
 

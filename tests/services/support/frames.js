@@ -1,7 +1,7 @@
 /** A client that sends frames as they are. */
 
-import { until } from '../../../sdk/js/test/support/clients.js';
 import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
+import { until } from '../../support/wait.js';
 
 /** Sends `hello`. `first` is the answer, `ask` sends a request and returns its answer. */
 export async function open(url, hello) {
@@ -9,10 +9,7 @@ export async function open(url, hello) {
   const frames = [];
   socket.onopen = () => socket.send(JSON.stringify({ t: 'hello', v: 1, device: 'test', ...hello }));
   socket.onmessage = ({ data }) => frames.push(...[JSON.parse(data)].flat());
-  const next = async (isWanted) => {
-    await until(() => frames.some(isWanted), `a frame that matches ${isWanted}`, 30_000);
-    return frames.find(isWanted);
-  };
+  const next = (isWanted) => until(() => frames.find(isWanted), `a frame that matches ${isWanted}`);
   let requests = 0;
   const ask = (frame) => {
     const r = ++requests;

@@ -1,8 +1,8 @@
 /** Clusters that grow with `hongyan node`. */
 import assert from 'node:assert/strict';
+import { passes, until } from '../../support/wait.js';
 import { Backend } from './backend.js';
 import { Machine, freePort } from './machine.js';
-import { eventually } from './users.js';
 
 export const APP = 'test:not-a-secret-but-a-test';
 
@@ -46,9 +46,8 @@ export async function joined(context, issuer, name, lines) {
 
 /** Waits until the problems of a node match. */
 export async function reports(one, pattern) {
-  let problems;
-  const matches = async () => pattern.test((problems = (await one.status()).problems.join('\n')));
-  await eventually(matches, 60_000).catch(() => assert.fail(`${pattern} does not match: ${problems}\n${one.log}`));
+  const check = async () => assert.match((await one.status()).problems.join('\n'), pattern);
+  await until(passes(check)).catch((error) => assert.fail(`${(error.cause ?? error).message}\n${one.log}`));
 }
 
 export const healthy = (...all) => Promise.all(all.map((one) => reports(one, /^$/)));

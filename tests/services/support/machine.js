@@ -3,18 +3,18 @@
 import assert from 'node:assert/strict';
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { program } from '../../support/needs.js';
 import { NodeProcess, binary } from '../../support/node-process.js';
-import { until as untilWithin } from '../../../sdk/js/test/support/clients.js';
 import { freePort } from '../../support/ports.js';
+import { until } from '../../support/wait.js';
 
 export const root = resolve(import.meta.dirname, '../../..');
 export { binary };
 export const nginx = ['/usr/sbin/nginx', '/usr/bin/nginx', '/usr/local/bin/nginx'].find(existsSync);
-export const until = (condition, what) => untilWithin(condition, what, 30_000);
 
 export { freePort };
 
@@ -28,10 +28,12 @@ export function accepts(port) {
 export class Machine extends NodeProcess {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-machine-'));
   environment = {};
-  /** A command that runs the program, such as `setpriv`. */
+  /** A command that runs the program, such as `unshare`. */
   wrapper = [];
   program = binary;
   #children = [];
+  /** The `uid` and `gid` of the program, if they are not those of the test. */
+  #user = {};
 
   /** `context` is a test, at whose end everything is removed. */
   static async create(context) {
@@ -41,6 +43,11 @@ export class Machine extends NodeProcess {
     machine.configure('');
     context?.after(() => machine.remove());
     return machine;
+  }
+
+  /** The default data directory. */
+  get data() {
+    return this.path('data');
   }
 
   path(name) {
@@ -77,12 +84,9 @@ export class Machine extends NodeProcess {
   }
 
   #command(words) {
-    const [program, ...rest] = [...this.wrapper, this.program, ...words];
-    return [
-      program,
-      rest,
-      { cwd: this.directory, env: { PATH: process.env.PATH, HONGYAN_CONFIG: 'hongyan.toml', ...this.environment } },
-    ];
+    const [file, ...rest] = [...this.wrapper, this.program, ...words];
+    const env = { PATH: process.env.PATH, HONGYAN_CONFIG: 'hongyan.toml', ...this.environment };
+    return [file, rest, { cwd: this.directory, env, ...this.#user }];
   }
 
   run(...words) {
@@ -117,8 +121,8 @@ export class Machine extends NodeProcess {
   }
 
   /** Starts a process that ends with the machine. */
-  spawn(program, words, options = {}) {
-    const child = spawn(program, words, { cwd: this.directory, ...options });
+  spawn(file, words, options = {}) {
+    const child = spawn(file, words, { cwd: this.directory, ...options });
     child.ended = once(child, 'exit').then(([code]) => code);
     this.#children.push(child);
     return child;
@@ -165,7 +169,7 @@ export class Machine extends NodeProcess {
       'nginx.conf',
       `daemon off; master_process off; pid nginx.pid; events {} http { access_log off; ${temporary}\n${change(site)} }`,
     );
-    const child = this.spawn(nginx, ['-p', this.directory, '-e', this.path('nginx.log'), '-c', file]);
+    const child = this.spawn(program('nginx'), ['-p', this.directory, '-e', this.path('nginx.log'), '-c', file]);
     await until(async () => child.exitCode !== null || accepts(port), 'nginx has started');
     assert.equal(child.exitCode, null, this.read('nginx.log'));
     return port;
@@ -174,9 +178,9 @@ export class Machine extends NodeProcess {
   /** Runs the program as another user, who may write the directory but does not own it. Needs root. */
   becomeUser(uid) {
     this.program = this.path('program');
-    execFileSync('cp', [binary, this.program]);
+    copyFileSync(binary, this.program);
     chmodSync(this.directory, 0o770);
-    this.wrapper = ['setpriv', `--reuid=${uid}`, '--regid=0', '--clear-groups'];
+    this.#user = { uid, gid: 0 };
   }
 
   async remove() {

@@ -6,15 +6,12 @@ import { once } from 'node:events';
 import { createServer, request as httpRequest } from 'node:http';
 import ece from 'http_ece';
 import { binary } from '../../support/node-process.js';
-import { until as untilWithin } from '../../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../../sdk/js/test/support/cluster.js';
 import { environment } from '../../../sdk/js/test/support/real-node.js';
 import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
+import { until } from '../../support/wait.js';
 
 export { binary };
-
-export const until = (condition, what) => untilWithin(condition, what, 60_000);
-export const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
 
 /** Starts nodes with these `push` settings. */
 export async function startNodes(names, settings = {}) {

@@ -11,8 +11,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from '../../../sdk/js/test/support/clients.js';
 import { freePort } from '../../support/ports.js';
+import { until } from '../../support/wait.js';
 
 const weed = process.env.TEST_WEED || 'weed';
 
@@ -66,7 +66,7 @@ export class S3 {
         () => true,
         () => new Promise((resolve) => setTimeout(resolve, 200)),
       );
-    await until(async () => this.process.exitCode !== null || (await answers()), 'SeaweedFS is up', 120_000);
+    await until(async () => this.process.exitCode !== null || (await answers()), 'SeaweedFS is up');
     assert.equal(this.process.exitCode, null, output);
     return this;
   }

@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { client } from '../../../sdk/js/test/support/clients.js';
 import { callApi } from '../../../sdk/js/test/support/real-node.js';
-import { Machine, until } from './machine.js';
+import { until } from '../../support/wait.js';
+import { Machine } from './machine.js';
 
 const UNLIMITED = ['sends', 'bytes', 'frames'].map((what) => `limits.${what}_per_second = 0`).join('\n');
 

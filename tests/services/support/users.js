@@ -1,28 +1,14 @@
 /** Clients of real nodes. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
-import { client, until } from '../../../sdk/js/test/support/clients.js';
+import { client } from '../../../sdk/js/test/support/clients.js';
 import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
-
-/** Waits until `find` returns something, and returns it. A long wait asks less often, which leaves the CPU to the nodes. */
-export async function eventually(find, ms = 30_000) {
-  let found;
-  const began = Date.now();
-  const attempt = async () => {
-    const waited = Date.now() - began;
-    if (waited > 100) await sleep(Math.min(waited / 10, 100));
-    found = await find();
-    return found;
-  };
-  await until(attempt, String(find), ms);
-  return found;
-}
+import { until } from '../../support/wait.js';
 
 /** Waits until the nodes have the highest feature level. */
 export async function levelReached(...nodes) {
   const clear = { conversationType: '1', fromUserId: 'nobody', targetId: 'nobody' };
   for (const node of nodes)
-    await eventually(async () => (await node.api('conversation/message/history/clean', clear)).code === 200);
+    await until(async () => (await node.api('conversation/message/history/clean', clear)).code === 200);
 }
 
 export class Users {
@@ -36,7 +22,7 @@ export class Users {
     one.events = (wanted) => one.log.filter(([event]) => event === wanted).map(([, detail]) => detail);
     this.#clients.push(one);
     await one.connect(await node.token(name));
-    await eventually(() => one.events('live').length > 0);
+    await until(() => one.events('live').length > 0);
     return one;
   }
 

@@ -1,22 +1,15 @@
 /** A receiver of webhooks, and real nodes whose app has some. */
 
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-import {
-  NodeProcess,
-  binary,
-  issueCertificates,
-  meshSettings,
-  setFlags,
-} from '../../support/node-process.js';
+import { NodeProcess, binary, issueCertificates, meshSettings, setFlags } from '../../support/node-process.js';
 import { freePort } from '../../support/ports.js';
 import { callApi, environment } from '../../../sdk/js/test/support/real-node.js';
-import { eventually } from './users.js';
+import { until } from '../../support/wait.js';
 
 export const BINARY = binary;
 export const [KEY, SECRET] = environment.HONGYAN_APPS.split(':');
@@ -210,7 +203,7 @@ export class Nodes {
     }
     await prepare(this.nodes);
     await Promise.all(this.nodes.map((node) => node.start()));
-    for (const node of this.nodes) await eventually(async () => (await node.status()).level >= 3);
+    for (const node of this.nodes) await until(async () => (await node.status()).level >= 3);
     return this.nodes;
   }
 
@@ -218,38 +211,4 @@ export class Nodes {
     await Promise.all(this.nodes.map((node) => node.stop()));
     rmSync(this.directory, { recursive: true, force: true });
   }
-}
-
-const versions = existsSync('/usr/lib/postgresql')
-  ? readdirSync('/usr/lib/postgresql').map((version) => `/usr/lib/postgresql/${version}/bin`)
-  : [];
-export const POSTGRES = [...process.env.PATH.split(':'), ...versions].find((directory) =>
-  existsSync(join(directory, 'initdb')),
-);
-
-/** Starts a database server until the end of a test, and returns its URL. */
-export async function postgres(t) {
-  const [directory, port] = [mkdtempSync(join(tmpdir(), 'hongyan-postgres-')), await freePort()];
-  // The server refuses to run as root.
-  const options = { cwd: '/', env: { LC_ALL: 'C' }, ...(process.getuid() === 0 && { uid: 65_534, gid: 65_534 }) };
-  if (options.uid) chownSync(directory, options.uid, options.gid);
-  await promisify(execFile)(
-    join(POSTGRES, 'initdb'),
-    ['--no-sync', '--auth=trust', '--username=hongyan', '--encoding=UTF8', directory],
-    options,
-  );
-  const server = spawn(
-    join(POSTGRES, 'postgres'),
-    ['-D', directory, '-k', directory, '-h', '127.0.0.1', '-p', `${port}`],
-    options,
-  );
-  let output = '';
-  server.stderr.on('data', (chunk) => (output += chunk));
-  t.after(async () => {
-    server.kill('SIGQUIT');
-    await once(server, 'exit');
-    rmSync(directory, { recursive: true, force: true });
-  });
-  await eventually(() => output.includes('ready to accept connections'));
-  return `postgres://hongyan@127.0.0.1:${port}/postgres`;
 }

@@ -22,12 +22,3 @@ export function client(server, options = {}) {
 export function text(content, target = 'bo', more = {}) {
   return { kind: 1, target, type: 'RC:TxtMsg', content: { content }, ...more };
 }
-
-/** Waits until `condition` is true. */
-export async function until(condition, what = String(condition), ms = 5000) {
-  const end = Date.now() + ms;
-  while (!(await condition())) {
-    if (Date.now() > end) throw new Error(`not true within ${ms} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}

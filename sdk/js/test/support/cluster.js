@@ -6,8 +6,8 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { NodeProcess, issueCertificates, meshSettings, setFlags } from '../../../../tests/support/node-process.js';
-import { until } from './clients.js';
 import { freePort } from '../../../../tests/support/ports.js';
+import { until } from '../../../../tests/support/wait.js';
 import { callApi, environment, login } from './real-node.js';
 
 export { freePort };
@@ -40,7 +40,7 @@ export class Cluster {
     const running = [...this.nodes.values()].filter((node) => node.running);
     const seen = async (node) => (await (await fetch(`${node.url}/v1/nodes`)).json()).nodes.length;
     const all = async () => (await Promise.all(running.map(seen))).every((count) => count === running.length);
-    return until(() => all().catch(() => false), 'all nodes list each other', 15_000);
+    return until(() => all().catch(() => false), 'all nodes list each other');
   }
 
   async stop() {
@@ -53,13 +53,14 @@ class ClusterNode extends NodeProcess {
   constructor(cluster, name, port, adminPort, meshPort) {
     super();
     Object.assign(this, { cluster, name, port, adminPort, meshPort, url: `http://127.0.0.1:${port}`, admin: `http://127.0.0.1:${adminPort}` });
+    this.data = join(cluster.directory, name);
   }
 
   async start(...more) {
     const { directory, nodes, binary } = this.cluster;
-    mkdirSync(join(directory, this.name), { recursive: true });
+    mkdirSync(this.data, { recursive: true });
     const set = { node: this.name, region: this.name, ...meshSettings(this, [...nodes.values()], join(directory, 'certs')), 'mesh.public_url': this.url };
-    const args = ['--listen', `127.0.0.1:${this.port}`, '--admin-listen', `127.0.0.1:${this.adminPort}`, '--data', join(directory, this.name), '--dev-login=true'];
+    const args = ['--listen', `127.0.0.1:${this.port}`, '--admin-listen', `127.0.0.1:${this.adminPort}`, '--data', this.data, '--dev-login=true'];
     await this.launch(binary, [...args, ...setFlags(set), ...more], { env: { ...environment, ...this.cluster.settings } }).ready(this.admin);
   }
 

@@ -36,8 +36,10 @@ export async function callApi(url, path, fields) {
 
 export class RealNode extends NodeProcess {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-sdk-'));
+  data = join(this.directory, 'data');
   url = '';
-  adminListen = 'off';
+  /** The URL of its admin address. */
+  admin = '';
 
   /** @param {string} binary @param {Record<string, string>} [settings] environment variables */
   constructor(binary, settings = {}) {
@@ -47,9 +49,11 @@ export class RealNode extends NodeProcess {
   }
 
   async start() {
-    const listen = this.url ? new URL(this.url).host : `127.0.0.1:${await freePort()}`;
-    const flags = ['--listen', listen, '--admin-listen', this.adminListen, '--data', join(this.directory, 'data'), '--dev-login=true'];
-    this.url = await this.launch(this.binary, flags, { env: this.environment }).listening();
+    this.url ||= `http://127.0.0.1:${await freePort()}`;
+    this.admin ||= `http://127.0.0.1:${await freePort()}`;
+    const [listen, adminListen] = [this.url, this.admin].map((url) => new URL(url).host);
+    const flags = ['--listen', listen, '--admin-listen', adminListen, '--data', this.data, '--dev-login=true'];
+    await this.launch(this.binary, flags, { env: this.environment }).started(() => this.log.includes(listen));
   }
 
   /** Kills the node and deletes its data. */

@@ -1,7 +1,8 @@
 /** A fake server, pages with RongIMLib.js that are connected to it, and clients with hongyan.js. */
 
 import { afterEach, beforeEach } from 'node:test';
-import { client, until } from './clients.js';
+import { until } from '../../../../tests/support/wait.js';
+import { client } from './clients.js';
 import { FakeServer } from './fake-server.js';
 import { FakePage } from './page.js';
 
