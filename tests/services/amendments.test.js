@@ -8,6 +8,7 @@ import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { until } from '../support/wait.js';
 import { Users, levelReached, oldClient } from './support/users.js';
+import { metric } from './support/push.js';
 
 const cluster = new Cluster(binary, ['east', 'west']);
 const users = new Users();
@@ -286,8 +287,10 @@ test('sensitive words apply to edits, reactions, and streamed text across pieces
     stream.append(piece);
     await until(() => bo.events('stream').at(-1)?.content.content === shown);
   }
+  const refusals = () => metric(east, 'hongyan_requests_refused_total{code="sensitive_word"}');
+  const earlier = await refusals();
   stream.append('bidden');
-  await new Promise((resolve) => setTimeout(resolve, 200));
+  await until(async () => (await refusals()) > earlier, 'the piece is refused');
   assert.equal(await code(stream.finish()), 'sensitive_word');
   assert.equal(bo.events('stream').at(-1).content.content, '**, for');
 });

@@ -4,8 +4,10 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { RealNode, environment } from '../../sdk/js/test/support/real-node.js';
+import { DEADLINE } from '../support/wait.js';
 import { Backend, SETTINGS, binary, history } from './support/backend.js';
 
 const OTHER = 'other:another-test-secret';
@@ -173,8 +175,9 @@ async function download(url) {
 
 test('the log of an hour has all messages of the app, until it is deleted', async () => {
   const other = new Backend(node, OTHER);
+  // Passing time is the input: the whole test has to be within one hour of the clock.
   const left = 3_600_000 - (Date.now() % 3_600_000);
-  if (left < 60_000) await new Promise((resolve) => setTimeout(resolve, left));
+  if (left < DEADLINE) await sleep(left);
   const date = hour(Date.now());
   const url = async (when = date) => (await other.call('message/history', { date: when })).url;
   await backend.send('ann', 'bo', 'of the first app');

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { isRecent } from '../support/time.js';
 import { passes, until } from '../support/wait.js';
 import { Site, administrator } from './support/console.js';
 import { device } from './support/wire.js';
@@ -75,7 +76,6 @@ test('the settings of contacts have their types and defaults, and refuse other v
 });
 
 test('a hosted group shows its roles, nicknames and texts, and the role read gets no texts', async () => {
-  const began = Date.now();
   await create('shown', { groupProfile: TEXTS, permissions: { joinPerm: 1, invitePerm: 1 } });
   await backend.call('entrust/group/manager/add', { groupId: 'shown', userIds: 'bo' });
   await backend.call('entrust/group/member/set', { groupId: 'shown', userId: 'cy', nickname: 'Goose' });
@@ -91,7 +91,7 @@ test('a hosted group shows its roles, nicknames and texts, and the role read get
     portrait: TEXTS.portraitUrl,
     permissions: { ...DEFAULT_PERMISSIONS, join: 'open', consent: true },
   });
-  assert.ok(Math.abs(created - began) < 60_000, `created: ${created}`);
+  assert.ok(isRecent(created), `created: ${created}`);
   assert.deepEqual(
     members.map(({ id, role, nickname }) => [id, role, nickname]),
     [
@@ -204,6 +204,6 @@ test('a user has a profile, which the role read does not get, and pages of frien
     ['bo', 'bo'],
     ['cy', 'cy'],
   ]);
-  for (const { since } of rows) assert.ok(Math.abs(since - Date.now()) < 60_000, `since: ${since}`);
+  for (const { since } of rows) assert.ok(isRecent(since), `since: ${since}`);
   await root.refused('users.friends', { app, user: 'nobody' }, 'unknown_user');
 });

@@ -44,6 +44,7 @@ describe('a dismissal', { concurrency: true }, () => {
         () => (isConfirmed = true),
         () => {},
       );
+      // The moment of the kill is the input.
       await sleep(delay);
       await node.stop('SIGKILL');
       await node.start();

@@ -290,6 +290,7 @@ test('a link that a member gets during the removal does not work either', async 
   for (let delay = 0; delay < 12; delay++) {
     const target = await club({ join: 'open', invite: 'members' });
     const removal = backend.call('group/quit', { groupId: target, userId: 'member' });
+    // The distance between the two requests is the input.
     await sleep(delay);
     const { link } = await member.device.ask({ t: 'hosted_link', target });
     await removal;

@@ -7,9 +7,9 @@ import { chmodSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { client, text } from '../../sdk/js/test/support/clients.js';
 import { callApi } from '../../sdk/js/test/support/real-node.js';
+import { settled } from '../support/admin.js';
 import { until } from '../support/wait.js';
 import { Machine, binary, freePort, root } from './support/machine.js';
 
@@ -285,15 +285,11 @@ test('a new cluster reports no problems at once, and stops without waiting', asy
   await machines[2].succeeds('check');
   await machines[2].token('ann');
   // The cluster has to be idle. New nodes write facts of their own, and rightly wait if no other node has confirmed them.
-  const statuses = () =>
-    Promise.all(machines.map(async ({ admin }) => (await fetch(`http://127.0.0.1:${admin}/status`)).json()));
-  await until(async () => {
-    const [{ items }] = await statuses();
-    await sleep(500);
-    return (await statuses()).every(
-      (status) => status.items === items && status.backlog.every((lacks) => lacks.items === 0),
-    );
-  }, 'all nodes have confirmed all items');
+  await settled(...machines);
+  for (const machine of machines) {
+    const isConfirmed = async () => (await machine.status()).backlog.every((lacks) => lacks.items === 0);
+    await until(isConfirmed, 'all nodes have confirmed all items');
+  }
   for (const machine of machines) await machine.stop();
   for (const { log } of machines) assert.doesNotMatch(log, /drain timed out/);
 });

@@ -14,6 +14,7 @@ import jsQR from 'jsqr';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { environment } from '../../sdk/js/test/support/real-node.js';
 import { Regions } from '../browser/support/regions.js';
+import { isRecent } from '../support/time.js';
 import { until } from '../support/wait.js';
 import { Backend, binary } from './support/backend.js';
 import { variables } from './support/files.js';
@@ -200,7 +201,7 @@ describe('two nodes', () => {
         ['Firefox, Windows', 'invitation', false],
       ],
     );
-    assert.ok(devices.every(({ created }) => Math.abs(Date.now() - created) < 60_000));
+    assert.ok(devices.every(({ created }) => isRecent(created)));
     assert.deepEqual([canAdd, more, (await list(west, token)).can_add], [false, 0, true]);
     assert.equal((await offer(west, granted.token)).code, 'not_allowed');
     for (const secret of [code.slice(8), key, token, granted.token])

@@ -2,9 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../support/wait.js';
-import { at, download, request, startCluster, startNode } from './support/files.js';
+import { at, download, request, startCluster, startNode, metric } from './support/files.js';
 import { startBucket } from './support/s3.js';
 
 /** Requests of the greedy user. */
@@ -81,10 +80,10 @@ describe('fair shares', () => {
     const wait = (step) => step === 'begin' && ++waiting && held;
     const node = await startNode(t, await startBucket(t, { wait }));
     const uploads = Array.from({ length: 40 }, await uploader(node, 'eve'));
-    await until(() => waiting >= 16);
+    // Ann's upload follows all of eve's.
+    await until(async () => waiting >= 16 && (await metric(node, 'hongyan_connections')) >= uploads.length);
     uploads.push((await uploader(node, 'ann'))());
     await until(() => waiting >= 17);
-    await sleep(300);
     const reached = waiting;
     release();
     assert.ok((await Promise.all(uploads)).every(({ url }) => url));

@@ -12,9 +12,8 @@ import { newId, say, to } from './support/wire.js';
 const PARALLEL = 64;
 /** Requests for one device at a time. */
 const PER_DEVICE = 4;
-/** Hand-overs of notifications at a time, and how long one waits for its push service. */
+/** Hand-overs of notifications at a time. */
 const HANDOVERS = 24;
-const CONFIRM_MS = 5_000;
 /** More events than a node keeps whole in memory. */
 const MANY = 4_200;
 /** Conversations with waiting events that one user can open. */
@@ -237,7 +236,7 @@ describe('fair queues', { concurrency: true }, () => {
     );
     await becomes(ofBo, old);
 
-    // The first delivery after the interval causes the record, which is one more item.
+    // Passing time is the input: the first delivery after the interval causes the record, which is one more item.
     await sleep(RECORD_MS);
     const late = new Gate();
     receiver.answer = (request) => (request.text === 'late' ? late : gate).wait();
@@ -301,15 +300,10 @@ describe('fair queues', { concurrency: true }, () => {
   });
 
   test('a member of many groups whose push service hangs does not hold up the notifications of others', async (t) => {
-    const { flood, notifyOthers } = await startSlowPush(t, HANDOVERS + 8);
-    // Hand-overs that waited for the service would delay every round. A busy machine delays only some.
-    for (let round = 1; ; round += 1) {
-      const began = Date.now();
-      await flood((group) => `member-of-${group}`);
-      await notifyOthers();
-      if (Date.now() - began < CONFIRM_MS) break;
-      assert.ok(round < 10, 'the notifications of others wait until hand-overs time out');
-    }
+    // If hand-overs waited for the service, each round would take half as long as a request that times out.
+    const { cy, flood, notifyOthers } = await startSlowPush(t, 6 * HANDOVERS);
+    await flood((group) => `member-of-${group}`);
+    await notifyOthers(twoMoreTimeouts(cy));
   });
 
   test('a notification passes the work for the many receivers of another sender', { skip }, async (t) => {
@@ -321,7 +315,7 @@ describe('fair queues', { concurrency: true }, () => {
     const groups = numbered('group', 8);
     for (const groupId of groups) await backend.call('group/create', { groupId, groupName: groupId, userId: members });
     await Promise.all(groups.map((group) => publish(node, 'ann', { group }, 'flood')));
-    await sleep(500);
+    await until(() => subscriptions.some(({ requests }) => requests.length > 0));
     await publish(node, 'bo', 'zed', 'hello');
     await until(() => zed.requests.length > 0);
     const earlier = subscriptions.flatMap(({ requests }) => requests).length;

@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { job } from '../support/admin.js';
 import { until } from '../support/wait.js';
 import { MIB, apiUpload, has, randomFile, startNode } from './support/files.js';
 
@@ -22,15 +23,19 @@ test('a deletion and the retention free the space of a full node', { skip: noMou
     node.binary = script;
   });
   const disk = { data: `/proc/${node.process.pid}/root${node.data}` };
+  const expiry = job(disk, 'file_expiry');
+  await expiry.hold();
   const [deleted, expired] = [await randomFile(node, MIB), await randomFile(node, MIB)];
   const { bavail, bsize } = statfsSync(disk.data);
   writeFileSync(join(disk.data, 'other'), Buffer.alloc(bavail * bsize - 90 * MIB));
   assert.match((await apiUpload(node, {}, 'x')).errorMessage, /disk space/);
-  // The store looks at the free space from time to time.
-  await new Promise((resolve) => setTimeout(resolve, 1_500));
+  await job(disk, 'free_space').run();
 
   const answer = node.api('file/delete', { url: deleted.url });
   await until(() => !has(disk, deleted.url), 'the deleted file is gone');
   assert.equal((await answer).code, 200);
+
+  assert.ok(has(disk, expired.url));
+  await expiry.release();
   await until(() => !has(disk, expired.url), 'the expired file is gone');
 });

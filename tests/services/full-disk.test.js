@@ -185,6 +185,7 @@ describe('full stores', { concurrency: true }, () => {
     await west.call('user/erase', { userId: 'ann' });
     await until(async () => /suspended/.test(await readiness(east.node)), 'the node is suspended');
     receiver.answer = () => {};
+    // Passing time is the input: the next attempt becomes due while the node is suspended.
     await sleep(RETRIES);
     leave(DISK);
     await until(() => receiver.texts().includes('from cy'), 'the node sends again');

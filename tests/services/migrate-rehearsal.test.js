@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
@@ -276,11 +275,16 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
     await until(async () => (await west.backend.call('group/user/query', { groupId: 'club' })).users.length === 2);
     links.setCut(east, true);
     await west.backend.call('group/join', { groupId: 'club', userId: 'bo' });
-    const running = migrate(east, 'groups', [file(east, members('ann')), ...COMPLETE]);
-    // A command that does not wait ends within this time.
-    await Promise.race([running, sleep(2000)]);
+    const running = east.command('migrate', 'groups', '--app', 'test', file(east, members('ann')), ...COMPLETE);
+    let said = '';
+    running.child.stderr.on('data', (chunk) => (said += chunk));
+    await until(() => said.includes('Waiting up to') || running.child.exitCode !== null, 'the command waits');
+
     links.setCut(east, false);
-    assert.equal((await running).counts.withdrawn, undefined);
+    const { code, text } = await running;
+    assert.equal(code, 0, text);
+    assert.match(text, /Waiting up to .* one is not linked/);
+    assert.doesNotMatch(text, /\d+ withdrawn/);
   });
 
   test('tokens move from a trial app, and rejected rows are imported again', async (t) => {

@@ -149,7 +149,8 @@ test('a dead registration is removed, and its device is told', async () => {
 
 test('a retry is not sent after the message was recalled', async () => {
   const max = await absent(node, service, 'max');
-  max.answers = [[503, { 'retry-after': '2' }]];
+  max.answers = [[503]];
+  const answer = max.hold();
   await expectOutcome(node, 'recalled', async () => {
     const [{ messageUID, sentTime }] = (await say(node, 'ann', 'max', 'oops')).messageUIDs;
     await max.next();
@@ -160,6 +161,7 @@ test('a retry is not sent after the message was recalled', async () => {
       messageUID,
       sentTime,
     });
+    answer();
   });
   assert.equal(max.requests.length, 0);
 });
@@ -173,11 +175,13 @@ test('a retry is not sent after a ban, or to a device that has turned previews o
     const device = await absent(node, service, `retry-${outcome}`);
     const tab = await Device.connect(node, `retry-${outcome}`);
     await tab.ok({ t: 'visibility', visible: false });
-    device.answers = [[503, { 'retry-after': '2' }]];
+    device.answers = [[503]];
+    const answer = device.hold();
     await expectOutcome(node, outcome, async () => {
       await say(node, 'ann', `retry-${outcome}`, 'private');
       await device.next();
       await change(device, tab);
+      answer();
     });
     tab.close();
     assert.equal(device.requests.length, 0);

@@ -9,13 +9,14 @@ import { createSecureServer } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { needs } from '../support/needs.js';
+import { isRecent } from '../support/time.js';
 import { until } from '../support/wait.js';
 import { Backend } from './support/backend.js';
 import { Device, binary, call, register, say, startNodes, verifyToken } from './support/push.js';
 
-const skip = spawnSync('openssl', ['version']).status !== 0 && 'openssl is not installed';
+const skip = needs('openssl');
 
 describe('services of vendors', { skip, concurrency: true }, () => {
   const directory = mkdtempSync(join(tmpdir(), 'hongyan-push-'));
@@ -117,15 +118,15 @@ describe('services of vendors', { skip, concurrency: true }, () => {
 
   /** Waits until a connecting device is told of its dead registration. */
   async function told(user, service, { token }) {
+    const isEnd = (frame) => frame.t === 'push_ended' && frame.service === service && frame.token === token;
+    let phone;
     await until(async () => {
-      const phone = await Device.connect(node, user);
-      await new Promise((done) => setTimeout(done, 500));
+      if (phone?.frames.some(isEnd)) return true;
+      phone?.close();
+      phone = await Device.connect(node, user);
       await phone.ok({ t: 'unread' });
-      phone.close();
-      return phone.frames.some(
-        (frame) => frame.t === 'push_ended' && frame.service === service && frame.token === token,
-      );
     }, 'the device is told');
+    phone.close();
   }
 
   test('APNs gets a signed token, which is reused until it has expired', async () => {
@@ -138,7 +139,7 @@ describe('services of vendors', { skip, concurrency: true }, () => {
     assert.equal(path, `/3/device/${bo.token}`);
     const { header, claims } = verifyToken(headers.authorization.replace(/^bearer /, ''), apple.publicKey);
     assert.deepEqual([header, claims.iss], [{ alg: 'ES256', kid: 'KEY1234567' }, 'TEAM123456']);
-    assert.ok(Math.abs(claims.iat - Date.now() / 1000) < 600);
+    assert.ok(isRecent(claims.iat * 1000 + 999));
     assert.deepEqual(
       [headers['apns-topic'], headers['apns-push-type'], headers['apns-priority']],
       ['com.example.chat', 'alert', '10'],
@@ -173,7 +174,10 @@ describe('services of vendors', { skip, concurrency: true }, () => {
     ]);
     await say(node, 'ann', 'gil', 'hello');
     await until(() => gil.requests.length === 2, 'the second attempt');
-    await sleep(3000);
+    // This device fails later and more often, and is tried again after the usual pauses.
+    const marker = await device('gil-marker', 'gateway', Array(2).fill([502, {}]), { app_id: 'com.example.chat' });
+    await say(node, 'ann', 'gil-marker', 'hello');
+    await until(() => marker.requests.length === 3, 'the third attempt for another device');
     assert.equal(gil.requests.length, 2);
   });
 

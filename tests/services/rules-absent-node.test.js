@@ -5,6 +5,7 @@ import { cpSync, existsSync, readdirSync, renameSync, rmSync, statSync } from 'n
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { nextMillisecond } from '../support/time.js';
 import { until } from '../support/wait.js';
 import { marksBelow, start, succeeds } from './support/features.js';
 import { at, download, request } from './support/files.js';
@@ -29,7 +30,7 @@ describe('a node that was away', { concurrency: true }, () => {
     } = await start(t, { count: 2 });
     const earlier = Date.now() - 1_000;
     const token = await backend.token('ann');
-    await sleep(5);
+    await nextMillisecond();
     const revoke = (time) => (node) => node.backend.call('user/token/expire', { userId: 'ann', time });
     await apart(nodes, revoke(Date.now()), revoke(earlier));
     await nodes[1].backend.send('bo', 'cy', 'follows the second revocation');
@@ -175,7 +176,7 @@ test('a node whose store is a copy begins a new epoch, although no linked node h
   const { nodes, node } = await start(t, { count: 2 });
   for (const one of nodes) await one.publish('ann', 'bo', 'before');
   await until(async () => (await node.metric('hongyan_epochs')) === nodes.length);
-  // Epochs have a resolution of one second.
+  // Passing time is the input: epochs have a resolution of one second.
   await sleep(1_000);
   await node.stop('SIGTERM');
   const [store, old] = ['db', 'db-old'].map((name) => join(node.data, name));

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { nextMillisecond } from '../support/time.js';
 import { until } from '../support/wait.js';
 import { marksBelow, start, succeeds } from './support/features.js';
 import { request } from './support/files.js';
@@ -12,9 +12,9 @@ import { device, received, refused, say, texts, to } from './support/wire.js';
 
 /** Revokes all tokens that the user has got so far. */
 async function revoke(backend, userId) {
-  await sleep(5);
+  await nextMillisecond();
   await backend.call('user/token/expire', { userId, time: Date.now() });
-  await sleep(5);
+  await nextMillisecond();
 }
 
 describe('a token that is revoked or signed out', { concurrency: true }, () => {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { nextMillisecond } from '../support/time.js';
 import { until } from '../support/wait.js';
 import { start, succeeds } from './support/features.js';
 import { device, messages, newId, received, refused, say, texts, to } from './support/wire.js';
@@ -272,7 +272,7 @@ describe('the time in an id', { concurrency: true }, () => {
     await ann.ok(say(to('bo'), 'first'));
     await received(bo);
     await bo.ok({ t: 'read', id: newId(Date.now() + 86_400_000), upto: bo.cursor, ...to('ann') });
-    await sleep(5);
+    await nextMillisecond();
     const { id } = await ann.ok(say(to('bo'), 'second'));
     const { conversation } = await ann.ok({ t: 'conversation', ...to('bo') });
     assert.ok(conversation.peer_read < id, conversation.peer_read);

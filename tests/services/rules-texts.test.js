@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { settled } from '../support/admin.js';
 import { until } from '../support/wait.js';
 import { start, vendorClient } from './support/features.js';
 import { device, messages, received, refused, say, texts, to } from './support/wire.js';
@@ -136,8 +136,9 @@ describe('the rules for texts', { concurrency: true }, () => {
       for (const path of paths) await backend.call(`user/${path}`, { userId, minute: 1, time: Date.now() });
       resolve();
     }
-    // A refused request leaves no trace, so there is nothing to wait for.
-    await sleep(1_000);
+    // A refused request leaves no trace, but this one is checked after it.
+    await bo.ok({ t: 'room_set', target: 'live', key: 'marker', value: 'marker' });
+    await settled(node);
     assert.deepEqual((await bo.ok({ t: 'groups' })).groups, []);
     assert.doesNotMatch(JSON.stringify(await bo.ok({ t: 'room_info', target: 'live' })), /left/);
   });
@@ -158,7 +159,10 @@ describe('the rules for texts', { concurrency: true }, () => {
     };
     ann.send({ t: 'expand', r: 900, id, expansion: { a: 'value', b: 'value', c: 'value' }, ...to('bo') });
     await until(() => receiver.texts('before_send').includes('value'));
-    await sleep(500);
+
+    // This request is checked after the next value would have been.
+    receiver.answer = () => ({ pass: 1 });
+    await (await device(t, node, 'bo')).ok({ t: 'group_create', name: 'marker', users: [] });
     assert.equal(receiver.requests.filter(({ text }) => text === 'value').length, 1);
   });
 
@@ -192,7 +196,7 @@ describe('the rules for texts', { concurrency: true }, () => {
         () => writer.send({ t: 'group_set', r: ++count, name: `private ${count}`, ...discussion }),
         2,
       );
-      await sleep(20);
+      await until(() => writer.frames.some(({ r }) => r > 100), 'the renaming is under way');
       await backend.call('user/erase', { userId }).finally(() => clearInterval(timer));
     }
     assert.deepEqual(

@@ -13,8 +13,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { text } from '../../sdk/js/test/support/clients.js';
+import { job, settled } from '../support/admin.js';
 import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { postgres } from './support/postgres.js';
@@ -58,8 +58,9 @@ describe('the search index', { concurrency: 3 }, () => {
     await until(async () => !(await ann.searchMessages('the')).indexing, 'the index is built');
     assert.deepEqual(await ann.find('the'), ['the newest', 'the oldest']);
     const files = () => [node.machine.path('data/search'), ...node.parts()].map((path) => statSync(path).mtimeMs);
+    await settled(node.machine);
     const before = files();
-    await sleep(2500);
+    await job(node.machine, 'search_index').run();
     assert.deepEqual(files(), before, 'an idle node writes nothing');
     assert.equal(statSync(node.parts()[0]).mode & 0o077, 0);
     await node.machine.succeeds('backup', node.machine.path('backup'));

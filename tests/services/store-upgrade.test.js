@@ -44,6 +44,7 @@ test('an upgrade survives kills at any time', { skip }, async (t) => {
     cpSync(original, node.data, { recursive: true });
     for (const share of [round / ROUNDS, 1 - round / ROUNDS]) {
       node.spawn();
+      // The moment of the kill is the input.
       await sleep(1.2 * share * duration);
       await node.stop();
     }

@@ -8,6 +8,7 @@ import { binary } from '../support/node-process.js';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { environment, RealNode } from '../../sdk/js/test/support/real-node.js';
+import { job } from '../support/admin.js';
 import { until } from '../support/wait.js';
 import { marksBelow as marks } from './support/features.js';
 import { Users, levelReached } from './support/users.js';
@@ -150,11 +151,14 @@ test('expired messages leave the files by themselves', async () => {
   });
   await node.start();
   try {
+    const purge = job(node, 'purge');
+    await purge.hold();
     const ann = await users.connect(node, 'ann');
     await ann.send(text('MARK-expired.'));
     await ann.disconnect();
     assert.deepEqual(marks(node.directory), ['expired']);
-    await until(() => new Promise((resolve) => setTimeout(() => resolve(marks(node.directory).length === 0), 2000)));
+    await purge.release();
+    await until(() => marks(node.directory).length === 0);
     await node.kill();
     await node.start();
     await (await users.connect(node, 'ann')).send(text('the store opens'));

@@ -5,6 +5,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { settled } from '../support/admin.js';
 import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { postgres } from './support/postgres.js';
@@ -22,35 +23,35 @@ async function setUp(t, names, settings) {
   return { receiver, nodes: await group.start(3, webhooks, { 'sessions.drain_timeout': 20, ...(await settings?.()) }) };
 }
 
-/** Sends messages through each node until the result is called. It returns the acknowledged ids. */
-function load(t, nodes) {
-  const [ids, state] = [[], { running: true }];
-  t.after(() => (state.running = false));
-  const senders = nodes.flatMap((node) =>
-    [0, 1].map(async (sender) => {
-      for (let n = 0; state.running; n++) {
-        await node.publish(`${node.name}-${sender}`, `user${n % 5}`, `${n}`).then(
-          (id) => ids.push(id),
-          () => sleep(100),
-        );
-        await sleep(25);
-      }
-    }),
-  );
-  return async () => {
-    state.running = false;
-    await Promise.all(senders);
-    return ids;
-  };
-}
+/** The pause of each sender between two messages. */
+const PACE_MS = 25;
 
-/** Waits for more than `count` further events. The deadline applies to every 25, because the rate depends on the machine. */
-async function moreEvents({ accepted }, count) {
-  const goal = accepted.length + count;
-  while (accepted.length <= goal) {
-    const step = Math.min(accepted.length + 25, goal);
-    await until(() => accepted.length > step);
-  }
+/** Sends messages through each node. `more` waits until further ones are acknowledged. `stop` returns the ids of all that are. */
+function load(t, nodes) {
+  const ids = [];
+  let isRunning = true;
+  t.after(() => (isRunning = false));
+
+  const send = async (node, sender) => {
+    for (let n = 0; isRunning; n++) {
+      const id = await node.publish(`${node.name}-${sender}`, `user${n % 5}`, `${n}`).catch(() => undefined);
+      if (id) ids.push(id);
+      await sleep(PACE_MS);
+    }
+  };
+  const senders = nodes.flatMap((node) => [send(node, 0), send(node, 1)]);
+
+  return {
+    more(count) {
+      const goal = ids.length + count;
+      return until(() => ids.length >= goal, `${count} more messages`);
+    },
+    async stop() {
+      isRunning = false;
+      await Promise.all(senders);
+      return ids;
+    },
+  };
 }
 
 /** The ids of all messages that `load` has stored, acknowledged or not. */
@@ -79,32 +80,31 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
       const { receiver, nodes } = await setUp(t, ['messages'], settings);
       const [east, west, north] = nodes;
       const delivered = () => receiver.events('messages').map(({ msgUID }) => msgUID);
-      const hasAll = (ids) =>
-        sleep(100).then(() => new Set([...delivered(), ...ids]).size === new Set(delivered()).size);
+      const hasAll = (ids) => new Set([...delivered(), ...ids]).size === new Set(delivered()).size;
 
-      let stop = load(t, nodes);
-      await moreEvents(receiver, 200);
+      const first = load(t, nodes);
+      await first.more(100);
       await west.stop('SIGTERM');
       await west.start();
-      await moreEvents(receiver, 200);
-      const calm = await stop();
+      await first.more(100);
+      const calm = await first.stop();
       await until(() => hasAll(calm));
       assert.equal(new Set(delivered()).size, receiver.requests.length, 'no event is sent twice');
 
-      stop = load(t, nodes);
+      const second = load(t, nodes);
       receiver.answer = never;
-      await sleep(1500);
+      await second.more(60);
       await east.stop();
       receiver.answer = () => 500;
-      await sleep(1500);
+      await second.more(60);
       await north.stop();
       rmSync(north.data, { recursive: true });
       receiver.stop();
       await north.start();
-      await sleep(1000);
+      await second.more(40);
       receiver.answer = () => 200;
       await receiver.start();
-      const acknowledged = await stop();
+      const acknowledged = await second.stop();
       // East does not return, so another node has to send its events.
       await until(() => hasAll(acknowledged));
       const all = await stored(nodes, west);
@@ -137,8 +137,8 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     const updated = await west.command('app', 'update', KEY, '--file', file);
     assert.equal(updated.code, 0, updated.text);
     await until(async () => (await east.status()).webhooks);
+    await settled(...nodes);
     receiver.answer = () => 503;
-    await sleep(1500);
     await east.publish('ann', 'bo', 'waits');
     await east.stop();
     rmSync(east.data, { recursive: true });
@@ -181,13 +181,13 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
         statuses('cy') === '0' &&
         (await west.api('chatroom/user/exist', { chatroomId: 'live', userId: 'bo' })).isInChrm,
     );
-    await sleep(1500);
+    await settled(...nodes);
     await east.stop();
     await east.start();
     await until(() => statuses('cy') === '01');
     await north.stop();
     await until(() => statuses('bo') === '01' && receiver.events('rooms').length === 4);
-    await sleep(1500);
+    await settled(east, west);
     assert.deepEqual(['ann', 'bo', 'cy'].map(statuses), ['001', '01', '01']);
     assert.deepEqual(
       receiver.events('rooms').map(({ type, status, userIds }) => [type, status, ...userIds].join(' ')),
@@ -197,7 +197,7 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     // A node that only pauses still has its sessions afterwards.
     await oldClient(east, 'di');
     await until(() => statuses('di') === '0');
-    await sleep(1500);
+    await settled(east, west);
     east.process.kill('SIGSTOP');
     await until(() => statuses('di') === '01');
     east.process.kill('SIGCONT');

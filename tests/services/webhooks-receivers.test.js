@@ -39,6 +39,7 @@ describe('receivers', { concurrency: true }, () => {
 
   test('with a longer timeout, a slow receiver gets each event once', async (t) => {
     const { receiver, node } = await setUp(t, ['messages'], { timeout: 20 });
+    // Passing time is the input: the default timeout is 5 s.
     receiver.answer = (request) => (request.text === 'slow' ? sleep(5500) : undefined);
     for (const content of ['slow', 'next']) await node.publish('ann', 'bo', content);
     await until(() => receiver.texts().includes('next'));

@@ -10,6 +10,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Webhook } from 'standardwebhooks';
 import { text } from '../../sdk/js/test/support/clients.js';
+import { settled } from '../support/admin.js';
+import { isRecent } from '../support/time.js';
 import { until } from '../support/wait.js';
 import { RongClient } from './support/rong-client.js';
 import { Users, oldClient } from './support/users.js';
@@ -33,14 +35,8 @@ const outcome = (sent) =>
     (error) => `${error.code}: ${error.message}`,
   );
 
-/** Waits until the node has written nothing for longer than it delays a position. */
-function idle(node) {
-  return until(async () => {
-    const { items } = await node.status();
-    await sleep(2500);
-    return (await node.status()).items === items;
-  });
-}
+/** A node stores the position of a webhook this long after the previous one, at the latest. */
+const POSITION_MS = 2_500;
 
 describe('webhooks', { concurrency: 4 }, () => {
   test('all four have both signatures, which the server API refuses', async (t) => {
@@ -131,19 +127,26 @@ describe('webhooks', { concurrency: 4 }, () => {
       source: 'Websocket',
       busChannel: '',
     });
-    assert.ok(Math.abs(msgTimestamp - Date.now()) < 60_000);
+    assert.ok(isRecent(Number(msgTimestamp)));
     assert.match(by('PERSON').headers['webhook-id'], new RegExp(`^msg_${id}_[0-9a-f]{16}$`));
     assert.deepEqual(new URLSearchParams(by('GROUP').body).getAll('groupUserIds'), ['bo', 'cy']);
     assert.deepEqual([by('NOTIFY').event.source, by('NOTIFY').event.content], ['Server', 'no JSON']);
-    await idle(node);
+    await settled(node);
     assert.equal(receiver.requests.length, 3);
+
+    // Passing time is the input: a position is an item, and must not make a further position due.
+    await until(async () => {
+      const { items } = await node.status();
+      await sleep(POSITION_MS);
+      return (await node.status()).items === items;
+    }, 'the node writes nothing more');
   });
 
   test('a webhook starts when it is configured, and can omit the messages of the server API', async (t) => {
     const { receiver, node, connect } = await setUp(t, []);
     const ann = await connect('ann');
     const switchTo = async (webhooks) => {
-      await idle(node);
+      await settled(node);
       node.configure(webhooks);
       await until(async () => ((await node.status()).webhooks ?? []).length === Number('messages' in webhooks));
     };
@@ -161,7 +164,7 @@ describe('webhooks', { concurrency: 4 }, () => {
 
   test('events wait through an outage and a crash, and a shutdown repeats none', async (t) => {
     const { receiver, node } = await setUp(t, ['messages']);
-    await idle(node);
+    await settled(node);
     receiver.answer = () => 503;
     for (const n of numbers(20)) await node.publish('ann', 'bo', n);
     await until(async () =>
@@ -188,7 +191,8 @@ describe('webhooks', { concurrency: 4 }, () => {
 
   test('a shutdown waits for a slow answer, and records what has passed a backlog', async (t) => {
     const { receiver, node } = await setUp(t, ['messages'], {}, { 'sessions.drain_timeout': 20 });
-    receiver.answer = ({ text }) => sleep(text === 'quick' ? 0 : 3000);
+    // A slow receiver is the input.
+    receiver.answer = ({ text }) => (text === 'quick' ? 200 : sleep(3000));
     for (const n of numbers(5)) await node.publish('ann', 'bo', n);
     await node.publish('ann', 'cy', 'quick');
     await until(() => receiver.texts().includes('quick'));
@@ -267,7 +271,7 @@ describe('webhooks', { concurrency: 4 }, () => {
     receiver.answer = () => 500;
     const start = Date.now();
     await node.publish('ann', 'bo', 'unsent');
-    await until(async () => (await sleep(100), (await stored()) === 0));
+    await until(async () => (await stored()) === 0);
     assert.ok(Date.now() - start >= 12_000);
     assert.ok((await node.metric('hongyan_reader_gaps_total')) >= 1);
     assert.match(node.output, /retention deletes messages whose events were not sent/);
@@ -343,6 +347,7 @@ describe('webhooks', { concurrency: 4 }, () => {
       { pass: 1 },
       { pass: 2, replaceContent: '' },
     ];
+    // The delays are the input: the verdicts arrive out of order.
     receiver.answer = async ({ hook, text: n }) => (hook === 'messages' ? 200 : sleep((n * 37) % 60, verdicts[n % 4]));
     const sent = await Promise.all(numbers(200).map((n) => outcome(ann.send(text(n)))));
     assert.deepEqual(

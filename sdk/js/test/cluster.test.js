@@ -100,7 +100,7 @@ describe('with three nodes', { skip: !binary }, () => {
       }
     })();
     for (let round = 0; round < 12; round += 1) {
-      await device.visit(node(['eu', 'us', 'ap'][round % 3]), () => pause(60));
+      await device.visit(node(['eu', 'us', 'ap'][round % 3]), () => pause(60)); // the length of the visit is the input
     }
     sending = false;
     await flood;
@@ -201,10 +201,11 @@ describe('with three nodes', { skip: !binary }, () => {
       }
     };
     const floods = [flood(ann, bo), flood(bo, ann)];
+    const tenMore = (goal = sent.lee.length + 10) => until(() => sent.lee.length >= goal, 'ten more messages');
     for (const name of ['eu', 'us', 'ap']) {
-      await pause(300);
+      await tenMore();
       assert.equal(await node(name).drain(), 0, node(name).output);
-      await pause(300);
+      await tenMore();
       await node(name).start();
       await cluster.settled();
     }

@@ -19,7 +19,7 @@ class FakeLocks {
   }
 }
 
-const settled = () => new Promise((resolve) => setTimeout(resolve, 1));
+const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 for (const kind of ['Web Locks', 'leases']) {
   describe(`device names, locked with ${kind}`, () => {

@@ -117,7 +117,9 @@ for (const transport of ['ws', 'poll']) {
       await second.connect('token-ann');
       await until(() => first.state === 'closed');
       assert.equal(first.log.find(([name]) => name === 'kick')[1].code, 'replaced');
-      await new Promise((resolve) => setTimeout(resolve, 150));
+      server.service.deliver('bo', 'ann', { content: 'marker' });
+      await until(() => second.texts().length === 1);
+      assert.deepEqual(first.states(), ['connecting', 'connected', 'closed']);
       assert.equal(second.state, 'connected');
     });
 
@@ -342,7 +344,7 @@ describe('across page loads', () => {
     server.cut();
     await until(() => before.state !== 'connected');
     before.send(text('kept')).catch(() => {});
-    await new Promise((resolve) => setTimeout(resolve, 5));
+    await until(() => storage.getItem(`hongyan:unsent:${encodeURIComponent(new URL(server.url).host)}:ann:web-1`));
     const copy = memoryStorage(); // the stored values after the end of the page
     for (const key of ['cursor', 'unsent']) {
       const name = `hongyan:${key}:${encodeURIComponent(new URL(server.url).host)}:ann:web-1`;
@@ -451,9 +453,9 @@ test('over sockets that fail at random, no message is lost, repeated or out of o
       const answers = [];
       for (const content of expected) {
         answers.push(ann.send(text(content)));
-        if (random() < 0.3) await new Promise((resolve) => setTimeout(resolve, random() * 10));
+        if (random() < 0.3) await new Promise((resolve) => setTimeout(resolve, random() * 10)); // paces the load
       }
-      await new Promise((resolve) => setTimeout(resolve, 100));
+      await until(() => bo.texts().length > 0, 'a message passes in spite of the faults');
       faulty.fault = () => false;
       await Promise.all(answers);
       await until(() => bo.texts().length >= expected.length, 'bo has received all messages');

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { afterEach, describe, test } from 'node:test';
-import { until } from '../../../tests/support/wait.js';
+import { DEADLINE, until } from '../../../tests/support/wait.js';
 import { measure } from '../measure.js';
 import { memoryStorage } from '../storage.js';
 import { QUICK, client, text } from './support/clients.js';
@@ -34,33 +34,51 @@ async function cluster(distances) {
   return nodes;
 }
 
-const times = { listTimeout: 1000, measureTimeout: 400 };
+const times = { listTimeout: DEADLINE, measureTimeout: DEADLINE };
 const of = (base, { extra = [], ...more } = {}) => measure({ base, list: null, extra, secure: false }, { fetch, times: { ...times, ...more } });
 
+/**
+ * Measures with a simulated clock. `trips`: name → the duration of each round trip in ms; null: the request fails.
+ * Returns the measured round trips, and how long the measurement has taken.
+ */
+async function simulate(t, trips, measureTimeout) {
+  t.mock.timers.enable({ apis: ['setTimeout', 'Date'], now: 0 });
+  const fetch = (url, { signal }) => new Promise((resolve, reject) => {
+    const ms = trips[new URL(url).host].shift();
+    if (ms === null) return reject(new TypeError('unreachable'));
+    setTimeout(() => resolve({ ok: true }), ms);
+    signal.addEventListener('abort', () => reject(signal.reason));
+  });
+  const list = Object.keys(trips).map((name) => ({ name, url: `http://${name}` }));
+  let result;
+  measure({ base: list[0].url, list, extra: [], secure: false }, { fetch, clock: () => Date.now(), times: { measureTimeout } }).then((value) => (result = value));
+  await new Promise(setImmediate);
+  while (!result) {
+    t.mock.timers.tick(5);
+    await new Promise(setImmediate);
+  }
+  return { rtts: result.nodes.map(({ rtt }) => rtt), elapsed: Date.now() };
+}
+
 describe('measure', () => {
-  test('returns the shortest of three round trips, and measures all nodes at the same time', async () => {
-    const { a, b, c, d } = await cluster({ a: 300, b: 5, c: 300, d: 300 });
-    const start = Date.now();
-    const { nodes, unlisted } = await measure({ base: a.url, list: null, extra: [], secure: false }, { fetch, times: { listTimeout: 5000, measureTimeout: 10_000 } });
-    // One after the other, the round trips take 2.7 s; at the same time, 0.9 s.
-    assert.ok(Date.now() - start < 2500, 'the nodes are measured at the same time');
-    assert.equal(unlisted, false);
-    const [far, near] = nodes;
-    assert.ok(far.rtt >= 295 && near.rtt >= 4 && near.rtt < far.rtt, `${far.rtt} ${near.rtt}`);
-    assert.deepEqual([a, b, c, d].map(({ requests }) => requests.filter(({ path }) => path === '/v1/ping').length), [3, 3, 3, 3]);
+  test('returns the shortest of three round trips, and measures all nodes at the same time', async (t) => {
+    const trips = { a: [400, 200, 300], b: [5, 10, 15, 1], c: [300, 300, 250] };
+    assert.deepEqual(await simulate(t, trips, 10_000), { rtts: [200, 5, 250], elapsed: 900 });
+    assert.deepEqual(trips, { a: [], b: [1], c: [] });
   });
 
-  test('stops at the timeout and counts the completed round trips', async () => {
-    const { a, slow, dead, stopped } = await cluster({ a: 1, slow: 800, dead: 60_000, stopped: 1 });
+  test('stops at the timeout and counts the completed round trips', async (t) => {
+    const trips = { a: [5, 5, 5], slow: [900, 800, 700], dead: [60_000], stopped: [null] };
+    assert.deepEqual(await simulate(t, trips, 2000), { rtts: [5, 800, null, null], elapsed: 2000 });
+  });
+
+  test('loads the list, and pings each node over its socket', async () => {
+    const { a, b, stopped } = await cluster({ a: 30, b: 1, stopped: 1 });
     await stopped.stop();
-    const start = Date.now();
-    // The slow node has time for one round trip, but not for three.
-    const { nodes } = await of(a.url, { measureTimeout: 2000 });
-    assert.ok(Date.now() - start < 2500);
-    const rtt = (server) => nodes.find(({ url }) => url === server.url)?.rtt;
-    assert.ok(rtt(slow) >= 795);
-    assert.equal(rtt(dead), null);
-    assert.equal(nodes.find(({ name }) => name === 'stopped').rtt, null);
+    const { nodes, unlisted } = await of(a.url);
+    assert.equal(unlisted, false);
+    assert.deepEqual([nodes[0].rtt >= 25, nodes[1].rtt === null, nodes[2].rtt], [true, false, null]);
+    assert.deepEqual([a, b].map(({ requests }) => requests.filter(({ path }) => path === '/v1/ping').length), [3, 3]);
   });
 
   test('measures neither draining nodes nor a single node, but includes the extra nodes', async () => {
@@ -91,7 +109,7 @@ describe('measure', () => {
 });
 
 describe('node selection over sockets', () => {
-  const quick = { ...QUICK, measureDelay: 20, idleBeforeMove: 30, measureTimeout: 5000 };
+  const quick = { ...QUICK, measureDelay: 20, idleBeforeMove: 30, listTimeout: DEADLINE, measureTimeout: DEADLINE };
   const start = (server, options = {}) => {
     const one = client(server, { times: quick, ...options });
     open.push(one);
@@ -113,7 +131,7 @@ describe('node selection over sockets', () => {
       const sends = [];
       for (let i = 0; i < 40; i += 1) {
         sends.push(ann.send(text(`m${i}`)), bo.send(text(`n${i}`, 'ann')));
-        await new Promise((resolve) => setTimeout(resolve, 5));
+        await new Promise((resolve) => setTimeout(resolve, 5)); // paces the load
       }
       await until(() => ann.node.url === near.url);
       await Promise.all(sends);
@@ -139,18 +157,18 @@ describe('node selection over sockets', () => {
     const storage = memoryStorage();
     storage.setItem(`hongyan:nodes:${encodeURIComponent(home.url)}`, JSON.stringify({ url: near.url, at: Date.now(), measured: Date.now(), nodes: [] }));
     near.hangWs = true;
-    const ann = start(home, { storage });
-    const begin = Date.now();
-    await ann.connect('token-ann');
-    // With one node after the other, this would take 5 s, the timeout of a WebSocket.
-    assert.ok(Date.now() - begin < 4000, `${Date.now() - begin} ms`);
+    // With one node after the other, the client would wait for this timeout, which is after the test's deadline.
+    const ann = start(home, { storage, times: { ...quick, openTimeout: 2 * DEADLINE } });
+    await until(ann.connect('token-ann'), 'the connection');
     assert.equal(ann.node.url, home.url);
   });
 
   test('if the server has no list of nodes, the client requests it only once and logs nothing', async () => {
     const server = await FakeServer.start();
     servers.push(server);
-    const ann = start(server);
+    const requested = [];
+    const ann = start(server, { fetch: (url, options) => (requested.push(new URL(url).pathname), fetch(url, options)) });
+    let hasAsked = false;
     const logged = [];
     const console_ = { ...console };
     for (const name of ['log', 'warn', 'error', 'info']) console[name] = (...words) => logged.push(words);
@@ -159,11 +177,13 @@ describe('node selection over sockets', () => {
       await until(() => server.requests.some(({ path }) => path === '/v1/nodes'));
       server.cut();
       await until(() => ann.states().length === 5);
-      await new Promise((resolve) => setTimeout(resolve, 150));
+      // This client connects later, so its request would follow a second one of ann.
+      await start(server, { fetch: (url, options) => ((hasAsked ||= url.endsWith('/v1/nodes')), fetch(url, options)) }).connect('token-bo');
+      await until(() => hasAsked);
     } finally {
       Object.assign(console, console_);
     }
-    assert.equal(server.requests.filter(({ path }) => path === '/v1/nodes').length, 1);
+    assert.equal(requested.filter((path) => path === '/v1/nodes').length, 1);
     assert.equal(server.requests.filter(({ path }) => path === '/v1/ping').length, 0);
     assert.deepEqual(logged, []);
     assert.deepEqual(ann.states(), ['connecting', 'connected', 'waiting', 'connecting', 'connected']);

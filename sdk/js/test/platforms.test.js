@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
+import { isRecent } from '../../../tests/support/time.js';
 import { until } from '../../../tests/support/wait.js';
 import { QUICK, client, text } from './support/clients.js';
 import { FakePage, plain } from './support/page.js';
@@ -116,7 +117,7 @@ describe('on other platforms', { skip: !binary && 'TEST_HONGYAN is not set' }, (
         await until(() => texts().length > 0);
         assert.deepEqual(texts(), ['missed']);
         assert.deepEqual(visibility(phone), [false], 'the new session begins as visible');
-        assert.ok(Math.abs((await one.send(toUser('note'))).time - Date.now()) < 10_000);
+        assert.ok(isRecent((await one.send(toUser('note'))).time));
       });
 
       test('keeps its connection during a short time in the background', async (t) => {

@@ -2,11 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { setImmediate as nextTask, setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../../tests/support/wait.js';
 import { QUICK, client, text } from './support/clients.js';
 import { FakeServer } from './support/fake-server.js';
-
-const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /**
  * Connects a polling client through a proxy.
@@ -82,7 +81,8 @@ describe('a proxy', { concurrency: true }, () => {
         },
         { ...QUICK, pollWait: 1000 },
       );
-      await sleep(1200); // an empty response is in the cache
+      const isEmpty = (body) => JSON.parse(body).frames?.length === 0;
+      await until(() => [...cache.values()].some(isEmpty), 'an empty response is in the cache');
       await receives(scene, 'one', 'two', 'three');
       assert.deepEqual(scene.ann.states(), ['connecting', 'connected']);
       assert.ok(scene.requests.length < 30, `${scene.requests.length} requests`);
@@ -103,6 +103,7 @@ describe('a proxy', { concurrency: true }, () => {
       t,
       async ({ url }) => {
         if (!(url.searchParams.get('wait') > 2)) return null;
+        // The time after which the proxy gives up is the input.
         await sleep(2100);
         return new Response('Gateway Timeout', { status: 504 });
       },
@@ -166,7 +167,7 @@ describe('messages that are sent during a request', { concurrency: true }, () =>
     const sends = [];
     for (const content of ['first', ...texts]) {
       sends.push(ann.send(text(content)));
-      await sleep(1);
+      await nextTask();
       await until(() => bodies.length > 0);
     }
     open();

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { isRecent } from '../../../tests/support/time.js';
 import { until } from '../../../tests/support/wait.js';
 import { ulidTime } from '../ulid.js';
 import { text } from './support/clients.js';
@@ -26,7 +27,7 @@ describe('messages', () => {
       hasReceivedByOtherClient: false, isStatusMessage: false,
     });
     assert.match(messageId, /^1_\d+$/);
-    assert.ok(Math.abs(receivedTime - Date.now()) < 5000);
+    assert.ok(isRecent(receivedTime));
     page.window.message = message;
     assert.equal(page.run('message.content instanceof RongIMLib.TextMessage'), true);
   });

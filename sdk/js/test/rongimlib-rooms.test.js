@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isRecent } from '../../../tests/support/time.js';
 import { until } from '../../../tests/support/wait.js';
 import { text } from './support/clients.js';
 import { endRoom } from './support/fake-rooms.js';
@@ -77,7 +78,7 @@ test('getChatRoomInfo returns the number of members and some of them, in both or
   await join(bo);
   const info = async (count, order) => {
     const { ok: [{ userTotalNums, userInfos }] } = await ask(ann, 'getChatRoomInfo', 'live', count, order, '$cb');
-    assert.ok(userInfos.every(({ time }) => Math.abs(time - Date.now()) < 60_000));
+    assert.ok(userInfos.every(({ time }) => isRecent(time)));
     return [userTotalNums, [...userInfos].map(({ id }) => id)];
   };
   assert.deepEqual(await info(10, 1), [2, ['ann', 'bo']]);

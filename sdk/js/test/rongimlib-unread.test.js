@@ -91,7 +91,9 @@ test('setUnreadCount and clearUnreadCountByTimestamp change a count', async () =
   }
 });
 
-test('a long catch-up causes one reload, which corrects the counts', async () => {
+test('a long catch-up causes one reload, which corrects the counts', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'Date'], now: Date.now() });
+  t.mock.method(performance, 'now', () => Date.now());
   const { service } = rong.server;
   deliver('bo', 300);
   let [loads, isSlow] = [0, true];
@@ -103,12 +105,17 @@ test('a long catch-up causes one reload, which corrects the counts', async () =>
     return { t: 'ignored' };
   };
   const page = await connected('ann');
-  await new Promise((resolve) => setTimeout(resolve, 1200));
+  t.mock.timers.tick(1200);
+  // The answer to this request follows that to a reload.
+  await ask(page, 'getBlacklist', '$cb');
   assert.equal(loads, 1);
   service.conversation(service.user('ann'), 1, 'bo').read = 100; // without an event
   isSlow = false;
   for (const ack of acks) ack();
-  await until(() => page.run("RongIMClient.getInstance().getUnreadCount(1, 'bo')") === 200);
+  await until(() => {
+    t.mock.timers.tick(100);
+    return page.run("RongIMClient.getInstance().getUnreadCount(1, 'bo')") === 200;
+  });
   assert.equal(loads, 2);
 });
 

@@ -4,6 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
+import { isRecent } from '../../../tests/support/time.js';
 import { until } from '../../../tests/support/wait.js';
 import { client, text } from './support/clients.js';
 import { FakePage, plain } from './support/page.js';
@@ -117,7 +118,7 @@ describe('with a real node', { skip: !binary }, () => {
       const joined = await bo.joinRoom(target, { count: 5 });
       assert.deepEqual(joined.messages.map((m) => [m.id, m.mine, m.target, m.content.content]), [[sent.id, false, target, 'one']]);
       assert.deepEqual([joined.total, joined.attributes.map(({ key, value, by }) => [key, value, by])], [2, [['mic', annName, annName]]]);
-      assert.ok(Math.abs(joined.attributes[0].at - Date.now()) < 60_000);
+      assert.ok(isRecent(joined.attributes[0].at));
 
       await ann.send(hello('two'));
       await until(() => texts(bo).length === 1);

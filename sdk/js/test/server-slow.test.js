@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTask } from 'node:timers/promises';
 import { until } from '../../../tests/support/wait.js';
 import { client, text } from './support/clients.js';
 import { RealNode } from './support/real-node.js';
@@ -56,7 +56,7 @@ describe('on a slow line', { skip: !binary && 'TEST_HONGYAN is not set', concurr
     await until(() => batches.length === 1, 'the node has received the first message');
     for (const content of ['b', 'c']) {
       sends.push(send(content));
-      await sleep(1);
+      await nextTask();
     }
     loseResponse();
     await Promise.all(sends);

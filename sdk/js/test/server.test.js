@@ -4,6 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { isRecent } from '../../../tests/support/time.js';
 import { until } from '../../../tests/support/wait.js';
 import { client, text } from './support/clients.js';
 import { FakePage } from './support/page.js';
@@ -64,15 +65,16 @@ describe('with a real node', { skip: !binary }, () => {
   test('a request does not overtake the message in a poll', async () => {
     let delay = 0;
     const slow = async (url, options) => {
-      if (url.includes('/exchange')) await new Promise((resolve) => setTimeout(resolve, (delay = 100)));
+      if (url.includes('/exchange')) await new Promise((resolve) => setTimeout(resolve, (delay = 100))); // a slow line is the input
       return fetch(url, options);
     };
     const gus = await connected('gus', { transports: ['poll'], node: 'home', fetch: slow });
     for (let i = 0; delay === 0; i += 1) {
       assert.ok(i < 20, 'no poll has carried a message');
       await gus.send(text('before', 'hal'));
-      const sending = gus.send(text(String(i), 'hal'));
-      await new Promise((resolve) => setTimeout(resolve, 20));
+      let isSent = false;
+      const sending = gus.send(text(String(i), 'hal')).then(() => (isSent = true));
+      await until(() => delay > 0 || isSent);
       if (delay > 0) assert.equal((await gus.history(1, 'hal')).messages.at(-1).content.content, String(i));
       await sending;
     }
@@ -96,7 +98,7 @@ describe('with a real node', { skip: !binary }, () => {
       assert.equal(ann.user, annName);
       const sent = await ann.send(text('hi 鸿雁 😀', boName));
       assert.equal(sent.id.length, 26);
-      assert.ok(Math.abs(sent.time - Date.now()) < 60_000);
+      assert.ok(isRecent(sent.time));
       await until(() => bo.texts().length === 1 && phone.texts().length === 1);
       assert.deepEqual([bo.texts(), phone.texts(), ann.texts()], [['hi 鸿雁 😀'], ['hi 鸿雁 😀'], []]);
       const again = await ann.send(text('hi 鸿雁 😀', boName, { id: sent.cid }));
@@ -146,7 +148,7 @@ describe('with a real node', { skip: !binary }, () => {
           expected.push(`m${expected.length}`);
           sends.push(ann.send(text(expected.at(-1), bo.user)));
         }
-        await new Promise((resolve) => setTimeout(resolve, 15 * round));
+        await new Promise((resolve) => setTimeout(resolve, 15 * round)); // the moment of the kill is the input
         await node.kill();
         await node.start();
       }

@@ -139,6 +139,13 @@ class Subscription {
     return { ...payload, topic: headers.topic, key, received: at };
   }
 
+  /** Delays all answers until the returned function is called. */
+  hold() {
+    let release;
+    this.held = new Promise((resolve) => (release = resolve));
+    return release;
+  }
+
   /** Takes the oldest notification. */
   async next() {
     await until(() => this.requests.length > 0, 'a notification arrives');

@@ -64,7 +64,7 @@ export class S3 {
     const answers = () =>
       fetch(this.url).then(
         () => true,
-        () => new Promise((resolve) => setTimeout(resolve, 200)),
+        () => false,
       );
     await until(async () => this.process.exitCode !== null || (await answers()), 'SeaweedFS is up');
     assert.equal(this.process.exitCode, null, output);

@@ -147,13 +147,15 @@ class HookNode extends NodeProcess {
     return this.end(signal);
   }
 
-  /** Runs a command of the program for this node. */
+  /** Runs a command of the program for this node. The promise has the process as `child`. */
   command(...args) {
-    return new Promise((resolve) =>
-      execFile(this.program, [...this.#flags(), ...args], (error, out, err) =>
+    let child;
+    const result = new Promise((resolve) => {
+      child = execFile(this.program, [...this.#flags(), ...args], (error, out, err) =>
         resolve({ code: error?.code ?? 0, text: out + err }),
-      ),
-    );
+      );
+    });
+    return Object.assign(result, { child });
   }
 
   async token(userId) {
