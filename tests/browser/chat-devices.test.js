@@ -5,7 +5,7 @@ import { describe } from 'node:test';
 import { inspect, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 useChatPage();
 
@@ -123,10 +123,10 @@ describe('an open chat page', () => {
     await page.evaluate('document.hasFocus = () => false');
     await publish('hal', 'gus', 'RC:TxtMsg', { content: 'Are you there?' });
     const shown = () => page.evaluate('[...shown].map(({ title, body }) => `${title}: ${body}`).join()');
-    assert.equal(await until('a notification', shown), 'hal: Are you there?');
+    assert.equal(await until(shown, 'a notification'), 'hal: Are you there?');
     await page.evaluate('delete document.hasFocus; [...shown][0].onclick()');
     await gus.message('Are you there?').waitFor();
-    await until('the chat is read', async () => (await page.title()) === 'Hongyan' && !(await shown()));
+    await until(async () => (await page.title()) === 'Hongyan' && !(await shown()), 'the chat is read');
     await gus.leave();
   });
 

@@ -8,7 +8,7 @@ import { exif, jpegSegment, PLACE } from '../../web/test/support/photos.js';
 import { holds, inspect, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 useChatPage();
 
@@ -31,7 +31,7 @@ async function film() {
   for (let frame = 0; frame < 15; frame++) {
     context.fillStyle = `hsl(${frame * 20} 50% 50%)`;
     context.fillRect(0, 0, 320, 180);
-    await new Promise((done) => setTimeout(done, 100));
+    await new Promise((done) => setTimeout(done, 100)); // the length of a frame
   }
   recorder.stop();
   return btoa(String.fromCharCode(...new Uint8Array(await (await recorded).arrayBuffer())));
@@ -129,7 +129,7 @@ describe('files in the chat page', () => {
 
     await ann.page.locator('#options').click();
     await ann.page.getByRole('menuitem', { name: 'Photos and files' }).click();
-    await until('three pictures', async () => (await ann.page.locator('.gallery li').count()) === 3);
+    await until(async () => (await ann.page.locator('.gallery li').count()) === 3, 'three pictures');
     await inspect(ann, 'gallery-desk');
     await ann.page.getByRole('button', { name: 'Files', exact: true }).click();
     await ann.page.getByRole('dialog').getByRole('link', { name: report.name }).waitFor();

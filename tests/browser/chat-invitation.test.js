@@ -2,16 +2,17 @@
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, before } from 'node:test';
 import { callApi } from '../../sdk/js/test/support/real-node.js';
-import { Machine, nginx, root } from '../services/support/machine.js';
+import { Machine, root } from '../services/support/machine.js';
+import { needs } from '../support/needs.js';
 import { launch } from './support/browser.js';
 import { holds, inspect, storageAfterRestart } from './support/chat-page.js';
+import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 const APP = '[[apps]]\nkey = "test"\nsecret = "not-a-secret-but-a-test"\nprofile = { name = true, portrait = true }';
-const timeout = 90_000;
 
 before(async () => {
   Person.browser = await launch(['--ignore-certificate-errors']);
@@ -42,9 +43,9 @@ async function accept(link, device) {
 /** Presses a key until the element has the focus. */
 function reach(page, locator, key = 'Tab') {
   return until(
-    `the focus is on ${locator}`,
     async () =>
       (await locator.evaluate((el) => el === document.activeElement)) || void (await page.keyboard.press(key)),
+    `the focus is on ${locator}`,
   );
 }
 
@@ -53,9 +54,9 @@ async function choose(page, name) {
   await page.keyboard.press('Enter');
 }
 
-test(
+it(
   'an invitation survives a preview and a lost response, works once, and stays out of the access log',
-  { skip: !nginx && 'nginx is not installed', timeout },
+  { skip: needs('nginx') },
   async (t) => {
     const machine = await start(t, 'proxy.trusted = ["127.0.0.1"]');
     const port = await machine.nginx((site) =>
@@ -115,7 +116,7 @@ test(
   },
 );
 
-test('a login outlasts a disabled app and a ban, and the user can end it meanwhile', { timeout }, async (t) => {
+it('a login outlasts a disabled app and a ban, and the user can end it meanwhile', async (t) => {
   const machine = await start(t);
   const api = (path, fields) => callApi(machine.url, path, fields);
   const ann = await accept(await machine.succeeds('invite', '--user', 'ann', '--name', 'Ann'), PHONE);
@@ -135,7 +136,7 @@ test('a login outlasts a disabled app and a ban, and the user can end it meanwhi
   assert.doesNotMatch(await stored(), /secret/);
   await inspect(ann, 'refused-phone');
   await machine.succeeds('app', 'enable', 'test');
-  await ann.message('a secret message').waitFor({ timeout: 30_000 }); // without a click
+  await ann.message('a secret message').waitFor(); // without a click
   assert.equal(await page.inputValue('#input'), 'a draft');
 
   await page.goto('about:blank');
@@ -154,88 +155,84 @@ test('a login outlasts a disabled app and a ban, and the user can end it meanwhi
   await ann.leave();
 });
 
-test(
-  'with the keyboard alone: name and picture, reply, edit, react, forward, delete, log out',
-  { timeout },
-  async (t) => {
-    const machine = await start(t);
-    const bo = await accept(await machine.succeeds('invite', '--user', 'bo', '--name', 'Bo'), PHONE);
-    const ann = await accept(await machine.succeeds('invite', '--user', 'ann', '--name', 'Ann'));
-    const { page } = ann;
-    const { keyboard } = page;
-    const press = async (locator) => {
-      await reach(page, locator);
-      await keyboard.press('Enter');
-    };
-    await bo.begin('ann');
-    await bo.say('When do we meet?');
-
-    await press(page.locator('#settings'));
-    await choose(page, 'Name and picture');
-    await page.getByRole('dialog', { name: 'Name and picture' }).waitFor();
-    await keyboard.insertText('雁'.repeat(43));
+it('with the keyboard alone: name and picture, reply, edit, react, forward, delete, log out', async (t) => {
+  const machine = await start(t);
+  const bo = await accept(await machine.succeeds('invite', '--user', 'bo', '--name', 'Bo'), PHONE);
+  const ann = await accept(await machine.succeeds('invite', '--user', 'ann', '--name', 'Ann'));
+  const { page } = ann;
+  const { keyboard } = page;
+  const press = async (locator) => {
+    await reach(page, locator);
     await keyboard.press('Enter');
-    await page.getByText('The name is too long.').waitFor();
-    await keyboard.press('Control+A');
-    await keyboard.type('Ann Lee');
-    const [chooser] = await Promise.all([
-      page.waitForEvent('filechooser'),
-      press(page.getByRole('button', { name: 'Choose a picture' })),
-    ]);
-    await chooser.setFiles(join(root, 'docs/screenshot.png'));
-    await page.locator('dialog img').waitFor();
-    await inspect(ann, 'profile-desk');
-    await press(page.getByRole('button', { name: 'Save' }));
-    await page.locator('#me-name', { hasText: 'Ann Lee' }).waitFor();
-    await holds(page, "document.querySelector('#me-avatar img')?.naturalHeight === 320");
+  };
+  await bo.begin('ann');
+  await bo.say('When do we meet?');
 
-    const menu = async (text, action) => {
-      await reach(page, page.locator('#log'), 'Shift+Tab');
-      await reach(page, ann.message(text).last(), 'ArrowUp');
-      await keyboard.press('Enter');
-      await choose(page, action);
-    };
-    await press(ann.item('Bo').locator('.chat-open'));
-    await menu('When do', 'Reply');
-    await keyboard.type('At seven');
-    await page.reload();
-    await page.locator('#subject', { hasText: 'When do we meet?' }).waitFor();
-    await press(page.locator('#input'));
-    await ann.marked('At seven', 'Read');
-    await keyboard.press('ArrowUp');
-    await keyboard.type(' thirty');
+  await press(page.locator('#settings'));
+  await choose(page, 'Name and picture');
+  await page.getByRole('dialog', { name: 'Name and picture' }).waitFor();
+  await keyboard.insertText('雁'.repeat(43));
+  await keyboard.press('Enter');
+  await page.getByText('The name is too long.').waitFor();
+  await keyboard.press('Control+A');
+  await keyboard.type('Ann Lee');
+  const [chooser] = await Promise.all([
+    page.waitForEvent('filechooser'),
+    press(page.getByRole('button', { name: 'Choose a picture' })),
+  ]);
+  await chooser.setFiles(join(root, 'docs/screenshot.png'));
+  await page.locator('dialog img').waitFor();
+  await inspect(ann, 'profile-desk');
+  await press(page.getByRole('button', { name: 'Save' }));
+  await page.locator('#me-name', { hasText: 'Ann Lee' }).waitFor();
+  await holds(page, "document.querySelector('#me-avatar img')?.naturalHeight === 320");
+
+  const menu = async (text, action) => {
+    await reach(page, page.locator('#log'), 'Shift+Tab');
+    await reach(page, ann.message(text).last(), 'ArrowUp');
     await keyboard.press('Enter');
-    await bo.message('At seven thirty').locator('.quote').waitFor();
-    await menu('thirty', '👍');
-    await bo.page.getByRole('button', { name: '👍 1' }).waitFor();
-    await menu('thirty', 'Forward');
-    await press(page.getByRole('checkbox', { name: 'Bo' }));
-    await press(page.getByRole('button', { name: 'Send (1)' }));
-    await until('the copy', async () => (await bo.texts()).length === 3);
-    await menu('When do', 'Delete for me');
-    await press(page.getByRole('dialog').getByRole('button', { name: 'Delete' }));
-    await until('it is deleted', async () => (await ann.texts()).length === 2);
+    await choose(page, action);
+  };
+  await press(ann.item('Bo').locator('.chat-open'));
+  await menu('When do', 'Reply');
+  await keyboard.type('At seven');
+  await page.reload();
+  await page.locator('#subject', { hasText: 'When do we meet?' }).waitFor();
+  await press(page.locator('#input'));
+  await ann.marked('At seven', 'Read');
+  await keyboard.press('ArrowUp');
+  await keyboard.type(' thirty');
+  await keyboard.press('Enter');
+  await bo.message('At seven thirty').locator('.quote').waitFor();
+  await menu('thirty', '👍');
+  await bo.page.getByRole('button', { name: '👍 1' }).waitFor();
+  await menu('thirty', 'Forward');
+  await press(page.getByRole('checkbox', { name: 'Bo' }));
+  await press(page.getByRole('button', { name: 'Send (1)' }));
+  await until(async () => (await bo.texts()).length === 3, 'the copy');
+  await menu('When do', 'Delete for me');
+  await press(page.getByRole('dialog').getByRole('button', { name: 'Delete' }));
+  await until(async () => (await ann.texts()).length === 2, 'it is deleted');
 
-    // Others see the new name without a reload, and a swipe replies.
-    await bo.page.evaluate('{ const now = Date.now; Date.now = () => now() + 31_000; }');
-    await press(page.locator('#input'));
-    await keyboard.type('See you');
-    await keyboard.press('Enter');
-    await bo.page.locator('#peer-name', { hasText: 'Ann Lee' }).waitFor();
-    const { y } = await bo.message('See you').boundingBox();
-    const devtools = await bo.context.newCDPSession(bo.page);
-    for (const [type, x] of [['touchStart', 300], ['touchMove', 260], ['touchMove', 200], ['touchEnd']]) {
-      await devtools.send('Input.dispatchTouchEvent', { type, touchPoints: x ? [{ x, y: y + 15 }] : [] });
-    }
-    await bo.page.locator('#subject', { hasText: 'See you' }).waitFor();
-    await inspect(bo, 'swipe-phone');
-    await ann.message('See you').dblclick({ position: { x: 20, y: 10 } });
-    await page.locator('#subject', { hasText: 'See you' }).waitFor();
+  // Others see the new name without a reload, and a swipe replies.
+  await bo.page.evaluate('{ const now = Date.now; Date.now = () => now() + 31_000; }');
+  await press(page.locator('#input'));
+  await keyboard.type('See you');
+  await keyboard.press('Enter');
+  await bo.page.locator('#peer-name', { hasText: 'Ann Lee' }).waitFor();
+  const { y } = await bo.message('See you').boundingBox();
+  const devtools = await bo.context.newCDPSession(bo.page);
+  for (const [type, x] of [['touchStart', 300], ['touchMove', 260], ['touchMove', 200], ['touchEnd']]) {
+    await devtools.send('Input.dispatchTouchEvent', { type, touchPoints: x ? [{ x, y: y + 15 }] : [] });
+  }
+  await bo.page.locator('#subject', { hasText: 'See you' }).waitFor();
+  await inspect(bo, 'swipe-phone');
+  await ann.message('See you').dblclick({ position: { x: 20, y: 10 } });
+  await page.locator('#subject', { hasText: 'See you' }).waitFor();
 
-    await press(page.locator('#logout'));
-    await press(page.getByRole('dialog').getByRole('button', { name: 'Log out' }));
-    await page.getByLabel('Access token').waitFor();
-    assert.doesNotMatch(await page.evaluate('JSON.stringify([{ ...localStorage }, { ...sessionStorage }])'), /See you/);
-    for (const one of [ann, bo]) await one.leave();
-  },
-);
+  await press(page.locator('#logout'));
+  await press(page.getByRole('dialog').getByRole('button', { name: 'Log out' }));
+  await page.getByLabel('Access token').waitFor();
+  assert.doesNotMatch(await page.evaluate('JSON.stringify([{ ...localStorage }, { ...sessionStorage }])'), /See you/);
+  for (const one of [ann, bo]) await one.leave();
+});

@@ -9,7 +9,7 @@ import { launch } from './support/browser.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
 import { Server } from './support/server.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 let browser;
 let server;
@@ -88,7 +88,7 @@ describe('the chat page', () => {
     await more.scrollIntoViewIfNeeded();
     await cy.shot('long-text-phone');
     await more.click();
-    await until('the whole text', async () => (await cy.texts()).at(-1) === long);
+    await until(async () => (await cy.texts()).at(-1) === long, 'the whole text');
     await cy.leave();
   });
 });

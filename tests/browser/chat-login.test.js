@@ -5,7 +5,7 @@ import { describe } from 'node:test';
 import { inspect, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 useChatPage(['--dev-login=false']);
 
@@ -94,7 +94,7 @@ describe('the chat page with a token', () => {
     await Person.server.up();
     await cy.page.evaluate("dispatchEvent(new Event('online'))");
     await cy.marked('on my way', 'Sent');
-    await until('the recall is shown', async () => (await cy.texts()).join() === 'see you at eight,on my way');
+    await until(async () => (await cy.texts()).join() === 'see you at eight,on my way', 'the recall is shown');
     await cy.leave();
   });
 

@@ -6,7 +6,7 @@ import { client, text } from '../../sdk/js/test/support/clients.js';
 import { act, holds, inspect, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 useChatPage(['bytes', 'sends', 'frames'].flatMap((name) => ['--set', `limits.${name}_per_second=0`]));
 
@@ -39,8 +39,8 @@ describe('the chat page', () => {
     await bo.page.locator('#new').tap();
     await bo.page.getByRole('button', { name: 'My groups' }).tap();
     await until(
-      'both groups',
       async () => (await bo.page.locator('dialog .person-name').allTextContents()).join() === 'Choir,Sailing club',
+      'both groups',
     );
     await bo.page.keyboard.press('Escape');
     await bo.page.getByRole('searchbox').fill('cho');
@@ -54,7 +54,7 @@ describe('the chat page', () => {
     await inspect(bo, 'forward-phone');
     assert.equal(await bo.page.getByText('some members').count(), 0);
     await bo.page.getByRole('button', { name: 'Send (2)' }).tap();
-    await until('the copy', async () => (await ann.texts()).join() === 'Shall we meet at <b>eight</b>?,Yes,Yes');
+    await until(async () => (await ann.texts()).join() === 'Shall we meet at <b>eight</b>?,Yes,Yes', 'the copy');
     await bo.page.locator('#back').tap();
     await bo
       .item('Sailing club')
@@ -89,7 +89,7 @@ describe('the chat page', () => {
     await Person.server.api('sensitiveword/add', { word: 'tandem' });
     await una.page.locator('#input').fill('A tandem');
     await una.page.locator('#send').tap();
-    await until('the refused edit', async () => (await una.page.locator('#input').inputValue()) === 'A tandem');
+    await until(async () => (await una.page.locator('#input').inputValue()) === 'A tandem', 'the refused edit');
     await una.page.locator('#input').press('Escape');
     await una.page.locator('#send').tap();
     await act(una.message('Good idea').first(), 'Edit');
@@ -103,7 +103,7 @@ describe('the chat page', () => {
     assert.equal(await una.page.inputValue('#input'), 'Or a tandem');
     await una.say('Or a scooter');
     await una.say('Hello all');
-    await until('both have the last message', () => [vic, wes].every((one) => one.texts().includes('Hello all')));
+    await until(() => [vic, wes].every((one) => one.texts().includes('Hello all')), 'both have the last message');
     assert.deepEqual(vic.texts(), ['Good idea', 'A red one', 'Or a scooter', 'Hello all']);
     assert.deepEqual(wes.texts(), ['Hello all']);
     await una.leave();
@@ -171,10 +171,10 @@ describe('the chat page', () => {
     await hal.page.locator('.message:not(.unfinished)', { hasText: 'at nine' }).waitFor();
     await act(hal.message('at nine'), 'Delete for me');
     await hal.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).tap();
-    await until('the answer is deleted', async () => (await hal.texts()).join() === 'at eight');
+    await until(async () => (await hal.texts()).join() === 'at eight', 'the answer is deleted');
     await hal.page.locator('#back').tap();
     await hal.item('Gus').getByText('at eight').waitFor();
-    await until('the sender keeps it', async () => (await gus.texts()).join() === 'at eight,The tide turns at nine.');
+    await until(async () => (await gus.texts()).join() === 'at eight,The tide turns at nine.', 'the sender keeps it');
     for (const one of [gus, hal]) await one.leave();
   });
 
@@ -196,7 +196,7 @@ describe('the chat page', () => {
     await cy.open('di');
     await cy.page.locator('button.quote').click();
     const original = cy.page.locator('.message:focus');
-    await original.waitFor({ timeout: 60_000 });
+    await original.waitFor();
     assert.deepEqual([await original.locator('.text').textContent(), await inView(original)], ['5', true]);
 
     // Each step scrolls to the last row in the page. That row has to stay where it is, and the next ones have to follow it.
@@ -208,8 +208,9 @@ describe('the chat page', () => {
       });
       assert.ok(number > last);
       last = number;
-      const numbers = await until('further rows', async () =>
-        cy.texts().then((all) => Number(all.at(-1)) > number && all.map(Number)),
+      const numbers = await until(
+        async () => cy.texts().then((all) => Number(all.at(-1)) > number && all.map(Number)),
+        'further rows',
       );
       assert.deepEqual(
         numbers,
@@ -224,7 +225,7 @@ describe('the chat page', () => {
     }
     t.diagnostic(`${await elements()} elements`);
     await cy.page.locator('#pill').click();
-    await until('the newest message is in view', () => inView(cy.message('about this')));
+    await until(() => inView(cy.message('about this')), 'the newest message is in view');
     assert.ok((await elements()) < 5000);
     await cy.leave();
   });

@@ -7,7 +7,7 @@ import { holds, useChatPage } from './support/chat-page.js';
 import { deliverPush } from './support/deliver-push.js';
 import { it } from './support/it.js';
 import { DESK, Person } from './support/person.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 useChatPage(['--set', 'push.allow_hosts=127.0.0.1']);
 
@@ -63,7 +63,7 @@ describe('notifications of the chat page', () => {
     frames.length = 0;
     await page.goto(`${origin}/?hongyan_open=1:cy`);
     await page.locator('#peer-name', { hasText: 'cy' }).waitFor();
-    await until('the registration is renewed', () => frames.some((frame) => frame.includes('"push_register"')));
+    await until(() => frames.some((frame) => frame.includes('"push_register"')), 'the registration is renewed');
     assert.equal(await page.locator('#ask').isVisible(), false);
 
     await page.locator('#logout').click();

@@ -15,7 +15,7 @@ import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
 import { IdentityProvider } from './support/provider.js';
 import { binary } from './support/server.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 const cluster = new Cluster(binary, ['east', 'west']);
 cluster.settings = { HONGYAN_LOG: 'debug', HONGYAN_GROUPS_SAMPLE: 'false' };
@@ -29,7 +29,7 @@ before(async () => {
   Person.server = { origin: `http://chat.localhost:${east.port}` };
   provider = await IdentityProvider.start([`${Person.server.origin}/`, `${east.url}/`]);
   Person.browser = await launch();
-  await until('feature level 2', async () => (await (await fetch(`${east.admin}/status`)).json()).level >= 2);
+  await until(async () => (await (await fetch(`${east.admin}/status`)).json()).level >= 2, 'feature level 2');
 });
 
 after(async () => {
@@ -63,8 +63,8 @@ async function configure(changes = {}, profile = '{}') {
   const { failed, text } = await run('app', 'update', 'test', '--file', file);
   assert.ok(!failed, text);
   await until(
-    'the other node has the settings',
     async () => (await (await fetch(`${west.url}/v1/mode`)).json()).providers[0]?.label === oidc.label,
+    'the other node has the settings',
   );
 }
 
@@ -138,13 +138,13 @@ it('the page explains a refusal, a foreign callback and a provider that is down'
 
   await provider.down();
   try {
-    await until('the node notices', async () => (await begin()).code === 'provider_unreachable');
+    await until(async () => (await begin()).code === 'provider_unreachable', 'the node notices');
     await eve.page.locator('#login-providers button').tap();
     await error('无法连接认证服务');
   } finally {
     await provider.up();
   }
-  await until('the provider is back', async () => (await begin()).url);
+  await until(async () => (await begin()).url, 'the provider is back');
   await eve.context.close();
 });
 
@@ -231,6 +231,6 @@ it('check tries the provider, and no output has the secret', async () => {
     all += text;
   }
   assert.equal(await signIn('ann'), 'provider_failed');
-  await until('the log says why', () => east.output.includes('refuses oidc.client_id'));
+  await until(() => east.output.includes('refuses oidc.client_id'), 'the log says why');
   assert.ok(!(all + east.output + west.output).includes(provider.secret.slice(0, 36)));
 });

@@ -6,13 +6,13 @@ import { client, text } from '../../sdk/js/test/support/clients.js';
 import { holds, inspect, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 useChatPage(['bytes', 'sends', 'frames'].flatMap((name) => ['--set', `limits.${name}_per_second=0`]));
 
 const hits = (person, within = '#list') => person.page.locator(`${within} .hit-text`).allTextContents();
 const shows = (person, within, expected) =>
-  until(`the results ${expected}`, async () => (await hits(person, within)).join('|') === expected);
+  until(async () => (await hits(person, within)).join('|') === expected, `the results ${expected}`);
 
 /** A user who sends with the SDK. */
 async function sender(context, userId, name) {
@@ -50,15 +50,15 @@ describe('the search of the chat page', () => {
     // A new message does not appear below the old ones, and scrolling leaves none out.
     await bo.send(text('just now', 'ann'));
     await ann.page.locator('#pill.counted').waitFor();
-    await until('newer messages', async () => {
+    await until(async () => {
       await ann.page.locator('#log').evaluate((log) => (log.scrollTop = log.scrollHeight));
       return (await ann.texts()).includes('line 300');
-    });
+    }, 'newer messages');
     const shown = await ann.texts();
     const order = sent.toSorted((a, b) => (a.id < b.id ? -1 : 1)).map((m) => m.content.content);
     assert.deepEqual(shown, order.slice(order.indexOf(shown[0])).slice(0, shown.length));
     await ann.say('back again');
-    await until('the newest messages', async () => (await ann.texts()).slice(-2).join() === 'just now,back again');
+    await until(async () => (await ann.texts()).slice(-2).join() === 'just now,back again', 'the newest messages');
 
     await bo.recall(sent[50]);
     await shows(ann, '#list', '');

@@ -7,7 +7,7 @@ import { exif, jpegSegment, PLACE } from '../../web/test/support/photos.js';
 import { act, holds, inspect, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 useChatPage();
 
@@ -21,8 +21,8 @@ async function connect(t, user, name = user) {
 /** Waits for the message of a conversation that follows the known ones. */
 const nth = (reader, kind, target, n) =>
   until(
-    `message ${n}`,
     async () => (await reader.history(kind, target, { limit: 100 })).messages.filter((m) => !m.type.endsWith('Ntf'))[n],
+    `message ${n}`,
   );
 
 const ANSWER = `## Plan
@@ -163,7 +163,7 @@ describe('texts in the chat page', () => {
     await page.locator('#input').fill('look @jose');
     await page.locator('#mentions li', { hasText: 'José' }).click();
     await page.keyboard.press('Enter');
-    await until('the mention has moved', async () => String(await mentioned(1)) === 'u3');
+    await until(async () => String(await mentioned(1)) === 'u3', 'the mention has moved');
     assert.deepEqual(
       await Promise.all([second, jose].map(async (one) => 'mention' in (await one.conversation(2, target)))),
       [false, true],

@@ -6,10 +6,11 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe } from 'node:test';
 import { launch } from './support/browser.js';
+import { withStoppedClock } from './support/clock.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
 import { Server } from './support/server.js';
-import { sleep, until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 /** @type {import('playwright-core').Browser} */
 let browser;
@@ -28,6 +29,15 @@ after(async () => {
 });
 
 afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
+
+/** Logs a user in whose page has a fake clock. @param {string} name */
+async function loginWithClock(name) {
+  const person = await Person.arrive(name, DESK);
+  await person.page.clock.install();
+  await person.page.reload();
+  await person.enter();
+  return person;
+}
 
 describe('the chat page', () => {
   it('lets users log in by name on a desktop and on a phone', async () => {
@@ -71,7 +81,7 @@ describe('the chat page', () => {
     await ann.say('It starts at eight.');
 
     const badge = bo.item('Cleo').locator('.badge');
-    await until('two unread messages', async () => (await badge.textContent())?.startsWith('2'));
+    await until(async () => (await badge.textContent())?.startsWith('2'), 'two unread messages');
     assert.equal(await bo.page.title(), '(2) Hongyan');
     await bo.shot('unread-phone');
     await bo.fits();
@@ -86,7 +96,7 @@ describe('the chat page', () => {
     await ann.shot('typing-desk');
     await bo.page.locator('#send').tap();
     await ann.message('Yes!').waitFor();
-    await until('typing ends', async () => !(await ann.page.textContent('#peer-status'))?.includes('typing'));
+    await until(async () => !(await ann.page.textContent('#peer-status'))?.includes('typing'), 'typing ends');
     assert.equal(await ann.page.textContent('#peer-status'), 'online');
     await bo.say('I bring the boat 🚣 and 三明治, see https://example.com/harbour?tonight=1 for the way there.\n\nA second line, then.');
     await ann.message('三明治').locator('a').waitFor();
@@ -99,10 +109,10 @@ describe('the chat page', () => {
     await bo.page.locator('#back').tap();
     await bo.item('Cleo').waitFor();
     await ann.say('One more thing');
-    await until('one unread message', async () => (await badge.textContent())?.startsWith('1'));
+    await until(async () => (await badge.textContent())?.startsWith('1'), 'one unread message');
     await bo.page.locator('#logout').tap();
     await bo.page.getByLabel('Your name').waitFor();
-    await until('offline', async () => (await ann.page.textContent('#peer-status')) === 'offline');
+    await until(async () => (await ann.page.textContent('#peer-status')) === 'offline', 'offline');
     await ann.leave();
     await bo.leave();
   });
@@ -118,7 +128,7 @@ describe('the chat page', () => {
     await search.fill('drawer');
     assert.deepEqual(await names(), ['Tom Tailor']);
     await search.press('Escape');
-    await until('both chats', async () => (await names()).length === 2);
+    await until(async () => (await names()).length === 2, 'both chats');
     await bo.page.getByRole('searchbox', { name: 'Search' }).fill('sue');
     await bo.page.locator('.chat-open', { hasText: 'Sue' }).first().click();
     await bo.message('drawer').waitFor();
@@ -145,7 +155,7 @@ describe('the chat page', () => {
     assert.equal(await bo.page.locator('.divider').count(), 0, 'the user has read everything');
     await bo.page.locator('#back').tap();
     await ann.say('three');
-    await until('an unread message', async () => (await bo.item('Uma').locator('.badge').count()) === 1);
+    await until(async () => (await bo.item('Uma').locator('.badge').count()) === 1, 'an unread message');
     await bo.open('Uma');
     await bo.page.locator('.divider + .message', { hasText: 'three' }).waitFor();
     await ann.leave();
@@ -153,11 +163,13 @@ describe('the chat page', () => {
   });
 
   it('reports at once that the network is gone', async () => {
-    const ann = await Person.login('Will');
+    const ann = await loginWithClock('Will');
     await ann.begin('xena');
-    await ann.context.setOffline(true);
-    // The next ping of the SDK would notice it after 25 seconds at the earliest.
-    await ann.page.locator('#banner', { hasText: 'No connection' }).waitFor({ timeout: 10_000 });
+    // Without timers, the SDK sends no ping that would notice it.
+    await withStoppedClock(ann.page, async () => {
+      await ann.context.setOffline(true);
+      await ann.page.locator('#banner', { hasText: 'No connection' }).waitFor();
+    });
     await ann.context.setOffline(false);
     await ann.page.locator('#banner').waitFor({ state: 'hidden' });
     await ann.leave();
@@ -222,9 +234,9 @@ describe('the chat page', () => {
   it('loads pictures of other hosts only after a click', async () => {
     const ann = await Person.login('Yara');
     const picture = await drawn(ann.page);
-    let requests = 0;
+    const requests = [];
     await ann.context.route('https://pictures.example/**', (route) => {
-      requests++;
+      requests.push(new URL(route.request().url()).pathname);
       return route.fulfill({ contentType: 'image/png', body: picture });
     });
     const publish = (/** @type {string} */ objectName, /** @type {object} */ content) => server.api('message/private/publish',
@@ -233,14 +245,17 @@ describe('the chat page', () => {
     await publish('RC:ImgTextMsg', { title: 'Cats', content: 'All of them', imageUri: 'https://pictures.example/cats.png', url: 'https://example.com/' });
     await ann.open('zoe');
     const load = ann.page.getByRole('button', { name: 'Show photo' });
-    await until('both messages', async () => (await load.count()) === 2);
+    await until(async () => (await load.count()) === 2, 'both messages');
     await ann.shot('remote-picture-desk');
-    await sleep(350); // a request would arrive now
-    assert.equal(requests, 0);
+    // A picture of the messages would be requested before this later one.
+    await ann.page.locator('#log').evaluate((log) => new Promise((onload) => {
+      log.append(Object.assign(new Image(), { loading: 'lazy', src: 'https://pictures.example/marker.png', onload }));
+    }).then(({ target }) => target.remove()));
+    assert.deepEqual(requests, ['/marker.png']);
     await load.first().click();
     await ann.page.locator('.photo img').waitFor();
-    await until('the picture is displayed', () => ann.page.locator('.photo img').evaluate((img) => /** @type {HTMLImageElement} */ (img).naturalWidth > 0));
-    assert.equal(requests, 1);
+    await until(() => ann.page.locator('.photo img').evaluate((img) => /** @type {HTMLImageElement} */ (img).naturalWidth > 0), 'the picture is displayed');
+    assert.deepEqual(requests, ['/marker.png', '/cat.gif']);
     await ann.shot('loaded-picture-desk');
     await ann.leave();
   });
@@ -258,7 +273,7 @@ describe('the chat page', () => {
     await ann.say('written meanwhile');
     await bo.say('here too');
     await ann.marked('meanwhile', 'Sending');
-    await until('the online status is hidden', async () => (await ann.page.textContent('#peer-status')) === '');
+    await until(async () => (await ann.page.textContent('#peer-status')) === '', 'the online status is hidden');
     assert.equal(await ann.page.locator('.dot:visible').count(), 0);
     await ann.shot('offline-desk');
     await bo.shot('offline-phone');
@@ -307,7 +322,7 @@ describe('the chat page', () => {
       await server.api('message/private/publish', { fromUserId: 'lea', toUserId: 'kai', objectName: 'RC:TxtMsg', isIncludeSender: '1', content: JSON.stringify({ content: `line ${i}` }) });
     }
     const badge = ann.item('Lea').locator('.badge');
-    await until('90 unread messages', async () => (await badge.textContent())?.startsWith('90'));
+    await until(async () => (await badge.textContent())?.startsWith('90'), '90 unread messages');
     await ann.open('Lea');
     await ann.shot('long-desk');
     // The page shows the first unread message. The button scrolls to the newest one.
@@ -315,33 +330,38 @@ describe('the chat page', () => {
     await ann.page.locator('.message').last().getByText('line 90', { exact: true }).waitFor();
     await bo.open('Kai');
     await bo.page.locator('.message').last().getByText('line 90', { exact: true }).waitFor();
-    await until('the first line', async () => {
+    await until(async () => {
       await bo.page.locator('#log').evaluate((log) => log.scrollTo(0, 0));
-      await sleep(100);
       return (await bo.texts())[0] === 'line 1';
-    });
+    }, 'the first line');
     assert.deepEqual(await bo.texts(), Array.from({ length: 90 }, (_, i) => `line ${i + 1}`));
-    await until('read to the end', async () => (await badge.count()) === 0);
+    await until(async () => (await badge.count()) === 0, 'read to the end');
     await ann.leave();
     await bo.leave();
   });
 
   it('opens a chat whose row changes during the click', async () => {
-    const ann = await Person.login('Pressing');
+    const ann = await loginWithClock('Pressing');
     const write = (content) => server.api('message/private/publish', { fromUserId: 'writer', toUserId: 'pressing', objectName: 'RC:TxtMsg', content: JSON.stringify({ content }) });
+    // The message arrives during the press, and the page gets the time to draw it.
+    const writeDuringPress = (content, press, release) => withStoppedClock(ann.page, async () => {
+      await press();
+      await write(content);
+      await until(async () => {
+        await ann.page.clock.runFor(10);
+        return ann.page.locator('#announce', { hasText: content }).count();
+      }, 'the message is announced');
+      await ann.page.clock.runFor(200);
+      await release();
+    });
+    await server.token('writer');
     await write('before');
     await ann.item('writer').hover();
-    await ann.page.mouse.down();
-    await write('meanwhile');
-    await sleep(200);
-    await ann.page.mouse.up();
+    await writeDuringPress('meanwhile', () => ann.page.mouse.down(), () => ann.page.mouse.up());
     await ann.message('meanwhile').waitFor();
     await ann.begin('nobody');
     await ann.item('writer').locator('.chat-open').focus();
-    await ann.page.keyboard.down(' ');
-    await write('again');
-    await sleep(200);
-    await ann.page.keyboard.up(' ');
+    await writeDuringPress('again', () => ann.page.keyboard.down(' '), () => ann.page.keyboard.up(' '));
     await ann.message('again').waitFor();
     await ann.leave();
   });
@@ -358,11 +378,11 @@ describe('the chat page', () => {
     await ann.page.bringToFront();
 
     // Start a chat by name.
-    await until('the new chat button has the focus', async () => {
+    await until(async () => {
       if ((await focus()) === 'new') return true;
       await keyboard.press('Tab');
       return false;
-    });
+    }, 'the new chat button has the focus');
     await keyboard.press('Enter');
     await ann.page.getByRole('dialog', { name: 'New chat' }).locator('.person').first().waitFor();
     assert.equal(await ann.page.evaluate(() => document.activeElement?.getAttribute('aria-label')), 'Name or user ID');
@@ -374,7 +394,7 @@ describe('the chat page', () => {
     await ann.page.getByRole('dialog', { name: 'New chat' }).locator('.person').first().waitFor();
     await keyboard.type('ned');
     await keyboard.press('Enter');
-    await until('the field has the focus', async () => (await focus()) === 'input');
+    await until(async () => (await focus()) === 'input', 'the field has the focus');
     await keyboard.type('no mouse');
     await keyboard.press('Shift+Enter');
     await keyboard.type('was harmed');
@@ -399,11 +419,11 @@ describe('the chat page', () => {
     await ann.page.locator('#input').fill('');
 
     // Recall a message.
-    await until('the messages have the focus', async () => {
+    await until(async () => {
       if ((await focus()) === 'log') return true;
       await keyboard.press('Shift+Tab');
       return false;
-    });
+    }, 'the messages have the focus');
     await ann.shot('focus-desk');
     await keyboard.press('ArrowUp');
     await keyboard.press('ArrowUp');
@@ -414,11 +434,11 @@ describe('the chat page', () => {
     await keyboard.press('Enter');
     await ann.page.locator('.line', { hasText: 'You recalled a message' }).waitFor();
     await keyboard.press('Escape');
-    await until('Escape moves the focus to the input field', async () => (await focus()) === 'input');
+    await until(async () => (await focus()) === 'input', 'Escape moves the focus to the input field');
     await keyboard.press('Escape');
-    await until('a second Escape moves it to the list', async () => String(await focus()).includes('chat-open'));
+    await until(async () => String(await focus()).includes('chat-open'), 'a second Escape moves it to the list');
     await keyboard.press('Enter');
-    await until('Enter opens the chat', async () => (await focus()) === 'input');
+    await until(async () => (await focus()) === 'input', 'Enter opens the chat');
     await ann.leave();
     await bo.leave();
   });

@@ -291,7 +291,7 @@ describe('the console', () => {
   it('a region fails and returns', async () => {
     demo.type('cut us');
     await admin.open('Overview');
-    await admin.sees('Nodes that work: 2 of 3.', 40_000);
+    await admin.sees('Nodes that work: 2 of 3.');
     await admin.sees('A node cannot be reached: us-1');
     assert.match(await admin.page.locator('.map-node.bad').textContent(), /us-1.*Unreachable/);
 
@@ -306,7 +306,7 @@ describe('the console', () => {
     await admin.sees('A node cannot be reached');
     demo.type('join us');
     await admin.inspect('console-overview');
-    await admin.sees('All nodes work.', 40_000);
+    await admin.sees('All nodes work.');
     await admin.leave();
   });
 });

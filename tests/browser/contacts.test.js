@@ -18,7 +18,7 @@ import {
 } from './support/contacts.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 useChatPage();
 
@@ -175,7 +175,7 @@ describe('contacts on the chat page', () => {
     await befriend('fay', 'gus');
     await refused.getByText('You are friends now').waitFor();
     await press(refused, 'Try again');
-    await until('the message arrives', () => gus.texts().includes('Are you there?'));
+    await until(() => gus.texts().includes('Are you there?'), 'the message arrives');
     await fay.leave();
   });
 });

@@ -9,7 +9,7 @@ import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
 import { Server } from './support/server.js';
 import { Visitor } from './support/site.js';
-import { sleep, until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 useChatPage();
 
@@ -136,7 +136,7 @@ describe('the element', () => {
     await cy.joinRoom('lobby');
     await di.run((chat) => chat.removeAttribute('room'));
     await di.item('Cy').waitFor();
-    await until('the user has left the room', async () => (await cy.roomInfo('lobby')).total === 1);
+    await until(async () => (await cy.roomInfo('lobby')).total === 1, 'the user has left the room');
     await di.leave();
   });
 
@@ -170,7 +170,7 @@ describe('the element', () => {
     await visitor.event('unread', { total: 1 });
     assert.equal((await ed.conversation(1, 'flo')).unread, 1);
     await visitor.run((chat) => chat.open({ with: 'flo' }));
-    await until('the message is read', async () => (await ed.conversation(1, 'flo')).unread === 0);
+    await until(async () => (await ed.conversation(1, 'flo')).unread === 0, 'the message is read');
     await page.keyboard.press('Escape'); // to the list
     await page.keyboard.press('Escape');
     await visitor.event('toggle', { expanded: false });
@@ -219,6 +219,7 @@ describe('the element', () => {
     await page.keyboard.press('Enter');
     await second.locator('.message.theirs', { hasText: 'for Ida' }).waitFor();
     await first.locator('#input').fill('a draft of Hal');
+    await page.clock.install();
     await page.reload();
     await first.locator('.message.mine').waitFor();
     await second.locator('.message.theirs').waitFor();
@@ -249,10 +250,10 @@ describe('the element', () => {
     });
     await visitor.run((chat) => chat.remove());
     await until(
-      'only Ida is online',
       async () => String(await Promise.all(['hal', 'ida', 'jo'].map(isOnline))) === 'false,true,false',
+      'only Ida is online',
     );
-    await sleep(PATIENCE + 100);
+    await page.clock.runFor(PATIENCE + 100);
     assert.equal(await page.evaluate('intervals'), 0, 'no timer keeps the element in memory');
     await visitor.leave();
   });
@@ -294,7 +295,7 @@ describe('the element', () => {
         );
       }, words);
     await page.locator('.divider + .message', { hasText: 'early 0.' }).waitFor();
-    await until('the first unread message is in view', () => isInView('early 0.'));
+    await until(() => isInView('early 0.'), 'the first unread message is in view');
     assert.deepEqual(await quin.run((chat) => [chat.unread, chat.offsetWidth === chat.parentElement.offsetWidth]), [
       40,
       true,
@@ -306,7 +307,7 @@ describe('the element', () => {
     await write('late');
     await quin.event('unread', { total: 40 });
     await quin.run((chat) => (chat.parentElement.style.opacity = 1));
-    await until('the first new message is in view', () => isInView('late 0.'));
+    await until(() => isInView('late 0.'), 'the first new message is in view');
     assert.equal(await quin.run((chat) => chat.unread), 40);
 
     await page.locator('#pill').click();
@@ -315,7 +316,7 @@ describe('the element', () => {
     await write('last');
     await quin.event('unread', { total: 40 });
     await quin.run((chat) => chat.open());
-    await until('the floating chat opens there, too', () => isInView('last 0.'));
+    await until(() => isInView('last 0.'), 'the floating chat opens there, too');
 
     await quin.run((chat) => chat.setAttribute('with', ''));
     await quin.event('error', { code: 'no_conversation' });
@@ -347,8 +348,8 @@ describe('the element', () => {
     await lu.page.locator('#input').fill('kept');
     await fetch(`${Person.server.origin}/v1/sign-out`, { method: 'POST', body: JSON.stringify({ token: issued[0] }) });
     await until(
-      'the token is renewed',
       async () => issued.length === 2 && (await lu.run((chat) => chat.state)) === 'connected',
+      'the token is renewed',
     );
     await lu.page.locator('#input').press('Enter');
     await lu.marked('kept', 'Sent');

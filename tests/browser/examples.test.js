@@ -10,15 +10,15 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { client, text, until } from '../../sdk/js/test/support/clients.js';
+import { client, text } from '../../sdk/js/test/support/clients.js';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
+import { until } from '../support/wait.js';
 import { launch } from './support/browser.js';
 import { binary } from './support/server.js';
 
 const root = join(import.meta.dirname, '../..');
 const folder = await mkdtemp(join(tmpdir(), 'hongyan-examples-'));
 const node = new RealNode(binary);
-const LONG = 60_000;
 let browser;
 
 async function run(directory, command, ...list) {
@@ -94,12 +94,12 @@ for (const name of ['react', 'vue']) {
       await page.locator(`[name=${field}]`).fill(value);
     await page.click('button');
     const lines = () => page.$$eval('li', (items) => items.map((item) => item.textContent));
-    await until(async () => (await lines()).length === 1, 'history is shown', LONG);
+    await until(async () => (await lines()).length === 1, 'history is shown');
     await page.locator('[name=text]').fill('<b>hello</b>');
     await page.click('button');
-    await until(() => peer.texts().includes('<b>hello</b>'), 'the message arrives', LONG);
+    await until(() => peer.texts().includes('<b>hello</b>'), 'the message arrives');
     await peer.send(text('answer', name));
-    await until(async () => (await lines()).length >= 3, 'the answer is shown', LONG);
+    await until(async () => (await lines()).length >= 3, 'the answer is shown');
     assert.deepEqual(await lines(), [`${name}-peer: earlier`, `${name}: <b>hello</b>`, `${name}-peer: answer`]);
 
     await page.goto(`${page.url()}element.html`);
@@ -112,7 +112,7 @@ for (const name of ['react', 'vue']) {
     await page.locator('#emoji').click(); // a part that is loaded on first use
     await page.locator('.emoji button', { hasText: '😎' }).click();
     await page.locator('#send').click();
-    await until(() => peer.texts().includes('😎'), 'the element sends', LONG);
+    await until(() => peer.texts().includes('😎'), 'the element sends');
   });
 }
 
@@ -218,7 +218,7 @@ test('the bot answers once, although it is killed and loses its state', async (t
   const ann = await connect(t, 'ann');
   const questions = [];
   const ask = () => ann.send(text(`${questions.push(0)}`, 'bot'));
-  const answered = () => until(() => ann.texts().length >= questions.length, 'all questions are answered', LONG);
+  const answered = () => until(() => ann.texts().length >= questions.length, 'all questions are answered');
   for (const losesState of [false, false, true, false]) {
     await ask();
     start();

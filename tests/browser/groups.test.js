@@ -8,7 +8,7 @@ import { launch } from './support/browser.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
 import { Server } from './support/server.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 /** @type {import('playwright-core').Browser} */
 let browser;
@@ -110,13 +110,13 @@ describe('groups on the chat page', () => {
     assert.equal(await ann.page.inputValue('#input'), 'Well sung, @Emil ');
     await ann.page.keyboard.press('Enter');
     await bo.item('Choir').getByText('You were mentioned').waitFor({ state: 'attached' });
-    await until('one unread message', async () => (await cy.item('Choir').locator('.badge').count()) === 1);
+    await until(async () => (await cy.item('Choir').locator('.badge').count()) === 1, 'one unread message');
     assert.equal(await cy.item('Choir').getByText('You were mentioned').count(), 0);
     await bo.shot('mentioned-phone');
     await bo.open('Choir');
     await bo.page.locator('.mention-me', { hasText: '@Emil' }).waitFor();
     await bo.page.locator('#back').tap();
-    await until('the mark is gone', async () => (await bo.item('Choir').locator('.badge').count()) === 0);
+    await until(async () => (await bo.item('Choir').locator('.badge').count()) === 0, 'the mark is gone');
     for (const one of [ann, bo, cy]) await one.leave();
   });
 
@@ -157,11 +157,11 @@ describe('groups on the chat page', () => {
     await bo.page.locator('#back').tap();
     await bo.item('News').getByText('notifications muted').waitFor({ state: 'attached' });
     await ann.say('Hello');
-    await until('an unread message in the other group', async () => (await bo.item('Later').locator('.badge').count()) === 1);
+    await until(async () => (await bo.item('Later').locator('.badge').count()) === 1, 'an unread message in the other group');
     assert.deepEqual(await bo.page.locator('.chat-name').allTextContents(), ['News', 'Later']);
     await ann.open('News');
     await ann.say('Hello');
-    await until('an unread message', async () => (await bo.item('News').locator('.badge').count()) === 1);
+    await until(async () => (await bo.item('News').locator('.badge').count()) === 1, 'an unread message');
     assert.equal(await bo.page.title(), '(1) Hongyan', 'muted chats do not count');
     await bo.shot('muted-phone');
     await bo.page.reload();

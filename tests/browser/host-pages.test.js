@@ -10,7 +10,7 @@ import { publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
 import { Visitor } from './support/site.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 useChatPage();
 
@@ -55,14 +55,15 @@ describe('in a host page, the element', () => {
     const log = page.locator('#log');
     const top = () => log.evaluate((element) => element.scrollTop);
     await log.hover();
-    await until('the chat shows its end', () =>
-      log.evaluate((of) => of.scrollHeight - of.scrollTop - of.clientHeight < 2),
+    await until(
+      () => log.evaluate((of) => of.scrollHeight - of.scrollTop - of.clientHeight < 2),
+      'the chat shows its end',
     );
     // The browser finds the target of a wheel in the frame that it has painted.
     await page.screenshot();
     const before = await top();
     await page.mouse.wheel(0, -200);
-    await until('the chat scrolls', async () => (await top()) < before - 100);
+    await until(async () => (await top()) < before - 100, 'the chat scrolls');
   });
 
   it('has the title of a chatroom, and warns of a chat with nobody', async (t) => {
@@ -92,7 +93,7 @@ describe('in a host page, the element', () => {
       () => Object.assign(document.createElement('canvas'), { width: 40, height: 480 }).toDataURL().split(',')[1],
     );
     await publish('bo', 'ed', 'RC:ImgMsg', { content });
-    await until('a wide preview', async () => (await page.locator('.photo img').boundingBox())?.width === 170);
+    await until(async () => (await page.locator('.photo img').boundingBox())?.width === 170, 'a wide preview');
     await page.locator('#file').setInputFiles({
       name: 'IMG_1.MOV',
       mimeType: 'application/octet-stream',

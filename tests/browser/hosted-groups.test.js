@@ -21,7 +21,7 @@ import {
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
 import { Visitor } from './support/site.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 useChatPage(['--set', 'files.reserve=16']);
 
@@ -135,7 +135,7 @@ describe('hosted groups on the chat page', () => {
     await dialog(dora, 'Permissions').getByLabel('Invited people').selectOption('Have to accept first');
     await dora.shot('permissions-desk');
     await press(dialog(dora, 'Permissions'), 'Save');
-    await until('the permissions', async () => (await emil.hosted.get(target)).permissions.consent);
+    await until(async () => (await emil.hosted.get(target)).permissions.consent, 'the permissions');
 
     assert.deepEqual(await emil.hosted.invite(target, ['fay']), { fay: 'approval' });
     await dora.page.locator('#tab-contacts .badge').waitFor();
@@ -192,7 +192,7 @@ describe('hosted groups on the chat page', () => {
 
     await press(dialog(hank, 'Link to join'), 'Replace');
     await agree(hank);
-    await until('another link', async () => (await field.inputValue()) !== link);
+    await until(async () => (await field.inputValue()) !== link, 'another link');
     for (let layers = 0; layers < 2; layers++) await hank.page.keyboard.press('Escape');
     await hank.page.locator('#tab-contacts').click();
     await press(hank.page.locator('#book'), 'Requests');

@@ -4,10 +4,11 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, before } from 'node:test';
 import { promisify } from 'node:util';
 import { Backend } from '../services/support/backend.js';
 import { Machine, binary } from '../services/support/machine.js';
+import { it } from './support/it.js';
 import { SDKS, VendorSite } from './support/vendor.js';
 
 const [PRIVATE, GROUP] = [1, 3];
@@ -55,83 +56,75 @@ for (const [file, sdks] of [
   ['docs/moving-data.md', SDKS],
   ['docs/zh-CN/moving-data.md', SDKS.slice(0, 1)],
 ]) {
-  test(
-    `${file}: an application moves, and its users connect with their old tokens`,
-    { timeout: 180_000 },
-    async (t) => {
-      const node = await Machine.create(t);
-      const [old] = await Promise.all([oldService(t, node.directory), node.start()]);
-      const guide = readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8')
-        .replaceAll('my-app', 'test')
-        .replaceAll('OLD_KEY', OLD_KEY)
-        .replace(/--from https\S+/, `--from ${old.url}`)
-        .replace('THE_OLD_TOKEN_OF_ANN', old.tokens.ann)
-        .replace('THE_OLD_TOKEN_OF_BO', old.tokens.bo);
-      for (const [, name, table] of guide.matchAll(/`(\w+\.csv)`.\s+```csv\n(.*?)```/gs))
-        node.write(name, table.replace(/^ +/gm, ''));
-      node.write('old-secret', `${OLD_SECRET}\n`);
-      // The log of the second node has its times in UTC.
-      const env = {
-        PATH: `${dirname(binary)}:${process.env.PATH}`,
-        HONGYAN_CONFIG: 'hongyan.toml',
-        HONGYAN_API_TIMEZONE: '0',
-      };
-      const commands = [...guide.matchAll(/```sh\n(.*?)```/gs)]
-        .map(([, lines]) => lines)
-        .join('')
-        .replaceAll('conversations.csv', '--rate 1000 $&');
-      const { stdout } = await promisify(execFile)('sh', ['-ec', commands], { cwd: node.directory, env });
-      assert.deepEqual(stdout.match(/\d+ (imported|already there|the same)/g), [
-        '2 imported',
-        '2 imported',
-        '3 imported',
-        '1 imported',
-        '3 already there',
-        ...['2 the same', '2 the same', '3 the same'],
-        ...['0 imported', '2 already there', '0 imported', '2 already there'],
+  it(`${file}: an application moves, and its users connect with their old tokens`, async (t) => {
+    const node = await Machine.create(t);
+    const [old] = await Promise.all([oldService(t, node.directory), node.start()]);
+    const guide = readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8')
+      .replaceAll('my-app', 'test')
+      .replaceAll('OLD_KEY', OLD_KEY)
+      .replace(/--from https\S+/, `--from ${old.url}`)
+      .replace('THE_OLD_TOKEN_OF_ANN', old.tokens.ann)
+      .replace('THE_OLD_TOKEN_OF_BO', old.tokens.bo);
+    for (const [, name, table] of guide.matchAll(/`(\w+\.csv)`.\s+```csv\n(.*?)```/gs))
+      node.write(name, table.replace(/^ +/gm, ''));
+    node.write('old-secret', `${OLD_SECRET}\n`);
+    // The log of the second node has its times in UTC.
+    const env = {
+      PATH: `${dirname(binary)}:${process.env.PATH}`,
+      HONGYAN_CONFIG: 'hongyan.toml',
+      HONGYAN_API_TIMEZONE: '0',
+    };
+    const commands = [...guide.matchAll(/```sh\n(.*?)```/gs)]
+      .map(([, lines]) => lines)
+      .join('')
+      .replaceAll('conversations.csv', '--rate 1000 $&');
+    const { stdout } = await promisify(execFile)('sh', ['-ec', commands], { cwd: node.directory, env });
+    assert.deepEqual(stdout.match(/\d+ (imported|already there|the same)/g), [
+      '2 imported',
+      '2 imported',
+      '3 imported',
+      '1 imported',
+      '3 already there',
+      ...['2 the same', '2 the same', '3 the same'],
+      ...['0 imported', '2 already there', '0 imported', '2 already there'],
+    ]);
+
+    for (const sdk of sdks) {
+      const bo = await site.open(sdk, node.url);
+      assert.equal(await bo.call('connect', old.tokens.bo), 'bo', sdk.name);
+      assert.deepEqual(contents(await bo.call('history', PRIVATE, 'ann', 0, 20, 0)), ['one', 'two', 'three'], sdk.name);
+      assert.deepEqual(contents(await bo.call('history', GROUP, 'club', 0, 20, 0)), ['welcome'], sdk.name);
+      const listed = (await bo.call('conversations')).map(({ targetId, unreadMessageCount }) => [
+        targetId,
+        unreadMessageCount,
       ]);
-
-      for (const sdk of sdks) {
-        const bo = await site.open(sdk, node.url);
-        assert.equal(await bo.call('connect', old.tokens.bo), 'bo', sdk.name);
-        assert.deepEqual(
-          contents(await bo.call('history', PRIVATE, 'ann', 0, 20, 0)),
-          ['one', 'two', 'three'],
-          sdk.name,
-        );
-        assert.deepEqual(contents(await bo.call('history', GROUP, 'club', 0, 20, 0)), ['welcome'], sdk.name);
-        const listed = (await bo.call('conversations')).map(({ targetId, unreadMessageCount }) => [
-          targetId,
-          unreadMessageCount,
-        ]);
-        assert.deepEqual(
-          [listed, await bo.texts(), bo.errors],
+      assert.deepEqual(
+        [listed, await bo.texts(), bo.errors],
+        [
           [
-            [
-              ['ann', 0],
-              ['club', 0],
-            ],
-            [],
-            [],
+            ['ann', 0],
+            ['club', 0],
           ],
-          sdk.name,
-        );
-        await bo.close();
-      }
-
-      const bo = await site.open(SDKS[0], node.url);
-      await bo.call('connect', old.tokens.bo);
-      const [one, two] = old.sent.map(({ messageUID, sentTime }) => ({
-        kind: PRIVATE,
-        target: 'ann',
-        id: messageUID,
-        time: Number(sentTime),
-      }));
-      await bo.call('recall', two);
-      await bo.call('deleteMessage', { ...one, messageUId: one.id, sentTime: one.time, messageDirection: 2 });
-      await bo.call('send', PRIVATE, 'ann', 'RC:TxtMsg', { content: 'four' });
-      assert.deepEqual(contents(await bo.call('history', PRIVATE, 'ann', 0, 20, 0)), ['RC:RcCmd', 'three', 'four']);
+          [],
+          [],
+        ],
+        sdk.name,
+      );
       await bo.close();
-    },
-  );
+    }
+
+    const bo = await site.open(SDKS[0], node.url);
+    await bo.call('connect', old.tokens.bo);
+    const [one, two] = old.sent.map(({ messageUID, sentTime }) => ({
+      kind: PRIVATE,
+      target: 'ann',
+      id: messageUID,
+      time: Number(sentTime),
+    }));
+    await bo.call('recall', two);
+    await bo.call('deleteMessage', { ...one, messageUId: one.id, sentTime: one.time, messageDirection: 2 });
+    await bo.call('send', PRIVATE, 'ann', 'RC:TxtMsg', { content: 'four' });
+    assert.deepEqual(contents(await bo.call('history', PRIVATE, 'ann', 0, 20, 0)), ['RC:RcCmd', 'three', 'four']);
+    await bo.close();
+  });
 }

@@ -1,9 +1,11 @@
 /** The chat page and both SDKs over HTTPS: behind the shipped nginx site and its variants, and directly with HTTP/2. */
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
-import { Machine, nginx } from '../services/support/machine.js';
+import { after, before } from 'node:test';
+import { Machine } from '../services/support/machine.js';
+import { needs } from '../support/needs.js';
 import { launch } from './support/browser.js';
+import { it } from './support/it.js';
 import { Person } from './support/person.js';
 
 const subPath = (site) =>
@@ -66,7 +68,7 @@ for (const [name, path, change, transport] of [
     'polling',
   ],
 ]) {
-  test(`behind nginx: ${name}`, { skip: !nginx && 'nginx is not installed', timeout: 90_000 }, async (t) => {
+  it(`behind nginx: ${name}`, { skip: needs('nginx') }, async (t) => {
     const machine = await Machine.create(t);
     machine.configure('origins = ["https://other.example"]\nproxy.trusted = ["127.0.0.1"]');
     await machine.start();
@@ -77,7 +79,7 @@ for (const [name, path, change, transport] of [
   });
 }
 
-test('without a proxy, the page loads over HTTP/2 and uses a WebSocket', { timeout: 90_000 }, async (t) => {
+it('without a proxy, the page loads over HTTP/2 and uses a WebSocket', async (t) => {
   const machine = await Machine.create(t);
   machine.certificate('own');
   machine.configure('tls = { certificate = "own.pem", key = "own.key" }');

@@ -12,7 +12,7 @@ import { promisify } from 'node:util';
 import { client, text as textMessage } from '../../sdk/js/test/support/clients.js';
 import { launch } from './support/browser.js';
 import { Server, binary, freePort } from './support/server.js';
-import { until } from './support/wait.js';
+import { DEADLINE, until } from '../support/wait.js';
 
 const run = promisify(execFile);
 const read = (/** @type {string} */ file) => readFile(new URL(`../../${file}`, import.meta.url), 'utf8');
@@ -41,7 +41,7 @@ async function example(tutorial, language, marker, file, command) {
   assert.ok(block, `the tutorial has no ${language} example with ${marker}`);
   await writeFile(join(folder, file), code(block));
   const env = { PATH: process.env.PATH, HY_KEY: server.key, HY_SECRET: server.secret };
-  const { stdout } = await run(command, [join(folder, file)], { env, timeout: 20_000 });
+  const { stdout } = await run(command, [join(folder, file)], { env, timeout: DEADLINE });
   return stdout.trim();
 }
 
@@ -64,7 +64,7 @@ for (const page of ['docs/tutorial.md', 'docs/zh-CN/tutorial.md']) {
   test(`${page}: the commands get a token, and create pages that send messages and show only texts`, async (t) => {
     const commands = blocks(tutorial).filter((text) => text.startsWith('```sh')).map(code).join('\n');
     const env = { PATH, HONGYAN_APPS: `${server.key}:${server.secret}` };
-    const { stdout } = await run('bash', ['-ec', commands], { cwd: folder, env, timeout: 20_000 });
+    const { stdout } = await run('bash', ['-ec', commands], { cwd: folder, env, timeout: DEADLINE });
     assert.match(stdout, /^\{"code":200,"userId":"ann","token":"[\w-]{60,}"\}\n$/);
 
     const bo = client({ url: server.origin });
@@ -76,11 +76,11 @@ for (const page of ['docs/tutorial.md', 'docs/zh-CN/tutorial.md']) {
       const tab = await browser.newPage();
       await tab.goto(pathToFileURL(join(folder, file)).href);
       const text = () => tab.evaluate(() => document.body.innerText);
-      await until(`${file} sends a message`, async () => (await text()).includes('Sent to bo'));
+      await until(async () => (await text()).includes('Sent to bo'), `${file} sends a message`);
       const answer = `for ${file} of ${page}`;
       await bo.send({ kind: 1, target: 'ann', type: 'RC:TypSts', content: { typingContentType: 'RC:TxtMsg' } });
       await bo.send(textMessage(answer, 'ann'));
-      await until(`${file} shows the answer`, async () => (await text()).includes(`bo: ${answer}`));
+      await until(async () => (await text()).includes(`bo: ${answer}`), `${file} shows the answer`);
       assert.doesNotMatch(await text(), /undefined/, file);
       await tab.close();
     }
@@ -98,7 +98,7 @@ test('the PHP page of the tutorial is the example, has under 20 lines, and shows
   const browser = await launch();
   t.after(() => browser.close());
   const tab = await browser.newPage();
-  await until('PHP responds', () => tab.goto(`http://${address}/`).catch(() => null));
+  await until(() => tab.goto(`http://${address}/`).catch(() => null), 'PHP responds');
   await server.api('message/private/publish', { fromUserId: 'di', toUserId: 'ann', objectName: 'RC:TxtMsg', content: '{"content":"into the PHP page"}' });
   await tab.locator('.chat-item', { hasText: 'into the PHP page' }).waitFor();
 });
@@ -108,14 +108,14 @@ test('the examples of the npm package send a message and read the history', asyn
   const sdk = new URL('../../sdk/js/hongyan.js', import.meta.url);
   const script = examples.replace("from 'hongyan'", `from '${sdk}'`).replace('https://im.example.com', server.origin);
   await writeFile(join(folder, 'package.mjs'), `const token = '${await server.token('cy')}';\n${script}`);
-  const { stdout } = await run(process.execPath, [join(folder, 'package.mjs')], { env: {}, timeout: 20_000 });
+  const { stdout } = await run(process.execPath, [join(folder, 'package.mjs')], { env: {}, timeout: DEADLINE });
   assert.equal(stdout, 'bo 0 1\n');
 });
 
 test('the commands for several regions create the certificates', async () => {
   const block = blocks(await read('docs/manual-cluster.md')).find((text) => text.startsWith('```sh') && text.includes('certs init'));
   assert.ok(block, 'the tutorial has no example for certificates');
-  await run('sh', ['-ec', code(block)], { cwd: folder, env: { PATH }, timeout: 20_000 });
+  await run('sh', ['-ec', code(block)], { cwd: folder, env: { PATH }, timeout: DEADLINE });
   const nodes = ['ap-1', 'ca', 'eu-1', 'us-1'];
   const files = nodes.flatMap((node) => [`${node}.key`, `${node}.pem`]);
   assert.deepEqual((await readdir(join(folder, 'certs'))).sort(), files.sort());

@@ -18,7 +18,7 @@ import { build } from 'vite';
 import { collectErrors, launch } from './support/browser.js';
 import { it } from './support/it.js';
 import { Server } from './support/server.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 const run = promisify(execFile);
 const here = import.meta.dirname;
@@ -102,11 +102,11 @@ async function open(name, user, token, group) {
   await page.goto(
     `http://127.0.0.1:${site.address().port}/${path}.html?${new URLSearchParams({ appkey: server.key, token, group })}`,
   );
-  const shows = (selector, text) =>
-    until(`${name} shows ${text}`, async () => {
-      assert.deepEqual(errors, []);
-      return (await page.locator(selector).allTextContents()).includes(text);
-    });
+  const shows = async (selector, text) => {
+    const isShown = async () => (await page.locator(selector).allTextContents()).includes(text);
+    await until(async () => errors.length > 0 || isShown(), `${name} shows ${text}`);
+    assert.deepEqual(errors, []);
+  };
   await shows('#user', user);
   const say = async (text) => {
     await page.fill('input', text);

@@ -5,11 +5,12 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe } from 'node:test';
+import { TIMING } from '../../sdk/js/timing.js';
 import { CONNECTION_ERRORS, collectErrors, launch } from './support/browser.js';
 import { Host } from './support/host.js';
 import { it } from './support/it.js';
 import { Server } from './support/server.js';
-import { sleep, until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 /** @type {import('playwright-core').Browser} */
 let browser;
@@ -29,6 +30,25 @@ after(async () => {
   await host?.stop();
   await server?.remove();
 });
+
+/** Runs in the page: counts its WebSockets and the requests that begin a polling session. */
+function countConnections() {
+  const { fetch, WebSocket } = window;
+  window.connections = 0;
+  window.WebSocket = new Proxy(WebSocket, { construct: (_, values) => ++window.connections && new WebSocket(...values) });
+  window.fetch = (url, options) => {
+    if (String(url).endsWith('/v1/poll')) window.connections += 1;
+    return fetch(url, options);
+  };
+}
+
+/** A browser for `staysAway`. */
+async function contextWithClock() {
+  const context = await browser.newContext();
+  await context.clock.install();
+  await context.addInitScript(countConnections);
+  return context;
+}
 
 /** A user with an open page. */
 class Visitor {
@@ -70,10 +90,10 @@ class Visitor {
 
   /** Waits for the `n`-th event of this kind. @param {string} what @param {number} [n] from 1 @returns {Promise<any>} */
   async sees(what, n = 1) {
-    const found = await until(`${this.id} sees ${what} ${n}`, async () => {
+    const found = await until(async () => {
       const list = await this.all(what);
       return list.length >= n && list;
-    }).catch(async (late) => assert.fail(`${late.message}; ${JSON.stringify(await this.events())}; ${this.faults}`));
+    }, `${this.id} sees ${what} ${n}`).catch(async (late) => assert.fail(`${late.message}; ${JSON.stringify(await this.events())}; ${this.faults}`));
     return found[n - 1];
   }
 
@@ -100,6 +120,14 @@ class Visitor {
       }),
       /** @type {[string, any[]]} */ ([method, args]),
     );
+  }
+
+  /** Lets the longest delay of a retry pass, and checks that the page does not connect again. */
+  async staysAway() {
+    const connections = await this.page.evaluate('connections');
+    assert.ok(connections > 0);
+    await this.page.clock.runFor(TIMING.maxRetryDelay);
+    assert.equal(await this.page.evaluate('connections'), connections);
   }
 
   async leave() {
@@ -149,9 +177,9 @@ for (const polling of [false, true]) {
     it('reports an invalid token once and does not reconnect', async () => {
       const token = await server.token(ann);
       for (const forged of [`${token.slice(0, -4)}AAAA`, 'nonsense', '']) {
-        const a = await Visitor.open(ann, { polling, token: forged });
+        const a = await Visitor.open(ann, { polling, token: forged, context: await contextWithClock() });
         await a.sees('token incorrect');
-        await sleep(300);
+        await a.staysAway();
         const events = (await a.events()).map((event) => event.what);
         assert.deepEqual(events.filter((what) => what !== 'status'), ['token incorrect']);
         assert.notEqual((await a.all('status')).at(-1), 0);
@@ -166,7 +194,7 @@ for (const polling of [false, true]) {
       const b = await Visitor.connect(hal, { polling });
       await server.kill();
       for (const visitor of [a, b]) {
-        await until(`${visitor.id} is offline`, async () => (await visitor.all('status')).some((status) => status !== 0 && status !== 1));
+        await until(async () => (await visitor.all('status')).some((status) => status !== 0 && status !== 1), `${visitor.id} is offline`);
       }
       for (const word of ['one', 'two', 'three']) await a.press(hal, 'send', word);
       await server.up();
@@ -193,8 +221,8 @@ for (const polling of [false, true]) {
       const d2 = await Visitor.open(d, { polling, context });
       const text = await d2.sees('text');
       assert.deepEqual([text.text, text.offline], ['while you were out', true]);
-      await sleep(300);
-      assert.equal((await d2.all('text')).length, 1);
+      await a.press(d, 'send', 'marker');
+      assert.equal((await d2.sees('text', 2)).text, 'marker', 'the message arrives once');
       await a.leave();
       await d2.leave();
     });
@@ -205,7 +233,7 @@ for (const polling of [false, true]) {
       for (const word of ['1', '2', '3', '4', '5']) await a.press(f, 'send', word);
       await a.sees('sent', 5);
       const b = await Visitor.connect(f, { polling });
-      await until('unread', async () => (await b.call('getUnreadCount', 1, e, 'CALLBACK')).ok?.[0] === 5);
+      await until(async () => (await b.call('getUnreadCount', 1, e, 'CALLBACK')).ok?.[0] === 5, 'unread');
       assert.deepEqual((await b.call('getTotalUnreadCount', 'CALLBACK')).ok, [5]);
 
       const { ok: [newest, more] } = await b.call('getRemoteHistoryMessages', 1, e, null, 3, 'CALLBACK');
@@ -258,17 +286,16 @@ describe('several 2.x pages', () => {
   });
 
   it('get status 6 when another session of the same device replaces theirs', async () => {
-    const context = await browser.newContext();
-    const a = await Visitor.open('ida', { context });
+    const a = await Visitor.open('ida', { context: await contextWithClock() });
     await a.sees('connected');
     const device = await a.page.evaluate(() => sessionStorage.getItem('hongyan:device'));
     const hello = JSON.stringify({ t: 'hello', v: 1, token: await server.token('ida'), device });
     const other = await fetch(`${server.origin}/v1/poll`, { method: 'POST', body: hello });
     assert.equal(other.status, 200);
     const { sid } = await other.json();
-    await until('kicked', async () => (await a.all('status')).at(-1) === 6);
+    await until(async () => (await a.all('status')).at(-1) === 6, 'kicked');
     assert.equal(await a.page.textContent('#status'), 'kicked');
-    await sleep(1500);
+    await a.staysAway();
     assert.equal((await a.all('status')).at(-1), 6, 'it does not replace the other session in turn');
     const deleted = await fetch(`${server.origin}/v1/poll/${sid}`, { method: 'DELETE' });
     assert.ok(deleted.ok, `the other session has ended: ${deleted.status}`);

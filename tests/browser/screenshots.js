@@ -6,12 +6,12 @@
  */
 
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { client } from '../../sdk/js/test/support/clients.js';
 import { launch } from './support/browser.js';
 import { Admin, Demo } from './support/console.js';
 import { Person } from './support/person.js';
 import { Server } from './support/server.js';
-import { sleep } from './support/wait.js';
 
 const SCENES = [
   {

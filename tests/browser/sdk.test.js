@@ -10,7 +10,7 @@ import { Host } from './support/host.js';
 import { it } from './support/it.js';
 import { Middlebox } from './support/middlebox.js';
 import { Server } from './support/server.js';
-import { sleep, until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 /** @type {import('playwright-core').Browser} */
 let browser;
@@ -49,7 +49,7 @@ const welcome = (page) => page.evaluate('connected');
 const texts = (page) => page.evaluate('seen.messages.map((m) => m.content.content)');
 
 /**
- * Sends a text every `pause` ms. `window.outcome` is set when each send has succeeded or failed.
+ * Sends a text every `pause` ms, like a user who keeps writing. `window.outcome` is set when each send has succeeded or failed.
  *
  * @param {import('playwright-core').Page} page @param {string} to @param {string[]} words @param {number} pause
  */
@@ -57,7 +57,7 @@ const sendSlowly = (page, to, words, pause) => page.evaluate(
   async ({ to: target, words: list, pause: ms }) => {
     const w = /** @type {any} */ (window);
     w.outcome = undefined;
-    const answers = [];
+    const answers = (w.answers = []);
     for (const word of list) {
       answers.push(w.text(target, word));
       await new Promise((done) => setTimeout(done, ms));
@@ -69,8 +69,18 @@ const sendSlowly = (page, to, words, pause) => page.evaluate(
   { to, words, pause },
 );
 
+/** Waits until `sendSlowly` has sent this many texts. @param {import('playwright-core').Page} page @param {number} count */
+const hasSent = (page, count) => until(() => page.evaluate(`window.answers?.length >= ${count}`), `${count} texts are sent`);
+
+/** Sends a last text, and returns the texts that arrive before it. A duplicate would be among them. */
+async function textsBeforeMarker(sender, receiver) {
+  await sender.evaluate(`text('${await receiver.evaluate('client.user')}', 'marker')`);
+  await until(async () => (await texts(receiver)).includes('marker'), 'the marker');
+  return (await texts(receiver)).filter((text) => text !== 'marker');
+}
+
 /** @param {import('playwright-core').Page} page @returns {Promise<(number | string)[]>} the message times, or errors */
-const outcome = (page) => until('all sends are answered', () => page.evaluate('window.outcome'), 60_000);
+const outcome = (page) => until(() => page.evaluate('window.outcome'), 'all sends are answered');
 
 /** @param {string} name @param {number} n */
 const numbered = (name, n) => Array.from({ length: n }, (_, i) => `${name} ${i + 1}`);
@@ -96,9 +106,8 @@ describe('the SDK in a page of another origin', () => {
       const there = numbered(`round ${round} there`, 30);
       const back = numbered(`round ${round} back`, 30);
       const sending = [sendSlowly(ann, 'bo1', there, 10), sendSlowly(bo, 'ann1', back, 10)];
-      await sleep(60 + 50 * round); // the node is killed later in each round
+      await hasSent(ann, 5 * round); // the node is killed later in each round
       await server.kill();
-      await sleep(100);
       await server.up();
       // Reconnects at once. The retry delay would grow with each crash.
       for (const page of [ann, bo]) await page.evaluate("dispatchEvent(new Event('online'))");
@@ -110,10 +119,8 @@ describe('the SDK in a page of another origin', () => {
       toBo.push(...there);
       toAnn.push(...back);
     }
-    await until('all messages', async () => (await texts(bo)).length >= toBo.length && (await texts(ann)).length >= toAnn.length);
-    await sleep(500); // duplicates would arrive now
-    assert.deepEqual(await texts(bo), toBo);
-    assert.deepEqual(await texts(ann), toAnn);
+    assert.deepEqual(await textsBeforeMarker(ann, bo), toBo);
+    assert.deepEqual(await textsBeforeMarker(bo, ann), toAnn);
     for (const page of [ann, bo]) {
       const { messages } = await page.evaluate(`client.history(1, '${page === ann ? 'bo1' : 'ann1'}', {limit: 100})`);
       assert.equal(new Set(messages.map((/** @type {any} */ m) => m.id)).size, 100);
@@ -125,11 +132,11 @@ describe('the SDK in a page of another origin', () => {
     const bo = await open('bo2');
     await Promise.all([welcome(ann), welcome(bo)]);
     await server.kill();
-    await until('the client is disconnected', async () => (await ann.evaluate('client.state')) === 'waiting');
+    await until(async () => (await ann.evaluate('client.state')) === 'waiting', 'the client is disconnected');
     await sendSlowly(ann, 'bo2', numbered('offline', 150), 0); // more than the client sends at a time
     await server.up();
     assert.equal((await outcome(ann)).filter((at) => typeof at === 'number').length, 150);
-    await until('all messages', async () => (await texts(bo)).length >= 150);
+    await until(async () => (await texts(bo)).length >= 150, 'all messages');
     assert.deepEqual(await texts(bo), numbered('offline', 150));
   });
 
@@ -139,7 +146,7 @@ describe('the SDK in a page of another origin', () => {
     await Promise.all([welcome(ann), welcome(bo)]);
     const device = await ann.evaluate('client.device');
     await server.kill();
-    await until('the client is disconnected', async () => (await ann.evaluate('client.state')) === 'waiting');
+    await until(async () => (await ann.evaluate('client.state')) === 'waiting', 'the client is disconnected');
     await ann.evaluate(`void ['a', 'b', 'c'].map((word) => text('bo3', word))`);
     await ann.goto('about:blank'); // leaves the page before the node restarts
     await server.up();
@@ -147,28 +154,29 @@ describe('the SDK in a page of another origin', () => {
     await ann.waitForFunction('window.ready');
     assert.equal((await welcome(ann)).resumed, true);
     assert.equal(await ann.evaluate('client.device'), device);
-    await until('sent', async () => (await ann.evaluate('seen.sent.length')) >= 3);
+    await until(async () => (await ann.evaluate('seen.sent.length')) >= 3, 'sent');
     assert.deepEqual(await ann.evaluate('seen.sent.map((m) => m.content.content)'), ['a', 'b', 'c']);
-    await until('all messages', async () => (await texts(bo)).length >= 3);
-    await sleep(300); // duplicates would arrive now
-    assert.deepEqual(await texts(bo), ['a', 'b', 'c']);
     const { messages } = await ann.evaluate(`client.history(1, 'bo3')`);
     assert.equal(messages.length, 3);
+    assert.deepEqual(await textsBeforeMarker(ann, bo), ['a', 'b', 'c']);
   });
 
   it('delivers only new messages to a reloaded page', async () => {
     const bo = await open('bo5');
     const ann = await open('ann5');
     await Promise.all([welcome(bo), welcome(ann)]);
+    const cursor = () => bo.evaluate(() => Object.entries(localStorage).find(([key]) => key.startsWith('hongyan:cursor:'))?.[1]);
+    await until(() => bo.evaluate('seen.live'), 'live');
+    const first = await until(cursor, 'the first cursor is stored');
     await ann.evaluate(`text('bo5', 'before')`);
-    await until('the message', async () => (await texts(bo)).length === 1);
-    await sleep(400); // until the cursor is stored
+    await until(async () => (await texts(bo)).length === 1, 'the message');
+    await until(async () => (await cursor()) !== first, 'the next cursor is stored');
     await bo.goto('about:blank');
     await ann.evaluate(`text('bo5', 'meanwhile')`);
     await bo.goBack();
     await bo.waitForFunction('window.ready');
     assert.equal((await welcome(bo)).resumed, true);
-    await until('live', () => bo.evaluate('seen.live'));
+    await until(() => bo.evaluate('seen.live'), 'live');
     assert.deepEqual(await texts(bo), ['meanwhile']);
   });
 });
@@ -197,7 +205,7 @@ describe('behind a proxy that blocks WebSockets', () => {
     assert.equal(await ann.evaluate('client.transport'), 'poll');
     await ann.evaluate(`text('bo6', 'by letter')`);
     await bo.evaluate(`text('ann6', 'by wire')`);
-    await until('both messages', async () => (await texts(ann)).length + (await texts(bo)).length === 2);
+    await until(async () => (await texts(ann)).length + (await texts(bo)).length === 2, 'both messages');
     assert.deepEqual([await texts(bo), await texts(ann)], [['by letter'], ['by wire']]);
   });
 
@@ -206,8 +214,8 @@ describe('behind a proxy that blocks WebSockets', () => {
     const bo = await open('bo7', { host: behind });
     await Promise.all([welcome(ann), welcome(bo)]);
     const sending = [sendSlowly(ann, 'bo7', numbered('there', 60), 20), sendSlowly(bo, 'ann7', numbered('back', 60), 20)];
-    for (let i = 0; i < 8; i++) {
-      await sleep(150);
+    for (let i = 1; i <= 8; i++) {
+      await hasSent(ann, 7 * i);
       box.cut();
     }
     await Promise.all(sending);
@@ -215,10 +223,8 @@ describe('behind a proxy that blocks WebSockets', () => {
       const at = await outcome(page);
       assert.ok(at.every((one) => typeof one === 'number'), String(at));
     }
-    await until('all messages', async () => (await texts(bo)).length >= 60 && (await texts(ann)).length >= 60);
-    await sleep(300);
-    assert.deepEqual(await texts(bo), numbered('there', 60));
-    assert.deepEqual(await texts(ann), numbered('back', 60));
+    assert.deepEqual(await textsBeforeMarker(ann, bo), numbered('there', 60));
+    assert.deepEqual(await textsBeforeMarker(bo, ann), numbered('back', 60));
   });
 
   it('continues over long polling after the node was killed', async () => {
@@ -226,13 +232,12 @@ describe('behind a proxy that blocks WebSockets', () => {
     const bo = await open('bo8', { host: behind });
     await Promise.all([welcome(ann), welcome(bo)]);
     const sending = sendSlowly(ann, 'bo8', numbered('word', 40), 15);
-    await sleep(200);
+    await hasSent(ann, 13);
     await server.kill();
-    await sleep(100);
     await server.up();
     await sending;
     assert.ok((await outcome(ann)).every((one) => typeof one === 'number'));
-    await until('all messages', async () => (await texts(bo)).length >= 40);
+    await until(async () => (await texts(bo)).length >= 40, 'all messages');
     assert.deepEqual(await texts(bo), numbered('word', 40));
   });
 });

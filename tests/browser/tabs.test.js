@@ -8,7 +8,7 @@ import { launch } from './support/browser.js';
 import { Host } from './support/host.js';
 import { it } from './support/it.js';
 import { Server } from './support/server.js';
-import { until, within } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 let browser;
 let server;
@@ -51,17 +51,25 @@ const publish = (user, content) =>
     content: JSON.stringify({ content }),
   });
 const texts = (page) => page.evaluate('seen.messages.map((m) => m.content.content)');
-const receives = (page, content) => until(content, async () => (await texts(page)).includes(content));
+const receives = (page, content) => until(async () => (await texts(page)).includes(content), content);
 const transition = (page, name) =>
   page.evaluate(`dispatchEvent(new PageTransitionEvent('${name}', { persisted: true }))`);
 
 describe('tabs', () => {
   it('seven that poll can send and receive, although the browser has six connections', async () => {
     const context = await browserWithout('window.WebSocket', 'Navigator.prototype.locks');
+    // A poll that waits holds its connection for 25 s. With six of them, a send would have to wait, too.
+    const waits = new Map();
+    context.on('request', (request) => {
+      const wait = new URL(request.url()).searchParams.get('wait');
+      if (wait) waits.set(request.frame(), wait !== '0');
+    });
     const pages = [];
     for (let i = 0; i < 7; i += 1) pages.push(await open(context, 'ann'));
-    // A poll would hold its connection for 25 s.
-    for (const page of [pages[0], pages[6]]) await within(10_000, 'a send', page.evaluate("text('bo', 'hi')"));
+    await until(() => waits.size === 7, 'all tabs poll');
+    const waiting = [...waits.values()].filter(Boolean).length;
+    assert.ok(waiting > 0 && waiting < 6, `${waiting} polls wait`);
+    for (const page of [pages[0], pages[6]]) await page.evaluate("text('bo', 'hi')");
     await publish('ann', 'news');
     for (const page of pages) await receives(page, 'news');
   });
@@ -74,8 +82,9 @@ describe('tabs', () => {
     await publish('cy', 'old');
     await receives(first, 'old');
     await first.evaluate("client.read(1, 'shop')");
-    await until('the name is free', () =>
-      first.evaluate('navigator.locks.query().then(({ held }) => held.length === 1)'),
+    await until(
+      () => first.evaluate('navigator.locks.query().then(({ held }) => held.length === 1)'),
+      'the name is free',
     );
     const third = await open(context, 'cy');
     await publish('cy', 'new');
@@ -102,7 +111,7 @@ describe('tabs', () => {
     const page = await open(context, 'ed');
     const address = page.url();
     await server.kill();
-    await until('the client is disconnected', async () => (await page.evaluate('client.state')) !== 'connected');
+    await until(async () => (await page.evaluate('client.state')) !== 'connected', 'the client is disconnected');
     await page.evaluate("for (let i = 0; i < 60; i += 1) text('fay', String(i).padEnd(100_000)); undefined");
     const stored = () =>
       page.evaluate(
@@ -114,15 +123,15 @@ describe('tabs', () => {
             };
           }),
       );
-    await until('the contents are stored', async () => (await stored()) > 0);
+    await until(async () => (await stored()) > 0, 'the contents are stored');
     await page.goto('about:blank');
     await server.up();
     await page.goto(address);
-    await until('all are sent', () => page.evaluate('window.seen?.sent.length === 60'), 60_000);
+    await until(() => page.evaluate('window.seen?.sent.length === 60'), 'all are sent');
     assert.deepEqual(
       await page.evaluate('seen.sent.map((m) => [Number(m.content.content), m.content.content.length])'),
       Array.from({ length: 60 }, (_, i) => [i, 100_000]),
     );
-    await until('the contents are removed', async () => (await stored()) === 0);
+    await until(async () => (await stored()) === 0, 'the contents are removed');
   });
 });

@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { after, before, test } from 'node:test';
+import { after, before } from 'node:test';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
+import { it } from './support/it.js';
 import { binary } from './support/server.js';
 import { VendorSite } from './support/vendor.js';
 
@@ -38,7 +39,7 @@ for (const file of ['docs/migrating.md', 'docs/zh-CN/migrating.md']) {
   const examples = [...guide.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code);
 
   for (const [number, [version, connect]] of SDKS.entries()) {
-    test(`${file}: the example for ${version} connects to the node`, { timeout: 60_000 }, async (t) => {
+    it(`${file}: the example for ${version} connects to the node`, async (t) => {
       const page = await site.newPage();
       t.after(() => page.context().close());
       await page.goto(`${site.origin}/?version=${version}`);

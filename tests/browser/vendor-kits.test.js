@@ -8,7 +8,7 @@ import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { it } from './support/it.js';
 import { binary } from './support/server.js';
 import { NEWEST, VendorSite } from './support/vendor.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 const [PRIVATE, GROUP] = [1, 3];
 /** With 5.36 and later, this kit shows all own messages of a history as read. */
@@ -45,8 +45,9 @@ async function native(t, user, node) {
 
 /** Marks a text as read, once it has arrived. */
 async function read(app, kind, target, content) {
-  const [, message] = await until(`${content} arrives`, () =>
-    app.log.find(([, message]) => message?.content?.content === content),
+  const [, message] = await until(
+    () => app.log.find(([, message]) => message?.content?.content === content),
+    `${content} arrives`,
   );
   await app.read(kind, target, message.id);
 }
@@ -95,7 +96,7 @@ describe('Global UIKit', () => {
     await di.reaches(true, 'open', GROUP, 'club');
     const counts = async () =>
       (await cy.seen()).map(({ groupReadReceipt: { readedCount, totalCount } }) => `${readedCount}/${totalCount}`);
-    await until('cy learns of both readers', async () => (await counts()).join() === '1/2,2/2');
+    await until(async () => (await counts()).join() === '1/2,2/2', 'cy learns of both readers');
     const readers = await cy.call('sdk', 'getMessageReadReceiptV4', club, id);
     assert.deepEqual(
       [readers.list.map(({ userId }) => userId), readers.readCount, readers.totalCount],
@@ -132,8 +133,8 @@ describe('IMKit', () => {
     await read(ivy, PRIVATE, 'hal', 'seen');
     await read(jo, PRIVATE, 'hal', 'first');
     await until(
-      'east has both receipts',
       () => phone.log.filter(([name, detail]) => name === 'receipt' && detail.what === 'read').length === 2,
+      'east has both receipts',
     );
 
     const hal = await browser(t, IMKIT, 'hal', east.url);
@@ -143,8 +144,9 @@ describe('IMKit', () => {
     await read(jo, PRIVATE, 'hal', 'second');
     await hal.reaches({ first: 'read', second: 'read' }, 'ticks');
     await jo.send(text('answer', 'hal'));
-    await until('jo has a receipt', () =>
-      jo.log.some(([name, detail]) => name === 'receipt' && detail.what === 'read'),
+    await until(
+      () => jo.log.some(([name, detail]) => name === 'receipt' && detail.what === 'read'),
+      'jo has a receipt',
     );
   });
 });

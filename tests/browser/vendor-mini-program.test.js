@@ -2,15 +2,15 @@
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { after, before, test } from 'node:test';
+import { after, before } from 'node:test';
 import vm from 'node:vm';
 import { client, text } from '../../sdk/js/test/support/clients.js';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
+import { it } from './support/it.js';
 import { MiniProgram } from './support/mini-program.js';
 import { binary } from './support/server.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
-const timeout = 60_000;
 const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false' });
 const [guide, chinese] = ['docs', 'docs/zh-CN'].map((folder) =>
   readFileSync(new URL(`../../${folder}/migrating.md`, import.meta.url), 'utf8'),
@@ -39,54 +39,50 @@ function start(t, version, changes) {
 /** The refused requests that contain the token. */
 const leaks = ({ refused }, secret) => refused.filter((url) => decodeURIComponent(url).includes(secret));
 
-test('the Chinese guide gives the same options', () => {
+it('the Chinese guide gives the same options', () => {
   assert.equal(JSON.stringify(options(chinese)), JSON.stringify(options()));
 });
 
 for (const version of ['5.38.0', '5.7.3']) {
-  test(
-    `imlib-next ${version} in a mini program chats through the node, and opens no other socket`,
-    { timeout },
-    async (t) => {
-      const [annId, boId] = [`ann-${version}`, `bo-${version}`];
-      const bo = client(node);
-      t.after(() => bo.disconnect());
-      await bo.connect(await token(boId));
-      await bo.send(text('missed', annId));
+  it(`imlib-next ${version} in a mini program chats through the node, and opens no other socket`, async (t) => {
+    const [annId, boId] = [`ann-${version}`, `bo-${version}`];
+    const bo = client(node);
+    t.after(() => bo.disconnect());
+    await bo.connect(await token(boId));
+    await bo.send(text('missed', annId));
 
-      const program = start(t, version);
-      const { RongIMLib } = program;
-      const received = [];
-      RongIMLib.addEventListener(RongIMLib.Events.MESSAGES, ({ messages }) =>
-        received.push(...messages.map(({ content }) => content.content)),
-      );
-      const secret = await token(annId);
-      assert.equal((await RongIMLib.connect(secret)).code, 0);
-      const conversation = program.own({ conversationType: 1, targetId: boId });
-      assert.equal(
-        (await RongIMLib.sendMessage(conversation, new RongIMLib.TextMessage(program.own({ content: '你好' })))).code,
-        0,
-      );
-      await until('Bo has the text', () => bo.texts().includes('你好'));
-      await bo.send(text('live', annId));
-      await until('Ann has both texts', () => received.join() === 'missed,live');
-      const { data } = await RongIMLib.getHistoryMessages(
-        conversation,
-        program.own({ timestamp: 0, count: 10, order: 0 }),
-      );
-      assert.equal(data.list.length, 3);
-      assert.deepEqual(
-        program.refused.filter((url) => url.startsWith('ws')),
-        [],
-      );
-      assert.deepEqual(leaks(program, secret), []);
-    },
-  );
+    const program = start(t, version);
+    const { RongIMLib } = program;
+    const received = [];
+    RongIMLib.addEventListener(RongIMLib.Events.MESSAGES, ({ messages }) =>
+      received.push(...messages.map(({ content }) => content.content)),
+    );
+    const secret = await token(annId);
+    assert.equal((await RongIMLib.connect(secret)).code, 0);
+    const conversation = program.own({ conversationType: 1, targetId: boId });
+    assert.equal(
+      (await RongIMLib.sendMessage(conversation, new RongIMLib.TextMessage(program.own({ content: '你好' })))).code,
+      0,
+    );
+    await until(() => bo.texts().includes('你好'), 'Bo has the text');
+    await bo.send(text('live', annId));
+    await until(() => received.join() === 'missed,live', 'Ann has both texts');
+    const { data } = await RongIMLib.getHistoryMessages(
+      conversation,
+      program.own({ timestamp: 0, count: 10, order: 0 }),
+    );
+    assert.equal(data.list.length, 3);
+    assert.deepEqual(
+      program.refused.filter((url) => url.startsWith('ws')),
+      [],
+    );
+    assert.deepEqual(leaks(program, secret), []);
+  });
 
-  test(`without customCMP, imlib-next ${version} asks for another socket with the token`, { timeout }, async (t) => {
+  it(`without customCMP, imlib-next ${version} asks for another socket with the token`, async (t) => {
     const program = start(t, version, { customCMP: undefined });
     const secret = await token('cy');
     program.RongIMLib.connect(secret);
-    await until('the stand-in refuses a socket', () => leaks(program, secret).some((url) => url.startsWith('ws')));
+    await until(() => leaks(program, secret).some((url) => url.startsWith('ws')), 'the stand-in refuses a socket');
   });
 }

@@ -6,7 +6,7 @@ import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { it } from './support/it.js';
 import { binary } from './support/server.js';
 import { NEWEST, VendorSite } from './support/vendor.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 const [PRIVATE, GROUP, SYSTEM] = [1, 3, 6];
 const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false' });
@@ -32,7 +32,7 @@ async function publish(kind, fromUserId, to, content, more) {
     ...more,
   };
   const [sent] = (await api(`message/${kind}/publish`, fields)).messageUIDs;
-  await until('the clock advances', () => Date.now() > sent.sentTime + 1);
+  await until(() => Date.now() > sent.sentTime + 1, 'the clock advances');
   return sent;
 }
 
@@ -181,16 +181,16 @@ it('mutes and bans in chatrooms are events, also for the user whom they concern'
   const notice = { userId: 'ann', chatroomId: 'hall', minute: '5', needNotify: 'true' };
   await api('chatroom/user/ban/add', notice);
   await until(
-    'ann learns of the mute in all rooms',
     async () => (await events(ann, 'chatroomNotifyBan', 'banType')) === '7',
+    'ann learns of the mute in all rooms',
   );
   await api('chatroom/user/block/add', notice);
-  await until('ann learns of the ban', async () => (await events(ann, 'chatroomNotifyBlock', 'operateType')) === '1');
+  await until(async () => (await events(ann, 'chatroomNotifyBlock', 'operateType')) === '1', 'ann learns of the ban');
   await api('chatroom/user/block/rollback', notice);
   for (const app of [ann, other])
     await until(
-      'both have both events',
       async () => (await events(app, 'chatroomNotifyBlock', 'operateType')) === '1,0',
+      'both have both events',
     );
   assert.deepEqual(
     (await ann.seen()).filter(({ type }) => type?.startsWith('RC:Chrm')),
@@ -235,8 +235,8 @@ it('5.7.3 asks only for the node while that is down', async (t) => {
   await app.call('connect', await alone.token('ann'));
   alone.process.kill('SIGTERM');
   const hosts = await until(
-    'it has tried twice',
     async () => (await app.seen('sockets')).length >= 3 && app.seen('sockets'),
+    'it has tried twice',
   );
   assert.deepEqual([...new Set(hosts)], [new URL(alone.url).host]);
 });

@@ -11,12 +11,11 @@ import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { it } from './support/it.js';
 import { binary } from './support/server.js';
 import { SDKS, VendorSite } from './support/vendor.js';
-import { within } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 const [PRIVATE, GROUP, ROOM] = [1, 3, 4];
 const SEED = Number(process.env.SEED ?? 1);
 const RANDOM_MESSAGES = 30;
-const PATIENCE = 10_000;
 
 const node = new RealNode(binary, {
   HONGYAN_GROUPS_SAMPLE: 'false',
@@ -101,7 +100,7 @@ for (const [number, sdk] of SDKS.filter(({ polling }) => !polling).entries()) {
     ]);
     await Promise.all([ann.joinRoom(HALL), cy.joinRoom(HALL)]);
     const bo = await site.open(sdk, node.url);
-    const call = (name, ...values) => within(PATIENCE, name, bo.call(name, ...values));
+    const call = (name, ...values) => until(bo.call(name, ...values), name);
 
     async function connect() {
       await call('connect', await token(BO));
@@ -123,11 +122,11 @@ for (const [number, sdk] of SDKS.filter(({ polling }) => !polling).entries()) {
     }
     async function expect(round) {
       for (const [kind] of targets) {
-        const { content, isMentioned } = await bo.receives(`${round} ${kind}`, PATIENCE);
+        const { content, isMentioned } = await bo.receives(`${round} ${kind}`);
         assert.deepEqual(content.mentionedInfo, mentionedInfo);
         // 2.x does not pass this field to the application.
         if (sdk.major !== 2) assert.equal(isMentioned, true);
-        await bo.receives(`${round} flag ${kind}`, PATIENCE);
+        await bo.receives(`${round} flag ${kind}`);
       }
     }
 

@@ -2,13 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { TinyWebSocket } from '../../sdk/js/test/support/ws-client.js';
 import { ulid } from '../../sdk/js/ulid.js';
 import { it } from './support/it.js';
 import { Regions } from './support/regions.js';
 import { binary } from './support/server.js';
 import { SDKS, VendorSite } from './support/vendor.js';
-import { sleep, until } from './support/wait.js';
+import { passes, until } from '../support/wait.js';
 
 const cluster = new Regions(binary);
 const users = SDKS.map((_, n) => `user${n}`);
@@ -30,7 +31,7 @@ async function sender(node) {
       socket.send(JSON.stringify({ ...frame, r: waiting.size }));
       waiting.set(waiting.size, done);
     }).then((answer) => assert.notEqual(answer.t, 'err', answer.msg));
-  await until('the socket is open', () => socket.readyState === 1);
+  await until(() => socket.readyState === 1, 'the socket is open');
   await call({ t: 'hello', v: 1, token: tokens.sender, device: node.name });
   /** Sends to the group, to the room, or to each user. */
   const send = async (text, { time = Date.now(), kind = 3 } = {}) => {
@@ -41,15 +42,26 @@ async function sender(node) {
       await call({ t: 'send', id, kind, target, type: 'RC:TxtMsg', content: { content: text }, again: true });
     }
   };
-  return Object.assign(send, { close: () => socket.close() });
+  /** Sends a message that is no text to the group. */
+  const mark = () =>
+    call({
+      t: 'send',
+      id: ulid(Date.now(), Math.random),
+      kind: 3,
+      target: 'club',
+      type: 'RC:CmdNtf',
+      content: { name: 'marker' },
+    });
+  return Object.assign(send, { mark, close: () => socket.close() });
 }
 
 /** Waits until everybody has all messages. */
 function allArrive({ mayRepeat = false } = {}) {
   return everybody(async (app) => {
     const missing = async () => app.texts().then((texts) => expected.filter((text) => !texts.includes(text)));
-    await until('all messages arrive', async () => (await missing()).length === 0, 60_000).catch(async () =>
-      assert.fail(`${app.sdk.name} lacks ${await missing()}`),
+    await until(
+      passes(async () => assert.deepEqual(await missing(), [])),
+      `${app.sdk.name} has all messages`,
     );
     if (!mayRepeat) assert.deepEqual((await app.texts()).sort(), [...expected].sort(), app.sdk.name);
   });
@@ -65,8 +77,8 @@ before(async () => {
     ...Object.keys(tokens).map((user) => ['userId', user]),
   ]);
   await until(
-    'west knows the group',
     async () => (await west.api('group/user/query', { groupId: 'club' })).users?.length === users.length + 1,
+    'west knows the group',
   );
   apps = await Promise.all(SDKS.map((sdk) => site.open(sdk, east.url)));
   // Old versions choose the node that answers first.
@@ -92,9 +104,11 @@ it('messages from behind a cut link arrive once: a minute late, and 50 in one mi
   await near('newer');
   await everybody((app) => app.receives('newer'));
   await everybody(async (app) => assert.deepEqual(await app.texts(), ['newer']));
+  // A browser confirms a page of messages before it pulls the next one.
+  await near.mark();
+  await everybody((app) => app.receives('RC:CmdNtf'));
   // After a reload, the browser has only its time.
   expected = expected.filter((text) => text !== 'newer');
-  await sleep(200);
   await everybody(async (app, n) => {
     await app.load();
     await app.call('connect', tokens[users[n]]);
@@ -115,7 +129,7 @@ it('a drain moves them to the other node, with their rooms, and repeats nothing'
   const drained = east.drain().finally(() => (isDrained = true));
   for (let n = 0; !isDrained; n += 1) {
     await send(`during the drain ${n}`, { kind: [3, 4, 1][n % 3] });
-    await sleep(50);
+    await sleep(50); // 20 messages a second
   }
   assert.equal(await drained, 0);
   assert.doesNotMatch(east.output, /drain timed out/);

@@ -7,7 +7,7 @@ import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { it } from './support/it.js';
 import { binary } from './support/server.js';
 import { SDKS, VendorSite } from './support/vendor.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 const [PRIVATE, GROUP, ROOM, CUSTOMER_SERVICE, SYSTEM] = [1, 3, 4, 5, 6];
 const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false' });
@@ -103,19 +103,20 @@ for (const [number, sdk] of SDKS.entries()) {
 
     it('chats with a native client, with receipts in both directions', async () => {
       const sent = await say(ann, PRIVATE, CY, 'to native');
-      await until('cy has it', () => cy.texts().includes('to native'));
+      await until(() => cy.texts().includes('to native'), 'cy has it');
       await cy.read(PRIVATE, ANN, sent.id);
       assert.equal((await ann.receives('RC:ReadNtf')).content.lastMessageSendTime, sent.time);
       await cy.send(text('from native', ANN));
       await ann.call('receipt', await ann.receives('from native'));
-      await until('cy has the receipt', () =>
-        cy.log.some(([name, detail]) => name === 'receipt' && detail.what === 'read'),
+      await until(
+        () => cy.log.some(([name, detail]) => name === 'receipt' && detail.what === 'read'),
+        'cy has the receipt',
       );
     });
 
     it('shows typing, one receipt, and system messages', async () => {
       await ann.call('typing', PRIVATE, BO);
-      await until('bo sees typing', async () => (await bo.seen('typing')).includes(ANN));
+      await until(async () => (await bo.seen('typing')).includes(ANN), 'bo sees typing');
       await say(bo, PRIVATE, ANN, 'read me');
       await ann.call('receipt', await ann.receives('read me'));
       await publish('system', 'shop', BO, 'shipped');
@@ -136,9 +137,9 @@ for (const [number, sdk] of SDKS.entries()) {
       assert.deepEqual([got.from, got.target, got.content.mentionedInfo.userIdList], [ANN, CLUB, [BO]]);
       assert.ok(!(await bo.texts()).includes('only cy'));
       await until(
-        'cy has both',
         () =>
           cy.texts().includes('only cy') && cy.log.some(([, message]) => message?.id === sent.id && message.mentioned),
+        'cy has both',
       );
       await ann.call('askReceipt', sent);
       await bo.receives('RC:RRReqMsg');
@@ -155,7 +156,7 @@ for (const [number, sdk] of SDKS.entries()) {
         assert.notEqual((await bo.try('recall', await bo.receives(`oops ${kind}`))).code, 0);
         await ann.call('recall', sent);
         const isRecall = ({ type, content }) => type === 'RC:RcCmd' && content.messageUId === sent.id;
-        const recall = await until('bo has the recall', async () => (await bo.seen()).find(isRecall));
+        const recall = await until(async () => (await bo.seen()).find(isRecall), 'bo has the recall');
         assert.deepEqual(pick(recall, 'kind', 'from', 'target'), [kind, ANN, kind === GROUP ? CLUB : ANN]);
         assert.ok(isRecall((await ann.call('history', kind, target, 0, 20, 0)).list.at(-1)));
       }
@@ -184,8 +185,8 @@ for (const [number, sdk] of SDKS.entries()) {
 
     it('lists, pins, silences and removes conversations, also on a second device', async () => {
       await until(
-        'the list is complete',
         async () => (await listed(bo, CY))?.text === 'after the reload' && (await listed(bo, CLUB))?.text === 'n44',
+        'the list is complete',
       );
       const other = client(node);
       await other.connect(await token(BO));
@@ -195,19 +196,19 @@ for (const [number, sdk] of SDKS.entries()) {
         assert.deepEqual(pick(await other.conversation(GROUP, CLUB), 'pinned', 'dnd'), [true, true]);
         await other.setConversation(GROUP, CLUB, { pinned: false });
         await other.setConversation(PRIVATE, CY, { pinned: true });
-        await until('bo has the settings', async () => (await listed(bo, CY)).isTop && !(await listed(bo, CLUB)).isTop);
+        await until(async () => (await listed(bo, CY)).isTop && !(await listed(bo, CLUB)).isTop, 'bo has the settings');
         assert.equal((await listed(bo, CLUB)).notificationStatus, 1);
         if (sdk.major === 5 && sdk.minor >= 7) {
           await bo.call('setLevel', GROUP, CLUB, 5);
           await other.setConversation(GROUP, CLUB, { pinned: true });
-          await until('bo has the pin', async () => (await listed(bo, CLUB)).isTop);
+          await until(async () => (await listed(bo, CLUB)).isTop, 'bo has the pin');
           assert.equal(await bo.call('level', GROUP, CLUB), 5);
         }
 
         await bo.call('syncRead', await bo.receives('after the reload'));
         await until(
-          'the other device has no unread message',
           async () => (await other.conversation(PRIVATE, CY)).unread === 0,
+          'the other device has no unread message',
         );
         await other.send(text('from the other device', CY));
         assert.deepEqual(pick(await bo.receives('from the other device'), 'from', 'target', 'messageDirection'), [
@@ -263,12 +264,16 @@ for (const [number, sdk] of SDKS.entries()) {
       const first = await say(ann, PRIVATE, BO, 'first');
       const sent = await say(ann, PRIVATE, BO, 'vote', { canIncludeExpansion: true, expansion: { a: '1', b: '2' } });
       await bo.call('expand', await bo.receives('vote'), { c: '3' });
-      await until('ann learns of it', async () =>
-        (await ann.seen('expansions')).some(({ updatedExpansion }) => updatedExpansion?.expansion.c === '3'),
+      await until(
+        async () =>
+          (await ann.seen('expansions')).some(({ updatedExpansion }) => updatedExpansion?.expansion.c === '3'),
+        'ann learns of it',
       );
       await ann.call('unexpand', sent, ['a']);
-      await until('bo learns of it', async () =>
-        (await bo.seen('expansions')).some(({ deletedExpansion }) => deletedExpansion?.messageUId === sent.id),
+      await until(
+        async () =>
+          (await bo.seen('expansions')).some(({ deletedExpansion }) => deletedExpansion?.messageUId === sent.id),
+        'bo learns of it',
       );
       assert.deepEqual((await newest(bo, ANN)).expansion, { b: '2', c: '3' });
       await ann.call('deleteMessage', sent);
@@ -302,8 +307,8 @@ for (const [number, sdk] of SDKS.entries()) {
     it('shares attributes in a room', async () => {
       const has = (app, entries) =>
         until(
-          `the attributes are ${JSON.stringify(entries)}`,
           async () => JSON.stringify(await app.call('entries', HALL)) === JSON.stringify(entries),
+          `the attributes are ${JSON.stringify(entries)}`,
         );
       await ann.call('setEntry', HALL, {
         key: 'host',
@@ -336,8 +341,8 @@ for (const [number, sdk] of SDKS.entries()) {
       const code = async (kind, target) => (await ann.try('send', kind, target, 'RC:TxtMsg', { content: 'no' })).code;
       await api('sensitiveword/add', { word: 'forbidden' });
       await until(
-        'the word is refused',
         async () => (await ann.try('send', PRIVATE, CY, 'RC:TxtMsg', { content: 'forbidden' })).code === 21501,
+        'the word is refused',
       );
       await api('user/blacklist/add', { userId: BO, blackUserId: ANN });
       await api('group/user/gag/add', { userId: ANN, groupId: CLUB, minute: '5' });
@@ -362,8 +367,9 @@ for (const [number, sdk] of SDKS.entries()) {
     it('ends with a ban', async () => {
       const banned = await token(ANN);
       await api('user/block', { userId: ANN, minute: '5' });
-      await until('ann learns of the ban', async () =>
-        (await ann.seen('states')).includes(sdk.major === 5 && sdk.minor >= 7 ? 31011 : 9),
+      await until(
+        async () => (await ann.seen('states')).includes(sdk.major === 5 && sdk.minor >= 7 ? 31011 : 9),
+        'ann learns of the ban',
       );
       await ann.load();
       assert.equal((await ann.try('connect', banned)).code, sdk.major === 2 ? 30002 : 31009);

@@ -12,7 +12,7 @@ import { holds, inspect, publish, useChatPage } from './support/chat-page.js';
 import { Host } from './support/host.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
-import { until } from './support/wait.js';
+import { until } from '../support/wait.js';
 
 const sox = (args, input) => spawnSync('sox', args.split(' '), { input }).stdout;
 const skip = !sox('--help')?.includes('amr-nb') && 'SoX with AMR is not installed';
@@ -120,7 +120,7 @@ describe('voice', { skip }, () => {
       };
     });
     await cy.page.locator('#record').click();
-    await until('two seconds are recorded', async () => (await cy.page.textContent('#record-time')) >= '0:02');
+    await until(async () => (await cy.page.textContent('#record-time')) >= '0:02', 'two seconds are recorded');
     await cy.page.locator('#record-send').click();
     await cy.page.locator('.message').getByRole('img', { name: 'Sent' }).waitFor();
     await inspect(cy, 'voice-desk');
@@ -145,12 +145,13 @@ describe('voice', { skip }, () => {
     await gus.begin('hal');
     const isListening = 'microphones.some((stream) => stream.active)';
     const begin = () =>
-      until('the recorder is shown', () =>
-        page.evaluate("document.getElementById('record').click(), !document.getElementById('recording').hidden"),
+      until(
+        () => page.evaluate("document.getElementById('record').click(), !document.getElementById('recording').hidden"),
+        'the recorder is shown',
       );
     const record = async () => {
       await begin();
-      await until('a second is recorded', async () => (await page.textContent('#record-time')) >= '0:01');
+      await until(async () => (await page.textContent('#record-time')) >= '0:01', 'a second is recorded');
       await page.evaluate(() => ['record-send', 'record'].forEach((id) => document.getElementById(id).click())); // a double tap
       await page.locator('.message').locator('.upload').getByText('Sending').waitFor();
       assert.equal(await page.evaluate(isListening), false);
@@ -160,8 +161,8 @@ describe('voice', { skip }, () => {
     await hal.connect(await Person.server.token('hal'));
     const received = (count) =>
       until(
-        'the recording has arrived',
         async () => (await hal.history(1, 'gus')).messages.filter(({ content }) => content.content).length === count,
+        'the recording has arrived',
       );
     await page.evaluate(() => {
       const { fetch } = window;

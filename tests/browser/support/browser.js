@@ -2,14 +2,14 @@
  * Starts headless Chromium, or Firefox if TEST_BROWSER is `firefox`, and collects the errors of its pages.
  */
 
-import { existsSync } from 'node:fs';
-import { chromium, firefox } from 'playwright-core';
+import { createRequire } from 'node:module';
+import { DEADLINE } from '../../support/wait.js';
+import { chromiumPath, firefoxPath } from './browser-paths.js';
 
-const found = [process.env.CHROMIUM, '/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
-const executablePath = found.find((path) => path && existsSync(path));
+// `import` would scan the whole package for its exports, in each file of tests.
+const { chromium, firefox } = createRequire(import.meta.url)('playwright-core');
 
 export const isFirefox = process.env.TEST_BROWSER === 'firefox';
-export const firefoxPath = [process.env.FIREFOX, '/usr/bin/firefox-esr', '/usr/bin/firefox'].find((path) => path && existsSync(path));
 
 /** Firefox resolves no name, so it reaches only the servers of the tests. Without a screen, it would report that it has no mouse. */
 const PREFERENCES = { 'network.dns.disabled': true, 'network.proxy.type': 0, 'ui.primaryPointerCapabilities': 6, 'ui.allPointerCapabilities': 6, 'dom.ipc.processPrelaunch.enabled': false };
@@ -28,14 +28,21 @@ const AS_IN_PLAYWRIGHT = [
 ];
 
 /** @param {string[]} [flags] additional arguments of Chromium */
-export function launch(flags = []) {
+export async function launch(flags = []) {
+  const browser = await start(flags);
+  browser.on('context', (context) => context.setDefaultTimeout(DEADLINE));
+  return browser;
+}
+
+/** @param {string[]} flags */
+function start(flags) {
   // This channel drives an ordinary Firefox, with WebDriver BiDi.
   if (isFirefox) return firefox.launch({ channel: 'moz-firefox', executablePath: firefoxPath, firefoxUserPrefs: PREFERENCES });
-  if (!executablePath) throw new Error('Chromium not found. Install it, or set CHROMIUM to its path');
+  if (!chromiumPath) throw new Error('Chromium not found. Install it, or set CHROMIUM to its path');
   return chromium.launch({
-    executablePath,
+    executablePath: chromiumPath,
     args: [
-      '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
+      '--disable-gpu', '--disable-quic', '--no-first-run',
       '--disable-background-networking', '--disable-component-update', '--disable-sync',
       `--disable-features=${[...ADDRESS_BAR, SPARE_PROCESS, ...AS_IN_PLAYWRIGHT]}`, ...flags,
     ],
@@ -53,7 +60,6 @@ export async function newPage(browser, options) {
   const context = await browser.newContext(options);
   if (isFirefox) await context.addInitScript('Document.prototype.hasFocus = () => true');
   const page = await context.newPage();
-  page.setDefaultTimeout(15_000);
   const locators = Object.getPrototypeOf(page.locator('body'));
   if (isFirefox) locators.tap = locators.click;
   return page;

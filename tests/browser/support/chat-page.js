@@ -6,7 +6,7 @@ import axe from 'axe-core';
 import { launch } from './browser.js';
 import { Person } from './person.js';
 import { Server } from './server.js';
-import { until } from './wait.js';
+import { until } from '../../support/wait.js';
 
 /** Starts `Person.server` and `Person.browser` before the tests of a file, and ends them afterwards. @param {string[]} [flags] of `hongyan` */
 export function useChatPage(flags = []) {
@@ -43,16 +43,16 @@ export async function storageAfterRestart(context) {
 }
 
 /** Waits until an expression is true. The policy of the page refuses the `eval` of `waitForFunction`. */
-export const holds = (page, expression) => until(expression, () => page.evaluate(`Boolean(${expression})`));
+export const holds = (page, expression) => until(() => page.evaluate(`Boolean(${expression})`), expression);
 
 /** Runs an action of a message's menu. @param {import('playwright-core').Locator} message @param {string} name */
 export async function act(message, name) {
   const item = message.page().getByRole('menuitem', { name, exact: true });
   // The menu of a message has fewer actions until the message is sent.
-  await until(`the menu has "${name}"`, async () => {
+  await until(async () => {
     await message.locator('.bubble').dispatchEvent('contextmenu', { clientX: 150, clientY: 300 });
     return (await item.count()) > 0;
-  });
+  }, `the menu has "${name}"`);
   await item.click();
 }
 

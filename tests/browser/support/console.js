@@ -109,8 +109,8 @@ export class Admin extends Person {
   }
 
   /** Waits for a text in the view. @param {string} text */
-  sees(text, timeout = 15_000) {
-    return this.page.locator('main:not([inert])').getByText(text).first().waitFor({ timeout });
+  sees(text) {
+    return this.page.locator('main:not([inert])').getByText(text).first().waitFor();
   }
 
   /** Presses a button, and returns the text that the page offers as a file. Playwright gets no downloads from Firefox. @param {string} name */

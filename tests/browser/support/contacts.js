@@ -1,8 +1,9 @@
 /** What the tests of contacts and hosted groups share. */
 
+import assert from 'node:assert/strict';
 import { client } from '../../../sdk/js/test/support/clients.js';
 import { DESK, Person } from './person.js';
-import { until } from './wait.js';
+import { passes, until } from '../../support/wait.js';
 
 export const CHINESE = { locale: 'zh-CN' };
 
@@ -55,15 +56,11 @@ export async function write({ page }, text) {
 }
 
 /** Waits until the elements have these texts. @param {import('playwright-core').Locator} locator @param {string[]} texts */
-export async function shows(locator, texts) {
-  let found;
-  await until(
-    'the texts',
-    async () => JSON.stringify((found = await locator.allTextContents())) === JSON.stringify(texts),
-    15_000,
-  ).catch(() => {
-    throw new Error(`expected ${JSON.stringify(texts)}, found ${JSON.stringify(found)}`);
-  });
+export function shows(locator, texts) {
+  return until(
+    passes(async () => assert.deepEqual(await locator.allTextContents(), texts)),
+    `the texts of ${locator}`,
+  );
 }
 
 /** Waits for a notice in the thread. @param {Person} person @param {string} text */

@@ -1,4 +1,4 @@
-import { until } from './wait.js';
+import { until } from '../../support/wait.js';
 
 /**
  * Delivers a push message to a service worker, and waits until it has shown its notification. Tests cannot poll `getNotifications`
@@ -15,5 +15,5 @@ export async function deliverPush(devtools, worker, message) {
     };
   });
   await devtools.send('ServiceWorker.deliverPushMessage', message);
-  await until('the notification is shown', () => worker.evaluate('isShown'));
+  await until(() => worker.evaluate('isShown'), 'the notification is shown');
 }

@@ -1,11 +1,14 @@
 /** Runs the tests of a file in Firefox. */
 
 import { test } from 'node:test';
+import { needs } from '../../support/needs.js';
+import { firefoxPath } from './browser-paths.js';
 
 /** @param {string} file in the directory of the tests */
 export async function inFirefox(file) {
+  const skip = !firefoxPath && needs('firefox');
+  if (skip) return test(`${file} in Firefox`, { skip });
+
   process.env.TEST_BROWSER = 'firefox';
-  const { firefoxPath } = await import('./browser.js');
-  if (firefoxPath) await import(`../${file}`);
-  else test(`${file} in Firefox`, { skip: 'Firefox is not installed' });
+  await import(`../${file}`);
 }

@@ -1,8 +1,12 @@
 /** A test with a timeout. If it hangs, it is reported by name, and the other tests still run. */
 
 import * as node from 'node:test';
+import { DEADLINE } from '../../support/wait.js';
 
-const LIMIT = 90_000;
+const LIMIT = 3 * DEADLINE;
 
-/** @param {string} name @param {(t: node.TestContext) => Promise<void>} test */
-export const it = (name, test) => node.it(name, { timeout: LIMIT }, test);
+/** Takes the arguments of `it` of Node.js: a name, perhaps options, and a function. */
+export function it(name, ...rest) {
+  const test = rest.pop();
+  return node.it(name, { timeout: LIMIT, ...rest[0] }, test);
+}

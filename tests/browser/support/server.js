@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { NodeProcess, binary } from '../../support/node-process.js';
 import { freePort } from '../../support/ports.js';
-import { within } from './wait.js';
+import { until } from '../../support/wait.js';
 
 export { binary, freePort };
 
@@ -44,7 +44,7 @@ export class Server extends NodeProcess {
 
   /** Shuts the server down with SIGTERM. */
   stop() {
-    return within(20_000, 'the server ends', this.drain());
+    return until(this.drain(), 'the server ends');
   }
 
   /** Kills the server and deletes its data. */

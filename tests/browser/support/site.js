@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import axe from 'axe-core';
 import { collectErrors, CONNECTION_ERRORS, newPage } from './browser.js';
 import { DESK, Person } from './person.js';
-import { until } from './wait.js';
+import { until } from '../../support/wait.js';
 
 /** Runs in the page before its scripts: records the events of all elements in `events`. */
 const RECORDER = `window.events = [];
@@ -75,7 +75,7 @@ export class Visitor extends Person {
   /** Waits until the last event with this name has these fields. */
   event(name, fields = {}) {
     const matches = (detail) => detail && Object.entries(fields).every(([key, value]) => detail[key] === value);
-    return until(`${name} ${JSON.stringify(fields)}`, async () => matches((await this.events(name)).at(-1)));
+    return until(async () => matches((await this.events(name)).at(-1)), `${name} ${JSON.stringify(fields)}`);
   }
 
   /** Calls `shot`, and checks that axe-core finds nothing and that all of the chat is within its box. */

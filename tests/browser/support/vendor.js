@@ -15,9 +15,8 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { launch } from './browser.js';
-import { until } from './wait.js';
+import { passes, until } from '../../support/wait.js';
 
 const root = join(import.meta.dirname, '..');
 const POLICY = 'connect-src http://127.0.0.1:* ws://127.0.0.1:*';
@@ -151,19 +150,18 @@ class App {
   /** The same for a call that has to succeed. Resolves with the data. */
   async call(name, ...values) {
     const { code, data } = await this.try(name, ...values);
-    assert.equal(code, 0, `${name} has failed`);
+    // `until` would repeat the call after a failed assertion.
+    if (code !== 0) throw new Error(`${name} has failed with the code ${code}`);
     return data;
   }
 
   /** Waits until a call resolves with this data. */
-  async reaches(expected, name, ...values) {
-    let actual;
-    const isEqual = async () => isDeepStrictEqual((actual = await this.try(name, ...values)).data, expected);
-    await until(`${name} is as expected`, isEqual).catch((error) => {
-      throw new Error(
-        `${error.message}\nexpected: ${JSON.stringify(expected)}\nlast result: ${JSON.stringify(actual)}`,
-      );
-    });
+  reaches(expected, name, ...values) {
+    const check = async () => {
+      const result = await this.try(name, ...values);
+      assert.deepEqual(result.data, expected, `${JSON.stringify(result)} lacks ${JSON.stringify(expected)}`);
+    };
+    return until(passes(check), `${name} is as expected`);
   }
 
   /** What the SDK has reported since the page was loaded. */
@@ -176,10 +174,10 @@ class App {
   }
 
   /** Waits for a message with this text or class. */
-  receives(wanted, ms) {
+  receives(wanted) {
     const find = async () =>
       (await this.seen()).find(({ type, content }) => type === wanted || content.content === wanted);
-    return until(`${this.sdk.name} receives ${wanted}`, find, ms);
+    return until(find, `${this.sdk.name} receives ${wanted}`);
   }
 
   close() {
