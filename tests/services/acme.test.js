@@ -1,12 +1,12 @@
 /** HTTPS by itself, against pebble on loopback. A proxy in front of it adds what it lacks: rate limits and renewal information. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, request } from 'node:https';
 import { createServer as createSocket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
 import { connect } from 'node:tls';
+import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { exits, healthy, invite, join, machine, reports, serve } from './support/joining.js';
 import { Machine, accepts, freePort } from './support/machine.js';
@@ -78,7 +78,7 @@ async function serial(one, ca) {
   return serialNumber;
 }
 
-describe('ACME', { concurrency: 3, skip: spawnSync('pebble', ['-h']).error && 'pebble is not installed' }, () => {
+describe('ACME', { concurrency: 3, skip: needs('pebble', 'pebble-challtestsrv') }, () => {
   test('each obstacle is named, and nothing is served in plain text', async (t) => {
     const ca = await authority(t);
     const one = await machine(t, ca.own(), undefined);

@@ -1,7 +1,6 @@
 /** Templates, queries of histories, and hourly logs. */
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,6 +8,7 @@ import { text } from '../../sdk/js/test/support/clients.js';
 import { RealNode, environment } from '../../sdk/js/test/support/real-node.js';
 import { DEADLINE } from '../support/wait.js';
 import { Backend, SETTINGS, binary, history } from './support/backend.js';
+import { unzip } from './support/zip.js';
 
 const OTHER = 'other:another-test-secret';
 const node = new RealNode(binary, { ...SETTINGS, HONGYAN_APPS: `${environment.HONGYAN_APPS},${OTHER}` });
@@ -156,21 +156,10 @@ test('a query of a group or chatroom has what the user sees', async () => {
 /** The hour of a time in UTC+8. */
 const hour = (time) => new Date(time + 8 * 3_600_000).toISOString().replace(/\D/g, '').slice(0, 10);
 
-/** Downloads a log and unpacks it with Python, which verifies the checksum. */
+/** The lines of a log. */
 async function download(url) {
-  const response = await fetch(url);
-  assert.equal(response.status, 200);
-  const unzip =
-    'import io,sys,zipfile; z=zipfile.ZipFile(io.BytesIO(sys.stdin.buffer.read())); sys.stdout.buffer.write(z.read(z.namelist()[0]))';
-  const lines = execFileSync('python3', ['-c', unzip], {
-    input: Buffer.from(await response.arrayBuffer()),
-    maxBuffer: 1 << 26,
-  });
-  return lines
-    .toString()
-    .trimEnd()
-    .split('\n')
-    .map((line) => JSON.parse(line));
+  const lines = (await unzip(url)).trimEnd().split('\n');
+  return lines.map((line) => JSON.parse(line));
 }
 
 test('the log of an hour has all messages of the app, until it is deleted', async () => {

@@ -1,13 +1,14 @@
 /** Backups of real nodes, through to a restored chat. The recipes are those of docs/backups.md. */
 
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { needs, postgresProgram } from '../support/needs.js';
 import { until } from '../support/wait.js';
+import { mountDisk } from './support/disk.js';
 import { start, succeeds } from './support/features.js';
 import { postgres } from './support/postgres.js';
 import { TEXTS, fails, readChat, writeChat } from './support/stored-chat.js';
@@ -112,11 +113,10 @@ describe('backups', { concurrency: true }, () => {
     await restoresChat(node, last);
   });
 
-  test('the schedule does not continue in an empty mount point', async (t) => {
+  test('the schedule does not continue in an empty mount point', { skip: needs('linux', 'mounts') }, async (t) => {
     const { node, directory } = await start(t);
     const to = join(directory, 'disk');
-    mkdirSync(to);
-    if (spawnSync('mount', ['-t', 'tmpfs', 'tmpfs', to]).status !== 0) return t.skip('it needs the right to mount');
+    const disk = mountDisk(to);
     try {
       await node.stop();
       node.settings = { 'backup.to': to };
@@ -124,7 +124,7 @@ describe('backups', { concurrency: true }, () => {
       await until(async () => (await node.status()).backup.directory);
     } finally {
       await node.stop();
-      spawnSync('umount', ['--lazy', to]);
+      disk.unmount();
     }
     await node.start();
     await until(async () => /is no longer mounted/.test((await node.status()).problems));
@@ -145,7 +145,7 @@ describe('backups', { concurrency: true }, () => {
     assert.match(readFileSync(join(kept, 'apps.toml'), 'utf8'), /secret/);
   });
 
-  test('the recipe for restic', { skip: spawnSync('restic', ['version']).error && 'restic is missing' }, async (t) => {
+  test('the recipe for restic', { skip: needs('restic') }, async (t) => {
     const { node, directory } = await start(t);
     const env = { HOME: directory, RESTIC_REPOSITORY: join(directory, 'site'), RESTIC_PASSWORD: 'only-a-test' };
     await writeChat(node);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { describe, test } from 'node:test';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { RealNode, environment } from '../../sdk/js/test/support/real-node.js';
 import { until } from '../support/wait.js';
 import { Backend, SETTINGS, binary, history } from './support/backend.js';
+import { unzip } from './support/zip.js';
 
 const SYSTEM = 6;
 const OTHER = 'other:another-test-secret';
@@ -22,15 +22,13 @@ async function start(t) {
 /** The receivers of all messages in the logs since `begin`. */
 async function receivers(backend, begin) {
   const hour = (time) => new Date(time + 8 * 3_600_000).toISOString().replace(/\D/g, '').slice(0, 10);
-  const script =
-    'import io,json,sys,zipfile; z=zipfile.ZipFile(io.BytesIO(sys.stdin.buffer.read())); [print(json.loads(l)["targetId"]) for l in z.open(z.namelist()[0])]';
   let all = '';
   for (const date of new Set([hour(begin), hour(Date.now())])) {
     const { url } = await backend.call('message/history', { date });
-    if (url)
-      all += execFileSync('python3', ['-c', script], { input: Buffer.from(await (await fetch(url)).arrayBuffer()) });
+    if (url) all += await unzip(url);
   }
-  return all.split('\n').filter(Boolean).sort();
+  const lines = all.split('\n').filter(Boolean);
+  return lines.map((line) => JSON.parse(line).targetId).sort();
 }
 
 test('a broadcast reaches the registered users of its app once, and can be recalled', async (t) => {

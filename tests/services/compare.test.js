@@ -1,3 +1,5 @@
+/** The comparison with other servers, `scripts/compare.sh`: its clients, its tables and its chart. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -5,11 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ROOT, find } from '../../scripts/compare/brokers.js';
+import { lacking, needs, program } from '../support/needs.js';
 import { DEADLINE } from '../support/wait.js';
 import { binary } from './support/backend.js';
 
 const SMALL = '--rounds 1 --seconds 0.3 --messages 0 --warmup 0 --pairs 3 --members 5 --sessions 5 --no-pin';
-const missing = (name) => !find(name) && `${name} is not installed; run scripts/compare/install.sh ${name}`;
+/** The comparison reads /proc. */
+const notLinux = needs('linux');
+const missing = (name) => notLinux || (!find(name) && lacking(`${name}: run scripts/compare/install.sh ${name}`));
 
 function temporary(t) {
   const directory = mkdtempSync(join(tmpdir(), 'hongyan-compare-'));
@@ -23,7 +28,7 @@ function compare(directory, options, ...more) {
     '--program',
     binary,
     '--brokers',
-    `${binary}-brokers`,
+    `${binary}-broker-load`,
     '--data',
     directory,
     '--out',
@@ -48,7 +53,7 @@ function delivers(t, expected, ...more) {
   return rounds;
 }
 
-test('Hongyan and the echo server deliver every load', (t) => {
+test('Hongyan and the echo server deliver every load', { skip: notLinux }, (t) => {
   const rounds = delivers(t, {
     'one-8': ['hongyan', 'echo', 'batched-echo'],
     'two-1': ['hongyan'],
@@ -58,23 +63,27 @@ test('Hongyan and the echo server deliver every load', (t) => {
   assert.ok('store' in rounds['one-8'][0].hongyan.threads_us);
 });
 
-test('a turn of Hongyan stores the requested messages, and ends with a complete search index', (t) => {
-  const [{ hongyan }] = delivers(
-    t,
-    { 'one-8': ['hongyan'] },
-    '--messages',
-    '4000',
-    '--seconds',
-    '1.2',
-    '--pairs',
-    '20',
-  )['one-8'];
-  assert.ok(hongyan.delivered >= 4000, JSON.stringify(hongyan));
-  assert.ok(hongyan.unindexed <= 1024, JSON.stringify(hongyan));
-  assert.ok(hongyan.deferred_cpu_us > 0, JSON.stringify(hongyan));
-});
+test(
+  'a turn of Hongyan stores the requested messages, and ends with a complete search index',
+  { skip: notLinux },
+  (t) => {
+    const [{ hongyan }] = delivers(
+      t,
+      { 'one-8': ['hongyan'] },
+      '--messages',
+      '4000',
+      '--seconds',
+      '1.2',
+      '--pairs',
+      '20',
+    )['one-8'];
+    assert.ok(hongyan.delivered >= 4000, JSON.stringify(hongyan));
+    assert.ok(hongyan.unindexed <= 1024, JSON.stringify(hongyan));
+    assert.ok(hongyan.deferred_cpu_us > 0, JSON.stringify(hongyan));
+  },
+);
 
-test('a single message of two programs is measured beside an fsync', (t) => {
+test('a single message of two programs is measured beside an fsync', { skip: notLinux }, (t) => {
   const { single } = delivers(t, { single: ['hongyan', 'baseline'] }, '--baseline', binary);
   for (const turn of Object.values(single[0])) assert.ok(turn.fsync_us > 0, JSON.stringify(turn));
 });
@@ -94,8 +103,11 @@ test('Socket.IO delivers with long polling', { skip: missing('socket.io') }, (t)
   delivers(t, { poll: ['socket.io'] });
 });
 
-test('a turn that fails is reported, and the others run', (t) => {
-  const { status, stdout } = compare(temporary(t), '--rows one-1 --servers baseline,echo --baseline /bin/false');
+test('a turn that fails is reported, and the others run', { skip: notLinux }, (t) => {
+  const { status, stdout } = compare(
+    temporary(t),
+    `--rows one-1 --servers baseline,echo --baseline ${program('false')}`,
+  );
   assert.equal(status, 1);
   assert.match(stdout, /Failed:\*\* round 1, one-1, baseline: .*the server has ended/);
   assert.match(stdout, /\| WebSocket echo/);

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
+import { needs } from '../support/needs.js';
 import { passes, until } from '../support/wait.js';
 import {
   Caller,
@@ -177,7 +178,7 @@ describe('in a cluster', () => {
     await visitor.call('sign-in.finish', await finish('ann@example.com', 'groups'));
   });
 
-  test('the sign-ins of one address do not occupy the places of others', async () => {
+  test('the sign-ins of one address do not occupy the places of others', { skip: needs('linux') }, async () => {
     const wrong = { ...provider.authorize(await begin(), account('eve@example.com')), code: 'held' };
     const release = provider.hold('held');
     const options = { headers: { 'content-type': 'application/json' }, body: JSON.stringify(wrong), from: '127.0.0.2' };
@@ -424,37 +425,29 @@ describe('on one machine', () => {
     }
   });
 
-  test(
-    'local mode prints a link only to a terminal',
-    { skip: !existsSync('/usr/bin/script') || process.platform !== 'linux' },
-    async (t) => {
-      const machine = await Machine.create(t);
-      const admin = `127.0.0.1:${machine.admin}`;
-      const flags = ['--listen', `127.0.0.1:${machine.port}`, '--admin-listen', admin, '--set', 'store.reserve=16'];
-      const banner = async (program, words) => {
-        const child = machine.spawn(program, words, { env: { PATH: process.env.PATH } });
-        let output = '';
-        child.stdout.on('data', (chunk) => (output += chunk));
-        await until(passes(() => assert.match(output, /Console[^]*hongyan console/)));
-        return { child, output };
-      };
-      const piped = await banner(binary, flags);
-      assert.doesNotMatch(piped.output, /#link=/);
-      piped.child.kill();
-      await piped.child.ended;
+  test('local mode prints a link only to a terminal', { skip: needs('linux', 'script') }, async (t) => {
+    const machine = await Machine.create(t);
+    const admin = `127.0.0.1:${machine.admin}`;
+    const flags = ['--listen', `127.0.0.1:${machine.port}`, '--admin-listen', admin, '--set', 'store.reserve=16'];
+    const banner = async (program, words) => {
+      const child = machine.spawn(program, words, { env: { PATH: process.env.PATH } });
+      let output = '';
+      child.stdout.on('data', (chunk) => (output += chunk));
+      await until(passes(() => assert.match(output, /Console[^]*hongyan console/)));
+      return { child, output };
+    };
+    const piped = await banner(binary, flags);
+    assert.doesNotMatch(piped.output, /#link=/);
+    piped.child.kill();
+    await piped.child.ended;
 
-      const terminal = await banner('/usr/bin/script', [
-        '-qec',
-        `exec '${binary}' ${flags.join(' ')} 2>log`,
-        '/dev/null',
-      ]);
-      const [, page, link] = /(http:\S+?)#link=(\w+)/.exec(terminal.output);
-      assert.equal(page, `http://${admin}/console/`);
-      const { login } = await (await new Caller(`http://${admin}`).useLink(link)).call('session');
-      assert.equal(login.role, 'all');
-      terminal.child.stdin.write('\x03');
-      await terminal.child.ended;
-      assert.ok(!machine.read('log').includes(link));
-    },
-  );
+    const terminal = await banner('script', ['-qec', `exec '${binary}' ${flags.join(' ')} 2>log`, '/dev/null']);
+    const [, page, link] = /(http:\S+?)#link=(\w+)/.exec(terminal.output);
+    assert.equal(page, `http://${admin}/console/`);
+    const { login } = await (await new Caller(`http://${admin}`).useLink(link)).call('session');
+    assert.equal(login.role, 'all');
+    terminal.child.stdin.write('\x03');
+    await terminal.child.ended;
+    assert.ok(!machine.read('log').includes(link));
+  });
 });

@@ -1,19 +1,14 @@
 /** How open requests and links end, and the limit on requests that are not accepted. */
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, statfsSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { createClub, ids, numbered, start } from './support/contacts.js';
+import { mountDisk } from './support/disk.js';
 import { newId } from './support/wire.js';
 
 const CONSENT = { permissions: { consent: true } };
-/** In MiB. */
-const RESERVE = 100;
-const noMounts =
-  (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
 
 const newest = async (one) => (await one.requests())[0];
 const newestSent = async (one) => (await one.requests({ sent: true }))[0];
@@ -212,8 +207,8 @@ test('an application fails if all approvers have blocked the user, or the user i
 });
 
 describe('a link', { concurrency: 3 }, () => {
-  async function scene(t, options) {
-    const all = await start(t, options);
+  async function scene(t) {
+    const all = await start(t);
     const [owner, member, guest] = await all.connect('owner member guest');
     const target = await owner.create('Club', ids([member]), { permissions: { join: 'open' } });
     const { link } = await owner.ok('hosted_link', { target });
@@ -245,18 +240,17 @@ describe('a link', { concurrency: 3 }, () => {
     await guest.ok('hosted', { target, link });
   });
 
-  test('ends at a removal on a full disk', { skip: noMounts }, async (t) => {
-    let mounted;
-    t.after(() => mounted && execFileSync('umount', ['--lazy', mounted]));
-    const prepare = ([{ data }]) => {
-      mkdirSync(data);
-      execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=300m,mode=700', 'none', data]);
-      mounted = data;
-    };
-    const { node, owner, guest, target, link } = await scene(t, { prepare, settings: { 'store.reserve': RESERVE } });
+  test('ends at a removal on a full disk', { skip: needs('linux', 'mounts') }, async (t) => {
+    let disk;
+    const prepare = ([{ data }]) => (disk = mountDisk(data));
+    t.after(() => disk?.unmount());
+    const { connect } = await start(t, { prepare, settings: { 'store.reserve': 100 } });
+    const [owner, member, guest] = await connect('owner member guest');
+    const target = await owner.create('Club', [member.id], { permissions: { join: 'open' } });
+    const { link } = await owner.ok('hosted_link', { target });
+
     // Removals may use half of the reserve.
-    const { bavail, bsize } = statfsSync(node.data);
-    execFileSync('fallocate', ['-l', `${bavail * bsize - 0.8 * RESERVE * 2 ** 20}`, join(node.data, 'other')]);
+    disk.leave(80);
     await until(async () => (await owner.outcome('hosted_set', { target, set: { announcement: newId() } })) === 'busy');
     await guest.ok('hosted', { target, link });
     await owner.ok('hosted_remove', { target, users: ['member'] });

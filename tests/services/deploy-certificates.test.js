@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { chmodSync, utimesSync } from 'node:fs';
 import { test } from 'node:test';
 import { connect } from 'node:tls';
+import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { Machine, accepts } from './support/machine.js';
 
@@ -111,28 +112,24 @@ test('check refuses an expired certificate, and serve logs it', async (t) => {
   assert.match(machine.log, /ERROR.*has expired on/);
 });
 
-test(
-  'a renewal that has failed is tried again, although no time has changed',
-  { skip: process.getuid() !== 0 && 'needs root' },
-  async (t) => {
-    const { machine, own, key } = await withCertificates(t);
-    machine.write('chain', own);
-    chmodSync(machine.write('key', key), 0o640);
-    machine.becomeUser(12345);
-    await machine.start();
-    chmodSync(machine.path('key'), 0o600);
-    for (const [name, from] of [
-      ['key', 'other.key'],
-      ['chain', 'other.pem'],
-    ])
-      utimesSync(machine.write(name, machine.read(from)), 1, 1);
-    machine.process.kill('SIGHUP');
-    await machine.logged('Permission denied (os error 13) for uid 12345');
-    assert.deepEqual(await served(machine), ['own']);
-    chmodSync(machine.path('key'), 0o640);
-    await until(async () => (await served(machine))[0] === 'other', 'the new certificate is served');
-  },
-);
+test('a renewal that has failed is tried again, although no time has changed', { skip: needs('root') }, async (t) => {
+  const { machine, own, key } = await withCertificates(t);
+  machine.write('chain', own);
+  chmodSync(machine.write('key', key), 0o640);
+  machine.becomeUser(12345);
+  await machine.start();
+  chmodSync(machine.path('key'), 0o600);
+  for (const [name, from] of [
+    ['key', 'other.key'],
+    ['chain', 'other.pem'],
+  ])
+    utimesSync(machine.write(name, machine.read(from)), 1, 1);
+  machine.process.kill('SIGHUP');
+  await machine.logged('Permission denied (os error 13) for uid 12345');
+  assert.deepEqual(await served(machine), ['own']);
+  chmodSync(machine.path('key'), 0o640);
+  await until(async () => (await served(machine))[0] === 'other', 'the new certificate is served');
+});
 
 test('a valid certificate stays in use until the new one is valid', async (t) => {
   const { machine, own, key } = await withCertificates(t);

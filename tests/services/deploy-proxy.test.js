@@ -5,8 +5,9 @@ import { once } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
 import { test } from 'node:test';
+import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
-import { Machine, nginx } from './support/machine.js';
+import { Machine } from './support/machine.js';
 
 async function send(url, options = {}, body = undefined) {
   const request = (url.startsWith('https') ? https : http).request(url, {
@@ -29,7 +30,7 @@ async function opener(machine, url = machine.url) {
 
 test(
   'behind nginx, the limits apply to each client, who cannot invent an address',
-  { skip: !nginx && 'nginx is not installed' },
+  { skip: needs('linux', 'nginx') },
   async (t) => {
     const machine = await Machine.create(t);
     const url = `https://127.0.0.1:${await machine.nginx()}`;
@@ -110,8 +111,10 @@ test('the public URL comes from the setting or from a trusted proxy, and its pat
     return [response.status, response.headers['access-control-allow-origin'] ?? response.headers.location];
   };
   assert.deepEqual(await ping('/im/v1/ping', { headers }), [204, headers.origin]);
-  assert.deepEqual(await ping('/v1/ping', { headers, localAddress: '127.0.0.2' }), [204, undefined]);
-  assert.deepEqual(await ping('/im/v1/ping', { headers, localAddress: '127.0.0.2' }), [404, undefined]);
+  await t.test('another address is not trusted', { skip: needs('linux') }, async () => {
+    assert.deepEqual(await ping('/v1/ping', { headers, localAddress: '127.0.0.2' }), [204, undefined]);
+    assert.deepEqual(await ping('/im/v1/ping', { headers, localAddress: '127.0.0.2' }), [404, undefined]);
+  });
   assert.deepEqual(await ping('//evil.example', { headers: { 'x-forwarded-prefix': '//evil.example' } }), [
     404,
     undefined,

@@ -1,7 +1,6 @@
 /** If `check` passes, `serve` starts and the setting does what it says. */
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -10,12 +9,10 @@ import { test } from 'node:test';
 import { client, text } from '../../sdk/js/test/support/clients.js';
 import { callApi } from '../../sdk/js/test/support/real-node.js';
 import { settled } from '../support/admin.js';
+import { needs, program } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { Machine, binary, freePort, root } from './support/machine.js';
 
-const namespaces = {
-  skip: spawnSync('unshare', ['--mount', '--net', 'true']).status !== 0 && 'needs root with namespaces',
-};
 const app = (key, secret = 'not-a-secret-but-a-test') => `[[apps]]\nkey = "${key}"\nsecret = "${secret}"\n`;
 
 async function connected(t, machine, token) {
@@ -171,7 +168,7 @@ test('SIGHUP reloads the apps, keeps other sessions, and survives an invalid fil
   assert.deepEqual(stays.states(), ['connecting', 'connected']);
 });
 
-test('a node shuts down when its terminal is closed', async (t) => {
+test('a node shuts down when its terminal is closed', { skip: needs('linux', 'script') }, async (t) => {
   const machine = await Machine.create(t);
   const terminal = machine.spawn('script', [
     '--quiet',
@@ -212,19 +209,23 @@ test('counters of refusals exist before the first refusal', async (t) => {
   }
 });
 
-test('a user who does not own the data directory can run a node, and errors name the user', namespaces, async (t) => {
-  const machine = await Machine.create(t);
-  machine.becomeUser(1000660000);
-  mkdirSync(machine.path('data'), 0o750);
-  for (const command of ['check', 'serve'])
-    assert.match((await machine.run(command)).err, /Permission denied.* for uid 1000660000, gid 0/);
-  chmodSync(machine.path('data'), 0o770);
-  await machine.succeeds('check');
-  await machine.succeeds('app', 'create');
-  await machine.start();
-});
+test(
+  'a user who does not own the data directory can run a node, and errors name the user',
+  { skip: needs('root') },
+  async (t) => {
+    const machine = await Machine.create(t);
+    machine.becomeUser(1000660000);
+    mkdirSync(machine.path('data'), 0o750);
+    for (const command of ['check', 'serve'])
+      assert.match((await machine.run(command)).err, /Permission denied.* for uid 1000660000, gid 0/);
+    chmodSync(machine.path('data'), 0o770);
+    await machine.succeeds('check');
+    await machine.succeeds('app', 'create');
+    await machine.start();
+  },
+);
 
-test('a backup to another mount of the same disk can be restored', namespaces, async (t) => {
+test('a backup to another mount of the same disk can be restored', { skip: needs('linux', 'mounts') }, async (t) => {
   const machine = await Machine.create(t);
   mkdirSync(machine.path('backups'));
   machine.wrapper = ['unshare', '--mount', 'sh', '-c', 'mount --bind backups backups && exec "$@"', 'sh'];
@@ -246,25 +247,29 @@ test('a backup to another mount of the same disk can be restored', namespaces, a
   );
 });
 
-test('local mode takes a free admin port if the default one is in use', namespaces, async (t) => {
-  const machine = await Machine.create(t);
-  const occupy = `require('net').createServer().listen(9090, '127.0.0.1', () => process.exit(require('child_process').spawnSync(
+test(
+  'local mode takes a free admin port if the default one is in use',
+  { skip: needs('linux', 'namespaces', 'ip') },
+  async (t) => {
+    const machine = await Machine.create(t);
+    const occupy = `require('net').createServer().listen(9090, '127.0.0.1', () => process.exit(require('child_process').spawnSync(
     process.argv[1], process.argv.slice(2), { stdio: ['pipe', 1, 2], input: '' }).status))`;
-  machine.wrapper = [
-    'unshare',
-    '--net',
-    'sh',
-    '-c',
-    'ip link set lo up && exec "$@"',
-    'sh',
-    process.execPath,
-    '-e',
-    occupy,
-  ];
-  machine.environment = { HONGYAN_CONFIG: '', HONGYAN_STORE_RESERVE: '16' };
-  assert.match(await machine.succeeds('serve', '--with-parent'), /Metrics +http:\/\/127.0.0.1:(?!9090)\d+/);
-  assert.match((await machine.run('serve', '--admin-listen', '127.0.0.1:9090')).err, /Prometheus/);
-});
+    machine.wrapper = [
+      'unshare',
+      '--net',
+      'sh',
+      '-c',
+      `${program('ip')} link set lo up && exec "$@"`,
+      'sh',
+      process.execPath,
+      '-e',
+      occupy,
+    ];
+    machine.environment = { HONGYAN_CONFIG: '', HONGYAN_STORE_RESERVE: '16' };
+    assert.match(await machine.succeeds('serve', '--with-parent'), /Metrics +http:\/\/127.0.0.1:(?!9090)\d+/);
+    assert.match((await machine.run('serve', '--admin-listen', '127.0.0.1:9090')).err, /Prometheus/);
+  },
+);
 
 test('a new cluster reports no problems at once, and stops without waiting', async (t) => {
   const machines = [await Machine.create(t), await Machine.create(t), await Machine.create(t)];

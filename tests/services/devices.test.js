@@ -1,10 +1,10 @@
 /** A device adds another one, and lists and signs out devices, on two nodes whose link can be cut. */
 
 import assert from 'node:assert/strict';
-import { execFile, execFileSync, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { createHmac, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -14,9 +14,11 @@ import jsQR from 'jsqr';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { environment } from '../../sdk/js/test/support/real-node.js';
 import { Regions } from '../browser/support/regions.js';
+import { needs } from '../support/needs.js';
 import { isRecent } from '../support/time.js';
 import { until } from '../support/wait.js';
 import { Backend, binary } from './support/backend.js';
+import { mountDisk } from './support/disk.js';
 import { variables } from './support/files.js';
 import { open } from './support/frames.js';
 import { PushService, expectOutcome } from './support/push.js';
@@ -27,8 +29,6 @@ const LAPTOP = 'Mozilla/5.0 (Windows NT 10.0; Win64; x64; rv:140.0) Gecko/201001
 const PHONE =
   'Mozilla/5.0 (iPhone; CPU iPhone OS 18_5 like Mac OS X) AppleWebKit/605.1.15 Version/18.5 Mobile/15E148 Safari/604.1';
 const CLIENT_SECRET = randomUUID();
-const noMounts =
-  (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
 
 async function run(node, ...words) {
   const flags = ['--data', join(node.cluster.directory, node.name), '--listen', new URL(node.url).host];
@@ -411,41 +411,43 @@ describe('two nodes', () => {
   });
 });
 
-test('a full disk refuses an added device, but neither a sign-in nor a sign-out', { skip: noMounts }, async (t) => {
-  const cluster = new Cluster(binary, ['east']);
-  cluster.settings = variables({ 'store.reserve': 100 });
-  const [disk, provider] = [join(cluster.directory, 'east'), await startProvider()];
-  mkdirSync(disk);
-  execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=300m,mode=700', 'none', disk]);
-  t.after(async () => {
-    provider.stop();
-    await cluster.nodes.get('east')?.kill();
-    execFileSync('umount', ['--lazy', disk]);
-    await cluster.stop();
-  });
-  await cluster.start();
-  const node = cluster.nodes.get('east');
-  await levelReached(node);
-  await useProvider(node, 'test', provider);
-  const [token, invitation] = [await signIn(node, 'ann'), await invite(node, 'ann')];
-  await add(node, token);
-  const { bavail, bsize } = statfsSync(disk);
-  execFileSync('fallocate', ['-l', `${bavail * bsize - 80 * 2 ** 20}`, join(disk, 'other')]);
-  await until(
-    async () => /the disk is full/.test(await (await fetch(`${node.admin}/readyz`)).text()),
-    'the disk is full',
-  );
+test(
+  'a full disk refuses an added device, but neither a sign-in nor a sign-out',
+  { skip: needs('linux', 'mounts') },
+  async (t) => {
+    const cluster = new Cluster(binary, ['east']);
+    cluster.settings = variables({ 'store.reserve': 100 });
+    const provider = await startProvider();
+    const disk = mountDisk(join(cluster.directory, 'east'));
+    t.after(async () => {
+      provider.stop();
+      await cluster.nodes.get('east')?.kill();
+      disk.unmount();
+      await cluster.stop();
+    });
+    await cluster.start();
+    const node = cluster.nodes.get('east');
+    await levelReached(node);
+    await useProvider(node, 'test', provider);
+    const [token, invitation] = [await signIn(node, 'ann'), await invite(node, 'ann')];
+    await add(node, token);
+    disk.leave(80);
+    await until(
+      async () => /the disk is full/.test(await (await fetch(`${node.admin}/readyz`)).text()),
+      'the disk is full',
+    );
 
-  for (const unlisted of [(await accept(node, invitation)).token, await signIn(node, 'ann')]) {
-    assert.deepEqual(await list(node, unlisted), { devices: [], more: 0, can_add: false });
-  }
-  const [{ code }, key] = [await offer(node, token), randomUUID()];
-  await request(node, code, key);
-  assert.equal((await confirm(node, token, code)).code, 'busy');
-  assert.equal((await request(node, code, key)).state, 'waiting');
-  assert.deepEqual(await post(node, 'devices/sign-out', { token, id: (await list(node, token)).devices[0].id }), {});
-  assert.deepEqual(
-    (await list(node, token)).devices.map(({ current }) => current),
-    [true],
-  );
-});
+    for (const unlisted of [(await accept(node, invitation)).token, await signIn(node, 'ann')]) {
+      assert.deepEqual(await list(node, unlisted), { devices: [], more: 0, can_add: false });
+    }
+    const [{ code }, key] = [await offer(node, token), randomUUID()];
+    await request(node, code, key);
+    assert.equal((await confirm(node, token, code)).code, 'busy');
+    assert.equal((await request(node, code, key)).state, 'waiting');
+    assert.deepEqual(await post(node, 'devices/sign-out', { token, id: (await list(node, token)).devices[0].id }), {});
+    assert.deepEqual(
+      (await list(node, token)).devices.map(({ current }) => current),
+      [true],
+    );
+  },
+);

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { statSync } from 'node:fs';
 import { request as httpRequest } from 'node:http';
 import { describe, test } from 'node:test';
+import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { Backend } from './support/backend.js';
 import { beginForm, start, succeeds, vendorClient } from './support/features.js';
@@ -16,33 +17,29 @@ const stored = (node) =>
   onDisk(node).reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
 
 describe('access to files', { concurrency: true }, () => {
-  test(
-    'large forms need an address that has asked any node for a token',
-    { skip: process.platform !== 'linux' && 'needs 127.0.0.2' },
-    async (t) => {
-      const {
-        nodes: [east, west],
-      } = await start(t, { count: 2 });
-      const [large, stranger] = [Buffer.alloc(9 * MIB), { from: '127.0.0.2' }];
-      assert.equal((await beginForm(west, large).finish('none')).code, 'too_large');
-      const ann = await vendorClient(east, await east.token('ann'));
-      const token = `${decode((await ann.query('qnTkn', '', { 1: 4 })).body)[2][0]}`;
-      await ann.close();
-      assert.match(
-        (await beginForm(west, large, stranger).finish(token)).msg,
-        /more than 8 MiB .* address that has asked for the token/,
-      );
-      await until(() => stored(west) === 0);
+  test('large forms need an address that has asked any node for a token', { skip: needs('linux') }, async (t) => {
+    const {
+      nodes: [east, west],
+    } = await start(t, { count: 2 });
+    const [large, stranger] = [Buffer.alloc(9 * MIB), { from: '127.0.0.2' }];
+    assert.equal((await beginForm(west, large).finish('none')).code, 'too_large');
+    const ann = await vendorClient(east, await east.token('ann'));
+    const token = `${decode((await ann.query('qnTkn', '', { 1: 4 })).body)[2][0]}`;
+    await ann.close();
+    assert.match(
+      (await beginForm(west, large, stranger).finish(token)).msg,
+      /more than 8 MiB .* address that has asked for the token/,
+    );
+    await until(() => stored(west) === 0);
 
-      const waiting = beginForm(west, Buffer.alloc(6 * MIB), stranger);
-      await until(() => stored(west) > 5 * MIB);
-      assert.equal((await beginForm(west, Buffer.alloc(4 * MIB), stranger).finish('none')).code, 'busy');
-      const { url } = await beginForm(west, large).finish(token);
-      await assertContent(url, large);
-      assert.equal((await waiting.finish('none')).code, 'bad_token');
-      assert.equal((await beginForm(west, Buffer.alloc(7 * MIB), stranger).finish(token)).status, 200);
-    },
-  );
+    const waiting = beginForm(west, Buffer.alloc(6 * MIB), stranger);
+    await until(() => stored(west) > 5 * MIB);
+    assert.equal((await beginForm(west, Buffer.alloc(4 * MIB), stranger).finish('none')).code, 'busy');
+    const { url } = await beginForm(west, large).finish(token);
+    await assertContent(url, large);
+    assert.equal((await waiting.finish('none')).code, 'bad_token');
+    assert.equal((await beginForm(west, Buffer.alloc(7 * MIB), stranger).finish(token)).status, 200);
+  });
 
   test('an upload that is under way ends with an erasure', async (t) => {
     const { node } = await start(t);

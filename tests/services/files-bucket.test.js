@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { basename } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
+import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import {
   MIB,
@@ -135,13 +136,9 @@ describe('a bucket', { skip: noS3 }, () => {
     await until(async () => !(await isInBucket(url)) && onDisk(node).length === 0);
   });
 
-  test(
-    'an upload survives ten broken connections and a kill',
-    { skip: process.platform !== 'linux' && 'needs /proc' },
-    async (t) => {
-      await largeUpload(t, 96, settings);
-    },
-  );
+  test('an upload survives ten broken connections and a kill', { skip: needs('linux') }, async (t) => {
+    await largeUpload(t, 96, settings);
+  });
 
   test('files on the disk stay readable when a bucket is added', async (t) => {
     const node = await startNode(t);

@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { describe, test } from 'node:test';
 import { beginForm } from './support/features.js';
 import { MIB, apiUpload, assertContent, download, request, restart, startCluster, startNode } from './support/files.js';
-import { startBucket } from './support/s3.js';
+import { startBucket } from './support/bucket.js';
 
 /** A user of a page that uses the name of a file as its key. */
 async function page(node, name) {

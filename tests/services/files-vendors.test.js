@@ -14,7 +14,7 @@ import {
   startCluster,
   startNode,
 } from './support/files.js';
-import { startBucket } from './support/s3.js';
+import { startBucket } from './support/bucket.js';
 
 const PAGE = '<!DOCTYPE html><script>1</script>';
 

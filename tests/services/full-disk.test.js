@@ -1,8 +1,7 @@
 /** Nodes whose disk or database is full. */
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +11,7 @@ import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { Backend, SETTINGS, binary, history } from './support/backend.js';
+import { DISK_MIB, mountDisk } from './support/disk.js';
 import { run } from './support/files.js';
 import { postgres } from './support/postgres.js';
 import { PushService } from './support/push.js';
@@ -22,11 +22,10 @@ import { device, refused } from './support/wire.js';
 const PRIVATE = 1;
 const SYSTEM = 6;
 /** In MiB. */
-const [DISK, RESERVE] = [300, 100];
+const RESERVE = 100;
 /** A node that does not hold back an event repeats it within this time, in milliseconds. */
 const RETRIES = 6_000;
-const noMounts =
-  (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
+const noMounts = needs('linux', 'mounts');
 
 const readiness = async (node) => (await fetch(`${node.admin}/readyz`)).text();
 const status = async (node) => (await fetch(`${node.admin}/status`)).json();
@@ -42,12 +41,11 @@ async function start(t, receiver) {
     HONGYAN_PUSH_ALLOW_HOSTS: '127.0.0.1',
   };
   const [disk, backends] = [join(cluster.directory, 'east'), []];
-  mkdirSync(disk);
-  execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${DISK}m,mode=700`, 'none', disk]);
+  const { leave, unmount } = mountDisk(disk);
   t.after(async () => {
     await Promise.all(backends.map((backend) => backend.close()));
     await Promise.all([...cluster.nodes.values()].map((node) => node.kill()));
-    execFileSync('umount', ['--lazy', disk]);
+    unmount();
     await cluster.stop();
   });
   if (receiver) {
@@ -62,11 +60,6 @@ async function start(t, receiver) {
   await cluster.start();
   await levelReached(...cluster.nodes.values());
   backends.push(...[...cluster.nodes.values()].map((node) => new Backend(node)));
-  const leave = (mib) => {
-    rmSync(join(disk, 'other'), { force: true });
-    const { bavail, bsize } = statfsSync(disk);
-    if (mib < DISK) execFileSync('fallocate', ['-l', `${bavail * bsize - mib * 2 ** 20}`, join(disk, 'other')]);
-  };
   return { east: backends[0], west: backends[1], leave, disk };
 }
 
@@ -98,7 +91,7 @@ describe('full stores', { concurrency: true }, () => {
       Promise.all(['ann', 'di', 'cy', 'ed'].map(async (other) => `${await history(bo, PRIVATE, other)}`));
     await until(async () => `${await histories()}` === ',,(recalled),', 'the full node obeys');
 
-    leave(DISK);
+    leave(DISK_MIB);
     await until(async () => `${await histories()}` === ',,(recalled),waits', 'the node catches up');
     await east.call('message/private/publish', message);
   });
@@ -187,7 +180,7 @@ describe('full stores', { concurrency: true }, () => {
     receiver.answer = () => {};
     // Passing time is the input: the next attempt becomes due while the node is suspended.
     await sleep(RETRIES);
-    leave(DISK);
+    leave(DISK_MIB);
     await until(() => receiver.texts().includes('from cy'), 'the node sends again');
     assert.ok(!receiver.texts().includes('from ann'));
   });

@@ -1,23 +1,20 @@
 /** Clients choose the ids of their messages. Every reader and every check means the same item. */
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { describe, test } from 'node:test';
 import { nextMillisecond } from '../support/time.js';
 import { until } from '../support/wait.js';
 import { start, succeeds } from './support/features.js';
 import { device, messages, newId, received, refused, say, texts, to } from './support/wire.js';
+import { unzip } from './support/zip.js';
 
 /** The hourly logs of the last minute. */
 async function hourlyLog(backend) {
   const hour = (ago) => new Date(Date.now() + 8 * 3_600_000 - ago).toISOString().replace(/\D/g, '').slice(0, 10);
-  const unzip =
-    'import io,sys,zipfile; z=zipfile.ZipFile(io.BytesIO(sys.stdin.buffer.read())); sys.stdout.buffer.write(z.read(z.namelist()[0]))';
   let log = '';
   for (const date of new Set([hour(60_000), hour(0)])) {
     const { url } = await backend.call('message/history', { date });
-    if (url)
-      log += execFileSync('python3', ['-c', unzip], { input: Buffer.from(await (await fetch(url)).arrayBuffer()) });
+    if (url) log += await unzip(url);
   }
   return log;
 }

@@ -1,8 +1,9 @@
 /** Whatever a node accepts, it can deliver and list. The writer pays for a large item, not its readers. */
 
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
+import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { start, succeeds, vendorClient } from './support/features.js';
 import { open } from './support/frames.js';
@@ -129,50 +130,45 @@ describe('large items', { concurrency: true }, () => {
     assert.equal((await vendorClient(node, await backend.token('bo'))).messages.length, 3);
   });
 
-  test(
-    'in one millisecond are read a few at a time',
-    { skip: !existsSync('/proc/self/status') && 'needs /proc' },
-    async (t) => {
-      const {
-        node,
-        node: { backend },
-      } = await start(t, { settings: () => ({ 'store.cache_size': 8 }) });
-      const [writer, time, count] = [await device(t, node, 'ann'), Date.now(), 400];
-      for (let n = 0; n < count; n++)
-        await writer.ok(
-          say(to('bo'), 'large', {
-            id: newId(time),
-            again: true,
-            content: { content: 'large', data: 'x'.repeat(130_000) },
-          }),
-        );
-      writer.close();
-      await node.stop('SIGTERM');
-      // Otherwise, the peak includes up to 35 MiB that are free, and that the allocator keeps for later.
-      node.environment = { _RJEM_MALLOC_CONF: 'dirty_decay_ms:0' };
-      await node.start();
-      const ann = await device(t, node, 'ann');
-      await until(async () => !(await ann.ok({ t: 'search', text: 'nothing' })).indexing);
-      const peak = () =>
-        Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${node.process.pid}/status`, 'utf8'))[1]) / 1_024;
-      const before = peak();
-      assert.equal((await ann.ok({ t: 'history', limit: 1, ...to('bo') })).messages.length, 1);
-      assert.equal((await ann.ok({ t: 'search', text: 'large', limit: 1 })).messages.length, 1);
-      const [ids, query] = [new Set(), { userId: 'ann', targetId: 'bo', startTime: time + 1, endTime: 0, pageSize: 1 }];
-      const first = await backend.call('v3/message/private/query', query);
-      assert.ok(peak() - before < 30, `the reads have needed ${peak() - before} MiB`);
-      for (
-        let page = first;
-        page;
-        page =
-          page.pageToken && (await backend.call('v3/message/private/query', { ...query, pageToken: page.pageToken }))
-      ) {
-        assert.ok(page.data.length < 20);
-        for (const { messageUID } of page.data) ids.add(messageUID);
-      }
-      assert.equal(ids.size, count);
-    },
-  );
+  test('in one millisecond are read a few at a time', { skip: needs('linux') }, async (t) => {
+    const {
+      node,
+      node: { backend },
+    } = await start(t, { settings: () => ({ 'store.cache_size': 8 }) });
+    const [writer, time, count] = [await device(t, node, 'ann'), Date.now(), 400];
+    for (let n = 0; n < count; n++)
+      await writer.ok(
+        say(to('bo'), 'large', {
+          id: newId(time),
+          again: true,
+          content: { content: 'large', data: 'x'.repeat(130_000) },
+        }),
+      );
+    writer.close();
+    await node.stop('SIGTERM');
+    // Otherwise, the peak includes up to 35 MiB that are free, and that the allocator keeps for later.
+    node.environment = { _RJEM_MALLOC_CONF: 'dirty_decay_ms:0' };
+    await node.start();
+    const ann = await device(t, node, 'ann');
+    await until(async () => !(await ann.ok({ t: 'search', text: 'nothing' })).indexing);
+    const peak = () =>
+      Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${node.process.pid}/status`, 'utf8'))[1]) / 1_024;
+    const before = peak();
+    assert.equal((await ann.ok({ t: 'history', limit: 1, ...to('bo') })).messages.length, 1);
+    assert.equal((await ann.ok({ t: 'search', text: 'large', limit: 1 })).messages.length, 1);
+    const [ids, query] = [new Set(), { userId: 'ann', targetId: 'bo', startTime: time + 1, endTime: 0, pageSize: 1 }];
+    const first = await backend.call('v3/message/private/query', query);
+    assert.ok(peak() - before < 30, `the reads have needed ${peak() - before} MiB`);
+    for (
+      let page = first;
+      page;
+      page = page.pageToken && (await backend.call('v3/message/private/query', { ...query, pageToken: page.pageToken }))
+    ) {
+      assert.ok(page.data.length < 20);
+      for (const { messageUID } of page.data) ids.add(messageUID);
+    }
+    assert.equal(ids.size, count);
+  });
 
   test('whose strings contain nested JSON are data for every reader', async (t) => {
     const { node, service } = await start(t, { hooks: ['before_send', 'messages'] });

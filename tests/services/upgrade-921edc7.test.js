@@ -3,21 +3,19 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, truncateSync } from 'node:fs';
+import { mkdtempSync, readFileSync, readdirSync, rmSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { NodeProcess, binary } from '../support/node-process.js';
 import { client, text } from '../../sdk/js/test/support/clients.js';
 import { RealNode, callApi } from '../../sdk/js/test/support/real-node.js';
+import { needs } from '../support/needs.js';
 import { DEADLINE } from '../support/wait.js';
 import { open, view } from './support/frames.js';
 
 const fixture = join(import.meta.dirname, 'fixtures/921edc7');
 const { time, tokens, late, peers, views } = JSON.parse(readFileSync(join(fixture, 'views.json'), 'utf8'));
-const faketime = readdirSync('/usr/lib')
-  .map((name) => `/usr/lib/${name}/faketime/libfaketimeMT.so.1`)
-  .find(existsSync);
 
 /** A directory with the old data directories `a` and `b`. */
 function unpack(t, env = {}) {
@@ -80,12 +78,13 @@ describe('commit 921edc7', () => {
     assert.deepEqual([history[0].recalled, history.at(-1).content.content], [true, 'new']);
   });
 
-  test('a ban lasts', { skip: !faketime && 'faketime is not installed' }, async (t) => {
+  test('a ban lasts', { skip: needs('linux', 'faketime') }, async (t) => {
+    const library = `${execFileSync('faketime', ['-m', '-f', '+0', 'printenv', 'LD_PRELOAD'])}`.trim();
     // One hour after the recording.
     const offset = Math.round((time - Date.now()) / 1000) + 3600;
     const FAKETIME = offset < 0 ? `${offset}` : `+${offset}`;
     const { run, serve } = unpack(t, {
-      LD_PRELOAD: faketime,
+      LD_PRELOAD: library,
       FAKETIME,
       FAKETIME_DONT_FAKE_MONOTONIC: '1',
       FAKETIME_FORCE_MONOTONIC_FIX: '0',

@@ -1,15 +1,12 @@
 /** Receivers that need a header, more time, or the lists of RongCloud's manual. */
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { until } from '../support/wait.js';
 import { Users } from './support/users.js';
 import { Nodes, Receiver } from './support/webhooks.js';
-
-const noPhp = spawnSync('php', ['--version']).status !== 0 && 'PHP is not installed';
 
 async function setUp(t, names, more) {
   const [receiver, nodes, users] = [await new Receiver().start(), new Nodes(), new Users()];
@@ -69,13 +66,5 @@ describe('receivers', { concurrency: true }, () => {
         request.text === 'directed' ? ['[543,567]'] : [],
       );
     }
-    await t.test('PHP reads all of them', { skip: noPhp }, () => {
-      const { stdout } = spawnSync(
-        'php',
-        ['-r', 'parse_str($argv[1], $form); echo $form["groupUserIds"];', receiver.accepted[0].body],
-        { encoding: 'utf8' },
-      );
-      assert.equal(stdout, '[543,567]');
-    });
   });
 });

@@ -64,21 +64,29 @@ function isMet(need) {
 }
 
 /**
+ * The value for the option `skip` of a test whose machine lacks `what`. If the variable `CI` is set, the test runs, and fails.
+ *
+ * @param {string} what
+ * @returns {string | false} the reason to skip
+ */
+export function lacking(what) {
+  if (!process.env.CI) return `it needs ${what}`;
+
+  console.error(`CI is set, so a test that needs ${what} is not skipped`);
+  return false;
+}
+
+/**
  * The value for the option `skip` of a test: `test('…', { skip: needs('nginx') }, …)`.
  *
  * A need is the name of a program, `postgres`, `linux`, or one of the privileges `root`, `mounts`, `namespaces` and `user namespaces`.
- * If the variable `CI` is set, only `linux` can skip a test. Without a program or a privilege, the test then runs, and fails.
+ * In CI, only `linux` can skip a test.
  *
  * @param {...string} all
  * @returns {string | false} the reason to skip
  */
 export function needs(...all) {
   const missing = all.filter((need) => !isMet(need));
-  if (missing.length === 0) return false;
-
-  const reason = `it needs ${missing.join(' and ')}`;
-  if (!process.env.CI || missing.includes('linux')) return reason;
-
-  console.error(`A test will fail, because CI is set and ${reason}`);
-  return false;
+  if (missing.includes('linux')) return 'it needs Linux';
+  return missing.length > 0 && lacking(missing.join(' and '));
 }

@@ -4,6 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { lacking } from '../../../tests/support/needs.js';
 import { until } from '../../../tests/support/wait.js';
 import { client, text } from './support/clients.js';
 import { Cluster } from './support/cluster.js';
@@ -12,7 +13,7 @@ import { TinyWebSocket } from './support/ws-client.js';
 const binary = process.env.TEST_HONGYAN;
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
-describe('with three nodes', { skip: !binary }, () => {
+describe('with three nodes', { skip: !binary && lacking('TEST_HONGYAN') }, () => {
   const cluster = new Cluster(binary, ['eu', 'us', 'ap']);
   const open = [];
   const node = (name) => cluster.nodes.get(name);

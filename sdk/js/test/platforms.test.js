@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
+import { lacking } from '../../../tests/support/needs.js';
 import { isRecent } from '../../../tests/support/time.js';
 import { until } from '../../../tests/support/wait.js';
 import { QUICK, client, text } from './support/clients.js';
@@ -20,7 +21,7 @@ const PATIENT = {
   random: () => 0.5 + Math.random() / 2,
 };
 
-describe('on other platforms', { skip: !binary && 'TEST_HONGYAN is not set' }, () => {
+describe('on other platforms', { skip: !binary && lacking('TEST_HONGYAN') }, () => {
   // Apps need no entry in `origins`.
   const node = new RealNode(binary, { HONGYAN_ORIGINS: 'https://chat.example.com' });
   let users = 0;

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { lacking } from '../../../tests/support/needs.js';
 import { until } from '../../../tests/support/wait.js';
 import { client, text } from './support/clients.js';
 import { FakePage, plain } from './support/page.js';
@@ -146,7 +147,7 @@ test('the console tells of omitted and discarded messages', async () => {
   assert.match(page.warnings.join(), /180 older messages.*groups\.room_rate/);
 });
 
-describe('with a real node', { skip: !binary }, () => {
+describe('with a real node', { skip: !binary && lacking('TEST_HONGYAN') }, () => {
   async function start(t) {
     const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false' });
     t.after(() => node.remove());

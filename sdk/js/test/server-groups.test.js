@@ -4,6 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
+import { lacking } from '../../../tests/support/needs.js';
 import { isRecent } from '../../../tests/support/time.js';
 import { until } from '../../../tests/support/wait.js';
 import { client, text } from './support/clients.js';
@@ -27,7 +28,7 @@ class BreakableWebSocket extends TinyWebSocket {
   }
 }
 
-describe('with a real node', { skip: !binary }, () => {
+describe('with a real node', { skip: !binary && lacking('TEST_HONGYAN') }, () => {
   const node = new RealNode(binary);
   const open = [];
 

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setImmediate as nextTask } from 'node:timers/promises';
+import { lacking } from '../../../tests/support/needs.js';
 import { until } from '../../../tests/support/wait.js';
 import { client, text } from './support/clients.js';
 import { RealNode } from './support/real-node.js';
@@ -11,7 +12,7 @@ import { SlowLine } from './support/slow-line.js';
 const binary = process.env.TEST_HONGYAN;
 const times = { responseTimeout: 500, pongTimeout: 2000, requestTimeout: 2000 };
 
-describe('on a slow line', { skip: !binary && 'TEST_HONGYAN is not set', concurrency: true }, () => {
+describe('on a slow line', { skip: !binary && lacking('TEST_HONGYAN'), concurrency: true }, () => {
   let node;
 
   before(async () => {

@@ -4,6 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { lacking } from '../../../tests/support/needs.js';
 import { isRecent } from '../../../tests/support/time.js';
 import { until } from '../../../tests/support/wait.js';
 import { client, text } from './support/clients.js';
@@ -13,7 +14,7 @@ import { rongIMLib } from './support/rongimlib-script.js';
 
 const binary = process.env.TEST_HONGYAN;
 
-describe('with a real node', { skip: !binary }, () => {
+describe('with a real node', { skip: !binary && lacking('TEST_HONGYAN') }, () => {
   const node = new RealNode(binary);
   const open = [];
 
@@ -192,7 +193,7 @@ describe('with a real node', { skip: !binary }, () => {
   });
 });
 
-describe('with a real node and a low rate limit', { skip: !binary }, () => {
+describe('with a real node and a low rate limit', { skip: !binary && lacking('TEST_HONGYAN') }, () => {
   const node = new RealNode(binary, { HONGYAN_LIMITS_SENDS_PER_SECOND: '100', HONGYAN_LIMITS_SENDS_BURST: '100' });
 
   before(() => node.start());
