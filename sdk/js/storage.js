@@ -38,8 +38,9 @@ export function memoryStorage() {
  */
 export function browserStorage(name) {
   try {
+    if (typeof document === 'undefined') return null; // Node.js warns when `localStorage` is read
     const storage = /** @type {any} */ (globalThis)[name];
-    if (typeof document === 'undefined' || !storage) return null;
+    if (!storage) return null;
     if (storage.length > 0) return storage; // it can be full, and still has to be read
     storage.setItem('hongyan:probe', '1');
     storage.removeItem('hongyan:probe');
