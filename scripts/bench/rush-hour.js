@@ -3,15 +3,17 @@
  * A node fails at rush hour. Three linked nodes serve clients over TLS, with search, push and webhooks. One node is killed, and later
  * started again. docs/performance.md describes the load, and how losses are counted. Needs Linux and openssl.
  *
+ *     cargo build --release --workspace
  *     TEST_HONGYAN=target/release/hongyan node scripts/bench/rush-hour.js [--sessions 24000] [--rate 1000]
+ *
+ * The clients are those of hongyan-rush-hour-clients, which has to be beside the program. They run before the nodes.
  *
  * --warmup 5, --before 15   seconds of load before the failure. Only the latter are measured
  * --failure 20              seconds after the failure that are measured by themselves
  * --down 45                 seconds from the failure to the restart. Another node takes over webhooks and pushes after about 40
  * --after 10                seconds of load after the restart
  * --per-generator 8000      maximum number of sessions per generator process
- * --connecting 64           maximum number of concurrent reconnections per generator process
- * --devices PROGRAM         runs the clients in hongyan-rush-hour-clients instead of the SDK, and lets them run before the nodes
+ * --connecting 512          maximum number of concurrent reconnections per generator process
  * --set KEY=VALUE           a setting of the nodes
  * --timeline                also prints the figures of each second
  *
@@ -21,6 +23,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Nodes } from '../../tests/services/support/webhooks.js';
+import { binary } from '../../tests/support/node-process.js';
 import { now } from './rush-hour/clock.js';
 import { lowerPriority, openFiles, populate, startNodes, usage } from './rush-hour/cluster.js';
 import { startGenerators } from './rush-hour/generators.js';
@@ -45,8 +48,7 @@ const { values } = parseArgs({
     down: number(45),
     after: number(10),
     'per-generator': number(8000),
-    connecting: number(64),
-    devices: { type: 'string' },
+    connecting: number(512),
     set: { type: 'string', multiple: true, default: [] },
     timeline: { type: 'boolean', default: false },
   },
@@ -57,7 +59,7 @@ const receivers = new Receivers();
 const group = new Nodes();
 /** @type {any[]} */
 let nodes = [];
-/** @type {import('./rush-hour/generators.js').GeneratorProcess[]} */
+/** @type {import('./rush-hour/generators.js').Generator[]} */
 let generators = [];
 /** @type {import('./rush-hour/report.js').Sample[]} */
 const samples = [];
@@ -80,15 +82,10 @@ async function setUp() {
   const logins = [...(await populate(nodes[0].url, population)).entries()];
   const absent = logins.slice(population.sessions);
   await Promise.all(
-    generators.map((one, index) =>
-      one.call(
-        'visit',
-        absent.filter(([user]) => user % generators.length === index),
-      ),
-    ),
+    generators.map((one, index) => one.visit(absent.filter(([user]) => user % generators.length === index))),
   );
   const before = sample();
-  await Promise.all(generators.map((one) => one.call('connect', logins.slice(one.first, one.end))));
+  await Promise.all(generators.map((one) => one.connect(logins.slice(one.first, one.end))));
   const after = sample();
   const perSession = (/** @type {'cpu' | 'memory'} */ what) =>
     nodes.map((_, node) => {
@@ -99,7 +96,7 @@ async function setUp() {
   row('  memory of each node per session, KiB', perSession('memory').join(' / '));
   row('  CPU time of each node per session, ms', perSession('cpu').join(' / '));
   row('  open files of each node', nodes.map((node) => openFiles(node.process.pid)).join(' / '));
-  await Promise.all(generators.map((one) => one.call('register')));
+  await Promise.all(generators.map((one) => one.register()));
 }
 
 /** Lets the load run. @param {string} name @param {number} seconds @returns {Promise<import('./rush-hour/report.js').Period>} */
@@ -114,7 +111,7 @@ async function period(name, seconds) {
 
 /** @param {number} rate messages per second of all generators */
 function setRate(rate) {
-  return Promise.all(generators.map((one) => one.call('setRate', rate / generators.length)));
+  return Promise.all(generators.map((one) => one.setRate(rate / generators.length)));
 }
 
 /** Waits until nothing is under way. */
@@ -123,7 +120,7 @@ async function settle() {
   let busyAt = now();
   while (now() - Math.max(busyAt, receivers.latest) < QUIET && now() < deadline) {
     await sleep(200);
-    const settled = await Promise.all(generators.map((one) => one.call('isSettled')));
+    const settled = await Promise.all(generators.map((one) => one.isSettled()));
     if (settled.includes(false)) busyAt = now();
   }
 }
@@ -163,13 +160,14 @@ try {
   const urls = nodes.map(({ url }) => url);
   const seconds = Number(values.warmup) + Number(values.before) + Number(values.down) + Number(values.after);
   generators = startGenerators(
-    { sessions: population.sessions, connecting: Number(values.connecting), urls, seconds, devices: values.devices },
+    `${binary}-rush-hour-clients`,
+    { sessions: population.sessions, connecting: Number(values.connecting), urls, seconds },
     Number(values['per-generator']),
   );
   await setUp();
-  if (values.devices) nodes.forEach((node) => lowerPriority(node.process.pid));
+  for (const node of nodes) lowerPriority(node.process.pid);
   const times = await fail();
-  const records = await Promise.all(generators.map((one) => one.call('records')));
+  const records = await Promise.all(generators.map((one) => one.records()));
   const report = new Report({
     population,
     victim: VICTIM,

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { checkDeliveries, checkHooks, checkPresence, checkPushes } from '../../scripts/bench/rush-hour/ledger.js';
 import { GROUP, PRIVATE } from '../../scripts/bench/rush-hour/population.js';
-import { binary } from './support/machine.js';
+import { needs } from '../support/needs.js';
 
 const ABSENT = 9;
 const population = {
@@ -71,15 +71,14 @@ test('a notification stands for the earlier messages of its conversation only', 
   });
 });
 
-for (const [kind, more] of Object.entries({ SDK: [], native: ['--devices', `${binary}-devices`] }))
-  test(
-    `the ${kind} clients of a killed node return over TLS, and lose nothing`,
-    { skip: process.platform !== 'linux' },
-    async () => {
-      const script = join(import.meta.dirname, '../../scripts/bench/rush-hour.js');
-      const options = '--sessions 60 --rate 30 --warmup 0 --before 1 --failure 2 --down 2 --after 1'.split(' ');
-      const { stdout } = await promisify(execFile)(process.execPath, [script, ...options, ...more]);
-      assert.match(stdout, /of 20 clients are live again, s +[\d.]+ \/ [\d.]+ \/ [\d.]+\n/);
-      assert.match(stdout, /\n[1-9]\d+ deliveries: .* 0 \/ 0 \/ 0\n/);
-    },
-  );
+test(
+  'the clients of a killed node return over TLS, and lose nothing',
+  { skip: needs('linux', 'openssl') },
+  async () => {
+    const script = join(import.meta.dirname, '../../scripts/bench/rush-hour.js');
+    const options = '--sessions 60 --rate 30 --warmup 0 --before 1 --failure 2 --down 2 --after 1'.split(' ');
+    const { stdout } = await promisify(execFile)(process.execPath, [script, ...options]);
+    assert.match(stdout, /of 20 clients are live again, s +[\d.]+ \/ [\d.]+ \/ [\d.]+\n/);
+    assert.match(stdout, /\n[1-9]\d+ deliveries: .* 0 \/ 0 \/ 0\n/);
+  },
+);

@@ -4,7 +4,7 @@
 import { PRIVATE } from './population.js';
 
 /**
- * @typedef {object} Sent a message that a user has passed to the SDK
+ * @typedef {object} Sent a message that a user has passed to a client
  * @property {number} number unique, and part of the content
  * @property {number} from
  * @property {number} kind
@@ -13,7 +13,7 @@ import { PRIVATE } from './population.js';
  * @property {string} id from `ok`; empty: it was not acknowledged
  * @property {number} answeredAt when it was acknowledged, or Infinity
  *
- * @typedef {{number: number, user: number, at: number}} Delivery a message that the SDK has passed to a user
+ * @typedef {{number: number, user: number, at: number}} Delivery a message that a client has passed to a user
  * @typedef {{number: number, webhookId: string, at: number}} Hook an event of the webhook `messages`
  * @typedef {{user: number, session: string, begins: boolean, at: number}} Presence an event of the webhook `presence`
  * @typedef {{user: number, id: string, at: number}} Push a notification

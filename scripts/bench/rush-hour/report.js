@@ -13,7 +13,7 @@ import { checkDeliveries, checkHooks, checkPresence, checkPushes } from './ledge
  * @property {number} victim the node that is killed
  * @property {string[]} urls of the nodes
  * @property {number[]} homes the node of each generator
- * @property {import('./generator.js').Records[]} records of each generator
+ * @property {import('./generators.js').Records[]} records of each generator
  * @property {import('./receivers.js').Receivers} receivers
  * @property {Sample[]} samples taken every second, and at the start and end of each measured period
  * @property {Period[]} periods
@@ -175,7 +175,7 @@ export class Report {
       `${deliveries.expected} deliveries: lost / repeated / to a wrong user`,
       `${deliveries.lost} / ${deliveries.repeated} / ${deliveries.stray}`,
     );
-    row('  duplicates that the SDK has dropped', transmitted - this.#deliveries.length);
+    row('  duplicates that the clients have dropped', transmitted - this.#deliveries.length);
     row(
       'events of messages: missing / repeated / with another id',
       `${hooks.missing} / ${hooks.repeated} / ${hooks.withOtherId}`,
