@@ -68,7 +68,7 @@ describe('devices in the chat page', () => {
 
 describe('an open chat page', () => {
   it('still shows a text that waits for the network after a reload, and sends it once', async () => {
-    const bo = await invited('bo');
+    const bo = await invited('bo', { ...DESK, serviceWorkers: 'allow' });
     await publish('cy', 'bo', 'RC:TxtMsg', { content: 'hello' });
     await bo.open('cy');
     await bo.message('hello').waitFor();
@@ -101,7 +101,7 @@ describe('an open chat page', () => {
   });
 
   it('notifies from the background without Web Push, until the chat is read', async () => {
-    const gus = await Person.arrive('Gus', { ...DESK, permissions: ['notifications'] });
+    const gus = await Person.arrive('Gus', { ...DESK, permissions: ['notifications'], serviceWorkers: 'allow' });
     const { page } = gus;
     await gus.context.addInitScript(() => {
       delete window.PushManager;

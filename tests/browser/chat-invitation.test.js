@@ -29,7 +29,7 @@ async function start(t, lines = '') {
 
 function follow(link, device = DESK) {
   Person.server = { origin: link };
-  return Person.arrive('invited', device);
+  return Person.arrive('invited', { serviceWorkers: 'allow', ...device });
 }
 
 async function accept(link, device) {

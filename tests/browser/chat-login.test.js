@@ -16,7 +16,7 @@ async function enter(page, token) {
 }
 
 async function logIn(name, device = DESK) {
-  const person = await Person.arrive(name, device);
+  const person = await Person.arrive(name, { ...device, serviceWorkers: 'allow' });
   await enter(person.page, await Person.server.token(name));
   return person;
 }
@@ -99,7 +99,7 @@ describe('the chat page with a token', () => {
   });
 
   it('keeps the login of a tab of the previous release, and drops the last state of a banned user', async () => {
-    const ed = await Person.arrive('ed', DESK);
+    const ed = await Person.arrive('ed', { ...DESK, serviceWorkers: 'allow' });
     await ed.page.evaluate(
       (token) => sessionStorage.setItem('hongyan.login', JSON.stringify({ token, dev: false })),
       await Person.server.token('ed'),
@@ -117,7 +117,7 @@ describe('the chat page with a token', () => {
   });
 
   it('works with blocked storage, and copies without the clipboard API', async () => {
-    const fay = await Person.arrive('fay', DESK);
+    const fay = await Person.arrive('fay', { ...DESK, serviceWorkers: 'allow' });
     await fay.context.addInitScript(() => {
       const get = () => {
         throw new DOMException('Access is denied for this document.', 'SecurityError');

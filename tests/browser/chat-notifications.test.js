@@ -28,7 +28,7 @@ function fakeSubscription(json) {
 describe('notifications of the chat page', () => {
   it('are offered once, open their chat, and end with the logout', async () => {
     const { origin } = Person.server;
-    const ann = await Person.arrive('Ann', { ...DESK, permissions: ['notifications'] });
+    const ann = await Person.arrive('Ann', { ...DESK, permissions: ['notifications'], serviceWorkers: 'allow' });
     const { page, context } = ann;
     const keys = {
       p256dh: createECDH('prime256v1').generateKeys('base64url'),

@@ -124,7 +124,7 @@ it('a person signs in although another node gets the callback, stays signed in, 
 it('the page explains a refusal, a foreign callback and a provider that is down', async () => {
   await configure({ label: '企业微信' });
   provider.accounts.eve = { email: 'eve@elsewhere.example', email_verified: true };
-  const eve = await Person.arrive('Eve', { ...PHONE, locale: 'zh-CN', colorScheme: 'dark' });
+  const eve = await Person.arrive('Eve', { ...PHONE, locale: 'zh-CN', colorScheme: 'dark', serviceWorkers: 'allow' });
   const error = (text) => eve.page.locator('#login-error', { hasText: text }).waitFor();
   await viaProvider(eve.page, '', 'Deny');
   await error('登录已取消');

@@ -174,7 +174,7 @@ describe('hosted groups on the chat page', () => {
     const link = await field.inputValue();
     await inspect(hank, 'link-desk');
 
-    const iris = await Person.arrive('Iris', PHONE);
+    const iris = await Person.arrive('Iris', { ...PHONE, serviceWorkers: 'allow' });
     await iris.page.goto('about:blank');
     await iris.page.goto(link);
     await iris.page.locator('#login-input').waitFor();

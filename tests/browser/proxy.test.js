@@ -24,7 +24,7 @@ async function chat(t, machine, base) {
   Person.server = { origin: `${base}/` };
   const people = [];
   for (const name of ['ann', 'bo']) {
-    const person = await Person.arrive(name, { ignoreHTTPSErrors: true });
+    const person = await Person.arrive(name, { ignoreHTTPSErrors: true, serviceWorkers: 'allow' });
     t.after(() => person.context.close());
     await person.page.getByLabel('Access token').fill(await machine.token(name));
     await person.page.getByLabel('Access token').press('Enter');

@@ -10,6 +10,7 @@ import { CONNECTION_ERRORS, collectErrors, launch } from './support/browser.js';
 import { Host } from './support/host.js';
 import { it } from './support/it.js';
 import { Server } from './support/server.js';
+import { isRecent } from '../support/time.js';
 import { until } from '../support/wait.js';
 
 /** @type {import('playwright-core').Browser} */
@@ -150,7 +151,7 @@ for (const polling of [false, true]) {
 
       await a.press(bo, 'send', '你好 <b>&');
       const sent = await a.sees('sent');
-      assert.ok(sent.uid && Math.abs(sent.time - Date.now()) < 60_000, JSON.stringify(sent));
+      assert.ok(sent.uid && isRecent(sent.time), JSON.stringify(sent));
       const text = await b.sees('text');
       assert.deepEqual([text.from, text.target, text.text, text.uid], [ann, ann, '你好 <b>&', sent.uid]);
 

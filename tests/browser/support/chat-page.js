@@ -1,8 +1,7 @@
 /** What the tests of the chat page share: a server and a browser for one file, and checks with axe-core. */
 
-import assert from 'node:assert/strict';
 import { after, afterEach, before } from 'node:test';
-import axe from 'axe-core';
+import { assertAccessible } from './accessibility.js';
 import { launch } from './browser.js';
 import { Person } from './person.js';
 import { Server } from './server.js';
@@ -59,12 +58,6 @@ export async function act(message, name) {
 /** Calls `shot`, and checks that axe-core finds nothing and that the page fits. @param {Person} person @param {string} name */
 export async function inspect(person, name) {
   await person.shot(name);
-  if (!(await person.page.evaluate('Boolean(window.axe)'))) await person.page.evaluate(axe.source);
-  const { violations } = await person.page.evaluate("axe.run({ resultTypes: ['violations'], preload: false })");
-  assert.deepEqual(
-    violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id} ${node.target} ${node.failureSummary}`)),
-    [],
-    name,
-  );
+  await assertAccessible(person.page, name);
   await person.fits();
 }

@@ -5,8 +5,8 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import axe from 'axe-core';
 import { NodeProcess } from '../../support/node-process.js';
+import { assertAccessible } from './accessibility.js';
 import { collectErrors, CONNECTION_ERRORS, newPage } from './browser.js';
 import { DESK, Person } from './person.js';
 import { binary, Server } from './server.js';
@@ -128,13 +128,7 @@ export class Admin extends Person {
   /** Calls `shot`, and checks that axe-core finds nothing and that the page is not wider than the window. @param {string} name */
   async inspect(name) {
     await this.shot(name);
-    if (!(await this.page.evaluate('Boolean(window.axe)'))) await this.page.evaluate(axe.source);
-    const { violations } = await this.page.evaluate("axe.run({ resultTypes: ['violations'], preload: false })");
-    assert.deepEqual(
-      violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id} ${node.target} ${node.failureSummary}`)),
-      [],
-      name,
-    );
+    await assertAccessible(this.page, name);
     const excess = await this.page.evaluate(
       () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
     );

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { fileURLToPath } from 'node:url';
-import axe from 'axe-core';
+import { assertAccessible } from './accessibility.js';
 import { collectErrors, CONNECTION_ERRORS, newPage } from './browser.js';
 import { DESK, Person } from './person.js';
 import { until } from '../../support/wait.js';
@@ -81,13 +81,7 @@ export class Visitor extends Person {
   /** Calls `shot`, and checks that axe-core finds nothing and that all of the chat is within its box. */
   async inspect(name) {
     await this.shot(name);
-    if (!(await this.page.evaluate('Boolean(window.axe)'))) await this.page.evaluate(axe.source);
-    const { violations } = await this.page.evaluate("axe.run({ resultTypes: ['violations'], preload: false })");
-    assert.deepEqual(
-      violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id} ${node.target} ${node.failureSummary}`)),
-      [],
-      name,
-    );
+    await assertAccessible(this.page, name);
     const outside = await this.run(({ shadowRoot }) => {
       const box = shadowRoot.querySelector('.shell-panel').getBoundingClientRect();
       const isOutside = ({ left, right, top, bottom }) =>
