@@ -1,11 +1,11 @@
-/** Our Markdown against markdown-it. It needs no browser. */
+/** Our Markdown against markdown-it. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import MarkdownIt from 'markdown-it';
 import { forSeeds } from '../../sdk/js/test/support/random.js';
-import { plainText } from '../../web/model/inline.js';
-import { parseMarkdown } from '../../web/model/markdown.js';
+import { plainText } from '../model/inline.js';
+import { parseMarkdown } from '../model/markdown.js';
 
 const markdownIt = new MarkdownIt();
 
