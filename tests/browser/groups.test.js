@@ -169,16 +169,6 @@ describe('groups on the chat page', () => {
     for (const one of [ann, bo]) await one.leave();
   });
 
-  it('of the application show its notices in words', async () => {
-    const [ann] = await login('Lena');
-    await server.api('group/create', { userId: 'lena', groupId: 'book', groupName: 'Book club' });
-    const content = { operatorUserId: 'lena', operation: 'Rename', data: JSON.stringify({ targetGroupName: 'Book club' }), message: 'Rename' };
-    await server.api('message/group/publish', { fromUserId: 'lena', toGroupId: 'book', objectName: 'RC:GrpNtf', isIncludeSender: '1', content: JSON.stringify(content) });
-    await ann.open('Book club');
-    await notice(ann, 'You changed the group name to “Book club”');
-    await ann.leave();
-  });
-
   it('of the application follow its changes without a notice', async () => {
     const [ann] = await login('Lotte');
     const group = { groupId: 'yoga', groupName: 'Yoga' };

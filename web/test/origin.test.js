@@ -28,6 +28,15 @@ test("the server's notices are shown as they are", () => {
   assert.equal(line(REMOVAL, { origin: 'server' }), 'Bo removed you');
 });
 
+test('a notice of the back end is shown in words, also if its data is a text', () => {
+  const data = JSON.stringify({ targetGroupName: 'Book club' });
+  const content = { operatorUserId: 'ann', operation: 'Rename', data, message: 'Rename' };
+  assert.equal(
+    line({ type: 'RC:GrpNtf', content }, { origin: 'server', mine: true, from: 'ann' }),
+    'You changed the group name to “Book club”',
+  );
+});
+
 test("a client's notice names its sender, and no other operator", () => {
   const origin = 'client';
   for (const notice of [bulletin('boss'), bulletin('bo'), bulletin('', { operatorNickname: 'The Boss' })]) {
