@@ -16,6 +16,7 @@ import { Changes } from '../service/changes.js';
 import { Names } from '../service/names.js';
 import { signature, stateOf } from '../view/message.js';
 import { annsStore, error, FakeClient, message, settle, ui } from './support/client.js';
+import { assertLinear } from './support/growth.js';
 
 const t = (key, params) => translate('en', key, params);
 const depthOf = (value) =>
@@ -149,16 +150,20 @@ test('a value that is too deep for JSON.stringify harms neither the thread nor t
 });
 
 test('the time for the links and mentions of a text grows with its length alone', () => {
-  const userIdList = Array.from({ length: 15_000 }, (_, i) => `u${i}`);
-  const { text, mentioned } = describe(
-    message(1, { content: { content: '@'.repeat(20_000), mentionedInfo: { type: 2, userIdList } } }),
-  );
-  const before = process.cpuUsage();
-  findMentions(
-    text,
-    mentioned.map((id) => ({ id, name: id })),
-  );
-  for (let i = 0; i < 10; i++) linkParts(`http://a${'.'.repeat(19_000)}a`);
-  const seconds = process.cpuUsage(before).user / 1e6;
-  assert.ok(seconds < 1, `${seconds} s`);
+  const mentions = (length) => {
+    const userIdList = Array.from({ length: 0.75 * length }, (_, i) => `u${i}`);
+    const { text, mentioned } = describe(
+      message(1, { content: { content: '@'.repeat(length), mentionedInfo: { type: 2, userIdList } } }),
+    );
+    findMentions(
+      text,
+      mentioned.map((id) => ({ id, name: id })),
+    );
+  };
+  assertLinear(mentions, 20_000, 'mentions');
+
+  const links = (length) => {
+    for (let i = 0; i < 10; i++) linkParts(`http://a${'.'.repeat(length)}a`);
+  };
+  assertLinear(links, 19_000, 'links');
 });

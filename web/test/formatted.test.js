@@ -6,6 +6,7 @@ import { forSeeds } from '../../sdk/js/test/support/random.js';
 import { parsePlain, plainText } from '../model/inline.js';
 import { linkParts } from '../model/link-finder.js';
 import { parseMarkdown } from '../model/markdown.js';
+import { assertLinear } from './support/growth.js';
 
 /** A short notation of parts: `tag(children)`. */
 const show = (parts) =>
@@ -253,13 +254,12 @@ test('the work for the largest message grows with its length alone', () => {
     'http://a,',
   ];
   for (const pattern of patterns) {
-    const before = process.cpuUsage();
-    for (const start of ['', 'http://a/', '# ']) {
-      const text = start + pattern.repeat(100_000 / pattern.length);
-      for (const parts of [parseMarkdown(text, true), parsePlain(text)]) parts.forEach(plainText);
-    }
-    // Quadratic work would take ten times as long.
-    const seconds = process.cpuUsage(before).user / 1e6;
-    assert.ok(seconds < 3, `${JSON.stringify(pattern)}: ${seconds} s`);
+    const format = (length) => {
+      for (const start of ['', 'http://a/', '# ']) {
+        const text = start + pattern.repeat(length / pattern.length);
+        for (const parts of [parseMarkdown(text, true), parsePlain(text)]) parts.forEach(plainText);
+      }
+    };
+    assertLinear(format, 100_000, JSON.stringify(pattern));
   }
 });
