@@ -4,13 +4,13 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { isReactive, ref } from '@vue/reactivity';
-import { Phone } from '../../sdk/js/test/support/phone.js';
-import { startUniApp } from '../../sdk/js/test/support/platform-apis.js';
-import { publish, useChatPage } from './support/chat-page.js';
-import { it } from './support/it.js';
-import { Person, PHONE } from './support/person.js';
-import { Visitor } from './support/site.js';
-import { until } from '../support/wait.js';
+import { Phone } from '../../../sdk/js/test/support/phone.js';
+import { startUniApp } from '../../../sdk/js/test/support/platform-apis.js';
+import { publish, useChatPage } from '../support/chat-page.js';
+import { it } from '../support/it.js';
+import { Person, PHONE } from '../support/person.js';
+import { Visitor } from '../support/site.js';
+import { until } from '../../support/wait.js';
 
 useChatPage();
 
@@ -44,7 +44,7 @@ describe('in a host page, the element', () => {
 
   it('works and scrolls beside Lenis and an old Array.from', async (t) => {
     await Person.server.token('bo', 'Bo');
-    const lenis = readFileSync(new URL('node_modules/lenis/dist/lenis.min.js', import.meta.url), 'utf8');
+    const lenis = readFileSync(new URL('../node_modules/lenis/dist/lenis.min.js', import.meta.url), 'utf8');
     const old = 'const { from } = Array; Array.from = (list) => from(list ?? [])';
     const body = `${await chat('ann', 'with="bo"')}<p style="height: 3000px"></p><script>${lenis}\n;new Lenis({ autoRaf: true });${old}</script>`;
     const { page } = await Visitor.of(t, body);

@@ -15,13 +15,13 @@ import { extname, join } from 'node:path';
 import { after, before } from 'node:test';
 import { promisify } from 'node:util';
 import { build } from 'vite';
-import { collectErrors, launch } from './support/browser.js';
-import { it } from './support/it.js';
-import { Server } from './support/server.js';
-import { until } from '../support/wait.js';
+import { collectErrors, launch } from '../support/browser.js';
+import { it } from '../support/it.js';
+import { Server } from '../support/server.js';
+import { until } from '../../support/wait.js';
 
 const run = promisify(execFile);
-const here = import.meta.dirname;
+const here = join(import.meta.dirname, '..');
 const SOURCES = join(here, 'pages/rongimlib-app');
 const BUNDLED = ['vite-import', 'vite-require', 'vite-copy'];
 

@@ -9,11 +9,11 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before } from 'node:test';
-import { PushService, call, expectOutcome, say, startNodes } from '../services/support/push.js';
-import { until } from '../support/wait.js';
-import { launch } from './support/browser.js';
-import { deliverPush } from './support/deliver-push.js';
-import { it } from './support/it.js';
+import { PushService, call, expectOutcome, say, startNodes } from '../../services/support/push.js';
+import { until } from '../../support/wait.js';
+import { launch } from '../support/browser.js';
+import { deliverPush } from '../support/deliver-push.js';
+import { it } from '../support/it.js';
 
 let browser, cluster, node, service, site, origin;
 

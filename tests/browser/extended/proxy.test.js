@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
-import { Machine } from '../services/support/machine.js';
-import { needs } from '../support/needs.js';
-import { launch } from './support/browser.js';
-import { it } from './support/it.js';
-import { Person } from './support/person.js';
+import { Machine } from '../../services/support/machine.js';
+import { needs } from '../../support/needs.js';
+import { launch } from '../support/browser.js';
+import { it } from '../support/it.js';
+import { Person } from '../support/person.js';
 
 const subPath = (site) =>
   site.replace(/location \/ \{(\s+proxy_pass)/, 'location /im/ {$1').replace('Prefix ""', 'Prefix /im');

@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import { anyJson, CLASSES } from '../../sdk/js/test/support/any-json.js';
-import { client, text } from '../../sdk/js/test/support/clients.js';
-import { seeded } from '../../sdk/js/test/support/random.js';
-import { inspect, publish, useChatPage } from './support/chat-page.js';
-import { it } from './support/it.js';
-import { DESK, Person, PHONE } from './support/person.js';
+import { anyJson, CLASSES } from '../../../sdk/js/test/support/any-json.js';
+import { client, text } from '../../../sdk/js/test/support/clients.js';
+import { seeded } from '../../../sdk/js/test/support/random.js';
+import { inspect, publish, useChatPage } from '../support/chat-page.js';
+import { it } from '../support/it.js';
+import { DESK, Person, PHONE } from '../support/person.js';
 
 useChatPage(['bytes', 'sends', 'frames'].flatMap((name) => ['--set', `limits.${name}_per_second=0`]));
 

@@ -6,10 +6,10 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before } from 'node:test';
 import { promisify } from 'node:util';
-import { Backend } from '../services/support/backend.js';
-import { Machine, binary } from '../services/support/machine.js';
-import { it } from './support/it.js';
-import { SDKS, VendorSite } from './support/vendor.js';
+import { Backend } from '../../services/support/backend.js';
+import { Machine, binary } from '../../services/support/machine.js';
+import { it } from '../support/it.js';
+import { SDKS, VendorSite } from '../support/vendor.js';
 
 const [PRIVATE, GROUP] = [1, 3];
 const [OLD_KEY, OLD_SECRET] = ['old-key', 'not-a-secret-but-an-old-test'];
@@ -59,7 +59,7 @@ for (const [file, sdks] of [
   it(`${file}: an application moves, and its users connect with their old tokens`, async (t) => {
     const node = await Machine.create(t);
     const [old] = await Promise.all([oldService(t, node.directory), node.start()]);
-    const guide = readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8')
+    const guide = readFileSync(new URL(`../../../${file}`, import.meta.url), 'utf8')
       .replaceAll('my-app', 'test')
       .replaceAll('OLD_KEY', OLD_KEY)
       .replace(/--from https\S+/, `--from ${old.url}`)

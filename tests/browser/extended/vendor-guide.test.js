@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before } from 'node:test';
-import { RealNode } from '../../sdk/js/test/support/real-node.js';
-import { it } from './support/it.js';
-import { binary } from './support/server.js';
-import { VendorSite } from './support/vendor.js';
+import { RealNode } from '../../../sdk/js/test/support/real-node.js';
+import { it } from '../support/it.js';
+import { binary } from '../support/server.js';
+import { VendorSite } from '../support/vendor.js';
 
 /** The version for each of the guide's first three examples, and how it connects. Each expression resolves to the user's id. */
 const SDKS = [
@@ -34,7 +34,7 @@ after(() => Promise.all([site?.stop(), node.remove()]));
 const local = (text) => text.replaceAll('s://im.example.com', `://${new URL(node.url).host}`).replace('my-app', 'test');
 
 for (const file of ['docs/migrating.md', 'docs/zh-CN/migrating.md']) {
-  const guide = await readFile(new URL(`../../${file}`, import.meta.url), 'utf8');
+  const guide = await readFile(new URL(`../../../${file}`, import.meta.url), 'utf8');
   const [, policy] = /Content-Security-Policy: (.*)/.exec(guide);
   const examples = [...guide.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code);
 

@@ -4,16 +4,16 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before } from 'node:test';
 import vm from 'node:vm';
-import { client, text } from '../../sdk/js/test/support/clients.js';
-import { RealNode } from '../../sdk/js/test/support/real-node.js';
-import { it } from './support/it.js';
-import { MiniProgram } from './support/mini-program.js';
-import { binary } from './support/server.js';
-import { until } from '../support/wait.js';
+import { client, text } from '../../../sdk/js/test/support/clients.js';
+import { RealNode } from '../../../sdk/js/test/support/real-node.js';
+import { it } from '../support/it.js';
+import { MiniProgram } from '../support/mini-program.js';
+import { binary } from '../support/server.js';
+import { until } from '../../support/wait.js';
 
 const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false' });
 const [guide, chinese] = ['docs', 'docs/zh-CN'].map((folder) =>
-  readFileSync(new URL(`../../${folder}/migrating.md`, import.meta.url), 'utf8'),
+  readFileSync(new URL(`../../../${folder}/migrating.md`, import.meta.url), 'utf8'),
 );
 
 before(() => node.start());

@@ -4,11 +4,11 @@
 
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe } from 'node:test';
-import { launch } from './support/browser.js';
-import { Host } from './support/host.js';
-import { it } from './support/it.js';
-import { Server } from './support/server.js';
-import { until } from '../support/wait.js';
+import { launch } from '../support/browser.js';
+import { Host } from '../support/host.js';
+import { it } from '../support/it.js';
+import { Server } from '../support/server.js';
+import { until } from '../../support/wait.js';
 
 let browser;
 let server;

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startNode } from '../services/support/files.js';
-import { S3, noS3 } from '../services/support/s3.js';
-import { launch } from './support/browser.js';
-import { Host } from './support/host.js';
+import { startNode } from '../../services/support/files.js';
+import { S3, noS3 } from '../../services/support/s3.js';
+import { launch } from '../support/browser.js';
+import { Host } from '../support/host.js';
 
 for (const store of ['disk', 'bucket']) {
   test(

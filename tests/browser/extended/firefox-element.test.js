@@ -1,0 +1,3 @@
+import { inFirefox } from '../support/in-firefox.js';
+
+await inFirefox('element.test.js');

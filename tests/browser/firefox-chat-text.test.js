@@ -1,3 +1,0 @@
-import { inFirefox } from './support/in-firefox.js';
-
-await inFirefox('chat-text.test.js');
