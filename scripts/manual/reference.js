@@ -1,0 +1,64 @@
+/**
+ * Writes the generated parts of the manual from the built program. With `--check`, it only fails if they are outdated.
+ *
+ * A page begins with text that is written by hand. Everything after its marker is generated.
+ */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { NodeProcess, binary } from '../../tests/support/node-process.js';
+import { commandsReference } from './reference/commands.js';
+import { metricsReference } from './reference/metrics.js';
+import { serverApiReference } from './reference/server-api.js';
+
+const MARKER = '<!-- `scripts/manual.sh reference` writes the rest of this page from the program. -->';
+
+/** @param {string} url */
+async function download(url) {
+  const response = await fetch(url);
+  if (!response.ok) throw new Error(`${url} has the status ${response.status}`);
+  return response.text();
+}
+
+/** Runs a node with the default settings, and returns its `/docs` and `/metrics`. It declares all metrics, even those of a cluster. */
+async function askNode() {
+  const data = mkdtempSync(join(tmpdir(), 'hongyan-reference-'));
+  const flags = ['--data', data, '--listen', '127.0.0.1:0', '--admin-listen', '127.0.0.1:0'];
+  const node = new NodeProcess();
+  try {
+    node.launch(binary, [...flags, '--set', 'store.reserve=16'], { env: {} });
+    const url = await node.listening();
+    const docs = await download(`${url}/docs`);
+
+    const { address } = JSON.parse(readFileSync(join(data, 'admin.json'), 'utf8'));
+    return { docs, metrics: await download(`http://${address}/metrics`) };
+  } finally {
+    await node.kill();
+    rmSync(data, { recursive: true });
+  }
+}
+
+const { docs, metrics } = await askNode();
+const generated = {
+  'docs/commands.md': commandsReference(binary),
+  'docs/metrics.md': metricsReference(metrics),
+  'docs/server-api-reference.md': serverApiReference(docs),
+};
+
+for (const [page, markdown] of Object.entries(generated)) {
+  const path = join(import.meta.dirname, '../..', page);
+  const old = readFileSync(path, 'utf8');
+  if (!old.includes(MARKER)) throw new Error(`${page} needs the line ${MARKER}`);
+
+  const current = `${old.split(MARKER)[0]}${MARKER}\n\n${markdown}\n`;
+  if (current === old) continue;
+
+  if (process.argv.includes('--check')) {
+    console.error(`${page} is outdated. Run: scripts/manual.sh reference`);
+    process.exitCode = 1;
+  } else {
+    writeFileSync(path, current);
+    console.log(`Wrote ${page}`);
+  }
+}
