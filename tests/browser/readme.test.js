@@ -1,7 +1,7 @@
-/** Runs the examples of the tutorials in both languages, and checks the links of the manual. Without PHP, its example is skipped. */
+/** Runs the examples of the tutorials in both languages, and checks the links of the manual. */
 
 import assert from 'node:assert/strict';
-import { execFile, spawn, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { client, text as textMessage } from '../../sdk/js/test/support/clients.js';
 import { launch } from './support/browser.js';
-import { Server, binary, freePort } from './support/server.js';
+import { Server, binary } from './support/server.js';
 import { DEADLINE, until } from '../support/wait.js';
 
 const run = promisify(execFile);
@@ -52,15 +52,6 @@ for (const page of ['docs/tutorial.md', 'docs/zh-CN/tutorial.md']) {
     assert.match(await example(tutorial, 'js', 'createHash', 'back-end.mjs', process.execPath), /^[\w-]{60,}$/);
   });
 
-  test(`${page}: the PHP example gets a token`, async (t) => {
-    try {
-      assert.match(await example(tutorial, 'php', 'function hongyan', 'back-end.php', 'php'), /^[\w-]{60,}$/);
-    } catch (error) {
-      if (/** @type {{code?: string}} */ (error).code !== 'ENOENT') throw error;
-      t.skip('php is not installed');
-    }
-  });
-
   test(`${page}: the commands get a token, and create pages that send messages and show only texts`, async (t) => {
     const commands = blocks(tutorial).filter((text) => text.startsWith('```sh')).map(code).join('\n');
     const env = { PATH, HONGYAN_APPS: `${server.key}:${server.secret}` };
@@ -86,22 +77,6 @@ for (const page of ['docs/tutorial.md', 'docs/zh-CN/tutorial.md']) {
     }
   });
 }
-
-test('the PHP page of the tutorial is the example, has under 20 lines, and shows a chat', { skip: spawnSync('php', ['-v']).error && 'php is not installed' }, async (t) => {
-  const source = await read('examples/php/index.php');
-  assert.ok((await read('docs/tutorial.md')).includes(source));
-  assert.ok(source.trimEnd().split('\n').length < 20);
-  const address = `127.0.0.1:${await freePort()}`;
-  const env = { PATH, HY_KEY: server.key, HY_SECRET: server.secret, HY_URL: server.origin };
-  const php = spawn('php', ['-S', address, '-t', join(import.meta.dirname, '../../examples/php')], { env, stdio: 'ignore' });
-  t.after(() => php.kill());
-  const browser = await launch();
-  t.after(() => browser.close());
-  const tab = await browser.newPage();
-  await until(() => tab.goto(`http://${address}/`).catch(() => null), 'PHP responds');
-  await server.api('message/private/publish', { fromUserId: 'di', toUserId: 'ann', objectName: 'RC:TxtMsg', content: '{"content":"into the PHP page"}' });
-  await tab.locator('.chat-item', { hasText: 'into the PHP page' }).waitFor();
-});
 
 test('the examples of the npm package send a message and read the history', async () => {
   const examples = blocks(await read('sdk/js/README.md')).filter((text) => text.startsWith('```js')).map(code).join('');

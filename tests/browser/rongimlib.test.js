@@ -136,7 +136,11 @@ class Visitor {
   }
 }
 
-for (const polling of [false, true]) {
+/** extended/rongimlib.test.js runs the tests with long polling, and those of several pages. */
+const isExtended = import.meta.url.endsWith('?extended');
+
+{
+  const polling = isExtended;
   const way = polling ? 'long polling' : 'WebSocket';
   const n = polling ? 2 : 1; // separate users for each transport
 
@@ -274,7 +278,7 @@ for (const polling of [false, true]) {
   });
 }
 
-describe('several 2.x pages', () => {
+if (isExtended) describe('several 2.x pages', () => {
   it('exchange messages between WebSocket and long polling', async () => {
     const a = await Visitor.connect('gus');
     const b = await Visitor.connect('hal', { polling: true });
@@ -317,7 +321,9 @@ describe('several 2.x pages', () => {
     await context.close();
     await a.leave();
   });
+});
 
+if (!isExtended) describe('2.x pages', () => {
   it('show emoji without interpreting HTML in messages', async () => {
     const page = await browser.newPage();
     const faults = collectErrors(page);

@@ -6,7 +6,7 @@ import { client, text } from '../../sdk/js/test/support/clients.js';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { it } from './support/it.js';
 import { binary } from './support/server.js';
-import { SDKS, VendorSite } from './support/vendor.js';
+import { NEWEST, SDKS, VendorSite } from './support/vendor.js';
 import { until } from '../support/wait.js';
 
 const [PRIVATE, GROUP, ROOM, CUSTOMER_SERVICE, SYSTEM] = [1, 3, 4, 5, 6];
@@ -36,7 +36,10 @@ const say = (app, kind, target, content, options) => app.call('send', kind, targ
 const contents = ({ list }) => list.map(({ content }) => content.content);
 const pick = (object, ...keys) => keys.map((key) => object[key]);
 
-for (const [number, sdk] of SDKS.entries()) {
+/** extended/vendor-sdks.test.js runs the older versions. */
+const versions = import.meta.url.endsWith('?older') ? SDKS.slice(1) : [NEWEST];
+
+for (const [number, sdk] of versions.entries()) {
   describe(`RongCloud's SDK ${sdk.name}`, () => {
     const [ANN, BO, CY, CLUB, HALL] = ['ann', 'bo', 'cy', 'club', 'hall'].map((name) => `${name}${number}`);
     let ann, bo, cy;

@@ -7,13 +7,14 @@ import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, before } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { client, text } from '../../../sdk/js/test/support/clients.js';
 import { RealNode } from '../../../sdk/js/test/support/real-node.js';
 import { until } from '../../support/wait.js';
 import { launch } from '../support/browser.js';
+import { it } from '../support/it.js';
 import { binary } from '../support/server.js';
 
 const root = join(import.meta.dirname, '../../..');
@@ -83,7 +84,7 @@ after(async () => {
 });
 
 for (const name of ['react', 'vue']) {
-  test(`the ${name} example shows history, sends and receives`, async (t) => {
+  it(`the ${name} example shows history, sends and receives`, async (t) => {
     const directory = await install(name);
     await run(directory, 'npm', 'run', 'build');
     const peer = await connect(t, `${name}-peer`);
@@ -116,7 +117,7 @@ for (const name of ['react', 'vue']) {
   });
 }
 
-test('the declarations type methods and events, and reject mistakes', async () => {
+it('the declarations type methods and events, and reject mistakes', async () => {
   const directory = await install('react');
   await writeFile(
     join(directory, 'types.ts'),
@@ -163,7 +164,7 @@ test('the declarations type methods and events, and reject mistakes', async () =
   }
 });
 
-test('a server can import the element', async () => {
+it('a server can import the element', async () => {
   const printed = await run(
     await install('bot'),
     process.execPath,
@@ -174,7 +175,7 @@ test('a server can import the element', async () => {
   assert.equal(printed, 'HongyanChat\n');
 });
 
-test('each documented event has a type', async () => {
+it('each documented event has a type', async () => {
   const table = /^## Events[^]*?\n\n(\|[^]*?)\n\n/m.exec(
     await readFile(join(root, 'docs/sdk-reference.md'), 'utf8'),
   )[1];
@@ -189,7 +190,7 @@ test('each documented event has a type', async () => {
   );
 });
 
-test('the minified bundle works, and says that it lacks a url if another server hosts it', async (t) => {
+it('the minified bundle works, and says that it lacks a url if another server hosts it', async (t) => {
   const directory = join(await install('bot'), 'node_modules/hongyan/dist');
   const page = await site(t, directory);
   const result = await page.evaluate(
@@ -207,7 +208,7 @@ test('the minified bundle works, and says that it lacks a url if another server 
   assert.throws(() => new Hongyan(), /url is missing/);
 });
 
-test('the bot answers once, although it is killed and loses its state', async (t) => {
+it('the bot answers once, although it is killed and loses its state', async (t) => {
   const directory = await install('bot');
   const env = { HY_URL: node.url, HY_TOKEN: await node.token('bot') };
   let bot;

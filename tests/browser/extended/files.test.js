@@ -1,14 +1,14 @@
 /** `client.upload` in a page of another origin, to the disk and to a bucket. */
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { startNode } from '../../services/support/files.js';
 import { S3, noS3 } from '../../services/support/s3.js';
 import { launch } from '../support/browser.js';
 import { Host } from '../support/host.js';
+import { it } from '../support/it.js';
 
 for (const store of ['disk', 'bucket']) {
-  test(
+  it(
     `a page uploads to the ${store} with progress, shows a picture, and can only save HTML`,
     { skip: store === 'bucket' && noS3 },
     async (t) => {

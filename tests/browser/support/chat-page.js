@@ -1,14 +1,25 @@
 /** What the tests of the chat page share: a server and a browser for one file, and checks with axe-core. */
 
+import { readFile } from 'node:fs/promises';
 import { after, afterEach, before } from 'node:test';
+import { client } from '../../../sdk/js/test/support/clients.js';
 import { assertAccessible } from './accessibility.js';
 import { launch } from './browser.js';
 import { Person } from './person.js';
 import { Server } from './server.js';
 import { until } from '../../support/wait.js';
 
-/** Starts `Person.server` and `Person.browser` before the tests of a file, and ends them afterwards. @param {string[]} [flags] of `hongyan` */
+let isInUse = false;
+
+/**
+ * Starts `Person.server` and `Person.browser` before the tests of a file, and ends them afterwards. Files that run in one process share both.
+ *
+ * @param {string[]} [flags] of `hongyan`
+ */
 export function useChatPage(flags = []) {
+  if (isInUse) return;
+  isInUse = true;
+
   before(async () => {
     [Person.server, Person.browser] = [await Server.start(flags), await launch()];
   });
@@ -60,4 +71,18 @@ export async function inspect(person, name) {
   await person.shot(name);
   await assertAccessible(person.page, name);
   await person.fits();
+}
+
+/** Clicks a link, and returns the file that the browser saves. */
+export async function saved(page, link) {
+  const [download] = await Promise.all([page.waitForEvent('download'), link.click()]);
+  return { name: download.suggestedFilename(), buffer: await readFile(await download.path()) };
+}
+
+/** Connects a user without a page. @param {import('node:test').TestContext} t @param {string} id @param {string} [name] */
+export async function connect(t, id, name = id[0].toUpperCase() + id.slice(1)) {
+  const one = client({ url: Person.server.origin });
+  t.after(() => one.disconnect());
+  await one.connect(await Person.server.token(id, name));
+  return one;
 }

@@ -1,19 +1,10 @@
 /** What the tests of contacts and hosted groups share. */
 
 import assert from 'node:assert/strict';
-import { client } from '../../../sdk/js/test/support/clients.js';
 import { DESK, Person } from './person.js';
 import { passes, until } from '../../support/wait.js';
 
 export const CHINESE = { locale: 'zh-CN' };
-
-/** Connects a user without a page. @param {import('node:test').TestContext} t @param {string} id @param {string} [name] */
-export async function connect(t, id, name = id[0].toUpperCase() + id.slice(1)) {
-  const one = client({ url: Person.server.origin });
-  t.after(() => one.disconnect());
-  await one.connect(await Person.server.token(id, name));
-  return one;
-}
 
 /** Logs in by name, in either language. @param {Person} person */
 export async function enter(person) {
@@ -65,3 +56,10 @@ export function shows(locator, texts) {
 
 /** Waits for a notice in the thread. @param {Person} person @param {string} text */
 export const notice = ({ page }, text) => page.locator('.line', { hasText: text }).waitFor();
+
+/** Opens the panel of the open group. @param {Person} person */
+export async function openPanel({ page }) {
+  await page.locator('#peer-name button').click();
+  await page.locator('.group-panel .person').first().waitFor();
+  return page.locator('.group-panel');
+}

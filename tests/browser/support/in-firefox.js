@@ -1,14 +1,14 @@
-/** Runs the tests of a file in Firefox. */
+/** Runs the tests of other files in Firefox. */
 
 import { test } from 'node:test';
 import { needs } from '../../support/needs.js';
 import { firefoxPath } from './browser-paths.js';
 
-/** @param {string} file in the directory of the tests */
-export async function inFirefox(file) {
+/** @param {...string} files relative to tests/browser */
+export async function inFirefox(...files) {
   const skip = !firefoxPath && needs('firefox');
-  if (skip) return test(`${file} in Firefox`, { skip });
+  if (skip) return test(`${files.join(' and ')} in Firefox`, { skip });
 
   process.env.TEST_BROWSER = 'firefox';
-  await import(`../${file}`);
+  for (const file of files) await import(`../${file}`);
 }
