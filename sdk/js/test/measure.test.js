@@ -110,6 +110,8 @@ describe('measure', () => {
 
 describe('node selection over sockets', () => {
   const quick = { ...QUICK, measureDelay: 20, idleBeforeMove: 30, listTimeout: DEADLINE, measureTimeout: DEADLINE };
+  /** Pings of this node need no socket, so it is the nearest one even on a busy machine. */
+  const nextTo = ({ url }) => async (address, options) => (address === `${url}/v1/ping` ? { ok: true } : fetch(address, options));
   const start = (server, options = {}) => {
     const one = client(server, { times: quick, ...options });
     open.push(one);
@@ -120,7 +122,7 @@ describe('node selection over sockets', () => {
     test(`a session moves to the nearest node, and the next page begins there (${transport})`, async () => {
       const { home, near } = await cluster({ home: 80, near: 1 });
       const storage = memoryStorage();
-      const options = { storage, transports: [transport] };
+      const options = { storage, transports: [transport], fetch: nextTo(near) };
       const ann = start(home, options);
       await ann.connect('token-ann');
       assert.equal(ann.node.url, home.url);
@@ -191,7 +193,7 @@ describe('node selection over sockets', () => {
 
   test('a page with RongIMLib 2.x moves as well, and its status does not change', async () => {
     const { home, near } = await cluster({ home: 80, near: 1 });
-    const page = new FakePage({ options: { navi: home.url }, statuses: [], log: [] }).load('RongIMLib.js');
+    const page = new FakePage({ options: { navi: home.url }, statuses: [], log: [], fetch: nextTo(near) }).load('RongIMLib.js');
     open.push({ disconnect: () => page.run('RongIMClient.getInstance().disconnect()') });
     page.run(`
       RongIMClient.init('key', null, options);

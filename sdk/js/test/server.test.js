@@ -64,19 +64,22 @@ describe('with a real node', { skip: !binary && lacking('TEST_HONGYAN') }, () =>
   });
 
   test('a request does not overtake the message in a poll', async () => {
-    let delay = 0;
+    let carried = 0;
     const slow = async (url, options) => {
-      if (url.includes('/exchange')) await new Promise((resolve) => setTimeout(resolve, (delay = 100))); // a slow line is the input
+      if (url.includes('/exchange') && options.body.includes('"number ')) {
+        carried += 1;
+        await new Promise((resolve) => setTimeout(resolve, 100)); // a slow line is the input
+      }
       return fetch(url, options);
     };
     const gus = await connected('gus', { transports: ['poll'], node: 'home', fetch: slow });
-    for (let i = 0; delay === 0; i += 1) {
+    for (let i = 0; carried === 0; i += 1) {
       assert.ok(i < 20, 'no poll has carried a message');
       await gus.send(text('before', 'hal'));
       let isSent = false;
-      const sending = gus.send(text(String(i), 'hal')).then(() => (isSent = true));
-      await until(() => delay > 0 || isSent);
-      if (delay > 0) assert.equal((await gus.history(1, 'hal')).messages.at(-1).content.content, String(i));
+      const sending = gus.send(text(`number ${i}`, 'hal')).then(() => (isSent = true));
+      await until(() => carried > 0 || isSent);
+      if (carried > 0) assert.equal((await gus.history(1, 'hal')).messages.at(-1).content.content, `number ${i}`);
       await sending;
     }
   });
