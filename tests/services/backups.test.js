@@ -3,50 +3,17 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import { needs, postgresProgram } from '../support/needs.js';
+import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
-import { mountDisk } from './support/disk.js';
 import { start, succeeds } from './support/features.js';
 import { postgres } from './support/postgres.js';
 import { TEXTS, fails, readChat, writeChat } from './support/stored-chat.js';
 import { flipBit, logTable } from './support/tables.js';
 import { BINARY } from './support/webhooks.js';
-
-const MANUAL = readFileSync(new URL('../../docs/backups.md', import.meta.url), 'utf8');
-const RECIPES = [...MANUAL.matchAll(/```sh\n(.*?)```/gs)].map(([, script]) => script);
-
-/** Runs the script of the manual that contains `words`, with its paths moved into the test's directory. */
-function follow(words, node, variables) {
-  const { directory } = node.group;
-  const paths = {
-    '/var/lib/hongyan': node.data,
-    '/var/lib/hongyan-backup': directory,
-    '/var/tmp/hongyan': join(directory, 'fetched'),
-    '/etc/hongyan': join(node.data, 'apps.toml'),
-  };
-  const script = RECIPES.find((recipe) => recipe.includes(words)).replace(
-    /\/(var\/\w+|etc)\/hongyan(-backup)?/g,
-    (path) => paths[path],
-  );
-  const PATH = [dirname(BINARY), dirname(postgresProgram('pg_dump')), process.env.PATH].join(':');
-  const env = { PATH, HONGYAN_DATA: node.data, HONGYAN_ADMIN_LISTEN: new URL(node.admin).host, ...variables };
-  return promisify(execFile)('sh', ['-ec', script], { cwd: directory, env });
-}
-
-async function lose(node) {
-  await node.stop();
-  rmSync(node.data, { recursive: true });
-}
-
-async function restoresChat(node, backup) {
-  assert.match(await succeeds(node, 'restore', backup), /node east from \d{4}-.* is intact/);
-  assert.ok(existsSync(join(node.data, 'apps.toml')));
-  await node.start();
-  assert.deepEqual(await readChat(node), TEXTS);
-}
+import { follow, lose, restoresChat } from './support/backups.js';
 
 describe('backups', { concurrency: true }, () => {
   test('a restore refuses existing data and a damaged backup', async (t) => {
@@ -113,24 +80,6 @@ describe('backups', { concurrency: true }, () => {
     await restoresChat(node, last);
   });
 
-  test('the schedule does not continue in an empty mount point', { skip: needs('linux', 'mounts') }, async (t) => {
-    const { node, directory } = await start(t);
-    const to = join(directory, 'disk');
-    const disk = mountDisk(to);
-    try {
-      await node.stop();
-      node.settings = { 'backup.to': to };
-      await node.start();
-      await until(async () => (await node.status()).backup.directory);
-    } finally {
-      await node.stop();
-      disk.unmount();
-    }
-    await node.start();
-    await until(async () => /is no longer mounted/.test((await node.status()).problems));
-    assert.deepEqual(readdirSync(to), []);
-  });
-
   test('rotation keeps the last copy of an app', async (t) => {
     const { node, directory } = await start(t);
     await node.stop();
@@ -143,17 +92,6 @@ describe('backups', { concurrency: true }, () => {
     const seen = await newest();
     await until(() => !existsSync(seen));
     assert.match(readFileSync(join(kept, 'apps.toml'), 'utf8'), /secret/);
-  });
-
-  test('the recipe for restic', { skip: needs('restic') }, async (t) => {
-    const { node, directory } = await start(t);
-    const env = { HOME: directory, RESTIC_REPOSITORY: join(directory, 'site'), RESTIC_PASSWORD: 'only-a-test' };
-    await writeChat(node);
-    await promisify(execFile)('restic', ['init'], { env: { PATH: process.env.PATH, ...env } });
-    await follow('restic backup', node, env);
-    await lose(node);
-    await follow('restic restore', node, env);
-    await restoresChat(node, join(directory, 'fetched', directory, 'outgoing'));
   });
 
   test('the recipe for PostgreSQL', { skip: needs('postgres') }, async (t) => {

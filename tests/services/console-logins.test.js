@@ -17,7 +17,7 @@ import {
   post,
   send,
 } from './support/console.js';
-import { Machine, binary } from './support/machine.js';
+import { Machine } from './support/machine.js';
 
 const CLIENT_SECRET = 'secret-of-the-console';
 const RULES = ['all email=ann@example.com', 'app:test groups=Support', 'read email=*@example.com'];
@@ -423,31 +423,5 @@ describe('on one machine', () => {
       const { code, text } = await machine.run('check', ...flags);
       assert.deepEqual([code, /can drain this node.*admin_require_token/.test(text)], [0, warns], text);
     }
-  });
-
-  test('local mode prints a link only to a terminal', { skip: needs('linux', 'script') }, async (t) => {
-    const machine = await Machine.create(t);
-    const admin = `127.0.0.1:${machine.admin}`;
-    const flags = ['--listen', `127.0.0.1:${machine.port}`, '--admin-listen', admin, '--set', 'store.reserve=16'];
-    const banner = async (program, words) => {
-      const child = machine.spawn(program, words, { env: { PATH: process.env.PATH } });
-      let output = '';
-      child.stdout.on('data', (chunk) => (output += chunk));
-      await until(passes(() => assert.match(output, /Console[^]*hongyan console/)));
-      return { child, output };
-    };
-    const piped = await banner(binary, flags);
-    assert.doesNotMatch(piped.output, /#link=/);
-    piped.child.kill();
-    await piped.child.ended;
-
-    const terminal = await banner('script', ['-qec', `exec '${binary}' ${flags.join(' ')} 2>log`, '/dev/null']);
-    const [, page, link] = /(http:\S+?)#link=(\w+)/.exec(terminal.output);
-    assert.equal(page, `http://${admin}/console/`);
-    const { login } = await (await new Caller(`http://${admin}`).useLink(link)).call('session');
-    assert.equal(login.role, 'all');
-    terminal.child.stdin.write('\x03');
-    await terminal.child.ended;
-    assert.ok(!machine.read('log').includes(link));
   });
 });

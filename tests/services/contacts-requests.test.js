@@ -2,10 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { needs } from '../support/needs.js';
-import { until } from '../support/wait.js';
 import { createClub, ids, numbered, start } from './support/contacts.js';
-import { mountDisk } from './support/disk.js';
 import { newId } from './support/wire.js';
 
 const CONSENT = { permissions: { consent: true } };
@@ -238,22 +235,5 @@ describe('a link', { concurrency: 3 }, () => {
     await owner.ok('hosted_remove', { target, users: ['member'] });
     await member.refused('hosted', { target, link }, 'not_found');
     await guest.ok('hosted', { target, link });
-  });
-
-  test('ends at a removal on a full disk', { skip: needs('linux', 'mounts') }, async (t) => {
-    let disk;
-    const prepare = ([{ data }]) => (disk = mountDisk(data));
-    t.after(() => disk?.unmount());
-    const { connect } = await start(t, { prepare, settings: { 'store.reserve': 100 } });
-    const [owner, member, guest] = await connect('owner member guest');
-    const target = await owner.create('Club', [member.id], { permissions: { join: 'open' } });
-    const { link } = await owner.ok('hosted_link', { target });
-
-    // Removals may use half of the reserve.
-    disk.leave(80);
-    await until(async () => (await owner.outcome('hosted_set', { target, set: { announcement: newId() } })) === 'busy');
-    await guest.ok('hosted', { target, link });
-    await owner.ok('hosted_remove', { target, users: ['member'] });
-    await guest.refused('hosted', { target, link }, 'not_found');
   });
 });

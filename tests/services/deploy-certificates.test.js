@@ -2,42 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
-import { chmodSync, utimesSync } from 'node:fs';
 import { test } from 'node:test';
-import { connect } from 'node:tls';
-import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
-import { Machine, accepts } from './support/machine.js';
+import { accepts } from './support/machine.js';
+import { served, withCertificates } from './support/certificates.js';
 
-const TLS = 'tls.certificate = "chain"\ntls.key = "key"';
 const BOM = '\ufeff';
-
-/** A machine with the authority `ca`, its certificate `own`, and the unrelated `other`. */
-async function withCertificates(t) {
-  const machine = await Machine.create(t);
-  machine.certificate('ca');
-  machine.certificate('own', '-CA ca.pem -CAkey ca.key');
-  machine.certificate('other');
-  machine.configure(TLS);
-  const [own, ca, key] = ['own.pem', 'ca.pem', 'own.key'].map((name) => machine.read(name));
-  return { machine, own, ca, key };
-}
-
-/** The names of the certificates that a client gets. */
-async function served(machine) {
-  const socket = connect({ host: '127.0.0.1', port: machine.port, rejectUnauthorized: false });
-  await once(socket, 'secureConnect');
-  const names = [];
-  for (
-    let each = socket.getPeerCertificate(true);
-    each && !names.includes(each.subject.CN);
-    each = each.issuerCertificate
-  )
-    names.push(each.subject.CN);
-  socket.destroy();
-  return names;
-}
 
 test('files in all usual forms pass the check, and clients get the whole chain', async (t) => {
   const { machine, own, ca, key } = await withCertificates(t);
@@ -110,25 +80,6 @@ test('check refuses an expired certificate, and serve logs it', async (t) => {
   assert.match((await machine.run('check')).err, /has expired on/);
   await machine.start();
   assert.match(machine.log, /ERROR.*has expired on/);
-});
-
-test('a renewal that has failed is tried again, although no time has changed', { skip: needs('root') }, async (t) => {
-  const { machine, own, key } = await withCertificates(t);
-  machine.write('chain', own);
-  chmodSync(machine.write('key', key), 0o640);
-  machine.becomeUser(12345);
-  await machine.start();
-  chmodSync(machine.path('key'), 0o600);
-  for (const [name, from] of [
-    ['key', 'other.key'],
-    ['chain', 'other.pem'],
-  ])
-    utimesSync(machine.write(name, machine.read(from)), 1, 1);
-  machine.process.kill('SIGHUP');
-  await machine.logged('Permission denied (os error 13) for uid 12345');
-  assert.deepEqual(await served(machine), ['own']);
-  chmodSync(machine.path('key'), 0o640);
-  await until(async () => (await served(machine))[0] === 'other', 'the new certificate is served');
 });
 
 test('a valid certificate stays in use until the new one is valid', async (t) => {

@@ -2,25 +2,17 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { client, text } from '../../sdk/js/test/support/clients.js';
+import { text } from '../../sdk/js/test/support/clients.js';
 import { callApi } from '../../sdk/js/test/support/real-node.js';
 import { settled } from '../support/admin.js';
-import { needs, program } from '../support/needs.js';
 import { until } from '../support/wait.js';
-import { Machine, binary, freePort, root } from './support/machine.js';
+import { Machine, connected, freePort, root } from './support/machine.js';
 
 const app = (key, secret = 'not-a-secret-but-a-test') => `[[apps]]\nkey = "${key}"\nsecret = "${secret}"\n`;
-
-async function connected(t, machine, token) {
-  const user = client(machine);
-  t.after(() => user.disconnect());
-  await user.connect(token);
-  return user;
-}
 
 test('values are read as people type them', async (t) => {
   const machine = await Machine.create(t);
@@ -168,19 +160,6 @@ test('SIGHUP reloads the apps, keeps other sessions, and survives an invalid fil
   assert.deepEqual(stays.states(), ['connecting', 'connected']);
 });
 
-test('a node shuts down when its terminal is closed', { skip: needs('linux', 'script') }, async (t) => {
-  const machine = await Machine.create(t);
-  const terminal = machine.spawn('script', [
-    '--quiet',
-    '--command',
-    `exec '${binary}' --config hongyan.toml`,
-    '/dev/null',
-  ]);
-  await until(async () => (await machine.run('health')).code === 0, 'the node runs');
-  terminal.kill('SIGKILL');
-  await until(async () => (await machine.run('health')).code === 1, 'the node has ended');
-});
-
 test('token registers a new user, and keeps the name of a known one', async (t) => {
   const machine = await Machine.create(t);
   assert.match((await machine.run('token', '--user', 'bo')).err, /others find its user only after a registration/);
@@ -208,68 +187,6 @@ test('counters of refusals exist before the first refusal', async (t) => {
     assert.equal(await machine.metric(`hongyan_${series}`), 0, series);
   }
 });
-
-test(
-  'a user who does not own the data directory can run a node, and errors name the user',
-  { skip: needs('root') },
-  async (t) => {
-    const machine = await Machine.create(t);
-    machine.becomeUser(1000660000);
-    mkdirSync(machine.path('data'), 0o750);
-    for (const command of ['check', 'serve'])
-      assert.match((await machine.run(command)).err, /Permission denied.* for uid 1000660000, gid 0/);
-    chmodSync(machine.path('data'), 0o770);
-    await machine.succeeds('check');
-    await machine.succeeds('app', 'create');
-    await machine.start();
-  },
-);
-
-test('a backup to another mount of the same disk can be restored', { skip: needs('linux', 'mounts') }, async (t) => {
-  const machine = await Machine.create(t);
-  mkdirSync(machine.path('backups'));
-  machine.wrapper = ['unshare', '--mount', 'sh', '-c', 'mount --bind backups backups && exec "$@"', 'sh'];
-  await machine.start();
-  machine.wrapper = [];
-  const ann = await connected(t, machine, await machine.token('ann'));
-  await ann.send(text('before'));
-  await Promise.all(['one', 'two'].map((name) => machine.succeeds('backup', `backups/${name}`)));
-  await ann.send(text('after'));
-  ann.disconnect();
-  await machine.stop();
-  renameSync(machine.path('data'), machine.path('old'));
-  renameSync(machine.path('backups/two'), machine.path('data'));
-  await machine.start();
-  const bo = await connected(t, machine, await machine.token('bo'));
-  assert.deepEqual(
-    (await bo.history(1, 'ann')).messages.map((message) => message.content.content),
-    ['before'],
-  );
-});
-
-test(
-  'local mode takes a free admin port if the default one is in use',
-  { skip: needs('linux', 'namespaces', 'ip') },
-  async (t) => {
-    const machine = await Machine.create(t);
-    const occupy = `require('net').createServer().listen(9090, '127.0.0.1', () => process.exit(require('child_process').spawnSync(
-    process.argv[1], process.argv.slice(2), { stdio: ['pipe', 1, 2], input: '' }).status))`;
-    machine.wrapper = [
-      'unshare',
-      '--net',
-      'sh',
-      '-c',
-      `${program('ip')} link set lo up && exec "$@"`,
-      'sh',
-      process.execPath,
-      '-e',
-      occupy,
-    ];
-    machine.environment = { HONGYAN_CONFIG: '', HONGYAN_STORE_RESERVE: '16' };
-    assert.match(await machine.succeeds('serve', '--with-parent'), /Metrics +http:\/\/127.0.0.1:(?!9090)\d+/);
-    assert.match((await machine.run('serve', '--admin-listen', '127.0.0.1:9090')).err, /Prometheus/);
-  },
-);
 
 test('a new cluster reports no problems at once, and stops without waiting', async (t) => {
   const machines = [await Machine.create(t), await Machine.create(t), await Machine.create(t)];

@@ -1,57 +1,35 @@
 /** A device adds another one, and lists and signs out devices, on two nodes whose link can be cut. */
 
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { createHmac, randomUUID } from 'node:crypto';
-import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
-import { promisify } from 'node:util';
 import jsQR from 'jsqr';
-import { Cluster } from '../../sdk/js/test/support/cluster.js';
-import { environment } from '../../sdk/js/test/support/real-node.js';
 import { Regions } from '../browser/support/regions.js';
-import { needs } from '../support/needs.js';
 import { isRecent } from '../support/time.js';
 import { until } from '../support/wait.js';
 import { Backend, binary } from './support/backend.js';
-import { mountDisk } from './support/disk.js';
 import { variables } from './support/files.js';
 import { open } from './support/frames.js';
 import { PushService, expectOutcome } from './support/push.js';
 import { levelReached } from './support/users.js';
+import {
+  PAGE,
+  accept,
+  add,
+  confirm,
+  grant,
+  invite,
+  list,
+  offer,
+  post,
+  request,
+  run,
+  signIn,
+  startProvider,
+  status,
+  useProvider,
+} from './support/devices.js';
 
-const PAGE = 'https://chat.example.com/im/';
-const LAPTOP = 'Mozilla/5.0 (Windows NT 10.0; Win64; x64; rv:140.0) Gecko/20100101 Firefox/140.0';
-const PHONE =
-  'Mozilla/5.0 (iPhone; CPU iPhone OS 18_5 like Mac OS X) AppleWebKit/605.1.15 Version/18.5 Mobile/15E148 Safari/604.1';
-const CLIENT_SECRET = randomUUID();
-
-async function run(node, ...words) {
-  const flags = ['--data', join(node.cluster.directory, node.name), '--listen', new URL(node.url).host];
-  return (await promisify(execFile)(binary, [...words, ...flags], { env: environment })).stdout.trim();
-}
-
-async function post(node, path, body, agent = LAPTOP) {
-  return (
-    await fetch(`${node.url}/v1/${path}`, {
-      method: 'POST',
-      headers: { 'user-agent': agent },
-      body: JSON.stringify(body),
-    })
-  ).json();
-}
-
-const invite = async (node, user) => (await run(node, 'invite', '--user', user, '--app', 'test')).split('#invite=')[1];
-const accept = (node, invitation, key = randomUUID()) => post(node, 'sign-in/accept', { invitation, key });
-const list = (node, token) => post(node, 'devices/list', { token });
-const offer = (node, token, url = PAGE) => post(node, 'devices/offer', { token, url });
-const request = (node, code, key = randomUUID()) => post(node, 'devices/request', { code, key }, PHONE);
-const status = (node, token, code) => post(node, 'devices/status', { token, code });
-const confirm = (node, token, code, allow = true) => post(node, 'devices/confirm', { token, code, allow });
 const expiryOf = (token) => Buffer.from(token, 'base64url').readBigUInt64BE(9);
 
 function isSignedWith(secret, token) {
@@ -84,63 +62,6 @@ function scan({ size, path }) {
   assert.equal(rest, '');
   return jsQR(new Uint8ClampedArray(pixels.buffer), width, width, { inversionAttempts: 'dontInvert' })?.data;
 }
-
-/** An OpenID Connect provider whose authorization code is the JSON of the claims. */
-async function startProvider() {
-  const encode = (value) => Buffer.from(JSON.stringify(value)).toString('base64url');
-  const server = createServer(async (incoming, response) => {
-    const claims = JSON.parse(new URLSearchParams(await text(incoming)).get('code'));
-    const signed = `${encode({ alg: 'HS256' })}.${encode({ ...claims, iss: issuer, aud: 'chat', exp: 4e9 })}`;
-    const body = {
-      '/token': {
-        access_token: 'none',
-        token_type: 'Bearer',
-        id_token: `${signed}.${createHmac('sha256', CLIENT_SECRET).update(signed).digest('base64url')}`,
-      },
-      '/keys': { keys: [] },
-    }[incoming.url] ?? {
-      issuer,
-      authorization_endpoint: `${issuer}/authorize`,
-      token_endpoint: `${issuer}/token`,
-      jwks_uri: `${issuer}/keys`,
-      id_token_signing_alg_values_supported: ['HS256'],
-    };
-    response.setHeader('content-type', 'application/json').end(JSON.stringify(body));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const issuer = `http://127.0.0.1:${server.address().port}`;
-  return { issuer, stop: () => server.close().closeAllConnections() };
-}
-
-/** Gives an app a provider. */
-async function useProvider(node, app, { issuer }) {
-  const file = join(node.cluster.directory, 'app.toml');
-  writeFileSync(
-    file,
-    `[[apps]]\nkey = "${app}"\noidc = { issuer = "${issuer}", client_id = "chat", client_secret = "${CLIENT_SECRET}", allow = ["*"] }\n`,
-    { mode: 0o600 },
-  );
-  await run(node, 'app', 'update', app, '--file', file);
-}
-
-/** Signs in at the provider, and returns the token. */
-async function signIn(node, sub, app = 'test') {
-  const { url, flow } = await post(node, 'sign-in/begin', { app, redirect_uri: PAGE });
-  const { state, nonce } = Object.fromEntries(new URL(url).searchParams);
-  const { token, msg } = await post(node, 'sign-in/finish', { flow, state, code: JSON.stringify({ sub, nonce }) });
-  assert.ok(token, msg);
-  return token;
-}
-
-/** Takes a code up to the confirmation. Returns a function that collects the token at a node. */
-async function grant(node, token) {
-  const [{ code }, key] = [await offer(node, token), randomUUID()];
-  assert.equal((await request(node, code, key)).state, 'waiting');
-  assert.deepEqual(await confirm(node, token, code), {});
-  return (at = node) => request(at, code, key);
-}
-
-const add = async (node, token) => (await (await grant(node, token))()).token;
 
 describe('two nodes', () => {
   const cluster = new Regions(binary);
@@ -410,44 +331,3 @@ describe('two nodes', () => {
     await until(async () => (await list(west, token)).devices.length === 2, 'both devices are listed');
   });
 });
-
-test(
-  'a full disk refuses an added device, but neither a sign-in nor a sign-out',
-  { skip: needs('linux', 'mounts') },
-  async (t) => {
-    const cluster = new Cluster(binary, ['east']);
-    cluster.settings = variables({ 'store.reserve': 100 });
-    const provider = await startProvider();
-    const disk = mountDisk(join(cluster.directory, 'east'));
-    t.after(async () => {
-      provider.stop();
-      await cluster.nodes.get('east')?.kill();
-      disk.unmount();
-      await cluster.stop();
-    });
-    await cluster.start();
-    const node = cluster.nodes.get('east');
-    await levelReached(node);
-    await useProvider(node, 'test', provider);
-    const [token, invitation] = [await signIn(node, 'ann'), await invite(node, 'ann')];
-    await add(node, token);
-    disk.leave(80);
-    await until(
-      async () => /the disk is full/.test(await (await fetch(`${node.admin}/readyz`)).text()),
-      'the disk is full',
-    );
-
-    for (const unlisted of [(await accept(node, invitation)).token, await signIn(node, 'ann')]) {
-      assert.deepEqual(await list(node, unlisted), { devices: [], more: 0, can_add: false });
-    }
-    const [{ code }, key] = [await offer(node, token), randomUUID()];
-    await request(node, code, key);
-    assert.equal((await confirm(node, token, code)).code, 'busy');
-    assert.equal((await request(node, code, key)).state, 'waiting');
-    assert.deepEqual(await post(node, 'devices/sign-out', { token, id: (await list(node, token)).devices[0].id }), {});
-    assert.deepEqual(
-      (await list(node, token)).devices.map(({ current }) => current),
-      [true],
-    );
-  },
-);

@@ -2,15 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { createHmac, randomBytes } from 'node:crypto';
-import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
+import { statfsSync } from 'node:fs';
 import { createServer, request as forward } from 'node:http';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { environment } from '../../sdk/js/test/support/real-node.js';
-import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import {
   MIB,
@@ -26,7 +24,6 @@ import {
   startProxy,
   user,
 } from './support/files.js';
-import { largeUpload } from './support/large-upload.js';
 
 const code = (wanted) => (error) => (assert.equal(error.code, wanted, error.message), true);
 const refusal = async (response) => [(response = await response).status, (await response.json()).code];
@@ -221,33 +218,6 @@ test('files leave the reserve to messages', async (t) => {
   await ann.send(text('chat goes on'));
 });
 
-test(
-  'on a small disk, uploads stop before messages do, and go on after a deletion',
-  { skip: needs('linux', 'user namespaces') },
-  async (t) => {
-    const node = await startNode(t, { 'files.reserve': 100 }, (node) => {
-      const script = join(node.directory, 'small-disk');
-      mkdirSync(node.data);
-      writeFileSync(
-        script,
-        `#!/bin/sh\nexec unshare -rm sh -c 'mount -t tmpfs -o size=160m none "${node.data}" && exec "$@"' - "${node.binary}" "$@"\n`,
-        { mode: 0o755 },
-      );
-      node.binary = script;
-    });
-    const [ann, blob] = [await user(t, node, 'ann'), new Blob([randomBytes(8 * MIB)])];
-    const results = await Promise.allSettled(Array.from({ length: 12 }, () => ann.upload(blob)));
-    assert.deepEqual(new Set(results.map(({ reason }) => reason?.code)), new Set([undefined, 'disk_full']));
-    const { files } = await ann.files();
-    assert.equal(files.length, results.filter(({ value }) => value).length);
-    const refused = await apiUpload(node, {}, new Blob([blob, randomBytes(MIB)]).stream());
-    assert.match(refused.errorMessage, /disk space/);
-    await ann.send(text('chat goes on'));
-    await ann.deleteFile(files[0].url);
-    await until(() => ann.upload(blob).catch((error) => !code('disk_full')(error)));
-  },
-);
-
 test('links are right below a sub-path', async (t) => {
   const node = await startNode(t, { 'proxy.trusted': '127.0.0.1' });
   const proxy = createServer((near, response) => {
@@ -312,10 +282,6 @@ test('a failed upload continues with the next call', async (t) => {
   const file = await ann.upload(blob, { onProgress: ({ loaded }) => progress.push(loaded) });
   assert.ok(progress[0] >= 4 * MIB, `${progress}`);
   await assertContent(file.url, bytes);
-});
-
-test('an upload survives ten broken connections and a kill', { skip: needs('linux') }, async (t) => {
-  assert.ok((await largeUpload(t, 96)).sent < 1.6);
 });
 
 test('back ends upload, list and delete the files of their app', async (t) => {

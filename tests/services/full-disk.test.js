@@ -1,4 +1,4 @@
-/** Nodes whose disk or database is full. */
+/** Nodes whose disk is full. */
 
 import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
@@ -13,10 +13,9 @@ import { until } from '../support/wait.js';
 import { Backend, SETTINGS, binary, history } from './support/backend.js';
 import { DISK_MIB, mountDisk } from './support/disk.js';
 import { run } from './support/files.js';
-import { postgres } from './support/postgres.js';
 import { PushService } from './support/push.js';
 import { levelReached } from './support/users.js';
-import { KEY, Nodes, Receiver, SECRET } from './support/webhooks.js';
+import { KEY, Receiver, SECRET } from './support/webhooks.js';
 import { device, refused } from './support/wire.js';
 
 const PRIVATE = 1;
@@ -183,21 +182,5 @@ describe('full stores', { concurrency: true }, () => {
     leave(DISK_MIB);
     await until(() => receiver.texts().includes('from cy'), 'the node sends again');
     assert.ok(!receiver.texts().includes('from ann'));
-  });
-
-  test('a database beyond its size refuses messages and stores bans', { skip: needs('postgres') }, async (t) => {
-    const nodes = new Nodes();
-    t.after(() => nodes.remove());
-    const [node] = await nodes.start(1, {}, { 'store.url': await postgres(t) });
-    await node.stop();
-    nodes.settings['store.max_size'] = 1;
-    // It never becomes ready, so this ends with the process.
-    const starting = node.start().catch(() => {});
-    await until(async () => /store\.max_size/.test(await readiness(node).catch(() => '')), 'the node is not ready');
-    const backend = new Backend(node);
-    assert.match((await backend.try('message/private/publish', message)).errorMessage, /busy/);
-    await backend.call('user/block', { userId: 'ann', minute: 60 });
-    await node.stop('SIGTERM');
-    await starting;
   });
 });

@@ -1,51 +1,17 @@
 /** Data, settings, routes and clients of commit 921edc7. `scripts/record-921edc7.js` has written the fixture. */
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, readdirSync, rmSync, truncateSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { NodeProcess, binary } from '../support/node-process.js';
+import { binary } from '../support/node-process.js';
 import { client, text } from '../../sdk/js/test/support/clients.js';
-import { RealNode, callApi } from '../../sdk/js/test/support/real-node.js';
-import { needs } from '../support/needs.js';
-import { DEADLINE } from '../support/wait.js';
+import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { open, view } from './support/frames.js';
+import { fixture, recording, succeeds, unpack } from './support/commit-921edc7.js';
 
-const fixture = join(import.meta.dirname, 'fixtures/921edc7');
-const { time, tokens, late, peers, views } = JSON.parse(readFileSync(join(fixture, 'views.json'), 'utf8'));
-
-/** A directory with the old data directories `a` and `b`. */
-function unpack(t, env = {}) {
-  const cwd = mkdtempSync(join(tmpdir(), 'hongyan-921edc7-'));
-  const nodes = [];
-  const stop = () => Promise.all(nodes.splice(0).map((node) => node.kill()));
-  t.after(() => stop().then(() => rmSync(cwd, { recursive: true })));
-  execFileSync('tar', ['--no-same-owner', '-xzf', join(fixture, 'data.tar.gz')], { cwd });
-  const run = (...list) => spawnSync(binary, list, { cwd, env, encoding: 'utf8', timeout: DEADLINE });
-  const serve = async (data) => {
-    const node = new NodeProcess().launch(
-      binary,
-      ['--data', data, '--listen', '127.0.0.1:0', '--admin-listen', 'off', '--set', 'groups.sample=false'],
-      { cwd, env },
-    );
-    nodes.push(node);
-    return node.listening();
-  };
-  const sums = (directory) =>
-    execFileSync('sh', ['-c', 'find . -type f -exec cksum {} + | sort'], {
-      cwd: join(cwd, directory),
-      encoding: 'utf8',
-    });
-  return { cwd, run, serve, stop, sums };
-}
-
-function succeeds({ status, stdout, stderr }) {
-  assert.equal(status, 0, stderr);
-  return stdout + stderr;
-}
+const { tokens, late, peers, views } = recording;
 
 function fails({ status, stderr }, pattern) {
   assert.ok(status > 0, stderr);
@@ -76,26 +42,6 @@ describe('commit 921edc7', () => {
     url = await serve('new');
     const [, history] = (await view(url, tokens.bo, peers)).histories[0];
     assert.deepEqual([history[0].recalled, history.at(-1).content.content], [true, 'new']);
-  });
-
-  test('a ban lasts', { skip: needs('linux', 'faketime') }, async (t) => {
-    const library = `${execFileSync('faketime', ['-m', '-f', '+0', 'printenv', 'LD_PRELOAD'])}`.trim();
-    // One hour after the recording.
-    const offset = Math.round((time - Date.now()) / 1000) + 3600;
-    const FAKETIME = offset < 0 ? `${offset}` : `+${offset}`;
-    const { run, serve } = unpack(t, {
-      LD_PRELOAD: library,
-      FAKETIME,
-      FAKETIME_DONT_FAKE_MONOTONIC: '1',
-      FAKETIME_FORCE_MONOTONIC_FIX: '0',
-    });
-    succeeds(run('--data', 'new', 'import', 'a', 'b'));
-    const url = await serve('new');
-    assert.deepEqual(await view(url, tokens.banned, peers), { refused: 'banned' });
-    assert.deepEqual(
-      (await callApi(url, 'user/block/query', {})).users.map(({ userId }) => userId),
-      ['banned'],
-    );
   });
 
   test('a node names the command, which also works in place', async (t) => {

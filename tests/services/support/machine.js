@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { program } from '../../support/needs.js';
 import { NodeProcess, binary } from '../../support/node-process.js';
+import { client } from '../../../sdk/js/test/support/clients.js';
 import { freePort } from '../../support/ports.js';
 import { until } from '../../support/wait.js';
 
@@ -188,4 +189,12 @@ export class Machine extends NodeProcess {
     await Promise.all(this.#children.map((child) => child.ended));
     rmSync(this.directory, { recursive: true, force: true });
   }
+}
+
+/** A client of the machine's node, until the end of the test. */
+export async function connected(t, machine, token) {
+  const user = client(machine);
+  t.after(() => user.disconnect());
+  await user.connect(token);
+  return user;
 }
