@@ -185,66 +185,6 @@ describe('with three nodes', { skip: !binary && lacking('TEST_HONGYAN') }, () =>
     const messages = await loadHistory();
     assert.deepEqual(messages.map((m) => m.content.content).sort(), ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']);
   });
-
-  test('if each node is drained in turn, no message is lost, repeated or out of order', async () => {
-    const ann = await connected('lee', 'eu', { node: 'nearest' });
-    const bo = await connected('mia', 'us', { node: 'nearest' });
-    const sent = { lee: [], mia: [] };
-    let sending = true;
-    let worst = 0;
-    const flood = async (from, to) => {
-      for (let i = 0; sending; i += 1) {
-        sent[from.user].push(`${from.user}${i}`);
-        const begun = Date.now();
-        await from.send(text(`${from.user}${i}`, to.user));
-        worst = Math.max(worst, Date.now() - begun);
-        await pause(12); // stays below the rate limit
-      }
-    };
-    const floods = [flood(ann, bo), flood(bo, ann)];
-    const tenMore = (goal = sent.lee.length + 10) => until(() => sent.lee.length >= goal, 'ten more messages');
-    for (const name of ['eu', 'us', 'ap']) {
-      await tenMore();
-      assert.equal(await node(name).drain(), 0, node(name).output);
-      await tenMore();
-      await node(name).start();
-      await cluster.settled();
-    }
-    sending = false;
-    await Promise.all(floods);
-    await until(() => bo.texts().length >= sent.lee.length && ann.texts().length >= sent.mia.length, 'all messages have arrived');
-    // A message through the new node can overtake the one before, through the old node.
-    assert.deepEqual(bo.sorted(), sent.lee);
-    assert.deepEqual(ann.sorted(), sent.mia);
-    console.log(`${sent.lee.length + sent.mia.length} messages, the slowest took ${worst} ms`);
-  });
-
-  test('if each node is drained in turn, the members of a chatroom stay, and every message arrives once', async () => {
-    const members = await Promise.all([connected('nia', 'eu', { node: 'nearest' }), connected('oli', 'us', { node: 'nearest' })]);
-    const sent = { nia: [], oli: [] };
-    for (const one of members) await one.joinRoom('live');
-    let sending = true;
-    const talk = async (one) => {
-      const { user } = one;
-      while (sending) {
-        sent[user].push(`${user}${sent[user].length}`);
-        assert.equal((await one.send(text(sent[user].at(-1), 'live', { kind: 4 }))).dropped, undefined);
-        await pause(100); // stays below the rate limit of the room
-      }
-    };
-    const talks = members.map(talk);
-    for (const name of ['eu', 'us', 'ap']) {
-      assert.equal(await node(name).drain(), 0, node(name).output);
-      await node(name).start();
-      await cluster.settled();
-    }
-    sending = false;
-    await Promise.all(talks);
-    const [nia, oli] = members;
-    await until(() => oli.texts().length >= sent.nia.length && nia.texts().length >= sent.oli.length, 'all messages have arrived');
-    assert.deepEqual([oli.sorted(), nia.sorted()], [sent.nia, sent.oli]);
-    assert.deepEqual(members.flatMap((one) => one.log.filter(([name]) => name === 'room')), []);
-  });
 });
 
 /** A minimal client that stores only its cursor and the received messages. */

@@ -5,14 +5,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { SessionHarness, entry, transmitted } from './support/session-harness.js';
-import { forSeeds, seeded } from './support/random.js';
-import { Page, Simulation, allCovered, onDisk } from './support/simulation.js';
+import { seeded } from './support/random.js';
+import { Page, Simulation, nodes, onDisk, states } from './support/simulation.js';
 
 const contents = (messages) => messages.map((message) => message.content.content);
 const opens = (effects) => effects.filter((effect) => effect.do === 'open').map(({ url, transport }) => `${transport} ${url}`);
-/** The nodes of the session in order. Repeated events for a node are omitted, because they only add the region. */
-const nodes = (page) => page.log.filter(([name]) => name === 'node').map(([, { name }]) => name).filter((name, i, all) => name !== all[i - 1]);
-const states = (page) => page.log.map(([name]) => name).filter((name) => ['connecting', 'connected', 'waiting', 'closed'].includes(name));
 
 const calm = (delays, seed = 1) => { // a simulation without random faults
   const simulation = new Simulation(seeded(seed)).cluster(delays);
@@ -370,76 +367,6 @@ describe('invalid lists of nodes', () => {
       harness.frames(entry(1));
       assert.deepEqual(harness.events('message').map(({ id }) => id), ['M1']);
       assert.equal(typeof harness.session.node.name, 'string');
-    }
-  });
-});
-
-test('with 50 changes of nodes over a bad network, no message is lost, repeated or out of order', async () => {
-  await forSeeds(100, (random) => {
-    const simulation = new Simulation(random).cluster({ east: 20, west: 40, north: 10 });
-    const ann = page(simulation);
-    const bo = new Page(simulation, 'bo', 'web-b');
-    const sent = { ann: [], bo: [] };
-    for (let i = 0; i < 200; i += 1) {
-      const [from, target] = random() < 0.5 ? [ann, 'bo'] : [bo, 'ann'];
-      const id = `${from.user}-${i}`;
-      simulation.at(random() * 200_000, () => {
-        sent[from.user].push(id);
-        from.send(id, target);
-      });
-    }
-    for (let i = 0; i < 50; i += 1) {
-      simulation.at(i * 4000 + random() * 4000, () => {
-        const url = `http://${['east', 'west', 'north', 'nobody'][Math.floor(random() * 4)]}`;
-        const how = random();
-        if (how < 0.6) {
-          for (const session of simulation.service.sessions) session.push([{ t: 'move', after: random() * 500, url: random() < 0.8 ? url : undefined }]);
-        } else {
-          for (const node of simulation.nodes.values()) node.delay = random() * 120;
-          for (const one of [ann, bo]) one.input('wake', { networkChanged: true });
-        }
-        if (how > 0.9) {
-          const name = ['east', 'west', 'north'][Math.floor(random() * 3)];
-          simulation.down(name, random() < 0.5 ? 'refused' : 'silent');
-          simulation.at(random() * 5000, () => (simulation.node(name).state = 'up'));
-        }
-      });
-    }
-    simulation.run(200_000);
-    simulation.faults = false;
-    simulation.run(120_000);
-    for (const [one, peer] of [[ann, 'bo'], [bo, 'ann']]) {
-      assert.deepEqual(onDisk(simulation, one.user, one.user), sent[one.user], `${one.user}'s sends, on disk`);
-      assert.deepEqual(contents(one.received), sent[peer], `messages that ${one.user} received`);
-      assert.deepEqual([...one.answered.keys()].sort(), [...sent[one.user]].sort(), `answers to ${one.user}`);
-      for (const [key, message] of one.answered) assert.equal(message.content?.content, key);
-      assert.ok(nodes(one).length >= 5, `${one.user} moved ${nodes(one).length} times`);
-      assert.equal(states(one).includes('closed'), false);
-      assert.ok(allCovered(one), 'the stored cursor covers all entries');
-    }
-  });
-});
-
-test('planned moves between working nodes do not change the state', async () => {
-  await forSeeds(50, (random) => {
-    const simulation = new Simulation(random).cluster({ east: 20, west: 40 });
-    simulation.faults = false;
-    const ann = page(simulation);
-    const bo = new Page(simulation, 'bo', 'web-b');
-    simulation.run(5000);
-    const expected = Array.from({ length: 200 }, (_, i) => `m${i}`);
-    expected.forEach((id, i) => simulation.at(i * 250 + random() * 250, () => ann.send(id, 'bo')));
-    for (let i = 0; i < 50; i += 1) {
-      simulation.at(i * 1000 + 500, () => {
-        for (const session of simulation.service.sessions) session.push([{ t: 'move', after: random() * 100, url: i % 2 ? 'http://east' : 'http://west' }]);
-      });
-    }
-    simulation.run(60_000);
-    assert.deepEqual(contents(bo.received), expected);
-    assert.deepEqual([...ann.answered.keys()], expected);
-    for (const one of [ann, bo]) {
-      assert.deepEqual(states(one), ['connecting', 'connected']);
-      assert.ok(nodes(one).length >= 50, `${nodes(one).length}`);
     }
   });
 });

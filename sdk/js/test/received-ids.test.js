@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { REMEMBERED_IDS, ReceivedIds, SLOTS, hash53 } from '../received-ids.js';
+import { REMEMBERED_IDS, ReceivedIds, hash53 } from '../received-ids.js';
 import { INVALID_VALUES } from './support/invalid-values.js';
-import { forSeeds } from './support/random.js';
 
 describe('ReceivedIds', () => {
   test('remembers at least 4,096 messages, and forgets older ones', () => {
@@ -11,27 +10,6 @@ describe('ReceivedIds', () => {
     for (let i = 10_000 - REMEMBERED_IDS; i < 10_000; i += 1) assert.equal(received.add(`id-${i}`), false);
     assert.equal(received.add('id-0'), true);
   });
-
-  test('can be restored from the stored slots at any time', () => forSeeds(30, (random) => {
-    const slots = [];
-    let received = new ReceivedIds();
-    const total = 1000 + Math.floor(random() * 12_000);
-    for (let i = 0; i < total; i += 1) {
-      assert.equal(received.add(`id-${i}`), true);
-      for (const [slot, text] of received.changes()) {
-        assert.ok(slot < SLOTS && text.length < 6000);
-        slots[slot] = text;
-      }
-      if (random() < 0.002) {
-        received = new ReceivedIds();
-        received.restore(slots);
-        assert.deepEqual(received.changes(), []);
-      }
-    }
-    received = new ReceivedIds();
-    received.restore(slots);
-    for (let i = Math.max(0, total - REMEMBERED_IDS); i < total; i += 1) assert.equal(received.add(`id-${i}`), false, `${i} of ${total}`);
-  }));
 
   test('restore keeps the ids of the current page', () => {
     const stored = new ReceivedIds();

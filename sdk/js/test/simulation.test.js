@@ -1,17 +1,17 @@
 /**
  * Sessions over an unreliable network, under virtual time. Each test runs with many seeds. A failure prints
- * `SEED=…`, and `SEED=… npm test` replays it.
+ * `SEED=…`, and `SEED=… npm test` replays it. extended/simulation.test.js runs most of the seeds.
  */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { forSeeds } from './support/random.js';
-import { Page, Simulation, allCovered, onDisk } from './support/simulation.js';
+import { forSplitSeeds } from './support/random.js';
+import { Page, Simulation, allCovered, nodes, onDisk, states } from './support/simulation.js';
 
 const contents = (messages) => messages.map((message) => message.content.content);
 
 test('over a bad network, every message arrives once and in order', async () => {
-  await forSeeds(200, (random) => {
+  await forSplitSeeds(200, (random) => {
     const simulation = new Simulation(random);
     const ann = new Page(simulation, 'ann', 'web-a');
     const bo = new Page(simulation, 'bo', 'web-b');
@@ -39,7 +39,7 @@ test('over a bad network, every message arrives once and in order', async () => 
 
 for (const seconds of [5, 200]) {
   test(`messages stay in order if the server refuses some of them, and all for ${seconds} s`, async () => {
-    await forSeeds(100, (random) => {
+    await forSplitSeeds(100, (random) => {
       const simulation = new Simulation(random);
       simulation.faults = random() < 0.5;
       const ann = new Page(simulation, 'ann', 'web-a');
@@ -67,7 +67,7 @@ for (const seconds of [5, 200]) {
 }
 
 test('a page that is reloaded at any time does not lose, repeat or reorder its messages', async () => {
-  await forSeeds(200, (random) => {
+  await forSplitSeeds(200, (random) => {
     const simulation = new Simulation(random);
     let ann = new Page(simulation, 'ann', 'web-a');
     const bo = new Page(simulation, 'bo', 'web-b');
@@ -105,7 +105,7 @@ test('a page that is reloaded at any time does not lose, repeat or reorder its m
 });
 
 test('a message that two nodes have stored reaches the page once', async () => {
-  await forSeeds(100, (random) => {
+  await forSplitSeeds(100, (random) => {
     const simulation = new Simulation(random);
     simulation.service.unaware = () => random() < 0.5;
     let ann = new Page(simulation, 'ann', 'web-a');
@@ -135,7 +135,7 @@ test('a message that two nodes have stored reaches the page once', async () => {
 });
 
 test('a backlog that exceeds the window is complete', async () => {
-  await forSeeds(40, (random) => {
+  await forSplitSeeds(40, (random) => {
     const simulation = new Simulation(random);
     simulation.service.page = 5;
     for (let i = 0; i < 200; i += 1) simulation.service.deliver('bo', 'ann', { content: `m${i}` });
@@ -150,7 +150,7 @@ test('a backlog that exceeds the window is complete', async () => {
 });
 
 test('in a chatroom, every message arrives once and in order, and also after a lost connection', async () => {
-  await forSeeds(200, (random) => {
+  await forSplitSeeds(200, (random) => {
     const simulation = new Simulation(random);
     const users = ['ann', 'bo', 'cy'];
     const pages = users.map((user) => new Page(simulation, user, `web-${user}`));
@@ -182,6 +182,76 @@ test('in a chatroom, every message arrives once and in order, and also after a l
       assert.deepEqual([...page.answered.keys()].sort(), [...sent[page.user]].sort(), `answers to ${page.user}`);
       for (const [key, message] of page.answered) assert.equal(message.content?.content, key);
       assert.equal(page.received.filter(({ mine }) => mine).length, 0, `${page.user} does not receive its own messages`);
+    }
+  });
+});
+
+test('with 50 changes of nodes over a bad network, no message is lost, repeated or out of order', async () => {
+  await forSplitSeeds(100, (random) => {
+    const simulation = new Simulation(random).cluster({ east: 20, west: 40, north: 10 });
+    const ann = new Page(simulation, 'ann', 'web-a');
+    const bo = new Page(simulation, 'bo', 'web-b');
+    const sent = { ann: [], bo: [] };
+    for (let i = 0; i < 200; i += 1) {
+      const [from, target] = random() < 0.5 ? [ann, 'bo'] : [bo, 'ann'];
+      const id = `${from.user}-${i}`;
+      simulation.at(random() * 200_000, () => {
+        sent[from.user].push(id);
+        from.send(id, target);
+      });
+    }
+    for (let i = 0; i < 50; i += 1) {
+      simulation.at(i * 4000 + random() * 4000, () => {
+        const url = `http://${['east', 'west', 'north', 'nobody'][Math.floor(random() * 4)]}`;
+        const how = random();
+        if (how < 0.6) {
+          for (const session of simulation.service.sessions) session.push([{ t: 'move', after: random() * 500, url: random() < 0.8 ? url : undefined }]);
+        } else {
+          for (const node of simulation.nodes.values()) node.delay = random() * 120;
+          for (const one of [ann, bo]) one.input('wake', { networkChanged: true });
+        }
+        if (how > 0.9) {
+          const name = ['east', 'west', 'north'][Math.floor(random() * 3)];
+          simulation.down(name, random() < 0.5 ? 'refused' : 'silent');
+          simulation.at(random() * 5000, () => (simulation.node(name).state = 'up'));
+        }
+      });
+    }
+    simulation.run(200_000);
+    simulation.faults = false;
+    simulation.run(120_000);
+    for (const [one, peer] of [[ann, 'bo'], [bo, 'ann']]) {
+      assert.deepEqual(onDisk(simulation, one.user, one.user), sent[one.user], `${one.user}'s sends, on disk`);
+      assert.deepEqual(contents(one.received), sent[peer], `messages that ${one.user} received`);
+      assert.deepEqual([...one.answered.keys()].sort(), [...sent[one.user]].sort(), `answers to ${one.user}`);
+      for (const [key, message] of one.answered) assert.equal(message.content?.content, key);
+      assert.ok(nodes(one).length >= 5, `${one.user} moved ${nodes(one).length} times`);
+      assert.equal(states(one).includes('closed'), false);
+      assert.ok(allCovered(one), 'the stored cursor covers all entries');
+    }
+  });
+});
+
+test('planned moves between working nodes do not change the state', async () => {
+  await forSplitSeeds(50, (random) => {
+    const simulation = new Simulation(random).cluster({ east: 20, west: 40 });
+    simulation.faults = false;
+    const ann = new Page(simulation, 'ann', 'web-a');
+    const bo = new Page(simulation, 'bo', 'web-b');
+    simulation.run(5000);
+    const expected = Array.from({ length: 200 }, (_, i) => `m${i}`);
+    expected.forEach((id, i) => simulation.at(i * 250 + random() * 250, () => ann.send(id, 'bo')));
+    for (let i = 0; i < 50; i += 1) {
+      simulation.at(i * 1000 + 500, () => {
+        for (const session of simulation.service.sessions) session.push([{ t: 'move', after: random() * 100, url: i % 2 ? 'http://east' : 'http://west' }]);
+      });
+    }
+    simulation.run(60_000);
+    assert.deepEqual(contents(bo.received), expected);
+    assert.deepEqual([...ann.answered.keys()], expected);
+    for (const one of [ann, bo]) {
+      assert.deepEqual(states(one), ['connecting', 'connected']);
+      assert.ok(nodes(one).length >= 50, `${nodes(one).length}`);
     }
   });
 });

@@ -14,10 +14,10 @@ export function seeded(seed) {
  * Runs `scenario(random, seed)` for many seeds. A failure prints its seed, and `SEED=…` replays it. `RUNS=…`
  * changes the number of seeds. Without `TEST_LONG`, only a quarter of them run, but at least 50.
  */
-export async function forSeeds(runs, scenario) {
+export async function forSeeds(runs, scenario, isSelected = () => true) {
   const only = process.env.SEED;
   const count = process.env.TEST_LONG ? runs : Math.max(Math.min(runs, 50), runs / 4);
-  const seeds = only ? [Number(only)] : Array.from({ length: Number(process.env.RUNS ?? count) }, (_, i) => i + 1);
+  const seeds = only ? [Number(only)] : Array.from({ length: Number(process.env.RUNS ?? count) }, (_, i) => i + 1).filter(isSelected);
   for (const seed of seeds) {
     try {
       await scenario(seeded(seed), seed);
@@ -26,4 +26,12 @@ export async function forSeeds(runs, scenario) {
       throw new Error(`SEED=${seed}: ${cause.stack}`, { cause });
     }
   }
+}
+
+/** Which part of the tests runs in this process. */
+export const part = { isExtended: false };
+
+/** The same for expensive scenarios. The main part runs every fifth seed, and the extended part the others. */
+export function forSplitSeeds(runs, scenario) {
+  return forSeeds(runs, scenario, (seed) => (seed % 5 !== 1) === part.isExtended);
 }

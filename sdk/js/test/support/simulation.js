@@ -229,3 +229,7 @@ export function onDisk(simulation, user, from) {
 export function allCovered({ simulation, user, storage }) {
   return storage.cursor === cursorOf(simulation.service.user(user), simulation.service.user(user).entries.length);
 }
+
+/** The nodes of the session in order. Repeated events for a node are omitted, because they only add the region. */
+export const nodes = (page) => page.log.filter(([name]) => name === 'node').map(([, { name }]) => name).filter((name, i, all) => name !== all[i - 1]);
+export const states = (page) => page.log.map(([name]) => name).filter((name) => ['connecting', 'connected', 'waiting', 'closed'].includes(name));

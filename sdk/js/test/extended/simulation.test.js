@@ -1,0 +1,6 @@
+/** The simulations with the seeds that the main part leaves out. */
+
+import { part } from '../support/random.js';
+
+part.isExtended = true;
+await import('../simulation.test.js');
