@@ -17,7 +17,8 @@ use hongyan_core::{
     read,
     replica::{Refused, Request},
 };
-use std::{sync::Arc, time::Duration};
+use serde::de::IgnoredAny;
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 /// The name of the record.
 const PENDING: &str = "pending";
@@ -176,11 +177,17 @@ impl Hub {
     }
 
     async fn complete_all(&self, changed: Changed) -> Result<(), NotRegistered> {
-        let mut ids = Vec::new();
+        let mut ids = BTreeSet::new();
         match changed {
             Changed::Records(records) => ids.extend(records.into_iter().map(|(_, id, _)| id)),
             Changed::All => {
-                self.each_record::<bool>(Table::DISMISSALS, PAGE, |record| ids.push(record.owner)).await?;
+                let mut add = |id| {
+                    ids.insert(id);
+                };
+                self.each_record::<bool>(Table::DISMISSALS, PAGE, |record| add(record.owner)).await?;
+                // The author deletes its pending record when it is done. This node may have stored that without having done its own part.
+                self.each_record::<IgnoredAny>(Table::FINAL_DISMISSALS, PAGE, |record| add(record.owner))
+                    .await?;
             }
         }
         for id in ids {
