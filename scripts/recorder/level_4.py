@@ -58,7 +58,10 @@ def final_dismissals(story):
     for name in "second", "third":
         api("group/dismiss", userId="rae", groupId="reused")
         create(name, ["rae", "uma"])
+    # Release 0.4 overlooks a dismissal that arrives in the first seconds after its start. Alone, west is ready only after those.
+    east.stop()
     west.start()
+    east.start()
     story.settle()
     until("tim is removed", lambda: [user["id"] for user in api("group/user/query", groupId="reused")["users"]] == ["rae", "uma"])
 
