@@ -15,6 +15,7 @@ import { RealNode } from '../../../sdk/js/test/support/real-node.js';
 import { until } from '../../support/wait.js';
 import { launch } from '../support/browser.js';
 import { it } from '../support/it.js';
+import { copySdk } from '../support/sdk-copy.js';
 import { binary } from '../support/server.js';
 
 const root = join(import.meta.dirname, '../../..');
@@ -72,7 +73,7 @@ async function connect(t, name) {
 
 before(async () => {
   await mkdir(join(folder, 'sdk/js'), { recursive: true });
-  await run(join(root, 'sdk/js'), 'npm', 'pack', '--pack-destination', join(folder, 'sdk/js'));
+  await run(await copySdk(join(folder, 'sources')), 'npm', 'pack', '--pack-destination', join(folder, 'sdk/js'));
   await node.start();
   browser = await launch();
 });

@@ -17,6 +17,7 @@ import { promisify } from 'node:util';
 import { build } from 'vite';
 import { collectErrors, launch } from '../support/browser.js';
 import { it } from '../support/it.js';
+import { copySdk } from '../support/sdk-copy.js';
 import { Server } from '../support/server.js';
 import { until } from '../../support/wait.js';
 
@@ -53,7 +54,7 @@ before(async () => {
     await writeFile(join(app, 'copy', name), await (await fetch(`${server.origin}/sdk/${name}`)).text());
 
   const { stdout } = await run('npm', ['pack', '--silent', '--pack-destination', app], {
-    cwd: join(here, '../../sdk/js'),
+    cwd: await copySdk(join(app, 'sources')),
   });
   const installed = join(app, 'node_modules/hongyan');
   await mkdir(installed, { recursive: true });

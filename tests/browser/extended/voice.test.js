@@ -2,6 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe } from 'node:test';
 import { build } from 'vite';
@@ -11,6 +13,7 @@ import { holds, inspect, publish, useChatPage } from '../support/chat-page.js';
 import { Host } from '../support/host.js';
 import { it } from '../support/it.js';
 import { Person, PHONE } from '../support/person.js';
+import { copySdk } from '../support/sdk-copy.js';
 import { assertPlays, listen, pitch, WIDE } from '../support/voice.js';
 import { needs } from '../../support/needs.js';
 import { until } from '../../support/wait.js';
@@ -172,9 +175,12 @@ describe('voice', { skip }, () => {
       const page = await otherPage(t);
       const errors = collectErrors(page);
       if (script.startsWith('package/')) {
-        execFileSync(process.execPath, [join(SDK, 'tools/package.js')]);
+        const directory = await mkdtemp(join(tmpdir(), 'hongyan-voice-'));
+        t.after(() => rm(directory, { recursive: true }));
+        const copy = await copySdk(directory);
+        execFileSync(process.execPath, [join(copy, 'tools/package.js')]);
         await page.route('**/package/**', (route) =>
-          route.fulfill({ path: join(SDK, route.request().url().split('/package/')[1]) }),
+          route.fulfill({ path: join(copy, route.request().url().split('/package/')[1]) }),
         );
       } else {
         const rolldownOptions = { input: join(SDK, 'rongimlib/voice.js'), output: { entryFileNames: 'voice.js' } };
