@@ -61,6 +61,7 @@ test('a Chinese search leads to the section, also from an English page', async (
   const page = await open(t, 'install.html');
   const results = await search(page, '归属节点');
   assert.match(await results.innerText(), /每个用户有一个归属节点负责/);
+  assert.equal((await results.locator('mark').allInnerTexts()).join(''), '归属节点');
 
   await results.getByRole('link', { name: '基本概念 › 多地域' }).click();
   await page.waitForURL(`${site}zh-CN/concepts.html#${encodeURIComponent('多地域')}`);
