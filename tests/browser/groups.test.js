@@ -1,51 +1,15 @@
 /**
- * Tests of discussions, plain groups and chatrooms on the chat page, in an app without contacts. All tests use one server, so each has its own users.
+ * Tests of discussions on the chat page, in an app without contacts. All tests use one server, so each has its own users.
  */
 
 import assert from 'node:assert/strict';
-import { after, afterEach, before, describe } from 'node:test';
-import { launch } from './support/browser.js';
+import { describe } from 'node:test';
+import { notice } from './support/contacts.js';
+import { createGroup, login, useDiscussions } from './support/discussions.js';
 import { it } from './support/it.js';
-import { DESK, Person, PHONE } from './support/person.js';
-import { Server } from './support/server.js';
 import { until } from '../support/wait.js';
 
-/** @type {import('playwright-core').Browser} */
-let browser;
-/** @type {Server} */
-let server;
-
-before(async () => {
-  server = await Server.start();
-  // Otherwise, the page creates hosted groups, which hosted-groups.test.js tests.
-  server.command('app', 'set', server.key, 'contacts.enabled=false');
-  browser = await launch();
-  Object.assign(Person, { browser, server });
-});
-
-after(async () => {
-  await browser?.close();
-  await server?.remove();
-});
-
-afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
-
-/** Logs users in, the second one on a phone. @param {...string} names */
-const login = (...names) => Promise.all(names.map((name, i) => Person.login(name, i === 1 ? PHONE : DESK)));
-
-/** Creates a group. @param {Person} admin @param {string} name @param {...string} members */
-async function createGroup({ page }, name, ...members) {
-  await page.locator('#new').click();
-  await page.getByRole('button', { name: 'New group' }).click();
-  const dialog = page.getByRole('dialog', { name: 'New group' });
-  if (name) await dialog.getByLabel('Group name').fill(name);
-  for (const member of members) await dialog.getByRole('checkbox', { name: member }).click();
-  await dialog.getByRole('button', { name: `Create (${members.length})` }).click();
-  await page.locator('#conversation').waitFor();
-}
-
-/** A notice in the thread. @param {Person} person @param {string} text */
-const notice = ({ page }, text) => page.locator('.line', { hasText: text }).waitFor();
+useDiscussions();
 
 describe('groups on the chat page', () => {
   it('can be created, renamed, extended and left', async () => {
@@ -99,27 +63,6 @@ describe('groups on the chat page', () => {
     for (const one of [ann, bo, cy]) await one.leave();
   });
 
-  it('complete mentions, and the list marks them', async () => {
-    const [ann, bo, cy] = await login('Dora', 'Emil', 'Fay');
-    await createGroup(ann, 'Choir', 'Emil', 'Fay');
-    await ann.page.locator('#peer-status', { hasText: '3 members' }).waitFor();
-    await ann.page.locator('#input').pressSequentially('Well sung, @em');
-    await ann.page.getByRole('option', { name: 'Emil' }).waitFor();
-    await ann.shot('mention-desk');
-    await ann.page.keyboard.press('Enter');
-    assert.equal(await ann.page.inputValue('#input'), 'Well sung, @Emil ');
-    await ann.page.keyboard.press('Enter');
-    await bo.item('Choir').getByText('You were mentioned').waitFor({ state: 'attached' });
-    await until(async () => (await cy.item('Choir').locator('.badge').count()) === 1, 'one unread message');
-    assert.equal(await cy.item('Choir').getByText('You were mentioned').count(), 0);
-    await bo.shot('mentioned-phone');
-    await bo.open('Choir');
-    await bo.page.locator('.mention-me', { hasText: '@Emil' }).waitFor();
-    await bo.page.locator('#back').tap();
-    await until(async () => (await bo.item('Choir').locator('.badge').count()) === 0, 'the mark is gone');
-    for (const one of [ann, bo, cy]) await one.leave();
-  });
-
   it('show who has read a message', async () => {
     const [ann, bo, cy] = await login('Gail', 'Hank', 'Iris');
     await createGroup(ann, 'Chess', 'Hank', 'Iris');
@@ -166,59 +109,6 @@ describe('groups on the chat page', () => {
     await bo.shot('muted-phone');
     await bo.page.reload();
     await bo.item('News').getByText('pinned').waitFor({ state: 'attached' });
-    for (const one of [ann, bo]) await one.leave();
-  });
-
-  it('of the application follow its changes without a notice', async () => {
-    const [ann] = await login('Lotte');
-    const group = { groupId: 'yoga', groupName: 'Yoga' };
-    await server.api('group/create', { ...group, userId: 'lotte' });
-    await server.api('message/group/publish', { fromUserId: 'coach', toGroupId: 'yoga', objectName: 'RC:TxtMsg', content: '{"content":"Welcome"}' });
-    await ann.open('Yoga');
-    await ann.page.locator('#peer-name button').click();
-    const info = ann.page.getByRole('dialog', { name: 'Group info' });
-    await info.getByText('1 member', { exact: true }).waitFor();
-    await server.api('group/join', { ...group, userId: 'coach' });
-    await server.api('group/refresh', { ...group, groupName: 'Pilates' });
-    await info.getByText('2 members').waitFor();
-    await info.getByText('Pilates').waitFor();
-    await server.api('group/quit', { ...group, userId: 'lotte' });
-    await ann.page.getByText('You are no longer a member of this group.').waitFor();
-    await info.waitFor({ state: 'detached' });
-    await server.api('group/join', { ...group, userId: 'lotte' });
-    await ann.say('Back again');
-    await ann.marked('Back again', 'Sent');
-    await server.api('group/dismiss', { ...group, userId: 'coach' });
-    await ann.page.locator('#input').waitFor({ state: 'hidden' });
-    await ann.leave();
-  });
-});
-
-describe('chatrooms on the chat page', () => {
-  it('show messages while the user is in the room', async () => {
-    const [ann, bo] = await login('Mona', 'Nils');
-    for (const { page } of [ann, bo]) {
-      await page.locator('#new').click();
-      await page.getByRole('button', { name: 'Join a chatroom' }).click();
-      await page.getByLabel('Name of the chatroom').fill('launch');
-      await page.getByRole('button', { name: 'Join', exact: true }).click();
-      await page.locator('#peer-name', { hasText: 'launch' }).waitFor();
-    }
-    await bo.page.locator('#peer-status', { hasText: '2 people' }).waitFor();
-    await ann.say('Hello room');
-    await bo.message('Hello room').waitFor();
-    await bo.shot('room-phone');
-    await bo.fits();
-    await ann.page.reload();
-    await ann.open('launch');
-    await ann.message('Hello room').waitFor();
-    await bo.page.locator('#options').tap();
-    await bo.page.getByRole('menuitem', { name: 'Leave chatroom' }).tap();
-    await bo.page.getByText('No chats yet').waitFor();
-    await ann.say('Is anybody here?');
-    await ann.marked('anybody', 'Sent');
-    await bo.page.reload();
-    await bo.page.getByText('No chats yet').waitFor();
     for (const one of [ann, bo]) await one.leave();
   });
 });

@@ -21,6 +21,67 @@ async function loginWithClock(name) {
 }
 
 describe('the chat page', () => {
+  it('lets users log in by name on a desktop and on a phone', async () => {
+    const ann = await Person.arrive('Ann', DESK);
+    await ann.page.getByLabel('Your name').waitFor();
+    assert.equal(await ann.page.evaluate(() => document.activeElement?.id), 'login-input');
+    await ann.shot('login-desk');
+    await ann.page.getByRole('button', { name: 'Start chatting' }).click();
+    await ann.page.getByText('Please enter a name.').waitFor();
+    await ann.enter();
+    await ann.page.getByText('No chats yet').or(ann.page.locator('.list-empty')).first().waitFor();
+    assert.equal(await ann.page.textContent('#me-name'), 'Ann');
+    await ann.shot('empty-desk');
+    await ann.fits();
+
+    const bo = await Person.arrive('Bo', PHONE);
+    await bo.shot('login-phone');
+    await bo.fits();
+    await bo.enter();
+    await bo.shot('empty-phone');
+    await bo.fits();
+
+    await ann.page.reload();
+    await ann.page.locator('#chat').waitFor();
+    assert.equal(await ann.page.textContent('#me-name'), 'Ann', 'the user is still logged in after a reload');
+    await ann.page.locator('#logout').click();
+    await ann.page.getByLabel('Your name').waitFor();
+    assert.equal(await ann.page.inputValue('#login-input'), 'Ann', 'the name is remembered');
+    await ann.leave();
+    await bo.leave();
+  });
+
+  it('reports that the server is unreachable, and sends queued messages after its restart', async () => {
+    const ann = await Person.login('Gina');
+    const bo = await Person.login('Hugo', PHONE);
+    await ann.begin('hugo');
+    await ann.say('before');
+    await bo.open('Gina');
+    await bo.message('before').waitFor();
+    await Person.server.kill();
+    await ann.page.locator('#banner:not([hidden])').waitFor();
+    await bo.page.locator('#banner:not([hidden])').waitFor();
+    await ann.say('written meanwhile');
+    await bo.say('here too');
+    await ann.marked('meanwhile', 'Sending');
+    await until(async () => (await ann.page.textContent('#peer-status')) === '', 'the online status is hidden');
+    assert.equal(await ann.page.locator('.dot:visible').count(), 0);
+    await ann.shot('offline-desk');
+    await bo.shot('offline-phone');
+    await Person.server.up();
+    // Reconnects at once. The retry delay has grown since the server was killed.
+    for (const one of [ann, bo]) await one.page.evaluate("dispatchEvent(new Event('online'))");
+    await ann.page.locator('#banner').waitFor({ state: 'hidden' });
+    await bo.message('written meanwhile').waitFor();
+    await ann.message('here too').waitFor();
+    await ann.marked('meanwhile', 'Read');
+    await ann.page.locator('#peer-status', { hasText: 'online' }).waitFor();
+    assert.equal(await bo.message('written meanwhile').count(), 1);
+    assert.equal(await ann.message('here too').count(), 1);
+    await ann.leave();
+    await bo.leave();
+  });
+
   it('finds chats by what the list shows, and people by name', async () => {
     const ann = await Person.login('Sue');
     const bo = await Person.login('Tom Tailor');

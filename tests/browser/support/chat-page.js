@@ -15,13 +15,15 @@ let isInUse = false;
  * Starts `Person.server` and `Person.browser` before the tests of a file, and ends them afterwards. Files that run in one process share both.
  *
  * @param {string[]} [flags] of `hongyan`
+ * @param {(server: Server) => unknown} [prepare] runs after the start
  */
-export function useChatPage(flags = []) {
+export function useChatPage(flags = [], prepare) {
   if (isInUse) return;
   isInUse = true;
 
   before(async () => {
     [Person.server, Person.browser] = [await Server.start(flags), await launch()];
+    await prepare?.(Person.server);
   });
   afterEach(() => Promise.all(Person.browser.contexts().map((context) => context.close())));
   after(async () => {
