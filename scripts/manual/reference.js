@@ -1,7 +1,7 @@
 /**
  * Writes the generated parts of the manual from the built program. With `--check`, it only fails if they are outdated.
  *
- * A page begins with text that is written by hand. Everything after its marker is generated.
+ * A page begins with text that is written by hand, and everything after its marker is generated. Of the settings, only the tables are.
  */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,6 +11,7 @@ import { NodeProcess, binary } from '../../tests/support/node-process.js';
 import { commandsReference } from './reference/commands.js';
 import { metricsReference } from './reference/metrics.js';
 import { serverApiReference } from './reference/server-api.js';
+import { withSettings } from './reference/settings.js';
 
 const MARKER = '<!-- `scripts/manual.sh reference` writes the rest of this page from the program. -->';
 
@@ -39,19 +40,26 @@ async function askNode() {
   }
 }
 
+/** @param {string} page @param {string} markdown */
+function withRest(page, markdown) {
+  if (!page.includes(MARKER)) throw new Error(`the page that begins with ${page.split('\n')[0]} needs ${MARKER}`);
+  return `${page.split(MARKER)[0]}${MARKER}\n\n${markdown}\n`;
+}
+
 const { docs, metrics } = await askNode();
-const generated = {
-  'docs/commands.md': commandsReference(binary),
-  'docs/metrics.md': metricsReference(metrics),
-  'docs/server-api-reference.md': serverApiReference(docs),
+
+/** @type {Record<string, (old: string) => string>} */
+const updates = {
+  'docs/commands.md': (old) => withRest(old, commandsReference(binary)),
+  'docs/configuration.md': (old) => withSettings(old, binary),
+  'docs/metrics.md': (old) => withRest(old, metricsReference(metrics)),
+  'docs/server-api-reference.md': (old) => withRest(old, serverApiReference(docs)),
 };
 
-for (const [page, markdown] of Object.entries(generated)) {
+for (const [page, update] of Object.entries(updates)) {
   const path = join(import.meta.dirname, '../..', page);
   const old = readFileSync(path, 'utf8');
-  if (!old.includes(MARKER)) throw new Error(`${page} needs the line ${MARKER}`);
-
-  const current = `${old.split(MARKER)[0]}${MARKER}\n\n${markdown}\n`;
+  const current = update(old);
   if (current === old) continue;
 
   if (process.argv.includes('--check')) {

@@ -17,6 +17,7 @@ mod group;
 mod health;
 mod import;
 mod invite;
+mod keys;
 mod local_node;
 mod migrate;
 mod node;
@@ -123,6 +124,9 @@ enum Command {
     /// Run the echo server that `bench` uses for comparison
     #[command(hide = true)]
     BenchEcho,
+    /// Print all configuration keys as JSON, for the manual
+    #[command(hide = true)]
+    Keys,
 }
 
 /// Settings of all commands. They override environment variables and the configuration file.
@@ -252,6 +256,7 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
         Command::Bench(arguments) => bench::run(&arguments, &loaded),
         Command::Completions(arguments) => completions::run(&arguments),
         Command::BenchEcho => bench::serve_echo(),
+        Command::Keys => keys::run(),
     }
 }
 

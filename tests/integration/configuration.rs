@@ -7,15 +7,6 @@ pub fn read(path: &str) -> String {
     std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap()
 }
 
-/// A key's default, as TOML.
-pub fn default_of(name: &str) -> String {
-    let mut value = &toml::Value::try_from(Config::default()).unwrap();
-    for part in name.split('.') {
-        value = &value[part];
-    }
-    value.to_string()
-}
-
 #[test]
 fn the_example_contains_every_key_with_its_default() {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("config/local.toml");
@@ -46,7 +37,7 @@ fn the_documentation_contains_every_key() {
             "| `{}` | `{}` | `{}` | {} | ",
             key.name,
             key.variable(),
-            default_of(key.name),
+            key.default_text(),
             key.kind.allowed()
         );
         assert!(text.lines().any(|line| line.starts_with(&row)), "no row that starts with\n{row}");

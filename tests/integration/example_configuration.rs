@@ -1,16 +1,14 @@
-//! Generates the keys of `config/local.toml` from the program and from `docs/configuration.md`. The comments above its tables are kept.
+//! Generates the keys of `config/local.toml` from the program. The comments above its tables are kept.
 
-use crate::configuration::{default_of, read};
+use crate::configuration::read;
 use hongyan_config::keys::{KEYS, Key};
 
 const EXAMPLE: &str = "config/local.toml";
 const WIDTH: usize = 120;
 
-/// The last column of a key's row in the manual, without Markdown.
-fn meaning(manual: &str, key: &Key) -> String {
-    let start = format!("| `{}` | `{}` |", key.name, key.variable());
-    let row = manual.lines().find(|line| line.starts_with(&start)).expect(&start);
-    let mut text = row.trim_end_matches(" |").rsplit(" | ").next().unwrap().replace('`', "");
+/// The meaning of a key, without Markdown.
+fn meaning(key: &Key) -> String {
+    let mut text = key.meaning.replace('`', "");
     while let Some((head, tail)) = text.split_once("](") {
         let (before, label) = head.rsplit_once('[').unwrap();
         text = format!("{before}{label}{}", tail.split_once(')').unwrap().1);
@@ -30,12 +28,12 @@ fn comment(text: &str) -> String {
 }
 
 /// A paragraph for each key of a table. The top level has an empty name.
-fn keys_of(manual: &str, table: &str) -> Vec<String> {
+fn keys_of(table: &str) -> Vec<String> {
     let paragraph = |key: &Key| {
         let (own_table, name) = key.name.split_once('.').unwrap_or(("", key.name));
         (own_table == table).then(|| {
-            let text = format!("{}. Allowed: {}", meaning(manual, key), key.kind.allowed());
-            format!("{}\n{name} = {}", comment(&text), default_of(key.name))
+            let text = format!("{}. Allowed: {}", meaning(key), key.kind.allowed());
+            format!("{}\n{name} = {}", comment(&text), key.default_text())
         })
     };
     KEYS.iter().filter_map(paragraph).collect()
@@ -43,7 +41,6 @@ fn keys_of(manual: &str, table: &str) -> Vec<String> {
 
 #[test]
 fn the_example_is_current() {
-    let manual = read("docs/configuration.md");
     let example = read(EXAMPLE);
     let mut paragraphs = Vec::new();
     for (number, paragraph) in example.trim_end().split("\n\n").enumerate() {
@@ -53,7 +50,7 @@ fn the_example_is_current() {
             paragraphs.push(paragraph.to_owned());
         }
         if number == 0 || table.is_some() {
-            paragraphs.extend(keys_of(&manual, table.unwrap_or_default()));
+            paragraphs.extend(keys_of(table.unwrap_or_default()));
         }
     }
     let generated = paragraphs.join("\n\n") + "\n";

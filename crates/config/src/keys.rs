@@ -1,8 +1,11 @@
-//! The table of all configuration keys and their allowed values.
+//! The configuration keys and their allowed values.
 //!
-//! Validation, environment variables, error messages and the tests of the documentation use this table.
+//! Validation, environment variables, error messages and the manual all use [`KEYS`].
+
+mod table;
 
 pub use hongyan_support::names::{is_endpoint, is_url};
+pub use table::KEYS;
 
 use super::apps;
 use std::{net::SocketAddr, ops::RangeInclusive};
@@ -15,6 +18,8 @@ pub struct Key {
     pub name: &'static str,
     /// The type of its values.
     pub kind: Kind,
+    /// What it does, in Markdown and without a final full stop. Links begin at `docs/`.
+    pub meaning: &'static str,
 }
 
 /// The type and range of a value.
@@ -76,136 +81,18 @@ pub enum Kind {
     LogFilter,
 }
 
-const DAYS: RangeInclusive<i64> = 0..=36_500;
-
-const fn key(name: &'static str, kind: Kind) -> Key {
-    Key { name, kind }
-}
-
-/// All keys except `apps`, in the order of the documentation.
-pub static KEYS: &[Key] = &[
-    key("listen", Kind::Address),
-    key("admin_listen", Kind::AddressOrOff),
-    key("admin_require_token", Kind::Bool),
-    key("data", Kind::Path { empty: false }),
-    key("node", Kind::Name { empty: false }),
-    key("region", Kind::Name { empty: true }),
-    key("dev_login", Kind::BoolOrAuto),
-    key("origins", Kind::Origins),
-    key("tls.certificate", Kind::Path { empty: true }),
-    key("tls.key", Kind::Path { empty: true }),
-    key("tls.domains", Kind::Domains),
-    key("tls.accept_terms", Kind::Bool),
-    key("tls.email", Kind::Text),
-    key("tls.http_listen", Kind::Address),
-    key("tls.acme_url", Kind::UrlWithPath),
-    key("tls.acme_ca", Kind::Path { empty: true }),
-    key("proxy.trusted", Kind::Networks),
-    key("proxy.header", Kind::Choice(&["x-forwarded-for", "x-real-ip", "forwarded"])),
-    key("mesh.listen", Kind::AddressOrOff),
-    key("mesh.advertise", Kind::HostPort),
-    key("mesh.seeds", Kind::HostPorts),
-    key("mesh.certs", Kind::Path { empty: false }),
-    key("mesh.public_url", Kind::Url),
-    key("mesh.congestion_control", Kind::Choice(&["bbr", "cubic"])),
-    key("mesh.redundancy", Kind::Bool),
-    key("limits.content", Kind::Integer(1_024..=1_048_576, "bytes")),
-    key("limits.frame", Kind::Integer(4_096..=16_777_216, "bytes")),
-    key("limits.window", Kind::Integer(1..=1_024, "entries")),
-    key("limits.sends_per_second", Kind::Integer(0..=100_000, "messages a second")),
-    key("limits.sends_burst", Kind::Integer(1..=1_000_000, "messages")),
-    key("limits.bytes_per_second", Kind::Integer(0..=1_073_741_824, "bytes a second")),
-    key("limits.read_time", Kind::Integer(0..=1_000, "milliseconds a second")),
-    key("limits.frames_per_second", Kind::Integer(0..=1_000_000, "frames a second")),
-    key("limits.sessions_per_user", Kind::Integer(1..=1_000, "sessions")),
-    key("limits.sessions_per_address", Kind::Integer(0..=1_000_000, "sessions")),
-    key("limits.connections", Kind::Integer(1..=1_000_000, "connections")),
-    key("limits.connections_per_address", Kind::Integer(0..=1_000_000, "connections")),
-    key("limits.incoming", Kind::Integer(16_777_216..=1_073_741_824, "bytes")),
-    key("limits.outgoing", Kind::Integer(16_777_216..=17_179_869_184, "bytes")),
-    key("limits.queue", Kind::Integer(64..=1_048_576, "inputs")),
-    key("limits.outbox", Kind::Integer(65_536..=67_108_864, "bytes")),
-    key("limits.pending", Kind::Integer(1_048_576..=1_073_741_824, "bytes")),
-    key("sessions.hello_timeout", Kind::Duration(1..=300, "seconds")),
-    key("sessions.idle_timeout", Kind::Duration(1..=3_600, "seconds")),
-    key("sessions.ping_interval", Kind::Duration(1..=3_600, "seconds")),
-    key("sessions.poll_timeout", Kind::Duration(1..=300, "seconds")),
-    key("sessions.drain_timeout", Kind::Duration(0..=600, "seconds")),
-    key("replication.acks", Kind::Integer(0..=1, "nodes")),
-    key("retention.messages", Kind::Duration(0..=36_500, "days")),
-    key("retention.unsent", Kind::Duration(0..=36_500, "days")),
-    key("retention.purge", Kind::Duration(0..=36_500, "days")),
-    key("retention.audit", Kind::Duration(0..=36_500, "days")),
-    key("groups.client_join", Kind::Bool),
-    key("groups.user_search", Kind::BoolOrAuto),
-    key("groups.sample", Kind::BoolOrAuto),
-    key("groups.max_members", Kind::Integer(2..=100_000, "members")),
-    key("groups.room_rate", Kind::Integer(1..=100_000, "messages a second")),
-    key("tokens.lifetime", Kind::Integer(DAYS, "days")),
-    key("api.timezone", Kind::Integer(-12..=14, "hours")),
-    key("api.timestamp_skew", Kind::Duration(0..=86_400, "seconds")),
-    key("api.calls_per_second", Kind::Integer(0..=1_000_000, "calls a second")),
-    key("api.max_words", Kind::Integer(0..=1_000_000, "words")),
-    key("api.whole_words", Kind::Bool),
-    key("search.enabled", Kind::Bool),
-    key("push.delay", Kind::Duration(0..=60, "seconds")),
-    key("push.preview", Kind::Bool),
-    key("push.withdraw", Kind::Bool),
-    key("push.contact", Kind::Contact),
-    key("push.allow_hosts", Kind::Hosts),
-    key("push.ca", Kind::Path { empty: true }),
-    key("push.apns_key", Kind::Path { empty: true }),
-    key("push.apns_key_id", Kind::Name { empty: true }),
-    key("push.apns_team_id", Kind::Name { empty: true }),
-    key("push.apns_topic", Kind::Name { empty: true }),
-    key("push.apns_url", Kind::Url),
-    key("push.fcm_credentials", Kind::Path { empty: true }),
-    key("push.fcm_url", Kind::Url),
-    key("push.gateway_url", Kind::Url),
-    key("push.per_app", Kind::Path { empty: true }),
-    key("store.url", Kind::Database),
-    key("store.ca", Kind::Path { empty: true }),
-    key("store.max_size", Kind::Integer(0..=1_073_741_824, "MiB")),
-    key("store.cache_size", Kind::Integer(8..=65_536, "MiB")),
-    key("store.journal_size", Kind::Integer(64..=65_536, "MiB")),
-    key("store.reserve", Kind::Integer(16..=1_048_576, "MiB")),
-    key("store.key_file", Kind::Path { empty: true }),
-    key("store.scrub", Kind::Duration(0..=36_500, "days")),
-    key("store.heal", Kind::Bool),
-    key("backup.to", Kind::Path { empty: true }),
-    key("backup.every", Kind::Duration(0..=36_500, "days")),
-    key("backup.keep", Kind::Integer(1..=1_000, "backups")),
-    key("files.max_size", Kind::Integer(0..=1_048_576, "MiB")),
-    key("files.user_quota", Kind::Integer(0..=1_073_741_824, "MiB")),
-    key("files.app_quota", Kind::Integer(0..=1_073_741_824, "MiB")),
-    key("files.reserve", Kind::Integer(0..=1_073_741_824, "MiB")),
-    key("files.retention", Kind::Duration(0..=36_500, "days")),
-    key("files.upload_timeout", Kind::Duration(1..=2_592_000, "seconds")),
-    key("files.repair_delay", Kind::Duration(0..=604_800, "seconds")),
-    key("files.public_url", Kind::UrlWithPath),
-    key("files.key_scope", Kind::Choice(&["app", "user"])),
-    key("files.s3_url", Kind::UrlWithPath),
-    key("files.s3_public_url", Kind::UrlWithPath),
-    key("files.s3_region", Kind::Name { empty: false }),
-    key("files.s3_access_key", Kind::Credential),
-    key("files.s3_secret_key", Kind::Credential),
-    key("console.public", Kind::Bool),
-    key("console.login_time", Kind::Duration(1..=2_592_000, "seconds")),
-    key("console.allow_hosts", Kind::Hosts),
-    key("console.oidc_issuer", Kind::Text),
-    key("console.oidc_client_id", Kind::Text),
-    key("console.oidc_client_secret", Kind::Credential),
-    key("console.oidc_scopes", Kind::Words),
-    key("console.oidc_allow", Kind::Grants),
-    key("log.format", Kind::Choice(&["text", "json"])),
-    key("log.filter", Kind::LogFilter),
-];
-
 impl Key {
     /// The key with this full name.
     #[must_use]
     pub fn find(name: &str) -> Option<&'static Self> {
         KEYS.iter().find(|key| key.name == name)
+    }
+
+    /// Its default, as TOML.
+    #[must_use]
+    pub fn default_text(&self) -> String {
+        let defaults = crate::load::flatten(&crate::Config::default());
+        defaults.get(self.name).map(ToString::to_string).unwrap_or_default()
     }
 
     /// Its environment variable.
