@@ -1,7 +1,14 @@
 //! Small tools that several of Hongyan's crates use.
 
+#[cfg(not(unix))]
+compile_error!(
+    "Hongyan runs on Linux and macOS. On Windows, build it in WSL: https://learn.microsoft.com/windows/wsl/install"
+);
+
 pub mod calendar;
+#[cfg(unix)]
 pub mod disk;
+#[cfg(unix)]
 pub mod files;
 pub mod json_strings;
 pub mod listen;
@@ -10,6 +17,7 @@ pub mod names;
 pub mod output;
 pub mod pace;
 pub mod permits;
+#[cfg(unix)]
 pub mod subprocess;
 pub mod text;
 pub mod throttle;
