@@ -1,14 +1,11 @@
 //! Links with delay, loss and little bandwidth, and the throughput of a lane.
 
-#[path = "../../crates/bench/src/network.rs"]
-mod network;
-
 use crate::cluster::{Cluster, Node, exchange_frames, wait_until_linked};
 use bytes::Bytes;
+use hongyan_bench::network::{Conditions, Network};
 use hongyan_config::CongestionControl;
 use hongyan_mesh::{Event, Lane, MeshOptions, SendError};
 use hongyan_test_support::ports::free_address;
-use network::{Conditions, Network};
 use std::time::{Duration, Instant};
 
 /// A round trip of 160 ms.
@@ -59,13 +56,13 @@ async fn receive(node: &mut Node, count: usize) -> Vec<Lane> {
 
 async fn assert_still_linked(nodes: &mut [Node; 2]) {
     for node in nodes {
-        node.collect_events(Duration::from_millis(10)).await;
+        node.take_events();
         let is_loss = |event: &&Event| matches!(event, Event::LinkDown { .. } | Event::MemberDown { .. });
         assert_eq!(node.seen.iter().find(is_loss), None, "{}", node.name());
     }
 }
 
-/// With Cubic, this transfer takes more than a minute.
+/// `crates/mesh/src/congestion/tests.rs` checks the rate of such a link, with a simulated clock.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_long_link_that_loses_packets_carries_a_backlog() {
     let cluster = Cluster::new(&["a", "b"]);
@@ -79,22 +76,24 @@ async fn a_long_link_that_loses_packets_carries_a_backlog() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_full_link_stays_up_and_a_backlog_of_items_holds_up_no_other_traffic() {
     const BACKLOG: usize = 900;
+    /// Time between the frames of a load of two thirds of the bandwidth.
+    const PACE: Duration = Duration::from_millis(12);
     let cluster = Cluster::new(&["a", "b"]);
     let narrow = Conditions { bandwidth: 10.0, ..LONG };
     let (network, mut nodes) = linked(&cluster, narrow, Default::default()).await;
     // A link that was never full keeps its initial window, so the backlog overflows the queue.
     for _ in 0..100 {
         send(&nodes[0], &nodes[1], Lane::Chat, 1);
-        tokio::time::sleep(Duration::from_millis(12)).await;
+        tokio::time::sleep(PACE).await;
     }
     receive(&mut nodes[1], 100).await;
     send(&nodes[0], &nodes[1], Lane::Chat, BACKLOG);
-    tokio::time::sleep(Duration::from_millis(500)).await;
+    let mut lanes = receive(&mut nodes[1], 50).await;
     let others = [Lane::Control, Lane::Edge, Lane::Ephemeral];
     for lane in others {
         nodes[0].handle.send(nodes[1].id(), lane, Bytes::from_static(b"small")).unwrap();
     }
-    let lanes = receive(&mut nodes[1], BACKLOG + others.len()).await;
+    lanes.extend(receive(&mut nodes[1], BACKLOG + others.len() - lanes.len()).await);
     for lane in others {
         assert!(lanes[..BACKLOG * 3 / 4].contains(&lane), "{lane} has waited for the backlog");
     }
@@ -104,13 +103,14 @@ async fn a_full_link_stays_up_and_a_backlog_of_items_holds_up_no_other_traffic()
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nodes_with_different_congestion_control_continue_after_a_short_outage() {
+    const OUTAGE: Duration = Duration::from_millis(500);
     let cluster = Cluster::new(&["a", "b"]);
     let control = [CongestionControl::Bbr, CongestionControl::Cubic];
     let (network, mut nodes) = linked(&cluster, LONG, control).await;
     network.set_cut(true);
     send(&nodes[0], &nodes[1], Lane::Chat, 20);
     send(&nodes[1], &nodes[0], Lane::Chat, 20);
-    tokio::time::sleep(Duration::from_millis(500)).await;
+    tokio::time::sleep(OUTAGE).await;
     // The new route is longer.
     network.set_delay(2 * LONG.delay);
     network.set_cut(false);
@@ -130,14 +130,12 @@ async fn small_frames_on_one_lane() {
     let start = Instant::now();
     let sender = tokio::spawn(async move {
         let frame = Bytes::from(vec![7; 200]);
-        let mut waits = 0_u64;
         for _ in 0..COUNT {
             while handle.send(to, Lane::Chat, frame.clone()) == Err(SendError::Full) {
-                waits += 1;
+                // The pace of the load.
                 tokio::time::sleep(Duration::from_millis(1)).await;
             }
         }
-        waits
     });
     let (mut received, mut events) = (0, 0);
     while received < COUNT {
@@ -153,7 +151,8 @@ async fn small_frames_on_one_lane() {
         b.seen.clear();
     }
     let time = start.elapsed();
-    let waits = sender.await.unwrap();
+    sender.await.unwrap();
+    let waits = a.handle.peers()[0].lanes[Lane::Chat as usize].full;
     println!(
         "{COUNT} frames of 200 bytes in {time:.2?}: {:.0} per second, {} per event, the queue was full {waits} times",
         COUNT as f64 / time.as_secs_f64(),

@@ -23,7 +23,7 @@ mod links;
 mod listener;
 pub mod load;
 mod many_groups;
-mod network;
+pub mod network;
 mod order;
 pub mod pace;
 mod pair;

@@ -37,24 +37,24 @@ const STOP_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The properties of each direction of each link.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Conditions {
+pub struct Conditions {
     /// Half of the round trip.
-    pub(super) delay: Duration,
+    pub delay: Duration,
     /// Share of the packets that are lost at random, in percent.
-    pub(super) loss: f64,
+    pub loss: f64,
     /// In Mbit/s, including the IP and UDP headers.
-    pub(super) bandwidth: f64,
+    pub bandwidth: f64,
 }
 
 /// What the nodes have sent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Traffic {
+pub struct Traffic {
     /// Number of packets.
-    pub(super) packets: u64,
+    pub packets: u64,
     /// Their size, including the IP and UDP headers.
-    pub(super) bytes: u64,
+    pub bytes: u64,
     /// Packets that were dropped because the queue of a bottleneck was full.
-    pub(super) overflows: u64,
+    pub overflows: u64,
 }
 
 /// A direction between two nodes.
@@ -102,7 +102,7 @@ struct State {
 }
 
 /// The emulator. Its threads end when it is dropped.
-pub(super) struct Network {
+pub struct Network {
     addresses: Vec<SocketAddr>,
     state: Arc<State>,
 }
@@ -112,7 +112,7 @@ impl Network {
     ///
     /// # Errors
     /// If a socket or a thread cannot be created.
-    pub(super) fn start(nodes: &[SocketAddr], conditions: Conditions) -> io::Result<Self> {
+    pub fn start(nodes: &[SocketAddr], conditions: Conditions) -> io::Result<Self> {
         let sockets = nodes.iter().map(|_| bind()).collect::<io::Result<Vec<_>>>()?;
         let addresses = sockets.iter().map(|socket| socket.local_addr()).collect::<io::Result<_>>()?;
         let network = Self { addresses, state: Arc::default() };
@@ -133,22 +133,22 @@ impl Network {
     }
 
     /// The addresses at which the nodes reach each other, in the order of the nodes.
-    pub(super) fn addresses(&self) -> &[SocketAddr] {
+    pub fn addresses(&self) -> &[SocketAddr] {
         &self.addresses
     }
 
     /// Begins or ends an outage of all links.
-    pub(super) fn set_cut(&self, is_cut: bool) {
+    pub fn set_cut(&self, is_cut: bool) {
         self.state.is_cut.store(is_cut, Relaxed);
     }
 
     /// Changes the delay of all links, as a new route does. Their queues change with it.
-    pub(super) fn set_delay(&self, delay: Duration) {
+    pub fn set_delay(&self, delay: Duration) {
         *self.state.delay.lock() = Some(delay);
     }
 
     /// What the nodes have sent since the last call, except during outages.
-    pub(super) fn take_traffic(&self) -> Traffic {
+    pub fn take_traffic(&self) -> Traffic {
         std::mem::take(&mut self.state.traffic.lock())
     }
 }
@@ -242,7 +242,7 @@ mod tests {
             }
             let (start, mut buffer) = (Instant::now(), [0; 8]);
             nodes[from].send_to(b"hi", network.addresses()[to]).unwrap();
-            nodes[to].set_read_timeout(Some(Duration::from_secs(10))).unwrap();
+            nodes[to].set_read_timeout(Some(hongyan_test_support::wait::deadline())).unwrap();
             assert_eq!(nodes[to].recv_from(&mut buffer).unwrap(), (2, network.addresses()[from]));
             assert!(start.elapsed() >= delay);
         }

@@ -11,6 +11,12 @@ use std::{
 
 /// Clock ticks per second in `/proc`. Always 100 on Linux.
 const TICKS: f64 = 100.0;
+/// Why a process cannot be measured.
+const NO_PROCESS: &str = if cfg!(target_os = "linux") {
+    "the server has ended"
+} else {
+    "this benchmark needs Linux, because it reads /proc"
+};
 /// Number of appends per disk measurement.
 const APPENDS: usize = 100;
 /// Size of an append in bytes.
@@ -21,7 +27,7 @@ const APPEND_BYTES: usize = 4_096;
 /// # Errors
 /// If there is no such process.
 pub(super) fn cpu_seconds(pid: u32) -> anyhow::Result<f64> {
-    let stat = fs::read_to_string(format!("/proc/{pid}/stat")).context("the server has ended")?;
+    let stat = fs::read_to_string(format!("/proc/{pid}/stat")).context(NO_PROCESS)?;
     cpu_of(&stat).ok_or_else(|| anyhow!("/proc/{pid}/stat has an unknown format"))
 }
 
@@ -38,7 +44,7 @@ pub(super) fn threads(pids: &[u32]) -> anyhow::Result<BTreeMap<u32, (String, f64
     };
     let mut threads = BTreeMap::new();
     for pid in pids {
-        let entries = fs::read_dir(format!("/proc/{pid}/task")).context("the server has ended")?;
+        let entries = fs::read_dir(format!("/proc/{pid}/task")).context(NO_PROCESS)?;
         threads.extend(entries.flatten().filter_map(thread));
     }
     Ok(threads)
@@ -57,7 +63,7 @@ fn cpu_of(stat: &str) -> Option<f64> {
 /// # Errors
 /// If there is no such process.
 pub(super) fn resident_kib(pid: u32) -> anyhow::Result<u64> {
-    let status = fs::read_to_string(format!("/proc/{pid}/status")).context("the server has ended")?;
+    let status = fs::read_to_string(format!("/proc/{pid}/status")).context(NO_PROCESS)?;
     number_after(&status, "VmRSS:").ok_or_else(|| anyhow!("/proc/{pid}/status has no VmRSS"))
 }
 
@@ -202,9 +208,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn cpu_time_and_memory_are_read() {
+    fn cpu_time_is_parsed() {
         assert_eq!(cpu_of("42 (a) b) S 1 2 3 4 5 6 7 8 9 10 150 50 0 0 20"), Some(2.0));
         assert_eq!(cpu_of("garbage"), None);
+    }
+
+    #[hongyan_test_needs::needs(linux)]
+    #[test]
+    fn this_process_and_its_file_system_are_found() {
+        assert!(file_system(&std::env::temp_dir()).is_some());
         assert!(resident_kib(std::process::id()).unwrap() > 0);
         assert!(cpu_seconds(std::process::id()).is_ok());
     }
@@ -215,7 +227,6 @@ mod tests {
         let disk = disk(directory.path()).unwrap();
         assert!(disk.min > 0.0 && disk.min <= disk.median && disk.median <= disk.max);
         assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 0);
-        assert!(file_system(directory.path()).is_some());
         let of = Spread::of(vec![3.0, 1.0, 9.0, 2.0, 4.0]);
         assert_eq!((of.min, of.median, of.max), (1.0, 3.0, 9.0));
     }
