@@ -265,6 +265,7 @@ async fn watch_every(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use hongyan_test_support::wait::until;
     use std::os::unix::fs::PermissionsExt as _;
     use tokio::sync::mpsc;
 
@@ -330,6 +331,14 @@ mod tests {
     async fn changed_apps_are_loaded_unless_the_file_is_invalid_or_deleted() {
         let directory = tempfile::tempdir().unwrap();
         let data = directory.path().to_owned();
+        let log = tempfile::NamedTempFile::new().unwrap();
+        // With a single subscriber, tracing disables an event for all threads if a thread without one reaches it first.
+        let _second = tracing::Dispatch::new(tracing::subscriber::NoSubscriber::new());
+        let subscriber = tracing_subscriber::fmt().with_writer(log.reopen().unwrap()).finish();
+        let _guard = tracing::subscriber::set_default(subscriber);
+        let logged =
+            async |text| until(text, async || fs::read_to_string(&log).unwrap().contains(text)).await;
+
         let (sender, mut loaded) = mpsc::unbounded_channel();
         let stop = CancellationToken::new();
         let configured = vec![App { key: "configured".into(), ..App::default() }];
@@ -342,9 +351,9 @@ mod tests {
             create(&data, Some("one"), None, "").unwrap();
             assert_eq!(loaded.recv().await.unwrap().len(), 2);
             fs::write(path(&data), "nonsense").unwrap();
-            tokio::time::sleep(interval * 10).await;
+            logged("cannot load the changed apps").await;
             fs::remove_file(path(&data)).unwrap();
-            tokio::time::sleep(interval * 10).await;
+            logged("apps.toml was deleted").await;
             assert!(loaded.try_recv().is_err());
             create(&data, Some("two"), None, "").unwrap();
             assert_eq!(loaded.recv().await.unwrap()[1].key, "two");

@@ -206,16 +206,18 @@ impl Reads {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use hongyan_test_support::wait::in_time;
 
     #[test]
     fn reads_wait_until_their_time_is_paid() {
+        let start = Instant::now();
         let quota = ReadQuota::new(1, 250);
         quota.charge(Duration::from_millis(900));
         assert!(quota.next() <= Instant::now(), "a burst is allowed");
         assert!(!quota.is_full());
         (0..10).for_each(|_| quota.charge(Duration::from_secs(1)));
-        let wait = quota.next() - Instant::now();
-        assert!((38..=40).contains(&wait.as_secs()), "{wait:?}");
+        assert!(quota.next() >= start + Duration::from_secs(38));
+        assert!(quota.next() < Instant::now() + Duration::from_secs(41));
         let unlimited = ReadQuota::new(1, 0);
         unlimited.charge(Duration::from_secs(1_000));
         assert!(unlimited.next() <= Instant::now());
@@ -257,13 +259,12 @@ mod tests {
         let overtake = async {
             // Only one catch-up can finish.
             release.send(()).unwrap();
-            let read =
-                tokio::time::timeout(Duration::from_secs(30), reads.run(Some(&sender), |_| Ok(()))).await;
+            let read = in_time("the read", reads.run(Some(&sender), |_| Ok(()))).await;
             drop(release);
             read
         };
         let (catch_ups, read) = tokio::join!(biased; futures_util::future::join_all(catch_ups), overtake);
-        assert!(matches!(read, Ok(Ok(()))));
+        assert!(read.is_ok());
         assert!(catch_ups.iter().all(Result::is_ok));
     }
 

@@ -9,6 +9,7 @@ use hongyan_core::{
     replica::{Answer, Kick, Open, Options, Outgoing, Refused, Request, RoomEnd, Welcome},
     store::{Intercepted, MemoryStore, Result},
 };
+use hongyan_test_support::wait::{in_time, until, until_blocking};
 use parking_lot::Mutex;
 use std::{
     sync::{
@@ -41,9 +42,7 @@ async fn a_disk_that_hangs_is_reported_until_it_responds() {
     let hangs = Arc::new(AtomicBool::new(false));
     let stuck = hangs.clone();
     let hub = hub(move |name| {
-        while name == "append" && stuck.load(Ordering::Acquire) {
-            std::thread::sleep(Duration::from_millis(10));
-        }
+        until_blocking("the disk responds", || name != "append" || !stuck.load(Ordering::Acquire));
         Ok(())
     })
     .await;
@@ -53,20 +52,13 @@ async fn a_disk_that_hangs_is_reported_until_it_responds() {
         let hub = hub.clone();
         async move { set_name(&hub).await }
     });
-    let until = async |error: Option<&str>| {
-        let reported = async {
-            while hub.status().await.unwrap().store.as_deref() != error {
-                tokio::time::sleep(Duration::from_millis(20)).await;
-            }
-        };
-        tokio::time::timeout(Duration::from_secs(20), reported).await.unwrap();
-    };
-    until(Some("the store does not respond")).await;
+    let error = async || hub.status().await.unwrap().store;
+    assert_eq!(until("an error", error).await, "the store does not respond");
     assert!(matches!(set_name(&hub).await, Err(Refused::Busy(_))));
     assert_eq!(hub.metrics().store_refuses.get(), 1);
     hangs.store(false, Ordering::Release);
     assert_eq!(waiting.await.unwrap(), Ok(Answer::Done));
-    until(None).await;
+    until("the error has ended", async || error().await.is_none()).await;
     assert_eq!(set_name(&hub).await, Ok(Answer::Done));
     assert_eq!(hub.metrics().store_refuses.get(), 0);
 }
@@ -76,9 +68,7 @@ async fn items_that_arrive_before_the_store_can_write_are_in_the_same_batch() {
     let (waits, batches) = (Arc::new(AtomicBool::new(true)), Arc::new(AtomicUsize::new(0)));
     let (blocked, written) = (waits.clone(), batches.clone());
     let hub = hub(move |name| {
-        while name == "begin" && blocked.load(Ordering::Acquire) {
-            std::thread::sleep(Duration::from_millis(5));
-        }
+        until_blocking("the store can write", || name != "begin" || !blocked.load(Ordering::Acquire));
         if name == "append" {
             written.fetch_add(1, Ordering::AcqRel);
         }
@@ -108,8 +98,8 @@ async fn a_request_whose_read_panics_is_answered() {
         extra: "".into(),
         marks: Default::default(),
     };
-    let answer = tokio::time::timeout(Duration::from_secs(20), hub.call(ann(), recall)).await;
-    assert_eq!(answer.unwrap(), Err(Refused::Failed));
+    let answer = in_time("an answer", hub.call(ann(), recall)).await;
+    assert_eq!(answer, Err(Refused::Failed));
     assert_eq!(hub.metrics().store_read_errors.get(), 1);
 }
 
@@ -195,15 +185,7 @@ async fn a_private_message_does_not_wait_for_all_members_of_a_large_group() {
         };
         hub.open(open, Arc::new(device)).await.unwrap();
     }
-    let until = async |done: &dyn Fn() -> bool| {
-        let done = async {
-            while !done() {
-                tokio::task::yield_now().await;
-            }
-        };
-        tokio::time::timeout(Duration::from_secs(20), done).await.unwrap();
-    };
-    until(&|| devices.live.load(Ordering::Acquire) > MEMBERS).await;
+    until("all devices are live", async || devices.live.load(Ordering::Acquire) > MEMBERS).await;
     for (kind, to) in [(Kind::Group, "group"), (Kind::Private, "bo"), (Kind::Private, "member")] {
         let message = Outgoing {
             cid: hub.new_id(),
@@ -221,7 +203,7 @@ async fn a_private_message_does_not_wait_for_all_members_of_a_large_group() {
         };
         assert!(matches!(hub.call(ann(), Request::Send(message)).await, Ok(Answer::Sent { .. })));
     }
-    until(&|| devices.served.lock().len() > MEMBERS).await;
+    until("all devices are served", async || devices.served.lock().len() > MEMBERS).await;
     let place = devices.served.lock().iter().position(|user| *user == bo).unwrap();
     assert!(place < MEMBERS, "bo was served last");
     assert!(!devices.is_wrong.load(Ordering::Acquire));

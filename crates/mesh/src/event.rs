@@ -164,7 +164,7 @@ pub(super) fn queue(capacity: usize, bytes: usize) -> (EventSender, Events) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::time::Duration;
+    use futures_util::FutureExt as _;
 
     #[tokio::test]
     async fn a_slow_receiver_delays_senders_by_number_and_by_size() {
@@ -177,14 +177,13 @@ mod tests {
         };
         // A frame that exceeds the limit is accepted if it is the only one.
         sender.send(frames(1 << 20)).await.unwrap();
-        let short = Duration::from_millis(20);
-        assert!(tokio::time::timeout(short, sender.send(frames(1))).await.is_err());
+        assert!(sender.send(frames(1)).now_or_never().is_none());
         events.recv().await.unwrap();
         let down = Event::MemberDown { node: NodeId(1) };
         for _ in 0..3 {
             sender.send(down.clone()).await.unwrap();
         }
-        assert!(tokio::time::timeout(short, sender.send(down.clone())).await.is_err());
+        assert!(sender.send(down.clone()).now_or_never().is_none());
         let mut all = Vec::new();
         assert_eq!(events.recv_many(&mut all, 2).await, 2);
         sender.send(down).await.unwrap();

@@ -125,7 +125,7 @@ mod tests {
         let allowed = std::fs::read_to_string("/proc/sys/net/core/somaxconn").unwrap();
         for waiting in 0..allowed.trim().parse::<usize>().unwrap().min(1_000) {
             // A connection stays in the queue after its client has closed it.
-            let client = std::net::TcpStream::connect_timeout(&address, std::time::Duration::from_secs(10));
+            let client = std::net::TcpStream::connect(address);
             assert!(client.is_ok(), "{waiting} connections wait: {client:?}");
         }
     }

@@ -152,23 +152,27 @@ mod tests {
         assert!(workers.metrics.steps.count() <= 21, "{}", workers.metrics.steps.count());
     }
 
-    #[tokio::test]
-    async fn a_job_keeps_its_thread_until_its_task_resumes() {
-        let workers = one_core();
-        let (release, released) = std::sync::mpsc::channel();
-        let mut job = std::pin::pin!(workers.run(Steps(move || released.recv().is_ok()), None));
-        tokio::select! {
-            biased;
-            _ = &mut job => unreachable!(),
-            () = std::future::ready(()) => release.send(()).unwrap(),
-        }
-        while workers.metrics.steps.count() == 0 {
-            sleep(Duration::from_millis(1)).await;
-        }
-        sleep(Duration::from_millis(10)).await;
-        assert_eq!(workers.threads.available_permits(), 0);
-        assert_eq!(job.await, Ok(()));
-        assert_eq!(workers.threads.available_permits(), 1);
+    #[test]
+    fn a_job_keeps_its_thread_until_its_task_resumes() {
+        let runtime =
+            tokio::runtime::Builder::new_current_thread().max_blocking_threads(1).enable_time().build();
+        runtime.unwrap().block_on(async {
+            let workers = one_core();
+            let (release, released) = std::sync::mpsc::channel();
+            let mut job = std::pin::pin!(workers.run(Steps(move || released.recv().is_ok()), None));
+            tokio::select! {
+                biased;
+                _ = &mut job => unreachable!(),
+                () = std::future::ready(()) => release.send(()).unwrap(),
+            }
+
+            // The only blocking thread runs this after the step.
+            spawn_blocking(|| ()).await.unwrap();
+            assert_eq!(workers.metrics.steps.count(), 1);
+            assert_eq!(workers.threads.available_permits(), 0);
+            assert_eq!(job.await, Ok(()));
+            assert_eq!(workers.threads.available_permits(), 1);
+        });
     }
 
     #[tokio::test]
@@ -177,6 +181,7 @@ mod tests {
         let start = Instant::now();
         workers.time.lock().charge(BURST_SECONDS.into(), start);
         let step = || {
+            // The duration of a step.
             thread::sleep(Duration::from_millis(20));
             true
         };

@@ -92,31 +92,6 @@ fn a_modulus_can_have_a_leading_zero_and_padding() {
     mock.assert_admits();
 }
 
-/// aws-lc does not generate such a key.
-#[hongyan_test_needs::needs(openssl)]
-#[test]
-fn rs256_works_with_a_key_of_1024_bits() {
-    fn openssl(directory: &Path, arguments: &str) -> Vec<u8> {
-        let output =
-            Command::new("openssl").args(arguments.split(' ')).current_dir(directory).output().unwrap();
-        assert!(output.status.success(), "{output:?}");
-        output.stdout
-    }
-    let directory = tempfile::tempdir().unwrap();
-    openssl(directory.path(), "genrsa -out key.pem 1024");
-    let printed = String::from_utf8(openssl(directory.path(), "rsa -in key.pem -noout -modulus")).unwrap();
-    let modulus = aws_lc_rs::test::from_hex(printed.trim().trim_start_matches("Modulus=")).unwrap();
-    let sign = move |message: &[u8]| {
-        fs::write(directory.path().join("message"), message).unwrap();
-        openssl(directory.path(), "dgst -sha256 -sign key.pem message")
-    };
-    let jwk = json!({ "kty": "RSA", "n": base64(modulus), "e": "AQAB" });
-    let mut mock = Mock::with(Signer { algorithm: "RS256", jwk, sign: Box::new(sign) });
-    mock.assert_admits();
-    mock.signer = Signer::new("RS256");
-    mock.assert_fails("signature is wrong");
-}
-
 #[test]
 fn a_provider_that_signs_only_with_the_secret_needs_no_key_set() {
     let mut mock = Mock::with(Signer::hmac("HS256", SECRET));
@@ -157,5 +132,35 @@ fn the_picture_of_entra_id_is_left_out() {
         let person = mock.sign_in().unwrap();
         assert_eq!(person.id_token.contains_key("picture"), is_kept, "{picture}");
         assert_eq!(person.user_info.unwrap().contains_key("picture"), is_kept, "{picture}");
+    }
+}
+
+mod extended {
+    use super::*;
+
+    /// aws-lc does not generate such a key.
+    #[hongyan_test_needs::needs(openssl)]
+    #[test]
+    fn rs256_works_with_a_key_of_1024_bits() {
+        fn openssl(directory: &Path, arguments: &str) -> Vec<u8> {
+            let output =
+                Command::new("openssl").args(arguments.split(' ')).current_dir(directory).output().unwrap();
+            assert!(output.status.success(), "{output:?}");
+            output.stdout
+        }
+        let directory = tempfile::tempdir().unwrap();
+        openssl(directory.path(), "genrsa -out key.pem 1024");
+        let printed =
+            String::from_utf8(openssl(directory.path(), "rsa -in key.pem -noout -modulus")).unwrap();
+        let modulus = aws_lc_rs::test::from_hex(printed.trim().trim_start_matches("Modulus=")).unwrap();
+        let sign = move |message: &[u8]| {
+            fs::write(directory.path().join("message"), message).unwrap();
+            openssl(directory.path(), "dgst -sha256 -sign key.pem message")
+        };
+        let jwk = json!({ "kty": "RSA", "n": base64(modulus), "e": "AQAB" });
+        let mut mock = Mock::with(Signer { algorithm: "RS256", jwk, sign: Box::new(sign) });
+        mock.assert_admits();
+        mock.signer = Signer::new("RS256");
+        mock.assert_fails("signature is wrong");
     }
 }

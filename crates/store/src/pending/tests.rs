@@ -171,11 +171,11 @@ fn commits_wait_while_the_buffers_are_at_their_limit() {
     let lock = store.keyspaces[HISTORY].tree.get_flush_lock();
     std::thread::scope(|threads| {
         let writer = threads.spawn(|| chat.talk(&store, 60));
-        while !store.pending.is_at_limit() {
-            std::thread::yield_now();
-        }
+        hongyan_test_support::wait::until_blocking("the buffers are full", || store.pending.is_at_limit());
         let bytes = store.pending.bytes();
-        std::thread::sleep(std::time::Duration::from_millis(200));
+        // Meanwhile, a store whose disk works completes all of these commits.
+        let other = tempfile::tempdir().unwrap();
+        Chat::new().talk(&Embedded::open(other.path(), &options).unwrap(), 60);
         assert_eq!(store.pending.bytes(), bytes);
         assert!(!writer.is_finished());
         assert!(store.is_behind());

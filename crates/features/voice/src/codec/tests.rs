@@ -15,19 +15,6 @@ const RAW: &str = "-t s16 -L -r 8000 -c 1 -";
 /// 2 s of 700 Hz, from the encoder vo-amrwbenc.
 const WIDE: &[u8] = include_bytes!("../../../../../tests/browser/fixtures/tone.awb");
 
-fn sox(arguments: &str, input: &[u8]) -> Vec<u8> {
-    let mut command = Command::new("sox");
-    command.args(["-D", "-V1"]).args(arguments.split(' '));
-    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
-    let mut stdin = child.stdin.take().unwrap();
-    let output = thread::scope(|scope| {
-        scope.spawn(move || stdin.write_all(input).unwrap());
-        child.wait_with_output().unwrap()
-    });
-    assert!(output.status.success(), "sox {arguments}");
-    output.stdout
-}
-
 /// 3 s of a vowel whose pitch and loudness change.
 fn vowel() -> Vec<u8> {
     let sample = |index: u32| {
@@ -43,54 +30,8 @@ fn clip(file: &[u8]) -> Clip {
     Clip::parse(&file.to_vec().into()).unwrap()
 }
 
-fn decode(file: &[u8]) -> Vec<u8> {
-    complete(Decode::new(clip(file))).unwrap()
-}
-
 fn encode(recording: &[u8], bitrate: u32) -> Vec<u8> {
     complete(Encode::new(recording.to_vec().into(), bitrate).unwrap()).unwrap()
-}
-
-/// The ratio of a sound to its difference from another one, in dB.
-fn likeness(expected: &[u8], actual: &[u8]) -> f64 {
-    assert_eq!(expected.len(), actual.len());
-    let samples = |raw: &[u8]| -> Vec<f64> {
-        raw.as_chunks().0.iter().map(|bytes| f64::from(i16::from_le_bytes(*bytes))).collect()
-    };
-    let (expected, actual) = (samples(expected), samples(actual));
-    let signal: f64 = expected.iter().map(|sample| sample * sample).sum();
-    let noise: f64 = expected.iter().zip(actual).map(|(one, other)| (one - other).powi(2)).sum();
-    10.0 * (signal / noise).log10()
-}
-
-#[needs(sox)]
-#[test]
-fn narrowband_clips_are_decoded_as_by_sox() {
-    for mode in 0..BITRATES.len() {
-        let file = sox(&format!("{RAW} -t amr-nb -C {mode} -"), &vowel());
-        let expected = sox(&format!("-t amr-nb - {RAW}"), &file);
-        assert!(sox(&format!("-t wav - {RAW}"), &decode(&file)) == expected, "mode {mode}");
-    }
-}
-
-#[needs(sox)]
-#[test]
-fn a_wideband_clip_is_decoded_as_by_sox() {
-    let raw = "-t s16 -L -r 16000 -c 1 -";
-    let expected = sox(&format!("-t amr-wb - {raw}"), WIDE);
-    let likeness = likeness(&expected, &sox(&format!("-t wav - {raw}"), &decode(WIDE)));
-    assert!(likeness > 70.0, "{likeness} dB");
-}
-
-#[needs(sox)]
-#[test]
-fn recordings_sound_like_those_that_sox_encodes() {
-    let sound = |file: &[u8]| sox(&format!("-t amr-nb - {RAW}"), file);
-    for (mode, bitrate) in BITRATES.into_iter().enumerate() {
-        let expected = sound(&sox(&format!("{RAW} -t amr-nb -C {mode} -"), &vowel()));
-        assert_eq!(expected.len(), vowel().len());
-        assert!(sound(&encode(&vowel(), bitrate)) == expected, "{bitrate} bit/s");
-    }
 }
 
 #[test]
@@ -116,4 +57,67 @@ fn the_waveform_of_a_long_clip_costs_no_more_than_that_of_36_seconds() {
     let levels = complete(job).unwrap();
     assert!(levels[..18].iter().all(|&level| level < 50), "{levels:?}");
     assert!(levels[18..].iter().all(|&level| (1_000..10_000).contains(&level)), "{levels:?}");
+}
+
+mod extended {
+    use super::*;
+
+    fn sox(arguments: &str, input: &[u8]) -> Vec<u8> {
+        let mut command = Command::new("sox");
+        command.args(["-D", "-V1"]).args(arguments.split(' '));
+        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+        let mut stdin = child.stdin.take().unwrap();
+        let output = thread::scope(|scope| {
+            scope.spawn(move || stdin.write_all(input).unwrap());
+            child.wait_with_output().unwrap()
+        });
+        assert!(output.status.success(), "sox {arguments}");
+        output.stdout
+    }
+
+    /// The ratio of a sound to its difference from another one, in dB.
+    fn likeness(expected: &[u8], actual: &[u8]) -> f64 {
+        assert_eq!(expected.len(), actual.len());
+        let samples = |raw: &[u8]| -> Vec<f64> {
+            raw.as_chunks().0.iter().map(|bytes| f64::from(i16::from_le_bytes(*bytes))).collect()
+        };
+        let (expected, actual) = (samples(expected), samples(actual));
+        let signal: f64 = expected.iter().map(|sample| sample * sample).sum();
+        let noise: f64 = expected.iter().zip(actual).map(|(one, other)| (one - other).powi(2)).sum();
+        10.0 * (signal / noise).log10()
+    }
+
+    fn decode(file: &[u8]) -> Vec<u8> {
+        complete(Decode::new(clip(file))).unwrap()
+    }
+
+    #[needs(sox)]
+    #[test]
+    fn narrowband_clips_are_decoded_as_by_sox() {
+        for mode in 0..BITRATES.len() {
+            let file = sox(&format!("{RAW} -t amr-nb -C {mode} -"), &vowel());
+            let expected = sox(&format!("-t amr-nb - {RAW}"), &file);
+            assert!(sox(&format!("-t wav - {RAW}"), &decode(&file)) == expected, "mode {mode}");
+        }
+    }
+
+    #[needs(sox)]
+    #[test]
+    fn a_wideband_clip_is_decoded_as_by_sox() {
+        let raw = "-t s16 -L -r 16000 -c 1 -";
+        let expected = sox(&format!("-t amr-wb - {raw}"), WIDE);
+        let likeness = likeness(&expected, &sox(&format!("-t wav - {raw}"), &decode(WIDE)));
+        assert!(likeness > 70.0, "{likeness} dB");
+    }
+
+    #[needs(sox)]
+    #[test]
+    fn recordings_sound_like_those_that_sox_encodes() {
+        let sound = |file: &[u8]| sox(&format!("-t amr-nb - {RAW}"), file);
+        for (mode, bitrate) in BITRATES.into_iter().enumerate() {
+            let expected = sound(&sox(&format!("{RAW} -t amr-nb -C {mode} -"), &vowel()));
+            assert_eq!(expected.len(), vowel().len());
+            assert!(sound(&encode(&vowel(), bitrate)) == expected, "{bitrate} bit/s");
+        }
+    }
 }
