@@ -1,7 +1,7 @@
 //! Tests of calls and bulk streams between nodes.
 
 use crate::{
-    cluster::{Cluster, Node, TIMEOUT, exchange_frames, wait_until_linked},
+    cluster::{Cluster, Node, exchange_frames, wait_until_linked},
     proxy::Proxy,
 };
 use bytes::Bytes;
@@ -9,17 +9,20 @@ use futures_util::future::join_all;
 use hongyan_core::model::NodeId;
 use hongyan_hub::peer_calls::{CallError, MAX_MESSAGE, PeerCalls, Service, Stream};
 use hongyan_mesh::{MAX_BULK_STREAMS, MAX_CALLS, MeshOptions};
-use std::{sync::Arc, time::Duration};
+use hongyan_test_support::wait::{deadline, in_time};
+use std::{
+    pin::pin,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _},
     sync::{Semaphore, mpsc},
-    time::timeout,
 };
 
 // No node runs on these links, so any two services will do.
 const ECHO: Service = Service::Purge;
 const OTHER: Service = Service::Why;
-const SHORT: Duration = Duration::from_millis(300);
 
 /// The calls of a node that echoes calls and streams.
 fn echoing(node: &Node) -> PeerCalls {
@@ -33,7 +36,7 @@ fn echoing(node: &Node) -> PeerCalls {
 }
 
 async fn echo(calls: &PeerCalls, node: NodeId, text: &str) -> Result<(NodeId, String), CallError> {
-    calls.call(node, ECHO, text, TIMEOUT).await
+    calls.call(node, ECHO, text, deadline()).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -70,17 +73,19 @@ async fn a_failed_call_names_its_cause_and_leaves_the_link_up() {
     let (calls, theirs, peer) = (echoing(&a), echoing(&b), b.id());
     assert_eq!(echo(&PeerCalls::default(), peer, "").await, Err(CallError::NotLinked));
     assert_eq!(echo(&calls, NodeId::of("c"), "").await, Err(CallError::NotLinked));
-    assert_eq!(calls.call::<_, ()>(peer, OTHER, &(), TIMEOUT).await, Err(CallError::UnknownService));
+    assert_eq!(calls.call::<_, ()>(peer, OTHER, &(), deadline()).await, Err(CallError::UnknownService));
     let error = calls.open(peer, OTHER).await.unwrap().read_u8().await.unwrap_err();
     assert!(Stream::is_unknown_service(&error), "{error}");
-    assert_eq!(calls.call::<_, ()>(peer, ECHO, &(), TIMEOUT).await, Err(CallError::Invalid));
+    assert_eq!(calls.call::<_, ()>(peer, ECHO, &(), deadline()).await, Err(CallError::Invalid));
     assert_eq!(echo(&calls, peer, &"x".repeat(MAX_MESSAGE)).await, Err(CallError::TooLarge));
     theirs.answer(OTHER, |_, (): ()| async { Bytes::from(vec![0; MAX_MESSAGE]) });
-    assert_eq!(calls.call::<_, ()>(peer, OTHER, &(), TIMEOUT).await, Err(CallError::TooLarge));
+    assert_eq!(calls.call::<_, ()>(peer, OTHER, &(), deadline()).await, Err(CallError::TooLarge));
     theirs.answer(OTHER, |_, fails: bool| async move { assert!(!fails, "the handler fails") });
-    assert_eq!(calls.call::<_, ()>(peer, OTHER, &true, TIMEOUT).await, Err(CallError::Interrupted));
+    assert_eq!(calls.call::<_, ()>(peer, OTHER, &true, deadline()).await, Err(CallError::Interrupted));
     theirs.answer(OTHER, |_, (): ()| std::future::pending::<()>());
-    assert_eq!(calls.call::<_, ()>(peer, OTHER, &(), SHORT).await, Err(CallError::Timeout));
+    let (start, timeout) = (Instant::now(), Duration::from_millis(300));
+    assert_eq!(calls.call::<_, ()>(peer, OTHER, &(), timeout).await, Err(CallError::Timeout));
+    assert!(start.elapsed() >= timeout);
     exchange_frames(&mut a, &mut b).await;
     assert!(a.ended_links().is_empty());
 }
@@ -88,7 +93,7 @@ async fn a_failed_call_names_its_cause_and_leaves_the_link_up() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn calls_beyond_the_limit_wait() {
     let cluster = Cluster::new(&["a", "b"]);
-    let [a, b] = cluster.linked(["a", "b"], |_| {}).await;
+    let [mut a, mut b] = cluster.linked(["a", "b"], |_| {}).await;
     let (calls, peer) = (echoing(&a), b.id());
     let (gate, (started, mut starts)) = (Arc::new(Semaphore::new(0)), mpsc::unbounded_channel());
     let waiting = gate.clone();
@@ -98,12 +103,14 @@ async fn calls_beyond_the_limit_wait() {
         async move { gate.acquire().await.map_or(0, |_| number) }
     });
     let numbers: Vec<_> = (1..=10 * MAX_CALLS).collect();
-    let all = join_all(numbers.iter().map(|number| calls.call::<_, u32>(peer, OTHER, number, TIMEOUT)));
+    let all = join_all(numbers.iter().map(|number| calls.call::<_, u32>(peer, OTHER, number, deadline())));
     let watch = async {
         for _ in 0..MAX_CALLS {
-            starts.recv().await;
+            in_time("the start of a call", starts.recv()).await;
         }
-        assert!(timeout(SHORT, starts.recv()).await.is_err(), "too many calls run");
+        // All calls were made before these frames are sent.
+        exchange_frames(&mut a, &mut b).await;
+        assert!(starts.is_empty(), "too many calls run");
         gate.add_permits(1);
     };
     let (answers, ()) = tokio::join!(all, watch);
@@ -125,11 +132,20 @@ async fn stalled_streams_hold_up_neither_calls_nor_frames() {
         assert!(stream.write(&data).await.unwrap() < data.len());
         streams.push(stream);
     }
-    assert!(timeout(SHORT, calls.open(peer, ECHO)).await.is_err(), "too many streams are open");
-    assert!(echo(&calls, peer, "").await.is_ok());
-    exchange_frames(&mut a, &mut b).await;
+
+    let mut one_more = pin!(calls.open(peer, ECHO));
+    let other_traffic = async {
+        echo(&calls, peer, "").await.unwrap();
+        exchange_frames(&mut a, &mut b).await;
+    };
+    tokio::select! {
+        biased;
+        _ = &mut one_more => panic!("too many streams are open"),
+        () = other_traffic => {}
+    }
+
     streams.pop();
-    calls.open(peer, ECHO).await.unwrap();
+    in_time("room for a stream", one_more).await.unwrap();
 }
 
 #[tokio::test]

@@ -1,20 +1,19 @@
 //! Test harness: a certificate authority, and nodes that record their events.
 
+use futures_util::FutureExt as _;
 use hongyan_core::model::NodeId;
 use hongyan_mesh::{
-    Event, Events, Lane, Mesh, MeshHandle, MeshOptions, PeerState, SendError,
+    Event, Events, Lane, Mesh, MeshHandle, MeshOptions, PeerState, PeerStatus,
     certs::{self, Issue},
 };
-use std::{
-    path::Path,
-    time::{Duration, Instant},
-};
+use hongyan_test_support::wait::{deadline, until};
+use std::{net::UdpSocket, path::Path};
 use tempfile::TempDir;
-use tokio::{task::JoinSet, time::timeout};
+use tokio::{
+    task::{JoinSet, unconstrained},
+    time::timeout,
+};
 use tokio_util::sync::CancellationToken;
-
-/// Timeout of all waits. Long enough for a busy machine.
-pub const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A certificate authority with the certificates of some nodes.
 pub struct Cluster {
@@ -114,7 +113,7 @@ impl Node {
                 }
             }
         };
-        match timeout(TIMEOUT, wait).await {
+        match timeout(deadline(), wait).await {
             Ok(found) => found,
             Err(_) => panic!(
                 "{}: no {what}; seen {:#?}; peers {:#?}",
@@ -125,12 +124,25 @@ impl Node {
         }
     }
 
-    /// Records events for some time.
-    pub async fn collect_events(&mut self, time: Duration) {
-        let _ = timeout(time, async {
-            while let Some(event) = self.events.recv().await {
-                self.seen.push(event);
-            }
+    /// Records the events that have happened, without waiting.
+    pub fn take_events(&mut self) {
+        while let Some(Some(event)) = unconstrained(self.events.recv()).now_or_never() {
+            self.seen.push(event);
+        }
+    }
+
+    /// Waits for an event, unless it has been seen already.
+    pub async fn wait_until_seen(&mut self, what: &str, matches: impl Fn(&Event) -> bool) {
+        if !self.seen.iter().any(&matches) {
+            self.wait_for(what, |event| matches(event).then_some(())).await;
+        }
+    }
+
+    /// Waits until the status of the peers meets a condition.
+    pub async fn wait_for_status(&self, what: &str, condition: impl Fn(&[PeerStatus]) -> bool) {
+        until(what, async || {
+            let peers = self.handle.peers();
+            if condition(&peers) { Ok(()) } else { Err(format!("{}: {peers:#?}", self.name())) }
         })
         .await;
     }
@@ -146,22 +158,15 @@ impl Node {
 
     /// Waits until each of these nodes has been reported as linked and as a member.
     pub async fn wait_for_peers(&mut self, peers: &[&str]) {
-        let done = |seen: &[Event]| {
-            peers.iter().all(|peer| {
-                let linked = |event: &Event| matches!(event, Event::LinkUp { peer: info, .. } if &*info.member.name == *peer);
-                let member = |event: &Event| matches!(event, Event::MemberUp { member } if &*member.name == *peer);
-                seen.iter().any(linked) && seen.iter().any(member)
-            })
-        };
-        let mut all = std::mem::take(&mut self.seen);
-        if !done(&all) {
-            self.wait_for(&format!("links and members {peers:?}"), |event| {
-                all.push(event.clone());
-                done(&all).then_some(())
-            })
-            .await;
+        for name in peers {
+            let is_link =
+                |event: &Event| matches!(event, Event::LinkUp { peer, .. } if &*peer.member.name == *name);
+            self.wait_until_seen(&format!("link with {name}"), is_link).await;
+
+            let is_member =
+                |event: &Event| matches!(event, Event::MemberUp { member } if &*member.name == *name);
+            self.wait_until_seen(&format!("member {name}"), is_member).await;
         }
-        self.seen = all;
     }
 
     /// Waits until a node is no longer a member. Returns `true` if it has left, and `false` if it is considered dead.
@@ -185,20 +190,9 @@ impl Node {
 
     /// Waits until the status contains a refusal with this text.
     pub async fn wait_for_refusal(&self, text: &str) {
-        let wait = async {
-            loop {
-                let peers = self.handle.peers();
-                let refused =
-                    |state: &PeerState| matches!(state, PeerState::Refused { why } if why.contains(text));
-                if peers.iter().any(|peer| refused(&peer.state)) {
-                    return;
-                }
-                tokio::time::sleep(Duration::from_millis(20)).await;
-            }
-        };
-        if timeout(TIMEOUT, wait).await.is_err() {
-            panic!("{}: no {text:?} in {:#?}", self.options.node, self.handle.peers());
-        }
+        let is_refused =
+            |peer: &PeerStatus| matches!(&peer.state, PeerState::Refused { why } if why.contains(text));
+        self.wait_for_status(text, |peers| peers.iter().any(is_refused)).await;
     }
 
     /// Number of links with this node that are up, according to the events.
@@ -227,21 +221,20 @@ impl Node {
         }
     }
 
-    /// Kills the node. Returns the options for a restart. Its peers notice the closed socket, unless a proxy blocks packets.
-    pub async fn kill(mut self) -> MeshOptions {
-        let address = self.handle.local_addr().unwrap();
+    /// Like [`Self::kill`], but does not wait until its port is free.
+    pub async fn abort(mut self) {
         self.tasks.shutdown().await;
+    }
+
+    /// Kills the node. Returns the options for a restart. Its peers notice the closed socket, unless a proxy blocks packets.
+    pub async fn kill(self) -> MeshOptions {
+        let address = self.handle.local_addr().unwrap();
         let mut options = self.options.clone();
         options.listen = address;
         options.incarnation += 1_000_000;
-        drop(self);
+        self.abort().await;
         // A task closes the socket after the last connection has ended.
-        for _ in 0..500 {
-            if std::net::UdpSocket::bind(address).is_ok() {
-                break;
-            }
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+        until("the port is free", async || UdpSocket::bind(address)).await;
         options
     }
 }
@@ -255,27 +248,23 @@ pub async fn wait_until_linked<const N: usize>(nodes: [&mut Node; N]) {
     }
 }
 
-/// Checks that frames are transferred in both directions.
+/// Checks that frames are transferred in both directions. Both nodes have then recorded all earlier events.
 pub async fn exchange_frames(a: &mut Node, b: &mut Node) {
-    let start = Instant::now();
-    for (from, to) in [(0, 1), (1, 0)] {
-        let nodes = [&mut *a, &mut *b];
-        let (sender, receiver) = (nodes[from].id(), nodes[to].id());
-        let text = format!("from {}", nodes[from].name());
-        // The arbiter registers the link first (`crates/mesh/src/handshake.rs`). The other node may not have it yet.
-        while nodes[from].handle.send(receiver, Lane::Chat, text.clone().into()) == Err(SendError::NoLink)
-            && start.elapsed() < TIMEOUT
-        {
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
-        let [a, b] = nodes;
-        let node = if to == 0 { a } else { b };
-        node.wait_for(&text, |event| match event {
-            Event::Frames { peer, frames, .. } if *peer == sender => {
-                frames.iter().any(|frame| *frame == text).then_some(())
-            }
-            _ => None,
-        })
+    transfer_frame(a, b).await;
+    transfer_frame(b, a).await;
+}
+
+async fn transfer_frame(from: &Node, to: &mut Node) {
+    let text = format!("from {}", from.name());
+    // The arbiter registers the link first (`crates/mesh/src/handshake.rs`). The other node may not have it yet.
+    until("the link accepts a frame", async || from.handle.send(to.id(), Lane::Chat, text.clone().into()))
         .await;
-    }
+
+    to.wait_for(&text, |event| match event {
+        Event::Frames { peer, frames, .. } if *peer == from.id() => {
+            frames.iter().any(|frame| *frame == text).then_some(())
+        }
+        _ => None,
+    })
+    .await;
 }

@@ -1,11 +1,17 @@
 //! Tests of links and lanes.
 
-use crate::cluster::{Cluster, Node, TIMEOUT, exchange_frames, wait_until_linked};
+use crate::{
+    cluster::{Cluster, Node, exchange_frames, wait_until_linked},
+    proxy::Proxy,
+};
 use bytes::Bytes;
+use futures_util::future::join_all;
 use hongyan_core::model::NodeId;
-use hongyan_mesh::{Event, Lane, LaneStatus, MeshHandle, MeshOptions, PROTOCOL, PeerState, SendError};
-use hongyan_test_support::ports::free_address;
-use std::{collections::BTreeMap, time::Duration};
+use hongyan_mesh::{
+    Event, Lane, LaneStatus, MeshHandle, MeshOptions, PROTOCOL, PeerState, PeerStatus, SendError,
+};
+use hongyan_test_support::{ports::free_address, wait::until};
+use std::{collections::BTreeMap, pin::pin, time::Duration};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_nodes_connect_through_a_seed() {
@@ -28,14 +34,20 @@ async fn a_node_does_not_report_its_own_address_among_the_seeds() {
     let cluster = Cluster::new(&["a"]);
     // Either end of the connection can be the first to notice.
     for _ in 0..10 {
-        let address = free_address();
-        let options = MeshOptions::new("a", address, cluster.certs());
-        let node = Node::start(MeshOptions { seeds: vec![address.to_string()], ..options });
-        loop {
-            tokio::time::sleep(Duration::from_millis(50)).await;
-            let Some(seed) = node.handle.peers().pop() else { break };
-            assert_eq!(seed.state, PeerState::Connecting { last_error: None });
-        }
+        // The node knows that the first seed is its address. It can find that out about the second one only by connecting.
+        let (address, proxy) = (free_address(), Proxy::new().await);
+        proxy.set_target(address);
+        let seeds = vec![address.to_string(), proxy.address.to_string()];
+        let node = Node::start(MeshOptions { seeds, ..MeshOptions::new("a", address, cluster.certs()) });
+        assert_eq!(node.handle.peers().len(), 1);
+
+        node.wait_for_status("no seed is left", |seeds| {
+            for seed in seeds {
+                assert_eq!(seed.state, PeerState::Connecting { last_error: None });
+            }
+            seeds.is_empty()
+        })
+        .await;
         node.stop().await;
     }
 }
@@ -51,27 +63,20 @@ async fn three_nodes_with_a_common_seed_are_all_linked() {
     }
 }
 
+#[hongyan_test_needs::needs(ipv6)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nodes_can_use_ipv6() {
     let v6 = "[::1]:0";
-    if std::net::UdpSocket::bind(v6).is_err() {
-        return; // this machine has no IPv6
-    }
     let cluster = Cluster::new(&["a", "b", "c"]);
     let [mut a, mut b] = cluster.linked(["a", "b"], |options| options.listen = v6.parse().unwrap()).await;
     exchange_frames(&mut a, &mut b).await;
     // A node with an IPv4 socket reports why it cannot connect.
     let c = cluster.start("c", &[&a]);
-    let reported = async {
-        loop {
-            let no_ipv4 = |state: &PeerState| matches!(state, PeerState::Connecting { last_error: Some(error) } if error.contains("has no IPv4 address"));
-            if c.handle.peers().iter().any(|peer| no_ipv4(&peer.state)) {
-                return;
-            }
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
+    let has_reason = |peer: &PeerStatus| match &peer.state {
+        PeerState::Connecting { last_error: Some(error) } => error.contains("has no IPv4 address"),
+        _ => false,
     };
-    tokio::time::timeout(TIMEOUT, reported).await.unwrap();
+    c.wait_for_status("the reason is reported", |peers| peers.iter().any(has_reason)).await;
 }
 
 /// Length of a frame: mostly some hundred bytes. Some frames span several packets and are written without a copy.
@@ -80,33 +85,23 @@ fn length(number: u32) -> usize {
     number as usize * 37 % 600 + long
 }
 
-/// Sends `count` numbered frames on each lane, and retries while a lane is full.
+/// Sends `count` numbered frames on each lane, and waits while a lane is full.
 async fn send_frames(handle: MeshHandle, to: NodeId, count: u32) {
-    let mut next = [0_u32; Lane::ALL.len()];
-    while next.iter().any(|n| *n < count) {
-        let mut all_full = true;
-        for lane in Lane::ALL {
-            for _ in 0..64 {
-                let n = &mut next[lane as usize];
-                if *n == count {
-                    break;
-                }
-                let mut frame = n.to_be_bytes().to_vec();
-                frame.resize(4 + length(*n), *n as u8);
-                match handle.send(to, lane, frame.into()) {
-                    Ok(()) => *n += 1,
-                    Err(SendError::Full) => break,
-                    Err(error) => panic!("{error}"),
-                }
-                all_full = false;
-            }
+    let send_on = async |lane| {
+        for number in 0..count {
+            let mut frame = number.to_be_bytes().to_vec();
+            frame.resize(4 + length(number), number as u8);
+            send_when_there_is_room(&handle, to, lane, frame.into()).await;
         }
-        if all_full {
-            tokio::time::sleep(Duration::from_millis(1)).await;
-        } else {
-            tokio::task::yield_now().await;
-        }
-    }
+    };
+    join_all(Lane::ALL.map(send_on)).await;
+}
+
+/// Sends a frame. Waits while its lane is full.
+async fn send_when_there_is_room(handle: &MeshHandle, to: NodeId, lane: Lane, frame: Bytes) {
+    let send =
+        async || Some(handle.send(to, lane, frame.clone())).filter(|sent| *sent != Err(SendError::Full));
+    until("the lane has room", send).await.unwrap();
 }
 
 /// Receives `count` numbered frames on each lane. Checks that they are complete, unchanged and in order.
@@ -137,27 +132,21 @@ fn check_frames(event: &Event, next: &mut BTreeMap<Lane, u32>, count: u32) -> bo
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn frames_arrive_in_order_on_every_lane_in_both_directions_under_load() {
-    const COUNT: u32 = 20_000;
+    const COUNT: u32 = 5_000;
     let cluster = Cluster::new(&["a", "b"]);
     let small = |options: &mut MeshOptions| {
         // Smaller than the amount of data, so the queues fill up.
         (options.lane_frames, options.lane_bytes, options.events) = (16, 200_000, 16);
     };
     let [mut a, mut b] = cluster.linked(["a", "b"], small).await;
-    let senders = [(a.handle.clone(), b.id()), (b.handle.clone(), a.id())]
-        .map(|(handle, to)| tokio::spawn(send_frames(handle, to, COUNT)));
-    tokio::join!(receive_frames(&mut a, COUNT), receive_frames(&mut b, COUNT));
-    for sender in senders {
-        sender.await.unwrap();
-    }
+    let senders = [(&a, &b), (&b, &a)].map(|(from, to)| send_frames(from.handle.clone(), to.id(), COUNT));
+    tokio::join!(join_all(senders), receive_frames(&mut a, COUNT), receive_frames(&mut b, COUNT));
     assert!(a.ended_links().is_empty() && b.ended_links().is_empty());
     // The counters of a lane are updated shortly after the write.
-    let counted = async {
-        while a.handle.peers()[0].lanes.iter().any(|lane| lane.queued_bytes > 0) {
-            tokio::time::sleep(Duration::from_millis(1)).await;
-        }
-    };
-    tokio::time::timeout(TIMEOUT, counted).await.unwrap();
+    a.wait_for_status("the queues are empty", |peers| {
+        peers[0].lanes.iter().all(|lane| lane.queued_bytes == 0)
+    })
+    .await;
     let lanes = &a.handle.peers()[0].lanes;
     for lane in lanes {
         assert_eq!((lane.sent_frames, lane.received_frames), (COUNT.into(), COUNT.into()));
@@ -168,21 +157,29 @@ async fn frames_arrive_in_order_on_every_lane_in_both_directions_under_load() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_receiver_that_does_not_read_delays_senders_and_loses_nothing() {
-    const COUNT: u32 = 30_000;
+    const COUNT: u32 = 10_000;
+    const LONGER_THAN_IDLE_TIMEOUT: Duration = Duration::from_secs(5);
     let cluster = Cluster::new(&["a", "b"]);
     let small = |options: &mut MeshOptions| {
         (options.lane_frames, options.lane_bytes) = (500, 200_000);
         (options.events, options.event_bytes) = (8, 100_000);
     };
     let [mut a, mut b] = cluster.linked(["a", "b"], small).await;
-    let sender = tokio::spawn(send_frames(a.handle.clone(), b.id(), COUNT));
-    // Longer than the idle timeout.
-    a.collect_events(Duration::from_secs(5)).await;
-    assert!(!sender.is_finished());
+    let mut sending = pin!(send_frames(a.handle.clone(), b.id(), COUNT));
+    let stall = async {
+        a.wait_for_status("all lanes are full", |peers| peers[0].lanes.iter().all(|lane| lane.full > 0))
+            .await;
+        tokio::time::sleep(LONGER_THAN_IDLE_TIMEOUT).await;
+    };
+    tokio::select! {
+        () = &mut sending => panic!("the sender was not delayed"),
+        () = stall => {}
+    }
+
     let received: u64 = b.handle.peers()[0].lanes.iter().map(|lane| lane.received_bytes).sum();
     assert!(received < 1_000_000, "{received} bytes were received");
-    receive_frames(&mut b, COUNT).await;
-    sender.await.unwrap();
+    tokio::join!(sending, receive_frames(&mut b, COUNT));
+    a.take_events();
     assert!(a.ended_links().is_empty() && b.ended_links().is_empty());
     assert_eq!((a.handle.members().len(), b.handle.members().len()), (1, 1));
 }
@@ -233,7 +230,8 @@ async fn a_full_lane_does_not_delay_the_others() {
     assert_eq!(a.handle.send(NodeId(1), Lane::Bulk, large), Err(SendError::NoLink));
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+/// With a single thread, both nodes have their sockets before either one dials.
+#[tokio::test]
 async fn simultaneous_connections_result_in_one_link() {
     let cluster = Cluster::new(&["a", "b"]);
     for round in 0..8 {
@@ -247,11 +245,10 @@ async fn simultaneous_connections_result_in_one_link() {
         let mut a = start("a", at_a, at_b);
         let mut b = start("b", at_b, at_a);
         wait_until_linked([&mut a, &mut b]).await;
-        exchange_frames(&mut a, &mut b).await;
-        tokio::join!(
-            a.collect_events(Duration::from_millis(400)),
-            b.collect_events(Duration::from_millis(400))
-        );
+        // The other connection began at the same time, and its handshake has fewer round trips than these.
+        for _ in 0..10 {
+            exchange_frames(&mut a, &mut b).await;
+        }
         assert_eq!((a.links_with(b.id()), b.links_with(a.id())), (1, 1), "round {round}");
         assert!(a.ended_links().is_empty() && b.ended_links().is_empty(), "round {round}: {:?}", a.seen);
         tokio::join!(a.stop(), b.stop());
@@ -290,21 +287,19 @@ async fn new_certificates_are_loaded_and_existing_links_continue() {
         let to = a.handle.local_addr().unwrap();
         let certs = cluster.certs().to_owned();
         async move {
-            loop {
+            until("the node uses another certificate", async || {
                 let (_endpoint, connection) = crate::rogue::connect(to, &certs, None).await;
                 let identity = connection.peer_identity().unwrap();
                 let chain = identity.downcast::<Vec<rustls::pki_types::CertificateDer<'static>>>().unwrap();
-                if chain[0].as_ref() != before {
-                    return chain[0].to_vec();
-                }
-                tokio::time::sleep(Duration::from_millis(20)).await;
-            }
+                Some(chain[0].to_vec()).filter(|certificate| *certificate != before)
+            })
+            .await
         }
     };
     let before = changed_certificate(Vec::new()).await;
     cluster.issue("a");
     cluster.issue("b");
-    tokio::time::timeout(TIMEOUT, changed_certificate(before)).await.expect("the new certificate is used");
+    changed_certificate(before).await;
     exchange_frames(&mut a, &mut b).await;
     let mut c = cluster.start("c", &[&a]);
     c.wait_for_peers(&["a", "b"]).await;

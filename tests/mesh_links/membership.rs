@@ -4,7 +4,8 @@ use crate::{
     cluster::{Cluster, Node, exchange_frames, wait_until_linked},
     proxy::Proxy,
 };
-use hongyan_mesh::{CloseReason, Event};
+use hongyan_mesh::{CloseReason, Event, PeerState, PeerStatus};
+use hongyan_test_support::{benchmark::benchmark, wait::until};
 use std::{
     io::Write,
     sync::{Arc, Mutex},
@@ -55,14 +56,10 @@ async fn a_dead_node_is_detected_and_rejoins_after_a_restart() {
     let start = Instant::now();
     let old = b.node.options.incarnation;
     let left = tokio::join!(a.node.wait_for_member_end(dead), c.node.wait_for_member_end(dead));
-    let detected = start.elapsed();
-    println!("detected after {detected:?}");
+    benchmark("detection of a dead node", start.elapsed(), Duration::from_secs(6));
     assert_eq!(left, (false, false));
-    assert!(detected < Duration::from_secs(6), "{detected:?}");
     let timed_out = |event: &Event| matches!(event, Event::LinkDown { reason: CloseReason::TimedOut, .. });
-    if !a.node.seen.iter().any(timed_out) {
-        a.node.wait_for("the end of the link", |event| timed_out(event).then_some(())).await;
-    }
+    a.node.wait_until_seen("the end of the link", timed_out).await;
     let options = b.node.kill().await;
     b.proxy.block_all(false);
     let mut restarted = Node::start(options);
@@ -82,7 +79,7 @@ async fn a_restarted_node_is_accepted_before_its_death_is_detected() {
     options.incarnation += 1;
     b.isolate(&[&a], true);
     let (dead, proxy) = (b.node.id(), b.proxy);
-    tokio::spawn(b.node.kill());
+    b.node.abort().await;
     let start = Instant::now();
     let mut restarted = Node::start(options.clone());
     proxy.set_target(restarted.handle.local_addr().unwrap());
@@ -90,11 +87,10 @@ async fn a_restarted_node_is_accepted_before_its_death_is_detected() {
     assert_eq!(a.node.wait_for_member("b").await, options.incarnation);
     println!("accepted after {:?}: {:?}", start.elapsed(), a.node.ended_links());
     restarted.wait_for_peers(&["a"]).await;
-    a.node.collect_events(Duration::from_millis(100)).await;
+    exchange_frames(&mut a.node, &mut restarted).await;
     let down = |event: &&Event| matches!(event, Event::MemberDown { .. });
     assert_eq!(a.node.seen.iter().filter(down).count(), 0, "{:?}", a.node.seen);
     assert_eq!(a.node.links_with(dead), 1);
-    exchange_frames(&mut a.node, &mut restarted).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -104,13 +100,17 @@ async fn a_node_that_leaves_is_removed_immediately() {
     let start = Instant::now();
     b.handle.leave().await;
     assert_eq!(tokio::join!(a.wait_for_member_end(b.id()), c.wait_for_member_end(b.id())), (true, true));
-    assert!(start.elapsed() < Duration::from_secs(1), "{:?}", start.elapsed());
-    tokio::join!(a.collect_events(Duration::from_secs(1)), c.collect_events(Duration::from_secs(1)));
+    benchmark("removal of a node that leaves", start.elapsed(), Duration::from_secs(1));
+
+    let has_left = |event: &Event| matches!(event, Event::LinkDown { reason: CloseReason::PeerLeft, .. });
+    for node in [&mut a, &mut c] {
+        node.wait_until_seen("the end of the link", has_left).await;
+    }
+    exchange_frames(&mut a, &mut c).await;
     for node in [&a, &c] {
         assert_eq!(node.links_with(b.id()), 0);
         assert_eq!(node.handle.members().len(), 1);
-        let left = |event: &&Event| matches!(event, Event::LinkDown { reason: CloseReason::PeerLeft, .. });
-        assert_eq!(node.seen.iter().filter(left).count(), 1, "{:?}", node.seen);
+        assert_eq!(node.seen.iter().filter(|event| has_left(event)).count(), 1, "{:?}", node.seen);
     }
     b.stop().await;
     exchange_frames(&mut a, &mut c).await;
@@ -127,25 +127,22 @@ async fn both_sides_of_a_partition_connect_again() {
         tokio::join!(b.node.wait_for_member_end(isolated), c.node.wait_for_member_end(isolated)),
         (false, false)
     );
-    a.node.wait_for_member_end(b.node.id()).await;
-    if !a.node.handle.members().is_empty() {
-        a.node.wait_for_member_end(c.node.id()).await;
+    until("a has no members", async || a.node.handle.members().is_empty()).await;
+    for (one, other) in [(&a, &b), (&b, &a)] {
+        until("the link has ended", async || !one.node.handle.is_linked(other.node.id())).await;
     }
     exchange_frames(&mut b.node, &mut c.node).await;
     a.isolate(&[&b, &c], false);
     let start = Instant::now();
     tokio::join!(b.node.wait_for_member("a"), c.node.wait_for_member("a"));
-    let healed = async {
-        while a.node.handle.members().len() < 2 {
-            a.node.collect_events(Duration::from_millis(50)).await;
-        }
-    };
-    tokio::time::timeout(crate::cluster::TIMEOUT, healed).await.expect("a connects to both nodes");
+    until("a knows both nodes", async || a.node.handle.members().len() == 2).await;
     println!("healed after {:?}", start.elapsed());
-    tokio::join!(
-        a.node.collect_events(Duration::from_millis(500)),
-        b.node.collect_events(Duration::from_millis(1))
-    );
+
+    // A relayed link can come first. Its frames are lost when the direct one replaces it.
+    let is_direct = |peer: &PeerStatus| peer.state == PeerState::Up && peer.via.is_none();
+    for node in [&a.node, &b.node] {
+        node.wait_for_status("all links are direct", |peers| peers.iter().all(is_direct)).await;
+    }
     exchange_frames(&mut a.node, &mut b.node).await;
 }
 

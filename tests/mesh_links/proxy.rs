@@ -14,11 +14,15 @@ struct Blocked {
     from: HashSet<SocketAddr>,
 }
 
+/// The ids of the QUIC connections that each client has begun with a target.
+type Connections = HashMap<SocketAddr, HashSet<Vec<u8>>>;
+
 /// The proxy. It stops when it is dropped.
 pub struct Proxy {
     pub address: SocketAddr,
     target: Arc<Mutex<Option<SocketAddr>>>,
     blocked: Arc<Mutex<Blocked>>,
+    connections: Arc<Mutex<Connections>>,
     _tasks: JoinSet<()>,
 }
 
@@ -28,14 +32,20 @@ impl Proxy {
         let address = front.local_addr().unwrap();
         let target = Arc::new(Mutex::new(None));
         let blocked = Arc::new(Mutex::new(Blocked::default()));
+        let connections = Arc::new(Mutex::new(Connections::new()));
         let mut tasks = JoinSet::new();
-        tasks.spawn(forward(front, target.clone(), blocked.clone()));
-        Self { address, target, blocked, _tasks: tasks }
+        tasks.spawn(forward(front, target.clone(), blocked.clone(), connections.clone()));
+        Self { address, target, blocked, connections, _tasks: tasks }
     }
 
     /// Changes the node behind the proxy. Packets of the previous one are dropped.
     pub fn set_target(&self, target: SocketAddr) {
         *self.target.lock() = Some(target);
+    }
+
+    /// The number of QUIC connections that a client has begun with a target.
+    pub fn connections_of(&self, client: SocketAddr) -> usize {
+        self.connections.lock().get(&client).map_or(0, HashSet::len)
     }
 
     /// Blocks or unblocks all packets.
@@ -54,10 +64,21 @@ impl Proxy {
     }
 }
 
+/// The source connection id, if this is an Initial packet (RFC 9000, section 17.2.2).
+fn new_connection(packet: &[u8]) -> Option<&[u8]> {
+    let ([kind, _, _, _, _, length], rest) = packet.split_first_chunk()?;
+    if kind & 0b1011_0000 != 0b1000_0000 {
+        return None;
+    }
+    let (length, rest) = rest.get(usize::from(*length)..)?.split_first()?;
+    rest.get(..usize::from(*length))
+}
+
 async fn forward(
     front: Arc<UdpSocket>,
     target: Arc<Mutex<Option<SocketAddr>>>,
     blocked: Arc<Mutex<Blocked>>,
+    connections: Arc<Mutex<Connections>>,
 ) {
     let mut sockets: HashMap<(SocketAddr, SocketAddr), Arc<UdpSocket>> = HashMap::new();
     let mut returns = JoinSet::new();
@@ -68,6 +89,9 @@ async fn forward(
         let current_target = target.clone();
         let now = *target.lock();
         let Some(target) = now.filter(|_| open(&blocked.lock())) else { continue };
+        if let Some(id) = new_connection(&packet[..len]) {
+            connections.lock().entry(from).or_default().insert(id.to_vec());
+        }
         let socket = match sockets.get(&(from, target)) {
             Some(socket) => socket.clone(),
             None => {

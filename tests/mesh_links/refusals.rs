@@ -1,12 +1,13 @@
 //! Tests of refused peers. They learn the reason, and other links are not affected.
 
 use crate::{
-    cluster::{Cluster, Node, TIMEOUT, exchange_frames},
+    cluster::{Cluster, Node, exchange_frames},
     rogue,
 };
 use hongyan_core::model::NodeId;
 use hongyan_mesh::{CloseReason, Event, Hello, MeshOptions, PeerState, WallClock};
-use std::{collections::HashMap, time::Duration};
+use hongyan_test_support::wait::until;
+use std::collections::HashMap;
 
 /// Two linked nodes, and the certificates of others.
 struct Pair {
@@ -260,12 +261,8 @@ async fn invalid_gossip_is_ignored() {
     let mut long = rogue::open_lane(&connection, 16).await;
     long.write_all(&[3; 1_500]).await.unwrap();
     let _ = long.finish();
-    let malformed = async {
-        while pair.a.options.metrics.mesh_gossip_errors.get("malformed").get() <= 100 {
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
-    };
-    tokio::time::timeout(TIMEOUT, malformed).await.expect("invalid messages are counted");
+    let malformed = || pair.a.options.metrics.mesh_gossip_errors.get("malformed").get();
+    until("invalid messages are counted", async || malformed() > 100).await;
     assert!(pair.a.handle.is_linked(NodeId::of("c")), "the link stays");
     pair.assert_unaffected().await;
 }

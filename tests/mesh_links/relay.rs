@@ -1,13 +1,16 @@
 //! Tests of relayed links.
 
 use crate::{
-    cluster::{Cluster, Node, TIMEOUT, exchange_frames, wait_until_linked},
+    cluster::{Cluster, Node, exchange_frames, wait_until_linked},
     proxy::Proxy,
     rogue,
 };
 use bytes::Bytes;
+use futures_util::FutureExt as _;
+use hongyan_core::model::NodeId;
 use hongyan_mesh::{Event, Hello, Lane, MeshOptions, PeerState};
-use std::time::Duration;
+use hongyan_test_support::wait::{in_time, until};
+use std::collections::BTreeMap;
 
 /// Starts a node that only dials out: it advertises the address of a proxy.
 fn office(cluster: &Cluster, name: &str, seeds: &[&Node], address: &Proxy) -> Node {
@@ -110,7 +113,11 @@ async fn offices_can_use_the_same_private_address() {
     wait_until_linked([&mut hub, &mut a, &mut b]).await;
     // For both offices, the address leads to another machine than the one that they dial.
     private.set_target(hub.handle.local_addr().unwrap());
-    tokio::join!(a.collect_events(Duration::from_secs(4)), b.collect_events(Duration::from_secs(4)));
+    for node in [&a, &b] {
+        // A node dials again only after it has judged the previous attempt.
+        let address = node.handle.local_addr().unwrap();
+        until("the node has dialed twice", async || private.connections_of(address) >= 2).await;
+    }
     exchange_frames(&mut a, &mut b).await;
     for node in [&hub, &a, &b] {
         assert!(
@@ -125,21 +132,26 @@ async fn offices_can_use_the_same_private_address() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_peers_that_support_relayed_links_get_their_stream() {
     let cluster = Cluster::new(&["a", "old", "new"]);
-    let a = cluster.start("a", &[]);
+    let mut a = cluster.start("a", &[]);
     for (name, features, expected) in [("old", 0, &[1, 2, 3, 4][..]), ("new", 1, &[1, 2, 3, 4, 17])] {
         let to = a.handle.local_addr().unwrap();
         let (_endpoint, connection) = rogue::connect(to, cluster.certs(), Some(name)).await;
         let hello = Hello { features, ..rogue::hello(name) };
         let _control = rogue::handshake_with(&connection, &hello, a.id()).await;
-        let (mut lanes, mut streams) = (Vec::new(), Vec::new());
-        let wait = |count| if count < expected.len() { TIMEOUT } else { Duration::from_millis(300) };
-        while let Ok(stream) = tokio::time::timeout(wait(lanes.len()), connection.accept_uni()).await {
-            let (mut stream, mut preamble) = (stream.unwrap(), [0; 5]);
+        a.wait_for_link(name).await;
+
+        let mut lanes = BTreeMap::new();
+        while lanes.len() < expected.len() {
+            let mut stream = in_time("a lane", connection.accept_uni()).await.unwrap();
+            let mut preamble = [0; 5];
             stream.read_exact(&mut preamble).await.unwrap();
-            lanes.push(preamble[4]);
-            streams.push(stream);
+            lanes.insert(preamble[4], stream);
         }
-        lanes.sort_unstable();
-        assert_eq!(lanes, expected, "{name}");
+        assert_eq!(lanes.keys().copied().collect::<Vec<_>>(), expected, "{name}");
+
+        // A link opens all its streams when it begins, so another one would arrive before this frame.
+        a.handle.send(NodeId::of(name), Lane::Chat, Bytes::from_static(b"marker")).unwrap();
+        in_time("the marker", lanes.get_mut(&1).unwrap().read_exact(&mut [0])).await.unwrap();
+        assert!(connection.accept_uni().now_or_never().is_none(), "{name}");
     }
 }

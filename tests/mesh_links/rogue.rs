@@ -2,12 +2,13 @@
 
 use hongyan_core::model::NodeId;
 use hongyan_mesh::{FEATURES, Hello, PROTOCOL, Welcome};
+use hongyan_test_support::wait::in_time;
 use quinn::{ClientConfig, Connection, ConnectionError, Endpoint, RecvStream, SendStream};
 use rustls::{
     RootCertStore,
     pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime, pem::PemObject as _},
 };
-use std::{net::SocketAddr, path::Path, sync::Arc, time::Duration};
+use std::{net::SocketAddr, path::Path, sync::Arc};
 
 /// Accepts any server certificate.
 #[derive(Debug)]
@@ -73,7 +74,7 @@ pub async fn connect(to: SocketAddr, certs: &Path, name: Option<&str>) -> (Endpo
 
 /// Waits until the node closes the connection. Returns the reason.
 pub async fn close_reason(connection: &Connection) -> String {
-    match tokio::time::timeout(Duration::from_secs(10), connection.closed()).await.unwrap() {
+    match in_time("the end of the connection", connection.closed()).await {
         ConnectionError::ApplicationClosed(close) => String::from_utf8_lossy(&close.reason).into_owned(),
         other => other.to_string(),
     }
