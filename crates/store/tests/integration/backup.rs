@@ -3,6 +3,7 @@
 use crate::support::{PER_BATCH, back_up, batch, numbers, of_batches};
 use hongyan_core::store::{Store, StoreError};
 use hongyan_store::{Embedded, Options};
+use hongyan_test_support::wait::until_blocking;
 use std::{
     fs,
     path::Path,
@@ -10,6 +11,9 @@ use std::{
     thread,
     time::Duration,
 };
+
+/// The most that the load writes. Enough for several journals.
+const BATCHES: u64 = 1_000;
 
 fn options() -> Options {
     // Small, so that the engine writes and merges tables, and replaces journals, while they are copied.
@@ -37,10 +41,10 @@ fn a_backup_under_load_contains_everything_that_was_acknowledged_before() {
     let (acknowledged, done) = (AtomicU64::new(0), AtomicBool::new(false));
     thread::scope(|threads| {
         threads.spawn(|| {
-            // Enough for several journals, and not more than the checks can read in time.
-            for number in 1..=1_000 {
+            for number in 1..=BATCHES {
                 store.append(&batch(number, 20_000)).unwrap();
                 acknowledged.store(number, Ordering::Release);
+                // The pace of the load.
                 thread::sleep(Duration::from_millis(2));
                 if done.load(Ordering::Acquire) {
                     return;
@@ -50,7 +54,8 @@ fn a_backup_under_load_contains_everything_that_was_acknowledged_before() {
         // The second one is usually on another file system.
         let memory = tempfile::tempdir_in("/dev/shm").unwrap_or_else(|_| tempfile::tempdir().unwrap());
         for round in 0..4 {
-            thread::sleep(Duration::from_millis(200));
+            let wanted = BATCHES.min(acknowledged.load(Ordering::Acquire) + 20);
+            until_blocking("further batches are written", || acknowledged.load(Ordering::Acquire) >= wanted);
             let place = if round % 3 == 2 { memory.path() } else { directory.path() };
             let backup = place.join(format!("backup-{round}"));
             let before = acknowledged.load(Ordering::Acquire);

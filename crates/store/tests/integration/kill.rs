@@ -46,6 +46,7 @@ fn acknowledged_batches_survive_kill_9() {
         let lines = BufReader::new(child.stdout.take().unwrap()).lines().map_while(Result::ok);
         let mut seen = lines.filter_map(|line| line.strip_prefix("acknowledged ")?.parse::<u64>().ok());
         let first = seen.next().unwrap();
+        // The moment of the kill is random.
         std::thread::sleep(Duration::from_millis(random.below(400)));
         child.kill().unwrap();
         child.wait().unwrap();

@@ -9,18 +9,21 @@ use hongyan_core::{
     },
 };
 use hongyan_store::Postgres;
-use hongyan_test_support::postgres::Server;
+use hongyan_test_support::{
+    postgres::Server,
+    process::{Signal, signal},
+    wait::until_blocking,
+};
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
-use rustix::process::{Pid, Signal, kill_process};
 use std::{
     fs::{self, Permissions},
     io::{self, Read as _},
     net::{TcpListener, TcpStream},
     os::unix::fs::{MetadataExt, PermissionsExt, chown},
     path::Path,
-    sync::atomic::{AtomicBool, Ordering},
+    sync::atomic::{AtomicBool, AtomicUsize, Ordering},
     thread,
-    time::Duration,
+    time::{Duration, Instant},
 };
 use tokio_postgres::SimpleQueryMessage;
 
@@ -59,8 +62,13 @@ impl Provider for Database {
 
 hongyan_core::store_conformance!(#[hongyan_test_needs::needs(postgres)] => Database { server: Server::start(), indexer: Indexer::default() });
 
-/// Appends batches until `stop`, and repeats those that fail. Returns the items that it has written and all that it has read.
-fn write(store: &Postgres, node: u32, stop: &AtomicBool) -> (Vec<ItemId>, Vec<ItemId>) {
+/// Appends batches until `stop`, repeats those that fail, and counts them in `batches`. Returns the items that it has written and all that it has read.
+fn write(
+    store: &Postgres,
+    node: u32,
+    batches: &AtomicUsize,
+    stop: &AtomicBool,
+) -> (Vec<ItemId>, Vec<ItemId>) {
     let (mut author, mut written, mut read) = (Author::new(node), Vec::new(), Vec::new());
     for ms in (1_000..).step_by(10) {
         let stops = stop.load(Ordering::Relaxed);
@@ -68,17 +76,13 @@ fn write(store: &Postgres, node: u32, stop: &AtomicBool) -> (Vec<ItemId>, Vec<It
         let items: Vec<_> =
             (0..count).map(|i| author.message("ann", Kind::Private, "bo", ms + i, "hi")).collect();
         let batch = Batch { at: Timestamp::from_millis(ms), items, ..Batch::default() };
-        let new = loop {
-            match store.append(&batch) {
-                Ok(new) if new.done => break new,
-                Ok(new) => read.extend(new.items.iter().map(|item| item.id)),
-                Err(error) => {
-                    assert!(error.is_temporary(), "{error}");
-                    thread::sleep(Duration::from_millis(20));
-                }
-            }
-        };
-        read.extend(new.items.iter().map(|item| item.id));
+        until_blocking("the batch is stored", || {
+            let new =
+                store.append(&batch).inspect_err(|error| assert!(error.is_temporary(), "{error}")).ok()?;
+            read.extend(new.items.iter().map(|item| item.id));
+            new.done.then_some(())
+        });
+        batches.fetch_add(1, Ordering::Relaxed);
         written.extend(batch.items.iter().map(|item| item.id));
         if stops {
             break;
@@ -92,16 +96,21 @@ fn write(store: &Postgres, node: u32, stop: &AtomicBool) -> (Vec<ItemId>, Vec<It
 fn nothing_is_lost_or_stored_twice_when_the_server_crashes() {
     let mut server = Server::start();
     let (url, stop) = (server.url(), AtomicBool::new(false));
+    let batches = [const { AtomicUsize::new(0) }; 3];
     let (results, log) = thread::scope(|scope| {
         let writers = [1, 2, 3].map(|node| {
+            let batches = &batches[node as usize - 1];
             scope.spawn({
                 // Before the first crash, because a store does not repeat its first connection.
                 let (store, stop) = (Postgres::open(&url, None, Indexer::default()).unwrap(), &stop);
-                move || write(&store, node, stop)
+                move || write(&store, node, batches, stop)
             })
         });
         for _ in 0..5 {
-            thread::sleep(Duration::from_millis(300));
+            for batches in &batches {
+                let before = batches.load(Ordering::Relaxed);
+                until_blocking("each node has written", || batches.load(Ordering::Relaxed) >= before + 5);
+            }
             server.crash(Duration::from_millis(50));
         }
         stop.store(true, Ordering::Relaxed);
@@ -110,11 +119,6 @@ fn nothing_is_lost_or_stored_twice_when_the_server_crashes() {
         let log = store.log(0, u64::MAX, usize::MAX, usize::MAX).unwrap();
         (results, log.into_iter().map(|(_, item)| item.id).collect::<Vec<_>>())
     });
-    assert!(
-        results.iter().all(|(written, _)| written.len() > 50),
-        "{:?}",
-        results.each_ref().map(|of| of.0.len())
-    );
     assert_eq!(log.len(), results.iter().map(|(written, _)| written.len()).sum::<usize>());
     for (written, read) in &results {
         let own: Vec<_> = log.iter().filter(|item| item.series == written[0].series).copied().collect();
@@ -195,7 +199,9 @@ fn a_node_opens_another_connection_if_the_server_does_not_respond() {
     let item = Author::new(1).message("ann", Kind::Private, "bo", 1_000, "hi");
     let batch = Batch { items: vec![item], ..Batch::default() };
     let _paused = Paused::begin(&url);
+    let start = Instant::now();
     let error = store.append(&batch).unwrap_err();
+    assert!(start.elapsed() >= Duration::from_secs(15));
     assert!(error.is_temporary() && error.to_string().contains("has not responded for 15 s"), "{error}");
     assert_eq!(store.append(&batch).unwrap().items, batch.items);
 }
@@ -217,21 +223,20 @@ fn a_node_that_stops_while_others_wait_does_not_block_them() {
 }
 
 /// Suspends the server processes of a node's connections, and resumes them when it is dropped.
-struct Paused(Vec<Pid>);
+struct Paused(Vec<u32>);
 
 impl Paused {
     fn begin(url: &str) -> Self {
         let processes = query(url, "select pid from pg_stat_activity where application_name = 'hongyan'");
-        let processes =
-            Self(processes.iter().map(|pid| Pid::from_raw(pid.parse().unwrap()).unwrap()).collect());
+        let processes = Self(processes.iter().map(|pid| pid.parse().unwrap()).collect());
         assert!(!processes.0.is_empty());
         processes.signal(Signal::STOP);
         processes
     }
 
-    fn signal(&self, signal: Signal) {
+    fn signal(&self, kind: Signal) {
         for process in &self.0 {
-            kill_process(*process, signal).unwrap();
+            signal(*process, kind);
         }
     }
 }
@@ -263,9 +268,7 @@ fn a_commit_that_the_standby_has_not_confirmed_is_repeated() {
             }
         });
         let cancel = "select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'";
-        while execute(&url, cancel) == 0 {
-            thread::sleep(Duration::from_millis(20));
-        }
+        until_blocking("a commit waits for the standby", || execute(&url, cancel) > 0);
         writer.join().unwrap()
     });
     execute(&url, "alter system reset synchronous_standby_names");

@@ -6,8 +6,7 @@ use crate::{
     support::Random,
 };
 use hongyan_core::store::{Batch, Store as _, conformance::Author};
-use hongyan_test_support::postgres::Server;
-use std::{thread, time::Duration};
+use hongyan_test_support::{postgres::Server, wait::until_blocking};
 
 #[hongyan_test_needs::needs(postgres)]
 #[test]
@@ -86,6 +85,5 @@ fn the_cache_does_not_hide_a_failure_of_the_database() {
     let [one, two] = [(); 2].map(|()| open(&server.url()));
     two.cache(one.append(&batch(&mut Author::new(1), 1)).unwrap().commit.unwrap());
     execute(&server.url(), "drop table ends");
-    thread::sleep(Duration::from_millis(500));
-    assert!(two.append(&Batch::default()).is_err());
+    until_blocking("the node asks the database again", || two.append(&Batch::default()).is_err());
 }

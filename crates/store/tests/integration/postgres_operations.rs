@@ -6,8 +6,12 @@ use hongyan_core::{
     store::{Batch, Indexer, Store as _, StoreError, conformance::Author},
 };
 use hongyan_store::{Postgres, Schema};
-use hongyan_test_support::postgres::Server;
-use std::{net::TcpListener, thread, time::Duration};
+use hongyan_test_support::{postgres::Server, wait::until_blocking};
+use std::{
+    net::TcpListener,
+    thread,
+    time::{Duration, Instant},
+};
 
 pub fn open(url: &str) -> Postgres {
     Postgres::open(url, None, Indexer::default()).unwrap()
@@ -65,7 +69,9 @@ fn errors_say_what_to_do() {
 pub fn opening_fails_if_the_server_does_not_respond() {
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("postgres://hongyan@{}/postgres", silent.local_addr().unwrap());
+    let start = Instant::now();
     let error = Postgres::open(&url, None, Indexer::default()).err().unwrap().to_string();
+    assert!(start.elapsed() >= Duration::from_secs(15));
     assert!(error.contains("has not responded for 15 s. Check"), "{error}");
 }
 
@@ -127,9 +133,7 @@ fn a_node_that_gives_up_waiting_leaves_no_connection_behind() {
             "do $$ begin lock table meta; perform pg_sleep(60); exception when query_canceled then end $$";
         scope.spawn(|| execute(&url, block));
         let blocker = "from pg_stat_activity where wait_event = 'PgSleep'";
-        while execute(&url, &format!("select {blocker}")) == 0 {
-            thread::sleep(Duration::from_millis(20));
-        }
+        until_blocking("the table is locked", || execute(&url, &format!("select {blocker}")) > 0);
         let error = store.begin().unwrap_err();
         let waiting = execute(&url, "select from pg_locks where not granted");
         execute(&url, &format!("select pg_cancel_backend(pid) {blocker}"));
@@ -152,10 +156,10 @@ fn a_node_that_starts_waits_for_the_standby() {
     // The setting takes effect after a moment.
     thread::scope(|scope| {
         let starts = scope.spawn(|| (0..20).for_each(|_| drop(open(&url))));
-        while execute(&url, "select from pg_stat_activity where wait_event = 'SyncRep'") == 0 {
+        until_blocking("a node waits for the standby", || {
             assert!(!starts.is_finished(), "no node has waited");
-            thread::sleep(Duration::from_millis(20));
-        }
+            execute(&url, "select from pg_stat_activity where wait_event = 'SyncRep'") > 0
+        });
         set_standby("");
     });
 }
