@@ -1,9 +1,12 @@
-//! Runs each fuzz target for a few seconds on the stable toolchain. Inputs are random changes of the seeds in `fuzz/corpus/`.
+//! Runs each fuzz target on the stable toolchain, with its seeds in `fuzz/corpus/`. The extended tests try random changes of the seeds for
+//! a few seconds.
+//!
 //! `fuzz/README.md` lists the environment variables and explains how to repeat a failure.
 
 #[path = "../../fuzz/src/targets.rs"]
 mod targets;
 
+use hongyan_test_support::wait::deadline;
 use std::{
     env, fs,
     hash::{BuildHasher as _, RandomState},
@@ -15,8 +18,6 @@ use targets::{TARGETS, Target};
 
 /// Length limit of inputs, in bytes.
 const MAX_LEN: usize = 8_192;
-/// An input that takes longer is a failure. High enough for a busy machine.
-const SLOW: Duration = Duration::from_secs(5);
 
 /// Byte sequences with a special meaning for some decoder.
 const DICTIONARY: &[&[u8]] = &[
@@ -83,9 +84,18 @@ macro_rules! targets {
         $(
             #[test]
             fn $name() {
-                fuzz(stringify!($name));
+                replay(stringify!($name));
             }
         )*
+
+        mod extended {
+            $(
+                #[test]
+                fn $name() {
+                    super::fuzz(stringify!($name));
+                }
+            )*
+        }
 
         #[test]
         fn every_target_has_a_test() {
@@ -96,34 +106,41 @@ macro_rules! targets {
 
 targets! { frames body token ids cursors content config mesh_hello mesh_frames mesh_members mesh_copies invitation mesh_relay edge_frames node_frames rong_frames voice migrate }
 
-/// Runs a target with all its seeds, then with random inputs until the time is over.
-fn fuzz(name: &str) {
-    let (_, target) = TARGETS.iter().find(|(is, _)| *is == name).expect("a target");
-    if let Ok(input) = env::var("FUZZ_INPUT") {
-        return target(&parse_input(&input));
+fn target(name: &str) -> Target {
+    TARGETS.iter().find(|(is, _)| *is == name).expect("a target").1
+}
+
+/// Runs a target with all its seeds, or with `FUZZ_INPUT`.
+fn replay(name: &str) {
+    match env::var("FUZZ_INPUT") {
+        Ok(input) => target(name)(&parse_input(&input)),
+        Err(_) => corpus(name).iter().for_each(|input| run(name, input)),
     }
+}
+
+/// Runs a target with random inputs until the time is over.
+fn fuzz(name: &str) {
     let seed = number("FUZZ_SEED").unwrap_or_else(|| RandomState::new().hash_one(name));
     let inputs = number("FUZZ_RUNS").unwrap_or(u64::MAX);
     let time = Duration::from_secs(number("FUZZ_SECONDS").unwrap_or(2));
     let corpus = corpus(name);
-    for input in &corpus {
-        run(name, *target, input, seed);
-    }
+    println!("FUZZ_SEED={seed}");
+
     let start = Instant::now();
     let mut random = Random(seed);
     let mut done = 0;
     while done < inputs && start.elapsed() < time {
-        run(name, *target, &mutate(&corpus, &mut random), seed);
+        run(name, &mutate(&corpus, &mut random));
         done += 1;
     }
-    println!("{name}: {done} inputs in {:.1?}, FUZZ_SEED={seed}", start.elapsed());
+    println!("{name}: {done} inputs in {:.1?}", start.elapsed());
 }
 
-/// Runs one input. If it panics or is too slow, the input is saved, and the message says how to repeat it.
-fn run(name: &str, target: Target, input: &[u8], seed: u64) {
+/// Runs one input. If it panics or takes until the deadline, the input is saved, and the message says how to repeat it.
+fn run(name: &str, input: &[u8]) {
     let start = Instant::now();
-    let result = catch_unwind(AssertUnwindSafe(|| target(input)));
-    if result.is_ok() && start.elapsed() < SLOW {
+    let result = catch_unwind(AssertUnwindSafe(|| target(name)(input)));
+    if result.is_ok() && start.elapsed() < deadline() {
         return;
     }
     let kind = if result.is_ok() { "slow" } else { "crash" };
@@ -132,7 +149,7 @@ fn run(name: &str, target: Target, input: &[u8], seed: u64) {
     let file = directory.join(format!("{kind}-{:016x}", checksum(input)));
     let saved = fs::create_dir_all(&directory).and_then(|()| fs::write(&file, input));
     panic!(
-        "{name}: {kind} after {:?}, FUZZ_SEED={seed}\ninput: {hex}\nsaved: {saved:?}\n\
+        "{name}: {kind} after {:?}\ninput: {hex}\nsaved: {saved:?}\n\
          repeat with: FUZZ_INPUT={} cargo test --test integration fuzz_short::{name}",
         start.elapsed(),
         file.display(),

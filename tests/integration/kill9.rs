@@ -67,6 +67,7 @@ impl Client {
                     self.reconnects += 1;
                 }
             }
+            // Like the SDK, the client pauses before it reconnects.
             tokio::time::sleep(Duration::from_millis(self.choices.of(2..20))).await;
         }
     }
@@ -87,6 +88,7 @@ impl Client {
         let mut has_repeated = false;
         loop {
             let done = shared.finishing.load(Ordering::Relaxed) && live && self.pending.is_empty();
+            // The pace of the load.
             let wait = Duration::from_millis(if self.writes { self.choices.of(1..12) } else { 50 });
             match tokio::time::timeout(wait, connection.next()).await {
                 Ok(frame) => self.handle(&frame?, &mut live, shared),
@@ -264,9 +266,13 @@ async fn acknowledged_messages_survive_twenty_kills() {
     }
     for kill in 0..KILLS {
         let before = shared.acked.load(Ordering::Relaxed);
-        tokio::time::sleep(Duration::from_millis(choices.of(30..700))).await;
+        // The moment of the kill is random.
+        tokio::time::sleep(Duration::from_millis(choices.of(0..200))).await;
         // Waits for new acknowledged messages, because only these must survive the kill.
-        common::until("sends are acknowledged", async || shared.acked.load(Ordering::Relaxed) > before).await;
+        common::until("sends are acknowledged", async || {
+            shared.acked.load(Ordering::Relaxed) > before + 4 * PAIRS
+        })
+        .await;
         tokio::task::block_in_place(|| {
             node.kill();
             node.restart();
@@ -284,7 +290,6 @@ async fn acknowledged_messages_survive_twenty_kills() {
     let acked: usize = clients.values().flatten().map(|client| client.acked.len()).sum();
     let reconnects: u64 = clients.values().flatten().map(|client| client.reconnects).sum();
     println!("{acked} messages, {reconnects} reconnects");
-    assert!(acked as u64 > KILLS * PAIRS, "too few messages were sent: {acked}");
     assert!(reconnects > KILLS * PAIRS, "too few connections broke: {reconnects}");
 }
 

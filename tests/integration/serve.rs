@@ -1,10 +1,10 @@
 //! `hongyan serve` and `hongyan repair`, as operators use them.
 
+use hongyan_test_support::process::{Signal, signal, wait_for_exit};
 use std::{
     io::{BufRead as _, BufReader, Read as _, Write as _},
     net::TcpStream,
     process::{Child, ChildStdout, Command, ExitStatus, Stdio},
-    time::{Duration, Instant},
 };
 use tempfile::TempDir;
 
@@ -48,21 +48,13 @@ impl Server {
         text
     }
 
-    fn signal(&self, name: &str) {
-        let kill = Command::new("kill").args([name, &self.child.id().to_string()]).status();
-        assert!(kill.unwrap().success());
+    fn terminate(&self) {
+        signal(self.child.id(), Signal::TERM);
     }
 
     /// Waits until the server has ended.
     fn wait(&mut self) -> ExitStatus {
-        let start = Instant::now();
-        while start.elapsed() < Duration::from_secs(20) {
-            if let Some(status) = self.child.try_wait().unwrap() {
-                return status;
-            }
-            std::thread::sleep(Duration::from_millis(20));
-        }
-        panic!("the server is still running");
+        wait_for_exit(&mut self.child)
     }
 }
 
@@ -91,7 +83,7 @@ fn the_first_start_prints_addresses_and_sigterm_shuts_the_server_down() {
     assert!(page.starts_with("http://127.0.0.1:"), "{page}");
     assert!(std::fs::read_to_string(directory.path().join("data/apps.toml")).unwrap().contains(&key));
     let metrics = server.output_after("Metrics");
-    assert!(get(&metrics).contains("\nprocess_resident_memory_bytes "));
+    assert!(get(&metrics).contains("\nprocess_start_time_seconds "));
     let admin = metrics.strip_prefix("http://").unwrap().strip_suffix("/metrics").unwrap();
     let health = Command::new(env!("CARGO_BIN_EXE_hongyan"))
         .args(["health", "--admin-listen", admin])
@@ -101,7 +93,7 @@ fn the_first_start_prints_addresses_and_sigterm_shuts_the_server_down() {
     let listen = page.strip_prefix("http://").unwrap().trim_end_matches('/');
     let (code, text) = run(&directory, &["token", "--user", "ann", "--name", "Ann", "--listen", listen]);
     assert_eq!((code, text.lines().count()), (Some(0), 1), "{text}");
-    server.signal("-TERM");
+    server.terminate();
     assert_eq!(server.wait().code(), Some(0));
     for line in server.log().lines() {
         let line: serde_json::Value = serde_json::from_str(line).unwrap();
@@ -150,7 +142,7 @@ fn a_node_with_a_damaged_store_starts_after_a_repair() {
     assert_eq!(code, Some(0), "{text}");
     let (code, text) = run(&directory, &["repair"]);
     assert_eq!(code, Some(1), "repaired the store of a running node: {text}");
-    server.signal("-TERM");
+    server.terminate();
     assert_eq!(server.wait().code(), Some(0));
     let (code, text) = run(&directory, &["repair", "--dry-run"]);
     assert_eq!((code, text.as_str()), (Some(0), "no damage found\n"));

@@ -35,7 +35,7 @@ impl Cids {
 }
 
 /// The time of a message id, in milliseconds.
-pub fn time_of(id: &str) -> u64 {
+fn time_of(id: &str) -> u64 {
     id.parse::<MessageId>().unwrap_or_else(|bad| panic!("{id} {bad}")).time().millis()
 }
 

@@ -10,34 +10,16 @@ mod node;
 mod process;
 
 pub use backend::Backend;
-pub use cids::{Cids, cid, time_of};
+pub use cids::{Cids, cid};
 pub use connection::{Closed, Connection, hello};
 pub use device::{BEGINNING, Device, Hello, Seen, text_message, texts};
-pub use hongyan_test_support::http::{Response, http, http_over};
+pub use hongyan_test_support::{
+    admin::settled,
+    http::{Response, http, http_over},
+    wait::{in_time, until, until_blocking},
+};
 pub use node::{KEY, SECRET, TestNode, token, user};
 pub use process::NodeProcess;
-
-use std::time::Duration;
-
-/// How long a test waits for an event before it fails.
-pub const TIMEOUT: Duration = Duration::from_secs(20);
-
-/// Waits until `condition` is true. Panics after [`TIMEOUT`].
-pub async fn until(what: &str, mut condition: impl AsyncFnMut() -> bool) {
-    let start = tokio::time::Instant::now();
-    while !condition().await {
-        assert!(start.elapsed() < TIMEOUT, "timeout while waiting until {what}");
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
-}
-
-/// Waits for the result of `work`. Panics after [`TIMEOUT`].
-pub async fn in_time<T>(what: &str, work: impl Future<Output = T>) -> T {
-    match tokio::time::timeout(TIMEOUT, work).await {
-        Ok(result) => result,
-        Err(_) => panic!("timeout while waiting for {what}"),
-    }
-}
 
 /// Random numbers that depend only on the seed. SplitMix64: <https://prng.di.unimi.it/splitmix64.c>
 pub struct Choices(u64);

@@ -1,6 +1,6 @@
 //! A node inside the test process.
 
-use super::{Backend, Device, Hello, Response, TIMEOUT, http};
+use super::{Backend, Device, Hello, Response, http, in_time, until};
 use hongyan::node::Node;
 use hongyan_config::{App, Config};
 use hongyan_core::{
@@ -8,11 +8,12 @@ use hongyan_core::{
     token::{Claims, issue},
 };
 use hongyan_hub::Hub;
+use hongyan_test_support::admin::Admin;
 use std::{
     net::SocketAddr,
-    path::Path,
+    path::{Path, PathBuf},
     sync::Arc,
-    time::{Duration, Instant},
+    time::Duration,
 };
 use tempfile::TempDir;
 use tokio::task::JoinHandle;
@@ -58,14 +59,7 @@ impl TestNode {
 
     async fn run(mut config: Config, directory: Arc<TempDir>) -> Self {
         // After a restart, the previous node can hold the store until its last connection has ended.
-        let start = Instant::now();
-        let node = loop {
-            match Node::bind(config.clone()).await {
-                Ok(node) => break node,
-                Err(error) => assert!(start.elapsed() < TIMEOUT, "{error:#}"),
-            }
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        };
+        let node = until("the node starts", async || Node::bind(config.clone()).await).await;
         let (address, hub, stop) = (node.address(), node.hub(), CancellationToken::new());
         let admin = node.admin_address();
         config.listen = address;
@@ -76,7 +70,7 @@ impl TestNode {
     /// Drains and stops the node. Returns its result.
     pub async fn stop(self) -> anyhow::Result<()> {
         self.stop.cancel();
-        tokio::time::timeout(TIMEOUT, self.running).await.expect("the node stops").unwrap()
+        in_time("the node stops", self.running).await.unwrap()
     }
 
     /// Starts to drain the node, without waiting.
@@ -120,6 +114,12 @@ impl TestNode {
     /// The app's back end.
     pub const fn api(&self) -> Backend {
         Backend { address: self.address }
+    }
+}
+
+impl Admin for TestNode {
+    fn data_directory(&self) -> PathBuf {
+        self.config.data.clone()
     }
 }
 

@@ -1,16 +1,17 @@
 //! A node in its own process.
 
 use super::{
-    Hello, TIMEOUT,
+    Hello,
     node::{KEY, SECRET, token},
+    until_blocking,
 };
+use hongyan_test_support::process::{Signal, signal, wait_for_exit};
 use serde_json::Value;
 use std::{
     fs,
     net::SocketAddr,
     path::PathBuf,
     process::{Child, Command, ExitStatus, Stdio},
-    time::{Duration, Instant},
 };
 use tempfile::TempDir;
 
@@ -43,36 +44,29 @@ impl NodeProcess {
 
     /// Starts the program again with the same data and port. The previous process must have ended.
     pub fn restart(&mut self) {
-        let start = Instant::now();
-        loop {
+        // Another process can use the port for an outgoing connection.
+        until_blocking("the port of the node is free", || {
             self.starts += 1;
             self.child = spawn(&self.directory, self.address, self.starts);
-            if self.wait_until_serving() {
-                return;
-            }
-            // Another process can use the port for an outgoing connection.
-            assert!(start.elapsed() < TIMEOUT, "the node does not start again: {}", self.log());
-            std::thread::sleep(Duration::from_millis(50));
-        }
+            self.wait_until_serving()
+        });
     }
 
     /// Waits until the node accepts clients. Returns `false` if its port is in use.
     fn wait_until_serving(&mut self) -> bool {
-        let start = Instant::now();
-        while start.elapsed() < TIMEOUT {
+        until_blocking("the node serves", || {
+            let has_ended = self.child.try_wait().unwrap().is_some();
             let log = self.log();
-            let serving = log.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
-            if let Some(line) = serving.into_iter().find(|line| line["message"] == "serving") {
-                self.address = line["address"].as_str().unwrap().parse().unwrap();
-                return true;
-            }
-            if self.child.try_wait().unwrap().is_some() {
+            if has_ended {
                 assert!(log.contains("address already in use"), "it ended: {log}");
-                return false;
+                return Ok(false);
             }
-            std::thread::sleep(Duration::from_millis(5));
-        }
-        panic!("timeout while the node starts: {}", self.log());
+
+            let mut lines = log.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
+            let Some(serving) = lines.find(|line| line["message"] == "serving") else { return Err(log) };
+            self.address = serving["address"].as_str().unwrap().parse().unwrap();
+            Ok(true)
+        })
     }
 
     /// The log since the last start.
@@ -88,30 +82,22 @@ impl NodeProcess {
 
     /// Sends SIGTERM.
     pub fn terminate(&self) {
-        let kill = Command::new("kill").args(["-TERM", &self.child.id().to_string()]).status();
-        assert!(kill.unwrap().success());
+        signal(self.child.id(), Signal::TERM);
     }
 
     /// Waits until the process has ended.
-    pub async fn wait_for_exit(&mut self) -> ExitStatus {
-        let start = Instant::now();
-        while start.elapsed() < TIMEOUT {
-            if let Some(status) = self.child.try_wait().unwrap() {
-                return status;
-            }
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
-        panic!("timeout while the node stops: {}", self.log());
+    pub fn wait_for_exit(&mut self) -> ExitStatus {
+        wait_for_exit(&mut self.child)
     }
 
-    /// Resident memory in KiB.
+    /// Resident memory in KiB. The test has to be marked with `needs(linux)`.
     pub fn memory(&self) -> u64 {
         let status = fs::read_to_string(format!("/proc/{}/status", self.child.id())).unwrap();
         let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).unwrap();
         line.trim().trim_end_matches(" kB").parse().unwrap()
     }
 
-    /// The number of open files, which includes connections.
+    /// The number of open files, which includes connections. The test has to be marked with `needs(linux)`.
     pub fn open_files(&self) -> usize {
         fs::read_dir(format!("/proc/{}/fd", self.child.id())).unwrap().count()
     }

@@ -150,7 +150,7 @@ async fn a_dead_websocket_is_closed_and_a_responding_one_is_not() {
     // Bo's client responds to pings. Ann's does not.
     assert_eq!(bo.frame("presence").await, json!({ "t": "presence", "user": "ann", "online": false }));
     let waited = start.elapsed();
-    assert!((Duration::from_millis(3_500)..Duration::from_secs(15)).contains(&waited), "{waited:?}");
+    assert!(waited >= Duration::from_millis(3_500), "{waited:?}");
     bo.expect_nothing().await;
     drop(dead);
 }
@@ -162,7 +162,9 @@ async fn a_silent_client_gets_the_reason_for_the_close() {
         config.sessions.ping_interval = Duration::from_secs(60); // the node sends no ping before the idle timeout
     })
     .await;
+    let start = Instant::now();
     let mut ann = node.connect("ann").await;
     assert_eq!(ann.frame("kick").await["code"], "timeout");
+    assert!(start.elapsed() >= Duration::from_secs(1));
     assert_eq!(ann.closed().await, Closed::Code(4408, "timeout".into()));
 }

@@ -1,9 +1,9 @@
 //! Invalid frames: too large, not JSON, with wrong fields or values, or at the wrong time.
 
-use crate::common::{BEGINNING, Closed, Connection, TestNode, cid, now_ms, time_of};
+use crate::common::{BEGINNING, Closed, Connection, TestNode, cid, in_time, now_ms};
 use hongyan_core::model::{MessageId, Timestamp};
 use serde_json::{Value, json};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Sends this text first on a new connection. Returns the same as [`end`].
 async fn send_first(node: &TestNode, text: String) -> (u16, String) {
@@ -17,7 +17,7 @@ async fn send_first(node: &TestNode, text: String) -> (u16, String) {
 async fn end(connection: &mut Connection) -> (u16, String) {
     let mut error = String::new();
     loop {
-        match connection.next().await {
+        match in_time("the end of the connection", connection.next()).await {
             Ok(frame) if matches!(frame["t"].as_str(), Some("err" | "kick")) => {
                 assert!(frame["msg"].is_string());
                 error = frame["code"].as_str().unwrap().to_owned();
@@ -90,10 +90,12 @@ async fn an_invalid_hello_ends_the_connection() {
 
 #[tokio::test]
 async fn a_connection_without_hello_is_closed_after_a_timeout() {
-    let node =
-        TestNode::with_config(|config| config.sessions.hello_timeout = Duration::from_millis(300)).await;
+    let timeout = Duration::from_millis(300);
+    let node = TestNode::with_config(|config| config.sessions.hello_timeout = timeout).await;
+    let start = Instant::now();
     let mut connection = Connection::ws(node.address).await.unwrap();
     assert_eq!(end(&mut connection).await, (4408, "timeout".into()));
+    assert!(start.elapsed() >= timeout);
 }
 
 #[tokio::test]
@@ -245,7 +247,7 @@ async fn extreme_numbers_and_ids_are_harmless() {
         ann.response(number).await;
         ann.connection.send(&json!({ "t": "ack", "n": number })).await.unwrap();
     }
-    let now = cid();
+    let before = now_ms();
     for id in ["00000000000000000000000000", "00000000000000000000000001", "7ZZZZZZZZZZZZZZZZZZZZZZZZZ"] {
         for frame in [
             json!({ "t": "history", "kind": 1, "target": "bo", "before": id }),
@@ -262,7 +264,7 @@ async fn extreme_numbers_and_ids_are_harmless() {
                 .await;
             let refused = ann.response(r).await;
             assert_eq!(refused["code"], "bad_time", "{refused}");
-            assert!(refused["time"].as_u64().unwrap().abs_diff(time_of(&now)) < 60_000, "{refused}");
+            assert!((before..=now_ms()).contains(&refused["time"].as_u64().unwrap()), "{refused}");
         }
     }
     // Acknowledgements of entries that were never sent have no effect.
@@ -292,9 +294,11 @@ async fn ids_with_a_wrong_time_are_refused() {
     }
     bo.expect_nothing().await;
     for (off, again) in [(-MINUTE / 2, false), (MINUTE / 2, false), (-6 * 1_440 * MINUTE, true)] {
+        let before = now_ms();
         let ok = ann.request(send(off, again)).await;
         assert_eq!(bo.frame("msg").await["m"]["id"], ok["id"]);
-        assert!(ok["at"].as_u64().unwrap().abs_diff(now_ms() * 1_000) < 10_000_000, "the time of acceptance");
+        let accepted = ok["at"].as_u64().unwrap() / 1_000;
+        assert!((before..=now_ms()).contains(&accepted), "{ok} is not from {before} or later");
     }
 }
 

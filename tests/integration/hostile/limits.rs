@@ -1,13 +1,13 @@
 //! Rate limits, the number of sessions, and repeated connections of a device.
 
-use crate::common::{Closed, TestNode, text_message, until};
+use crate::common::{Closed, TestNode, in_time, text_message, until};
 use serde_json::{Value, json};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 #[tokio::test]
 async fn sends_above_the_rate_limit_are_refused_and_the_session_continues() {
     let node = TestNode::with_config(|config| {
-        config.limits.sends_per_second = 20;
+        config.limits.sends_per_second = 2;
         config.limits.sends_burst = 30;
     })
     .await;
@@ -19,6 +19,7 @@ async fn sends_above_the_rate_limit_are_refused_and_the_session_continues() {
             send
         })
         .collect();
+    let start = Instant::now();
     ann.connection.send(&sends.clone().into()).await.unwrap();
     let (mut accepted, mut refused) = (Vec::new(), Vec::new());
     for r in 1..=60 {
@@ -32,8 +33,9 @@ async fn sends_above_the_rate_limit_are_refused_and_the_session_continues() {
             refused.push(r);
         }
     }
-    assert!((30..=35).contains(&accepted.len()), "{accepted:?}");
-    // After the given time, the node accepts the request.
+    let refilled = (2.0 * start.elapsed().as_secs_f64()) as usize;
+    assert!((30..=30 + refilled).contains(&accepted.len()), "{accepted:?}");
+    // The client waits for as long as the node asks it to. Then the node accepts the request.
     let first = refused[0] as usize;
     until("the rate allows it", async || {
         let r = ann.send_request(sends[first - 1].clone()).await;
@@ -131,14 +133,14 @@ async fn websocket_pings_count_as_frames() {
 #[tokio::test]
 async fn a_user_cannot_open_sessions_all_the_time() {
     let node = TestNode::start().await;
-    let mut refused = None;
-    for _ in 0..150 {
-        if let Err(closed) = node.device("ann", "web").try_connect().await {
-            refused = Some(closed);
-            break;
+    let refused = in_time("a refusal", async {
+        loop {
+            if let Err(closed) = node.device("ann", "web").try_connect().await {
+                return closed;
+            }
         }
-    }
-    assert_eq!(refused, Some(Closed::Code(4429, "rate_limited".into())));
+    });
+    assert_eq!(refused.await, Closed::Code(4429, "rate_limited".into()));
     node.connect("bo").await;
 }
 

@@ -163,8 +163,12 @@ async fn a_broken_poll_loses_no_frame() {
     for i in 0..10 {
         // The client disconnects before the node responds.
         let path = format!("GET /v1/poll/{sid}?wait=30&seq={seq}");
-        let poll = http(node.address, &path, &[], "");
-        assert!(tokio::time::timeout(Duration::from_millis(20), poll).await.is_err());
+        let polls_waiting = || node.hub.metrics().polls_waiting.get();
+        until("the previous poll has ended", async || polls_waiting() == 0).await;
+        tokio::select! {
+            response = http(node.address, &path, &[], "") => panic!("{response:?}"),
+            () = until("the poll waits", async || polls_waiting() == 1) => {}
+        }
         bo.say("ann", &format!("{i}")).await;
         let response = get(&node, &sid, &format!("wait=10&seq={seq}")).await.json();
         seq += 1;

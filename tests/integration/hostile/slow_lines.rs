@@ -36,6 +36,7 @@ impl SlowLine {
     }
 }
 
+/// Passes on `rate` bytes per second.
 async fn copy(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin, rate: usize) {
     let mut buffer = [0; 2_048];
     while let Ok(read @ 1..) = from.read(&mut buffer).await {
@@ -60,6 +61,8 @@ async fn with_both_transports(node: &TestNode, client: impl AsyncFn(Hello)) {
     tokio::join!(client(node.device("ann", "socket")), client(node.device("ann", "polls").polling()));
 }
 
+/// On other systems, the buffer of the socket hides the progress of a download from the node.
+#[hongyan_test_needs::needs(linux)]
 #[tokio::test]
 async fn a_slow_download_does_not_end_the_session() {
     let node = impatient_node().await;

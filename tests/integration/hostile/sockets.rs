@@ -7,13 +7,15 @@ use tokio::{
     net::{TcpSocket, TcpStream},
 };
 
-/// Connects from another address of this machine.
+/// Connects from another address of this machine. Only Linux has such addresses by default.
 async fn connect_from(last: u8, node: SocketAddr) -> TcpStream {
     let socket = TcpSocket::new_v4().unwrap();
     socket.bind(([127, 0, 0, last], 0).into()).unwrap();
     socket.connect(node).await.unwrap()
 }
 
+/// Only Linux has `TCP_USER_TIMEOUT`.
+#[hongyan_test_needs::needs(linux)]
 #[tokio::test]
 async fn a_client_that_does_not_read_is_disconnected() {
     let node = TestNode::with_config(|config| {
@@ -32,6 +34,7 @@ async fn a_client_that_does_not_read_is_disconnected() {
     drop(slow);
 }
 
+#[hongyan_test_needs::needs(linux)]
 #[tokio::test]
 async fn the_number_of_connections_per_address_is_limited() {
     let node = TestNode::with_config(|config| config.limits.connections_per_address = 3).await;
@@ -48,6 +51,7 @@ async fn the_number_of_connections_per_address_is_limited() {
     until("there is room again", async || Connection::ws(node.address).await.is_ok()).await;
 }
 
+#[hongyan_test_needs::needs(linux)]
 #[tokio::test]
 async fn incomplete_requests_use_limited_memory_and_others_can_still_send() {
     let node = TestNode::with_config(|config| config.limits.incoming = 1 << 20).await;
@@ -84,6 +88,6 @@ async fn incomplete_requests_use_limited_memory_and_others_can_still_send() {
     assert_eq!(bo.hears().await, "hello");
     let large = serde_json::json!([text_message("bo", &"x".repeat(100_000))]).to_string();
     let other = connect_from(2, node.address).await;
-    let response = http_over(other, node.address, "POST /v1/poll", &[], large).await;
-    assert_eq!(in_time("a response", async { response }).await.unwrap().status, 400, "it is not a hello");
+    let response = http_over(other, node.address, "POST /v1/poll", &[], large);
+    assert_eq!(in_time("a response", response).await.unwrap().status, 400, "it is not a hello");
 }

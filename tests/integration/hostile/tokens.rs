@@ -65,9 +65,9 @@ async fn revoked_tokens_are_refused_even_after_a_restart() {
     let node = TestNode::start().await;
     let old = token("ann");
     let mut open = node.connect("ann").await;
-    let time = (now_ms() + 1).to_string();
-    tokio::time::sleep(std::time::Duration::from_millis(5)).await; // tokens issued from now on are valid
-    node.api().post("user/token/expire", &[("userId", "ann"), ("time", &time)]).await;
+    let time = now_ms() + 1;
+    until("new tokens are later than that", async || now_ms() > time).await;
+    node.api().post("user/token/expire", &[("userId", "ann"), ("time", &time.to_string())]).await;
     open.expect_nothing().await; // existing sessions continue
     drop(open);
     let expired = Closed::Code(4401, "token_expired".into());

@@ -1,7 +1,7 @@
 //! `hongyan backup`, and the return of a node with an old copy of its data.
 
 use super::program::run;
-use crate::common::{TestNode, until};
+use crate::common::{TestNode, settled, until};
 use hongyan_mesh::certs::{self, Issue};
 use hongyan_test_support::ports::free_address;
 use std::{fs, net::SocketAddr, path::Path};
@@ -42,7 +42,8 @@ async fn a_node_restored_from_a_backup_gets_the_rest_from_the_others() {
     let output = running.await.unwrap();
     assert_eq!((output.code, output.err.as_str()), (0, ""), "{output:?}");
     drop(ann);
-    until("west has everything", async || east.hub.status().await.unwrap().replicated).await;
+    settled([&east, &west]).await;
+    assert_eq!(west.hub.status().await.unwrap().items, east.hub.status().await.unwrap().items);
 
     let east = east
         .restart_after(|data| {

@@ -1,8 +1,9 @@
 //! `hongyan check`, `hongyan status` and the metrics with a shared database, and retention with both kinds of store.
 
 use super::program::{run, status};
-use crate::common::{TestNode, text_message, until};
+use crate::common::{TestNode, now_ms, text_message, until};
 use hongyan_core::{model::UserId, store::Seq};
+use hongyan_test_support::admin::ask;
 use hongyan_test_support::postgres::Server;
 use std::time::Duration;
 
@@ -71,8 +72,11 @@ async fn a_quiet_node_with_a_database_deletes_messages_and_then_writes_nothing()
 
 async fn assert_becomes_quiet(url: String) {
     let age = Duration::from_millis(400);
-    let node =
-        TestNode::with_config(|config| (config.store.url, config.retention.messages) = (url, age)).await;
+    let node = TestNode::with_config(|config| {
+        (config.store.url, config.retention.messages) = (url, age);
+        config.admin_listen = Some("127.0.0.1:0".parse().unwrap());
+    })
+    .await;
     node.connect("ann").await.say("bo", "hi").await;
     let bo = UserId::of(&crate::common::user("bo"));
     let inbox = async || node.hub.read(move |view| view.store.inbox(bo, 0, Seq::MAX, 9)).await.unwrap();
@@ -81,10 +85,18 @@ async fn assert_becomes_quiet(url: String) {
     let record = hongyan_config::store_directory(node.data()).join("acknowledged");
     let written =
         async || (std::fs::read(&record).ok(), node.hub.read(|view| view.store.state()).await.unwrap());
-    until("nothing is written for several runs", async || {
+    until("nothing is written during a whole retention period", async || {
         let before = written().await;
-        tokio::time::sleep(age).await;
+        let end = now_ms() + age.as_millis() as u64;
+        until("the job has run at its end", async || last_retention(&node).await > Some(end)).await;
         written().await == before
     })
     .await;
+}
+
+/// When the job `retention` has last succeeded, in milliseconds since 1970.
+async fn last_retention(node: &TestNode) -> Option<u64> {
+    let jobs = ask(node, "GET /jobs").await;
+    let job = jobs.as_array().unwrap().iter().find(|job| job["name"] == "retention")?;
+    job["last_success"].as_u64()
 }

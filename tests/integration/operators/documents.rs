@@ -15,15 +15,8 @@ fn words<'a>(text: &'a str, prefix: &str) -> BTreeSet<&'a str> {
         .collect()
 }
 
-/// Runs a program of the operating system. `None` if it is not installed.
-fn run(program: &str, arguments: &[&str]) -> Option<(bool, String)> {
-    let output = Command::new(program).args(arguments).output().ok()?;
-    Some((
-        output.status.success(),
-        String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned(),
-    ))
-}
-
+/// Most metrics of the process come from `/proc`.
+#[hongyan_test_needs::needs(linux)]
 #[tokio::test]
 async fn rules_dashboard_and_runbook_use_existing_metrics() {
     let node = TestNode::with_config(|config| config.admin_listen = "127.0.0.1:0".parse().ok()).await;
@@ -54,14 +47,6 @@ fn the_runbook_explains_all_alerts() {
         words(&runbook, "Hongyan").into_iter().filter(|word| *word != "Hongyan").collect::<BTreeSet<_>>(),
         alerts
     );
-}
-
-#[hongyan_test_needs::needs(promtool)]
-#[test]
-fn prometheus_accepts_the_rules() {
-    let rules = Path::new(env!("CARGO_MANIFEST_DIR")).join("config/prometheus-rules.yml");
-    let (valid, output) = run("promtool", &["check", "rules", rules.to_str().unwrap()]).unwrap();
-    assert!(valid, "{output}");
 }
 
 /// The arguments if this line runs `hongyan` with some.
@@ -99,14 +84,35 @@ fn the_commands_of_the_runbook_exist() {
     }
 }
 
-#[hongyan_test_needs::needs(systemd_analyze)]
-#[test]
-fn the_systemd_unit_is_valid() {
-    let directory = tempfile::tempdir().unwrap();
-    let unit = directory.path().join("hongyan.service");
-    let installed =
-        read("config/hongyan.service").replace("/usr/local/bin/hongyan", env!("CARGO_BIN_EXE_hongyan"));
-    fs::write(&unit, installed).unwrap();
-    let (valid, output) = run("systemd-analyze", &["verify", unit.to_str().unwrap()]).unwrap();
-    assert!(valid && !output.contains("hongyan.service"), "{output}");
+mod extended {
+    use super::*;
+
+    /// Runs a program of the operating system. `None` if it is not installed.
+    fn run(program: &str, arguments: &[&str]) -> Option<(bool, String)> {
+        let output = Command::new(program).args(arguments).output().ok()?;
+        Some((
+            output.status.success(),
+            String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned(),
+        ))
+    }
+
+    #[hongyan_test_needs::needs(promtool)]
+    #[test]
+    fn prometheus_accepts_the_rules() {
+        let rules = Path::new(env!("CARGO_MANIFEST_DIR")).join("config/prometheus-rules.yml");
+        let (valid, output) = run("promtool", &["check", "rules", rules.to_str().unwrap()]).unwrap();
+        assert!(valid, "{output}");
+    }
+
+    #[hongyan_test_needs::needs(linux, systemd_analyze)]
+    #[test]
+    fn the_systemd_unit_is_valid() {
+        let directory = tempfile::tempdir().unwrap();
+        let unit = directory.path().join("hongyan.service");
+        let installed =
+            read("config/hongyan.service").replace("/usr/local/bin/hongyan", env!("CARGO_BIN_EXE_hongyan"));
+        fs::write(&unit, installed).unwrap();
+        let (valid, output) = run("systemd-analyze", &["verify", unit.to_str().unwrap()]).unwrap();
+        assert!(valid && !output.contains("hongyan.service"), "{output}");
+    }
 }

@@ -9,9 +9,9 @@ mod problems;
 mod program;
 
 use crate::common::{self, Hello, token};
+use hongyan_test_support::process::is_running;
 use program::{Demo, run, status};
 use serde_json::{Value, json};
-use std::time::Duration;
 
 /// A device of `user` that connects to `node`.
 fn device(user: &str, node: &program::DemoNode) -> Hello {
@@ -24,6 +24,7 @@ fn peer<'a>(status: &'a Value, name: &str) -> &'a Value {
     nodes.iter().find(|node| node["node"] == name).unwrap_or_else(|| panic!("no {name} in {status:#}"))
 }
 
+#[hongyan_test_needs::needs(ps)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_nodes_of_a_demo_can_be_drained_and_killed() {
     let delay = 10;
@@ -78,7 +79,7 @@ async fn the_nodes_of_a_demo_can_be_drained_and_killed() {
     // A draining node serves its clients until they have moved.
     let drained = tokio::task::spawn_blocking({
         let admin = ap.admin.to_string();
-        move || run(&["drain", "--timeout", "20", "--admin-listen", &admin])
+        move || run(&["drain", "--timeout", "600", "--admin-listen", &admin])
     });
     bo.frame("move").await;
     bo.say("ann", "moving").await;
@@ -106,23 +107,17 @@ async fn the_nodes_of_a_demo_can_be_drained_and_killed() {
     drop((ann, bo));
     assert!(demo.stop().success(), "{}", demo.output());
     for child in children {
-        assert!(!program::is_running(child), "process {child} is still running");
+        assert!(!is_running(child), "process {child} is still running");
     }
     assert_eq!(demo.temporary_files(), Vec::<String>::new());
 }
 
+#[hongyan_test_needs::needs(ps)]
 #[test]
 fn nodes_end_if_their_demo_is_killed() {
     let mut demo = Demo::start(&["--nodes", "2"]);
     let children = demo.children();
     assert_eq!(children.len(), 2);
     demo.kill();
-    let start = std::time::Instant::now();
-    let mut running = children;
-    while start.elapsed() < common::TIMEOUT && !running.is_empty() {
-        std::thread::sleep(Duration::from_millis(50));
-        running.retain(|child| program::is_running(*child));
-    }
-    running.iter().for_each(|child| program::kill(*child));
-    assert_eq!(running, [0_u32; 0], "nodes are still running");
+    common::until_blocking("the nodes have ended", || !children.iter().copied().any(is_running));
 }

@@ -1,8 +1,8 @@
 //! `hongyan status` reports problems, and commands explain their errors.
 
 use crate::{
-    common::{KEY, SECRET, TIMEOUT, until},
-    operators::program::{Output, command, is_running, run, status},
+    common::{KEY, SECRET, until, until_blocking},
+    operators::program::{Output, command, run, status},
 };
 use hongyan_mesh::{Events, Mesh, MeshHandle, MeshOptions, PeerState, PeerStatus, WallClock};
 use hongyan_test_support::ports::free_address;
@@ -12,7 +12,6 @@ use std::{
     net::{SocketAddr, TcpListener},
     path::Path,
     process::{Child, Stdio},
-    time::Instant,
 };
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
@@ -49,28 +48,26 @@ impl Node {
             .env("HONGYAN_APPS", format!("{KEY}:{SECRET}"))
             .args(serve);
         let child = command.stdout(Stdio::null()).stderr(log).spawn().unwrap();
-        let node = Self { child, admin, mesh, certs };
-        let start = Instant::now();
-        while run(&["health", "--admin-listen", &admin.to_string()]).code != 0 {
-            let log = || fs::read_to_string(directory.join("log")).unwrap();
-            assert!(start.elapsed() < TIMEOUT, "{name} has not started: {}", log());
-            assert!(is_running(node.child.id()), "{name} has ended: {}", log());
-        }
+        let mut node = Self { child, admin, mesh, certs };
+        until_blocking("the node is healthy", || {
+            let has_ended = node.child.try_wait().unwrap().is_some();
+            assert!(!has_ended, "{name} has ended: {}", fs::read_to_string(directory.join("log")).unwrap());
+            run(&["health", "--admin-listen", &admin.to_string()]).code == 0
+        });
         node
     }
 
     /// Waits until the status contains a problem with this text. Returns the status.
     fn wait_for_problem(&self, text: &str) -> Value {
-        let start = Instant::now();
-        loop {
+        until_blocking(text, || {
             let (code, status) = status(self.admin);
             let problems = status["problems"].as_array().unwrap();
-            if problems.iter().any(|problem| problem.as_str().unwrap().contains(text)) {
-                assert_eq!(code, 1);
-                return status;
+            if !problems.iter().any(|problem| problem.as_str().unwrap().contains(text)) {
+                return Err(status);
             }
-            assert!(start.elapsed() < TIMEOUT, "no {text:?} in {status:#}");
-        }
+            assert_eq!(code, 1);
+            Ok(status)
+        })
     }
 
     /// Connects an incompatible peer to this node. Its certificate is valid.
@@ -180,10 +177,7 @@ fn a_single_node_has_no_problems_and_drains() {
         .stderr(Stdio::null())
         .spawn()
         .unwrap();
-    let start = Instant::now();
-    while run(&["health", "--admin-listen", &admin]).code != 0 {
-        assert!(start.elapsed() < TIMEOUT, "the node has not started");
-    }
+    until_blocking("the node is healthy", || run(&["health", "--admin-listen", &admin]).code == 0);
     let output = run(&["status", "--admin-listen", &admin]);
     assert_eq!(output.code, 0, "{output:?}");
     assert!(output.out.contains("local has no peers, because mesh.listen is off."), "{output:?}");

@@ -1,18 +1,14 @@
 //! Runs `hongyan` commands and reads their output.
 
-use crate::common::{KEY, SECRET, TIMEOUT};
+use crate::common::{KEY, SECRET, until_blocking};
+use hongyan_test_support::process::{Signal, children, signal, wait_for_exit};
 use serde_json::Value;
 use std::{
     fs,
     net::SocketAddr,
     process::{Child, Command, ExitStatus, Stdio},
-    thread,
-    time::{Duration, Instant},
 };
 use tempfile::TempDir;
-
-/// How long a demo may take to start or end.
-const DEMO_TIMEOUT: Duration = TIMEOUT.saturating_mul(3);
 
 /// The result of a command.
 #[derive(Debug)]
@@ -40,17 +36,6 @@ pub fn run(arguments: &[&str]) -> Output {
 pub fn status(admin: SocketAddr) -> (i32, Value) {
     let output = run(&["status", "--json", "--admin-listen", &admin.to_string()]);
     (output.code, serde_json::from_str(&output.out).unwrap_or_else(|_| panic!("{output:?}")))
-}
-
-/// Whether a process is running.
-pub fn is_running(pid: u32) -> bool {
-    let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
-    status.lines().any(|line| line.starts_with("State:") && !line.contains('Z') && !line.contains('X'))
-}
-
-/// Kills a process that a test has started.
-pub fn kill(pid: u32) {
-    assert!(Command::new("kill").args(["-KILL", &pid.to_string()]).status().unwrap().success());
 }
 
 /// A node in the table that a demo prints.
@@ -95,12 +80,14 @@ impl Demo {
 
     /// Waits until the output contains `text`.
     pub fn wait_for(&mut self, text: &str) {
-        let start = Instant::now();
-        while !self.output().contains(text) {
-            assert!(start.elapsed() < DEMO_TIMEOUT, "no {text:?} in\n{}", self.output());
+        until_blocking(text, || {
+            let output = self.output();
+            if output.contains(text) {
+                return Ok(());
+            }
             assert!(self.child.try_wait().unwrap().is_none(), "the demo has ended: {}", self.output());
-            thread::sleep(Duration::from_millis(20));
-        }
+            Err(output)
+        });
     }
 
     /// The nodes in the printed table.
@@ -119,20 +106,13 @@ impl Demo {
 
     /// The process IDs of the nodes.
     pub fn children(&self) -> Vec<u32> {
-        let parent = format!("PPid:\t{}", self.child.id());
-        let pids =
-            fs::read_dir("/proc").unwrap().filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok());
-        let is_child = |pid: &u32| {
-            let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
-            status.lines().any(|line| line == parent)
-        };
-        pids.filter(is_child).collect()
+        children(self.child.id())
     }
 
     /// Kills a node.
     pub fn kill_node(&self, pid: u32) {
         assert!(self.children().contains(&pid), "{pid} is not a node of this demo");
-        kill(pid);
+        signal(pid, Signal::KILL);
     }
 
     /// Kills the demo, but not its nodes.
@@ -143,17 +123,8 @@ impl Demo {
 
     /// Stops the demo with SIGTERM.
     pub fn stop(&mut self) -> ExitStatus {
-        assert!(
-            Command::new("kill").args(["-TERM", &self.child.id().to_string()]).status().unwrap().success()
-        );
-        let start = Instant::now();
-        loop {
-            if let Some(status) = self.child.try_wait().unwrap() {
-                return status;
-            }
-            assert!(start.elapsed() < DEMO_TIMEOUT, "the demo is still running: {}", self.output());
-            thread::sleep(Duration::from_millis(20));
-        }
+        signal(self.child.id(), Signal::TERM);
+        wait_for_exit(&mut self.child)
     }
 
     /// Names of the temporary files that exist.

@@ -71,7 +71,7 @@ fn released_settings_are_accepted_in_a_file_and_as_variables() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn released_routes_calls_and_metrics_exist() {
+async fn released_routes_calls_and_fields_of_the_status_exist() {
     let node = TestNode::with_config(|config| config.admin_listen = "127.0.0.1:0".parse().ok()).await;
     for (kind, address) in [("routes", node.address), ("admin_routes", node.admin.unwrap())] {
         for route in released(kind) {
@@ -94,13 +94,20 @@ async fn released_routes_calls_and_metrics_exist() {
         }
     }
 
+    let status = node.admin("GET /status").await.json();
+    for field in released("status") {
+        assert!(status.get(text(&field)).is_some(), "/status has no {field}");
+    }
+}
+
+/// Most metrics of the process come from `/proc`.
+#[hongyan_test_needs::needs(linux)]
+#[tokio::test]
+async fn released_metrics_exist() {
+    let node = TestNode::with_config(|config| config.admin_listen = "127.0.0.1:0".parse().ok()).await;
     let metrics = node.admin("GET /metrics").await;
     let types: Vec<_> = metrics.text().lines().filter_map(|line| line.strip_prefix("# TYPE ")).collect();
     for metric in released("metrics") {
         assert!(types.contains(&text(&metric)), "{metric} is missing");
-    }
-    let status = node.admin("GET /status").await.json();
-    for field in released("status") {
-        assert!(status.get(text(&field)).is_some(), "/status has no {field}");
     }
 }

@@ -1,5 +1,6 @@
 //! The server API with a hub whose store is in memory, and devices without a transport.
 
+use crate::common::in_time;
 use axum::{
     Router,
     body::Body,
@@ -20,10 +21,7 @@ use hongyan_hub::{
 };
 use http_body_util::BodyExt as _;
 use serde_json::Value;
-use std::{
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use std::sync::{Arc, Mutex};
 use tokio::sync::{OnceCell, mpsc};
 use tokio_util::task::TaskTracker;
 use tower::ServiceExt as _;
@@ -247,7 +245,7 @@ pub struct Device(mpsc::UnboundedReceiver<Event>);
 
 impl Device {
     pub async fn next(&mut self) -> Event {
-        tokio::time::timeout(Duration::from_secs(5), self.0.recv()).await.unwrap().unwrap()
+        in_time("an event", self.0.recv()).await.unwrap()
     }
 
     /// Whether the device has received no further event.

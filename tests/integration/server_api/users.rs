@@ -1,6 +1,7 @@
 //! Tokens, profiles, online state, bans and blocks.
 
 use super::test_api::{Event, FORM, TestApi, user};
+use crate::common::until;
 use axum::body::Body;
 use hongyan_core::{
     model::Timestamp,
@@ -35,7 +36,7 @@ async fn a_token_is_valid_until_it_is_revoked() {
     assert_eq!(api.connect("ann", first.issued).await.err(), Some(Kick::TokenRevoked));
     api.ok("user/token/expire", "userId=ann&time=1").await;
     assert_eq!(api.connect("ann", first.issued).await.err(), Some(Kick::TokenRevoked), "it stays revoked");
-    tokio::time::sleep(std::time::Duration::from_millis(2)).await;
+    until("new tokens are later than that", async || api.hub.now().millis() > next_ms).await;
     let body = api.ok("user/getToken", "userId=ann&name=Ann").await;
     let second = claims(&api, &body["token"]);
     assert!(api.connect("ann", second.issued).await.is_ok());
