@@ -14,6 +14,9 @@ const AT_ONCE: usize = 16;
 /// The node ends sessions that send larger transport messages, in bytes.
 const MAX_MESSAGE: usize = 250_000;
 
+/// The pace of the attacks: the time between two rounds of requests, and before another attempt to connect.
+const PAUSE: Duration = Duration::from_millis(10);
+
 /// The requests of an attack, by round.
 pub type Requests = fn(usize) -> Value;
 
@@ -23,7 +26,7 @@ pub async fn repeat(node: &NodeProcess, user: &str, requests: Requests) {
         loop {
             // Sessions that are refused or ended are tried again, but not in a busy loop.
             let _ = flood(node.device(user, &format!("attack-{session}")), session, requests).await;
-            tokio::time::sleep(Duration::from_millis(20)).await;
+            tokio::time::sleep(PAUSE).await;
         }
     });
     join_all(sessions).await;
@@ -52,7 +55,7 @@ async fn flood(hello: Hello, session: usize, requests: Requests) -> Option<()> {
                     return;
                 }
             }
-            tokio::time::sleep(Duration::from_millis(10)).await;
+            tokio::time::sleep(PAUSE).await;
         }
     };
     tokio::select! {
@@ -88,7 +91,7 @@ pub async fn reconnect(node: &NodeProcess, user: &str) {
             if let Ok(device) = device.try_connect().await {
                 drop(device);
             } else {
-                tokio::time::sleep(Duration::from_millis(5)).await;
+                tokio::time::sleep(PAUSE).await;
             }
         }
     });

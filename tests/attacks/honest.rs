@@ -8,7 +8,7 @@ use std::{
 
 const PAIRS: usize = 10;
 /// Pause between two messages of a user.
-const PAUSE: Duration = Duration::from_millis(50);
+pub const PAUSE: Duration = Duration::from_millis(50);
 
 static CHATS: AtomicUsize = AtomicUsize::new(0);
 

@@ -1,13 +1,13 @@
 //! Attacks with a single token, without one, and with the certificate of a node, while twenty honest users chat.
 //!
 //! During each attack, no honest user is disconnected, and no message is lost or doubled. Afterwards, the node still works and its memory has
-//! returned to about its former value. Latencies are printed, but not checked, because the machine can be busy:
+//! returned to about its former value. The benchmark prints the latencies with and without each attack:
 //!
-//!     ATTACK_SECONDS=5 cargo test --release --test attacks -- --nocapture --test-threads 1
+//!     TEST_BENCHMARK=1 ATTACK_SECONDS=5 cargo test --release --test attacks -- --nocapture --test-threads 1
 //!
 //! | environment variable | |
 //! | --- | --- |
-//! | `ATTACK_SECONDS` | duration of each round, with and without the attack. Default: 1 |
+//! | `ATTACK_SECONDS` | duration of each round. Default: 1 |
 //! | `ATTACK_ROUNDS` | number of rounds. Default: 1 |
 
 #[path = "../integration/common/mod.rs"]
@@ -20,14 +20,11 @@ mod peer;
 mod small_disk;
 
 use attacker::{Requests, message, repeat};
-use common::{NodeProcess, until};
+use common::{NodeProcess, until, until_blocking};
 use honest::Chat;
+use hongyan_test_support::benchmark::is_benchmark;
 use serde_json::{Value, json};
-use std::{
-    str::FromStr,
-    sync::atomic::{AtomicUsize, Ordering},
-    time::Duration,
-};
+use std::{str::FromStr, time::Duration};
 use tokio_util::sync::CancellationToken;
 
 /// Memory that a node may use more after an attack than before, in KiB. It includes caches, which have their own limits.
@@ -37,49 +34,61 @@ fn variable<T: FromStr>(name: &str, default: T) -> T {
     std::env::var(name).ok().and_then(|value| value.parse().ok()).unwrap_or(default)
 }
 
-/// Runs an attack until it is stopped. It has a lower priority than the honest users, so that it does not delay their clients.
+/// Runs an attack until it is stopped.
 fn in_background(attack: &(impl AsyncFn() + Sync), stop: &CancellationToken) {
+    // With a low priority, it does not delay the clients that measure. On a busy machine, it would hardly run.
     // Only on Linux, this concerns a single thread.
     #[cfg(target_os = "linux")]
-    rustix::process::setpriority_process(None, 19).unwrap();
+    if is_benchmark() {
+        rustix::process::setpriority_process(None, 19).unwrap();
+    }
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-    runtime.block_on(async {
-        stop.run_until_cancelled(attack()).await;
-        // Enough to close the connections, so that the node notices the end at once.
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    });
+    runtime.block_on(stop.run_until_cancelled(attack()));
 }
 
 /// Runs `attack` while honest users chat.
 fn withstand(name: &str, node: &NodeProcess, attack: impl AsyncFn() + Sync) {
+    withstand_until(name, node, attack, || true);
+}
+
+/// Like [`withstand`], but each round continues until `has_struck` shows that the attack has had its full effect.
+fn withstand_until(
+    name: &str,
+    node: &NodeProcess,
+    attack: impl AsyncFn() + Sync,
+    has_struck: impl Fn() -> bool,
+) {
     let round = Duration::from_secs_f64(variable("ATTACK_SECONDS", 1.0));
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let mut chat = runtime.block_on(Chat::start(node));
     runtime.block_on(chat.run(round / 2));
     let before = node.memory();
+
     for _ in 0..variable("ATTACK_ROUNDS", 1) {
-        let rest = runtime.block_on(chat.run(round));
+        if is_benchmark() {
+            print_latencies("without attack", &runtime.block_on(chat.run(round)));
+        }
         let stop = CancellationToken::new();
-        let attacked = std::thread::scope(|scope| {
+        std::thread::scope(|scope| {
             scope.spawn(|| in_background(&attack, &stop));
             // Also if `run` panics, because the scope waits for the thread.
             let _stop = stop.drop_guard_ref();
-            runtime.block_on(chat.run(round))
+            print_latencies(name, &runtime.block_on(chat.run(round)));
+            runtime.block_on(until("the attack has had its effect", async || {
+                chat.run(honest::PAUSE).await;
+                has_struck()
+            }));
         });
-        let of = |times: &[Duration], part: usize| times[times.len() * part / 100].as_secs_f64() * 1_000.0;
-        println!(
-            "{name}: p50 {:.1} ms, p99 {:.1} ms. Without attack: p50 {:.1} ms, p99 {:.1} ms",
-            of(&attacked, 50),
-            of(&attacked, 99),
-            of(&rest, 50),
-            of(&rest, 99),
-        );
     }
+
     runtime.block_on(chat.check());
-    let after = node.memory();
-    println!("{name}: memory {} MiB before, {} MiB after", before / 1_024, after / 1_024);
-    let is_back = async || node.memory() < before + MORE_MEMORY;
-    runtime.block_on(until("the memory has returned to its former value", is_back));
+    println!("{name}: memory {} MiB before, {} MiB after", before / 1_024, node.memory() / 1_024);
+    until_blocking("the memory has returned to its former value", || node.memory() < before + MORE_MEMORY);
+}
+
+fn print_latencies(what: &str, sorted: &[Duration]) {
+    let [p50, p99] = [50, 99].map(|part| sorted[sorted.len() * part / 100].as_secs_f64() * 1_000.0);
+    println!("{what}: p50 {p50:.1} ms, p99 {p99:.1} ms");
 }
 
 /// An attack with requests of one user on a new node.
@@ -88,22 +97,26 @@ fn requests(name: &str, requests: Requests) {
     withstand(name, &node, async || repeat(&node, "mallory", requests).await);
 }
 
+#[hongyan_test_needs::needs(linux)]
 #[test]
 fn messages_to_invented_users() {
     requests("messages to invented users", |n| message(&format!("nobody-{n}"), 100));
 }
 
+#[hongyan_test_needs::needs(linux)]
 #[test]
 fn messages_of_a_back_end_to_many_users() {
     let node = NodeProcess::start("");
     withstand("messages of a back end", &node, async || attacker::publish(&node).await);
 }
 
+#[hongyan_test_needs::needs(linux)]
 #[test]
 fn large_messages() {
     requests("large messages", |_| message("eve", 100_000));
 }
 
+#[hongyan_test_needs::needs(linux)]
 #[test]
 fn large_requests_of_all_kinds() {
     requests("requests of all kinds", |n| {
@@ -144,6 +157,7 @@ async fn with_data() -> NodeProcess {
     node
 }
 
+#[hongyan_test_needs::needs(linux)]
 #[test]
 fn requests_that_read_much() {
     let node = tokio::runtime::Runtime::new().unwrap().block_on(with_data());
@@ -158,23 +172,20 @@ fn requests_that_read_much() {
     withstand("new sessions", &node, async || attacker::reconnect(&node, "mallory").await);
 }
 
+#[hongyan_test_needs::needs(linux)]
 #[test]
 fn connections_without_a_token() {
+    hongyan_support::files::raise_limit(2 * crowd::SIZE as u64);
     let node = NodeProcess::start("[sessions]\nhello_timeout = 2\nidle_timeout = 6\nping_interval = 2\n");
-    let (before, most) = (node.open_files(), AtomicUsize::new(0));
-    let count = async || loop {
-        most.fetch_max(node.open_files(), Ordering::Relaxed);
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    };
-    withstand("connections without a token", &node, async || {
-        tokio::join!(crowd::attack(node.address), count());
+    let before = node.open_files();
+    let attack = async || crowd::attack(node.address).await;
+    withstand_until("connections without a token", &node, attack, || {
+        node.open_files() > before + crowd::SIZE / 2
     });
-    let most = most.into_inner();
-    assert!(most > before + crowd::SIZE / 2, "the node had only {most} open files during the attack");
-    let closed = until("the connections are closed", async || node.open_files() < before + 10);
-    tokio::runtime::Runtime::new().unwrap().block_on(closed);
+    until_blocking("the connections are closed", || node.open_files() < before + 10);
 }
 
+#[hongyan_test_needs::needs(linux)]
 #[test]
 fn peers_with_valid_certificates() {
     let directory = tempfile::tempdir().unwrap();
@@ -190,29 +201,18 @@ fn peers_with_valid_certificates() {
     let log =
         || node.log().lines().filter_map(|line| serde_json::from_str(line).ok()).collect::<Vec<Value>>();
     let address = log().iter().find(|line| line["message"] == "mesh started").unwrap()["address"].clone();
-    withstand("hostile peers", &node, async || {
-        peer::attack(directory.path(), address.as_str().unwrap()).await;
-    });
-    // On a slow machine, the attack can end before every peer has had its turn.
-    let are_reported = async {
-        for (peer, misuse) in [
-            ("junk", "invalid frame"),
-            ("forger", "it has sent items of another node that were not requested"),
-            ("giant", "it has sent an invalid version vector"),
-        ] {
-            let is_reported = |line: &Value| {
-                line["peer"] == peer && line["reason"].as_str().is_some_and(|why| why.contains(misuse))
-            };
-            until(&format!("{peer} is reported"), async || log().iter().any(is_reported)).await;
-        }
+    let attack = async || peer::attack(directory.path(), address.as_str().unwrap()).await;
+    let misuses = [
+        ("junk", "invalid frame"),
+        ("forger", "it has sent items of another node that were not requested"),
+        ("giant", "it has sent an invalid version vector"),
+    ];
+    let is_reported = |(peer, misuse): (&str, &str)| {
+        let reports = |line: &Value| line["reason"].as_str().is_some_and(|why| why.contains(misuse));
+        log().iter().any(|line| line["peer"] == peer && reports(line))
     };
-    tokio::runtime::Runtime::new().unwrap().block_on(async {
-        tokio::select! {
-            biased;
-            () = are_reported => {}
-            () = peer::attack(directory.path(), address.as_str().unwrap()) => unreachable!("the attack ended"),
-        }
-    });
+    withstand_until("hostile peers", &node, attack, || misuses.into_iter().all(is_reported));
+
     let log = log();
     assert!(log.len() < 1_000, "the attackers fill the log with {} lines", log.len());
 }

@@ -131,6 +131,7 @@ pub async fn attack(certificates: &Path, address: &str) {
                 while let Err(SendError::Full | SendError::NoLink) =
                     handle.send(NodeId::of(VICTIM), lane, chunk.clone())
                 {
+                    // The pace of the attack. The victim may refuse this node for good.
                     tokio::time::sleep(Duration::from_millis(1)).await;
                 }
                 tokio::task::yield_now().await;

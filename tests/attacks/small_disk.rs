@@ -3,7 +3,7 @@
 use crate::{
     attacker::{message, repeat},
     common::{Device, NodeProcess, text_message, until},
-    honest::Chat,
+    honest::{self, Chat},
     in_background,
 };
 use serde_json::{Value, json};
@@ -58,7 +58,7 @@ async fn is_refused(device: &mut Device) -> bool {
     response["t"] != "ok"
 }
 
-#[hongyan_test_needs::needs(root)]
+#[hongyan_test_needs::needs(mounts)]
 #[test]
 fn a_full_disk() {
     let disk = Disk::mount();
@@ -86,7 +86,7 @@ fn a_full_disk() {
                 ann.request(json!({ "t": "history", "kind": 1, "target": "friend" })).await;
                 assert_eq!(ann.unread().await, 0);
                 assert!(is_refused(&mut ann).await, "the node writes although the disk is full");
-                tokio::time::sleep(Duration::from_millis(50)).await;
+                tokio::time::sleep(honest::PAUSE).await;
             }
             assert!(node.device("friend", "web").connect().await.unread().await > 0);
         });

@@ -5,9 +5,13 @@ use super::{
     namespace::Namespace,
     netem::{self, NetworkEmulator},
 };
+use hongyan_test_support::{
+    admin::Admin,
+    process::{Signal, signal},
+};
 use serde_json::Value;
 use std::{
-    fs,
+    fs, io,
     net::SocketAddr,
     os::unix::process::ExitStatusExt as _,
     path::{Path, PathBuf},
@@ -15,6 +19,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
+use tokio::net::TcpStream;
 
 /// Address for clients. The same in each namespace.
 pub const CLIENT_ADDRESS: SocketAddr =
@@ -197,23 +202,29 @@ impl Node {
         assert_eq!(status.signal(), Some(9), "the process had already ended");
     }
 
-    /// Sends a signal, such as `STOP`.
-    pub fn signal(&mut self, name: &str) {
-        let pid = self.child().id().to_string();
-        assert!(Command::new("kill").args(["-s", name, &pid]).status().expect("kill").success());
+    /// Sends a signal to the process.
+    pub fn signal(&mut self, kind: Signal) {
+        signal(self.child().id(), kind);
     }
 
     /// Drains the node with SIGTERM and waits until it has ended. Returns the duration.
     pub async fn drain(&mut self) -> Duration {
         let started = Instant::now();
-        self.signal("TERM");
-        while self.ended().is_none() {
-            assert!(started.elapsed() < Duration::from_secs(60), "the node does not end: {:#?}", self.log());
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
+        self.signal(Signal::TERM);
+        common::until("the node has ended", async || self.ended()).await;
         let status = self.child.take().expect("the node has run").wait().expect("a child process");
         assert!(status.success(), "{status}: {:#?}", self.log());
         started.elapsed()
+    }
+}
+
+impl Admin for Node {
+    fn data_directory(&self) -> PathBuf {
+        self.data()
+    }
+
+    async fn connect_to(&self, address: SocketAddr) -> io::Result<TcpStream> {
+        self.namespace.connect(address).await
     }
 }
 

@@ -8,6 +8,7 @@ use super::{
     patroni::Database,
     workload::{self, Workload, no_message},
 };
+use hongyan_test_support::{benchmark::benchmark, process::Signal};
 use std::{
     ops::Range,
     time::{Duration, Instant},
@@ -53,7 +54,7 @@ async fn a_region_loses_nothing_when_the_primary_is_killed() {
     workload.run_for(2 * SECOND).await;
     let old = database.until_redundant().await;
     database.kill(old.primary);
-    database.until("another server is the primary", |new| new.primary != old.primary).await;
+    database.until_replaced(old.primary).await;
     workload.run_for(2 * SECOND).await;
     workload.finish().await;
     let summary = workload.ledger.summarize(no_message);
@@ -63,7 +64,7 @@ async fn a_region_loses_nothing_when_the_primary_is_killed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes four minutes"]
+#[ignore = "a long run of four minutes"]
 async fn a_region_loses_nothing_when_its_database_fails_over() {
     let run = TestRun::begin();
     let (mut database, mut cluster, mut workload) = start(&run).await;
@@ -72,16 +73,18 @@ async fn a_region_loses_nothing_when_its_database_fails_over() {
     let old = database.until_redundant().await;
     let mut failures = vec![Failure::begins("primary killed", 0..USERS, 35 * SECOND)];
     database.kill(old.primary);
-    database.until("another server is the primary", |new| new.primary != old.primary).await;
+    database.until_replaced(old.primary).await;
     workload.run_for(5 * SECOND).await;
     database.restart(old.primary);
 
-    let old = database.until_redundant().await;
+    let standby = database.until_redundant().await.standby.expect("a synchronous standby");
     failures.push(Failure::begins("synchronous standby cut off", 0..USERS, 15 * SECOND));
-    database.set_server_connected(old.standby, false);
-    database.until("another server confirms commits", |new| new.standby != old.standby).await;
+    database.set_server_connected(standby, false);
+    database
+        .until("another server confirms commits", |new| new.standby.is_some_and(|new| new != standby))
+        .await;
     workload.run_for(5 * SECOND).await;
-    database.set_server_connected(old.standby, true);
+    database.set_server_connected(standby, true);
 
     for node in 0..NODES {
         failures.push(Failure::begins("node killed", users_of(&workload, node), 2 * SECOND));
@@ -99,16 +102,16 @@ async fn a_region_loses_nothing_when_its_database_fails_over() {
     workload.run_for(5 * SECOND).await;
 
     failures.push(Failure::begins("node paused", users_of(&workload, 2), 20 * SECOND));
-    cluster.nodes[2].signal("STOP");
+    cluster.nodes[2].signal(Signal::STOP);
     workload.run_for(30 * SECOND).await;
-    cluster.nodes[2].signal("CONT");
+    cluster.nodes[2].signal(Signal::CONT);
     workload.run_for(5 * SECOND).await;
 
     // The old primary continues to run.
     let old = database.until_redundant().await;
     failures.push(Failure::begins("primary cut off", 0..USERS, 40 * SECOND));
     database.set_server_connected(old.primary, false);
-    database.until("another server is the primary", |new| new.primary != old.primary).await;
+    database.until_replaced(old.primary).await;
     workload.run_for(5 * SECOND).await;
     database.set_server_connected(old.primary, true);
     database.until_redundant().await;
@@ -118,20 +121,20 @@ async fn a_region_loses_nothing_when_its_database_fails_over() {
     workload::report("region with failures of its database", &summary, &[]);
     println!("longest delay of a message, min / median / max of the users, ms:");
     let ends = failures.iter().skip(1).map(|next| next.began).chain([Instant::now()]);
-    let mut late = Vec::new();
+    let mut longest = Vec::new();
     for (Failure { what, users, began, max_delay }, end) in failures.iter().zip(ends) {
         let mut delays: Vec<_> =
             users.iter().map(|user| longest_delay(&summary, *user, *began..end)).collect();
         delays.sort();
         let [min, median, max] = [0.0, 0.5, 1.0].map(|share| quantile(&delays, share));
         println!("{what:>46}  {} / {} / {}", ms(min), ms(median), ms(max));
-        if max > *max_delay {
-            late.push(*what);
-        }
+        longest.push((what, max, *max_delay));
     }
     summary.assert_valid();
     workload.verify_nodes(&cluster, &no_message).await;
-    assert!(late.is_empty(), "messages were late: {late:?}");
+    for (what, delay, limit) in longest {
+        benchmark(what, delay, limit);
+    }
 }
 
 /// The users who are connected to a node.

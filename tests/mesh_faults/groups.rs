@@ -3,7 +3,7 @@
 use super::{
     TestRun,
     cluster::{CLIENT_ADDRESS, Cluster, NODES},
-    common::{self, BEGINNING, Choices, Cids, Closed, Connection, TIMEOUT, hello, in_time, token},
+    common::{self, BEGINNING, Choices, Cids, Closed, Connection, hello, in_time, token},
     namespace::Namespace,
 };
 use parking_lot::Mutex;
@@ -19,7 +19,8 @@ const MEMBERS: usize = 200;
 /// Messages of all members together.
 const PER_SECOND: u64 = 8;
 const SECOND: Duration = Duration::from_secs(1);
-const SETTLE_TIMEOUT: Duration = Duration::from_secs(60);
+/// Like the SDK, a member gives up on a node that does not answer, and pauses before it tries the next one.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
 fn name(member: usize) -> String {
     format!("member-{member}")
@@ -86,7 +87,7 @@ impl Member {
             connection.send(&frame).await.ok()?;
             (connection.next().await.ok()?["t"] == "welcome").then_some(connection)
         };
-        tokio::time::timeout(2 * SECOND, open).await.ok()?
+        tokio::time::timeout(CONNECT_TIMEOUT, open).await.ok()?
     }
 
     /// Sends and receives until the connection ends, or the node asks the client to move.
@@ -284,34 +285,31 @@ async fn a_group_on_all_nodes_survives_a_partition_a_crash_and_a_drain() {
         members.spawn(member.run());
     }
     let all = |test: fn(&Received) -> bool| group.received.iter().all(|of| test(&of.lock()));
-    let started = Instant::now();
-    while !all(|of| of.connected) {
-        assert!(started.elapsed() < TIMEOUT, "not all members are connected");
-        tokio::time::sleep(SECOND / 20).await;
-    }
+    common::until("all members are connected", async || all(|of| of.connected)).await;
+    let chat_for = tokio::time::sleep;
     *group.sending.lock() = true;
-    tokio::time::sleep(2 * SECOND).await;
+    chat_for(2 * SECOND).await;
 
     // West is alone. Meanwhile, south is killed and started again, and north is drained.
     for other in 0..2 {
         cluster.network.set_blocked(other, 2, true);
     }
-    tokio::time::sleep(partition / 4).await;
+    chat_for(partition / 4).await;
     cluster.nodes[1].kill();
-    tokio::time::sleep(SECOND).await;
+    chat_for(SECOND).await;
     cluster.nodes[1].start();
-    tokio::time::sleep(partition / 4 + 4 * SECOND).await;
+    common::until("south serves again", async || cluster.nodes[1].is_ready().await).await;
+    chat_for(partition / 4).await;
     cluster.nodes[0].drain().await;
     cluster.nodes[0].start();
-    tokio::time::sleep(partition / 2).await;
+    chat_for(partition / 2).await;
     for other in 0..2 {
         cluster.network.set_blocked(other, 2, false);
     }
     cluster.wait_until_linked().await;
-    tokio::time::sleep(2 * SECOND).await;
+    chat_for(2 * SECOND).await;
     *group.sending.lock() = false;
 
-    let settling = Instant::now();
     let missing = || {
         let accepted = group.accepted.lock();
         let is_missing = |of: &Received, id: &String| {
@@ -323,27 +321,24 @@ async fn a_group_on_all_nodes_survives_a_partition_a_crash_and_a_drain() {
         };
         group.received.iter().map(count).sum::<usize>()
     };
-    while missing() > 0 {
-        assert!(settling.elapsed() < SETTLE_TIMEOUT, "{} messages are missing on devices", missing());
-        tokio::time::sleep(SECOND / 10).await;
-    }
+    common::until("the devices have all messages", async || match missing() {
+        0 => Ok(()),
+        count => Err(format!("{count} are missing")),
+    })
+    .await;
     let accepted = group.accepted.lock().clone();
     let gaps = group.received.iter().filter(|of| of.lock().gap.is_some()).count();
     println!("{} messages to {MEMBERS} members, {gaps} devices with a gap", accepted.len());
     assert!(group.violations.lock().is_empty(), "{:#?}", group.violations.lock());
 
     // Histories and counts are the same everywhere. Nobody has read anything.
+    common::settled(&cluster.nodes).await;
     let expected: Vec<_> = accepted.keys().cloned().collect();
     for member in [0, 1, 2, MEMBERS - 1] {
         let own = accepted.values().filter(|text| text.starts_with(&format!("{member}:"))).count();
         for node in 0..NODES {
             let mut reader = Reader::connect(&cluster, node, member).await;
-            let mut history = Vec::new();
-            common::until("the node has all messages", async || {
-                history = reader.history(&group.target).await;
-                history.len() >= expected.len()
-            })
-            .await;
+            let history = reader.history(&group.target).await;
             assert_eq!(history, expected, "history of {} at node {node}", name(member));
             let request = json!({ "t": "conversation", "kind": 2, "target": group.target });
             let unread = reader.request(request).await["conversation"]["unread"].as_u64();

@@ -134,15 +134,11 @@ pub fn peer<'a>(status: &'a Value, name: &str) -> &'a Value {
 
 /// Waits until the status of a node meets a condition, and returns it.
 pub async fn wait_for_status(node: &Node, what: &str, is_met: impl Fn(&Value) -> bool) -> Value {
-    let start = std::time::Instant::now();
-    loop {
+    common::until(what, async || {
         let status = node.status().await;
-        if is_met(&status) {
-            return status;
-        }
-        assert!(start.elapsed() < 2 * common::TIMEOUT, "{what}: {status:#}");
-        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
-    }
+        if is_met(&status) { Ok(status) } else { Err(status) }
+    })
+    .await
 }
 
 /// Waits until each of these nodes is ready, has links with exactly the others, and reports no problem.
@@ -152,7 +148,7 @@ pub async fn wait_until_healthy(nodes: &[&Node]) {
             let peers = status["nodes"].as_array().map(Vec::len);
             status["state"] == "ready" && status["problems"] == json!([]) && peers == Some(nodes.len() - 1)
         };
-        wait_for_status(node, "not healthy", is_healthy).await;
+        wait_for_status(node, "the node is healthy", is_healthy).await;
     }
 }
 

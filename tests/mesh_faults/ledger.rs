@@ -163,16 +163,21 @@ impl Ledger {
 
     /// Describes all messages that have not been acknowledged or received.
     pub fn pending(&self) -> Vec<String> {
+        self.pending_of(|_, _| true)
+    }
+
+    /// Describes the selected messages that have not been acknowledged or received.
+    pub fn pending_of(&self, is_selected: impl Fn(Pair, &SentMessage) -> bool) -> Vec<String> {
         let inner = self.0.lock();
         let mut pending = Vec::new();
         for (pair, list) in &inner.sent {
-            let not_acked = list.iter().enumerate().filter(|(_, sent)| sent.acked.is_none());
-            pending
-                .extend(not_acked.map(|(number, _)| format!("{} is not acknowledged", text(*pair, number))));
+            let selected = || (0..list.len()).filter(|number| is_selected(*pair, &list[*number]));
+            let not_acked = selected().filter(|number| list[*number].acked.is_none());
+            pending.extend(not_acked.map(|number| format!("{} is not acknowledged", text(*pair, number))));
             for device in inner.devices(*pair) {
                 let received = inner.received.get(&(*pair, device)).into_iter().flatten();
                 let received: BTreeSet<_> = received.map(|(number, _)| *number).collect();
-                let missing = (0..list.len()).filter(|number| !received.contains(number));
+                let missing = selected().filter(|number| !received.contains(number));
                 pending.extend(
                     missing.map(|number| format!("{device:?} has not received {}", text(*pair, number))),
                 );

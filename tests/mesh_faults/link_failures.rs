@@ -3,10 +3,12 @@
 use super::{
     TestRun,
     cluster::Cluster,
-    ledger::quantile,
+    common,
+    ledger::{Pair, quantile},
     ms,
     workload::{self, USERS, Workload, home_node, no_message},
 };
+use hongyan_test_support::benchmark::benchmark;
 use std::time::{Duration, Instant};
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -82,6 +84,19 @@ async fn both_sides_of_a_partition_continue_and_synchronise_afterwards() {
     }
     let started = Instant::now();
     workload.run_for(duration).await;
+
+    // Messages within a side arrive while the partition lasts.
+    let has_one_device = |(from, to)| !has_two_devices(from) && !has_two_devices(to);
+    let is_within_a_side = |pair: Pair| isolated(pair.0) == isolated(pair.1) && has_one_device(pair);
+    let ending = Instant::now();
+    workload.wait_for_delivery(|pair, sent| is_within_a_side(pair) && sent.at < ending).await;
+    // All messages are acknowledged, even those for the other side.
+    common::until("the messages are acknowledged", async || {
+        let sent = workload.ledger.sent();
+        sent.values().flatten().all(|sent| sent.acked.is_some() || sent.at >= ending)
+    })
+    .await;
+
     let pending = workload.ledger.pending();
     let healed = Instant::now();
     for other in 0..2 {
@@ -100,11 +115,7 @@ async fn both_sides_of_a_partition_continue_and_synchronise_afterwards() {
         }
     }
     acks.sort();
-    let late = acks.iter().filter(|ack| **ack > 2 * SECOND).count();
-    let same_side = workload.ledger.latencies(
-        |pair| isolated(pair.0) == isolated(pair.1) && !has_two_devices(pair.0) && !has_two_devices(pair.1),
-        during,
-    );
+    let same_side = workload.ledger.latencies(is_within_a_side, during);
     let more = [
         ("messages sent during the partition", acks.len().to_string()),
         (
@@ -131,9 +142,8 @@ async fn both_sides_of_a_partition_continue_and_synchronise_afterwards() {
     ];
     workload::report(&format!("partition 2|1 of {} s", duration.as_secs()), &summary, &more);
     summary.assert_valid();
-    assert_eq!(late, 0, "messages were acknowledged late though their node was available");
-    let slowest = same_side.last().copied().unwrap_or_default();
-    assert!(slowest < 5 * SECOND, "the latency within a side is {slowest:?}");
+    benchmark("slowest acknowledgement", quantile(&acks, 1.0), 2 * SECOND);
+    benchmark("highest latency within a side", quantile(&same_side, 1.0), 5 * SECOND);
     assert!(!pending.is_empty(), "no message was sent to the other side");
     assert_no_reconnects(&workload);
     workload.verify_nodes(&cluster, &no_message).await;

@@ -1,8 +1,8 @@
 //! Fault injection: three nodes in separate network namespaces, while clients exchange messages.
 //!
 //! Each test breaks links, kills nodes, loses disks or connects rogue peers. Then it checks that each message was delivered once
-//! and in order, and that all nodes store the same inboxes and histories. Latencies are printed, but their limits are generous,
-//! because the machine can be busy. To see the figures: `cargo nextest run --test mesh_faults --no-capture`.
+//! and in order, and that all nodes store the same inboxes and histories. Latencies are printed, but only a benchmark checks
+//! them: `TEST_BENCHMARK=1 cargo test --workspace --test mesh_faults -- --nocapture`.
 //!
 //! | environment variable | |
 //! | --- | --- |
@@ -11,7 +11,6 @@
 //! | `TEST_UPGRADE_FROM` | program of an older version, see `scripts/test-upgrade.sh` |
 //! | `TEST_FAULTS_PARTITION` | duration of the partition in seconds. Default: 10 |
 //! | `TEST_FAULTS_JSON` | file to which the figures are appended |
-//! | `TEST_NEED_NAMESPACES` | `1`: fail instead of skipping the tests if network namespaces are not available |
 
 #[path = "../integration/common/mod.rs"]
 mod common;

@@ -8,13 +8,13 @@ use std::{
     fs::File,
     io::{self, Read as _},
     net::{SocketAddr, TcpStream},
-    os::fd::{AsFd as _, AsRawFd as _},
+    os::fd::AsRawFd as _,
     process::{Command, Stdio},
     sync::Arc,
     time::Duration,
 };
 
-/// Timeout for connections within a namespace.
+/// A machine that is cut off does not answer, so an attempt to connect has to end.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A network namespace. Clones refer to the same one.
@@ -52,9 +52,7 @@ impl Namespace {
     pub fn run<T: Send>(&self, work: impl FnOnce() -> T + Send) -> T {
         std::thread::scope(|scope| {
             let thread = scope.spawn(|| {
-                let network = Some(rustix::thread::LinkNameSpaceType::Network);
-                rustix::thread::move_into_link_name_space(self.0.as_fd(), network)
-                    .expect("the thread enters the namespace");
+                enter(&self.0).expect("the thread enters the namespace");
                 work()
             });
             thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
@@ -73,4 +71,16 @@ impl Namespace {
         });
         tokio::net::TcpStream::from_std(connected.await.map_err(io::Error::other)??)
     }
+}
+
+#[cfg(target_os = "linux")]
+fn enter(namespace: &File) -> io::Result<()> {
+    use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
+    use std::os::fd::AsFd as _;
+    Ok(move_into_link_name_space(namespace.as_fd(), Some(LinkNameSpaceType::Network))?)
+}
+
+#[cfg(not(target_os = "linux"))]
+fn enter(_: &File) -> io::Result<()> {
+    Err(io::ErrorKind::Unsupported.into())
 }

@@ -24,7 +24,7 @@ fn offices(port: u16) -> String {
     )
 }
 
-#[hongyan_test_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces, mounts, nft)]
 #[test]
 fn users_of_two_offices_behind_nat_see_each_other() {
     Internet::test(&["hub", "a", "b"], "", async |internet| {
@@ -88,7 +88,7 @@ fd09:6::2 six.test
 ";
 
 /// The clusters run at the same time, because each of them mostly waits.
-#[hongyan_test_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces, mounts, nft)]
 #[test]
 fn clusters_form_however_their_seeds_are_spelled_or_say_what_to_check() {
     Internet::test(&["a", "b", "c"], HOSTS, async |internet| {
@@ -147,7 +147,7 @@ fn clusters_form_however_their_seeds_are_spelled_or_say_what_to_check() {
 
         let advises = |text: &str| text.contains("UDP") && text.contains("MTU");
         for node in &unlinked {
-            wait_for_status(node, "no advice", |status| advises(&status["problems"].to_string())).await;
+            wait_for_status(node, "advice", |status| advises(&status["problems"].to_string())).await;
             common::until("a warning", async || node.warned("cannot connect to a node")).await;
             let warnings = warnings(node, "cannot connect to a node");
             assert!(warnings.len() == 1 && advises(&warnings[0]), "{warnings:#?}");

@@ -3,10 +3,12 @@
 use super::{
     TestRun,
     cluster::{Cluster, NAMES, NODES},
+    common,
     ledger::{Outage, Pair, SentMessage, Summary, quantile},
     ms,
-    workload::{self, USERS, Workload, no_message},
+    workload::{self, USERS, Workload, home_node, no_message},
 };
+use hongyan_test_support::benchmark::benchmark;
 use std::{
     collections::BTreeSet,
     fs,
@@ -19,8 +21,6 @@ const SECOND: Duration = Duration::from_secs(1);
 const TWO_DEVICES: &[usize] = &[0, 4, 8];
 /// Shorter than the idle timeout of a link.
 const SHORT: Duration = Duration::from_millis(800);
-/// Maximum time from reconnecting to the first message. It should take less than 1 s, but the machine can be busy.
-const MAX_RECONNECT: Duration = Duration::from_secs(5);
 
 #[hongyan_test_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -40,15 +40,30 @@ async fn messages_that_only_a_killed_node_had_are_delivered_after_its_restart() 
         cluster.network.set_blocked(NODE, other, true);
     }
     workload.run_for(SHORT).await;
+    common::until("the node has acknowledged a message for another node", async || {
+        let sent = workload.ledger.sent();
+        let leaving =
+            sent.iter().filter(|((from, to), _)| home_node(*from) == NODE && home_node(*to) != NODE);
+        leaving.flat_map(|(_, list)| list).any(|sent| sent.at > isolated && sent.acked.is_some())
+    })
+    .await;
     let killed = Instant::now();
     cluster.nodes[NODE].kill();
     for other in (0..NODES).filter(|other| *other != NODE) {
         cluster.network.set_blocked(NODE, other, false);
     }
-    workload.run_for(7 * SECOND).await;
-    for user in &users {
-        let state = workload.ledger.first_device(*user);
-        assert_ne!(state.node, Some(NODE), "user {user} has not changed to another node");
+
+    // Its users are served by other nodes while it is down.
+    for user in (0..USERS).filter(|user| home_node(*user) == NODE) {
+        common::until("the user is served by another node", async || {
+            let state = workload.ledger.first_device(user);
+            state.outages.iter().any(|outage| outage.to != NODE && outage.served.is_some())
+        })
+        .await;
+    }
+    for node in cluster.nodes.iter().filter(|node| node.number != NODE) {
+        common::until("the node counts as dead", async || node.metric("hongyan_mesh_members").await == 1.0)
+            .await;
     }
     let pending = workload.ledger.pending().len();
     cluster.nodes[NODE].start();
@@ -95,7 +110,7 @@ async fn messages_that_only_a_killed_node_had_are_delivered_after_its_restart() 
             state.outages
         );
     }
-    assert!(reconnected.iter().all(|time| *time < MAX_RECONNECT), "{reconnected:?}");
+    benchmark("first message after reconnecting", quantile(&reconnected, 1.0), 5 * SECOND);
     workload.verify_nodes(&cluster, &no_message).await;
     cluster.assert_no_errors_logged();
 }
@@ -221,7 +236,11 @@ async fn draining_each_node_in_turn_does_not_delay_messages() {
         // Messages that were sent shortly before can still be in flight.
         drains.push((started - SECOND / 4, started + ended));
         println!("{name} ended {} ms after SIGTERM", ms(ended));
+
+        // No message waits for the return of the node.
         workload.run_for(SECOND).await;
+        let restart = Instant::now();
+        workload.wait_for_delivery(|_, sent| sent.at < restart).await;
         cluster.nodes[number].start();
         cluster.wait_until_linked().await;
         workload.run_for(SECOND).await;
@@ -247,8 +266,7 @@ async fn draining_each_node_in_turn_does_not_delay_messages() {
     workload::report("each of three nodes drained in turn", &summary, &more);
     print_slow_messages(&workload, &summary, &drains);
     summary.assert_valid();
-    let slowest = quantile(&during, 0.99);
-    assert!(slowest < 3 * SECOND, "the latency p99 during drains is {slowest:?}");
+    benchmark("latency p99 during drains", quantile(&during, 0.99), 3 * SECOND);
     workload.verify_nodes(&cluster, &no_message).await;
     cluster.assert_no_errors_logged();
 }

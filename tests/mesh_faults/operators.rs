@@ -14,7 +14,7 @@ fn assert_refused(node: &Node, arguments: &[&str], text: &str) {
     assert!(!succeeded && output.contains(text), "{arguments:?}: {output}");
 }
 
-#[hongyan_test_needs::needs(namespaces)]
+#[hongyan_test_needs::needs(namespaces, mounts, nft)]
 #[test]
 fn a_link_loses_packets_and_then_its_node_is_cut_off_forgotten_and_returns() {
     Internet::test(&["a", "b", "c"], "", async |internet| {
@@ -22,7 +22,7 @@ fn a_link_loses_packets_and_then_its_node_is_cut_off_forgotten_and_returns() {
         let [a, mut b, c] =
             [("a", 1), ("b", 2), ("c", 3)].map(|(name, n)| internet.start(Machine::new(name, n, seeds)));
         wait_until_healthy(&[&a, &b, &c]).await;
-        wait_for_status(&a, "no feature level", |status| status["level"] == hongyan_core::replica::LEVEL)
+        wait_for_status(&a, "the feature level", |status| status["level"] == hongyan_core::replica::LEVEL)
             .await;
         assert_refused(&a, &["forget", "c"], "c is running");
         assert_refused(&a, &["forget", "a"], "a is this node");
@@ -34,18 +34,19 @@ fn a_link_loses_packets_and_then_its_node_is_cut_off_forgotten_and_returns() {
             ann.say("bo", &"x".repeat(20_000)).await;
         }
         let status =
-            wait_for_status(&a, "no loss", |status| peer(status, "c")["loss"].as_f64() > Some(0.05)).await;
+            wait_for_status(&a, "lost packets", |status| peer(status, "c")["loss"].as_f64() > Some(0.05))
+                .await;
         assert!(peer(&status, "c")["send_rate"].as_u64() > Some(1_000), "{status:#}");
         assert!(peer(&status, "b")["loss"].as_f64() < peer(&status, "c")["loss"].as_f64(), "{status:#}");
         assert!(a.metric("hongyan_link_lost_packets_total{peer=\"c\"}").await > 0.0);
-        wait_for_status(&a, "c lacks items", |status| status["backlog"][1]["items"] == 0).await;
+        wait_for_status(&a, "c has all items", |status| status["backlog"][1]["items"] == 0).await;
 
         internet.drop_packets("oifname to3");
         internet.drop_packets("iifname to3");
         ann.say("bo", "c lacks this").await;
         for node in [&a, &b] {
             let is_lost = |c: &serde_json::Value| c["link"] == "connecting" && c["member"] == false;
-            wait_for_status(node, "c is not lost", |status| is_lost(peer(status, "c"))).await;
+            wait_for_status(node, "c is lost", |status| is_lost(peer(status, "c"))).await;
         }
         let (healthy, table) = a.run(&["status"]);
         assert!(!healthy && table.contains("\nc lacks 1 item, the oldest for "), "{table}");
@@ -76,7 +77,7 @@ fn a_link_loses_packets_and_then_its_node_is_cut_off_forgotten_and_returns() {
 
         internet.nft("flush ruleset");
         wait_until_healthy(&[&a, &b, &c]).await;
-        wait_for_status(&a, "c lacks items", |status| {
+        wait_for_status(&a, "c has all items", |status| {
             (&status["backlog"][1]["node"], &status["backlog"][1]["items"]) == (&json!("c"), &json!(0))
         })
         .await;

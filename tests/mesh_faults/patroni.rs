@@ -4,6 +4,7 @@
 //! nodes.
 
 use super::{common, namespace::Namespace};
+use futures_util::future::select_all;
 use hongyan_test_support::postgres::program;
 use serde_json::Value;
 use std::{
@@ -12,7 +13,6 @@ use std::{
     os::unix::fs::chown,
     path::PathBuf,
     process::{Child, Command, Stdio},
-    time::{Duration, Instant},
 };
 use tempfile::TempDir;
 
@@ -23,9 +23,6 @@ const ETCD: usize = SERVERS;
 const NODE: usize = ETCD + 1;
 /// `nobody`. PostgreSQL refuses to run as root.
 const USER: u32 = 65_534;
-const SECOND: Duration = Duration::from_secs(1);
-/// Maximum time for a failover, and until a failed server is a standby again.
-const TIMEOUT: Duration = Duration::from_secs(300);
 
 fn address(machine: usize) -> Ipv4Addr {
     Ipv4Addr::new(10, 0, 0, u8::try_from(machine + 1).expect("few machines"))
@@ -79,7 +76,7 @@ impl Drop for Machine {
 pub struct Roles {
     pub primary: usize,
     /// The synchronous standby, which confirms all commits.
-    pub standby: usize,
+    pub standby: Option<usize>,
     /// Number of servers that run.
     pub running: usize,
 }
@@ -210,29 +207,34 @@ postgresql:
 
     /// Waits until there is a primary with a synchronous standby, and all servers run.
     pub async fn until_redundant(&self) -> Roles {
-        self.until("there is a primary with two standbys", |roles| roles.running == SERVERS).await
+        self.until("there is a primary", |_| true).await;
+        self.until("all servers run", |roles| roles.running == SERVERS).await;
+        self.until("there is a synchronous standby", |roles| {
+            roles.running == SERVERS && roles.standby.is_some()
+        })
+        .await
     }
 
-    /// Waits until the roles meet a condition.
+    /// Waits until another server is the primary, and has a synchronous standby.
+    pub async fn until_replaced(&self, old: usize) {
+        self.until("another server is the primary", |roles| roles.primary != old).await;
+        self.until("it has a synchronous standby", |roles| roles.primary != old && roles.standby.is_some())
+            .await;
+    }
+
+    /// Waits until a server reports roles that meet a condition. All are asked at the same time, because some may not respond.
     pub async fn until(&self, what: &str, condition: impl Fn(&Roles) -> bool) -> Roles {
-        let started = Instant::now();
-        loop {
-            for server in 0..SERVERS {
-                if let Some(roles) = self.roles(server).await.filter(&condition) {
-                    return roles;
-                }
-            }
-            assert!(started.elapsed() < TIMEOUT, "timeout while waiting until {what}");
-            tokio::time::sleep(SECOND / 5).await;
-        }
+        let condition = &condition;
+        let ask =
+            |server| Box::pin(common::until(what, async move || self.roles(server).await.filter(condition)));
+        select_all((0..SERVERS).map(ask)).await.0
     }
 
-    /// What a server knows. `None` if it does not respond, or if there is no primary or no synchronous standby.
+    /// What a server knows. `None` if it does not respond, or if there is no primary.
     async fn roles(&self, server: usize) -> Option<Roles> {
         let address = SocketAddr::from((address(server), 8_008));
         let stream = self.machines[ETCD].namespace.connect(address).await.ok()?;
-        let request = common::http_over(stream, address, "GET /cluster", &[], "");
-        let response = tokio::time::timeout(SECOND, request).await.ok()??;
+        let response = common::http_over(stream, address, "GET /cluster", &[], "").await?;
         // A server that is killed can send only a part of its response.
         let status: Value = serde_json::from_slice(&response.body).ok()?;
         let members = status["members"].as_array()?;
@@ -241,7 +243,7 @@ postgresql:
             |role: &str| members.iter().find(|member| member["role"] == role)?["name"].as_str()?.parse().ok();
         Some(Roles {
             primary: find("leader")?,
-            standby: find("sync_standby")?,
+            standby: find("sync_standby"),
             running: members.iter().filter(runs).count(),
         })
     }

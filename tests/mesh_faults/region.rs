@@ -7,7 +7,7 @@ use super::{
     namespace::Namespace,
     workload::{self, USERS, Workload, no_message},
 };
-use hongyan_test_support::postgres::Server;
+use hongyan_test_support::{postgres::Server, process::Signal};
 use std::{
     net::{SocketAddr, TcpListener as StdListener},
     sync::Arc,
@@ -97,9 +97,9 @@ async fn a_region_loses_nothing_while_its_parts_fail() {
     workload.run_for(2 * SECOND).await;
 
     // A node is paused, perhaps within a transaction.
-    cluster.nodes[2].signal("STOP");
+    cluster.nodes[2].signal(Signal::STOP);
     workload.run_for(5 * SECOND).await;
-    cluster.nodes[2].signal("CONT");
+    cluster.nodes[2].signal(Signal::CONT);
     workload.run_for(2 * SECOND).await;
 
     cluster.nodes[1].drain().await;

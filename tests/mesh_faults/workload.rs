@@ -3,7 +3,7 @@
 use super::{
     client::Client,
     cluster::{CLIENT_ADDRESS, Cluster, NAMES, NODES},
-    common::{self, BEGINNING, Choices, Connection, TIMEOUT, hello, in_time, token},
+    common::{self, BEGINNING, Choices, Connection, hello, in_time, token},
     ledger::{self, Ledger, Pair, SentMessage, Summary, parse, quantile},
     options::{ClientOptions, name},
 };
@@ -21,8 +21,6 @@ use tokio::task::JoinSet;
 const USERS_PER_NODE: usize = 4;
 /// Average time between two messages of a user.
 const SEND_INTERVAL: Duration = Duration::from_millis(300);
-/// Maximum time until all messages are delivered after the last fault.
-const SETTLE_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// Clients of all users. Each user writes to one user of the same node and to one of each other node.
 pub struct Workload {
@@ -81,17 +79,15 @@ impl Workload {
             }
         }
         let workload = Self { ledger, users, sending, clients };
-        let started = Instant::now();
         let devices = (0..users).map(|user| (user, 0)).chain(two_devices.iter().map(|user| (*user, 1)));
-        while devices.clone().any(|device| workload.ledger.device(device).node.is_none()) {
-            assert!(started.elapsed() < TIMEOUT, "not all clients are connected");
-            tokio::time::sleep(Duration::from_millis(20)).await;
+        for device in devices {
+            common::until("the client is connected", async || workload.ledger.device(device).node).await;
         }
         *workload.sending.lock() = true;
         workload
     }
 
-    /// Lets the users chat for some time.
+    /// Lets the users chat for some time: the duration of a fault, or of the load between two faults.
     pub async fn run_for(&mut self, time: Duration) {
         let elapsed = tokio::time::sleep(time);
         tokio::select! {
@@ -104,42 +100,35 @@ impl Workload {
     pub async fn finish(&mut self) -> Duration {
         *self.sending.lock() = false;
         let started = Instant::now();
-        loop {
-            let pending = self.ledger.pending();
-            if pending.is_empty() {
-                return started.elapsed();
+        self.wait_for_delivery(|_, _| true).await;
+        started.elapsed()
+    }
+
+    /// Waits until the selected messages are acknowledged, and all their devices have received them.
+    pub async fn wait_for_delivery(&mut self, is_selected: impl Fn(Pair, &SentMessage) -> bool) {
+        common::until("the messages are delivered", async || {
+            if let Some(ended) = self.clients.try_join_next() {
+                panic!("a client has ended: {ended:?}");
             }
-            assert!(
-                started.elapsed() < SETTLE_TIMEOUT,
-                "{} problems after {SETTLE_TIMEOUT:?}, (acknowledged, received) = {:?}: {pending:#?}",
-                pending.len(),
-                self.ledger.counts()
-            );
-            self.run_for(Duration::from_millis(50)).await;
-        }
+            let pending = self.ledger.pending_of(&is_selected);
+            if pending.is_empty() { Ok(()) } else { Err(pending.join("\n")) }
+        })
+        .await;
     }
 
     /// Checks the inboxes and histories on all nodes. They have to contain each message once and in order, and histories have
     /// to be the same on all nodes. For `may_be_late`, see [`Ledger::summarize`]. It applies to inboxes only.
     pub async fn verify_nodes(&self, cluster: &Cluster, may_be_late: &MessageFilter<'_>) {
+        common::settled(&cluster.nodes).await;
         let sent = self.ledger.sent();
         for user in 0..self.users {
+            let mut devices = Vec::new();
             for (node, node_name) in NAMES.iter().enumerate().take(NODES) {
-                // The users have received everything, but the third node can be slightly behind.
+                let (device, inbox) = FreshDevice::connect(cluster, node, user).await;
                 let own = |pair: &Pair| pair.0 == user || pair.1 == user;
-                let count = sent.iter().filter(|(pair, _)| own(pair)).map(|(_, list)| list.len()).sum();
-                let mut inbox = Vec::new();
-                common::until("the node has all messages", async || {
-                    inbox = FreshDevice::connect(cluster, node, user).await.1;
-                    inbox.len() >= count
-                })
-                .await;
                 let what = format!("inbox of {} at {node_name}", name(user));
                 check(&what, &sent, &own, Order::PerNode(may_be_late), &inbox);
-            }
-            let mut devices = Vec::new();
-            for node in 0..NODES {
-                devices.push(FreshDevice::connect(cluster, node, user).await.0);
+                devices.push(device);
             }
             for peer in (0..self.users)
                 .filter(|peer| sent.keys().any(|pair| *pair == (user, *peer) || *pair == (*peer, user)))

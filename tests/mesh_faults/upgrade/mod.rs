@@ -147,7 +147,7 @@ impl Upgrade {
         let downgraded = self.start_old(LAST, &self.cluster.nodes[LAST].namespace);
         let added = self.start_old(NODES, &self.cluster.rogue_namespace);
         let mut old = [downgraded, added];
-        // Longer than a node waits for the reports of its peers.
+        // Time is the input: a node that hears no reports of its peers begins to serve after a shorter time than this.
         let started = Instant::now();
         while started.elapsed() < 8 * SECOND {
             for node in &old {
