@@ -180,5 +180,8 @@ step_generated_extended() {
 }
 
 step_manual() {
-    false
+    npm_packages tests/browser
+    scripts/manual.sh reference --check
+    scripts/manual.sh build
+    node --test --test-reporter=spec scripts/manual/*.test.js
 }
