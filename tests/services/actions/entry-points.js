@@ -90,7 +90,7 @@ export async function discover(stage) {
     ),
     topic: literals(
       /("\w+"\s*\|\s*)*"\w+"\s*(=>|if )|call\.topic( ==|,) ".*/g,
-      ...['adapter', 'sending', 'topics'].map((name) => `rong/src/${name}.rs`),
+      ...['adapter', 'sending', 'topics'].map((name) => `rongcloud/src/${name}.rs`),
     ),
     api: Object.keys(paths).map((path) => path.slice(1).replace(/\.json$/, '')),
     console: (await stage.console.call('session')).operations,
