@@ -284,7 +284,8 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
     const { code, text } = await running;
     assert.equal(code, 0, text);
     assert.match(text, /Waiting up to .* one is not linked/);
-    assert.doesNotMatch(text, /\d+ withdrawn/);
+    assert.doesNotMatch(text, /^ +\d+ withdrawn$/m);
+    assert.equal((await east.backend.call('group/user/query', { groupId: 'club' })).users.length, 2);
   });
 
   test('tokens move from a trial app, and rejected rows are imported again', async (t) => {
