@@ -12,6 +12,8 @@ const USAGE = `Usage: scripts/test-generated.sh [OPTION…]
   --seed N        the first seed. Default: a random one
   --minutes N     begin further seeds for this long. Default: only one seed
   --phases N      phases of each seed. Default: ${DEFAULTS.phases}
+  --operations N  operations of a phase before its failure. Default: ${DEFAULTS.operations}
+  --failure NAME  use only this failure of failures.js. It can be repeated
   --postgres      the nodes share a PostgreSQL database
   --program PATH  default: TEST_HONGYAN, or target/debug/hongyan
   --quick         leave out the slow operations and failures
@@ -27,6 +29,8 @@ const { values } = parseArgs({
     seed: text,
     minutes: text,
     phases: text,
+    operations: text,
+    failure: { type: 'string', multiple: true, default: DEFAULTS.failures },
     program: text,
     postgres: flag,
     quick: flag,
@@ -58,6 +62,8 @@ const end = began + number('minutes', 0) * 60_000;
 const options = {
   program: resolve(values.program ?? binary),
   phases: number('phases', DEFAULTS.phases),
+  operations: number('operations', DEFAULTS.operations),
+  failures: values.failure,
   postgres: values.postgres,
   quick: values.quick,
   plant: values.plant,

@@ -1,5 +1,7 @@
 /** The violations of one seed, and how they are printed. */
 
+import { FAILURES } from './failures.js';
+
 /** Steps that are printed with a violation. */
 const MAX_STEPS = 14;
 
@@ -56,9 +58,14 @@ export class Report {
 
   /** The command that runs this seed again. */
   get command() {
-    const flags = ['postgres', 'quick', 'plant'].filter((name) => this.options[name]).map((name) => ` --${name}`);
-    if (!this.options.retention) flags.push(' --no-retention');
-    return `scripts/test-generated.sh --seed ${this.seed} --phases ${this.options.phases}${flags.join('')}`;
+    const { phases, operations, failures, retention } = this.options;
+    const flags = [
+      `--seed ${this.seed} --phases ${phases} --operations ${operations}`,
+      ...['postgres', 'quick', 'plant'].filter((name) => this.options[name]).map((name) => `--${name}`),
+      ...(retention ? [] : ['--no-retention']),
+      ...(failures.length < FAILURES.length ? failures.map((name) => `--failure '${name}'`) : []),
+    ];
+    return `scripts/test-generated.sh ${flags.join(' ')}`;
   }
 
   describe({ kind, subject, detail, steps }) {

@@ -15,6 +15,8 @@ export const DEFAULTS = {
   /** Operations of a phase before its failure, and during it. */
   operations: 95,
   operationsInFailure: 40,
+  /** The names of the failures that the seed chooses from. */
+  failures: FAILURES.map(({ name }) => name),
   postgres: false,
   /** Whether the rows that are marked `isSlow` are left out. */
   quick: false,
@@ -39,7 +41,7 @@ const RARE = 0.2;
 class Run {
   #steps = 0;
   /** The failures that are still to come. */
-  #failures = FAILURES;
+  #failures = [];
   /** The names of the operations that have had their turn, or are rare. */
   #tried = new Set(OPERATIONS.filter(({ weight }) => weight < RARE).map(({ name }) => name));
 
@@ -114,7 +116,10 @@ class Run {
   }
 
   #nextFailure() {
-    if (this.#possible(this.#failures).length === 0) this.#failures = FAILURES;
+    if (this.#possible(this.#failures).length === 0)
+      this.#failures = FAILURES.filter(({ name }) => this.options.failures.includes(name));
+    if (this.#possible(this.#failures).length === 0) throw new Error('none of the failures is possible here');
+
     const failure = this.random.pick(this.#possible(this.#failures));
     this.#failures = this.#failures.filter((other) => other !== failure);
     return failure;

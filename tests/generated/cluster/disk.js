@@ -32,10 +32,12 @@ export function filesBelow(directory) {
 }
 
 export class Disk {
-  constructor(path) {
+  /** `mayFill`: whether the seed may want to fill it. */
+  constructor(path, mayFill) {
     this.path = path;
     mkdirSync(path, { mode: 0o700 });
-    this.canFill = spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${SIZE_MIB}m,mode=700`, 'tmpfs', path]).status === 0;
+    this.canFill =
+      mayFill && spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${SIZE_MIB}m,mode=700`, 'tmpfs', path]).status === 0;
   }
 
   /** Shrinks the file system until this many MiB are free. */

@@ -62,7 +62,7 @@ export class Node extends NodeProcess {
   #settings = {};
   #webhooks;
 
-  static async create(name, directory, { program }) {
+  static async create(name, directory, { program, failures }) {
     const ports = {
       clients: await freePort(),
       admin: await freePort(),
@@ -76,7 +76,7 @@ export class Node extends NodeProcess {
       url: `http://127.0.0.1:${ports.clients}`,
       admin: `http://127.0.0.1:${ports.admin}`,
       configuration: join(directory, `${name}.toml`),
-      disk: new Disk(join(directory, name)),
+      disk: new Disk(join(directory, name), failures.includes('fill the disk')),
     });
   }
 

@@ -1,0 +1,38 @@
+/** The failures and endings that the main part leaves out. `TEST_LONG=1` repeats them with more seeds. */
+
+import { test } from 'node:test';
+import { needs } from '../../support/needs.js';
+import { assertMostOperationsAccepted, play } from '../play.js';
+
+for (const first of process.env.TEST_LONG ? [3, 13, 23] : [3]) {
+  test(`seed ${first}: all readers agree with the model after crashes, and retention causes no alarm`, async (context) => {
+    const failures = [
+      'kill and restart at once',
+      'kill and restart later',
+      'wipe and restart at once',
+      'damage the copy of a file',
+    ];
+    assertMostOperationsAccepted(await play(context, first, failures, { retention: true }));
+  });
+
+  test(`seed ${first + 1}: all nodes report a planted difference`, async (context) => {
+    await play(context, first + 1, ['shut down and restart'], { plant: true });
+  });
+
+  test(
+    `seed ${first + 2}: all readers agree with the model while a disk is full`,
+    { skip: needs('linux', 'mounts') },
+    async (context) => {
+      await play(context, first + 2, ['fill the disk']);
+    },
+  );
+
+  test(
+    `seed ${first + 3}: with a shared database, all readers agree with the model`,
+    { skip: needs('postgres') },
+    async (context) => {
+      const failures = ['cut the links', 'wipe and restart at once'];
+      assertMostOperationsAccepted(await play(context, first + 3, failures, { postgres: true }));
+    },
+  );
+}
