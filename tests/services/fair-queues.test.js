@@ -91,7 +91,6 @@ const visit = (target) => [
 const FLOODS = [
   {
     name: 'short messages in one conversation',
-    isSlow: true,
     hook: 'messages',
     frames: () => numbered('', MANY).map((label) => say(to('ann'), label)),
     labels: numbered('', MANY),
@@ -112,7 +111,6 @@ const FLOODS = [
   },
   {
     name: 'visits to one chatroom',
-    isSlow: true,
     hook: 'rooms',
     frames: () =>
       Array(MANY / 2)
@@ -200,13 +198,11 @@ const countConversations = (subscription) => new Set(subscription.requests.map((
 describe('fair queues', { concurrency: true }, () => {
   describe('the event of another user passes a backlog, which keeps its order', { concurrency: true }, () => {
     for (const flood of FLOODS) {
-      const skip = flood.isSlow && !process.env.TEST_LONG && 'it has thousands of events: set TEST_LONG=1';
-      test(flood.name, { skip }, (t) => passFlood(t, flood));
+      test(flood.name, (t) => passFlood(t, flood));
     }
   });
 
-  const skip = !process.env.TEST_LONG && 'it has thousands of events: set TEST_LONG=1';
-  test('a user who fills half of the queue has to wait, and others do not', { skip }, async (t) => {
+  test('a user who fills half of the queue has to wait, and others do not', async (t) => {
     const { gate, ann, bo, ofBo } = await startHolding(t, 'messages');
     await sendAll(
       ann,
@@ -306,7 +302,7 @@ describe('fair queues', { concurrency: true }, () => {
     await notifyOthers(twoMoreTimeouts(cy));
   });
 
-  test('a notification passes the work for the many receivers of another sender', { skip }, async (t) => {
+  test('a notification passes the work for the many receivers of another sender', async (t) => {
     const { node, service, backend } = await start(t);
     const members = numbered('member', 200);
     const subscriptions = [];

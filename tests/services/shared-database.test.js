@@ -1,32 +1,19 @@
-/** Files, the server API and erasure, with two nodes that share a PostgreSQL database. `TEST_LONG=1` adds two purges, which take a minute each. */
+/** Files, the server API and erasure, with two nodes that share a PostgreSQL database. */
 
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { promisify } from 'node:util';
 import { text } from '../../sdk/js/test/support/clients.js';
-import { needs, postgresProgram } from '../support/needs.js';
+import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { history } from './support/backend.js';
-import { marksBelow, marksIn, start, succeeds } from './support/features.js';
+import { start, succeeds } from './support/features.js';
 import { MIB, apiUpload, assertContent, at, download } from './support/files.js';
 import { postgres } from './support/postgres.js';
 import { absent } from './support/push.js';
-
-/** Runs a client of PostgreSQL. */
-async function run(name, ...words) {
-  return (await promisify(execFile)(postgresProgram(name), words, { maxBuffer: 1 << 28 })).stdout;
-}
-
-async function marksInDump(database) {
-  const dump = (await run('pg_dump', database)).replace(/\\\\x([0-9a-f]+)/g, (_, hex) =>
-    Buffer.from(hex, 'hex').toString('latin1'),
-  );
-  return marksIn(Buffer.from(dump, 'latin1'));
-}
+import { marksInDump, run } from './support/database.js';
 
 test('two nodes share a database', { skip: needs('postgres') }, async (t) => {
   let database;
@@ -37,7 +24,6 @@ test('two nodes share a database', { skip: needs('postgres') }, async (t) => {
   } = await start(t, { count: 2, settings: async () => ({ 'store.url': (database = await postgres(t)) }) });
   const [one, other] = [east.backend, west.backend];
   const [ann, bo] = [await users.connect(east, 'ann'), await users.connect(west, 'bo')];
-  const sql = (command) => run('psql', '-XAtc', command, database);
   const dumped = () => marksInDump(database);
   /** Waits until a call at the other node has this field. */
   const sees = (path, fields, name, value) =>
@@ -128,49 +114,7 @@ test('two nodes share a database', { skip: needs('postgres') }, async (t) => {
     await until(async () => (await dumped()).every((mark) => ['kept', 'name', 'filename', 'tag'].includes(mark)));
     assert.ok((await dumped()).includes('kept'));
   });
-
-  await t.test(
-    'a purge leaves nothing of that user in a dump, nor in the tables after VACUUM FULL',
-    { skip: !process.env.TEST_LONG && 'it takes a minute: set TEST_LONG=1' },
-    async () => {
-      await succeeds(east, 'purge');
-      assert.deepEqual(await dumped(), ['kept']);
-      for (const command of ['vacuum full', 'checkpoint']) await sql(command);
-      // PostgreSQL compresses rows, which can put a byte into a mark.
-      const inTables = marksBelow(join((await sql('show data_directory')).trim(), 'base'));
-      assert.deepEqual(
-        inTables.filter((mark) => /private|push|edit|file|name|tag|recalled/.test(mark)),
-        [],
-      );
-      assert.deepEqual([inTables.includes('kept'), marksBelow(east.data), marksBelow(west.data)], [true, [], []]);
-      await one.send('bot', 'bo', 'both go on');
-      await until(() => bo.texts().includes('both go on'));
-      assert.deepEqual(
-        [await history(bo, 1, 'ann'), east.process.exitCode, west.process.exitCode],
-        [['***', 'MARK-kept'], null, null],
-      );
-    },
-  );
 });
-
-test(
-  'a purge that begins at a node without the database removes erased names from it',
-  { skip: !process.env.TEST_LONG && 'it takes a minute: set TEST_LONG=1' },
-  async (t) => {
-    const {
-      nodes: [east, west],
-    } = await start(t, { count: 2 });
-    const database = await postgres(t);
-    await west.stop();
-    west.group = { ...west.group, settings: { ...west.group.settings, 'store.url': database } };
-    await west.start();
-    await east.backend.call('user/getToken', { userId: 'ann', name: 'MARK-name' });
-    await until(async () => (await marksInDump(database)).includes('name'));
-    await east.backend.call('user/erase', { userId: 'ann' });
-    await succeeds(east, 'purge');
-    assert.deepEqual(await marksInDump(database), []);
-  },
-);
 
 test(
   'a node whose database was restored begins a new epoch, although no linked node has its lost items',
