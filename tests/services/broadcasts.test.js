@@ -1,35 +1,8 @@
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
-import { Cluster } from '../../sdk/js/test/support/cluster.js';
-import { RealNode, environment } from '../../sdk/js/test/support/real-node.js';
+import { test } from 'node:test';
 import { until } from '../support/wait.js';
-import { Backend, SETTINGS, binary, history } from './support/backend.js';
-import { unzip } from './support/zip.js';
-
-const SYSTEM = 6;
-const OTHER = 'other:another-test-secret';
-const news = (content, more) => ({ fromUserId: 'news', objectName: 'RC:TxtMsg', content: { content }, ...more });
-const users = (count) => Array.from({ length: count }, (_, i) => `u${String(i).padStart(5, '0')}`);
-
-async function start(t) {
-  const node = new RealNode(binary, { ...SETTINGS, HONGYAN_APPS: `${environment.HONGYAN_APPS},${OTHER}` });
-  const backend = new Backend(node);
-  t.after(() => backend.close().then(() => node.remove()));
-  await node.start();
-  return backend;
-}
-
-/** The receivers of all messages in the logs since `begin`. */
-async function receivers(backend, begin) {
-  const hour = (time) => new Date(time + 8 * 3_600_000).toISOString().replace(/\D/g, '').slice(0, 10);
-  let all = '';
-  for (const date of new Set([hour(begin), hour(Date.now())])) {
-    const { url } = await backend.call('message/history', { date });
-    if (url) all += await unzip(url);
-  }
-  const lines = all.split('\n').filter(Boolean);
-  return lines.map((line) => JSON.parse(line).targetId).sort();
-}
+import { Backend, history } from './support/backend.js';
+import { OTHER, SYSTEM, news, start } from './support/broadcasts.js';
 
 test('a broadcast reaches the registered users of its app once, and can be recalled', async (t) => {
   const backend = await start(t);
@@ -72,96 +45,4 @@ test('a broadcast to those online is not stored', async (t) => {
     [ann.texts(), await history(ann, SYSTEM, 'news'), await history(bo, SYSTEM, 'news'), bo.texts()],
     [['now', 'end'], [], [], []],
   );
-});
-
-test('a broadcast continues after crashes, and nobody gets it twice', async (t) => {
-  const backend = await start(t);
-  const [all, begin] = [users(2_400), Date.now()];
-  await backend.register(all);
-  const watchers = [await backend.connect(all[100]), await backend.connect(all[2_000])];
-  const last = await backend.connect(all.at(-1));
-  // A large content makes the batches small.
-  await backend.call('message/broadcast', news('x'.repeat(1_500)));
-  for (const watcher of watchers) {
-    await until(() => watcher.texts().length > 0);
-    await backend.node.kill();
-    await backend.node.start();
-  }
-  await until(() => last.texts().length > 0);
-  assert.deepEqual(await receivers(backend, begin), all);
-});
-
-test('another node completes the broadcast of a forgotten one', async (t) => {
-  const cluster = new Cluster(binary, ['east', 'west']);
-  let west;
-  t.after(async () => {
-    await west?.close();
-    await cluster.stop();
-  });
-  await cluster.start();
-  const east = new Backend(cluster.nodes.get('east'));
-  west = new Backend(cluster.nodes.get('west'));
-  const [all, begin] = [users(80), Date.now()];
-  await east.register(all);
-  const [first, last] = [
-    await west.connect(all[0], await east.token(all[0])),
-    await west.connect(all.at(-1), await east.token(all.at(-1))),
-  ];
-  await east.call('message/broadcast', news('x'.repeat(70_000)));
-  await until(() => first.texts().length > 0);
-  await east.node.kill();
-  assert.deepEqual(last.texts(), []);
-  await until(async () => (await fetch(`${west.node.admin}/forget?nodes=east`, { method: 'POST' })).ok);
-  await until(() => last.texts().length > 0);
-  assert.deepEqual(await receivers(west, begin), all);
-});
-
-describe('a node dies during a broadcast', { concurrency: true }, () => {
-  /** Returns when the first user has the message, and the node that sends it is dead. */
-  async function interrupt(t) {
-    const [cluster, backends] = [new Cluster(binary, ['east', 'west']), []];
-    t.after(async () => {
-      await Promise.all(backends.map((backend) => backend.close()));
-      await cluster.stop();
-    });
-    await cluster.start();
-    backends.push(...[...cluster.nodes.values()].map((node) => new Backend(node)));
-    const [[east, west], all, begin] = [backends, users(80), Date.now()];
-    await east.register(all);
-    const [first, last] = [
-      await west.connect(all[0], await east.token(all[0])),
-      await west.connect(all.at(-1), await east.token(all.at(-1))),
-    ];
-    const { messageUID } = await east.call('message/broadcast', news('x'.repeat(70_000)));
-    await until(() => first.texts().length > 0);
-    await east.node.kill();
-    assert.deepEqual(last.texts(), []);
-    return { east, west, all, begin, first, last, messageUID };
-  }
-
-  test('another node completes it', async (t) => {
-    const { west, all, begin, last } = await interrupt(t);
-    await until(() => last.texts().length > 0);
-    assert.deepEqual(await receivers(west, begin), all);
-  });
-
-  test('no node continues it after its sender was erased', async (t) => {
-    const { east, west, first, last } = await interrupt(t);
-    await west.call('user/erase', { userId: 'news' });
-    await east.node.start();
-    await east.call('message/broadcast', news('next', { fromUserId: 'desk' }));
-    await until(() => last.texts().length > 0);
-    assert.deepEqual([last.texts(), await history(first, SYSTEM, 'news')], [['next'], []]);
-  });
-
-  test('another node recalls it, and the first one recalls the rest when it returns', async (t) => {
-    const { east, west, all, first, last, messageUID } = await interrupt(t);
-    await west.call('message/broadcast/recall', { fromUserId: 'news', messageUID });
-    await until(async () => `${await history(first, SYSTEM, 'news')}` === '(recalled)');
-    await east.node.start();
-    await until(() => /-recall-/.test(east.node.output));
-    for (const user of all.slice(0, 20))
-      assert.match(`${await history(await east.connect(user), SYSTEM, 'news')}`, /^(\(recalled\))?$/);
-    assert.deepEqual(last.texts(), []);
-  });
 });

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { until } from '../support/wait.js';
-import { becomes, createClub, ids, numbered, setApp, start } from './support/contacts.js';
+import { becomes, createClub, ids, setApp, start } from './support/contacts.js';
 import { vendorClient } from './support/features.js';
 import { absent, expectOutcome } from './support/push.js';
 import { newId, received, say, texts, to } from './support/wire.js';
@@ -255,29 +255,6 @@ describe('the rules for texts and requests', { concurrency: 3 }, () => {
     assert.deepEqual(
       (await bo.requests()).map(({ from }) => from),
       ['cy', ...Array(10).fill('ann')],
-    );
-  });
-
-  test('limit the requests of a sender in a day, on all devices and after a restart', async (t) => {
-    const { node, backend, connect } = await start(t);
-    const users = numbered('user', 500);
-    await backend.register(users);
-    const [ann, bo] = await connect('ann bo cy');
-    for (let first = 0; first < users.length; first += 10)
-      await Promise.all(users.slice(first, first + 10).map((user) => ann.ok('friend_add', { user })));
-    await ann.refused('friend_add', { user: 'cy' }, 'full');
-    await bo.ok('friend_add', { user: 'cy' });
-    await node.stop();
-    await node.start();
-    const [again] = await connect('ann');
-    await again.refused('friend_add', { user: 'cy' }, 'full');
-    assert.equal((await again.requests({ sent: true })).length, 50);
-    assert.deepEqual(
-      (await again.pages('requests', 'requests', { sent: true, limit: 100 }))
-        .flat()
-        .map(({ user }) => user)
-        .sort(),
-      users,
     );
   });
 });
