@@ -18,4 +18,4 @@ if git merge-base --is-ancestor e1cd786 "$1" && git merge-base --is-ancestor "$1
 if git merge-base --is-ancestor 441222e "$1"; then export TEST_SINCE_LEVEL_3=$TEST_UPGRADE_FROM; fi
 cargo test --workspace --test mesh_faults -- --ignored --nocapture --test-threads 1 upgrade::
 # That run has built the program.
-(cd tests/services && npm ci --silent && node --test upgrade-features.test.js files-upgrade.test.js contacts-upgrade.test.js agreement-upgrade.test.js store-upgrade.test.js joining-upgrade.test.js)
+(cd tests/services && npm ci --silent && node --test upgrade/*.test.js)

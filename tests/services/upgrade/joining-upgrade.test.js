@@ -1,7 +1,7 @@
 /** A removal beside a node of an earlier release. `scripts/test-upgrade.sh` sets `TEST_BELOW_LEVEL_4` to its program. */
 import { test } from 'node:test';
-import { exits, healthy, reports } from './support/joining.js';
-import { BINARY, Nodes } from './support/webhooks.js';
+import { exits, healthy, reports } from '../support/joining.js';
+import { BINARY, Nodes } from '../support/webhooks.js';
 
 const old = process.env.TEST_SINCE_LEVEL_3 && process.env.TEST_BELOW_LEVEL_4;
 const skip = !old && 'scripts/test-upgrade.sh runs this';

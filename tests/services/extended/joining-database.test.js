@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { test } from 'node:test';
-import { needs } from '../support/needs.js';
-import { history } from './support/backend.js';
-import { exits, invite, machine, serve, single } from './support/joining.js';
-import { postgres } from './support/postgres.js';
+import { needs } from '../../support/needs.js';
+import { history } from '../support/backend.js';
+import { exits, invite, machine, serve, single } from '../support/joining.js';
+import { postgres } from '../support/postgres.js';
 
 const skip = needs('postgres');
 /** A node that starts in spite of everything ends at once. */

@@ -5,9 +5,9 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { checkDeliveries, checkHooks, checkPresence, checkPushes } from '../../scripts/bench/rush-hour/ledger.js';
-import { GROUP, PRIVATE } from '../../scripts/bench/rush-hour/population.js';
-import { needs } from '../support/needs.js';
+import { checkDeliveries, checkHooks, checkPresence, checkPushes } from '../../../scripts/bench/rush-hour/ledger.js';
+import { GROUP, PRIVATE } from '../../../scripts/bench/rush-hour/population.js';
+import { needs } from '../../support/needs.js';
 
 const ABSENT = 9;
 const population = {
@@ -75,7 +75,7 @@ test(
   'the clients of a killed node return over TLS, and lose nothing',
   { skip: needs('linux', 'openssl') },
   async () => {
-    const script = join(import.meta.dirname, '../../scripts/bench/rush-hour.js');
+    const script = join(import.meta.dirname, '../../../scripts/bench/rush-hour.js');
     const options = '--sessions 60 --rate 30 --warmup 0 --before 1 --failure 2 --down 2 --after 1'.split(' ');
     const { stdout } = await promisify(execFile)(process.execPath, [script, ...options]);
     assert.match(stdout, /of 20 clients are live again, s +[\d.]+ \/ [\d.]+ \/ [\d.]+\n/);

@@ -7,16 +7,16 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { CONVERSATIONS } from './actions/conversations.js';
-import { COPIES } from './actions/copies.js';
-import { perform } from './actions/effects.js';
-import { WITHOUT_ROW, discover } from './actions/entry-points.js';
-import { FAULTS } from './actions/faults.js';
-import { GROUPS } from './actions/groups.js';
-import { MEMBERS } from './actions/members.js';
-import { BROADCASTS, MESSAGES } from './actions/messages.js';
-import { Stage } from './actions/stage.js';
-import { USERS } from './actions/users.js';
+import { CONVERSATIONS } from '../actions/conversations.js';
+import { COPIES } from '../actions/copies.js';
+import { perform } from '../actions/effects.js';
+import { WITHOUT_ROW, discover } from '../actions/entry-points.js';
+import { FAULTS } from '../actions/faults.js';
+import { GROUPS } from '../actions/groups.js';
+import { MEMBERS } from '../actions/members.js';
+import { BROADCASTS, MESSAGES } from '../actions/messages.js';
+import { Stage } from '../actions/stage.js';
+import { USERS } from '../actions/users.js';
 
 const TABLE = [...USERS, ...GROUPS, ...MEMBERS, ...MESSAGES, ...CONVERSATIONS];
 const WAYS = [...BROADCASTS, ...TABLE].flatMap(({ ways }) => ways);
@@ -53,7 +53,7 @@ test('each entry point is in a row or in a list', async (t) => {
 });
 
 test('each intended difference is documented', () => {
-  const read = (page) => readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8').replace(/\s+/g, ' ');
+  const read = (page) => readFileSync(new URL(`../../../docs/${page}`, import.meta.url), 'utf8').replace(/\s+/g, ' ');
   const differences = [...new Set(WAYS.flatMap((way) => way.differences))];
   const missing = differences.filter(({ page, quotation }) => !read(page).includes(quotation));
   assert.deepEqual(

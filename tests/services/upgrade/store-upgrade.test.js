@@ -5,9 +5,9 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { succeeds } from './support/features.js';
-import { TEXTS, readChat, sendChat } from './support/stored-chat.js';
-import { BINARY, Nodes } from './support/webhooks.js';
+import { succeeds } from '../support/features.js';
+import { TEXTS, readChat, sendChat } from '../support/stored-chat.js';
+import { BINARY, Nodes } from '../support/webhooks.js';
 
 const old = process.env.TEST_SINCE_LEVEL_3;
 const skip = !old && 'scripts/test-upgrade.sh runs this';

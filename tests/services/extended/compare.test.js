@@ -6,10 +6,10 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ROOT, find } from '../../scripts/compare/brokers.js';
-import { lacking, needs, program } from '../support/needs.js';
-import { DEADLINE } from '../support/wait.js';
-import { binary } from './support/backend.js';
+import { ROOT, find } from '../../../scripts/compare/brokers.js';
+import { lacking, needs, program } from '../../support/needs.js';
+import { DEADLINE } from '../../support/wait.js';
+import { binary } from '../support/backend.js';
 
 const SMALL = '--rounds 1 --seconds 0.3 --messages 0 --warmup 0 --pairs 3 --members 5 --sessions 5 --no-pin';
 /** The comparison reads /proc. */

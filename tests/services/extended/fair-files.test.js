@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { until } from '../support/wait.js';
-import { at, download, request, startCluster, startNode, metric } from './support/files.js';
-import { startBucket } from './support/bucket.js';
+import { until } from '../../support/wait.js';
+import { at, download, request, startCluster, startNode, metric } from '../support/files.js';
+import { startBucket } from '../support/bucket.js';
 
 /** Requests of the greedy user. */
 const MANY = 300;

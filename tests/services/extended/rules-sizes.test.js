@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { needs } from '../support/needs.js';
-import { until } from '../support/wait.js';
-import { start, succeeds, vendorClient } from './support/features.js';
-import { open } from './support/frames.js';
-import { KEY } from './support/webhooks.js';
-import { device, messages, newId, refused, say, to } from './support/wire.js';
+import { needs } from '../../support/needs.js';
+import { until } from '../../support/wait.js';
+import { start, succeeds, vendorClient } from '../support/features.js';
+import { open } from '../support/frames.js';
+import { KEY } from '../support/webhooks.js';
+import { device, messages, newId, refused, say, to } from '../support/wire.js';
 
 /** Gives a message 300 keys whose values need six bytes of JSON per character: 7.4 MB in all. */
 async function fill(one, id, where) {

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, test } from 'node:test';
-import { until } from '../support/wait.js';
-import { beginForm } from './support/features.js';
+import { until } from '../../support/wait.js';
+import { beginForm } from '../support/features.js';
 import {
   assertContent,
   at,
@@ -20,7 +20,7 @@ import {
   restart,
   startCluster,
   statusOf,
-} from './support/files.js';
+} from '../support/files.js';
 
 const old = process.env.TEST_WITHOUT_CHECKSUMS;
 

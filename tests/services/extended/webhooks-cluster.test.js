@@ -5,12 +5,12 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { settled } from '../support/admin.js';
-import { needs } from '../support/needs.js';
-import { until } from '../support/wait.js';
-import { postgres } from './support/postgres.js';
-import { Users, oldClient } from './support/users.js';
-import { KEY, Nodes, Receiver, never } from './support/webhooks.js';
+import { settled } from '../../support/admin.js';
+import { needs } from '../../support/needs.js';
+import { until } from '../../support/wait.js';
+import { postgres } from '../support/postgres.js';
+import { Users, oldClient } from '../support/users.js';
+import { KEY, Nodes, Receiver, never } from '../support/webhooks.js';
 
 async function setUp(t, names, settings) {
   const [receiver, group] = [await new Receiver().start(), new Nodes()];

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../support/wait.js';
-import { becomes, numbered, start } from './support/contacts.js';
-import { PushService, absent, say as publish } from './support/push.js';
-import { newId, say, to } from './support/wire.js';
+import { until } from '../../support/wait.js';
+import { becomes, numbered, start } from '../support/contacts.js';
+import { PushService, absent, say as publish } from '../support/push.js';
+import { newId, say, to } from '../support/wire.js';
 
 /** Requests of a webhook at a time. */
 const PARALLEL = 64;

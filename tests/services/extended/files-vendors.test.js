@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { until } from '../support/wait.js';
+import { until } from '../../support/wait.js';
 import {
   MIB,
   PNG,
@@ -13,8 +13,8 @@ import {
   run,
   startCluster,
   startNode,
-} from './support/files.js';
-import { startBucket } from './support/bucket.js';
+} from '../support/files.js';
+import { startBucket } from '../support/bucket.js';
 
 const PAGE = '<!DOCTYPE html><script>1</script>';
 

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../support/wait.js';
-import { becomes, ids, numbered, start, startWithRelay, uploadPicture } from './support/contacts.js';
-import { newId } from './support/wire.js';
+import { until } from '../../support/wait.js';
+import { becomes, ids, numbered, start, startWithRelay, uploadPicture } from '../support/contacts.js';
+import { newId } from '../support/wire.js';
 
 const entrust = (node, path, groupId, fields) => node.forms.call(`entrust/group/${path}`, { groupId, ...fields });
 const members = async (node, groupId) => ids((await node.forms.call('group/user/query', { groupId })).users).sort();
