@@ -110,7 +110,7 @@ const DIFFERENCES = [
     results: [{ bo: 'owner' }, { ann: 'owner', bo: 'member' }],
   },
   {
-    // The results differ only after a partition, see agreement.test.js.
+    // The results differ only after a partition, see extended/agreement.test.js.
     name: 'group/dismiss',
     warning: 'group/dismiss',
     async run({ api }, { ann, bo }) {
