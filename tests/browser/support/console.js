@@ -125,6 +125,26 @@ export class Admin extends Person {
     return this.page.evaluate(async () => new TextDecoder('utf-8', { ignoreBOM: true }).decode(await window.offered));
   }
 
+  /** Invites a list, and returns the CSV file with the links. */
+  async invite(lines, preview) {
+    await this.open('Users');
+    await this.press('Invite a list');
+    await this.page.getByLabel('People').fill(lines.join('\n'));
+    await this.sees(preview);
+    await this.press('Create the invitations');
+    await this.sees('invitations created');
+    return this.download('Download CSV');
+  }
+
+  async openUser(name) {
+    await this.open('Users');
+    await this.page.getByLabel('Name or ID').fill(name);
+    await this.press('Search');
+    await this.sees('1 in total');
+    await this.press(name);
+    await this.sees('Connected now');
+  }
+
   /** Calls `shot`, and checks that axe-core finds nothing and that the page is not wider than the window. @param {string} name */
   async inspect(name) {
     await this.shot(name);
