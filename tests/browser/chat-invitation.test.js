@@ -44,7 +44,7 @@ it('with the keyboard alone: name and picture, reply, edit, react, forward, dele
   await keyboard.insertText('雁'.repeat(43));
   await keyboard.press('Enter');
   await page.getByText('The name is too long.').waitFor();
-  await keyboard.press('Control+A');
+  await keyboard.press('ControlOrMeta+A');
   await keyboard.type('Ann Lee');
   const [chooser] = await Promise.all([
     page.waitForEvent('filechooser'),

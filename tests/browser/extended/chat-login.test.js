@@ -75,7 +75,7 @@ describe('the chat page with a token', () => {
     await fay.message('copy').locator('.bubble').click({ button: 'right' });
     await fay.page.getByRole('menuitem', { name: 'Copy' }).click();
     await fay.page.getByText('Copied').waitFor();
-    await fay.page.locator('#input').press('Control+V');
+    await fay.page.locator('#input').press('ControlOrMeta+V');
     assert.equal(await fay.page.inputValue('#input'), 'copy\nme');
     await fay.page.locator('[data-language]:visible').click();
     await fay.page.getByPlaceholder('输入消息').waitFor();
