@@ -62,7 +62,7 @@ async function start(t, receiver) {
   return { east: backends[0], west: backends[1], leave, disk };
 }
 
-describe('full stores', { concurrency: true }, () => {
+describe('full stores', { concurrency: 3 }, () => {
   test('a full node refuses messages at once, and obeys erasures and recalls', { skip: noMounts }, async (t) => {
     const { east, west, leave } = await start(t);
     const bo = await east.connect('bo');

@@ -1,8 +1,7 @@
 /** A small disk that a test can fill. It needs the privilege `mounts`. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, rmSync, statfsSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, statfsSync } from 'node:fs';
 
 export const DISK_MIB = 300;
 
@@ -10,14 +9,12 @@ export const DISK_MIB = 300;
 export function mountDisk(path) {
   mkdirSync(path, { recursive: true });
   execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${DISK_MIB}m,mode=700`, 'none', path]);
-  const filler = join(path, 'other');
 
   return {
-    /** Fills it except for this many MiB. With `DISK_MIB`, it has room again. */
+    /** Shrinks it until this many MiB are free. Writing a large file instead would block the test for seconds. */
     leave(mib) {
-      rmSync(filler, { force: true });
-      const { bavail, bsize } = statfsSync(path);
-      if (mib < DISK_MIB) execFileSync('fallocate', ['-l', `${bavail * bsize - mib * 2 ** 20}`, filler]);
+      const { blocks, bfree, bsize } = statfsSync(path);
+      execFileSync('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + mib * 2 ** 20}`, path]);
     },
     unmount() {
       execFileSync('umount', ['--lazy', path]);
