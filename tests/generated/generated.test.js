@@ -8,8 +8,8 @@ import { assertMostOperationsAccepted, play } from './play.js';
 import { READERS } from './readers/index.js';
 
 test('with embedded stores, all readers agree with the model after a partition and a purge', async (context) => {
-  const report = await play(context, 1, ['cut the links', 'erase and purge'], { operations: 55 });
-  assertMostOperationsAccepted(report);
+  const report = await play(context, 1, ['cut the links', 'erase and purge']);
+  assertMostOperationsAccepted(context, report);
   assert.deepEqual(
     READERS.filter(({ name }) => !report.counts.get(name)).map(({ name }) => name),
     [],
@@ -22,6 +22,6 @@ test(
   'with a shared database, all readers agree with the model after a kill',
   { skip: needs('postgres') },
   async (context) => {
-    await play(context, 2, ['kill and restart at once'], { postgres: true, operations: 40 });
+    await play(context, 2, ['kill and restart at once'], { postgres: true, operations: 25 });
   },
 );

@@ -17,7 +17,8 @@ export async function play(context, seed, failures, options) {
   return report;
 }
 
-export function assertMostOperationsAccepted(report) {
+export function assertMostOperationsAccepted(context, report) {
   const idle = OPERATIONS.filter(({ name }) => !report.counts.get(name)).map(({ name }) => name);
+  context.diagnostic(`nodes have accepted ${OPERATIONS.length - idle.length} of ${OPERATIONS.length} operations`);
   assert.ok(idle.length <= OPERATIONS.length * (1 - ACCEPTED_SHARE), `no node has accepted: ${idle.join(', ')}`);
 }

@@ -12,7 +12,7 @@ for (const first of process.env.TEST_LONG ? [3, 13, 23] : [3]) {
       'wipe and restart at once',
       'damage the copy of a file',
     ];
-    assertMostOperationsAccepted(await play(context, first, failures, { retention: true }));
+    assertMostOperationsAccepted(context, await play(context, first, failures, { retention: true }));
   });
 
   test(`seed ${first + 1}: all nodes report a planted difference`, async (context) => {
@@ -32,7 +32,7 @@ for (const first of process.env.TEST_LONG ? [3, 13, 23] : [3]) {
     { skip: needs('postgres') },
     async (context) => {
       const failures = ['cut the links', 'wipe and restart at once'];
-      assertMostOperationsAccepted(await play(context, first + 3, failures, { postgres: true }));
+      assertMostOperationsAccepted(context, await play(context, first + 3, failures, { postgres: true }));
     },
   );
 }
