@@ -91,9 +91,12 @@ test('setUnreadCount and clearUnreadCountByTimestamp change a count', async () =
   }
 });
 
-test('a long catch-up causes one reload, which corrects the counts', async (t) => {
-  t.mock.timers.enable({ apis: ['setTimeout', 'Date'], now: Date.now() });
-  t.mock.method(performance, 'now', () => Date.now());
+test('a long catch-up causes one reload, which corrects the counts', async () => {
+  // The test decides when the delay before a reload, one second, has passed.
+  const delayed = [];
+  const timers = { setTimeout: (run, ms) => (ms === 1000 ? void delayed.push(run) : setTimeout(run, ms)) };
+  const passDelay = () => delayed.splice(0).forEach((run) => run());
+
   const { service } = rong.server;
   deliver('bo', 300);
   let [loads, isSlow] = [0, true];
@@ -104,8 +107,9 @@ test('a long catch-up causes one reload, which corrects the counts', async (t) =
     acks.push(() => session.on_ack(frame));
     return { t: 'ignored' };
   };
-  const page = await connected('ann');
-  t.mock.timers.tick(1200);
+  const page = await connected('ann', {}, timers);
+  await until(() => delayed.length > 0);
+  passDelay();
   // The answer to this request follows that to a reload.
   await ask(page, 'getBlacklist', '$cb');
   assert.equal(loads, 1);
@@ -113,7 +117,7 @@ test('a long catch-up causes one reload, which corrects the counts', async (t) =
   isSlow = false;
   for (const ack of acks) ack();
   await until(() => {
-    t.mock.timers.tick(100);
+    passDelay();
     return page.run("RongIMClient.getInstance().getUnreadCount(1, 'bo')") === 200;
   });
   assert.equal(loads, 2);

@@ -31,7 +31,7 @@ export async function forSeeds(runs, scenario, isSelected = () => true) {
 /** Which part of the tests runs in this process. */
 export const part = { isExtended: false };
 
-/** The same for expensive scenarios. The main part runs every fifth seed, and the extended part the others. */
+/** The same for expensive scenarios. The main part runs every tenth seed, and the extended part the others. */
 export function forSplitSeeds(runs, scenario) {
-  return forSeeds(runs, scenario, (seed) => (seed % 5 !== 1) === part.isExtended);
+  return forSeeds(runs, scenario, (seed) => (seed % 10 !== 1) === part.isExtended);
 }
