@@ -25,7 +25,8 @@ useProvider();
 /** Returns the welcome of the new token, or the code of the refusal. */
 async function signIn(account, claims = provider.accounts[account]) {
   provider.accounts[account] = claims;
-  const { url, flow } = await begin();
+  const { url, flow, ...refusal } = await begin();
+  assert.ok(url, JSON.stringify(refusal));
   const { token, code } = await post(east, 'finish', { flow, ...(await provider.authorize(url, account)) });
   if (!token) return code;
   const { first, close } = await open(east.url, { token });
@@ -82,7 +83,7 @@ it('a code works once, and only with the flow that has asked for it', async () =
 
 it('a new key of the provider is accepted at once', async () => {
   for (let i = 0; i < 2; i++) {
-    provider.newKey();
+    await provider.newKey();
     assert.equal((await signIn('ann')).user, 'ann');
   }
 });

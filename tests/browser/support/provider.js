@@ -1,9 +1,10 @@
 /** An OpenID Connect provider on loopback: the npm package `oidc-provider`, with a form that asks only for the account. */
 
-import { generateKeyPairSync, randomUUID } from 'node:crypto';
+import { generateKeyPair, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { promisify } from 'node:util';
 import Provider from 'oidc-provider';
 import { freePort } from './server.js';
 
@@ -15,7 +16,8 @@ export class IdentityProvider {
   secret = `${randomUUID()}:+/%`;
   /** The claims of each account. */
   accounts = {};
-  #server = createServer((request, response) => this.#respond(request, response));
+  /** It closes no idle connection, because a node could send a request at that moment. */
+  #server = createServer({ keepAliveTimeout: 0 }, (request, response) => this.#respond(request, response));
   #provider;
 
   /** @param {string[]} redirects the addresses of the chat pages */
@@ -23,14 +25,15 @@ export class IdentityProvider {
     const one = new IdentityProvider();
     one.issuer = `http://localhost:${await freePort()}`;
     one.redirects = redirects;
-    one.newKey();
+    await one.newKey();
     await one.up();
     return one;
   }
 
   /** Replaces the signing key. This also ends the provider's sessions. */
-  newKey() {
-    const key = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ format: 'jwk' });
+  async newKey() {
+    const { privateKey } = await promisify(generateKeyPair)('rsa', { modulusLength: 2048 });
+    const key = privateKey.export({ format: 'jwk' });
     this.#provider = new Provider(this.issuer, {
       clients: [{ client_id: 'chat', client_secret: this.secret, redirect_uris: this.redirects }],
       jwks: { keys: [key] },
