@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { nextMillisecond } from '../support/time.js';
-import { until } from '../support/wait.js';
-import { start, succeeds } from './support/features.js';
-import { device, messages, newId, received, refused, say, texts, to } from './support/wire.js';
-import { unzip } from './support/zip.js';
+import { nextMillisecond } from '../../support/time.js';
+import { until } from '../../support/wait.js';
+import { start, succeeds } from '../support/features.js';
+import { device, messages, newId, received, refused, say, texts, to } from '../support/wire.js';
+import { unzip } from '../support/zip.js';
 
 /** The hourly logs of the last minute. */
 async function hourlyLog(backend) {

@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { text } from '../../sdk/js/test/support/clients.js';
-import { until } from '../support/wait.js';
-import { marksBelow, start, succeeds, vendorClient } from './support/features.js';
-import { at, download, onDisk } from './support/files.js';
-import { absent, expectOutcome } from './support/push.js';
+import { text } from '../../../sdk/js/test/support/clients.js';
+import { until } from '../../support/wait.js';
+import { marksBelow, start, succeeds, vendorClient } from '../support/features.js';
+import { at, download, onDisk } from '../support/files.js';
+import { absent, expectOutcome } from '../support/push.js';
 
 describe('an erasure', { concurrency: true }, () => {
   test('ends open streams and sessions, and removes registrations, tags and what waits for a receiver', async (t) => {

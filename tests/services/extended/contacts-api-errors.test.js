@@ -2,13 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { RealNode } from '../../sdk/js/test/support/real-node.js';
-import { Backend, binary } from './support/backend.js';
-import { Api, PATHS, becomes, ids, numbered, setApp, start } from './support/contacts.js';
-import { open } from './support/frames.js';
-import { file, migrate } from './support/migrate.js';
-import { SECRET } from './support/webhooks.js';
-import { newId } from './support/wire.js';
+import { RealNode } from '../../../sdk/js/test/support/real-node.js';
+import { Backend, binary } from '../support/backend.js';
+import { Api, PATHS, becomes, ids, numbered, setApp, start } from '../support/contacts.js';
+import { open } from '../support/frames.js';
+import { file, migrate } from '../support/migrate.js';
+import { SECRET } from '../support/webhooks.js';
+import { newId } from '../support/wire.js';
 
 /** The fields that any of the paths requires, except `groupId`. */
 const REQUIRED = {
