@@ -138,12 +138,14 @@ mod extended {
         assert!(median(&run, "recovery_seconds") > 0.0, "{run}");
     }
 
-    /// The outage is longer than the idle timeout of a link, and than the time after which a node counts as dead.
+    /// The outage is longer than the idle timeout of a link, and than the time after which a node counts as dead. The benchmark fails
+    /// if no message arrives while it measures, so that lasts for several attempts to connect.
     #[hongyan_test_needs::needs(linux)]
     #[test]
     fn a_lossy_link_catches_up_after_an_outage_that_ends_it() {
-        let run =
-            over_a_long_link("--loss 1 --bandwidth 100 --cut 10 --pairs 4 --every 40 --seconds 2 --warmup 0");
+        let run = over_a_long_link(
+            "--loss 1 --bandwidth 100 --cut 10 --pairs 2 --every 100 --seconds 20 --warmup 0",
+        );
         assert!(run["links_ended"].as_u64() > Some(0), "{run}");
         assert!(run["declared_dead"].as_u64() > Some(0), "{run}");
         assert!(run["delivered"].as_u64() > Some(0), "{run}");
