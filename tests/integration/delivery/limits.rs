@@ -88,7 +88,7 @@ async fn all_of_1300_groups_deliver_and_are_listed() {
 #[tokio::test]
 async fn invitations_count_against_the_inviter_until_they_are_left() {
     let node = unlimited().await;
-    let (mut eve, mut ann) = (node.connect("eve").await, node.connect("ann").await);
+    let mut eve = node.connect("eve").await;
     let create = |with: &str| json!({ "t": "group_create", "name": "spam", "users": [with] });
     let mut last = Value::Null;
     for _ in 0..MAX_INVITATIONS {
@@ -100,7 +100,7 @@ async fn invitations_count_against_the_inviter_until_they_are_left() {
         eve.error_code(json!({ "t": "group_add", "kind": 2, "target": other, "users": ["bo"] })).await,
         "full"
     );
-    ann.request(create("bo")).await;
+    node.connect("ann").await.request(create("bo")).await;
     let mut bo = node.connect("bo").await;
     bo.request(json!({ "t": "group_create", "name": "mine", "users": ["ann"] })).await;
     bo.request(json!({ "t": "group_remove", "kind": 2, "target": last, "users": ["bo"] })).await;
