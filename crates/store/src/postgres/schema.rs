@@ -127,6 +127,9 @@ pub(super) async fn inspect(session: &mut Session) -> Result<Schema, Error> {
 
 /// Creates or upgrades the tables if necessary. Returns the id of the data, and whether [`additions::fill`] has finished.
 pub(super) async fn create(session: &mut Session) -> Result<(u64, bool), Error> {
+    // The first random number of a process takes long on a busy machine, and the server ends a transaction that is idle.
+    let [new_id, secret_1, secret_2] = [random()?, random()?, random()?];
+
     session.in_transaction = true;
     // Two nodes can start at the same time. The lock ends with the transaction.
     session.begin("select pg_advisory_xact_lock(7166521940138);").await?;
@@ -153,7 +156,7 @@ pub(super) async fn create(session: &mut Session) -> Result<(u64, bool), Error> 
     // The secrets are part of `commits::Key`.
     let insert =
         "insert into meta values ('id', $1), ('secret1', $2), ('secret2', $3) on conflict do nothing";
-    session.query(insert, &[&random()?, &random()?, &random()?]).await?;
+    session.query(insert, &[&new_id, &secret_1, &secret_2]).await?;
     let added = added(session).await?;
     if added < additions::CREATED {
         session.client.batch_execute(&additions::create()).await?;
