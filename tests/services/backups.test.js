@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import { needs } from '../support/needs.js';
+import { needs, postgresProgram } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { start, succeeds } from './support/features.js';
 import { postgres } from './support/postgres.js';
@@ -14,6 +14,15 @@ import { TEXTS, fails, readChat, writeChat } from './support/stored-chat.js';
 import { flipBit, logTable } from './support/tables.js';
 import { BINARY } from './support/webhooks.js';
 import { follow, lose, restoresChat } from './support/backups.js';
+
+/** To clients, a read-only database looks like a standby. */
+function setReadOnly(url, isOn) {
+  const statements = `begin read write; alter database postgres set default_transaction_read_only = ${isOn}; commit`;
+  return promisify(execFile)(postgresProgram('psql'), ['--no-psqlrc', '--command', statements, url]);
+}
+
+/** A URL that lists the servers of these. */
+const listOf = (...urls) => `postgres://hongyan@${urls.map((url) => new URL(url).host)}/postgres`;
 
 describe('backups', { concurrency: true }, () => {
   test('a restore refuses existing data and a damaged backup', async (t) => {
@@ -94,13 +103,16 @@ describe('backups', { concurrency: true }, () => {
     assert.match(readFileSync(join(kept, 'apps.toml'), 'utf8'), /secret/);
   });
 
-  test('the recipe for PostgreSQL', { skip: needs('postgres') }, async (t) => {
+  test('the recipe for PostgreSQL uses the primary among several servers', { skip: needs('postgres') }, async (t) => {
     const [old, empty] = [await postgres(t), await postgres(t)];
     const { node } = await start(t, { settings: () => ({ 'store.url': old }) });
     await writeChat(node);
-    await follow('pg_dump', node, { URL: old });
+    await setReadOnly(empty, true);
+    await follow('pg_dump', node, { URL: listOf(empty, old) });
+
     await lose(node);
-    await follow('pg_restore', node, { URL: empty });
+    await Promise.all([setReadOnly(old, true), setReadOnly(empty, false)]);
+    await follow('pg_restore', node, { URL: listOf(old, empty) });
     assert.ok(existsSync(join(node.data, 'apps.toml')));
     node.settings = { 'store.url': empty };
     await node.start();

@@ -115,4 +115,20 @@ mod extended {
         let (valid, output) = run("systemd-analyze", &["verify", unit.to_str().unwrap()]).unwrap();
         assert!(valid && !output.contains("hongyan.service"), "{output}");
     }
+
+    #[hongyan_test_needs::needs(linux, systemd_analyze)]
+    #[test]
+    fn the_service_requires_the_disk_of_its_data_but_not_that_of_its_backups() {
+        let directory = tempfile::tempdir().unwrap();
+        let unit = directory.path().join("hongyan.service");
+        fs::write(&unit, read("config/hongyan.service")).unwrap();
+
+        // Only the debug output has the dependencies that systemd derives.
+        let arguments = ["SYSTEMD_LOG_LEVEL=debug", "systemd-analyze", "verify", unit.to_str().unwrap()];
+        let (_, output) = run("env", &arguments).unwrap();
+        let mounts = output.lines().filter_map(|line| line.trim().strip_prefix("RequiresMountsFor: "));
+        let mounts: Vec<_> = mounts.filter_map(|line| line.split(' ').next()).collect();
+        assert!(mounts.contains(&"/var/lib/hongyan"), "{mounts:?}");
+        assert!(!mounts.contains(&"/var/lib/hongyan-backup"), "{mounts:?}");
+    }
 }

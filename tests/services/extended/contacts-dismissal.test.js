@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { settled } from '../../support/admin.js';
 import { until } from '../../support/wait.js';
 import { becomes, ids, numbered, start, startWithRelay, uploadPicture } from '../support/contacts.js';
 import { newId } from '../support/wire.js';
@@ -63,6 +64,23 @@ describe('a dismissal', { concurrency: true }, () => {
       assert.deepEqual(await node.forms.roles(target), { bo: 'owner' });
       assert.deepEqual((await profile(node, target)).groupProfile, {});
     }
+  });
+
+  test('that a node gets just after its start removes the member whom only that node knew', async (t) => {
+    const { nodes } = await start(t, { count: 2 });
+    const [east, west] = nodes;
+    await entrust(east, 'create', 'club', { name: 'Club', owner: 'ann', userIds: ['bo'] });
+    await settled(...nodes);
+
+    await east.stop();
+    await entrust(west, 'join', 'club', { userIds: ['cy'] });
+    await west.stop();
+    await east.start();
+    await entrust(east, 'dismiss', 'club');
+    await west.start();
+
+    await settled(...nodes);
+    for (const node of nodes) assert.deepEqual(await members(node, 'club'), []);
   });
 
   test('and other changes on the two sides of a cut link converge', async (t) => {
