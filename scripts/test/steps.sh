@@ -20,7 +20,7 @@ require() {
 # In CI, none is skipped.
 look_for_tools() {
     [ -z "${CI:-}" ] || return 0
-    TEST_TOOLS=$(id -u; type -P ip initdb pgbouncer patroni etcd promtool systemd-analyze sox openssl; ls -d /usr/lib/postgresql/* 2>/dev/null || true)
+    TEST_TOOLS=$(id -u; type -P ip nft ps initdb pgbouncer patroni etcd promtool systemd-analyze sox openssl; ls -d /usr/lib/postgresql/* 2>/dev/null || true)
     export TEST_TOOLS
 }
 

@@ -1,4 +1,4 @@
-//! The generator of `scripts/bench/rush-hour.js --devices`. It needs much less CPU time than the SDK in Node.js.
+//! The clients of `scripts/bench/rush-hour.js`. They need much less CPU time than the SDK in Node.js.
 //!
 //! It reads one [`Call`] per line, and answers each with a line of JSON. The script decides what is sent, and evaluates the [`Records`].
 

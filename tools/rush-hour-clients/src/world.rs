@@ -25,7 +25,7 @@ pub struct Plan {
     connecting: usize,
 }
 
-/// As in `scripts/bench/rush-hour/generator.js`, except for the first two fields.
+/// As in `scripts/bench/rush-hour/generators.js`, except for the first two fields.
 #[derive(Default, Serialize)]
 pub struct Records {
     /// The number of frames of the schedule whose time has come.

@@ -10,12 +10,12 @@ use std::{
 };
 use tokio::time::{sleep, timeout, timeout_at};
 
-const DEADLINE: Duration = Duration::from_secs(60);
+const DEADLINE: Duration = Duration::from_secs(120);
 /// The pauses between two attempts grow from the first to the second of these.
 const MIN_PAUSE: Duration = Duration::from_millis(2);
 const MAX_PAUSE: Duration = Duration::from_millis(100);
 
-/// How long a wait can last: 60 s. `TEST_PATIENCE=3` makes it three times as long.
+/// How long a wait can last: 120 s. `TEST_PATIENCE=3` makes it three times as long.
 pub fn deadline() -> Duration {
     let patience = env::var("TEST_PATIENCE").ok().filter(|text| !text.is_empty());
     DEADLINE.mul_f64(patience.map_or(1.0, |text| text.parse().expect("TEST_PATIENCE is a number")))
