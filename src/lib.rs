@@ -4,7 +4,6 @@
 
 pub mod admin;
 mod assets;
-mod certificate;
 pub mod cli;
 pub mod node;
 mod services;

@@ -5,12 +5,10 @@
 
 mod acme;
 mod addresses;
-mod buffers;
 mod collector;
 mod commands;
 mod counters;
 mod database;
-mod http;
 mod incomplete;
 mod lifecycle;
 pub(crate) mod membership;
@@ -21,12 +19,11 @@ mod progress;
 mod purge;
 mod readiness;
 mod retention;
-mod socket;
+mod routes;
 pub mod status;
 mod storage;
 #[cfg(test)]
 mod tests;
-mod tls;
 pub(crate) mod upkeep;
 mod written;
 
@@ -45,7 +42,7 @@ use hongyan_edge::{
     local::guide,
     peers::{PeerLinks, PeerNode},
 };
-use hongyan_http_server::api;
+use hongyan_http_server::{api, listener::HttpServer, tls};
 use hongyan_hub::{
     DriverEnd, Hub, HubOptions, Links,
     apps::{App, Apps, SharedApps, cluster::ClusterApps, differences::Differences},
@@ -56,9 +53,9 @@ use hongyan_hub::{
 use hongyan_mesh::{Events, Mesh, MeshHandle};
 use hongyan_rongcloud as rongcloud;
 use hongyan_support::listen;
-use http::{HttpServer, Routes};
 use incomplete::Incomplete;
 use lifecycle::Lifecycle;
+use routes::Routes;
 use std::{future::IntoFuture, net::SocketAddr, sync::Arc, time::Duration};
 use tokio::{
     net::TcpListener,

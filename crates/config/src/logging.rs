@@ -8,7 +8,7 @@ use tracing::subscriber::set_global_default;
 use tracing_log::{LogTracer, log::LevelFilter};
 use tracing_subscriber::{EnvFilter, filter::ParseError, fmt};
 
-/// The targets of release 0.2, and the modules that write these entries now.
+/// The targets of earlier releases, and the modules that write these entries now.
 const ALIASES: &[(&str, &str)] = &[
     ("hongyan::api", "hongyan_server::api"),
     ("hongyan::api::initial_expansion", "hongyan_api::messages::initial_expansion"),
@@ -32,6 +32,9 @@ const ALIASES: &[(&str, &str)] = &[
     ("hongyan::hub::watch", "hongyan_hub::watch"),
     ("hongyan::logging", "hongyan_config::logging"),
     ("hongyan::mesh", "hongyan_mesh"),
+    ("hongyan::node::buffers", "hongyan_server::listener::buffers"),
+    ("hongyan::node::http", "hongyan_server::listener"),
+    ("hongyan::node::tls", "hongyan_server::tls"),
     ("hongyan::public", "hongyan_server::public"),
     ("hongyan::push", "hongyan_push"),
     ("hongyan::search", "hongyan_search"),
@@ -41,7 +44,7 @@ const ALIASES: &[(&str, &str)] = &[
     ("hongyan::words", "hongyan_words"),
 ];
 
-/// Parses the value of `log.filter`. A directive for a target of release 0.2 also applies to its present modules.
+/// Parses the value of `log.filter`. A directive for a target of an earlier release also applies to its present modules.
 ///
 /// # Errors
 /// If a directive is invalid.

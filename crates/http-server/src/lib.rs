@@ -1,6 +1,16 @@
-//! The HTTP framework of a node: who calls (`public`), the limits of connections (`connections`), and how calls of the server
-//! API are declared, authenticated and documented (`api`).
+//! The HTTP framework of a node.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `listener` | accepts connections, and serves HTTP/1.1 and HTTP/2 with timeouts |
+//! | `tls`, `certificate` | load the certificate for clients |
+//! | `connections` | the limits of connections |
+//! | `public` | who calls, and under which URL |
+//! | `api` | how calls of the server API are declared, authenticated and documented |
 
 pub mod api;
+pub mod certificate;
 pub mod connections;
+pub mod listener;
 pub mod public;
+pub mod tls;

@@ -1,11 +1,9 @@
 //! Finds what would keep a node from starting on this machine, without changing anything or disturbing a node that runs.
 
-use crate::{
-    certificate::Identity,
-    cli::{http, local_node, status},
-};
+use crate::cli::{http, local_node, status};
 use hongyan_config::Config;
 use hongyan_core::store::StoreError;
+use hongyan_http_server::certificate::Identity;
 use hongyan_store::{check_format, is_open};
 use hongyan_support::listen::BindError;
 use rustix::fs::{Access, access};

@@ -10,16 +10,14 @@ mod challenges;
 mod client;
 mod schedule;
 
-use super::{
-    tls::Tls,
-    upkeep::{blocking, now},
-};
-use crate::{certificate::Identity, services::Services};
+use super::upkeep::{blocking, now};
+use crate::services::Services;
 use anyhow::Context as _;
 use aws_lc_rs::digest::{SHA256, digest};
 use challenges::Challenges;
 use client::Client;
 use hongyan_config::Config;
+use hongyan_http_server::{certificate::Identity, tls::Tls};
 use hongyan_hub::{Hub, supervisor::Supervisor};
 use hongyan_support::{calendar, disk};
 use parking_lot::Mutex;

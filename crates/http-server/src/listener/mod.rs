@@ -4,29 +4,25 @@
 //! and requests begin again while data arrives, so a slow upload succeeds. With TLS, clients can use HTTP/2.
 
 mod accept;
+mod buffers;
 mod http2;
 mod intake;
+mod socket;
 
-use super::{
-    buffers::{Budget, Buffers},
-    socket::{self, Counted, ReadAhead},
-    tls::{self, Tls},
-};
-use crate::assets;
-use accept::PacedListener;
-use axum::{
-    Router,
-    body::Bytes,
-    extract::Request,
-    http::{Method, StatusCode, Uri, header},
-    response::{IntoResponse as _, Redirect, Response},
-};
-use hongyan_config::Config;
-use hongyan_edge::{Edge, PeerAddress, is_poll};
-use hongyan_http_server::{
+use crate::{
     connections::{Connection, Connections, LimitReached, is_progress},
     public::{self, Caller, Frontage},
+    tls::{self, Tls},
 };
+use accept::PacedListener;
+use axum::{
+    body::Bytes,
+    extract::Request,
+    http::{StatusCode, Uri, header},
+    response::{IntoResponse as _, Redirect, Response},
+};
+use buffers::{Budget, Buffers};
+use hongyan_config::Config;
 use hongyan_hub::metrics::Metrics;
 use hongyan_support::throttle::Throttle;
 use hyper::{
@@ -35,6 +31,7 @@ use hyper::{
     service::service_fn,
 };
 use hyper_util::rt::{TokioIo, TokioTimer};
+use socket::{Counted, ReadAhead};
 use std::{
     convert::Infallible,
     io,
@@ -51,7 +48,6 @@ use tokio::{
 };
 use tokio_rustls::{TlsAcceptor, server::TlsStream};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
-use tower::ServiceExt as _;
 
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Time to receive a request's body, or a further part of it.
@@ -61,42 +57,27 @@ const MAX_HEADER: usize = 16 * 1_024;
 /// Pause after a failed `accept`.
 const ACCEPT_RETRY: Duration = Duration::from_millis(50);
 
-/// The routes for clients and those of the server API.
-pub(super) struct Routes {
-    pub edge: Router,
-    pub api: Router,
-    pub files: Router,
-    /// `None` unless `console.public` is set.
-    pub console: Option<Router>,
-    /// Answers the requests of polling sessions.
-    pub polls: Arc<Edge>,
-}
+/// Answers the requests that an [`HttpServer`] receives.
+pub trait Routes: Send + Sync + 'static {
+    /// Whether this is the path of a long poll. Many of them wait at once, so they bypass the routers, whose futures are large.
+    fn is_poll(path: &str) -> bool;
 
-impl Routes {
-    async fn respond(&self, request: Request) -> Result<Response, Infallible> {
-        if let Some(console) = self.console.as_ref().filter(|_| assets::is_console(request.uri().path())) {
-            return console.clone().oneshot(request).await;
-        }
-        if hongyan_files::handles(&request) {
-            return self.files.clone().oneshot(request).await;
-        }
-        // The server API only has POST requests whose paths end with `.json` or `.xml`. It also handles unknown paths of this
-        // kind and other methods, because its errors have their own format. `/docs/openapi.json` is a file.
-        let path = request.uri().path();
-        let has_extension = path.ends_with(".json") || path.ends_with(".xml");
-        let is_edge = path.starts_with("/v1/")
-            || hongyan_rongcloud::has_route(path)
-            || path == "/docs"
-            || path.starts_with("/docs/")
-            || (!has_extension && matches!(*request.method(), Method::GET | Method::HEAD));
-        let router = if is_edge { &self.edge } else { &self.api };
-        router.clone().oneshot(request).await
-    }
+    /// Answers a long poll. `peer` is the remote address of the connection.
+    fn poll(
+        &self,
+        request: Request,
+        peer: IpAddr,
+        connection: &Connection,
+        frontage: &Frontage,
+    ) -> impl Future<Output = Response> + Send;
+
+    /// Answers any other request. Its extensions have the [`Caller`] and the [`Connection`].
+    fn respond(&self, request: Request, peer: SocketAddr) -> impl Future<Output = Response> + Send;
 }
 
 /// The HTTP server.
-pub(super) struct HttpServer {
-    routes: Routes,
+pub struct HttpServer<R> {
+    routes: R,
     tls: Option<Tls>,
     connections: Arc<Connections>,
     buffers: Arc<Budget>,
@@ -111,8 +92,9 @@ pub(super) struct HttpServer {
     stop: CancellationToken,
 }
 
-impl HttpServer {
-    pub fn new(config: &Config, metrics: &Arc<Metrics>, routes: Routes, tls: Option<Tls>) -> Self {
+impl<R: Routes> HttpServer<R> {
+    /// A server with the limits and timeouts of `config`. Without `tls`, it speaks plain HTTP/1.1.
+    pub fn new(config: &Config, metrics: &Arc<Metrics>, routes: R, tls: Option<Tls>) -> Self {
         Self {
             routes,
             tls,
@@ -235,7 +217,7 @@ impl HttpServer {
         connection: &Arc<Connection>,
     ) -> Response {
         let response = pin!(async {
-            if is_poll(request.uri().path()) {
+            if R::is_poll(request.uri().path()) {
                 return self.poll(request, address, connection).await;
             }
             // Boxed, so that the future of a poll stays small.
@@ -252,7 +234,7 @@ impl HttpServer {
         address: SocketAddr,
         connection: &Connection,
     ) -> impl Future<Output = Response> {
-        self.routes.polls.poll(request, connection, move |headers| self.frontage.base(address.ip(), headers))
+        self.routes.poll(request, address.ip(), connection, &self.frontage)
     }
 
     /// Removes the sub-path, and passes a request to its routes.
@@ -270,15 +252,13 @@ impl HttpServer {
                 return Redirect::temporary(&format!("{}/{rest}", caller.base.path())).into_response();
             };
             *request.uri_mut() = uri;
-            if is_poll(request.uri().path()) {
+            if R::is_poll(request.uri().path()) {
                 return self.poll(request, address, connection).await;
             }
         }
-        request.extensions_mut().insert(PeerAddress(address));
         request.extensions_mut().insert(caller);
         request.extensions_mut().insert(connection.clone());
-        let Ok(response) = self.routes.respond(request).await;
-        response
+        self.routes.respond(request, address).await
     }
 }
 

@@ -4,7 +4,7 @@
 //! A size that was set stays for good, and Linux caps it at `net.core.rmem_max` or `wmem_max`, often 208 KiB. The node therefore lets the buffers
 //! grow, and charges their growth to a [`Budget`]. It fixes their sizes if the budget is used up, or if the connection becomes a WebSocket.
 
-use hongyan_http_server::connections::network;
+use crate::connections::network;
 use parking_lot::Mutex;
 use socket2::SockRef;
 use std::{collections::HashMap, io, net::IpAddr, sync::Arc};

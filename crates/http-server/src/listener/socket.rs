@@ -1,8 +1,8 @@
 //! Limits the memory that the socket of a client can use, in the system and in the node.
 
 use super::buffers::Buffers;
+use crate::connections::Connection;
 use bytes::Bytes;
-use hongyan_http_server::connections::Connection;
 use std::{
     io,
     mem::MaybeUninit,
@@ -267,7 +267,7 @@ mod tests {
 
     #[tokio::test]
     async fn the_buffers_of_a_websocket_do_not_grow() {
-        use hongyan_http_server::connections::Connections;
+        use crate::connections::Connections;
         use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
         let mut client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();

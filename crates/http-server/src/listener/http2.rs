@@ -5,17 +5,17 @@
 //! HTTP/1.1 connection for them.
 
 use super::{
-    BoxError, HttpServer, MAX_HEADER,
+    BoxError, HttpServer, MAX_HEADER, Routes,
     intake::{InTurns, Intake, OpenBody},
     socket::LARGE_TRANSFER,
     timed, too_many,
 };
+use crate::connections::{Connection, is_progress};
 use axum::{
     body::{Body, Bytes},
     http::{HeaderValue, header},
     response::Response,
 };
-use hongyan_http_server::connections::{Connection, is_progress};
 use hyper::{
     body::{Body as _, Frame, Incoming, SizeHint},
     server::conn::http2,
@@ -69,7 +69,7 @@ impl Drop for Handling {
     }
 }
 
-impl HttpServer {
+impl<R: Routes> HttpServer<R> {
     /// Serves a connection until the client closes it, or it is idle or stalled.
     pub(super) async fn serve_http2<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
         self: Arc<Self>,

@@ -2,8 +2,7 @@
 
 use crate::certificate::{self, Identity};
 use hongyan_config::Config;
-use hongyan_hub::jobs::PeriodicJob;
-use hongyan_hub::metrics::Metrics;
+use hongyan_hub::{jobs::PeriodicJob, metrics::Metrics};
 use parking_lot::RwLock;
 use rustls::{ServerConfig, sign::SingleCertAndKey};
 use std::{path::PathBuf, sync::Arc, time::Duration};
@@ -13,11 +12,11 @@ use tokio_rustls::TlsAcceptor;
 /// How often the files are read again.
 const INTERVAL: Duration = Duration::from_secs(5);
 /// The name of HTTP/2 in the handshake.
-pub(super) const HTTP2: &[u8] = b"h2";
+pub(crate) const HTTP2: &[u8] = b"h2";
 
 /// Certificate and key. Clones share them.
 #[derive(Clone)]
-pub(super) struct Tls {
+pub struct Tls {
     certificate: PathBuf,
     key: PathBuf,
     current: Arc<RwLock<(Option<Identity>, Arc<ServerConfig>)>>,
@@ -55,7 +54,7 @@ impl Tls {
     }
 
     /// Accepts new connections with the current certificate.
-    pub fn acceptor(&self) -> TlsAcceptor {
+    pub(crate) fn acceptor(&self) -> TlsAcceptor {
         TlsAcceptor::from(self.current.read().1.clone())
     }
 
@@ -91,6 +90,8 @@ impl Tls {
         }
     }
 
+    /// Loads the files if they have changed. Blocks.
+    ///
     /// Compares contents, because times do not show a changed permission, or a copy that has kept its time.
     pub fn renew(&self) -> anyhow::Result<()> {
         if self.uses_acme && !self.certificate.exists()

@@ -1,0 +1,67 @@
+//! Selects the router for a request to the address for clients and back ends.
+
+use crate::assets;
+use axum::{Router, extract::Request, http::Method, response::Response};
+use hongyan_edge::{Edge, PeerAddress};
+use hongyan_http_server::{connections::Connection, listener, public::Frontage};
+use std::{
+    net::{IpAddr, SocketAddr},
+    sync::Arc,
+};
+use tower::ServiceExt as _;
+
+/// The routes for clients and those of the server API.
+pub(super) struct Routes {
+    pub edge: Router,
+    pub api: Router,
+    pub files: Router,
+    /// `None` unless `console.public` is set.
+    pub console: Option<Router>,
+    /// Answers the requests of polling sessions.
+    pub polls: Arc<Edge>,
+}
+
+impl Routes {
+    fn router_for(&self, request: &Request) -> &Router {
+        let path = request.uri().path();
+        if let Some(console) = self.console.as_ref().filter(|_| assets::is_console(path)) {
+            return console;
+        }
+        if hongyan_files::handles(request) {
+            return &self.files;
+        }
+
+        // The server API only has POST requests whose paths end with `.json` or `.xml`. It also handles unknown paths of this
+        // kind and other methods, because its errors have their own format. `/docs/openapi.json` is a file.
+        let has_extension = path.ends_with(".json") || path.ends_with(".xml");
+        let is_edge = path.starts_with("/v1/")
+            || hongyan_rongcloud::has_route(path)
+            || path == "/docs"
+            || path.starts_with("/docs/")
+            || (!has_extension && matches!(*request.method(), Method::GET | Method::HEAD));
+        if is_edge { &self.edge } else { &self.api }
+    }
+}
+
+impl listener::Routes for Routes {
+    fn is_poll(path: &str) -> bool {
+        hongyan_edge::is_poll(path)
+    }
+
+    fn poll(
+        &self,
+        request: Request,
+        peer: IpAddr,
+        connection: &Connection,
+        frontage: &Frontage,
+    ) -> impl Future<Output = Response> + Send {
+        self.polls.poll(request, connection, move |headers| frontage.base(peer, headers))
+    }
+
+    async fn respond(&self, mut request: Request, peer: SocketAddr) -> Response {
+        request.extensions_mut().insert(PeerAddress(peer));
+        let router = self.router_for(&request).clone();
+        let Ok(response) = router.oneshot(request).await;
+        response
+    }
+}
