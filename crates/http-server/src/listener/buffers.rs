@@ -179,7 +179,7 @@ mod tests {
     }
 
     /// On loopback, Linux begins with a send buffer of more than a megabyte.
-    #[cfg(target_os = "linux")]
+    #[cfg_attr(not(target_os = "linux"), ignore = "needs the buffer sizes of Linux")]
     #[tokio::test]
     async fn a_socket_keeps_large_buffers_only_while_the_budget_covers_them() {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();

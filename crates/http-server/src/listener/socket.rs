@@ -18,6 +18,7 @@ use tokio::{
 
 /// Data that is buffered in addition to what is on its way to the client. More would not increase the throughput, see
 /// <https://lwn.net/Articles/560082/>.
+#[cfg(target_os = "linux")]
 const UNSENT: u32 = 16 * 1_024;
 
 /// Additional time for large transfers of sessions: what the full send buffer of a WebSocket needs at 8 kbit/s. Behind a long queue, Linux counts
@@ -239,6 +240,7 @@ mod tests {
         assert_eq!(received, sent);
     }
 
+    #[cfg_attr(not(target_os = "linux"), ignore = "the node limits unsent data only on Linux")]
     #[tokio::test]
     async fn a_client_that_does_not_read_or_is_not_read_uses_little_memory() {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
