@@ -4,6 +4,7 @@
 //! address and a random token to a private file in its data directory, where commands find them.
 
 use axum::http::HeaderMap;
+use hongyan_support::data_directory::DataDirectory;
 use serde::{Deserialize, Serialize};
 use std::{
     fs::{self, DirBuilder, OpenOptions},
@@ -18,7 +19,6 @@ use subtle::ConstantTimeEq as _;
 pub const HEADER: &str = "hongyan-admin-token";
 /// The header with the name under which the audit log records a command, percent-encoded.
 pub const OPERATOR: &str = "hongyan-operator";
-const FILE: &str = "admin.json";
 
 /// How to reach the node that uses a data directory.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,7 +37,7 @@ impl Access {
     /// # Errors
     /// If the file cannot be read.
     pub fn read(data: &Path) -> io::Result<Option<Self>> {
-        let bytes = match fs::read(data.join(FILE)) {
+        let bytes = match fs::read(DataDirectory::new(data).admin_access()) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
             read => read?,
         };
@@ -63,7 +63,7 @@ impl AccessFile {
         DirBuilder::new().recursive(true).mode(0o700).create(data)?;
         let token = format!("{:032x}", u128::from_be_bytes(random));
         let access = Access { address, token, directory: fs::metadata(data)?.ino() };
-        let path = data.join(FILE);
+        let path = DataDirectory::new(data).admin_access();
         // A crash leaves the file behind.
         let _ = fs::remove_file(&path);
         let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?;
@@ -81,7 +81,7 @@ impl AccessFile {
 impl Drop for AccessFile {
     fn drop(&mut self) {
         if Access::read(&self.data).is_ok_and(|access| access.as_ref() == Some(&self.access)) {
-            let _ = fs::remove_file(self.data.join(FILE));
+            let _ = fs::remove_file(DataDirectory::new(&self.data).admin_access());
         }
     }
 }

@@ -6,6 +6,7 @@ use anyhow::{Context as _, bail};
 use hongyan_admin::{Code, Error};
 use hongyan_config::{Config, Loaded};
 use hongyan_core::model::UserKey;
+use hongyan_support::data_directory::DataDirectory;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::{
@@ -103,7 +104,7 @@ impl Identity {
     }
 
     fn may_use(&self, data: &Path) -> bool {
-        let store = hongyan_config::store_directory(data);
+        let store = DataDirectory::new(data).store();
         let has_store = hongyan_store::exists(&store);
         // Version 0.3 does not report its directory.
         let Some(own) = &self.data else { return !has_store || hongyan_store::is_open(&store) };

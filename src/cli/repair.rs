@@ -42,8 +42,8 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         bail!("{} does not exist. Set the data directory with --data or --config", store.display());
     }
     if arguments.accept_loss {
-        let was_reported =
-            hongyan_store::accept_loss(&store)? | hongyan_store::accept_loss(&upkeep::old_store(config))?;
+        let was_reported = hongyan_store::accept_loss(&store)?
+            | hongyan_store::accept_loss(&config.data_directory().replaced_store())?;
         let result = if was_reported || had_lost_file { ACCEPTED } else { "no loss is reported" };
         return Ok(output::line(result)?);
     }
@@ -58,7 +58,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         }
     }
     if !arguments.dry_run {
-        if config.data.join(hongyan_backup::MANIFEST).exists() {
+        if config.data_directory().backup_manifest().exists() {
             let data = config.data.display();
             ensure!(
                 !hongyan_store::inspect_backup(&store)?.is_empty(),

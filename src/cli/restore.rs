@@ -4,9 +4,9 @@ use super::{output, progress};
 use crate::node::status::Progress;
 use anyhow::{Context as _, bail, ensure};
 use clap::Args;
-use hongyan_backup::{Damage, MANIFEST, Manifest, Restore, UNFINISHED, Verifier};
-use hongyan_config::{Config, store_directory};
-use hongyan_support::{calendar, pace::Pace};
+use hongyan_backup::{Damage, Manifest, Restore, Verifier};
+use hongyan_config::Config;
+use hongyan_support::{calendar, data_directory::DataDirectory, pace::Pace};
 use indicatif::HumanBytes;
 use std::{
     fs,
@@ -58,7 +58,7 @@ pub(super) fn run(Arguments { backup, dry_run }: &Arguments, config: &Config) ->
         ensure!(!dry_run, "it can be restored, but it is not complete: {lacks}");
         output::line(&format!("Warning: {lacks}."))?;
     }
-    let roster = hongyan_mesh::trust::Roster::load(&backup.join(hongyan_config::cluster::DIRECTORY))?;
+    let roster = hongyan_mesh::trust::Roster::load(&DataDirectory::new(backup).cluster())?;
     let members: Vec<_> = roster.members().map(|(node, _)| node.as_str()).collect();
     if members.len() > 1 {
         output::line(&format!(
@@ -82,7 +82,7 @@ pub(super) fn selected(
     config: &Config,
     is_selected: &dyn Fn(&Path) -> bool,
 ) -> anyhow::Result<()> {
-    hongyan_store::check_format(&store_directory(backup))?;
+    hongyan_store::check_format(&DataDirectory::new(backup).store())?;
     let pace = Arc::new(Pace::default());
     let work = || {
         let restore = Restore::begin(&config.data, pace.clone())?;
@@ -97,17 +97,22 @@ pub(super) fn selected(
 pub(super) fn manifest(backup: &Path) -> anyhow::Result<Option<Manifest>> {
     let shown = backup.display();
     let entries = fs::read_dir(backup).with_context(|| format!("cannot read {shown}"))?;
-    ensure!(!backup.join(UNFINISHED).exists(), "the backup {shown} was not finished. Use another one");
-    if backup.join(MANIFEST).exists() {
+    let directory = DataDirectory::new(backup);
+    ensure!(!directory.unfinished_backup().exists(), "the backup {shown} was not finished. Use another one");
+    if directory.backup_manifest().exists() {
         return Ok(Some(Manifest::read(backup).context("the backup cannot be verified")?));
     }
-    let store = store_directory(backup);
+    let store = directory.store();
     if !hongyan_store::exists(&store) {
-        match entries.flatten().map(|entry| entry.path()).filter(|path| path.join(MANIFEST).exists()).max() {
+        let is_backup = |path: &PathBuf| DataDirectory::new(path).backup_manifest().exists();
+        match entries.flatten().map(|entry| entry.path()).filter(is_backup).max() {
             Some(inner) => {
                 bail!("{shown} is not a backup, but it contains some, such as {}", inner.display())
             }
-            None => bail!("{shown} is not a backup: it has neither {MANIFEST} nor a store in db"),
+            None => bail!(
+                "{shown} is not a backup: it has neither {} nor a store in db",
+                DataDirectory::BACKUP_MANIFEST
+            ),
         }
     }
     ensure!(
@@ -117,13 +122,13 @@ pub(super) fn manifest(backup: &Path) -> anyhow::Result<Option<Manifest>> {
     ensure!(
         !hongyan_store::has_manifests(&store)?,
         "{} is missing. This is a data directory, or a backup that is damaged. See docs/backups.md",
-        backup.join(MANIFEST).display()
+        directory.backup_manifest().display()
     );
     Ok(None)
 }
 
 fn verify(backup: &Path, manifest: Option<&Manifest>, pace: &Pace) -> anyhow::Result<Vec<Damage>> {
-    let store = store_directory(backup);
+    let store = DataDirectory::new(backup).store();
     let Some(manifest) = manifest else {
         Config { data: backup.into(), ..Config::default() }.all_apps()?;
         return Ok(hongyan_store::inspect_backup(&store)?.into_iter().map(Damage::from).collect());
@@ -150,11 +155,11 @@ fn copy(
 }
 
 fn describe(backup: &Path, manifest: Option<&Manifest>) -> anyhow::Result<String> {
-    let store = store_directory(backup);
+    let store = DataDirectory::new(backup).store();
     let repaired =
         if hongyan_store::is_incomplete(&store) { " Its store had lost data in a repair." } else { "" };
     let Some(Manifest { header, files, .. }) = manifest else {
-        let time = calendar::format(store.join("acknowledged").metadata()?.mtime());
+        let time = calendar::format(store.acknowledged().metadata()?.mtime());
         return Ok(format!(
             "The backup is from release 0.3 or earlier, and its files are dated {time} UTC. Its store is intact.{repaired}\nIt has no manifest, so only a running node can verify its uploaded files: hongyan verify"
         ));

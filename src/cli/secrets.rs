@@ -22,7 +22,7 @@ pub(super) fn exposed(config: &Config, file: Option<&Path>) -> Vec<PathBuf> {
         })
     };
     let mut files: Vec<PathBuf> = file.filter(has_secret).into_iter().map(Into::into).collect();
-    files.push(config.data.join("apps.toml"));
+    files.push(config.data_directory().apps());
     files.push(config.store.key_file.clone());
     files.extend(config.tls_files().map(|(_, key)| key));
     files.extend([config.push.apns_key.clone(), config.push.fcm_credentials.clone()]);

@@ -7,7 +7,7 @@ use serde_json::json;
 
 pub(super) fn run(config: &Config) -> anyhow::Result<()> {
     let data = config.data.display();
-    if config.data.join(hongyan_backup::MANIFEST).exists() {
+    if config.data_directory().backup_manifest().exists() {
         bail!("{data} is a backup. Verify it with: hongyan restore --dry-run {data}");
     }
     if operator::is_stopped(config) {

@@ -15,9 +15,8 @@ const INTERVAL: Duration = Duration::from_secs(1);
 /// Names and addresses.
 type Addresses = Vec<(Arc<str>, Arc<str>)>;
 
-/// Passes the recorded addresses to the mesh, and records changes. A missing or damaged file is ignored. Never returns.
-pub(super) async fn run(job: PeriodicJob, mesh: MeshHandle, data: PathBuf) {
-    let path = data.join("peers.json");
+/// Passes the addresses in the file `path` to the mesh, and records changes. A missing or damaged file is ignored. Never returns.
+pub(super) async fn run(job: PeriodicJob, mesh: MeshHandle, path: PathBuf) {
     let bytes = tokio::fs::read(&path).await.unwrap_or_default();
     let mut recorded: Addresses = serde_json::from_slice(&bytes).unwrap_or_default();
     recorded.iter().for_each(|(name, address)| mesh.remember(name.clone(), address.clone()));

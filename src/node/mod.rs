@@ -375,9 +375,9 @@ impl Node {
             tasks.spawn_once("mesh", run_mesh(mesh, stop_mesh.clone(), mesh_ended.clone()));
             tasks.spawn_once("links", peers.run(events, hub.clone(), edge.clone()).map(Ok));
             tasks.spawn("reports", &(edge.clone(), background.clone()), |(edge, stop)| edge.report(stop));
-            let data = config.data.clone();
+            let file = config.data_directory().peer_addresses();
             let job = hub.jobs().register("peer_addresses");
-            tasks.spawn("addresses", &handle, move |mesh| addresses::run(job.clone(), mesh, data.clone()));
+            tasks.spawn("addresses", &handle, move |mesh| addresses::run(job.clone(), mesh, file.clone()));
             let job = hub.jobs().register("compare_apps");
             tasks.spawn("app_differences", &differences, move |differences| differences.run(job.clone()));
             tasks.spawn("incomplete_stores", &incomplete, Incomplete::run);

@@ -30,7 +30,7 @@ impl Storage {
             store.observe_commits(observe);
             return Ok(Self::Postgres(Arc::new(store)));
         }
-        let old = config.data.join("store");
+        let old = config.data_directory().legacy_store();
         anyhow::ensure!(
             !old.exists(),
             "{} is the store of commit 921edc7. Convert it with: hongyan import {} (see docs/upgrade-921edc7.md)",

@@ -24,7 +24,7 @@ impl Written {
         if config.store.url.is_empty() || !has_mesh {
             return None;
         }
-        let path = config.data.join("written");
+        let path = config.data_directory().written();
         let items = std::fs::read_to_string(&path).ok().and_then(|text| text.parse().ok());
         Some(Arc::new(Self { path, items: Mutex::new(items.unwrap_or_default()) }))
     }

@@ -17,7 +17,6 @@ use std::{
 };
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
 
-const FILE: &str = "charts.bin";
 /// The time between two samples, and the time for which they are kept, in milliseconds.
 const STEP: u64 = 15_000;
 const DAY: u64 = 86_400_000;
@@ -152,7 +151,7 @@ impl History {
 
     async fn take_samples(&self) {
         let Parts { hub, edge, config, .. } = &*self.parts;
-        let (path, metrics, now) = (config.data.join(FILE), hub.metrics(), hub.now().millis());
+        let (path, metrics, now) = (config.data_directory().charts(), hub.metrics(), hub.now().millis());
         let of = path.clone();
         let loaded = tokio::task::spawn_blocking(move || load(&of, now)).await.unwrap_or_default();
         *self.samples.lock() = loaded.into();
@@ -210,7 +209,7 @@ mod tests {
     #[test]
     fn the_file_keeps_one_day_and_survives_damage() {
         let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join(FILE);
+        let path = folder.path().join("charts");
         for sample in [sample(DAY + 9 * STEP, 1), sample(DAY + STEP, 2), sample(2 * STEP, 0), sample(STEP, 4)]
         {
             save(&path, sample).unwrap();

@@ -14,11 +14,11 @@ mod verify;
 mod writer;
 
 pub use copy::{NewFile, Reserve};
-pub use manifest::{Header, MANIFEST, Manifest};
-pub use restore::{CONTENT, Restore, adopt, was_opened};
+pub use manifest::{Header, Manifest};
+pub use restore::{Restore, adopt, was_opened};
 pub use series::{Member, Series, State};
 pub use verify::Verifier;
-pub use writer::{Sharing, UNFINISHED, Writer};
+pub use writer::{Sharing, Writer};
 
 use hongyan_support::disk;
 use std::{

@@ -7,6 +7,7 @@
 //! | last | the XXH3-128 of all earlier lines |
 
 use crate::{Error, Result, reading, wrong_checksum};
+use hongyan_support::data_directory::DataDirectory;
 use serde::{Deserialize, Serialize};
 use std::{
     fs::File,
@@ -14,9 +15,6 @@ use std::{
     path::{Component, Path, PathBuf},
 };
 use xxhash_rust::xxh3::Xxh3;
-
-/// Its name in a backup.
-pub const MANIFEST: &str = "backup.manifest";
 
 /// What a backup is.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,7 +45,7 @@ impl Entry {
         let (sum, name) = std::str::from_utf8(line).ok()?.split_once("  ")?;
         let name = PathBuf::from(name);
         let is_inside = name.components().all(|part| matches!(part, Component::Normal(_)));
-        let is_content = crate::CONTENT.iter().any(|top| name.starts_with(top));
+        let is_content = DataDirectory::BACKED_UP.iter().any(|top| name.starts_with(top));
         (is_inside && is_content).then_some(Self { name, sum: u128::from_str_radix(sum, 16).ok()? })
     }
 }
@@ -70,7 +68,7 @@ fn lines(path: &Path) -> Result<impl Iterator<Item = Result<Vec<u8>>>> {
 impl Manifest {
     /// Reads the manifest of the backup in `directory`.
     pub fn read(directory: &Path) -> Result<Self> {
-        let path = directory.join(MANIFEST);
+        let path = DataDirectory::new(directory).backup_manifest();
         let mut lines = lines(&path)?;
         let mut hash = Xxh3::new();
         let mut files = 0;
@@ -91,7 +89,7 @@ impl Manifest {
     }
 
     pub(crate) fn each(&self, mut each: impl FnMut(Entry) -> Result<()>) -> Result<()> {
-        let path = self.directory.join(MANIFEST);
+        let path = DataDirectory::new(&self.directory).backup_manifest();
         let mut lines = lines(&path)?;
         for _ in 0..self.files {
             let line = lines.next().ok_or_else(|| wrong_checksum(&path))??;

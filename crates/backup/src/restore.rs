@@ -2,8 +2,8 @@
 //!
 //! A data directory is often a mount point, so it cannot be prepared elsewhere and renamed. Instead, it has a marker until it is whole.
 
-use crate::{Error, MANIFEST, Manifest, NewFile, Result, UNFINISHED, at, copy::sync_directories};
-use hongyan_support::{disk, pace::Pace};
+use crate::{Error, Manifest, NewFile, Result, at, copy::sync_directories};
+use hongyan_support::{data_directory::DataDirectory, disk, pace::Pace};
 use std::{
     fs::{self, File},
     io,
@@ -11,11 +11,6 @@ use std::{
     path::{Path, PathBuf},
     sync::Arc,
 };
-
-/// What a backup has of a data directory.
-pub const CONTENT: [&str; 4] = ["apps.toml", "cluster", "db", "files"];
-const LOCK: &str = "db/lock";
-const RESTORING: &str = "restore.unfinished";
 
 /// A restore in progress. What it has written is deleted unless it is finished.
 pub struct Restore {
@@ -25,22 +20,22 @@ pub struct Restore {
     lock: File,
 }
 
-/// The parts of [`CONTENT`] that a directory has.
+/// The parts of [`DataDirectory::BACKED_UP`] that a directory has.
 fn content(directory: &Path) -> impl Iterator<Item = PathBuf> {
-    CONTENT.iter().map(|name| directory.join(name)).filter(|path| path.exists())
+    DataDirectory::BACKED_UP.iter().map(|name| directory.join(name)).filter(|path| path.exists())
 }
 
 /// Whether a node has used a directory as its data directory. Backups lack this file.
 #[must_use]
 pub fn was_opened(data: &Path) -> bool {
-    data.join(LOCK).exists()
+    DataDirectory::new(data).store().lock().exists()
 }
 
 fn is_empty_directory(path: &Path) -> bool {
     fs::read_dir(path).is_ok_and(|mut entries| entries.next().is_none())
 }
 
-/// Deletes [`CONTENT`], but not its directories themselves, which can be mount points or symbolic links.
+/// Deletes [`DataDirectory::BACKED_UP`], but not its directories themselves, which can be mount points or symbolic links.
 fn clear(data: &Path) -> io::Result<()> {
     for path in content(data) {
         if path.is_dir() {
@@ -57,7 +52,7 @@ impl Restore {
     /// Refuses a data directory with other data than that of an interrupted restore.
     pub fn check_target(data: &Path) -> Result<()> {
         // Nodes of release 0.3 ignore the marker.
-        let is_interrupted = data.join(RESTORING).exists() && !was_opened(data);
+        let is_interrupted = DataDirectory::new(data).unfinished_restore().exists() && !was_opened(data);
         match content(data).find(|path| !is_empty_directory(path)) {
             Some(found) if !is_interrupted => Err(Error::Refused(format!(
                 "{} exists, and a restore overwrites nothing. Stop the node and move its data directory aside, or name an empty one with --data",
@@ -76,7 +71,8 @@ impl Restore {
         }
         Self::check_target(data)?;
         clear(data).map_err(at(data))?;
-        File::create(data.join(RESTORING)).and_then(|_| disk::sync(data)).map_err(at(data))?;
+        let marker = DataDirectory::new(data).unfinished_restore();
+        File::create(marker).and_then(|_| disk::sync(data)).map_err(at(data))?;
         Ok(Self { data: data.into(), pace, lock })
     }
 
@@ -98,8 +94,9 @@ impl Restore {
 
     /// Copies a backup that has no manifest.
     pub fn copy_unlisted(&self, backup: &Path) -> Result<()> {
+        let lock = DataDirectory::new("").store().lock();
         let mut copy = |path: &Path| match path.strip_prefix(backup) {
-            Ok(name) if !path.is_dir() && name != LOCK => {
+            Ok(name) if !path.is_dir() && name != lock => {
                 self.copy_file(backup, name, None).map_err(io::Error::other)
             }
             _ => Ok(()),
@@ -117,7 +114,7 @@ impl Restore {
 
     /// Lets a node start with the directory. If root has written the files, they get the directory's owner.
     pub fn finish(self) -> Result<()> {
-        let marker = self.data.join(RESTORING);
+        let marker = DataDirectory::new(&self.data).unfinished_restore();
         let owner = self.lock.metadata().map_err(at(&self.data))?;
         let is_root = fs::metadata(&marker).map_err(at(&marker))?.uid() == 0;
         for top in content(&self.data) {
@@ -141,7 +138,7 @@ impl Restore {
 impl Drop for Restore {
     fn drop(&mut self) {
         // The marker stays, so that a node does not start empty after a failed restore. The next restore tries again.
-        if self.data.join(RESTORING).exists() {
+        if DataDirectory::new(&self.data).unfinished_restore().exists() {
             let _ = clear(&self.data);
         }
     }
@@ -149,27 +146,28 @@ impl Drop for Restore {
 
 /// Call this before a node uses a data directory. Refuses half a backup or restore, and syncs a backup that was copied there.
 pub fn adopt(data: &Path) -> Result<()> {
+    let directory = DataDirectory::new(data);
     let shown = data.display();
-    if data.join(RESTORING).exists() {
+    if directory.unfinished_restore().exists() {
         return Err(Error::Refused(format!(
             "a restore into {shown} has not finished. Run hongyan restore again, or empty this directory"
         )));
     }
-    if data.join(UNFINISHED).exists() {
+    if directory.unfinished_backup().exists() {
         return Err(Error::Refused(format!(
             "{shown} is a backup that was not finished. Restore another one"
         )));
     }
-    let is_backup = data.join(MANIFEST).exists();
-    if is_backup && !data.join("db").exists() {
+    let is_backup = directory.backup_manifest().exists();
+    if is_backup && !directory.store().exists() {
         return Err(Error::Refused(format!(
             "{shown} is a copy of a backup without its directory db. Restore it again"
         )));
     }
-    if is_backup || data.join("db/version").exists() && !was_opened(data) {
+    if is_backup || directory.store().engine_version().exists() && !was_opened(data) {
         content(data).try_for_each(|top| disk::walk(&top, &mut disk::sync).map_err(at(&top)))?;
         // The node is about to change the files.
-        disk::remove(&data.join(MANIFEST)).and_then(|()| disk::sync(data)).map_err(at(data))?;
+        disk::remove(&directory.backup_manifest()).and_then(|()| disk::sync(data)).map_err(at(data))?;
         let _ = disk::sync_parent(data);
     }
     Ok(())

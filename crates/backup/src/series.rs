@@ -2,17 +2,13 @@
 //!
 //! Backups alternate between two *chains*, and share files only within theirs. One bad block therefore never damages the two newest ones.
 
-use crate::{
-    Error, MANIFEST, Manifest, Result, Sharing, UNFINISHED, Verifier, at, was_opened, writer::delete,
-};
-use hongyan_support::{calendar, disk, pace::Pace};
+use crate::{Error, Manifest, Result, Sharing, Verifier, at, was_opened, writer::delete};
+use hongyan_support::{calendar, data_directory::DataDirectory, disk, pace::Pace};
 use std::{
     fs,
     path::{Path, PathBuf},
 };
 
-/// The file in a backup that says what is damaged.
-const DAMAGED: &str = "backup.damaged";
 /// The form of the time with which a name begins.
 const TIME: &str = "0000-00-00T000000Z";
 
@@ -44,14 +40,16 @@ pub struct Member {
 impl Member {
     fn read(path: PathBuf) -> Result<Self> {
         let member = |state| Self { path: path.clone(), state, at: 0, chain: 0 };
-        if path.join(UNFINISHED).exists() || !path.join(MANIFEST).exists() && !path.join("db").exists() {
+        let backup = DataDirectory::new(&path);
+        let is_empty = !backup.backup_manifest().exists() && !backup.store().exists();
+        if backup.unfinished_backup().exists() || is_empty {
             return Ok(member(State::Unfinished));
         }
         let header = match Manifest::read(&path) {
             Err(Error::Damaged(damage)) => return Ok(member(State::Damaged(damage.to_string()))),
             manifest => manifest?.header,
         };
-        let state = match fs::read_to_string(path.join(DAMAGED)) {
+        let state = match fs::read_to_string(backup.backup_damage()) {
             Ok(damage) => State::Damaged(damage),
             Err(_) => header.lacks.map_or(State::Complete, State::Lacking),
         };
@@ -122,7 +120,7 @@ impl Series {
                 Err(Error::Damaged(_)) => continue,
                 found => found?,
             };
-            let marker = path.join(DAMAGED);
+            let marker = DataDirectory::new(path).backup_damage();
             let recorded = match found.first() {
                 Some(damage) => disk::replace(&marker, damage.to_string().as_bytes()),
                 None => disk::remove(&marker),

@@ -1,5 +1,5 @@
 use super::*;
-use hongyan_support::pace::Pace;
+use hongyan_support::{data_directory::DataDirectory, pace::Pace};
 use std::{fs, os::unix::fs::MetadataExt as _, sync::Arc};
 use tempfile::TempDir;
 
@@ -80,14 +80,14 @@ fn rotation_keeps_the_last_complete_backup_and_all_that_is_not_its_own() {
 fn each_flipped_bit_and_each_cut_of_a_manifest_is_noticed() {
     let machine = Machine::new();
     let backup = machine.back_up(1, None);
-    let whole = fs::read(backup.join(MANIFEST)).unwrap();
+    let whole = fs::read(DataDirectory::new(&backup).backup_manifest()).unwrap();
     assert_eq!(Manifest::read(&backup).unwrap().files, 1);
     for bit in 0..8 * (whole.len() - 1) {
         let mut flipped = whole.clone();
         flipped[bit / 8] ^= 1 << (bit % 8);
         for damaged in [&flipped, &whole[..bit / 8]] {
-            fs::remove_file(backup.join(MANIFEST)).unwrap();
-            fs::write(backup.join(MANIFEST), damaged).unwrap();
+            fs::remove_file(DataDirectory::new(&backup).backup_manifest()).unwrap();
+            fs::write(DataDirectory::new(&backup).backup_manifest(), damaged).unwrap();
             assert!(matches!(Manifest::read(&backup), Err(Error::Damaged(_))), "{bit}");
         }
     }

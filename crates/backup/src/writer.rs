@@ -1,11 +1,11 @@
 //! Writes a backup.
 
 use crate::{
-    Error, Header, MANIFEST, Manifest, NewFile, Reserve, Result, at,
+    Error, Header, Manifest, NewFile, Reserve, Result, at,
     copy::{create_parent, sync_directories},
     manifest::Draft,
 };
-use hongyan_support::{disk, pace::Pace};
+use hongyan_support::{data_directory::DataDirectory, disk, pace::Pace};
 use parking_lot::Mutex;
 use std::{
     fs::{self, DirBuilder, File},
@@ -13,9 +13,6 @@ use std::{
     path::{Path, PathBuf},
     sync::Arc,
 };
-
-/// The name of the manifest until the backup is finished.
-pub const UNFINISHED: &str = "backup.unfinished";
 
 /// With what a backup shares the files that never change, through hard links. Shared files also share their damage.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,7 +43,7 @@ impl Writer {
         pace: Arc<Pace>,
     ) -> Result<Self> {
         DirBuilder::new().mode(0o700).create(directory).map_err(at(directory))?;
-        let created = File::create_new(directory.join(UNFINISHED))
+        let created = File::create_new(DataDirectory::new(directory).unfinished_backup())
             .and_then(|file| disk::sync(directory).map(|()| file));
         let file = created.inspect_err(|_| drop(disk::remove(directory))).map_err(at(directory))?;
         let reserve = reserve.filter(|reserve| reserve.concerns(directory));
@@ -125,7 +122,8 @@ impl Writer {
         self.draft.lock().finish(header).map_err(at(directory))?;
         sync_directories(directory)?;
         disk::sync_parent(directory).map_err(at(directory))?;
-        fs::rename(directory.join(UNFINISHED), directory.join(MANIFEST)).map_err(at(directory))?;
+        let backup = DataDirectory::new(directory);
+        fs::rename(backup.unfinished_backup(), backup.backup_manifest()).map_err(at(directory))?;
         disk::sync(directory).map_err(at(directory))?;
         // Another program may have deleted files in the meantime.
         let exists = |path: PathBuf| fs::metadata(&path).map(drop).map_err(|error| Error::Io(path, error));
@@ -135,7 +133,7 @@ impl Writer {
 
 impl Drop for Writer {
     fn drop(&mut self) {
-        if !self.directory.join(MANIFEST).exists() {
+        if !DataDirectory::new(&self.directory).backup_manifest().exists() {
             // What is left counts as unfinished.
             let _ = delete(&self.directory);
         }
@@ -144,7 +142,8 @@ impl Drop for Writer {
 
 /// Deletes a backup. If that is interrupted, the rest counts as unfinished.
 pub(crate) fn delete(directory: &Path) -> std::io::Result<()> {
-    disk::absent_is_ok(fs::rename(directory.join(MANIFEST), directory.join(UNFINISHED)))?;
-    crate::CONTENT.iter().try_for_each(|name| disk::remove(&directory.join(name)))?;
+    let backup = DataDirectory::new(directory);
+    disk::absent_is_ok(fs::rename(backup.backup_manifest(), backup.unfinished_backup()))?;
+    DataDirectory::BACKED_UP.iter().try_for_each(|name| disk::remove(&directory.join(name)))?;
     disk::remove(directory)
 }

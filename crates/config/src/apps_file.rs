@@ -6,6 +6,7 @@
 //! node.
 
 use super::{App, Problem, Problems, apps, source};
+use hongyan_support::data_directory::DataDirectory;
 use std::{
     fs::{self, DirBuilder, File, OpenOptions},
     io::{self, Write as _},
@@ -54,7 +55,7 @@ pub enum AppsFileError {
 /// Path of the file in the data directory `data`.
 #[must_use]
 pub fn path(data: &Path) -> PathBuf {
-    data.join("apps.toml")
+    DataDirectory::new(data).apps()
 }
 
 /// Loads the apps of the data directory `data`. Returns none if the file does not exist.
@@ -193,7 +194,7 @@ fn replace(directory: &File, path: &Path, text: &str) -> io::Result<()> {
     let _ = fs::remove_file(&temporary);
     let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&temporary)?;
     // If root creates an app, the user of the node must be able to read the file.
-    let of_node = fs::metadata(path.with_file_name("db")).or_else(|_| fs::metadata(path));
+    let of_node = fs::metadata(path.with_file_name(DataDirectory::STORE)).or_else(|_| fs::metadata(path));
     let owner = of_node.or_else(|_| directory.metadata())?;
     if owner.uid() != file.metadata()?.uid() {
         match chown(&temporary, Some(owner.uid()), Some(owner.gid())) {

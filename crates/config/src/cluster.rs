@@ -5,20 +5,13 @@ use super::{
     keys::{KEYS, Key, Kind},
     load::flatten,
 };
-use hongyan_support::disk;
+use hongyan_support::{data_directory::ClusterDirectory, disk};
 use std::{
     collections::BTreeMap,
     io,
     path::{Path, PathBuf},
 };
 use toml::Value;
-
-/// The directory within the data directory that has the roster, the keys and [`SETTINGS`].
-pub const DIRECTORY: &str = "cluster";
-/// The file of the stored settings. All other sources override them.
-pub const SETTINGS: &str = "settings.toml";
-/// This file exists if the cluster was founded in local mode. Otherwise, a node without a configuration would allow logins by name.
-const LOCAL: &str = "local-mode";
 
 /// The UDP port for links, unless the operator selects another one.
 pub const DEFAULT_PORT: u16 = 7_400;
@@ -62,10 +55,10 @@ impl Key {
 }
 
 impl Config {
-    /// See [`DIRECTORY`].
+    /// The directory with the roster, the keys and the stored settings.
     #[must_use]
     pub fn cluster_directory(&self) -> PathBuf {
-        self.data.join(DIRECTORY)
+        self.data_directory().cluster().to_path_buf()
     }
 
     /// The shared settings, including secrets.
@@ -90,24 +83,25 @@ impl Config {
     }
 }
 
-/// Writes [`SETTINGS`] to a directory.
+/// Writes the stored settings to a directory.
 ///
 /// # Errors
 /// If it cannot be written.
 pub fn store(directory: &Path, settings: &Settings, is_local: bool) -> io::Result<()> {
+    let directory = ClusterDirectory::new(directory);
     if is_local {
-        disk::replace_private(&directory.join(LOCAL), &[])?;
+        disk::replace_private(&directory.local_mode(), &[])?;
     }
     let lines: Vec<_> = settings.iter().map(|(key, value)| format!("{key} = {value}\n")).collect();
     let text = format!(
         "# Written by hongyan node. The configuration file overrides these settings.\n{}",
         lines.concat()
     );
-    disk::replace_private(&directory.join(SETTINGS), text.as_bytes())
+    disk::replace_private(&directory.settings(), text.as_bytes())
 }
 
 pub(super) fn is_local(settings: &Path) -> bool {
-    settings.with_file_name(LOCAL).exists()
+    settings.with_file_name(ClusterDirectory::LOCAL_MODE).exists()
 }
 
 /// Whether a file of stored settings can be read, and names its node.

@@ -53,17 +53,12 @@ pub use sections::{
 };
 pub use tls::{TlsConfig, is_domain};
 
+use hongyan_support::data_directory::DataDirectory;
 use serde::{Deserialize, Serialize};
 use std::{
     net::{Ipv4Addr, SocketAddr},
-    path::{Path, PathBuf},
+    path::PathBuf,
 };
-
-/// The directory of the store in a data directory.
-#[must_use]
-pub fn store_directory(data: &Path) -> PathBuf {
-    data.join("db")
-}
 
 /// The configuration of a node. By default, only this machine can connect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -221,10 +216,16 @@ impl Config {
         Ok(merged(&self.apps, apps_file::load(&self.data)?))
     }
 
+    /// The paths of the files in `data`.
+    #[must_use]
+    pub fn data_directory(&self) -> DataDirectory {
+        DataDirectory::new(&self.data)
+    }
+
     /// Directory of the store.
     #[must_use]
     pub fn store_directory(&self) -> PathBuf {
-        store_directory(&self.data)
+        self.data_directory().store().to_path_buf()
     }
 
     /// The paths of certificate and private key, if HTTPS is configured.
@@ -232,15 +233,10 @@ impl Config {
     pub fn tls_files(&self) -> Option<(PathBuf, PathBuf)> {
         let TlsConfig { certificate, key, domains, .. } = &self.tls;
         if !domains.is_empty() {
-            return Some((self.acme_certificate(), self.acme_certificate()));
+            let both = self.data_directory().acme().certificate();
+            return Some((both.clone(), both));
         }
         (!certificate.as_os_str().is_empty()).then(|| (certificate.clone(), key.clone()))
-    }
-
-    /// The file with the key and the certificate for `tls.domains`. It does not exist before the first order.
-    #[must_use]
-    pub fn acme_certificate(&self) -> PathBuf {
-        self.data.join("acme/certificate.pem")
     }
 }
 

@@ -9,6 +9,7 @@ use super::{
     source::{self, Entry},
     typed,
 };
+use hongyan_support::data_directory::{ClusterDirectory, DataDirectory};
 use std::{
     collections::{BTreeMap, BTreeSet},
     ffi::OsString,
@@ -67,12 +68,12 @@ impl Stored<'_> {
                 let data = entry
                     .and_then(|entry| entry.value.as_str())
                     .map_or_else(|| Config::default().data, PathBuf::from);
-                data.join(cluster::DIRECTORY)
+                DataDirectory::new(data).cluster()
             }
-            Self::In(directory) => directory.into(),
+            Self::In(directory) => ClusterDirectory::new(directory),
             Self::Nowhere => return None,
         };
-        Some(directory.join(cluster::SETTINGS)).filter(|file| file.exists())
+        Some(directory.settings()).filter(|file| file.exists())
     }
 }
 

@@ -21,6 +21,7 @@ use hongyan_core::{
     model::Timestamp,
     store::{Result, StoreError},
 };
+use hongyan_support::data_directory::StoreDirectory;
 use std::{
     fs::{File, OpenOptions, TryLockError},
     io,
@@ -30,7 +31,7 @@ use std::{
 };
 
 /// Name of the file in the data directory.
-pub(crate) const FILE: &str = "acknowledged";
+pub(crate) const FILE: &str = StoreDirectory::ACKNOWLEDGED;
 const MAGIC: [u8; 8] = *b"HYacked\x01";
 /// Magic, turn (counts the writes), batch number, time, end of the log, journal, closed, one batch number per keyspace, checksum.
 const LEN: usize = 8 * (8 + KEYSPACES.len());

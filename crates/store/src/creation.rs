@@ -3,10 +3,10 @@
 //! Invariant: a store with the marker has never had a batch.
 
 use crate::acknowledged::Found;
-use hongyan_support::disk;
+use hongyan_support::{data_directory::StoreDirectory, disk};
 use std::{io, path::Path};
 
-const MARKER: &str = "creating";
+const MARKER: &str = StoreDirectory::CREATING;
 
 /// Sets the marker if the store is new, and deletes what an interrupted creation has left.
 pub(crate) fn prepare(store: &Path, found: &Found) -> io::Result<()> {

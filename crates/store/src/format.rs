@@ -5,14 +5,14 @@
 
 use crate::{error::io_error, options};
 use hongyan_core::store::{Result, StoreError};
-use hongyan_support::disk;
+use hongyan_support::{data_directory::StoreDirectory, disk};
 use std::{fs, io::ErrorKind, path::Path};
 
 /// Name of the file with the version.
-pub(crate) const FILE: &str = "format";
+pub(crate) const FILE: &str = StoreDirectory::FORMAT;
 
 /// This file exists until `Embedded::rebuild` has finished.
-const REBUILD: &str = "rebuild";
+const REBUILD: &str = StoreDirectory::REBUILD;
 
 /// Upgrades a store by one version. Must not fail halfway: a crash repeats it.
 type Upgrade = fn(&Path) -> Result<()>;

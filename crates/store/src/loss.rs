@@ -5,13 +5,13 @@ use hongyan_core::{
     log::{ItemId, Vector},
     store::{Result, Seq, Store as _},
 };
-use hongyan_support::disk;
+use hongyan_support::{data_directory::StoreDirectory, disk};
 use std::{fs, io, path::Path};
 
 /// The marker of a loss. It has the position in the log before which the items were, if that is known.
-pub(crate) const INCOMPLETE: &str = "incomplete";
+pub(crate) const INCOMPLETE: &str = StoreDirectory::INCOMPLETE;
 /// Its name after [`accept_loss`].
-pub(crate) const ACCEPTED: &str = "accepted-loss";
+pub(crate) const ACCEPTED: &str = StoreDirectory::ACCEPTED_LOSS;
 /// Items and bytes that are read after the last gap.
 const PAGE: (usize, usize) = (4_096, 16 << 20);
 

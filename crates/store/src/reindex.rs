@@ -13,7 +13,7 @@ use hongyan_core::{
     model::Timestamp,
     store::{Batch, Change, Note, Result, Seq, State, Stored},
 };
-use hongyan_support::disk;
+use hongyan_support::{data_directory::StoreDirectory, disk};
 use std::{
     fs,
     io::ErrorKind,
@@ -31,7 +31,7 @@ const BYTES: usize = 16 << 20;
 /// Number of noted items that are read at once.
 const UNREADABLE: usize = 100;
 /// File with the number of the first batch that has to be indexed again. It exists until that has finished.
-const REQUEST: &str = "reindex";
+const REQUEST: &str = StoreDirectory::REINDEX;
 
 /// The store will index the items of the batch `first` and later ones when it is opened next.
 pub(crate) fn request(directory: &Path, first: u64) -> Result<()> {

@@ -9,7 +9,7 @@ use crate::{
     format, journal, loss, reindex, salvage,
 };
 use hongyan_core::store::{Result, Seq, StoreError};
-use hongyan_support::disk;
+use hongyan_support::{data_directory::StoreDirectory, disk};
 use std::{
     fmt,
     fs::{self, File},
@@ -19,9 +19,9 @@ use std::{
 };
 
 /// File with the batches whose loss was accepted: one line for each range, with its first and last number.
-pub(crate) const LOST: &str = "lost-batches";
+pub(crate) const LOST: &str = StoreDirectory::LOST_BATCHES;
 /// Directory for damaged files.
-const DAMAGED: &str = "damaged";
+const DAMAGED: &str = StoreDirectory::DAMAGED;
 /// Maximum number of rounds. Each can reveal further damage, for example if the last batch of a keyspace was in a removed table.
 const MAX_ROUNDS: usize = 8;
 

@@ -11,6 +11,7 @@ use crate::{
     format, loss, manifest, repair,
 };
 use hongyan_core::store::Result;
+use hongyan_support::data_directory::StoreDirectory;
 use hongyan_support::disk::{self, absent_is_ok};
 use std::{
     fs, io,
@@ -19,7 +20,7 @@ use std::{
 };
 
 /// The directory of the snapshots. A start deletes it, because they keep erased content.
-pub(crate) const SNAPSHOTS: &str = "backup-links";
+pub(crate) const SNAPSHOTS: &str = StoreDirectory::SNAPSHOTS;
 
 /// Dropping it deletes it.
 pub(crate) struct Snapshot<'a> {

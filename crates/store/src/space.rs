@@ -7,6 +7,7 @@
 
 use crate::{Embedded, error::io_error};
 use hongyan_core::store::{self, Result, StoreError};
+use hongyan_support::data_directory::StoreDirectory;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -22,7 +23,7 @@ use std::{
 const TABLE: u64 = 64 << 20;
 
 /// Name of the file that [`Embedded::probe`] writes.
-const PROBE: &str = "probe";
+const PROBE: &str = StoreDirectory::PROBE;
 /// After this time without an answer to the probe or to any write, the disk counts as unresponsive.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 

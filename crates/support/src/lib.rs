@@ -6,6 +6,7 @@ compile_error!(
 );
 
 pub mod calendar;
+pub mod data_directory;
 #[cfg(unix)]
 pub mod disk;
 #[cfg(unix)]

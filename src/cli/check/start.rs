@@ -5,7 +5,7 @@ use hongyan_config::Config;
 use hongyan_core::store::StoreError;
 use hongyan_http_server::certificate::Identity;
 use hongyan_store::{check_format, is_open};
-use hongyan_support::listen::BindError;
+use hongyan_support::{data_directory::DataDirectory, listen::BindError};
 use rustix::fs::{Access, access};
 use socket2::{Domain, Socket, Type};
 use std::{
@@ -116,18 +116,19 @@ fn other_node(config: &Config) -> Option<String> {
 /// Checks that this user can create the data directory, or use everything in its store.
 fn data(config: &Config) -> Result<(), String> {
     let absolute = std::path::absolute(&config.data).map_err(|error| error.to_string())?;
-    if absolute.join("store").exists() {
+    let data = DataDirectory::new(absolute);
+    if data.legacy_store().exists() {
         return Err(
             "it has the store of commit 921edc7. Convert it with hongyan import, see docs/upgrade-921edc7.md"
                 .into(),
         );
     }
-    let store = hongyan_config::store_directory(&absolute);
+    let store = data.store();
     let nearest = store.ancestors().find(|path| path.symlink_metadata().is_ok()).unwrap_or(&store);
     if !nearest.is_dir() {
         return Err(format!("{} is not a directory", nearest.display()));
     }
-    if nearest == store {
+    if nearest == &*store {
         usable_with_content(nearest)?;
         check_format(nearest).map_err(|error| error.to_string())
     } else {

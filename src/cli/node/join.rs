@@ -11,7 +11,6 @@ use crate::{
             address,
             request::{self, Admission, Request},
         },
-        upkeep::cluster_files,
     },
 };
 use anyhow::{Context as _, anyhow, bail, ensure};
@@ -22,8 +21,11 @@ use hongyan_config::{
     cluster::{self, Settings},
     keys::Key,
 };
-use hongyan_mesh::trust::{Invitation, NodeKey, ROSTER, Roster};
-use hongyan_support::disk;
+use hongyan_mesh::trust::{Invitation, NodeKey, Roster};
+use hongyan_support::{
+    data_directory::{ClusterDirectory, DataDirectory},
+    disk,
+};
 use std::{
     fs::{self, File},
     io::{self, BufRead as _, IsTerminal as _, Read as _},
@@ -83,7 +85,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config, sources: &Sources) -> 
         prepare_data(arguments, config, &invitation)?;
         enrol(arguments, &own.config, sources, &invitation)?;
     }
-    disk::remove(&cluster_files::joining(config))?;
+    disk::remove(&config.data_directory().joining())?;
     disk::sync(&config.data)?;
     let config = config::load(sources)?.config;
     for away in copying::run(&config)? {
@@ -126,7 +128,7 @@ fn read_invitation() -> anyhow::Result<Invitation> {
 
 /// Whether a data directory or a backup belongs to the cluster of an invitation.
 fn is_of(data: &Path, invitation: &Invitation) -> anyhow::Result<bool> {
-    Ok(Roster::load(&data.join(cluster::DIRECTORY))?.cluster() == Some(invitation.cluster))
+    Ok(Roster::load(&DataDirectory::new(data).cluster())?.cluster() == Some(invitation.cluster))
 }
 
 impl Arguments {
@@ -166,7 +168,7 @@ fn check_repetition(arguments: &Arguments, config: &Config) -> anyhow::Result<()
             wanted.as_ref().is_none_or(|wanted| wanted.trim_end_matches('/') == stored),
             "{} has already joined, with \"{stored}\". Repeat the command without that option, or change the value in {}",
             config.node,
-            config.cluster_directory().join(cluster::SETTINGS).display()
+            config.data_directory().cluster().settings().display()
         );
     }
     Ok(())
@@ -199,7 +201,7 @@ fn prepare_data(arguments: &Arguments, config: &Config, invitation: &Invitation)
     let data = &config.data;
     let is_empty = Restore::check_target(data).is_ok();
     let has_store = hongyan_store::exists(&config.store_directory());
-    let is_interrupted = cluster_files::joining(config).exists() && !config.managed;
+    let is_interrupted = config.data_directory().joining().exists() && !config.managed;
     let is_unused = !hongyan_backup::was_opened(data) && (has_store || is_interrupted);
     let has_only_leftovers = is_interrupted && !has_store && !config::apps_file::path(data).exists();
     ensure!(
@@ -216,7 +218,7 @@ fn prepare_data(arguments: &Arguments, config: &Config, invitation: &Invitation)
             backup.display()
         );
         ensure!(
-            !hongyan_store::is_incomplete(&config::store_directory(backup)),
+            !hongyan_store::is_incomplete(&DataDirectory::new(backup).store()),
             "the store of this backup has lost data in a repair. Use that of another node"
         );
         let manifest = manifest.context("the backup has no manifest")?;
@@ -224,7 +226,9 @@ fn prepare_data(arguments: &Arguments, config: &Config, invitation: &Invitation)
             bail!("the backup is not complete: {lacks}. Use another one");
         }
         eprintln!("Restoring the backup.");
-        let is_public = |name: &Path| !name.starts_with(cluster::DIRECTORY) || name.ends_with(ROSTER);
+        let is_public = |name: &Path| {
+            !name.starts_with(DataDirectory::CLUSTER) || name.ends_with(ClusterDirectory::ROSTER)
+        };
         restore::selected(&manifest, backup, config, &is_public)?;
     }
     disk::create_directory(data).with_context(|| format!("cannot create {}", data.display()))?;
@@ -310,7 +314,7 @@ fn enrol(
         config.data.display()
     );
     let node = invitation.node();
-    let joining = cluster_files::joining(config);
+    let joining = config.data_directory().joining();
     let key = NodeKey::open(&joining, node)?;
     let admission = redeem(arguments, config, invitation, &key)?;
     let settings = settings(arguments, config, node, &admission)?;
@@ -318,19 +322,19 @@ fn enrol(
     config::load_with(sources, Stored::In(&joining))
         .context("the settings of this machine do not fit those of the cluster")?;
 
-    let target = config.cluster_directory();
+    let target = config.data_directory().cluster();
     // A restored backup has the keys of its node.
-    disk::remove(&target.join(cluster::SETTINGS))?;
+    disk::remove(&target.settings())?;
     admission.roster.save(&target)?;
     for entry in fs::read_dir(&target)? {
         let path = entry?.path();
-        if !path.ends_with(ROSTER) {
+        if !path.ends_with(ClusterDirectory::ROSTER) {
             disk::remove(&path)?;
         }
     }
     key.install(&target, node, &admission.certificate)?;
     if hongyan_store::exists(&config.store_directory()) {
-        disk::replace(&cluster_files::required_file(config), admission.stored.as_bytes())?;
+        disk::replace(&target.required(), admission.stored.as_bytes())?;
     }
     Ok(cluster::store(&target, &settings, admission.is_local)?)
 }

@@ -94,7 +94,7 @@ impl Client {
             config: config.tls.clone(),
             domains: domains.into_iter().map(Identifier::Dns).collect(),
             transport: Transport { http: http.into(), retry_at: Arc::default() },
-            account_file: config.acme_certificate().with_file_name("account.json"),
+            account_file: config.data_directory().acme().account(),
         })
     }
 

@@ -1,10 +1,4 @@
 //! Gets and renews the certificate for `tls.domains` through ACME (RFC 8555).
-//!
-//! | file in `acme/` of the data directory | content |
-//! | --- | --- |
-//! | `certificate.pem` | a line with the request and a checksum, the key and the chain. [`Tls`] loads it |
-//! | `account.json` | the account of this node |
-//! | `attempts.json` | the backoff, which has to outlast restarts |
 
 mod challenges;
 mod client;
@@ -19,16 +13,11 @@ use client::Client;
 use hongyan_config::Config;
 use hongyan_http_server::{certificate::Identity, tls::Tls};
 use hongyan_hub::{Hub, supervisor::Supervisor};
-use hongyan_support::{calendar, disk};
+use hongyan_support::{calendar, data_directory::AcmeDirectory, disk};
 use parking_lot::Mutex;
 use rustls::pki_types::CertificateDer;
 use schedule::{Attempts, Cause, Failure};
-use std::{
-    ops::Range,
-    path::{Path, PathBuf},
-    sync::Arc,
-    time::Duration,
-};
+use std::{ops::Range, path::Path, sync::Arc, time::Duration};
 use tokio::sync::watch;
 use tracing::{error, info};
 
@@ -39,6 +28,7 @@ const LINKS_TIME: Duration = Duration::from_secs(10);
 
 pub(super) struct Acme {
     config: Config,
+    directory: AcmeDirectory,
     hub: Hub,
     tls: Tls,
     client: Client,
@@ -69,6 +59,7 @@ impl Acme {
         domains.dedup();
         Ok(Some(Arc::new(Self {
             config: config.clone(),
+            directory: config.data_directory().acme(),
             hub: services.hub.clone(),
             tls: tls.clone(),
             challenges: Challenges::new(config, address, &services.calls),
@@ -98,10 +89,6 @@ impl Acme {
         format!("{}, SHA-256 {}", self.request, hex::encode(digest(&SHA256, pem.as_bytes())))
     }
 
-    fn attempts_file(&self) -> PathBuf {
-        self.config.acme_certificate().with_file_name("attempts.json")
-    }
-
     /// `None` if the file is missing or damaged, or is for other domains or from another authority. Blocks.
     fn issued(&self, path: &Path) -> Option<Issued> {
         std::fs::read_to_string(path)
@@ -123,7 +110,7 @@ impl Acme {
         while !self.hub.is_ready() && began.elapsed() < LINKS_TIME {
             tokio::time::sleep(LINKS_TIME / 100).await;
         }
-        let stored = tokio::fs::read(self.attempts_file()).await.unwrap_or_default();
+        let stored = tokio::fs::read(self.directory.attempts()).await.unwrap_or_default();
         let mut attempts = Attempts::load(&stored, &self.request, now());
         // When the authority suggests to renew, and when to ask it again.
         let (mut suggested, mut ask_at) = (None, 0);
@@ -140,7 +127,7 @@ impl Acme {
                 }
             };
 
-            let issued = blocking(&self, |this| anyhow::Ok(this.issued(&this.config.acme_certificate())))
+            let issued = blocking(&self, |this| anyhow::Ok(this.issued(&this.directory.certificate())))
                 .await
                 .unwrap_or_default();
             let due = |suggested| {
@@ -188,8 +175,9 @@ impl Acme {
 
     /// Returns whether there is a new certificate.
     async fn attempt(&self, attempts: &mut Attempts, old: Option<&Issued>) -> bool {
-        let save =
-            async |attempts: &Attempts| write(&self.attempts_file(), serde_json::to_string(attempts)?).await;
+        let save = async |attempts: &Attempts| {
+            write(&self.directory.attempts(), serde_json::to_string(attempts)?).await
+        };
         let order = async {
             // Counts as failed if the process ends meanwhile. It also shows that the result can be stored.
             let mut interrupted = attempts.clone();
@@ -199,8 +187,8 @@ impl Acme {
             );
             save(&interrupted).await?;
             let pem = self.client.order(&self.challenges, old.map(|old| &old.certificate)).await?;
-            let current = self.config.acme_certificate();
-            let received = current.with_file_name("received.pem");
+            let current = self.directory.certificate();
+            let received = self.directory.received();
             write(&received, format!("{}\n{pem}", self.first_line(&pem))).await?;
             let issued = self.issued(&received).context("the authority's certificate cannot be used")?;
             blocking(&current, move |current| {

@@ -65,7 +65,7 @@ impl Membership {
         let port = invite.port.unwrap_or(cluster::DEFAULT_PORT);
         let address = address::endpoint(&host, port)?;
         let settings = address::link_settings(&config.node, &address, port)?;
-        let new = config.cluster_directory().with_extension("new");
+        let new = config.data_directory().new_cluster().to_path_buf();
         disk::remove(&new)?;
         cluster::store(&new, &settings, config.local)?;
         let next = hongyan_config::load_with(sources, Stored::In(&new))

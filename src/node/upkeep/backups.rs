@@ -4,10 +4,10 @@ use super::{blocking, inventory::Inventory, now, refill};
 use crate::{admin::BEHIND, node::storage::Storage, services::Services};
 use anyhow::{Context as _, anyhow, ensure};
 use hongyan_backup::{Error, Header, Reserve, Sharing, Writer};
-use hongyan_config::{Config, apps_file, store_directory};
+use hongyan_config::Config;
 use hongyan_core::store::Store as _;
 use hongyan_store::Embedded;
-use hongyan_support::pace::Pace;
+use hongyan_support::{data_directory::DataDirectory, pace::Pace};
 use std::{
     io::ErrorKind,
     path::{Path, PathBuf},
@@ -89,7 +89,10 @@ impl Backups {
         let stored = self.store()?.state()?.vector;
         if refill::is_refilling(config) && !refill::old_vector(config).is_ok_and(|old| stored.includes(&old))
         {
-            return Ok(Some(format!("some data is only in {}", refill::old_store(config).display())));
+            return Ok(Some(format!(
+                "some data is only in {}",
+                config.data_directory().replaced_store().display()
+            )));
         }
         Ok(self.inventory.check())
     }
@@ -97,13 +100,13 @@ impl Backups {
     /// Begins a backup with the store, the apps and the keys. Blocks.
     fn write_store(&self, to: &Path, sharing: Sharing, pace: Arc<Pace>) -> anyhow::Result<Arc<Writer>> {
         let store = self.store()?;
-        let data = &self.config.data;
+        let data = self.config.data_directory();
         ensure!(to.is_absolute(), "{} is not an absolute path", to.display());
         let parent = to.parent().and_then(|parent| parent.canonicalize().ok()).unwrap_or_default();
         let contains_it =
             |name: &&str| data.join(name).canonicalize().is_ok_and(|own| parent.starts_with(own));
         ensure!(
-            !hongyan_backup::CONTENT.iter().chain(&["search"]).any(contains_it),
+            !DataDirectory::BACKED_UP.iter().chain(&[DataDirectory::SEARCH]).any(contains_it),
             "{} is inside the data of the node",
             to.display()
         );
@@ -111,18 +114,17 @@ impl Backups {
         self.config.all_apps()?;
 
         let reserve =
-            Reserve { data: data.clone(), bytes: (self.config.store.reserve as u64 + MARGIN) << 20 };
+            Reserve { data: data.to_path_buf(), bytes: (self.config.store.reserve as u64 + MARGIN) << 20 };
         let writer = Writer::create(to, sharing, Some(reserve), pace).map_err(explain)?;
-        let top = Path::new("");
-        store.backup(&writer, &store_directory(top)).map_err(explain)?;
-        if apps_file::path(data).exists() {
-            writer.copy(&apps_file::path(top), &apps_file::path(data), None).map_err(explain)?;
+        store.backup(&writer, Path::new(DataDirectory::STORE)).map_err(explain)?;
+        if data.apps().exists() {
+            writer.copy(Path::new(DataDirectory::APPS), &data.apps(), None).map_err(explain)?;
         }
-        if self.config.cluster_directory().exists() {
-            for entry in std::fs::read_dir(self.config.cluster_directory())? {
+        if data.cluster().exists() {
+            for entry in std::fs::read_dir(data.cluster())? {
                 let path = entry?.path();
                 if path.is_file() && path.extension().is_none_or(|extension| extension != "new") {
-                    writer.copy(path.strip_prefix(data)?, &path, None).map_err(explain)?;
+                    writer.copy(path.strip_prefix(&data)?, &path, None).map_err(explain)?;
                 }
             }
         }

@@ -1,15 +1,7 @@
 //! The files with which a node belongs to a cluster. All functions block.
-//!
-//! | path in the data directory | content |
-//! | --- | --- |
-//! | `cluster/roster` | the members, and the removed nodes |
-//! | `cluster/NODE.key`, `NODE.pem`, `ca.key` | the node's key and certificate. One node also has the key of the authority |
-//! | `cluster/settings.toml` | its name and address, and the settings that it has taken over. Written last |
-//! | `cluster/required` | the version vector that a node from a backup has to reach before it serves |
-//! | `joining/` | the key of a join that is not finished |
 
 use anyhow::{Context as _, ensure};
-use hongyan_config::{Config, cluster::SETTINGS};
+use hongyan_config::Config;
 use hongyan_core::log::Vector;
 use hongyan_mesh::trust::Roster;
 use hongyan_support::disk;
@@ -23,17 +15,9 @@ pub(crate) struct Removed {
     data: PathBuf,
 }
 
-pub(crate) fn joining(config: &Config) -> PathBuf {
-    config.data.join("joining")
-}
-
-pub(crate) fn required_file(config: &Config) -> PathBuf {
-    config.cluster_directory().join("required")
-}
-
 /// What a node from a backup has yet to copy.
 pub(in crate::node) fn required(config: &Config) -> anyhow::Result<Vector> {
-    let path = required_file(config);
+    let path = config.data_directory().cluster().required();
     if config.authoritative || !path.exists() {
         return Ok(Vector::new());
     }
@@ -42,18 +26,18 @@ pub(in crate::node) fn required(config: &Config) -> anyhow::Result<Vector> {
 }
 
 pub(in crate::node) fn caught_up(config: &Config) -> io::Result<()> {
-    disk::remove(&required_file(config))
+    disk::remove(&config.data_directory().cluster().required())
 }
 
 /// Fails if the node must not start: it is removed, or would run as another node than it is.
 pub(crate) fn check(config: &Config) -> anyhow::Result<()> {
-    let joining = joining(config);
+    let joining = config.data_directory().joining();
     ensure!(
         !joining.exists(),
         "hongyan node join has not finished. Run it again. To start without the cluster, delete {}",
         joining.display()
     );
-    let directory = config.cluster_directory();
+    let directory = config.data_directory().cluster();
     if !directory.exists() {
         return Ok(());
     }
@@ -62,7 +46,7 @@ pub(crate) fn check(config: &Config) -> anyhow::Result<()> {
         config.mesh.listen.is_none() || !roster.removed.contains(&config.node),
         Removed { node: config.node.clone(), data: config.data.clone() }
     );
-    let missing = directory.join(if config.managed { hongyan_mesh::trust::ROSTER } else { SETTINGS });
+    let missing = if config.managed { directory.roster() } else { directory.settings() };
     ensure!(
         roster.authority.is_some() == config.managed,
         "{} is missing. Copy it from a backup of this node",
@@ -77,7 +61,7 @@ pub(super) fn damage(config: &Config) -> Option<String> {
     if !config.managed {
         return Roster::load(&options.roster).err().map(|error| error.to_string());
     }
-    let settings = options.roster.join(SETTINGS);
+    let settings = config.data_directory().cluster().settings();
     if !hongyan_config::cluster::is_valid(&settings) {
         return Some(format!(
             "{} is missing or damaged. Copy it from a backup of this node",

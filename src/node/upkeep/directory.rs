@@ -1,7 +1,8 @@
 //! What a node checks before it uses its data directory.
 
 use anyhow::bail;
-use hongyan_config::{Config, store_directory};
+use hongyan_config::Config;
+use hongyan_support::data_directory::DataDirectory;
 use std::{fs, path::PathBuf};
 
 /// Refuses a restore that is unfinished or in the wrong place, and makes a copied backup durable. Blocks.
@@ -18,8 +19,9 @@ pub(crate) fn prepare(config: &Config) -> anyhow::Result<()> {
     }
     let mut directories =
         fs::read_dir(&config.data).into_iter().flatten().flatten().map(|entry| entry.path());
-    let is_backup =
-        |path: &PathBuf| hongyan_store::exists(&store_directory(path)) && !hongyan_backup::was_opened(path);
+    let is_backup = |path: &PathBuf| {
+        hongyan_store::exists(&DataDirectory::new(path).store()) && !hongyan_backup::was_opened(path)
+    };
     let Some(backup) = directories.find(is_backup) else {
         if config.mesh.listen.is_none() {
             super::inventory::note_new_store(config)?;

@@ -158,7 +158,7 @@ impl Healing {
                 self.scrub.publish();
             }
             let obstacle = if is_refilling {
-                let old = refill::old_store(&self.config);
+                let old = self.config.data_directory().replaced_store();
                 self.finish().await.err().map(|why| {
                     format!(
                         "{node} keeps its old store in {}, because it {why:#}. See docs/damage.md",
@@ -249,7 +249,7 @@ impl Healing {
         ensure!(self.vector()?.includes(&old), "has not copied all of its data yet");
         // Nobody knows which items the repair has dropped, so only this node may have had them.
         ensure!(
-            !hongyan_store::is_incomplete(&refill::old_store(&self.config)),
+            !hongyan_store::is_incomplete(&self.config.data_directory().replaced_store()),
             "had lost data in a repair, which its peers may lack too. If all nodes have been linked for two minutes and none differs, run there: hongyan repair --accept-loss"
         );
         self.require_no_gaps()

@@ -13,8 +13,8 @@ mod scrub;
 pub(crate) use directory::prepare;
 pub(crate) use inventory::{accept_loss, has_lost_apps, lost_file};
 pub use refill::Restart;
+pub(crate) use refill::request as request_refill;
 pub(super) use refill::{is_refilling, old_vector};
-pub(crate) use refill::{old_store, request as request_refill};
 
 use super::{incomplete::Incomplete, storage::Storage};
 use crate::services::Services;

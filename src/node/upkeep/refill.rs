@@ -1,57 +1,36 @@
 //! The files with which a node replaces its store. [`super::healing`] decides when.
-//!
-//! | path in the data directory | meaning |
-//! | --- | --- |
-//! | `db/refill` | an operator has asked for a refill |
-//! | `db-replaced` | the old store, until the new one is verified |
-//! | `db-replaced/covered` | its version vector |
-//! | `healed` | its modification time is that of the last attempt |
 
 use anyhow::Context as _;
 use hongyan_config::Config;
 use hongyan_core::log::Vector;
 use hongyan_support::disk;
-use std::{fmt, fs, io, path::PathBuf, time::Duration};
-
-const COVERED: &str = "covered";
-
-fn request_file(config: &Config) -> PathBuf {
-    config.store_directory().join("refill")
-}
-
-fn attempt_file(config: &Config) -> PathBuf {
-    config.data.join("healed")
-}
+use std::{fmt, fs, io, time::Duration};
 
 /// Asks the node to replace its store with a copy from its peers.
 pub(crate) fn request(config: &Config) -> io::Result<()> {
-    disk::replace(&request_file(config), &[])
+    disk::replace(&config.data_directory().store().refill_request(), &[])
 }
 
 pub(super) fn is_requested(config: &Config) -> bool {
-    request_file(config).exists()
+    config.data_directory().store().refill_request().exists()
 }
 
 pub(super) fn record_attempt(config: &Config) -> io::Result<()> {
-    disk::replace(&attempt_file(config), &[])
+    disk::replace(&config.data_directory().last_healing(), &[])
 }
 
 pub(super) fn since_last_attempt(config: &Config) -> Option<Duration> {
-    attempt_file(config).metadata().ok()?.modified().ok()?.elapsed().ok()
-}
-
-pub(crate) fn old_store(config: &Config) -> PathBuf {
-    config.data.join("db-replaced")
+    config.data_directory().last_healing().metadata().ok()?.modified().ok()?.elapsed().ok()
 }
 
 /// Whether the node has moved its store aside, and has not verified the new one yet.
 pub(in crate::node) fn is_refilling(config: &Config) -> bool {
-    old_store(config).exists()
+    config.data_directory().replaced_store().exists()
 }
 
 /// What the old store had.
 pub(in crate::node) fn old_vector(config: &Config) -> anyhow::Result<Vector> {
-    let path = old_store(config).join(COVERED);
+    let path = config.data_directory().replaced_store().covered();
     let text = fs::read_to_string(&path).ok();
     text.and_then(|text| text.parse().ok())
         .with_context(|| format!("{} is missing or damaged", path.display()))
@@ -59,13 +38,14 @@ pub(in crate::node) fn old_vector(config: &Config) -> anyhow::Result<Vector> {
 
 /// Deletes the old store. Its vector goes last, so that this can be repeated.
 pub(super) fn finish(config: &Config) -> io::Result<()> {
-    for entry in fs::read_dir(old_store(config))? {
+    let old = config.data_directory().replaced_store();
+    for entry in fs::read_dir(&old)? {
         let path = entry?.path();
-        if !path.ends_with(COVERED) {
+        if path != old.covered() {
             disk::remove(&path)?;
         }
     }
-    disk::remove(&old_store(config))
+    disk::remove(&old)
 }
 
 /// The error with which a node ends in order to heal, or to accept links. The caller ends its threads, calls [`Self::prepare`], and starts it again.
@@ -82,11 +62,11 @@ impl Restart {
     /// If the data directory cannot be written. The store then stays.
     pub fn prepare(&self, config: &Config) -> io::Result<()> {
         // Each request causes at most one restart.
-        disk::remove(&request_file(config))?;
+        disk::remove(&config.data_directory().store().refill_request())?;
         let Some(vector) = &self.confirmed else { return Ok(()) };
-        let store = config.store_directory();
-        disk::replace(&store.join(COVERED), vector.to_string().as_bytes())?;
-        fs::rename(&store, old_store(config))?;
+        let store = config.data_directory().store();
+        disk::replace(&store.covered(), vector.to_string().as_bytes())?;
+        fs::rename(&store, config.data_directory().replaced_store())?;
         disk::sync(&config.data)
     }
 }

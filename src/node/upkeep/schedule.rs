@@ -17,10 +17,6 @@ use std::{
 };
 use tokio::time::sleep;
 
-/// The file in the store with the id of its series. A new or restored store has another one, so it never deletes the backups of the old one.
-const ID: &str = "backup-id";
-/// The file in the store with the mount point of the disk that has the backups.
-const MOUNT: &str = "backup-mount";
 const TICK: Duration = Duration::from_secs(1);
 /// How often the backups are listed.
 const LIST_EVERY: Duration = Duration::from_secs(60);
@@ -180,7 +176,7 @@ impl Schedule {
 
     /// Blocks.
     fn series(&self) -> anyhow::Result<Series> {
-        let file = self.config.store_directory().join(ID);
+        let file = self.config.data_directory().store().backup_id();
         let stored = match fs::read(&file) {
             Err(error) if disk::is_passing(&error) => return Err(error.into()),
             read => read.ok().and_then(|id| u32::from_str_radix(std::str::from_utf8(&id).ok()?, 16).ok()),
@@ -207,7 +203,8 @@ impl Schedule {
 
     /// Without its disk, a mount point is an empty directory on another one. Blocks.
     fn require_mounted(&self, series: &Series) -> anyhow::Result<()> {
-        let (file, target) = (self.config.store_directory().join(MOUNT), series.directory.canonicalize()?);
+        let (file, target) =
+            (self.config.data_directory().store().backup_mount(), series.directory.canonicalize()?);
         let device = target.metadata()?.dev();
         let is_on_it = |path: &&std::path::Path| path.metadata().is_ok_and(|found| found.dev() == device);
         let mount = target.ancestors().take_while(is_on_it).last().unwrap_or(&target);

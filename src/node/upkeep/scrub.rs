@@ -29,7 +29,6 @@ use std::{
 };
 use tokio::time::sleep;
 
-const FILE: &str = "scrub.json";
 /// A scrub works for a tenth of the time.
 const SCRUB_PAUSE_FACTOR: u32 = 9;
 const TICK: Duration = Duration::from_secs(1);
@@ -40,7 +39,7 @@ const AGAIN: Duration = Duration::from_secs(600);
 /// The status names at most this many files. `hongyan verify` names all.
 const MAX_PROBLEMS: usize = 5;
 
-/// The content of [`FILE`]. It is in the store's directory, so a new store has a new one. Its paths are relative to that directory.
+/// The content of `scrub.json`. It is in the store's directory, so a new store has a new one. Its paths are relative to that directory.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 struct Record {
     /// When the last scrub ended, in seconds since 1970.
@@ -66,6 +65,8 @@ pub(in crate::node) struct Scrub {
     config: Config,
     /// The directory of the store, or the data directory of a node with a database.
     directory: PathBuf,
+    /// Where the record is saved.
+    file: PathBuf,
     services: Arc<Services>,
     store: Option<Arc<Embedded>>,
     incomplete: Arc<Incomplete>,
@@ -92,12 +93,14 @@ impl Scrub {
     ) -> Arc<Self> {
         let store = storage.embedded().cloned();
         let directory = if store.is_some() { config.store_directory() } else { config.data.clone() };
+        let data = config.data_directory();
+        let file = if store.is_some() { data.store().scrub() } else { data.scrub() };
         // Without a record, a scrub is due and finds the damage again.
-        let record: Record =
-            serde_json::from_slice(&fs::read(directory.join(FILE)).unwrap_or_default()).unwrap_or_default();
+        let record: Record = serde_json::from_slice(&fs::read(&file).unwrap_or_default()).unwrap_or_default();
         let this = Self {
             config: config.clone(),
             directory,
+            file,
             services: services.clone(),
             store,
             incomplete: incomplete.clone(),
@@ -178,7 +181,7 @@ impl Scrub {
         if *saved != record {
             match serde_json::to_vec(&record)
                 .map_err(Into::into)
-                .and_then(|json| disk::replace(&self.directory.join(FILE), &json))
+                .and_then(|json| disk::replace(&self.file, &json))
             {
                 Ok(()) => *saved = record,
                 Err(error) => tracing::debug!(%error, "cannot store the progress of the scrub"),

@@ -82,7 +82,7 @@ async fn assert_becomes_quiet(url: String) {
     let inbox = async || node.hub.read(move |view| view.store.inbox(bo, 0, Seq::MAX, 9)).await.unwrap();
     until("the message is deleted", async || inbox().await.is_empty()).await;
     // The record of the embedded store changes with each write.
-    let record = hongyan_config::store_directory(node.data()).join("acknowledged");
+    let record = hongyan_support::data_directory::DataDirectory::new(node.data()).store().acknowledged();
     let written =
         async || (std::fs::read(&record).ok(), node.hub.read(|view| view.store.state()).await.unwrap());
     until("nothing is written during a whole retention period", async || {

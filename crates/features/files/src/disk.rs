@@ -19,6 +19,7 @@ use hongyan_core::files::{CopyState, Digest, Readings, Stamp};
 use hongyan_core::model::Timestamp;
 pub(super) use hongyan_support::disk::create_directory;
 use hongyan_support::{
+    data_directory::DataDirectory,
     disk::{absent_is_ok, free, is_passing},
     permits::Permits,
 };
@@ -373,7 +374,7 @@ pub(super) fn stamp(metadata: &Metadata) -> Stamp {
 
 /// The directory for files in a data directory.
 pub(super) fn directory(data: &Path) -> PathBuf {
-    data.join("files")
+    DataDirectory::new(data).files()
 }
 
 pub(super) fn shard(root: &Path, shard: u8) -> PathBuf {

@@ -2,7 +2,7 @@
 
 use super::{FileId, Files, source::blocking};
 use hongyan_core::files::{Id, Input, Stamp};
-use hongyan_support::disk;
+use hongyan_support::{data_directory::DataDirectory, disk};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -12,14 +12,13 @@ use std::{
 };
 use tokio::time::{Instant, sleep};
 
-const FILE: &str = "files-scrub.json";
 const TICK: Duration = Duration::from_millis(250);
 /// How often the position is stored. Damage is stored at once.
 const SAVE_EVERY: Duration = Duration::from_secs(60);
 /// How often damaged copies are read again. The error of a disk can pass.
 const AGAIN: Duration = Duration::from_secs(86_400);
 
-/// The content of [`FILE`].
+/// The content of [`DataDirectory::files_scrub`].
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 struct Record {
     /// The last file that the check has read.
@@ -35,7 +34,7 @@ pub(super) struct Scrub {
 impl Scrub {
     /// Without a readable record, the check begins anywhere, and finds the damage again.
     pub fn load(data: &Path) -> Self {
-        let path = data.join(FILE);
+        let path = DataDirectory::new(data).files_scrub();
         let record = serde_json::from_slice(&std::fs::read(&path).unwrap_or_default()).unwrap_or_default();
         Self { path, record: Mutex::new(record) }
     }

@@ -79,8 +79,8 @@ impl Search {
     /// Reads and writes nothing until [`Self::run`] or the first search.
     #[must_use]
     pub fn new(config: &Config, hub: &Hub) -> Arc<Self> {
-        let index =
-            Arc::new(Index::new(config.data.join("search"), (config.store.reserve as u64 + RESERVE) << 20));
+        let reserve = (config.store.reserve as u64 + RESERVE) << 20;
+        let index = Arc::new(Index::new(config.data_directory().search(), reserve));
         let signals = Arc::<pace::Signals>::default();
         let pace = pace::Pace::new(hub, &signals);
         Arc::new(Self {

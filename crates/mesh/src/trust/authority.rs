@@ -2,14 +2,15 @@
 
 use super::{Admitted, Authority, Invitation, Result, Roster, Ticket, Trust, damaged, read, refused, write};
 use crate::{certs, verification};
+use hongyan_support::data_directory::ClusterDirectory;
 use rcgen::{CertificateParams, Issuer, KeyPair, PublicKeyData, SanType, SignatureAlgorithm};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use sha2::{Digest as _, Sha256};
 use std::{os::unix::fs::MetadataExt as _, path::Path, time::Duration};
 
-const KEY: &str = "ca.key";
+const KEY: &str = ClusterDirectory::AUTHORITY_KEY;
 /// Has a secret for the latest invitation of each name.
-const INVITATIONS: &str = "invitations";
+const INVITATIONS: &str = ClusterDirectory::INVITATIONS;
 /// Lifetime of a node's certificate. It is renewed after two thirds.
 const NODE_DAYS: u32 = 360;
 const RENEWAL_SECONDS: u64 = NODE_DAYS as u64 / 3 * 86_400;

@@ -16,7 +16,7 @@ pub use invitation::{Invitation, fuzz_invitation};
 pub use roster::{Admitted, Authority, MAX_NAMES, Roster};
 pub(crate) use verifier::Verifier;
 
-use hongyan_support::disk;
+use hongyan_support::{data_directory::ClusterDirectory, disk};
 use parking_lot::{Mutex, RwLock};
 use sha2::{Digest as _, Sha256};
 use std::{
@@ -24,9 +24,6 @@ use std::{
     path::{Path, PathBuf},
     sync::Arc,
 };
-
-/// The file of the roster. Its last line is the SHA-256 of the JSON before it.
-pub const ROSTER: &str = "roster";
 
 /// Why a roster, a key or an invitation cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -74,7 +71,7 @@ fn write(path: &Path, text: &str) -> Result<()> {
 impl Roster {
     /// Reads the roster in a directory. Without a file, it is empty.
     pub fn load(directory: &Path) -> Result<Self> {
-        let path = directory.join(ROSTER);
+        let path = ClusterDirectory::new(directory).roster();
         let Some(text) = read(&path)? else { return Ok(Self::default()) };
         let parts = text.trim_end().rsplit_once('\n');
         let verified = parts.filter(|(json, sum)| hex::encode(Sha256::digest(json)) == *sum);
@@ -84,7 +81,9 @@ impl Roster {
     /// Writes it to a directory.
     pub fn save(&self, directory: &Path) -> Result<()> {
         let json = serde_json::to_string_pretty(self).map_err(|error| refused(error.to_string()))?;
-        write(&directory.join(ROSTER), &format!("{json}\n{}\n", hex::encode(Sha256::digest(&json))))
+        // The last line of the file is the SHA-256 of the JSON before it.
+        let text = format!("{json}\n{}\n", hex::encode(Sha256::digest(&json)));
+        write(&ClusterDirectory::new(directory).roster(), &text)
     }
 }
 

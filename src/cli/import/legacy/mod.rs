@@ -14,7 +14,7 @@ use anyhow::{Context as _, ensure};
 use hongyan_config::{Config, apps_file};
 use hongyan_core::{model::NodeId, store::copy};
 use hongyan_hub::{metrics::Metrics, now};
-use hongyan_support::{output, subprocess::TempDir};
+use hongyan_support::{data_directory::DataDirectory, output, subprocess::TempDir};
 use source::Source;
 use std::{
     fs::{self, File},
@@ -24,14 +24,9 @@ use std::{
 };
 use timeline::Timeline;
 
-/// The old store within its data directory.
-const STORE: &str = "store";
-/// Its name after a conversion in the same data directory.
-const CONVERTED: &str = "store-921edc7";
-
 /// Whether a data directory has a store of that commit.
 pub(super) fn is_legacy(data: &Path) -> bool {
-    data.join(STORE).join(source::WITNESS).exists()
+    DataDirectory::new(data).legacy_store().join(source::WITNESS).exists()
 }
 
 /// Converts the data directories of all nodes into the store of `config`, which must be new.
@@ -65,7 +60,7 @@ pub(super) fn import(from: &[PathBuf], config: &Config) -> anyhow::Result<()> {
     let timeline = Timeline::create(&work.path().join("timeline"))?;
     let mut locks = Vec::new();
     for data in from {
-        let store = data.join(STORE);
+        let store = DataDirectory::new(data).legacy_store();
         let context = || format!("cannot import {}", store.display());
         let lock = source::lock(&store).with_context(context)?;
         let scratch = TempDir::new_in(work.path(), "source")?;
@@ -87,7 +82,7 @@ pub(super) fn import(from: &[PathBuf], config: &Config) -> anyhow::Result<()> {
         fs::rename(files.store_directory(), &target)?;
     }
     if in_place {
-        fs::rename(config.data.join(STORE), config.data.join(CONVERTED))?;
+        fs::rename(config.data_directory().legacy_store(), config.data_directory().converted_legacy_store())?;
     }
     File::open(&config.data)?.sync_all()?;
     output::line(&format!(
@@ -95,7 +90,7 @@ pub(super) fn import(from: &[PathBuf], config: &Config) -> anyhow::Result<()> {
         counts.messages, counts.users
     ))?;
     if in_place {
-        let old = config.data.join(CONVERTED);
+        let old = config.data_directory().converted_legacy_store();
         output::line(&format!("The old store is in {}. The node does not need it.", old.display()))?;
     }
     Ok(())
