@@ -8,7 +8,6 @@ mod problems;
 mod tests;
 
 use super::{
-    acme::Acme,
     incomplete::{self, Incomplete},
     lifecycle::{Drain, Lifecycle},
     membership::Membership,
@@ -17,6 +16,7 @@ use super::{
 };
 use crate::{admin::Operations, services::Services};
 use futures_util::{FutureExt as _, future::BoxFuture};
+use hongyan_acme::Acme;
 use hongyan_admin::Problem;
 use hongyan_backup::Sharing;
 use hongyan_config::Config;

@@ -3,7 +3,6 @@
 //! [`Node::bind`] opens the store and binds all addresses, so errors of the configuration appear before the first client
 //! connects. [`Node::run`] serves until it is stopped, then drains and shuts down.
 
-mod acme;
 mod addresses;
 mod collector;
 mod commands;
@@ -34,6 +33,7 @@ pub use upkeep::Restart;
 use crate::{admin::access::AccessFile, assets::Assets, services::Services};
 use anyhow::{Context as _, anyhow};
 use futures_util::{FutureExt as _, TryFutureExt as _, future::OptionFuture};
+use hongyan_acme::Acme;
 use hongyan_admin::Console;
 use hongyan_config::{self as config, Config, apps_file};
 use hongyan_core::{model::NodeId, replica, store::Store};
@@ -52,7 +52,7 @@ use hongyan_hub::{
 };
 use hongyan_mesh::{Events, Mesh, MeshHandle};
 use hongyan_rongcloud as rongcloud;
-use hongyan_support::listen;
+use hongyan_support::{listen, task::blocking};
 use incomplete::Incomplete;
 use lifecycle::Lifecycle;
 use routes::Routes;
@@ -91,7 +91,7 @@ pub struct Node {
     peers: Option<MeshParts>,
     reloaded: watch::Sender<Config>,
     access: Option<Arc<AccessFile>>,
-    acme: Option<Arc<acme::Acme>>,
+    acme: Option<Arc<Acme>>,
     /// Where the configuration comes from, and how it was loaded. The caller sets it if it starts the node again after a [`Restart`].
     pub(crate) sources: Option<(config::Sources, Config)>,
 }
@@ -123,7 +123,7 @@ impl Node {
         let (settings, counted) = (config.clone(), metrics.clone());
         let store = tokio::task::spawn_blocking(move || Storage::open(&settings, &counted)).await??;
         check_clock(store.store()).await?;
-        upkeep::blocking(&(config.clone(), store.store()), |(config, store)| {
+        blocking(&(config.clone(), store.store()), |(config, store)| {
             membership::origin::claim(&config, &*store)
         })
         .await?;
@@ -172,7 +172,7 @@ impl Node {
         let access = admin.as_ref().and_then(|admin| write_access(&config, admin));
         let tasks = Supervisor::new(metrics.clone(), services.failures.clone());
         Ok(Self {
-            acme: acme::Acme::new(&config, &services, tls.as_ref())?,
+            acme: Acme::new(&config, &hub, &services.calls, tls.as_ref())?,
             sources: None,
             config,
             assets,

@@ -32,6 +32,7 @@ const ALIASES: &[(&str, &str)] = &[
     ("hongyan::hub::watch", "hongyan_hub::watch"),
     ("hongyan::logging", "hongyan_config::logging"),
     ("hongyan::mesh", "hongyan_mesh"),
+    ("hongyan::node::acme", "hongyan_acme"),
     ("hongyan::node::buffers", "hongyan_server::listener::buffers"),
     ("hongyan::node::http", "hongyan_server::listener"),
     ("hongyan::node::tls", "hongyan_server::tls"),

@@ -20,6 +20,7 @@ pub mod pace;
 pub mod permits;
 #[cfg(unix)]
 pub mod subprocess;
+pub mod task;
 pub mod text;
 pub mod throttle;
 pub mod token_bucket;

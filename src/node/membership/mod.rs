@@ -7,11 +7,7 @@ mod removing;
 pub(crate) mod request;
 mod settings;
 
-use super::{
-    lifecycle::Lifecycle,
-    status::Status,
-    upkeep::{blocking, cluster_files},
-};
+use super::{lifecycle::Lifecycle, status::Status, upkeep::cluster_files};
 use crate::services::Services;
 use anyhow::{Context as _, anyhow};
 use futures_util::{
@@ -23,6 +19,7 @@ use hongyan_config::{Config, Sources};
 use hongyan_core::model::NodeId;
 use hongyan_hub::{apps::cluster::ClusterApps, peer_calls::Service, supervisor::Supervisor};
 use hongyan_mesh::{MeshHandle, trust::Roster};
+use hongyan_support::task::blocking;
 use parking_lot::Mutex;
 use serde_json::Value;
 use settings::Comparison;

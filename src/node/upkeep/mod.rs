@@ -21,6 +21,7 @@ use crate::services::Services;
 use hongyan_admin::Problem;
 use hongyan_config::Config;
 use hongyan_hub::supervisor::Supervisor;
+use hongyan_support::task::blocking;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
@@ -89,18 +90,4 @@ impl Upkeep {
 /// Seconds since 1970.
 pub(super) fn now() -> u64 {
     hongyan_hub::now().0 / 1_000_000
-}
-
-/// Runs work that blocks, with a clone of `state`.
-pub(super) async fn blocking<S, T, E>(
-    state: &S,
-    work: impl FnOnce(S) -> Result<T, E> + Send + 'static,
-) -> anyhow::Result<T>
-where
-    S: Clone + Send + 'static,
-    T: Send + 'static,
-    E: Into<anyhow::Error> + Send + 'static,
-{
-    let state = state.clone();
-    tokio::task::spawn_blocking(move || work(state)).await?.map_err(Into::into)
 }

@@ -4,16 +4,14 @@ mod challenges;
 mod client;
 mod schedule;
 
-use super::upkeep::{blocking, now};
-use crate::services::Services;
 use anyhow::Context as _;
 use aws_lc_rs::digest::{SHA256, digest};
 use challenges::Challenges;
 use client::Client;
 use hongyan_config::Config;
 use hongyan_http_server::{certificate::Identity, tls::Tls};
-use hongyan_hub::{Hub, supervisor::Supervisor};
-use hongyan_support::{calendar, data_directory::AcmeDirectory, disk};
+use hongyan_hub::{Hub, peer_calls::PeerCalls, supervisor::Supervisor};
+use hongyan_support::{calendar, data_directory::AcmeDirectory, disk, task::blocking};
 use parking_lot::Mutex;
 use rustls::pki_types::CertificateDer;
 use schedule::{Attempts, Cause, Failure};
@@ -26,7 +24,8 @@ const MAX_SLEEP: u64 = 60;
 /// How long the first order waits for the links, over which other nodes get its challenges.
 const LINKS_TIME: Duration = Duration::from_secs(10);
 
-pub(super) struct Acme {
+/// Keeps the certificate of a node valid.
+pub struct Acme {
     config: Config,
     directory: AcmeDirectory,
     hub: Hub,
@@ -45,6 +44,11 @@ struct Issued {
     validity: Range<u64>,
 }
 
+/// Seconds since 1970.
+fn now() -> u64 {
+    hongyan_hub::now().millis() / 1_000
+}
+
 async fn write(path: &Path, text: String) -> anyhow::Result<()> {
     let written = blocking(&path.to_owned(), move |path| disk::replace_private(&path, text.as_bytes())).await;
     written.with_context(|| format!("cannot write {}", path.display()))
@@ -52,7 +56,12 @@ async fn write(path: &Path, text: String) -> anyhow::Result<()> {
 
 impl Acme {
     /// `None` without `tls.domains`.
-    pub fn new(config: &Config, services: &Services, tls: Option<&Tls>) -> anyhow::Result<Option<Arc<Self>>> {
+    pub fn new(
+        config: &Config,
+        hub: &Hub,
+        calls: &PeerCalls,
+        tls: Option<&Tls>,
+    ) -> anyhow::Result<Option<Arc<Self>>> {
         let Some((tls, address)) = tls.zip(config.tls.challenge_address()) else { return Ok(None) };
         let mut domains = config.tls.domains.clone();
         domains.sort();
@@ -60,9 +69,9 @@ impl Acme {
         Ok(Some(Arc::new(Self {
             config: config.clone(),
             directory: config.data_directory().acme(),
-            hub: services.hub.clone(),
+            hub: hub.clone(),
             tls: tls.clone(),
-            challenges: Challenges::new(config, address, &services.calls),
+            challenges: Challenges::new(config, address, calls),
             request: format!("# {} from {}", domains.join(", "), config.tls.acme_url),
             client: Client::new(config, domains)?,
             problem: Mutex::new((!tls.serves_any(&config.tls.domains)).then(|| {
@@ -71,11 +80,13 @@ impl Acme {
         })))
     }
 
+    /// Starts the background work. A `reloaded` configuration ends the backoff.
     pub fn tasks(self: &Arc<Self>, tasks: &mut Supervisor, reloaded: watch::Receiver<Config>) {
         tasks.spawn("challenges", &self.challenges, Challenges::serve);
         tasks.spawn("acme", &(self.clone(), reloaded), |(this, reloaded)| this.run(reloaded));
     }
 
+    /// One sentence for each problem.
     pub fn problems(&self) -> impl Iterator<Item = String> {
         self.challenges.problem().into_iter().chain(self.problem.lock().clone())
     }
