@@ -10,7 +10,6 @@ mod tests;
 use super::{
     incomplete::{self, Incomplete},
     lifecycle::{Drain, Lifecycle},
-    membership::Membership,
     status::{Database, Link, Peer, State, Status, Summary},
     upkeep::Upkeep,
 };
@@ -23,6 +22,7 @@ use hongyan_config::Config;
 use hongyan_core::{model::NodeId, store::StoreError};
 use hongyan_edge::{Edge, peers::Report};
 use hongyan_hub::{Hub, HubStatus, apps::differences::Differences};
+use hongyan_membership::Membership;
 use hongyan_mesh::{Member, MeshHandle, PROTOCOL, PeerState, PeerStatus, Traffic};
 use names::Names;
 use parking_lot::Mutex;
@@ -254,7 +254,8 @@ impl Collector {
             "settings_differ",
             unequal.map(|difference| format!("{}. Set the same value on all nodes", difference.text)),
         );
-        found.0.extend(self.membership.problems(&status));
+        let peers: Vec<_> = status.nodes.iter().map(|peer| peer.node.as_str()).collect();
+        found.0.extend(self.membership.problems(&peers));
         found.extend("certificate", self.acme.iter().flat_map(|acme| acme.problems()));
         // Certificates that renew themselves are reported as soon as that fails.
         let metrics = self.hub.metrics();

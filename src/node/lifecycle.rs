@@ -98,26 +98,9 @@ impl Lifecycle {
         self.request.lock().is_some()
     }
 
-    /// Stops the node after a short drain, and starts it again.
-    pub fn restart(&self) {
-        if !self.stop.is_cancelled() {
-            self.interrupt(Interruption::Restart);
-        }
-    }
-
-    /// Stops a node that was removed from its cluster.
-    pub fn stop_now(&self) {
-        self.interrupt(Interruption::Removal);
-    }
-
     fn interrupt(&self, why: Interruption) {
         *self.interruption.lock() = Some(why);
         self.stop.cancel();
-    }
-
-    /// Whether the node starts again after its drain.
-    pub fn restarts(&self) -> bool {
-        *self.interruption.lock() == Some(Interruption::Restart) && !self.is_requested()
     }
 
     /// The store or the state machine has failed. The process ends.
@@ -150,6 +133,22 @@ impl Lifecycle {
         if self.request.lock().is_some() {
             let _ = tokio::time::timeout(RESULT_TIMEOUT, self.result_read.notified()).await;
         }
+    }
+}
+
+impl hongyan_membership::Lifecycle for Lifecycle {
+    fn restart(&self) {
+        if !self.stop.is_cancelled() {
+            self.interrupt(Interruption::Restart);
+        }
+    }
+
+    fn stop_now(&self) {
+        self.interrupt(Interruption::Removal);
+    }
+
+    fn restarts(&self) -> bool {
+        *self.interruption.lock() == Some(Interruption::Restart) && !self.is_requested()
     }
 }
 

@@ -10,7 +10,6 @@ mod counters;
 mod database;
 mod incomplete;
 mod lifecycle;
-pub(crate) mod membership;
 mod monitor;
 mod operator;
 mod peers;
@@ -50,6 +49,7 @@ use hongyan_hub::{
     peer_calls::PeerCalls,
     supervisor::Supervisor,
 };
+use hongyan_membership::{self as membership, Lifecycle as _};
 use hongyan_mesh::{Events, Mesh, MeshHandle};
 use hongyan_rongcloud as rongcloud;
 use hongyan_support::{listen, task::blocking};
@@ -276,7 +276,9 @@ impl Node {
         let membership = membership::Membership::new(membership::Parts {
             config: config.clone(),
             sources,
-            services: services.clone(),
+            hub: hub.clone(),
+            calls: services.calls.clone(),
+            files: services.files.clone(),
             apps: all_apps.clone(),
             lifecycle: lifecycle.clone(),
             mesh: handle.clone(),

@@ -35,6 +35,7 @@ const ALIASES: &[(&str, &str)] = &[
     ("hongyan::node::acme", "hongyan_acme"),
     ("hongyan::node::buffers", "hongyan_server::listener::buffers"),
     ("hongyan::node::http", "hongyan_server::listener"),
+    ("hongyan::node::membership", "hongyan_membership"),
     ("hongyan::node::tls", "hongyan_server::tls"),
     ("hongyan::public", "hongyan_server::public"),
     ("hongyan::push", "hongyan_push"),

@@ -5,13 +5,7 @@
 use super::copying;
 use crate::{
     cli::{UsageError, output, restore},
-    node::{
-        Storage,
-        membership::{
-            address,
-            request::{self, Admission, Request},
-        },
-    },
+    node::Storage,
 };
 use anyhow::{Context as _, anyhow, bail, ensure};
 use clap::{Args, value_parser};
@@ -20,6 +14,10 @@ use hongyan_config::{
     self as config, Config, Loaded, Sources, Stored,
     cluster::{self, Settings},
     keys::Key,
+};
+use hongyan_membership::{
+    address,
+    request::{self, Admission, Request},
 };
 use hongyan_mesh::trust::{Invitation, NodeKey, Roster};
 use hongyan_support::{

@@ -4,8 +4,7 @@ use anyhow::{Context as _, ensure};
 use hongyan_config::Config;
 use hongyan_core::log::Vector;
 use hongyan_mesh::trust::Roster;
-use hongyan_support::disk;
-use std::{fs, io, path::PathBuf};
+use std::{fs, path::PathBuf};
 
 /// The error of a removed node. A service manager should not start it again.
 #[derive(Debug, thiserror::Error)]
@@ -23,10 +22,6 @@ pub(in crate::node) fn required(config: &Config) -> anyhow::Result<Vector> {
     }
     let vector = fs::read_to_string(&path).ok().and_then(|text| text.parse().ok());
     vector.with_context(|| format!("{} cannot be read", path.display()))
-}
-
-pub(in crate::node) fn caught_up(config: &Config) -> io::Result<()> {
-    disk::remove(&config.data_directory().cluster().required())
 }
 
 /// Fails if the node must not start: it is removed, or would run as another node than it is.

@@ -27,12 +27,15 @@ struct Summary {
 }
 
 /// A setting that another node has with another value.
-pub(in crate::node) struct Difference {
+pub struct Difference {
+    /// One sentence.
     pub text: String,
+    /// Whether the nodes delete different data because of it.
     pub must_be_equal: bool,
 }
 
-pub(in crate::node) struct Comparison {
+/// The shared settings of this node and of the linked ones.
+pub struct Comparison {
     node: String,
     own: Summary,
     calls: PeerCalls,

@@ -93,7 +93,7 @@ impl Membership {
 
     /// All other nodes that this one has heard of, with their names or ids.
     async fn others(&self, mesh: &MeshHandle) -> anyhow::Result<BTreeMap<NodeId, String>> {
-        let status = self.parts.services.hub.status().await.context("the node shuts down")?;
+        let status = self.parts.hub.status().await.context("the node shuts down")?;
         let ids = status.backlog.iter().map(|(id, _)| *id).chain(status.forgotten.iter().map(|(id, _)| *id));
         let mut all: BTreeMap<_, _> = ids.map(|id| (id, id.to_string())).collect();
         let roster = self.roster();
@@ -117,7 +117,7 @@ impl Membership {
         if nodes.is_empty() {
             return risks;
         }
-        if !self.parts.services.hub.is_ready() {
+        if !self.parts.hub.is_ready() {
             risks.push(format!("{} is not ready, and may lack data.", self.parts.config.node));
         }
         for node in nodes {
@@ -128,14 +128,8 @@ impl Membership {
                 risks.push(format!("{node} has not reported a drain in the last 15 minutes, so it can have the only copy of its latest messages."));
             }
         }
-        let counts = || {
-            self.parts
-                .services
-                .files
-                .status()
-                .map(|status| status.counts)
-                .filter(|counts| counts.unconfirmed == 0)
-        };
+        let counts =
+            || self.parts.files.status().map(|status| status.counts).filter(|counts| counts.unconfirmed == 0);
         let began = Instant::now();
         while counts().is_none() && began.elapsed() < TIMEOUT {
             tokio::time::sleep(INTERVAL).await;
@@ -186,7 +180,7 @@ impl Membership {
 
     /// Lets the state machine stop waiting for removed nodes. Never returns.
     pub(super) async fn forget_removed(&self, mesh: &MeshHandle) {
-        let hub = &self.parts.services.hub;
+        let hub = &self.parts.hub;
         let mut done = (BTreeSet::new(), Instant::now());
         loop {
             tokio::time::sleep(INTERVAL).await;

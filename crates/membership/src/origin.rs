@@ -131,7 +131,7 @@ fn cluster_of(config: &Config) -> anyhow::Result<Option<u64>> {
 }
 
 /// Notes the node's cluster in its store. Fails if the store has other data, or only a part of an import. Blocks.
-pub(in crate::node) fn claim(config: &Config, store: &dyn Store) -> anyhow::Result<()> {
+pub fn claim(config: &Config, store: &dyn Store) -> anyhow::Result<()> {
     let cluster = cluster_of(config)?;
     let origin = match Origin::read(store, cluster) {
         Ok(origin) => origin,
@@ -154,7 +154,7 @@ pub(in crate::node) fn claim(config: &Config, store: &dyn Store) -> anyhow::Resu
 }
 
 /// Fails if the source of an import is empty, is incomplete, or belongs to another installation. Blocks.
-pub(crate) fn check_import(config: &Config, old: &Config, from: &dyn Store) -> anyhow::Result<()> {
+pub fn check_import(config: &Config, old: &Config, from: &dyn Store) -> anyhow::Result<()> {
     let origin = Origin::read(from, cluster_of(config)?)?;
     ensure!(origin.imports.is_empty(), "the import into the old store has not finished. Nothing was copied");
     ensure!(
@@ -176,7 +176,7 @@ pub(crate) fn check_import(config: &Config, old: &Config, from: &dyn Store) -> a
 }
 
 /// Runs an import into the node's store, unless that has other data. No node starts with the store until it has succeeded. Blocks.
-pub(crate) fn importing<T>(
+pub fn importing<T>(
     config: &Config,
     from: &dyn Store,
     to: &dyn Store,

@@ -23,7 +23,7 @@ const MAX_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
 
 impl Membership {
     fn check_invite(&self, Invite { node, seconds, .. }: &Invite) -> anyhow::Result<()> {
-        let hub = &self.parts.services.hub;
+        let hub = &self.parts.hub;
         ensure!(
             (1..=MAX_LIFETIME.as_secs()).contains(seconds),
             "an invitation is valid for 1 second to 7 days"
@@ -43,7 +43,7 @@ impl Membership {
         if self.parts.mesh.is_none() && !self.parts.lifecycle.restarts() {
             self.check_invite(&invite)?;
             let new = blocking(&self, move |this| this.write_cluster(&invite)).await?;
-            super::origin::mark(&self.parts.services.hub, &Roster::load(&new)?).await?;
+            super::origin::mark(&self.parts.hub, &Roster::load(&new)?).await?;
             let directory = self.parts.config.cluster_directory();
             let renamed = blocking(&directory, |directory| {
                 fs::rename(new, &directory).and_then(|()| disk::sync_parent(&directory))
@@ -128,9 +128,9 @@ impl Membership {
 
     /// Fails if the node would not work in this cluster. Its invitation then stays valid.
     async fn check_request(&self, request: &Request) -> anyhow::Result<()> {
-        let Parts { config, services, .. } = &self.parts;
+        let Parts { config, hub, .. } = &self.parts;
         ensure!(
-            request.level >= services.hub.level(),
+            request.level >= hub.level(),
             "this version of Hongyan is too old for the cluster. Upgrade it"
         );
         ensure!(
@@ -149,7 +149,7 @@ impl Membership {
     }
 
     async fn admit(self: &Arc<Self>, guest: Guest, request: &[u8]) -> anyhow::Result<Admission> {
-        let Parts { config, services, mesh, .. } = &self.parts;
+        let Parts { config, hub, mesh, .. } = &self.parts;
         let request: Request =
             serde_json::from_slice(request).context("the versions of both nodes do not match")?;
         self.check_settings().await?;
@@ -166,7 +166,7 @@ impl Membership {
             roster: (*self.roster()).clone(),
             settings: config.inherited(),
             is_local: config.local,
-            stored: services.hub.read(|view| Ok(view.end.vector.to_string())).await?,
+            stored: hub.read(|view| Ok(view.end.vector.to_string())).await?,
         })
     }
 }
@@ -174,7 +174,7 @@ impl Membership {
 impl Reception for Membership {
     fn answer(self: Arc<Self>, guest: Guest, request: Vec<u8>) -> BoxFuture<'static, Vec<u8>> {
         let answer = async move {
-            let audit = self.audit.get().filter(|_| self.parts.services.hub.is_ready());
+            let audit = self.audit.get().filter(|_| self.parts.hub.is_ready());
             let audit = audit.ok_or_else(|| {
                 format!("{} is not ready. Repeat the command in a moment", self.parts.config.node)
             })?;

@@ -6,7 +6,7 @@ use hongyan_support::{listen, names};
 use std::net::{IpAddr, SocketAddr};
 
 /// The host at which other nodes reach this one, as far as the configuration tells.
-pub(crate) fn known_host(config: &Config) -> Option<String> {
+pub fn known_host(config: &Config) -> Option<String> {
     let without_port = |address: &str| match address.rsplit_once(':') {
         Some((host, _)) if names::is_endpoint(address) => host.to_owned(),
         _ => address.to_owned(),
@@ -19,7 +19,7 @@ pub(crate) fn known_host(config: &Config) -> Option<String> {
 }
 
 /// Host and port, as in `mesh.advertise`.
-pub(crate) fn endpoint(host: &str, port: u16) -> anyhow::Result<String> {
+pub fn endpoint(host: &str, port: u16) -> anyhow::Result<String> {
     let address = host
         .parse::<IpAddr>()
         .map_or_else(|_| format!("{host}:{port}"), |ip| SocketAddr::new(ip, port).to_string());
@@ -31,7 +31,7 @@ pub(crate) fn endpoint(host: &str, port: u16) -> anyhow::Result<String> {
 }
 
 /// The settings of a node that others reach at `address`. Fails if its port is taken.
-pub(crate) fn link_settings(node: &str, address: &str, port: u16) -> anyhow::Result<Settings> {
+pub fn link_settings(node: &str, address: &str, port: u16) -> anyhow::Result<Settings> {
     let loopback = address.parse::<SocketAddr>().ok().filter(|address| address.ip().is_loopback());
     let listen = loopback.unwrap_or_else(|| listen::everywhere(port));
     std::net::UdpSocket::bind(listen)

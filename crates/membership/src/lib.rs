@@ -1,14 +1,14 @@
 //! Grows and shrinks a cluster: what a running node does for `hongyan node`. `docs/decisions/joining.md` explains the design.
 
-pub(crate) mod address;
+pub mod address;
 mod inviting;
-pub(crate) mod origin;
+pub mod origin;
 mod removing;
-pub(crate) mod request;
+pub mod request;
 mod settings;
 
-use super::{lifecycle::Lifecycle, status::Status, upkeep::cluster_files};
-use crate::services::Services;
+pub use settings::{Comparison, Difference};
+
 use anyhow::{Context as _, anyhow};
 use futures_util::{
     FutureExt as _,
@@ -17,12 +17,17 @@ use futures_util::{
 use hongyan_admin::{Audit, Invite, Problem, Remove};
 use hongyan_config::{Config, Sources};
 use hongyan_core::model::NodeId;
-use hongyan_hub::{apps::cluster::ClusterApps, peer_calls::Service, supervisor::Supervisor};
+use hongyan_files::Files;
+use hongyan_hub::{
+    Hub,
+    apps::cluster::ClusterApps,
+    peer_calls::{PeerCalls, Service},
+    supervisor::Supervisor,
+};
 use hongyan_mesh::{MeshHandle, trust::Roster};
-use hongyan_support::task::blocking;
+use hongyan_support::{disk, task::blocking};
 use parking_lot::Mutex;
 use serde_json::Value;
-use settings::Comparison;
 use std::{
     collections::BTreeMap,
     sync::{Arc, OnceLock},
@@ -43,22 +48,44 @@ const INTERVAL: Duration = Duration::from_millis(250);
 /// Time between two checks of the keys and certificates on disk, while they are right.
 const FILES_INTERVAL: Duration = Duration::from_secs(60);
 
+/// Stops the node.
+pub trait Lifecycle: Send + Sync {
+    /// Stops the node after a short drain, and starts it again.
+    fn restart(&self);
+    /// Whether the node starts again after its drain.
+    fn restarts(&self) -> bool;
+    /// Stops a node that was removed from its cluster.
+    fn stop_now(&self);
+}
+
 /// What [`Membership`] uses.
-pub(super) struct Parts {
+pub struct Parts {
+    /// The configuration.
     pub config: Config,
     /// The sources of the configuration, and what they said at the start. `None` if the node cannot start again by itself.
     pub sources: Option<(Sources, Config)>,
-    pub services: Arc<Services>,
+    /// Requests and reads.
+    pub hub: Hub,
+    /// Calls to and from other nodes.
+    pub calls: PeerCalls,
+    /// Uploaded files.
+    pub files: Arc<Files>,
+    /// The apps.
     pub apps: Arc<ClusterApps>,
-    pub lifecycle: Arc<Lifecycle>,
+    /// Stops the node.
+    pub lifecycle: Arc<dyn Lifecycle>,
+    /// `None` if `mesh.listen` is off.
     pub mesh: Option<MeshHandle>,
     /// Identifies its database, if it has one.
     pub store: Option<u64>,
 }
 
-pub(super) struct Membership {
+/// The members of the cluster, as one node knows and changes them.
+pub struct Membership {
     parts: Parts,
+    /// The differences between the settings of the nodes.
     pub settings: Arc<Comparison>,
+    /// Records joins. No node is admitted until it is set.
     pub audit: OnceLock<Arc<Audit>>,
     /// Held while an operator's command runs.
     command: tokio::sync::Mutex<()>,
@@ -73,7 +100,7 @@ pub(super) struct Membership {
 impl Membership {
     /// Answers other nodes from now on.
     pub fn new(parts: Parts) -> Arc<Self> {
-        let calls = parts.services.calls.clone();
+        let calls = parts.calls.clone();
         let this = Arc::new(Self {
             settings: Comparison::new(&parts.config, parts.store, &calls),
             parts,
@@ -108,7 +135,6 @@ impl Membership {
             if let Some(this) = weak.upgrade() {
                 this.drained.lock().extend(
                     this.parts
-                        .services
                         .calls
                         .links()
                         .into_iter()
@@ -121,6 +147,7 @@ impl Membership {
         this
     }
 
+    /// Starts the background work. A node without a mesh has none.
     pub fn tasks(self: &Arc<Self>, tasks: &mut Supervisor) {
         let Some(mesh) = &self.parts.mesh else { return };
         tasks.spawn("roster", &(self.clone(), mesh.clone()), |(this, mesh)| async move {
@@ -162,21 +189,21 @@ impl Membership {
 
     /// Tells the linked nodes that they have all data of this one.
     pub async fn announce_drained(&self) {
-        let calls = &self.parts.services.calls;
+        let calls = &self.parts.calls;
         join_all(calls.linked().into_iter().map(|peer| calls.call::<_, ()>(peer, DRAINED, &(), TIMEOUT)))
             .await;
     }
 
     /// Whether a peer has stored the roster.
     async fn send_roster(&self, peer: NodeId, roster: &Roster) -> bool {
-        self.parts.services.calls.call(peer, ROSTER, roster, TIMEOUT).await == Ok(true)
+        self.parts.calls.call(peer, ROSTER, roster, TIMEOUT).await == Ok(true)
     }
 
     /// Sends each change of the roster over each link. Never returns.
     async fn spread(&self, mesh: &MeshHandle) {
         let mut sent = BTreeMap::new();
         loop {
-            let links = self.parts.services.calls.links();
+            let links = self.parts.calls.links();
             sent.retain(|link, _| links.contains(link));
             let roster = &self.roster();
             let due =
@@ -199,7 +226,7 @@ impl Membership {
             if roster.removed.contains(&*me.name) {
                 error!("this node was removed from the cluster, and shuts down");
                 // No other node would get what it accepts from now on.
-                self.parts.services.hub.close();
+                self.parts.hub.close();
                 // If this fails, the others tell it again after its next start.
                 let _ = blocking(mesh.trust(), |trust| trust.save()).await;
                 return self.parts.lifecycle.stop_now();
@@ -217,7 +244,7 @@ impl Membership {
                 // The mesh has validated its address.
                 let _ = mesh.change_roster(|roster| roster.move_to(&me.name, &me.address));
             }
-            let links = self.parts.services.calls.links();
+            let links = self.parts.calls.links();
             self.drained.lock().retain(|old, at| {
                 at.elapsed() < DRAIN_MEMORY && !links.iter().any(|link| link.0 == old.0 && link != old)
             });
@@ -227,7 +254,7 @@ impl Membership {
 
     /// Writes the roster, and renews the authority and this node's certificate. Never returns.
     async fn keep_files(&self, mesh: &MeshHandle) {
-        let Services { hub, calls, .. } = &*self.parts.services;
+        let Parts { hub, calls, .. } = &self.parts;
         let job = hub.jobs().register("node_certificates");
         let mut last = None;
         let mut due = Instant::now();
@@ -250,18 +277,17 @@ impl Membership {
     }
 
     async fn update_files(&self, mesh: &MeshHandle) -> anyhow::Result<()> {
-        let Parts { config, services, .. } = &self.parts;
+        let Parts { config, hub, calls, .. } = &self.parts;
         let trust = mesh.trust();
         let saved = blocking(trust, |trust| trust.save().and_then(|()| trust.repair()));
         saved.await.context("cannot store which nodes belong to the cluster")?;
-        if !services.hub.is_ready() {
+        if !hub.is_ready() {
             return Ok(());
         }
         if config.managed {
-            origin::mark(&services.hub, &self.roster())
-                .await
-                .context("cannot store the id of its cluster")?;
-            blocking(config, |config| cluster_files::caught_up(&config))
+            origin::mark(hub, &self.roster()).await.context("cannot store the id of its cluster")?;
+            // A node that is ready has copied all that its backup lacked.
+            blocking(&config.data_directory().cluster(), |cluster| disk::remove(&cluster.required()))
                 .await
                 .context("cannot write its data directory")?;
         }
@@ -279,7 +305,7 @@ impl Membership {
                 blocking(&(trust.clone(), holder.clone()), |(trust, node)| trust.issue(&node)).await?
             } else {
                 let answer: Result<String, String> =
-                    services.calls.call(NodeId::of(&holder), RENEW, &config.node, TIMEOUT).await?;
+                    calls.call(NodeId::of(&holder), RENEW, &config.node, TIMEOUT).await?;
                 answer.map_err(|why| anyhow!(why))?
             };
             blocking(trust, move |trust| trust.renew(&certificate)).await
@@ -289,8 +315,9 @@ impl Membership {
         Ok(())
     }
 
-    /// What is wrong with the members of the cluster.
-    pub fn problems(&self, status: &Status) -> Vec<Problem> {
+    /// What is wrong with the members of the cluster. `peers` has the names of the other nodes that the mesh knows.
+    pub fn problems(&self, peers: &[&str]) -> Vec<Problem> {
+        let own = &self.parts.config.node;
         let roster = self.roster();
         let mut found: Vec<_> = self
             .failure
@@ -299,7 +326,7 @@ impl Membership {
             .map(|text| Problem { kind: "certificate", text: text.clone() })
             .collect();
         for (node, entry) in roster.members() {
-            if *node != status.node && !status.nodes.iter().any(|peer| peer.node == *node) {
+            if node != own && !peers.contains(&node.as_str()) {
                 let text = format!(
                     "no link to {node}: it is stopped, refuses this node, or {} cannot be reached over UDP",
                     entry.address
@@ -310,17 +337,14 @@ impl Membership {
         for mesh in self.parts.mesh.iter().filter(|_| !roster.removed.is_empty()) {
             for (by, node) in mesh.disputed_removals() {
                 let text = format!(
-                    "{by} is removed, but says that {node} was removed, too. If you have removed {node}, repeat that on {}. Otherwise, restart that node to end this report",
-                    status.node
+                    "{by} is removed, but says that {node} was removed, too. If you have removed {node}, repeat that on {own}. Otherwise, restart that node to end this report"
                 );
                 found.push(Problem { kind: "admits_removed", text });
             }
-            let old = status.nodes.iter().filter(|peer| {
-                mesh.is_linked(NodeId::of(&peer.node)) && !mesh.has_roster(NodeId::of(&peer.node))
-            });
-            found.extend(
-                old.map(|peer| Problem { kind: "admits_removed", text: removing::too_old(&peer.node) }),
-            );
+            let old = peers
+                .iter()
+                .filter(|peer| mesh.is_linked(NodeId::of(peer)) && !mesh.has_roster(NodeId::of(peer)));
+            found.extend(old.map(|peer| Problem { kind: "admits_removed", text: removing::too_old(peer) }));
         }
         found
     }
