@@ -34,10 +34,6 @@ use std::{path::PathBuf, sync::Arc, time::Duration};
 /// Longest duration of a drain, in seconds.
 pub(crate) const MAX_DRAIN: u64 = 3_600;
 
-/// The error of a backup that was written, but is older than the cluster's data.
-pub(crate) const BEHIND: &str =
-    "the backup lacks messages that other nodes have, because this node is behind. Back up another node";
-
 /// The operations of a node that the admin server offers.
 pub trait Operations: Send + Sync + 'static {
     /// Succeeds if the node accepts clients and messages. The error is the reason why it does not.

@@ -142,6 +142,18 @@ impl Services {
         }
     }
 
+    /// What the upkeep uses of them.
+    pub fn for_upkeep(&self) -> Arc<hongyan_upkeep::Services> {
+        Arc::new(hongyan_upkeep::Services {
+            hub: self.hub.clone(),
+            calls: self.calls.clone(),
+            files: self.files.clone(),
+            search: self.search.clone(),
+            webhooks: self.webhooks.clone(),
+            api: self.api.clone(),
+        })
+    }
+
     /// All calls of the server API, in the order of its reference.
     pub fn reference(&self) -> Reference {
         let subjects = [

@@ -189,7 +189,7 @@ fn create(arguments: &CreateArguments, config: &Config) -> anyhow::Result<()> {
     }
     let secret = arguments.secret_file.as_deref().map(read_secret).transpose()?;
     let edition = arguments.api_edition.unwrap_or_default();
-    if crate::node::upkeep::has_lost_apps(config) {
+    if hongyan_upkeep::has_lost_apps(config) {
         eprintln!(
             "Warning: apps.toml had other apps, and was missing or empty. Copy them from a backup if you need them."
         );

@@ -19,7 +19,8 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let Some(text) = directory.to_str() else { bail!("{} is not UTF-8", directory.display()) };
     let path = format!("/backup?directory={}", http::percent_encode(text));
     let response = operator::post_to(config, address, None, &path)?;
-    if response.body.starts_with(hongyan_files::INCOMPLETE) || response.body.starts_with(crate::admin::BEHIND)
+    if response.body.starts_with(hongyan_files::INCOMPLETE)
+        || response.body.starts_with(hongyan_upkeep::BEHIND)
     {
         bail!("{}", response.body.trim());
     }

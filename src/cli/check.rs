@@ -5,9 +5,10 @@
 mod start;
 
 use super::{output, secrets};
-use crate::node::{Storage, status::Database};
+use crate::node::status::Database;
 use hongyan_config::{self as config, Config, Loaded, Sources, non_default};
 use hongyan_store::{Inspection, Schema};
+use hongyan_upkeep::Storage;
 
 pub(super) fn run(loaded: &Loaded, sources: &Sources) -> anyhow::Result<()> {
     hongyan_hub::apps::cluster::check(&loaded.config)?;

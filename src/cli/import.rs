@@ -3,13 +3,13 @@
 mod legacy;
 
 use super::{UsageError, output};
-use crate::node::Storage;
 use anyhow::Context as _;
 use clap::Args;
 use hongyan_config::{self as config, Config, Sources};
 use hongyan_core::store::copy;
 use hongyan_hub::{metrics::Metrics, now};
 use hongyan_membership::origin;
+use hongyan_upkeep::Storage;
 use std::{path::PathBuf, sync::Arc};
 
 /// Progress is printed after this many items.

@@ -261,7 +261,7 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
 }
 
 fn exit_code(error: &anyhow::Error) -> u8 {
-    if error.is::<crate::node::upkeep::cluster_files::Removed>() {
+    if error.is::<hongyan_upkeep::cluster_files::Removed>() {
         return 3;
     }
     let is_invalid_input = |e: &(dyn std::error::Error + 'static)| {

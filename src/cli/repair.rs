@@ -3,11 +3,11 @@
 //! After the repair, the node can get the dropped data from its peers. The output explains how.
 
 use super::output;
-use crate::node::upkeep;
 use anyhow::{Context as _, bail, ensure};
 use clap::Args;
 use hongyan_config::Config;
 use hongyan_store::{Finding, Options};
+use hongyan_upkeep as upkeep;
 use std::{os::unix::fs::MetadataExt as _, path::Path};
 
 const ACCEPTED: &str = "the loss is no longer reported";

@@ -6,11 +6,12 @@ use super::{
     reload::Reloader,
     secrets,
 };
-use crate::node::{Node, Restart, upkeep};
+use crate::node::{Node, Restart};
 use anyhow::Context as _;
 use clap::Args;
 use futures_util::FutureExt as _;
 use hongyan_config::{self as config, App, Config, Loaded, Sources, apps_file, logging};
+use hongyan_upkeep as upkeep;
 use std::{
     io::{self, IsTerminal as _},
     net::{SocketAddr, TcpListener},

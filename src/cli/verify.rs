@@ -29,7 +29,7 @@ pub(super) fn run(config: &Config) -> anyhow::Result<()> {
 fn verify_stopped(config: &Config) -> anyhow::Result<()> {
     let findings = hongyan_store::inspect(&config.store_directory())?;
     let damage = findings.into_iter().map(|finding| hongyan_backup::Damage::from(finding).to_string());
-    let damage = damage.chain(crate::node::upkeep::lost_file(config));
+    let damage = damage.chain(hongyan_upkeep::lost_file(config));
     report(&damage.chain(config.all_apps().err().map(|error| error.to_string())).collect::<Vec<_>>())?;
     Ok(output::line(
         "No damage was found in the store. The search index and the uploaded files were not verified: that needs the running node.",

@@ -8,10 +8,8 @@ mod problems;
 mod tests;
 
 use super::{
-    incomplete::{self, Incomplete},
     lifecycle::{Drain, Lifecycle},
     status::{Database, Link, Peer, State, Status, Summary},
-    upkeep::Upkeep,
 };
 use crate::{admin::Operations, services::Services};
 use futures_util::{FutureExt as _, future::BoxFuture};
@@ -24,6 +22,7 @@ use hongyan_edge::{Edge, peers::Report};
 use hongyan_hub::{Hub, HubStatus, apps::differences::Differences};
 use hongyan_membership::Membership;
 use hongyan_mesh::{Member, MeshHandle, PROTOCOL, PeerState, PeerStatus, Traffic};
+use hongyan_upkeep::{Incomplete, Upkeep, incomplete};
 use names::Names;
 use parking_lot::Mutex;
 use problems::{ClockSkew, Problems, certificate_problem, problems, start_problem};

@@ -8,26 +8,19 @@ mod collector;
 mod commands;
 mod counters;
 mod database;
-mod incomplete;
 mod lifecycle;
 mod monitor;
 mod operator;
 mod peers;
 mod progress;
-mod purge;
 mod readiness;
-mod retention;
 mod routes;
 pub mod status;
-mod storage;
 #[cfg(test)]
 mod tests;
-pub(crate) mod upkeep;
-mod written;
 
+pub use hongyan_upkeep::Restart;
 pub use lifecycle::Drain;
-pub(crate) use storage::Storage;
-pub use upkeep::Restart;
 
 use crate::{admin::access::AccessFile, assets::Assets, services::Services};
 use anyhow::{Context as _, anyhow};
@@ -53,7 +46,7 @@ use hongyan_membership::{self as membership, Lifecycle as _};
 use hongyan_mesh::{Events, Mesh, MeshHandle};
 use hongyan_rongcloud as rongcloud;
 use hongyan_support::{listen, task::blocking};
-use incomplete::Incomplete;
+use hongyan_upkeep::{self as upkeep, Incomplete, Purge, Storage, Written, retention};
 use lifecycle::Lifecycle;
 use routes::Routes;
 use std::{future::IntoFuture, net::SocketAddr, sync::Arc, time::Duration};
@@ -63,7 +56,6 @@ use tokio::{
 };
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use tracing::{error, info, warn};
-use written::Written;
 
 /// Maximum time for the last writes of the store during the shutdown.
 const STORE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -269,7 +261,7 @@ impl Node {
         let all_apps = ClusterApps::start(&config, &hub, replace_apps).await?;
         let differences = Differences::new(&all_apps, &services.calls);
         let incomplete = Incomplete::new(&config, &hub, &services.calls);
-        let upkeep = upkeep::Upkeep::new(&config, &services, &store, &incomplete, &stop);
+        let upkeep = upkeep::Upkeep::new(&config, &services.for_upkeep(), &store, &incomplete, &stop);
         services.load().await?;
         let (api, documents) = services.server_api(api::Options::from_config(&config));
         let handle = peers.as_ref().map(|parts| parts.mesh.handle());
@@ -299,13 +291,13 @@ impl Node {
             handle.as_ref(),
             watched,
         ));
-        let purge = purge::Purge::new(&config, &services, &store);
+        let purge = Purge::new(&config, &services.for_upkeep(), &store);
         let console = Console::new(hongyan_admin::Parts {
             config: config.clone(),
             listen: listener.local_addr()?,
             node: Arc::<collector::Collector>::downgrade(&collector),
             hub: hub.clone(),
-            stores: Arc::<purge::Purge>::downgrade(&purge),
+            stores: Arc::<Purge>::downgrade(&purge),
             nodes: Arc::<membership::Membership>::downgrade(&membership),
             peers: services.calls.clone(),
             edge: Arc::downgrade(&edge),
@@ -348,7 +340,7 @@ impl Node {
             tasks.spawn("guide", &hub, move |hub| guide::run(hub, app.clone()));
         }
         tasks.spawn("streams", &hub, hongyan_hub::streams::run);
-        tasks.spawn("purge", &purge, purge::Purge::run);
+        tasks.spawn("purge", &purge, Purge::run);
         upkeep.tasks(&mut tasks);
         console.tasks(&mut tasks);
         membership.audit.get_or_init(|| console.audit.clone());

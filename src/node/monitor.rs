@@ -4,12 +4,12 @@ use super::{
     collector::Collector,
     database::{Commits, Database},
     status::{Link, Peer, Status},
-    storage::Storage,
 };
 use crate::admin::Operations as _;
 use hongyan_core::log::MAX_ENTRIES;
 use hongyan_hub::{Hub, metrics::Metrics};
 use hongyan_store::Usage;
+use hongyan_upkeep::Storage;
 use std::{sync::Arc, time::Duration};
 use tracing::{error, info, warn};
 

@@ -30,7 +30,7 @@ pub(super) fn obstacles(config: &Config) -> Vec<String> {
             hongyan_pem::certificates(&config.tls.acme_ca).err().map(|error| format!("tls.acme_ca: {error}")),
         );
     }
-    if let Err(error) = crate::node::upkeep::cluster_files::check(config) {
+    if let Err(error) = hongyan_upkeep::cluster_files::check(config) {
         found.push(error.to_string());
     } else if let Some(options) = config.mesh_options(std::sync::Arc::default()) {
         let checked = hongyan_mesh::check_certificates(&options);

@@ -5,11 +5,11 @@ use crate::{
     node::{
         Node,
         status::{Link, State},
-        upkeep,
     },
 };
 use anyhow::{Context as _, bail};
 use hongyan_config::Config;
+use hongyan_upkeep as upkeep;
 use std::{
     net::{Ipv4Addr, SocketAddr},
     thread,

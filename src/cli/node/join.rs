@@ -3,10 +3,7 @@
 //! Invariants: the key is on disk before the issuer sees it, so an interrupted join can be repeated. A directory with other data is not changed.
 
 use super::copying;
-use crate::{
-    cli::{UsageError, output, restore},
-    node::Storage,
-};
+use crate::cli::{UsageError, output, restore};
 use anyhow::{Context as _, anyhow, bail, ensure};
 use clap::{Args, value_parser};
 use hongyan_backup::Restore;
@@ -24,6 +21,7 @@ use hongyan_support::{
     data_directory::{ClusterDirectory, DataDirectory},
     disk,
 };
+use hongyan_upkeep::Storage;
 use std::{
     fs::{self, File},
     io::{self, BufRead as _, IsTerminal as _, Read as _},

@@ -64,7 +64,7 @@ impl Collector {
         status.differences.extend(pending.iter().map(|key| needs_restart(&self.node, key)));
         // This node asks for that itself, and then also stops counting the other node as a copy.
         let asked: Vec<_> =
-            status.nodes.iter().map(|peer| crate::node::incomplete::problem(&peer.node)).collect();
+            status.nodes.iter().map(|peer| hongyan_upkeep::incomplete::problem(&peer.node)).collect();
         let own = status.problems.clone();
         for (peer, answer) in peers.into_iter().zip(answers) {
             let name = self.name(peer);

@@ -9,13 +9,13 @@ mod rows;
 mod source;
 mod timeline;
 
-use crate::node::Storage;
 use anyhow::{Context as _, ensure};
 use hongyan_config::{Config, apps_file};
 use hongyan_core::{model::NodeId, store::copy};
 use hongyan_hub::{metrics::Metrics, now};
 use hongyan_membership::origin;
 use hongyan_support::{data_directory::DataDirectory, output, subprocess::TempDir};
+use hongyan_upkeep::Storage;
 use source::Source;
 use std::{
     fs::{self, File},

@@ -30,10 +30,11 @@ const INTERVAL: Duration = Duration::from_secs(2);
 const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Tracks which nodes have an incomplete store.
-pub(super) struct Incomplete {
+pub struct Incomplete {
     /// The directory of the embedded store.
     store: PathBuf,
     hub: Hub,
+    /// Compares the log with those of the linked nodes.
     pub agreement: Arc<Agreement>,
     calls: PeerCalls,
     own: Arc<AtomicBool>,
@@ -140,7 +141,7 @@ impl Incomplete {
 }
 
 /// The sentence that `hongyan status` shows for a node with an incomplete store.
-pub(super) fn problem(node: &str) -> String {
+pub fn problem(node: &str) -> String {
     format!(
         "{node} has lost data in a repair or a restore, and sends nothing to nodes that lack this data. To get it from other nodes, run there: hongyan repair --refill. If no \
          node has the data, run there: hongyan repair --accept-loss. See docs/damage.md"
@@ -148,7 +149,7 @@ pub(super) fn problem(node: &str) -> String {
 }
 
 /// The sentence that `hongyan status` shows while a repaired node sends nothing to a peer.
-pub(super) fn held(node: &str, peer: &str) -> String {
+pub fn held(node: &str, peer: &str) -> String {
     format!(
         "{node} sends {peer} no data, because {peer} is behind and would copy the gap of the repair. It has to catch up from \
          the other nodes first. Start those that are away, or run for a lost one: hongyan forget NODE. If \
@@ -157,7 +158,7 @@ pub(super) fn held(node: &str, peer: &str) -> String {
 }
 
 /// The sentence that `hongyan status` shows for a node that lacks data of others.
-pub(super) fn difference(node: NodeId, findings: &Findings, name: impl Fn(NodeId) -> String) -> String {
+pub fn difference(node: NodeId, findings: &Findings, name: impl Fn(NodeId) -> String) -> String {
     let holders: Vec<_> = findings.lacks.keys().map(|holder| name(*holder)).collect();
     let holders = if holders.is_empty() { "another node".into() } else { holders.join(", ") };
     let consequence = if findings.has_gap { ", and serves nobody" } else { "" };

@@ -1,7 +1,6 @@
 //! Removes erased, recalled and expired content from the files of a node: every `retention.purge`, and on request.
 
-use super::Storage;
-use crate::services::Services;
+use crate::{Services, Storage};
 use futures_util::future::join_all;
 use hongyan_config::Config;
 use hongyan_core::{
@@ -14,6 +13,7 @@ use hongyan_hub::peer_calls::Service;
 use std::{sync::Arc, time::Duration};
 use tokio::sync::Mutex;
 
+const LOG: &str = "hongyan::node::purge";
 const SERVICE: Service = Service::Purge;
 /// Longest time between two checks whether a purge is due.
 const CHECK: Duration = Duration::from_secs(3_600);
@@ -27,7 +27,8 @@ const BATCH: usize = 2_000;
 /// The name of a node, and why its purge has failed.
 type Report = (String, Result<(), String>);
 
-pub(super) struct Purge {
+/// Purges this node, and asks the others to purge themselves.
+pub struct Purge {
     services: Arc<Services>,
     storage: Storage,
     config: Config,
@@ -62,6 +63,7 @@ impl hongyan_admin::Stores for Purge {
 }
 
 impl Purge {
+    /// Answers other nodes from now on.
     pub fn new(config: &Config, services: &Arc<Services>, storage: &Storage) -> Arc<Self> {
         let this = Arc::new(Self {
             services: services.clone(),
@@ -143,7 +145,7 @@ impl Purge {
         let (_alone, hub) = (self.running.lock().await, &self.services.hub);
         anyhow::ensure!(hub.is_ready(), "it has not caught up with the other nodes yet");
         anyhow::ensure!(
-            !super::upkeep::is_refilling(&self.config),
+            !crate::is_refilling(&self.config),
             "it still has its old store. See: hongyan status"
         );
         self.services.api.erasure.sweep().await?;
@@ -191,7 +193,7 @@ impl Purge {
 
             let result = self.purge().await;
             if let Err(error) = &result {
-                tracing::error!(
+                tracing::error!(target: LOG,
                     error = format!("{error:#}"),
                     "cannot remove deleted content from the files. The node tries again within an hour"
                 );

@@ -9,6 +9,7 @@ use hongyan_core::{
 use hongyan_hub::{Hub, follow};
 use std::time::Duration;
 
+const LOG: &str = "hongyan::node::retention";
 /// Longest time between two runs.
 const INTERVAL: Duration = Duration::from_secs(600);
 /// Runs per retention period. A message waits for one run to get a checkpoint, and for another one after it has expired.
@@ -22,7 +23,7 @@ const PAUSE: Duration = Duration::from_millis(20);
 
 /// Runs at regular intervals. `age`: after which time messages are deleted. Zero: never. `unsent`: how much longer they are kept for
 /// webhooks and push.
-pub(super) async fn run(hub: Hub, age: Duration, unsent: Duration) {
+pub async fn run(hub: Hub, age: Duration, unsent: Duration) {
     let expires = !age.is_zero();
     let (interval, superseded) = if expires {
         (INTERVAL.min(age / RUNS).max(PAUSE), SUPERSEDED.min(age))
@@ -42,7 +43,7 @@ pub(super) async fn run(hub: Hub, age: Duration, unsent: Duration) {
         let expired = Expired::at(&hub, hub.now(), (age, unsent)).await;
         let result = delete_old_items(&hub, expired, interval, superseded).await;
         if let Err(error) = &result {
-            tracing::error!(%error, "cannot delete old items. The node tries again later");
+            tracing::error!(target: LOG, %error, "cannot delete old items. The node tries again later");
         }
         run.finish(&result);
         pause = interval;
@@ -74,7 +75,7 @@ async fn delete_old_items(
 }
 
 /// Hides what has expired while the node was stopped, because deleting it can take long. Call it before the node serves.
-pub(super) async fn hide_expired(hub: &Hub, retention: (Duration, Duration)) {
+pub async fn hide_expired(hub: &Hub, retention: (Duration, Duration)) {
     let Some(Expired { before, upto }) = Expired::at(hub, hub.now(), retention).await else { return };
     hub.erasing().hide_expired(before, upto);
     // This checkpoint gets the time of the newest item. With today's, the last items would stay for another period.
@@ -83,7 +84,7 @@ pub(super) async fn hide_expired(hub: &Hub, retention: (Duration, Duration)) {
 
 /// The messages that have expired, and that no webhook or notification needs.
 #[derive(Clone, Copy)]
-pub(super) struct Expired {
+pub(crate) struct Expired {
     before: Timestamp,
     /// The end of the log when the readers were asked. They may need older messages that have arrived since.
     upto: Seq,

@@ -10,10 +10,11 @@ use parking_lot::Mutex;
 use std::{path::PathBuf, sync::Arc, time::Duration};
 use tracing::debug;
 
+const LOG: &str = "hongyan::node::written";
 const INTERVAL: Duration = Duration::from_secs(1);
 
 /// The record.
-pub(super) struct Written {
+pub struct Written {
     path: PathBuf,
     items: Mutex<Vector>,
 }
@@ -46,7 +47,7 @@ impl Written {
             Ok(()) => *self.items.lock() = items,
             // The node works without the record, for example with a read-only data directory.
             Err(error) => {
-                debug!(%error, path = %self.path.display(), "cannot record what this node has written");
+                debug!(target: LOG, %error, path = %self.path.display(), "cannot record what this node has written");
             }
         }
     }

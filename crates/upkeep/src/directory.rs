@@ -5,12 +5,14 @@ use hongyan_config::Config;
 use hongyan_support::data_directory::DataDirectory;
 use std::{fs, path::PathBuf};
 
+const LOG: &str = "hongyan::node::upkeep::directory";
+
 /// Refuses a restore that is unfinished or in the wrong place, and makes a copied backup durable. Blocks.
-pub(crate) fn prepare(config: &Config) -> anyhow::Result<()> {
+pub fn prepare(config: &Config) -> anyhow::Result<()> {
     hongyan_backup::adopt(&config.data)?;
     super::cluster_files::check(config)?;
     if hongyan_store::is_incomplete(&config.store_directory()) {
-        tracing::warn!(
+        tracing::warn!(target: LOG,
             "a repair has dropped data, which can include bans, sign-outs, recalls and erasures. See docs/damage.md"
         );
     }
@@ -29,7 +31,7 @@ pub(crate) fn prepare(config: &Config) -> anyhow::Result<()> {
         return Ok(());
     };
     if config.mesh.listen.is_some() {
-        tracing::warn!(backup = %backup.display(), "the node starts without data, although its data directory contains a backup");
+        tracing::warn!(target: LOG, backup = %backup.display(), "the node starts without data, although its data directory contains a backup");
         return Ok(());
     }
     bail!(

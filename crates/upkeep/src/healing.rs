@@ -12,7 +12,7 @@ use super::{
     refill::{self, Restart},
     scrub::Scrub,
 };
-use crate::{node::incomplete::Incomplete, services::Services};
+use crate::{Incomplete, Services};
 use anyhow::{Result, anyhow, bail, ensure};
 use hongyan_config::Config;
 use hongyan_core::{log::Vector, model::NodeId, store::Store as _};
@@ -24,6 +24,7 @@ use std::{os::unix::fs::MetadataExt as _, sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
+const LOG: &str = "hongyan::node::upkeep::healing";
 /// Takes a [`Question`]. Answers with `Result<(), String>`.
 const VOUCH: Service = Service::VouchForHealing;
 /// Longest time for a peer to read its store.
@@ -44,7 +45,8 @@ struct Question {
     verifies: bool,
 }
 
-pub(in crate::node) struct Healing {
+/// Heals the store of this node, and vouches for the healing of others.
+pub struct Healing {
     config: Config,
     services: Arc<Services>,
     store: Arc<Embedded>,
@@ -199,7 +201,7 @@ impl Healing {
             if !self.stop.is_cancelled() {
                 *self.source.lock() = Some(peer);
                 refill::record_attempt(&self.config).inspect_err(|_| *self.source.lock() = None)?;
-                tracing::warn!(%peer, "a verified peer has all data of this node. The node restarts, and replaces its store");
+                tracing::warn!(target: LOG, %peer, "a verified peer has all data of this node. The node restarts, and replaces its store");
                 self.stop.cancel();
             }
             return Ok(());
@@ -236,8 +238,10 @@ impl Healing {
     /// Asks the peer again. Call it after the last write.
     pub async fn confirm(&self) -> Option<Restart> {
         let peer = (*self.source.lock())?;
-        let confirmed =
-            self.ask(peer, false).await.inspect_err(|why| tracing::error!(%why, "the node keeps its store"));
+        let confirmed = self
+            .ask(peer, false)
+            .await
+            .inspect_err(|why| tracing::error!(target: LOG, %why, "the node keeps its store"));
         Some(Restart { confirmed: confirmed.ok() })
     }
 
@@ -259,7 +263,7 @@ impl Healing {
         self.require_whole()?;
         blocking(&self.config, |config| refill::finish(&config)).await?;
         self.scrub.publish();
-        tracing::info!("the store is healed");
+        tracing::info!(target: LOG, "the store is healed");
         Ok(())
     }
 }

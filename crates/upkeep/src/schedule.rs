@@ -7,7 +7,7 @@ use super::{
     metrics::Metrics,
     now,
 };
-use crate::node::status::BackupStatus;
+use crate::status::BackupStatus;
 use hongyan_backup::{Member, Series, State};
 use hongyan_config::{Config, apps_file};
 use hongyan_support::{calendar, disk, pace::Pace};
@@ -17,6 +17,7 @@ use std::{
 };
 use tokio::time::sleep;
 
+const LOG: &str = "hongyan::node::upkeep::schedule";
 const TICK: Duration = Duration::from_secs(1);
 /// How often the backups are listed.
 const LIST_EVERY: Duration = Duration::from_secs(60);
@@ -35,7 +36,8 @@ struct Known {
     failure: Option<String>,
 }
 
-pub(in crate::node) struct Schedule {
+/// The scheduled backups of a node.
+pub struct Schedule {
     config: Config,
     backups: Arc<Backups>,
     metrics: Arc<Metrics>,
@@ -94,6 +96,7 @@ impl Schedule {
         self.config.backup.every.max(TICK)
     }
 
+    /// The newest complete backup.
     pub fn status(&self) -> BackupStatus {
         let known = self.known.lock();
         let last = known.members.iter().find(|member| member.state == State::Complete);
@@ -135,7 +138,7 @@ impl Schedule {
             run.finish(&result);
 
             if let Some(error) = failure {
-                tracing::error!(error, "a scheduled backup has failed. The node tries again");
+                tracing::error!(target: LOG, error, "a scheduled backup has failed. The node tries again");
                 pause = retry.min(self.every());
                 retry = RETRY[1].min(2 * retry);
             } else {
@@ -162,7 +165,7 @@ impl Schedule {
         blocking(&members, |members| Series::rotate(&members, usize::MAX).map_err(explain)).await?;
         let (path, chain, sharing) = series.next(&members, now());
         let lacks = self.backups.write(path.clone(), sharing, chain).await?;
-        tracing::info!(directory = %path.display(), lacks, "a scheduled backup was written");
+        tracing::info!(target: LOG, directory = %path.display(), lacks, "a scheduled backup was written");
         let (pace, _stop) = Pace::guarded(PAUSE_FACTOR);
         blocking(&state, move |(this, series)| {
             Series::verify(&members, &pace).map_err(explain)?;

@@ -1,4 +1,4 @@
-//! The files with which a node replaces its store. [`super::healing`] decides when.
+//! The files with which a node replaces its store. [`crate::Healing`] decides when.
 
 use anyhow::Context as _;
 use hongyan_config::Config;
@@ -7,7 +7,7 @@ use hongyan_support::disk;
 use std::{fmt, fs, io, time::Duration};
 
 /// Asks the node to replace its store with a copy from its peers.
-pub(crate) fn request(config: &Config) -> io::Result<()> {
+pub fn request(config: &Config) -> io::Result<()> {
     disk::replace(&config.data_directory().store().refill_request(), &[])
 }
 
@@ -24,12 +24,12 @@ pub(super) fn since_last_attempt(config: &Config) -> Option<Duration> {
 }
 
 /// Whether the node has moved its store aside, and has not verified the new one yet.
-pub(in crate::node) fn is_refilling(config: &Config) -> bool {
+pub fn is_refilling(config: &Config) -> bool {
     config.data_directory().replaced_store().exists()
 }
 
 /// What the old store had.
-pub(in crate::node) fn old_vector(config: &Config) -> anyhow::Result<Vector> {
+pub fn old_vector(config: &Config) -> anyhow::Result<Vector> {
     let path = config.data_directory().replaced_store().covered();
     let text = fs::read_to_string(&path).ok();
     text.and_then(|text| text.parse().ok())

@@ -6,6 +6,7 @@ use hongyan_support::disk;
 use parking_lot::Mutex;
 use std::{fs, io, path::Path, sync::Arc, time::Duration};
 
+const LOG: &str = "hongyan::node::upkeep::inventory";
 const INTERVAL: Duration = Duration::from_secs(1);
 const ACCEPT: &str = "If that is intended, run: hongyan repair --accept-loss";
 
@@ -19,14 +20,14 @@ pub(super) fn note_new_store(config: &Config) -> io::Result<()> {
 }
 
 /// Whether `apps.toml` is missing or empty, and had an app that the configuration does not have.
-pub(crate) fn has_lost_apps(config: &Config) -> bool {
+pub fn has_lost_apps(config: &Config) -> bool {
     let keys = fs::read_to_string(config.data_directory().had_apps()).unwrap_or_default();
     !config.data_directory().apps().metadata().is_ok_and(|file| file.len() > 0)
         && keys.lines().any(|key| !config.apps.iter().any(|app| *app.key == *key))
 }
 
 /// What is lost, with advice.
-pub(crate) fn lost_file(config: &Config) -> Option<String> {
+pub fn lost_file(config: &Config) -> Option<String> {
     let (path, what) = if config.data_directory().store().replaces_lost().exists() {
         (
             config.store_directory(),
@@ -41,7 +42,7 @@ pub(crate) fn lost_file(config: &Config) -> Option<String> {
 }
 
 /// Ends the reports of [`lost_file`]. Returns whether there was one.
-pub(crate) fn accept_loss(config: &Config) -> io::Result<bool> {
+pub fn accept_loss(config: &Config) -> io::Result<bool> {
     let was_reported = lost_file(config).is_some();
     if has_lost_apps(config) {
         disk::remove(&config.data_directory().had_apps())?;
@@ -91,7 +92,7 @@ impl Inventory {
     /// Checks after each change of `apps.toml`, and then calls `publish`. Never returns.
     pub async fn watch(self: &Arc<Self>, publish: impl Fn()) {
         if let Some(problem) = self.problem() {
-            tracing::error!(problem, "data is lost");
+            tracing::error!(target: LOG, problem, "data is lost");
         }
         let (mut checked, mut had_problem) = (None, false);
         loop {
@@ -112,6 +113,6 @@ fn record(path: &Path, content: &str) {
         && let Err(error) = disk::replace(path, content.as_bytes())
     {
         let name = path.file_name().and_then(|name| name.to_str());
-        tracing::debug!(%error, name, "cannot write to the data directory");
+        tracing::debug!(target: LOG, %error, name, "cannot write to the data directory");
     }
 }

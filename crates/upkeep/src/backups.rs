@@ -1,7 +1,7 @@
 //! Writes a backup of the running node: for `hongyan backup`, and for the schedule.
 
 use super::{blocking, inventory::Inventory, now, refill};
-use crate::{admin::BEHIND, node::storage::Storage, services::Services};
+use crate::{Services, Storage};
 use anyhow::{Context as _, anyhow, ensure};
 use hongyan_backup::{Error, Header, Reserve, Sharing, Writer};
 use hongyan_config::Config;
@@ -14,12 +14,16 @@ use std::{
     sync::Arc,
 };
 
+/// The error of a backup that was written, but is older than the cluster's data.
+pub const BEHIND: &str =
+    "the backup lacks messages that other nodes have, because this node is behind. Back up another node";
 /// A backup leaves this much space in addition to `store.reserve`, for the messages that arrive until it is deleted. In MiB.
 const MARGIN: u64 = 16;
 /// A backup also writes and syncs, so it makes longer pauses than a check.
 const PAUSE_FACTOR: u32 = 3;
 
-pub(in crate::node) struct Backups {
+/// Writes the backups of a node.
+pub struct Backups {
     config: Config,
     services: Arc<Services>,
     storage: Storage,

@@ -4,12 +4,8 @@
 
 use super::{PAUSE_FACTOR, blocking, inventory::Inventory, metrics::Metrics, now, refill};
 use crate::{
-    node::{
-        incomplete::Incomplete,
-        status::{Progress, ScrubStatus},
-        storage::Storage,
-    },
-    services::Services,
+    Incomplete, Services, Storage,
+    status::{Progress, ScrubStatus},
 };
 use hongyan_backup::Damage;
 use hongyan_config::Config;
@@ -29,6 +25,7 @@ use std::{
 };
 use tokio::time::sleep;
 
+const LOG: &str = "hongyan::node::upkeep::scrub";
 /// A scrub works for a tenth of the time.
 const SCRUB_PAUSE_FACTOR: u32 = 9;
 const TICK: Duration = Duration::from_secs(1);
@@ -61,7 +58,8 @@ enum Tables {
     None,
 }
 
-pub(in crate::node) struct Scrub {
+/// Searches the files of a node for damage, and remembers what it has found.
+pub struct Scrub {
     config: Config,
     /// The directory of the store, or the data directory of a node with a database.
     directory: PathBuf,
@@ -126,6 +124,7 @@ impl Scrub {
         self.is_refilling.load(Ordering::Relaxed)
     }
 
+    /// The end of the last scrub, and the progress of `hongyan verify`.
     pub fn status(&self) -> ScrubStatus {
         let (pace, total) = self.verifying.lock().clone();
         let verifying = pace.upgrade().map(|pace| Progress { bytes: pace.bytes(), total });
@@ -184,7 +183,7 @@ impl Scrub {
                 .and_then(|json| disk::replace(&self.file, &json))
             {
                 Ok(()) => *saved = record,
-                Err(error) => tracing::debug!(%error, "cannot store the progress of the scrub"),
+                Err(error) => tracing::debug!(target: LOG, %error, "cannot store the progress of the scrub"),
             }
         }
     }
@@ -195,7 +194,7 @@ impl Scrub {
 
     fn add(&self, record: &mut Record, Damage { file, what }: Damage) {
         if record.damage.insert(self.name(&file), what.clone()).is_none() {
-            tracing::error!(file = %file.display(), what, "a file of the store is damaged. See: hongyan status");
+            tracing::error!(target: LOG, file = %file.display(), what, "a file of the store is damaged. See: hongyan status");
         }
     }
 
@@ -209,7 +208,7 @@ impl Scrub {
             found = store.verify_structure()?;
         }
         if let Err(error) = store.rescue(&mut found) {
-            tracing::error!(%error, "cannot replace a damaged journal. The store accepts no more writes");
+            tracing::error!(target: LOG, %error, "cannot replace a damaged journal. The store accepts no more writes");
         }
         let tables: BTreeMap<_, Table> =
             store.tables().into_iter().map(|table| (self.name(&table.path), table)).collect();
@@ -263,7 +262,7 @@ impl Scrub {
     /// Saves the content of a damaged journal while it is still in memory. Call it after the last write, too.
     pub async fn check_journals(self: &Arc<Self>) {
         if let Err(error) = blocking(self, |this| this.check_store(Tables::None, &Pace::default())).await {
-            tracing::warn!(%error, "cannot check the journals of the store");
+            tracing::warn!(target: LOG, %error, "cannot check the journals of the store");
         }
     }
 
@@ -368,7 +367,7 @@ impl Scrub {
 
             let result = blocking(&state, |(this, pace)| this.scrub(Tables::Remaining, &pace)).await;
             if let Err(error) = &result {
-                tracing::error!(%error, "cannot check the store for damage. The node tries again");
+                tracing::error!(target: LOG, %error, "cannot check the store for damage. The node tries again");
                 *self.failure.lock() = Some(error.to_string());
                 self.metrics.damaged.set(self.damage().len().max(1));
             }

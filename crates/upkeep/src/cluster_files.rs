@@ -9,13 +9,13 @@ use std::{fs, path::PathBuf};
 /// The error of a removed node. A service manager should not start it again.
 #[derive(Debug, thiserror::Error)]
 #[error("{node} was removed from its cluster. Disable its service. To use the machine again, empty {} and add it under a new name", data.display())]
-pub(crate) struct Removed {
+pub struct Removed {
     node: String,
     data: PathBuf,
 }
 
 /// What a node from a backup has yet to copy.
-pub(in crate::node) fn required(config: &Config) -> anyhow::Result<Vector> {
+pub fn required(config: &Config) -> anyhow::Result<Vector> {
     let path = config.data_directory().cluster().required();
     if config.authoritative || !path.exists() {
         return Ok(Vector::new());
@@ -25,7 +25,7 @@ pub(in crate::node) fn required(config: &Config) -> anyhow::Result<Vector> {
 }
 
 /// Fails if the node must not start: it is removed, or would run as another node than it is.
-pub(crate) fn check(config: &Config) -> anyhow::Result<()> {
+pub fn check(config: &Config) -> anyhow::Result<()> {
     let joining = config.data_directory().joining();
     ensure!(
         !joining.exists(),

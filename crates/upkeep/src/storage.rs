@@ -11,8 +11,10 @@ use std::{fs, path::Path, sync::Arc};
 
 /// The store of a node.
 #[derive(Clone)]
-pub(crate) enum Storage {
+pub enum Storage {
+    /// Files in the data directory.
     Embedded(Arc<Embedded>),
+    /// The database of `store.url`.
     Postgres(Arc<Postgres>),
 }
 

@@ -1,0 +1,138 @@
+//! Keeps the data of a node safe, and deletes what it must not keep.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `storage` | opens the embedded store or the database |
+//! | `directory`, `cluster_files`, `inventory` | check the data directory for unfinished work and lost files |
+//! | `scrub` | finds damage |
+//! | `healing`, `refill` | replace a damaged store with a copy from a peer |
+//! | `incomplete`, `written` | notice that a store or a database lacks items |
+//! | `backups`, `schedule` | write backups, on request and regularly |
+//! | `retention`, `purge` | delete old items, and remove deleted content from the files |
+//!
+//! Log entries name their target, because the manual documents `hongyan::node` for them.
+
+mod backups;
+pub mod cluster_files;
+mod directory;
+mod healing;
+pub mod incomplete;
+mod inventory;
+mod metrics;
+mod purge;
+mod refill;
+pub mod retention;
+mod schedule;
+mod scrub;
+pub mod status;
+mod storage;
+mod written;
+
+pub use backups::{BEHIND, Backups};
+pub use directory::prepare;
+pub use healing::Healing;
+pub use incomplete::Incomplete;
+pub use inventory::{accept_loss, has_lost_apps, lost_file};
+pub use purge::Purge;
+pub use refill::{Restart, is_refilling, old_vector, request as request_refill};
+pub use schedule::Schedule;
+pub use scrub::Scrub;
+pub use storage::Storage;
+pub use written::Written;
+
+use hongyan_admin::Problem;
+use hongyan_config::Config;
+use hongyan_files::Files;
+use hongyan_hub::{Hub, peer_calls::PeerCalls, supervisor::Supervisor};
+use hongyan_search::Search;
+use hongyan_support::task::blocking;
+use hongyan_webhooks::Webhooks;
+use std::sync::Arc;
+use tokio_util::sync::CancellationToken;
+
+/// Work that somebody waits for pauses for as long as it has worked.
+const PAUSE_FACTOR: u32 = 1;
+
+/// The parts of a node that keep data.
+pub struct Services {
+    /// Requests and reads.
+    pub hub: Hub,
+    /// Calls to and from other nodes.
+    pub calls: PeerCalls,
+    /// Uploaded files.
+    pub files: Arc<Files>,
+    /// The search index.
+    pub search: Arc<Search>,
+    /// The events that wait for a webhook.
+    pub webhooks: Arc<Webhooks>,
+    /// The state of the server API, which erases users.
+    pub api: Arc<hongyan_api::Services>,
+}
+
+/// The upkeep of a running node.
+pub struct Upkeep {
+    node: String,
+    inventory: Arc<inventory::Inventory>,
+    /// The search for damage.
+    pub scrub: Arc<Scrub>,
+    /// Writes backups.
+    pub backups: Arc<Backups>,
+    /// `None` without `backup.to`.
+    pub schedule: Option<Arc<Schedule>>,
+    /// `None` without a mesh, and with a database.
+    pub healing: Option<Arc<Healing>>,
+}
+
+impl Upkeep {
+    /// `stop` begins the drain of the node.
+    pub fn new(
+        config: &Config,
+        services: &Arc<Services>,
+        storage: &Storage,
+        incomplete: &Arc<Incomplete>,
+        stop: &CancellationToken,
+    ) -> Arc<Self> {
+        let metrics: Arc<metrics::Metrics> = services.hub.metrics().add();
+        let inventory = inventory::Inventory::new(config);
+        let scrub = Scrub::new(config, services, storage, incomplete, &inventory, &metrics);
+        let backups = Backups::new(config, services, storage, &inventory);
+        let schedule = config.backup.is_on().then(|| Schedule::new(config, &backups, &metrics));
+        let store = storage.embedded().filter(|_| config.mesh.listen.is_some());
+        let healing = store.map(|store| Healing::new(config, services, store, &scrub, incomplete, stop));
+        Arc::new(Self { node: config.node.clone(), inventory, scrub, backups, schedule, healing })
+    }
+
+    /// Starts the background work.
+    pub fn tasks(&self, tasks: &mut Supervisor) {
+        tasks.spawn("scrub", &self.scrub, Scrub::run);
+        if let Some(schedule) = &self.schedule {
+            tasks.spawn("backups", schedule, Schedule::run);
+        }
+        if let Some(healing) = &self.healing {
+            tasks.spawn("healing", healing, Healing::run);
+        }
+    }
+
+    /// The damage of this node, and the problems of its backups.
+    pub fn problems(&self) -> impl Iterator<Item = Problem> {
+        let damage = self
+            .scrub
+            .problems()
+            .into_iter()
+            .chain(
+                self.inventory
+                    .problem()
+                    .map(|what| format!("{} has a damaged or lost file: {what}", self.node)),
+            )
+            .chain(self.healing.as_ref().and_then(|healing| healing.problem()));
+        let backups = self.schedule.iter().flat_map(|schedule| schedule.problems());
+        damage
+            .map(|text| Problem { kind: "damaged", text })
+            .chain(backups.map(|text| Problem { kind: "backup", text }))
+    }
+}
+
+/// Seconds since 1970.
+fn now() -> u64 {
+    hongyan_hub::now().0 / 1_000_000
+}
