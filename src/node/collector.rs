@@ -1,5 +1,6 @@
 //! Collects the [`Status`] of a node from the hub, the edge, the mesh and the reports of other nodes, and detects problems.
 
+mod examination;
 mod forget;
 mod names;
 mod others;
@@ -14,18 +15,17 @@ use super::{
 use crate::{admin::Operations, services::Services};
 use futures_util::{FutureExt as _, future::BoxFuture};
 use hongyan_acme::Acme;
-use hongyan_admin::Problem;
 use hongyan_backup::Sharing;
 use hongyan_config::Config;
 use hongyan_core::{model::NodeId, store::StoreError};
 use hongyan_edge::{Edge, peers::Report};
-use hongyan_hub::{Hub, HubStatus, apps::differences::Differences};
-use hongyan_membership::Membership;
+use hongyan_hub::{Hub, HubStatus, apps::differences::Differences, problems::Problem};
+use hongyan_membership::{Difference, Membership};
 use hongyan_mesh::{Member, MeshHandle, PROTOCOL, PeerState, PeerStatus, Traffic};
-use hongyan_upkeep::{Incomplete, Upkeep, incomplete};
+use hongyan_upkeep::{Incomplete, Upkeep};
 use names::Names;
 use parking_lot::Mutex;
-use problems::{ClockSkew, Problems, certificate_problem, problems, start_problem};
+use problems::{ClockSkew, start_problem};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::{
@@ -48,6 +48,16 @@ pub(super) struct Watched {
     pub incomplete: Arc<Incomplete>,
     pub membership: Arc<Membership>,
     pub acme: Option<Arc<Acme>>,
+}
+
+/// What both the fields and the problems of one status are made from.
+struct Seen {
+    /// Whether the state machine has responded. Otherwise, `hub` is empty.
+    responds: bool,
+    hub: HubStatus,
+    names: Names,
+    /// The settings in which linked nodes differ from this one.
+    differences: Vec<Difference>,
 }
 
 /// Collects the status of a node.
@@ -137,42 +147,51 @@ impl Collector {
         names.clone()
     }
 
-    /// The current status.
+    /// The current status, with the problems that this node finds.
     pub async fn collect(&self) -> Status {
-        self.examine().await.0
-    }
-
-    /// The current status, and its problems with their kinds.
-    async fn examine(&self) -> (Status, Vec<Problem>) {
         let hub = self.hub_status().await;
-        let responds = hub.is_some();
-        let files = self.services.files.status();
-        let incomplete = self.incomplete.peers();
-        let has_copies = self.incomplete.are_peers_whole()
-            && !self.upkeep.scrub.is_refilling()
-            && files.as_ref().is_some_and(|files| files.counts.is_replicated());
-        let replicated = self.mesh.as_ref().and(hub.as_ref()).map(|hub| hub.replicated && has_copies);
         let (members, peers) =
             self.mesh.as_ref().map(|mesh| (mesh.members(), mesh.peers())).unwrap_or_default();
         let names = self.names(&members, &peers, hub.as_ref());
-        let hub = hub.unwrap_or_default();
-        let forgotten_seeds = self.mesh.iter().flat_map(MeshHandle::forgotten_seeds);
-        let sessions = self.edge.sessions() as u64;
+        let seen = Seen {
+            responds: hub.is_some(),
+            hub: hub.unwrap_or_default(),
+            differences: self.membership.settings.differences(|node| names.get(node)),
+            names,
+        };
+
         // A suspended node takes no clients, but it is not starting.
         let report = |peer| {
-            self.edge
-                .peers()
-                .report(peer)
-                .map(|report| Report { ready: report.ready || hub.refusing.contains(&peer), ..report })
+            let report = self.edge.peers().report(peer)?;
+            Some(Report { ready: report.ready || seen.hub.refusing.contains(&peer), ..report })
         };
-        let nodes = others(&members, peers, report, &names);
+        let nodes = others(&members, peers, report, &seen.names);
+
+        let mut status = self.describe(&seen, nodes);
+        let problems = self.find_problems(&status, &seen);
+        status.add_problems(problems);
+        status
+    }
+
+    /// The status without its problems.
+    fn describe(&self, seen: &Seen, nodes: Vec<Peer>) -> Status {
+        let Seen { responds, hub, names, differences } = seen;
+        let files = self.services.files.status();
+        let has_copies = self.incomplete.are_peers_whole()
+            && !self.upkeep.scrub.is_refilling()
+            && files.as_ref().is_some_and(|files| files.counts.is_replicated());
+        let replicated = (self.mesh.is_some() && *responds).then_some(hub.replicated && has_copies);
+
+        let sessions = self.edge.sessions() as u64;
         let remaining = || Drain {
             sessions,
             replicated: self.mesh.is_none() || replicated == Some(true),
             ..Drain::default()
         };
-        let differences = self.membership.settings.differences(|node| names.get(node));
-        let mut status = Status {
+        let stalled = || self.disk_hangs.load(Ordering::Relaxed).then(|| StoreError::Stalled.to_string());
+        let forgotten_seeds = self.mesh.iter().flat_map(MeshHandle::forgotten_seeds);
+
+        Status {
             differences: differences.iter().map(|difference| difference.text.clone()).collect(),
             authority: self.membership.roster().authority.as_ref().map(|authority| authority.holder.clone()),
             node: self.node.clone(),
@@ -184,17 +203,14 @@ impl Collector {
             protocol: *PROTOCOL.end(),
             uptime: self.started.elapsed().as_secs(),
             drain: self.lifecycle.drain(remaining),
-            problems: Vec::new(),
-            summary: own_summary(&hub, self.state(), sessions, &names),
+            summary: own_summary(hub, self.state(), sessions, names),
             replicated,
             level: responds.then_some(hub.level),
             outdated: hub.outdated.iter().map(|node| names.get(*node)).collect(),
             epochs: responds.then_some(hub.epochs),
-            backlog: if self.mesh.is_some() { names.backlog(&hub, self.hub.now()) } else { Vec::new() },
+            backlog: if self.mesh.is_some() { names.backlog(hub, self.hub.now()) } else { Vec::new() },
             forgotten_seeds: forgotten_seeds.map(|seed| seed.to_string()).collect(),
-            store_error: hub
-                .store
-                .or_else(|| self.disk_hangs.load(Ordering::Relaxed).then(|| StoreError::Stalled.to_string())),
+            store_error: hub.store.clone().or_else(stalled),
             database: *self.database.lock(),
             webhooks: self.services.webhooks.status(),
             push: self.services.push.status(),
@@ -202,87 +218,19 @@ impl Collector {
             scrub: self.upkeep.scrub.status(),
             backup: self.upkeep.schedule.as_ref().map(|schedule| schedule.status()),
             nodes,
-        };
-        let mut found = Problems::default();
-        if !responds && status.summary.state == State::Ready {
-            let seconds = HUB_TIMEOUT.as_secs();
-            found.push(
-                "overloaded",
-                format!("{} is overloaded: its state machine has not responded for {seconds} s", self.node),
-            );
+            problems: Vec::new(),
+            problem_details: Vec::new(),
         }
-        let wrong_clock = self.skew.lock().update(hub.skewed, Instant::now());
-        found.0.extend(problems(&status, wrong_clock).0);
-        // Drops symptoms of damage, whose usual advice would be wrong. The cause is reported below.
-        found.0.retain(|problem| match problem.kind {
-            "starting" => !self.upkeep.scrub.is_refilling(),
-            "behind" => hub.held.is_empty() && !self.upkeep.scrub.is_damaged(),
-            _ => true,
-        });
-        found.extend(
-            "incomplete",
-            hub.held.iter().map(|peer| incomplete::held(&self.node, &names.get(*peer))),
-        );
-        found.extend("store_refuses", hub.refusing.iter().map(|node| {
-            format!("{} refuses messages, because its store is full or does not respond. Run hongyan status there", names.get(*node))
-        }));
-        if self.incomplete.is_own() && self.mesh.is_some() {
-            found.push("incomplete", incomplete::problem(&self.node));
-        }
-        found.extend("incomplete", incomplete.iter().map(|node| incomplete::problem(&names.get(*node))));
-        let name = |node| if node == self.hub.node() { self.node.clone() } else { names.get(node) };
-        let findings = self.incomplete.agreement.findings();
-        found.0.retain(|problem| problem.kind != "store_refuses" || !self.hub.has_gap());
-        found.extend(
-            "nodes_differ",
-            findings.iter().map(|(node, findings)| incomplete::difference(*node, findings, name)),
-        );
-        found.0.extend(self.upkeep.problems());
-        let damaged = |node| {
-            format!(
-                "{} has a damaged store, or has not finished replacing it. Run hongyan status there",
-                names.get(node)
-            )
-        };
-        found.extend("damaged", self.incomplete.damaged_peers().into_iter().map(damaged));
-        found.extend("push", status.push.iter().flat_map(hongyan_push::PushStatus::problems));
-        found.extend("apps_differ", self.apps.problems(&self.node, |node| names.get(node)));
-        found.extend("task", self.services.failures.problems(&self.node));
-        let unequal = differences.iter().filter(|difference| difference.must_be_equal);
-        found.extend(
-            "settings_differ",
-            unequal.map(|difference| format!("{}. Set the same value on all nodes", difference.text)),
-        );
-        let peers: Vec<_> = status.nodes.iter().map(|peer| peer.node.as_str()).collect();
-        found.0.extend(self.membership.problems(&peers));
-        found.extend("certificate", self.acme.iter().flat_map(|acme| acme.problems()));
-        // Certificates that renew themselves are reported as soon as that fails.
-        let metrics = self.hub.metrics();
-        let certificates = [
-            self.acme.is_none().then_some(("tls.certificate", &metrics.tls_certificate_expires)),
-            status.authority.is_none().then_some(("mesh.certs", &metrics.mesh.mesh_certificate_expires)),
-        ];
-        let now = self.hub.now().0 / 1_000_000;
-        found.extend(
-            "certificate",
-            certificates
-                .iter()
-                .flatten()
-                .filter_map(|(key, expires)| certificate_problem(key, expires.get(), now)),
-        );
-        status.problems = found.texts();
-        (status, found.0)
     }
 }
 
 impl hongyan_admin::Node for Collector {
     fn report(&self) -> BoxFuture<'_, (Value, Vec<Problem>)> {
         Box::pin(async {
-            let ((status, problems), pending) =
-                tokio::join!(self.examine(), self.membership.pending_settings());
-            let mut status = json!(status);
-            status["pending"] = json!(pending);
-            (status, problems)
+            let (status, pending) = tokio::join!(self.collect(), self.membership.pending_settings());
+            let mut json = json!(status);
+            json["pending"] = json!(pending);
+            (json, status.problem_details)
         })
     }
 

@@ -6,6 +6,7 @@ pub use super::database::Database;
 pub use hongyan_upkeep::status::{BackupStatus, Progress, ScrubStatus};
 
 use super::Drain;
+use hongyan_hub::problems::Problem;
 use serde::{Deserialize, Serialize};
 
 /// Nodes compare their newest 8,192 items. A node with this lag can lack more items.
@@ -88,6 +89,9 @@ pub struct Status {
     pub nodes: Vec<Peer>,
     /// One sentence for each problem.
     pub problems: Vec<String>,
+    /// The same problems in the same order, each with its kind, a remedy and a link to the manual. Versions before 0.5 omit it.
+    #[serde(default)]
+    pub problem_details: Vec<Problem>,
 }
 
 /// The phase of a node.
@@ -226,6 +230,14 @@ impl Peer {
 }
 
 impl Status {
+    /// Adds problems to both of their lists.
+    pub(crate) fn add_problems(&mut self, problems: impl IntoIterator<Item = Problem>) {
+        for problem in problems {
+            self.problems.push(problem.text.clone());
+            self.problem_details.push(problem);
+        }
+    }
+
     /// Whether there is a link with the node `name`.
     #[must_use]
     pub fn is_linked(&self, name: &str) -> bool {

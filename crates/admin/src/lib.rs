@@ -34,6 +34,7 @@ use hongyan_hub::{
     Hub, ReadQuota,
     apps::{cluster::ClusterApps, differences::Differences},
     peer_calls::PeerCalls,
+    problems::Problem,
     refusals::Refusals,
     supervisor::Supervisor,
 };
@@ -42,7 +43,6 @@ use hongyan_push::Push;
 use hongyan_signin::SignIn;
 use hongyan_webhooks::Webhooks;
 use logins::Logins;
-use serde::Serialize;
 use serde_json::Value;
 use std::{
     net::SocketAddr,
@@ -52,15 +52,6 @@ use why::Why;
 
 /// Reads of all administrators that run at a time. The others wait.
 const READS: usize = 2;
-
-/// Something that an operator has to solve.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Problem {
-    /// Selects the advice of the console, such as `no_link`.
-    pub kind: &'static str,
-    /// One sentence.
-    pub text: String,
-}
 
 /// The node that the console runs in.
 pub trait Node: Send + Sync {

@@ -20,6 +20,7 @@ pub mod metrics;
 mod observers;
 pub mod peer_calls;
 mod peers;
+pub mod problems;
 mod reads;
 pub mod recalls;
 mod records;

@@ -14,7 +14,7 @@ use futures_util::{
     FutureExt as _,
     future::{BoxFuture, join_all},
 };
-use hongyan_admin::{Audit, Invite, Problem, Remove};
+use hongyan_admin::{Audit, Invite, Remove};
 use hongyan_config::{Config, Sources};
 use hongyan_core::model::NodeId;
 use hongyan_files::Files;
@@ -22,6 +22,7 @@ use hongyan_hub::{
     Hub,
     apps::cluster::ClusterApps,
     peer_calls::{PeerCalls, Service},
+    problems::{Kind, Problem},
     supervisor::Supervisor,
 };
 use hongyan_mesh::{MeshHandle, trust::Roster};
@@ -319,19 +320,14 @@ impl Membership {
     pub fn problems(&self, peers: &[&str]) -> Vec<Problem> {
         let own = &self.parts.config.node;
         let roster = self.roster();
-        let mut found: Vec<_> = self
-            .failure
-            .lock()
-            .iter()
-            .map(|text| Problem { kind: "certificate", text: text.clone() })
-            .collect();
+        let mut found = Kind::Certificate.each(self.failure.lock().clone());
         for (node, entry) in roster.members() {
             if node != own && !peers.contains(&node.as_str()) {
                 let text = format!(
                     "no link to {node}: it is stopped, refuses this node, or {} cannot be reached over UDP",
                     entry.address
                 );
-                found.push(Problem { kind: "no_link", text });
+                found.push(Problem::of_link(Kind::NoLink, node, text));
             }
         }
         for mesh in self.parts.mesh.iter().filter(|_| !roster.removed.is_empty()) {
@@ -339,12 +335,12 @@ impl Membership {
                 let text = format!(
                     "{by} is removed, but says that {node} was removed, too. If you have removed {node}, repeat that on {own}. Otherwise, restart that node to end this report"
                 );
-                found.push(Problem { kind: "admits_removed", text });
+                found.push(Problem::new(Kind::AdmitsRemoved, text));
             }
             let old = peers
                 .iter()
                 .filter(|peer| mesh.is_linked(NodeId::of(peer)) && !mesh.has_roster(NodeId::of(peer)));
-            found.extend(old.map(|peer| Problem { kind: "admits_removed", text: removing::too_old(peer) }));
+            found.extend(old.map(|peer| Problem::new(Kind::AdmitsRemoved, removing::too_old(peer))));
         }
         found
     }

@@ -40,10 +40,14 @@ pub use scrub::Scrub;
 pub use storage::Storage;
 pub use written::Written;
 
-use hongyan_admin::Problem;
 use hongyan_config::Config;
 use hongyan_files::Files;
-use hongyan_hub::{Hub, peer_calls::PeerCalls, supervisor::Supervisor};
+use hongyan_hub::{
+    Hub,
+    peer_calls::PeerCalls,
+    problems::{Kind, Problem},
+    supervisor::Supervisor,
+};
 use hongyan_search::Search;
 use hongyan_support::task::blocking;
 use hongyan_webhooks::Webhooks;
@@ -114,21 +118,18 @@ impl Upkeep {
     }
 
     /// The damage of this node, and the problems of its backups.
-    pub fn problems(&self) -> impl Iterator<Item = Problem> {
-        let damage = self
-            .scrub
-            .problems()
-            .into_iter()
-            .chain(
-                self.inventory
-                    .problem()
-                    .map(|what| format!("{} has a damaged or lost file: {what}", self.node)),
-            )
-            .chain(self.healing.as_ref().and_then(|healing| healing.problem()));
-        let backups = self.schedule.iter().flat_map(|schedule| schedule.problems());
-        damage
-            .map(|text| Problem { kind: "damaged", text })
-            .chain(backups.map(|text| Problem { kind: "backup", text }))
+    pub fn problems(&self) -> Vec<Problem> {
+        let lost_file = |what| format!("{} has a damaged or lost file: {what}", self.node);
+        let mut problems = Kind::Damaged.each(self.scrub.problems());
+        problems.extend(Kind::Damaged.each(self.inventory.problem().map(lost_file)));
+
+        if let Some(healing) = &self.healing {
+            problems.extend(Kind::Damaged.each(healing.problem()));
+        }
+        if let Some(schedule) = &self.schedule {
+            problems.extend(Kind::Backup.each(schedule.problems()));
+        }
+        problems
     }
 }
 

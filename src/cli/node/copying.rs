@@ -9,6 +9,7 @@ use crate::{
 };
 use anyhow::{Context as _, bail};
 use hongyan_config::Config;
+use hongyan_hub::problems::Kind;
 use hongyan_upkeep as upkeep;
 use std::{
     net::{Ipv4Addr, SocketAddr},
@@ -80,7 +81,9 @@ fn follow(admin: SocketAddr, config: &Config, has_ended: impl Fn() -> bool) -> a
             return Ok(away);
         } else {
             // The advice for a node that is starting would begin a cluster without data.
-            problems = status.problems.into_iter().filter(|text| !text.contains("--authoritative")).collect();
+            let relevant =
+                status.problem_details.into_iter().filter(|problem| problem.kind != Kind::Starting);
+            problems = relevant.map(|problem| problem.text).collect();
         }
         if items != progress.0 {
             progress = (items, Instant::now());

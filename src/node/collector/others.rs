@@ -4,7 +4,11 @@ use super::Collector;
 use crate::node::status::{State, Status};
 use futures_util::future::join_all;
 use hongyan_admin::{Node as _, REPORT};
-use hongyan_hub::peer_calls::CallError;
+use hongyan_hub::{
+    peer_calls::CallError,
+    problems::{Kind, Problem},
+};
+use hongyan_upkeep::incomplete;
 use serde::Deserialize;
 use std::time::Duration;
 
@@ -14,7 +18,7 @@ const TIMEOUT: Duration = Duration::from_millis(2_500);
 #[derive(Deserialize)]
 struct Report {
     status: Pending,
-    problems: Vec<Reported>,
+    problems: Vec<Problem>,
 }
 
 #[derive(Deserialize)]
@@ -28,25 +32,45 @@ fn needs_restart(node: &str, key: &str) -> String {
     format!("{key} was changed on {node}, and takes effect after a restart")
 }
 
-#[derive(Deserialize)]
-struct Reported {
-    kind: String,
-    text: String,
+/// The node at the other end of a link that is missing. Nodes of release 0.4 name it only in the text.
+fn unreachable_peer(problem: &Problem) -> Option<&str> {
+    if problem.kind != Kind::NoLink {
+        return None;
+    }
+    let in_text = || problem.text.strip_prefix("no link to ")?.split_once(": ").map(|(peer, _)| peer);
+    problem.peer.as_deref().or_else(in_text)
 }
 
-impl Reported {
-    /// Whether a problem of this node already says it.
-    fn is_repeated(&self, own: &[String]) -> bool {
-        match &*self.kind {
-            // This node compares itself with all others.
-            "apps_differ" | "settings_differ" => true,
-            "no_link" => own.iter().any(|text| text.split(": ").next() == self.text.split(": ").next()),
-            // These name their node, or concern the whole cluster.
-            "store_refuses" | "incomplete" | "nodes_differ" | "damaged" | "admits_removed" | "epochs" => {
-                own.contains(&self.text)
-            }
-            _ => false,
-        }
+/// Whether one of this node's `own` problems already says what another node reports.
+fn is_repeated(reported: &Problem, own: &[Problem]) -> bool {
+    match reported.kind {
+        // This node compares itself with all others.
+        Kind::AppsDiffer | Kind::SettingsDiffer => true,
+        // The cause can differ.
+        Kind::NoLink => unreachable_peer(reported)
+            .is_some_and(|peer| own.iter().any(|problem| unreachable_peer(problem) == Some(peer))),
+        // These name their node, or concern the whole cluster.
+        Kind::StoreRefuses
+        | Kind::Incomplete
+        | Kind::NodesDiffer
+        | Kind::Damaged
+        | Kind::AdmitsRemoved
+        | Kind::Epochs => own.iter().any(|problem| problem.text == reported.text),
+        Kind::Overloaded
+        | Kind::StoreFailed
+        | Kind::Database
+        | Kind::Starting
+        | Kind::Webhook
+        | Kind::Files
+        | Kind::LinkRefused
+        | Kind::SilentPeer
+        | Kind::Behind
+        | Kind::Clock
+        | Kind::Backup
+        | Kind::Push
+        | Kind::Certificate
+        | Kind::Task
+        | Kind::Other => false,
     }
 }
 
@@ -56,36 +80,73 @@ impl Collector {
         let calls = &self.services.calls;
         // A drain follows the status, and must not wait for other nodes.
         let peers = if self.state() == State::Draining { Vec::new() } else { calls.linked() };
-        let answers =
-            join_all(peers.iter().map(|peer| calls.call::<_, Option<String>>(*peer, REPORT, &(), TIMEOUT)))
-                .await;
+        let questions = peers.iter().map(|peer| calls.call::<_, Option<String>>(*peer, REPORT, &(), TIMEOUT));
+        let answers = join_all(questions).await;
+
         let pending = self.membership.pending_settings().await;
         let mut status = self.collect().await;
         status.differences.extend(pending.iter().map(|key| needs_restart(&self.node, key)));
+
         // This node asks for that itself, and then also stops counting the other node as a copy.
-        let asked: Vec<_> =
-            status.nodes.iter().map(|peer| hongyan_upkeep::incomplete::problem(&peer.node)).collect();
-        let own = status.problems.clone();
+        let asked: Vec<_> = status.nodes.iter().map(|peer| incomplete::problem(&peer.node)).collect();
+        let own = status.problem_details.clone();
+        let is_new = |problem: &Problem| !is_repeated(problem, &own) && !asked.contains(&problem.text);
+
         for (peer, answer) in peers.into_iter().zip(answers) {
             let name = self.name(peer);
             if answer == Err(CallError::UnknownService) || !status.is_linked(&name) {
                 continue;
             }
-            let Some(report) =
-                answer.ok().flatten().and_then(|json| serde_json::from_str::<Report>(&json).ok())
-            else {
-                status
-                    .problems
-                    .push(format!("{name} has not said whether it has problems. Run hongyan status there"));
+
+            let json = answer.ok().flatten();
+            let Some(report) = json.and_then(|json| serde_json::from_str::<Report>(&json).ok()) else {
+                let text = format!("{name} has not said whether it has problems. Run hongyan status there");
+                status.add_problems([Problem::of_link(Kind::SilentPeer, &name, text)]);
                 continue;
             };
+
             status.differences.extend(report.status.pending.iter().map(|key| needs_restart(&name, key)));
-            for problem in report.problems {
-                if !problem.is_repeated(&own) && !asked.contains(&problem.text) {
-                    status.problems.push(format!("{name} reports: {}", problem.text));
-                }
-            }
+            let news = report.problems.into_iter().filter(is_new);
+            status.add_problems(news.map(|problem| problem.reported_by(&name)));
         }
         status
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn no_link(peer: &str, why: &str) -> Problem {
+        Problem::of_link(Kind::NoLink, peer, format!("no link to {peer}: {why}"))
+    }
+
+    #[test]
+    fn a_node_that_nobody_reaches_is_reported_once() {
+        let own = [no_link("ap-1", "no answer")];
+        assert!(is_repeated(&no_link("ap-1", "no response yet"), &own));
+        assert!(!is_repeated(&no_link("ap-2", "no answer"), &own));
+
+        let refused = [Problem::of_link(Kind::LinkRefused, "ap-1", "link to ap-1 refused: too old".into())];
+        assert!(!is_repeated(&no_link("ap-1", "no answer"), &refused));
+    }
+
+    #[test]
+    fn a_node_of_release_0_4_names_its_peer_only_in_the_text() {
+        let json = r#"{"name": "us-1", "status": {}, "problems": [
+            {"kind": "no_link", "text": "no link to 10.0.0.7:7400: timed out: no answer"}
+        ]}"#;
+        let reported = &serde_json::from_str::<Report>(json).unwrap().problems[0];
+
+        assert!(is_repeated(reported, &[no_link("10.0.0.7:7400", "no answer")]));
+        assert!(!is_repeated(reported, &[no_link("10.0.0.7:7401", "no answer")]));
+    }
+
+    #[test]
+    fn an_equal_text_is_a_repetition_only_if_it_does_not_concern_the_reporter() {
+        for (kind, expected) in [(Kind::Epochs, true), (Kind::Clock, false)] {
+            let own = [Problem::new(kind, "the same text".into())];
+            assert_eq!(is_repeated(&own[0], &own), expected, "{kind:?}");
+        }
     }
 }

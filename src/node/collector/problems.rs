@@ -1,8 +1,8 @@
 //! Finds the problems in a [`Status`]. Each is one sentence for an operator.
 
 use crate::node::status::{Database, Link, MAX_LAG, Peer, State, Status};
-use hongyan_admin::Problem;
 use hongyan_core::{log::MAX_ENTRIES, store::StoreError};
+use hongyan_hub::problems::{Kind, Problem};
 use hongyan_webhooks::EndpointStatus;
 use std::time::{Duration, Instant};
 
@@ -68,98 +68,96 @@ pub(super) fn start_problem(status: &Status) -> Option<String> {
     ))
 }
 
-/// A list of problems. The console has advice for each kind.
-#[derive(Default)]
-pub(super) struct Problems(pub Vec<Problem>);
+/// The problems that follow from the fields of a status.
+pub(super) fn problems(status: &Status, wrong_clock: bool) -> Vec<Problem> {
+    let mut problems = store_problems(status);
+    problems.extend(Kind::Starting.each(start_problem(status)));
+    problems.extend(Kind::Webhook.each(status.webhooks.iter().flat_map(EndpointStatus::problems)));
+    problems.extend(Kind::Files.each(status.files.iter().flat_map(|files| files.problems(&status.node))));
 
-impl Problems {
-    pub fn push(&mut self, kind: &'static str, text: String) {
-        self.0.push(Problem { kind, text });
-    }
+    problems.extend(status.nodes.iter().filter_map(link_problem));
+    problems.extend(Kind::Behind.each(lagging_nodes(status)));
 
-    pub fn extend(&mut self, kind: &'static str, texts: impl IntoIterator<Item = String>) {
-        texts.into_iter().for_each(|text| self.push(kind, text));
+    if let Some(epochs) = status.epochs.filter(|epochs| *epochs >= TOO_MANY_EPOCHS) {
+        let text = format!(
+            "the cluster has {epochs} of at most {MAX_ENTRIES} epochs. Keep the names and disks of its nodes, see docs/operations.md"
+        );
+        problems.push(Problem::new(Kind::Epochs, text));
     }
-
-    pub fn texts(&self) -> Vec<String> {
-        self.0.iter().map(|problem| problem.text.clone()).collect()
+    if wrong_clock {
+        let text = "another node has sent a timestamp in the future. Synchronise the clocks of all nodes";
+        problems.push(Problem::new(Kind::Clock, text.into()));
     }
+    problems
 }
 
-pub(super) fn problems(status: &Status, wrong_clock: bool) -> Problems {
-    let mut problems = Problems::default();
+fn store_problems(status: &Status) -> Vec<Problem> {
+    let node = &status.node;
+    let mut problems = Vec::new();
     if status.summary.state == State::Failed {
-        problems.push("store_failed", format!("the store of {} has failed, see its log", status.node));
+        let text = format!("the store of {node} has failed, see its log");
+        problems.push(Problem::new(Kind::StoreFailed, text));
     }
+
     if let Some(error) = &status.store_error {
         let hangs = status.database.is_some() && *error == StoreError::Stalled.to_string();
         let advice =
             if hangs { ". Check that the database has a primary with a synchronous standby" } else { "" };
-        problems
-            .push("store_refuses", format!("the store of {} refuses writes: {error}{advice}", status.node));
+        let text = format!("the store of {node} refuses writes: {error}{advice}");
+        problems.push(Problem::new(Kind::StoreRefuses, text));
     }
-    problems.extend("database", status.database.iter().flat_map(Database::problems));
-    problems.extend("starting", start_problem(status));
-    problems.extend("webhook", status.webhooks.iter().flat_map(EndpointStatus::problems));
-    problems.extend("files", status.files.iter().flat_map(|files| files.problems(&status.node)));
-    for peer in &status.nodes {
-        let (label, error) = (peer.label(), peer.error.as_deref());
-        match peer.link {
-            Link::Refused => {
-                problems.push(
-                    "link_refused",
-                    format!("link to {label} refused: {}", error.unwrap_or("unknown reason")),
-                );
-            }
-            Link::Connecting => {
-                problems
-                    .push("no_link", format!("no link to {label}: {}", error.unwrap_or("no response yet")));
-            }
-            Link::Up if !peer.member => {
-                problems.push(
-                    "silent_peer",
-                    format!("{label} is linked, but the failure detector considers it dead"),
-                );
-            }
-            Link::Up if peer.summary.is_none() => {
-                problems.push(
-                    "silent_peer",
-                    format!("{label} is linked, but has not reported its state for several seconds"),
-                );
-            }
-            Link::Up => {}
+
+    problems.extend(Kind::Database.each(status.database.iter().flat_map(Database::problems)));
+    problems
+}
+
+fn link_problem(peer: &Peer) -> Option<Problem> {
+    let label = peer.label();
+    let error = peer.error.as_deref();
+    let problem = |kind, text| Some(Problem::of_link(kind, label, text));
+
+    match peer.link {
+        Link::Refused => {
+            let why = error.unwrap_or("unknown reason");
+            problem(Kind::LinkRefused, format!("link to {label} refused: {why}"))
         }
+        Link::Connecting => {
+            let why = error.unwrap_or("no response yet");
+            problem(Kind::NoLink, format!("no link to {label}: {why}"))
+        }
+        Link::Up if !peer.member => {
+            let text = format!("{label} is linked, but the failure detector considers it dead");
+            problem(Kind::SilentPeer, text)
+        }
+        Link::Up if peer.summary.is_none() => {
+            let text = format!("{label} is linked, but has not reported its state for several seconds");
+            problem(Kind::SilentPeer, text)
+        }
+        Link::Up => None,
     }
+}
+
+/// One sentence for each node that lacks many items, and for each linked one that has lacked some for long.
+fn lagging_nodes(status: &Status) -> Vec<String> {
+    let mut texts = Vec::new();
     for label in std::iter::once(status.node.as_str()).chain(status.nodes.iter().map(Peer::label)) {
         let (items, reporters) = status.lag(label);
         if items >= MAX_LAG {
             let reporters = reporters.join(", ");
-            problems.push(
-                "behind",
-                format!("{label} lacks {MAX_LAG} or more of the newest items of {reporters}"),
-            );
+            texts.push(format!("{label} lacks {MAX_LAG} or more of the newest items of {reporters}"));
         }
     }
+
     for backlog in &status.backlog {
         let node = &backlog.node;
-        if status.is_linked(node) && backlog.seconds >= MAX_BACKLOG && status.lag(node).0 < MAX_LAG {
-            let (amount, seconds) = (backlog.amount(), backlog.seconds);
-            problems.push(
-                "behind",
-                format!("{node} lacks {amount} and is {seconds:.0} s behind. Check its link and its disk"),
-            );
+        let (items, _) = status.lag(node);
+        if status.is_linked(node) && backlog.seconds >= MAX_BACKLOG && items < MAX_LAG {
+            let amount = backlog.amount();
+            let seconds = backlog.seconds;
+            texts.push(format!(
+                "{node} lacks {amount} and is {seconds:.0} s behind. Check its link and its disk"
+            ));
         }
     }
-    if let Some(epochs) = status.epochs.filter(|epochs| *epochs >= TOO_MANY_EPOCHS) {
-        problems.push("epochs", format!(
-            "the cluster has {epochs} of at most {MAX_ENTRIES} epochs. Keep the names and disks of its nodes, see docs/operations.md"
-        ));
-    }
-    if wrong_clock {
-        problems.push(
-            "clock",
-            "another node has sent a timestamp in the future. Synchronise the clocks of all nodes".into(),
-        );
-    }
-    problems
+    texts
 }

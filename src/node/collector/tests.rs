@@ -1,5 +1,5 @@
 use super::{
-    problems::{CLOCK_ERROR_TIME, DAY, START_TIME},
+    problems::{CLOCK_ERROR_TIME, DAY, START_TIME, certificate_problem, problems},
     *,
 };
 use crate::node::status::MAX_LAG;
@@ -70,9 +70,14 @@ fn status(peers: Vec<PeerStatus>, state: State, report: &Report) -> Status {
         drain: None,
         nodes: others(&members, peers, reports, &names),
         problems: Vec::new(),
+        problem_details: Vec::new(),
     };
-    status.problems = problems(&status, false).texts();
+    status.add_problems(problems(&status, false));
     status
+}
+
+fn texts(problems: Vec<Problem>) -> Vec<String> {
+    problems.into_iter().map(|problem| problem.text).collect()
 }
 
 fn report(lag: u64) -> Report {
@@ -111,7 +116,7 @@ fn all_problems_are_reported() {
     let peers = vec![peer("us-1", PeerState::Up), peer("sa-1", connecting), peer("ap-1", refused)];
     let mut bad = status(peers, State::Ready, &report(MAX_LAG));
     bad.store_error = Some("the disk is full".into());
-    let found = problems(&bad, true).texts();
+    let found = texts(problems(&bad, true));
     let expected = [
         "the store of eu-1 refuses writes: the disk is full",
         "link to ap-1 refused: the clock of ap-1 is 3600 s ahead",
@@ -160,13 +165,10 @@ fn a_linked_node_that_falls_behind_is_a_problem() {
     let hub = HubStatus { backlog, ..HubStatus::default() };
     let names = Names::of([member("us-1")].iter(), &[]);
     status.backlog = names.backlog(&hub, Timestamp(3_500_000));
-    assert_eq!(
-        (status.backlog_of("us-1").unwrap().seconds, problems(&status, false).texts().len()),
-        (2.5, 0)
-    );
+    assert_eq!((status.backlog_of("us-1").unwrap().seconds, texts(problems(&status, false)).len()), (2.5, 0));
     status.backlog = names.backlog(&hub, Timestamp(18_000_000));
     assert_eq!(
-        problems(&status, false).texts(),
+        texts(problems(&status, false)),
         ["us-1 lacks 40 items and is 17 s behind. Check its link and its disk"]
     );
 }
@@ -174,5 +176,5 @@ fn a_linked_node_that_falls_behind_is_a_problem() {
 #[test]
 fn many_epochs_are_a_problem_before_the_limit() {
     let status = Status { epochs: Some(800), ..status(Vec::new(), State::Ready, &report(0)) };
-    assert!(problems(&status, false).texts()[0].starts_with("the cluster has 800 of at most 1000 epochs"));
+    assert!(texts(problems(&status, false))[0].starts_with("the cluster has 800 of at most 1000 epochs"));
 }

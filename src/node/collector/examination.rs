@@ -1,0 +1,109 @@
+//! Gathers the problems of all parts of a node, in the order in which the status lists them.
+
+use super::{
+    Collector, HUB_TIMEOUT, Seen,
+    problems::{certificate_problem, problems},
+};
+use crate::node::status::{State, Status};
+use hongyan_hub::problems::{Kind, Problem};
+use hongyan_push::PushStatus;
+use hongyan_upkeep::incomplete;
+use std::time::Instant;
+
+impl Collector {
+    pub(super) fn find_problems(&self, status: &Status, seen: &Seen) -> Vec<Problem> {
+        let mut found = Vec::new();
+        if !seen.responds && status.summary.state == State::Ready {
+            let seconds = HUB_TIMEOUT.as_secs();
+            let text =
+                format!("{} is overloaded: its state machine has not responded for {seconds} s", self.node);
+            found.push(Problem::new(Kind::Overloaded, text));
+        }
+
+        let wrong_clock = self.skew.lock().update(seen.hub.skewed, Instant::now());
+        found.extend(problems(status, wrong_clock));
+        found.extend(self.data_problems(seen));
+        found.retain(|problem| !self.is_symptom(problem, seen));
+
+        found.extend(Kind::Push.each(status.push.iter().flat_map(PushStatus::problems)));
+        found.extend(Kind::AppsDiffer.each(self.apps.problems(&self.node, |node| seen.names.get(node))));
+        found.extend(Kind::Task.each(self.services.failures.problems(&self.node)));
+
+        for difference in seen.differences.iter().filter(|difference| difference.must_be_equal) {
+            let text = format!("{}. Set the same value on all nodes", difference.text);
+            found.push(Problem::new(Kind::SettingsDiffer, text));
+        }
+        let peers: Vec<_> = status.nodes.iter().map(|peer| peer.node.as_str()).collect();
+        found.extend(self.membership.problems(&peers));
+
+        found.extend(Kind::Certificate.each(self.certificate_problems(status)));
+        found
+    }
+
+    /// Whether a problem only follows from damage or lost data, which is reported itself. Its usual advice would be wrong.
+    fn is_symptom(&self, problem: &Problem, seen: &Seen) -> bool {
+        match problem.kind {
+            Kind::Starting => self.upkeep.scrub.is_refilling(),
+            Kind::Behind => !seen.hub.held.is_empty() || self.upkeep.scrub.is_damaged(),
+            Kind::StoreRefuses => self.hub.has_gap(),
+            _ => false,
+        }
+    }
+
+    /// The stores of this node and of the linked ones that refuse messages, lack data or are damaged, and the backups.
+    fn data_problems(&self, Seen { hub, names, .. }: &Seen) -> Vec<Problem> {
+        let mut found = Vec::new();
+        for peer in &hub.held {
+            found.push(Problem::new(Kind::Incomplete, incomplete::held(&self.node, &names.get(*peer))));
+        }
+        for peer in &hub.refusing {
+            let text = format!(
+                "{} refuses messages, because its store is full or does not respond. Run hongyan status there",
+                names.get(*peer)
+            );
+            found.push(Problem::new(Kind::StoreRefuses, text));
+        }
+
+        if self.incomplete.is_own() && self.mesh.is_some() {
+            found.push(Problem::new(Kind::Incomplete, incomplete::problem(&self.node)));
+        }
+        for peer in self.incomplete.peers() {
+            found.push(Problem::new(Kind::Incomplete, incomplete::problem(&names.get(peer))));
+        }
+
+        let name = |node| if node == self.hub.node() { self.node.clone() } else { names.get(node) };
+        for (node, findings) in self.incomplete.agreement.findings() {
+            found.push(Problem::new(Kind::NodesDiffer, incomplete::difference(node, &findings, name)));
+        }
+
+        found.extend(self.upkeep.problems());
+        for peer in self.incomplete.damaged_peers() {
+            let text = format!(
+                "{} has a damaged store, or has not finished replacing it. Run hongyan status there",
+                names.get(peer)
+            );
+            found.push(Problem::new(Kind::Damaged, text));
+        }
+        found
+    }
+
+    /// Certificates that renew themselves are reported as soon as that fails, and the others before they expire.
+    fn certificate_problems(&self, status: &Status) -> Vec<String> {
+        let metrics = self.hub.metrics();
+        let now = self.hub.now().millis() / 1_000;
+
+        let mut texts = Vec::new();
+        match &self.acme {
+            Some(acme) => texts.extend(acme.problems()),
+            None => {
+                let expires = metrics.tls_certificate_expires.get();
+                texts.extend(certificate_problem("tls.certificate", expires, now));
+            }
+        }
+        if status.authority.is_none() {
+            let expires = metrics.mesh.mesh_certificate_expires.get();
+            texts.extend(certificate_problem("mesh.certs", expires, now));
+        }
+        texts
+    }
+}
