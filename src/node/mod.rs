@@ -156,7 +156,7 @@ impl Node {
             authoritative: config.authoritative,
         };
         let (hub, ended) = Hub::start(store.store(), options, metrics.clone(), &tracker).await?;
-        retention::hide_expired(&hub, (config.retention.messages, config.retention.unsent)).await;
+        retention::hide_expired(&hub, &config.retention).await;
         let calls = peers.as_ref().map(|parts| PeerCalls::new(parts.mesh.handle())).unwrap_or_default();
         let services = Services::new(&config, &hub, &apps, calls)?;
         let reloaded = watch::Sender::new(config.clone());
@@ -348,8 +348,8 @@ impl Node {
         if let Some(acme) = acme {
             acme.tasks(&mut tasks, reloaded.subscribe());
         }
-        let (age, unsent) = (config.retention.messages, config.retention.unsent);
-        tasks.spawn("retention", &hub, move |hub| retention::run(hub, age, unsent));
+        let settings = config.retention.clone();
+        tasks.spawn("retention", &hub, move |hub| retention::run(hub, settings.clone()));
         let reload = (config.clone(), reloaded.subscribe(), all_apps.clone(), background.clone());
         tasks.spawn("reload", &reload, |(config, reloaded, apps, stop)| {
             reload_apps(config, reloaded, apps, stop)

@@ -34,7 +34,8 @@ pub struct Member {
     pub state: State,
     /// See [`Header::at`](crate::Header::at). 0 without a manifest.
     pub at: u64,
-    pub(crate) chain: u8,
+    /// Which of the two chains it belongs to.
+    pub chain: u8,
 }
 
 impl Member {

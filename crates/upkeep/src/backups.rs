@@ -69,12 +69,15 @@ impl Backups {
     ) -> anyhow::Result<Option<String>> {
         let Services { hub, files, .. } = &*self.services;
         ensure!(self.has_started(), "the node is starting, and may lack data. Try again when it is ready");
+
         let at = now();
         let is_current = hub.catch_up().await && !hub.has_gap();
         let missing = blocking(self, |this| this.missing()).await?;
+
         let (pace, _stop) = Pace::guarded(PAUSE_FACTOR);
         let writer = blocking(self, move |this| this.write_store(&to, sharing, pace)).await?;
         let lacks = files.backup(&writer).await;
+
         // Also after a failure, because deleting the backup blocks.
         blocking(&self.config.node, move |node| {
             let lacks = lacks.map_err(explain)?.or(missing).or_else(|| (!is_current).then(|| BEHIND.into()));
@@ -121,6 +124,7 @@ impl Backups {
             Reserve { data: data.to_path_buf(), bytes: (self.config.store.reserve as u64 + MARGIN) << 20 };
         let writer = Writer::create(to, sharing, Some(reserve), pace).map_err(explain)?;
         store.backup(&writer, Path::new(DataDirectory::STORE)).map_err(explain)?;
+
         if data.apps().exists() {
             writer.copy(Path::new(DataDirectory::APPS), &data.apps(), None).map_err(explain)?;
         }

@@ -1,6 +1,7 @@
 //! The files with which a node belongs to a cluster. All functions block.
 
-use anyhow::{Context as _, ensure};
+use crate::decisions::directory::{Identity, identity};
+use anyhow::{Context as _, bail, ensure};
 use hongyan_config::Config;
 use hongyan_core::log::Vector;
 use hongyan_mesh::trust::Roster;
@@ -32,22 +33,19 @@ pub fn check(config: &Config) -> anyhow::Result<()> {
         "hongyan node join has not finished. Run it again. To start without the cluster, delete {}",
         joining.display()
     );
+
     let directory = config.data_directory().cluster();
     if !directory.exists() {
         return Ok(());
     }
-    let roster = Roster::load(&directory)?;
-    ensure!(
-        config.mesh.listen.is_none() || !roster.removed.contains(&config.node),
-        Removed { node: config.node.clone(), data: config.data.clone() }
-    );
-    let missing = if config.managed { directory.roster() } else { directory.settings() };
-    ensure!(
-        roster.authority.is_some() == config.managed,
-        "{} is missing. Copy it from a backup of this node",
-        missing.display()
-    );
-    Ok(())
+
+    let missing = match identity(config, &Roster::load(&directory)?) {
+        Identity::Consistent => return Ok(()),
+        Identity::Removed => bail!(Removed { node: config.node.clone(), data: config.data.clone() }),
+        Identity::LacksRoster => directory.roster(),
+        Identity::LacksSettings => directory.settings(),
+    };
+    bail!("{} is missing. Copy it from a backup of this node", missing.display())
 }
 
 /// Why a running node could not start again with these files.

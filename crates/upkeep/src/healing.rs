@@ -12,7 +12,10 @@ use super::{
     refill::{self, Restart},
     scrub::Scrub,
 };
-use crate::{Incomplete, Services};
+use crate::{
+    Incomplete, Services,
+    decisions::healing::{Condition, Occasion, Voucher, kept_for, require_room, require_superseded},
+};
 use anyhow::{Result, anyhow, bail, ensure};
 use hongyan_config::Config;
 use hongyan_core::{log::Vector, model::NodeId, store::Store as _};
@@ -32,8 +35,6 @@ const VERIFY_TIMEOUT: Duration = Duration::from_secs(86_400);
 /// How long a peer waits for items that are on their way.
 const ARRIVAL_TIME: Duration = Duration::from_secs(10);
 const INTERVAL: Duration = Duration::from_secs(2);
-/// Each refill uses an epoch, so a broken disk must not cause many.
-const AT_MOST_EVERY: Duration = Duration::from_secs(86_400);
 
 #[derive(Serialize, Deserialize)]
 struct Question {
@@ -95,38 +96,35 @@ impl Healing {
     }
 
     fn retention(&self) -> Duration {
-        Some(self.config.retention.messages).filter(|age| !age.is_zero()).unwrap_or(Duration::MAX)
+        kept_for(self.config.retention.messages)
     }
 
     fn vector(&self) -> Result<Vector> {
         Ok(self.store.state()?.vector)
     }
 
-    /// Fails unless this node's store counts as a full copy.
-    fn require_whole(&self) -> Result<()> {
+    fn condition(&self) -> Condition {
         let hub = &self.services.hub;
-        ensure!(!self.scrub.is_damaged(), "has a damaged store");
-        // Also after `--accept-loss`, because a peer may have the last copy of that data.
-        ensure!(!hongyan_store::has_lost_items(&self.config.store_directory()), "has lost data in a repair");
-        ensure!(
-            !self.incomplete.agreement.findings().contains_key(&hub.node()),
-            "lacks data that another node has"
-        );
-        ensure!(hub.is_ready(), "has not caught up yet");
-        Ok(())
+        Condition {
+            is_damaged: self.scrub.is_damaged(),
+            has_lost_items: hongyan_store::has_lost_items(&self.config.store_directory()),
+            differs: self.incomplete.agreement.findings().contains_key(&hub.node()),
+            is_ready: hub.is_ready(),
+        }
+    }
+
+    fn as_voucher(&self) -> Voucher {
+        Voucher {
+            is_leaving: refill::is_requested(&self.config) || self.is_draining() || self.stop.is_cancelled(),
+            condition: self.condition(),
+            is_refilling: refill::is_refilling(&self.config),
+            retention: self.retention(),
+        }
     }
 
     async fn vouch(&self, question: &Question) -> Result<()> {
-        let require_staying = || {
-            let is_leaving =
-                refill::is_requested(&self.config) || self.is_draining() || self.stop.is_cancelled();
-            self.require_whole()?;
-            ensure!(!is_leaving, "is about to stop or to replace its store");
-            ensure!(!refill::is_refilling(&self.config), "has not finished healing");
-            Ok(())
-        };
-        require_staying()?;
-        ensure!(self.retention() >= question.retention, "keeps messages for a shorter time");
+        self.as_voucher().require_reliable(question.retention)?;
+
         let deadline = Instant::now() + ARRIVAL_TIME;
         while !self.vector()?.includes(&question.vector) {
             ensure!(Instant::now() < deadline, "lacks some of its data");
@@ -135,7 +133,9 @@ impl Healing {
         if question.verifies {
             self.scrub.verify_store().await?;
         }
-        require_staying()
+
+        // The check may have found damage, and the node may have begun to leave meanwhile.
+        Ok(self.as_voucher().require_reliable(question.retention)?)
     }
 
     /// Returns what the peer has vouched for.
@@ -150,46 +150,52 @@ impl Healing {
 
     /// Never returns.
     pub async fn run(self: Arc<Self>) {
-        let (node, mut was_refilling) = (&self.config.node, true);
         let job = self.services.hub.jobs().register("healing");
+        let mut was_refilling = true;
         loop {
             let run = job.due(INTERVAL).await;
             let is_refilling = refill::is_refilling(&self.config);
-            if std::mem::replace(&mut was_refilling, is_refilling) && !is_refilling {
+            if was_refilling && !is_refilling {
                 // An operator may have deleted the old store.
                 self.scrub.publish();
             }
-            let obstacle = if is_refilling {
-                let old = self.config.data_directory().replaced_store();
-                self.finish().await.err().map(|why| {
-                    format!(
-                        "{node} keeps its old store in {}, because it {why:#}. See docs/damage.md",
-                        old.display()
-                    )
-                })
-            } else {
-                self.begin()
-                    .await
-                    .err()
-                    .map(|why| format!("{node} cannot replace its store with that of a peer: {why:#}"))
-            };
-            self.obstacle.lock().clone_from(&obstacle);
-            run.finish(&obstacle.map_or(Ok(()), Err));
+            was_refilling = is_refilling;
+
+            let result = self.advance(is_refilling).await;
+            *self.obstacle.lock() = result.clone().err();
+            run.finish(&result);
         }
+    }
+
+    /// Takes the next step, if there is one. The error is a sentence for the status.
+    async fn advance(&self, is_refilling: bool) -> Result<(), String> {
+        let node = &self.config.node;
+        if !is_refilling {
+            let begun = self.begin().await;
+            return begun
+                .map_err(|why| format!("{node} cannot replace its store with that of a peer: {why:#}"));
+        }
+
+        let old = self.config.data_directory().replaced_store();
+        self.finish().await.map_err(|why| {
+            format!("{node} keeps its old store in {}, because it {why:#}. See docs/damage.md", old.display())
+        })
     }
 
     /// Begins the drain if the store has to be replaced, and a peer vouches.
     async fn begin(&self) -> Result<()> {
-        let is_requested = refill::is_requested(&self.config);
-        if self.stop.is_cancelled() || !(is_requested || self.config.store.heal && self.scrub.is_damaged()) {
+        let occasion = Occasion {
+            is_requested: refill::is_requested(&self.config),
+            is_stopping: self.stop.is_cancelled(),
+            heals_by_itself: self.config.store.heal,
+            is_damaged: self.scrub.is_damaged(),
+            since_last_attempt: refill::since_last_attempt(&self.config),
+        };
+        if !occasion.should_heal()? {
             return Ok(());
         }
-        let is_recent = refill::since_last_attempt(&self.config).is_some_and(|time| time < AT_MOST_EVERY);
-        ensure!(
-            is_requested || !is_recent,
-            "it has tried that within the last day. Check its disk, then run: hongyan repair --refill"
-        );
         self.require_room().await?;
+
         let mut refusals = Vec::new();
         for peer in self.services.calls.linked() {
             self.require_no_gaps().await?;
@@ -206,6 +212,7 @@ impl Healing {
             }
             return Ok(());
         }
+
         ensure!(!refusals.is_empty(), "no node is linked");
         bail!(refusals.join("; "))
     }
@@ -224,10 +231,9 @@ impl Healing {
         let store = self.config.store_directory();
         let is_plain = !store.is_symlink() && store.metadata()?.dev() == self.config.data.metadata()?.dev();
         ensure!(is_plain, "{} is a mount point or a link, and cannot be moved aside", store.display());
+
         let usage = blocking(&self.store, |store| store.usage()).await?;
-        let needed = (usage.used >> 20) + self.config.store.reserve as u64;
-        ensure!(usage.free >= Some(needed << 20), "it needs {needed} MiB of free disk space");
-        Ok(())
+        Ok(require_room(usage.used, usage.free, self.config.store.reserve as u64)?)
     }
 
     /// Whether the node drains in order to heal.
@@ -247,20 +253,18 @@ impl Healing {
 
     /// Deletes the old store once the new one has everything, and is intact.
     async fn finish(&self) -> Result<()> {
-        self.require_whole()?;
+        self.condition().require_whole()?;
         let old =
             refill::old_vector(&self.config).map_err(|why| anyhow!("does not know what that had: {why}"))?;
-        ensure!(self.vector()?.includes(&old), "has not copied all of its data yet");
-        // Nobody knows which items the repair has dropped, so only this node may have had them.
-        ensure!(
-            !hongyan_store::is_incomplete(&self.config.data_directory().replaced_store()),
-            "had lost data in a repair, which its peers may lack too. If all nodes have been linked for two minutes and none differs, run there: hongyan repair --accept-loss"
-        );
+        let is_old_incomplete = hongyan_store::is_incomplete(&self.config.data_directory().replaced_store());
+        require_superseded(&old, is_old_incomplete, &self.vector()?)?;
         self.require_no_gaps()
             .await
             .map_err(|_| anyhow!("may have copied the gap of a node that lacks data"))?;
+
         self.scrub.verify_store().await?;
-        self.require_whole()?;
+        self.condition().require_whole()?;
+
         blocking(&self.config, |config| refill::finish(&config)).await?;
         self.scrub.publish();
         tracing::info!(target: LOG, "the store is healed");

@@ -1,6 +1,6 @@
 //! Notices that `apps.toml` or the whole store is lost. A node can start without them, so marker files record that they existed.
 
-use super::{blocking, cluster_files};
+use crate::{blocking, cluster_files, decisions};
 use hongyan_config::{Config, apps_file};
 use hongyan_support::disk;
 use parking_lot::Mutex;
@@ -21,9 +21,10 @@ pub(super) fn note_new_store(config: &Config) -> io::Result<()> {
 
 /// Whether `apps.toml` is missing or empty, and had an app that the configuration does not have.
 pub fn has_lost_apps(config: &Config) -> bool {
-    let keys = fs::read_to_string(config.data_directory().had_apps()).unwrap_or_default();
-    !config.data_directory().apps().metadata().is_ok_and(|file| file.len() > 0)
-        && keys.lines().any(|key| !config.apps.iter().any(|app| *app.key == *key))
+    let data = config.data_directory();
+    let had = fs::read_to_string(data.had_apps()).unwrap_or_default();
+    let size = data.apps().metadata().ok().map(|file| file.len());
+    decisions::directory::has_lost_apps(&had, size, &config.apps)
 }
 
 /// What is lost, with advice.
@@ -94,12 +95,17 @@ impl Inventory {
         if let Some(problem) = self.problem() {
             tracing::error!(target: LOG, problem, "data is lost");
         }
-        let (mut checked, mut had_problem) = (None, false);
+
+        let mut checked = None;
+        let mut had_problem = false;
         loop {
             let file = tokio::fs::metadata(self.config.data_directory().apps()).await;
             let version = file.ok().map(|file| (file.len(), file.modified().ok()));
-            if checked.replace(version) != Some(version) || had_problem || self.problem().is_some() {
-                had_problem = !matches!(blocking(self, |this| anyhow::Ok(this.check())).await, Ok(None));
+            let has_changed = checked.replace(version) != Some(version);
+
+            if has_changed || had_problem || self.problem().is_some() {
+                let result = blocking(self, |this| anyhow::Ok(this.check())).await;
+                had_problem = !matches!(result, Ok(None));
                 publish();
             }
             tokio::time::sleep(INTERVAL).await;

@@ -2,6 +2,7 @@
 //!
 //! | module | purpose |
 //! | --- | --- |
+//! | `decisions` | the rules of the other modules, as pure functions |
 //! | `storage` | opens the embedded store or the database |
 //! | `directory`, `cluster_files`, `inventory` | check the data directory for unfinished work and lost files |
 //! | `scrub` | finds damage |
@@ -14,6 +15,7 @@
 
 mod backups;
 pub mod cluster_files;
+mod decisions;
 mod directory;
 mod healing;
 pub mod incomplete;

@@ -5,6 +5,7 @@
 use super::{PAUSE_FACTOR, blocking, inventory::Inventory, metrics::Metrics, now, refill};
 use crate::{
     Incomplete, Services, Storage,
+    decisions::scrub::{self as decisions, Record, Tables},
     status::{Progress, ScrubStatus},
 };
 use hongyan_backup::Damage;
@@ -12,10 +13,9 @@ use hongyan_config::Config;
 use hongyan_store::{Embedded, Table};
 use hongyan_support::{disk, pace::Pace};
 use parking_lot::Mutex;
-use serde::{Deserialize, Serialize};
 use std::{
     collections::BTreeMap,
-    fs,
+    fs, io,
     path::{Path, PathBuf},
     sync::{
         Arc, Weak,
@@ -33,30 +33,6 @@ const TICK: Duration = Duration::from_secs(1);
 const START_DELAY: Duration = Duration::from_secs(60);
 /// How often damaged files are read again, and a failed scrub is repeated.
 const AGAIN: Duration = Duration::from_secs(600);
-/// The status names at most this many files. `hongyan verify` names all.
-const MAX_PROBLEMS: usize = 5;
-
-/// The content of `scrub.json`. It is in the store's directory, so a new store has a new one. Its paths are relative to that directory.
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-struct Record {
-    /// When the last scrub ended, in seconds since 1970.
-    finished: Option<u64>,
-    /// The last table that the current scrub has read.
-    reached: Option<PathBuf>,
-    damage: BTreeMap<PathBuf, String>,
-    /// A read has failed, and no damaged file explains it. The next whole scrub clears it.
-    failed_read: Option<String>,
-}
-
-/// Which tables a check reads.
-#[derive(Clone, Copy, PartialEq)]
-enum Tables {
-    All,
-    /// Those that the current scrub has not reached.
-    Remaining,
-    Damaged,
-    None,
-}
 
 /// Searches the files of a node for damage, and remembers what it has found.
 pub struct Scrub {
@@ -95,6 +71,7 @@ impl Scrub {
         let file = if store.is_some() { data.store().scrub() } else { data.scrub() };
         // Without a record, a scrub is due and finds the damage again.
         let record: Record = serde_json::from_slice(&fs::read(&file).unwrap_or_default()).unwrap_or_default();
+
         let this = Self {
             config: config.clone(),
             directory,
@@ -132,30 +109,15 @@ impl Scrub {
     }
 
     fn damage(&self) -> Vec<Damage> {
-        let damage = self.record.lock().damage.clone();
-        damage.into_iter().map(|(file, what)| Damage { file: self.directory.join(file), what }).collect()
+        self.record.lock().damage_in(&self.directory)
     }
 
     pub(super) fn problems(&self) -> Vec<String> {
         let node = &self.config.node;
-        let damage = self.damage();
-        let named = damage.iter().take(MAX_PROBLEMS);
-        let mut problems: Vec<_> =
-            named.map(|damage| format!("{node} has a damaged file: {damage}. See docs/damage.md")).collect();
-        if damage.len() > MAX_PROBLEMS {
-            problems
-                .push(format!("{node} has {} damaged files. List them with: hongyan verify", damage.len()));
+        let mut problems = self.record.lock().problems(node, &self.directory);
+        if let Some(why) = &*self.failure.lock() {
+            problems.push(format!("{node} cannot check its store for damage: {why}"));
         }
-        problems.extend(
-            self.record
-                .lock()
-                .failed_read
-                .iter()
-                .map(|why| format!("{node} could not read its store: {why}. Check its disk")),
-        );
-        problems.extend(
-            self.failure.lock().iter().map(|why| format!("{node} cannot check its store for damage: {why}")),
-        );
         problems
     }
 
@@ -170,6 +132,7 @@ impl Scrub {
         let mut record = self.record.lock().clone();
         change(&mut record);
         self.record.lock().clone_from(&record);
+
         let has_failed = record.failed_read.is_some() || self.failure.lock().is_some();
         let is_refilling = refill::is_refilling(&self.config);
         self.is_refilling.store(is_refilling, Ordering::Relaxed);
@@ -177,15 +140,18 @@ impl Scrub {
         self.metrics.damaged.set(damaged.max((has_failed || is_refilling).into()));
         self.metrics.scrubbed.set(record.finished.unwrap_or_default() as usize);
         self.incomplete.set_damaged(!record.damage.is_empty() || is_refilling);
-        if *saved != record {
-            match serde_json::to_vec(&record)
-                .map_err(Into::into)
-                .and_then(|json| disk::replace(&self.file, &json))
-            {
-                Ok(()) => *saved = record,
-                Err(error) => tracing::debug!(target: LOG, %error, "cannot store the progress of the scrub"),
-            }
+
+        if *saved == record {
+            return;
         }
+        match self.save(&record) {
+            Ok(()) => *saved = record,
+            Err(error) => tracing::debug!(target: LOG, %error, "cannot store the progress of the scrub"),
+        }
+    }
+
+    fn save(&self, record: &Record) -> io::Result<()> {
+        disk::replace(&self.file, &serde_json::to_vec(record)?)
     }
 
     fn name(&self, path: &Path) -> PathBuf {
@@ -202,6 +168,7 @@ impl Scrub {
     fn check_store(&self, which: Tables, pace: &Pace) -> anyhow::Result<()> {
         let Some(store) = &self.store else { return Ok(()) };
         let before = self.record.lock().clone();
+
         let mut found = store.verify_structure()?;
         if !found.is_empty() {
             // The engine can shorten a journal while it is read.
@@ -210,6 +177,7 @@ impl Scrub {
         if let Err(error) = store.rescue(&mut found) {
             tracing::error!(target: LOG, %error, "cannot replace a damaged journal. The store accepts no more writes");
         }
+
         let tables: BTreeMap<_, Table> =
             store.tables().into_iter().map(|table| (self.name(&table.path), table)).collect();
         self.update(|record| {
@@ -218,13 +186,8 @@ impl Scrub {
             });
             found.into_iter().for_each(|damage| self.add(record, damage));
         });
-        let is_wanted = |name: &PathBuf| match which {
-            Tables::All => true,
-            Tables::Remaining => Some(name) > before.reached.as_ref(),
-            Tables::Damaged => before.damage.contains_key(name),
-            Tables::None => false,
-        };
-        for (name, table) in tables.into_iter().filter(|(name, _)| is_wanted(name)) {
+
+        for (name, table) in tables.into_iter().filter(|(name, _)| before.selects(which, name)) {
             let damage = table.verify(pace)?;
             self.update(|record| {
                 match damage {
@@ -245,11 +208,7 @@ impl Scrub {
         self.check_store(which, pace)?;
         let parts = self.services.search.verify(pace)?;
         *self.failure.lock() = None;
-        self.update(|record| {
-            record.finished = Some(now());
-            record.reached = None;
-            record.failed_read.take_if(|_| is_whole);
-        });
+        self.update(|record| record.finish(now(), is_whole));
         Ok(parts)
     }
 
@@ -284,6 +243,7 @@ impl Scrub {
             format!("{}: it was damaged. The node builds it again; nothing is lost", part.display())
         }));
         lines.extend(self.inventory.check());
+
         match files.verify(&pace).await {
             Ok(found) => lines.extend(found.iter().map(ToString::to_string)),
             Err(error) => lines.push(format!("the uploaded files cannot be verified: {error}")),
@@ -348,19 +308,16 @@ impl Scrub {
 
     async fn scrub_when_due(self: &Arc<Self>) {
         let every = self.config.store.scrub;
-        let at_most_every = |time: Duration| if every.is_zero() { time } else { time.min(every).max(TICK) };
         let (pace, _stop) = Pace::guarded(SCRUB_PAUSE_FACTOR);
         let state = (self.clone(), pace);
 
         let job = self.services.hub.jobs().register("scrub");
-        let mut pause = at_most_every(START_DELAY);
+        let mut pause = decisions::pause(START_DELAY, every);
         loop {
             let run = job.due(pause).await;
-            pause = at_most_every(AGAIN);
+            pause = decisions::pause(AGAIN, every);
 
-            let Record { finished, reached, failed_read, .. } = self.record.lock().clone();
-            let is_old = reached.is_some() || finished.is_none_or(|at| at.abs_diff(now()) >= every.as_secs());
-            let is_due = is_old && !every.is_zero() || failed_read.is_some();
+            let is_due = self.record.lock().is_due(every, now());
             if !is_due && !run.is_requested() {
                 continue;
             }

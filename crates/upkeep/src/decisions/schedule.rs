@@ -1,0 +1,185 @@
+//! When a scheduled backup is due or late, when a failed one is repeated, and which old ones must stay. Times are in seconds since 1970.
+
+use hongyan_backup::{Member, State};
+use hongyan_support::calendar;
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+const MIN_PAUSE: Duration = Duration::from_secs(1);
+/// How often the backups are listed.
+const LIST_EVERY: Duration = Duration::from_secs(60);
+/// The first and the longest time until a failed backup is repeated.
+const FIRST_RETRY: Duration = Duration::from_secs(60);
+const LONGEST_RETRY: Duration = Duration::from_secs(3_600);
+/// A backup is late after half of `backup.every`, but not before this many seconds.
+const MIN_GRACE: u64 = 60;
+
+/// What a node knows about its backups.
+#[derive(Default)]
+pub struct Known {
+    /// Newest first.
+    pub members: Vec<Member>,
+    /// Those that rotation leaves, because `apps.toml` may have lost an app by accident.
+    pub with_lost_apps: Vec<PathBuf>,
+    /// Why the last attempt has failed.
+    pub failure: Option<String>,
+}
+
+impl Known {
+    /// The newest backup that can be restored.
+    fn newest(&self) -> Option<&Member> {
+        self.members.iter().find(|member| member.is_usable())
+    }
+
+    /// A backup from the future has a wrong time, and must not delay the next one until then.
+    pub fn is_due(&self, every: Duration, now: u64) -> bool {
+        self.newest().is_none_or(|newest| newest.at.abs_diff(now) >= every.as_secs())
+    }
+
+    /// One sentence for each problem. `started`: when the node has started.
+    pub fn problems(&self, node: &str, every: Duration, started: u64, now: u64) -> Vec<String> {
+        let mut problems = Vec::new();
+        if let Some(why) = &self.failure {
+            problems.push(format!("the backup of {node} has failed: {why}"));
+        }
+
+        let every = every.as_secs();
+        let due = self.newest().map_or(started, |newest| newest.at + every);
+        if now > due + MIN_GRACE.max(every / 2) {
+            let due = calendar::format(due.cast_signed());
+            problems.push(format!("the backup of {node} is late. It was due at {due} UTC"));
+        }
+
+        if let Some(Member { path, state: State::Lacking(what), .. }) = self.newest() {
+            problems.push(format!("{} is not complete: {what}", path.display()));
+        }
+        for path in &self.with_lost_apps {
+            problems.push(format!(
+                "the backup {} is kept, because its apps.toml has an app that {node} no longer has. Copy that app back, or delete the backup",
+                path.display()
+            ));
+        }
+        for Member { path, state, .. } in &self.members {
+            if let State::Damaged(what) = state {
+                let path = path.display();
+                problems.push(format!("the backup {path} is damaged: {what}. Check its disk, and delete it"));
+            }
+        }
+        problems
+    }
+}
+
+/// The time until the next look at the backups. A node that is starting makes none, and looks again soon.
+pub fn pause(every: Duration, has_started: bool) -> Duration {
+    if has_started { LIST_EVERY.min(every / 4).max(MIN_PAUSE) } else { MIN_PAUSE }
+}
+
+/// The time until the next attempt, after this number of failures in a row. It doubles with each.
+pub fn retry_pause(every: Duration, failures: u32) -> Duration {
+    let factor = 2_u32.saturating_pow(failures.saturating_sub(1));
+    FIRST_RETRY.saturating_mul(factor).min(LONGEST_RETRY).min(every)
+}
+
+/// Whether the disk that was mounted at `known` is gone. Without it, a mount point is an empty directory on the disk above.
+///
+/// * `target`: the directory of the backups.
+/// * `mount`: the mount point of the disk that has it now.
+pub fn is_unmounted(known: &Path, target: &Path, mount: &Path) -> bool {
+    known != mount && target.starts_with(known) && known.starts_with(mount)
+}
+
+/// The backups beyond the newest `keep` that have the last copy of an app.
+///
+/// * `present`: the keys of the node's apps.
+/// * `backups`: those that can be restored, newest first, each with the keys of its apps.
+pub fn with_lost_apps(
+    mut present: BTreeSet<String>,
+    backups: impl IntoIterator<Item = (PathBuf, Vec<String>)>,
+    keep: usize,
+) -> Vec<PathBuf> {
+    let mut found = Vec::new();
+    for (place, (path, keys)) in backups.into_iter().enumerate() {
+        let has_last_copy = keys.iter().any(|key| !present.contains(key));
+        if has_last_copy && place >= keep {
+            found.push(path);
+        }
+        present.extend(keys);
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const DAY: Duration = Duration::from_secs(86_400);
+
+    fn known(backups: impl IntoIterator<Item = (u64, State)>) -> Known {
+        let member =
+            |(at, state): (u64, State)| Member { path: format!("/b/{at}").into(), state, at, chain: 0 };
+        Known { members: backups.into_iter().map(member).collect(), ..Known::default() }
+    }
+
+    #[test]
+    fn a_backup_is_late_after_half_a_period() {
+        let problems = |now| Known::default().problems("east", DAY, 60, now);
+        assert_eq!(problems(60 + 43_200), [""; 0]);
+        assert_eq!(
+            problems(61 + 43_200),
+            ["the backup of east is late. It was due at 1970-01-01 00:01:00 UTC"]
+        );
+    }
+
+    #[test]
+    fn only_a_backup_that_can_be_restored_delays_the_next_one() {
+        assert!(Known::default().is_due(DAY, 100_000));
+
+        let backups = known([(186_000, State::Damaged("bad".into())), (100_000, State::Complete)]);
+        assert!(!backups.is_due(DAY, 186_399));
+        assert!(backups.is_due(DAY, 186_400));
+        assert!(backups.is_due(DAY, 0), "the clock was set back");
+    }
+
+    #[test]
+    fn every_damaged_backup_is_reported_but_only_the_newest_incomplete_one() {
+        let lacking = || State::Lacking("2 files".into());
+        let backups = known([(30, lacking()), (20, lacking()), (10, State::Damaged("bad".into()))]);
+        let expected = [
+            "/b/30 is not complete: 2 files",
+            "the backup /b/10 is damaged: bad. Check its disk, and delete it",
+        ];
+        assert_eq!(backups.problems("east", DAY, 0, 40), expected);
+    }
+
+    #[test]
+    fn retries_back_off_up_to_an_hour_or_the_period() {
+        let seconds = |failures| retry_pause(DAY, failures).as_secs();
+        assert_eq!([1, 2, 6, 7, u32::MAX].map(seconds), [60, 120, 1_920, 3_600, 3_600]);
+        assert_eq!(retry_pause(Duration::from_secs(5), 1), Duration::from_secs(5));
+    }
+
+    #[test]
+    fn a_missing_disk_differs_from_a_new_disk_and_from_a_new_target() {
+        let is_gone = |known: &str, target: &str, mount: &str| {
+            is_unmounted(Path::new(known), Path::new(target), Path::new(mount))
+        };
+        assert!(is_gone("/mnt/usb", "/mnt/usb/chat", "/"));
+        assert!(!is_gone("/mnt/usb", "/mnt/usb/chat", "/mnt/usb"));
+        assert!(!is_gone("/", "/mnt/usb/chat", "/mnt/usb"), "a disk was added");
+        assert!(!is_gone("/mnt/usb", "/var/backups", "/"), "backup.to was changed");
+        assert!(!is_gone("", "/mnt/usb/chat", "/"), "the first backup");
+    }
+
+    #[test]
+    fn rotation_leaves_the_newest_copy_of_a_lost_app() {
+        let backup = |path: &str, key: &str| (PathBuf::from(path), vec![key.to_owned()]);
+        let backups = [backup("wed", "shop"), backup("tue", "forum"), backup("mon", "forum")];
+        let kept = |keep| with_lost_apps(BTreeSet::from(["shop".to_owned()]), backups.clone(), keep);
+
+        assert_eq!(kept(1), [PathBuf::from("tue")]);
+        assert!(kept(2).is_empty(), "the backup of Tuesday stays anyway");
+    }
+}
