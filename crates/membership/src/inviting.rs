@@ -2,16 +2,17 @@
 
 use super::{
     Membership, Parts, address, blocking,
+    decisions::inviting::{self as decisions, MAX_LIFETIME},
     request::{self, Admission, Request},
 };
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, ensure};
 use futures_util::{FutureExt as _, future::BoxFuture};
 use hongyan_admin::{Action, Actor, Code, Invite, Via};
 use hongyan_config::{Stored, cluster};
 use hongyan_core::model::NodeId;
 use hongyan_hub::apps::cluster::Change;
 use hongyan_mesh::{
-    Guest, Reception, certs,
+    Guest, Reception,
     trust::{Roster, Trust},
 };
 use hongyan_support::disk;
@@ -19,22 +20,12 @@ use serde_json::{Value, json};
 use std::{fs, path::PathBuf, sync::Arc, time::Duration};
 use tracing::info;
 
-const MAX_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
-
 impl Membership {
-    fn check_invite(&self, Invite { node, seconds, .. }: &Invite) -> anyhow::Result<()> {
-        let hub = &self.parts.hub;
-        ensure!(
-            (1..=MAX_LIFETIME.as_secs()).contains(seconds),
-            "an invitation is valid for 1 second to 7 days"
-        );
-        certs::check_name(node)?;
-        ensure!(hub.is_ready(), "the node is not ready. See: hongyan status");
-        // A member without a link can be invited again. Only its own key can use that invitation.
-        let id = NodeId::of(node);
-        let is_running = id == hub.node() || self.parts.mesh.as_ref().is_some_and(|mesh| mesh.is_linked(id));
-        ensure!(!is_running, "the cluster already has a node {node}. Give the new machine a new name");
-        Ok(())
+    fn check_invite(&self, invite: &Invite) -> anyhow::Result<()> {
+        let Parts { hub, mesh, .. } = &self.parts;
+        let id = NodeId::of(&invite.node);
+        let is_running = id == hub.node() || mesh.as_ref().is_some_and(|mesh| mesh.is_linked(id));
+        decisions::check_invite(invite, hub.is_ready(), is_running)
     }
 
     /// Gives a single node its keys and an address for links, and starts it again.
@@ -65,6 +56,7 @@ impl Membership {
         let port = invite.port.unwrap_or(cluster::DEFAULT_PORT);
         let address = address::endpoint(&host, port)?;
         let settings = address::link_settings(&config.node, &address, port)?;
+
         let new = config.data_directory().new_cluster().to_path_buf();
         disk::remove(&new)?;
         cluster::store(&new, &settings, config.local)?;
@@ -75,6 +67,7 @@ impl Membership {
             next.node == config.node && next.data == config.data,
             "the configuration was changed since the start. Restart the node first"
         );
+
         Trust::found(&new, &config.node, &address)?;
         Ok(new)
     }
@@ -102,10 +95,12 @@ impl Membership {
             "this node has the address {own}. To change it, set mesh.advertise (and mesh.listen for another port), and restart the node"
         );
         self.check_settings().await?;
+
         let node = invite.node.clone();
         let lifetime = Duration::from_secs(invite.seconds).min(MAX_LIFETIME);
         let invitation = blocking(mesh.trust(), move |trust| trust.invite(&node, &address, lifetime)).await?;
         self.check_invite(&invite)?;
+
         let shared = self.share_apps().await?;
         Ok(json!({
             "text": invitation.text(),
@@ -129,23 +124,11 @@ impl Membership {
     /// Fails if the node would not work in this cluster. Its invitation then stays valid.
     async fn check_request(&self, request: &Request) -> anyhow::Result<()> {
         let Parts { config, hub, .. } = &self.parts;
-        ensure!(
-            request.level >= hub.level(),
-            "this version of Hongyan is too old for the cluster. Upgrade it"
-        );
-        ensure!(
-            request.database.is_none_or(|id| self.settings.has_database(id)),
-            "the database in store.url has data, and no running node of the cluster uses it. Use an empty one"
-        );
-        for (key, fingerprint) in blocking(config, |config| request::files(&config)).await? {
-            if request.files.get(&key) != Some(&fingerprint) {
-                bail!(
-                    "{} has a file in {key} that is missing or different here. Put the same file on this machine, set {key}, and repeat the command",
-                    config.node
-                );
-            }
-        }
-        Ok(())
+        let has_foreign_database = request.database.is_some_and(|id| !self.settings.has_database(id));
+        decisions::check_data(request.level, hub.level(), has_foreign_database)?;
+
+        let required = blocking(config, |config| request::files(&config)).await?;
+        decisions::check_files(&config.node, &required, &request.files)
     }
 
     async fn admit(self: &Arc<Self>, guest: Guest, request: &[u8]) -> anyhow::Result<Admission> {
@@ -154,12 +137,14 @@ impl Membership {
             serde_json::from_slice(request).context("the versions of both nodes do not match")?;
         self.check_settings().await?;
         self.check_request(&request).await?;
+
         let address =
             address::endpoint(&request.host.unwrap_or_else(|| guest.from.to_string()), request.port)?;
         let state = (mesh.as_ref().context("the node has no links")?.trust().clone(), address.clone());
         let certificate =
             blocking(&state, move |(trust, address)| trust.admit(&guest.node, &guest.key, &address)).await?;
         self.share_apps().await?;
+
         Ok(Admission {
             address,
             certificate,
@@ -178,6 +163,7 @@ impl Reception for Membership {
             let audit = audit.ok_or_else(|| {
                 format!("{} is not ready. Repeat the command in a moment", self.parts.config.node)
             })?;
+
             let actor = Actor { who: guest.node.clone(), via: Via::Command, address: Some(guest.from) };
             let action = Action {
                 action: "nodes.join".into(),

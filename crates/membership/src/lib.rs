@@ -1,15 +1,28 @@
 //! Grows and shrinks a cluster: what a running node does for `hongyan node`. `docs/decisions/joining.md` explains the design.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `decisions` | the rules of the other modules, as pure functions |
+//! | `inviting`, `request`, `address` | found a cluster, invite nodes and admit them |
+//! | `removing` | shuts nodes out |
+//! | `origin` | keeps the data of other installations out |
+//! | `settings` | compares the settings of the nodes |
+//!
+//! This file spreads the roster, and renews the certificates for links.
 
 pub mod address;
+mod decisions;
 mod inviting;
 pub mod origin;
 mod removing;
 pub mod request;
 mod settings;
 
-pub use settings::{Comparison, Difference};
+pub use decisions::settings::Difference;
+pub use settings::Comparison;
 
 use anyhow::{Context as _, anyhow};
+use decisions::problems;
 use futures_util::{
     FutureExt as _,
     future::{BoxFuture, join_all},
@@ -42,8 +55,6 @@ const ROSTER: Service = Service::Roster;
 const RENEW: Service = Service::RenewCertificate;
 /// The caller has been drained, and other nodes have all its data.
 const DRAINED: Service = Service::Drained;
-/// After this time, a drained node may have run again without a link.
-const DRAIN_MEMORY: Duration = Duration::from_secs(900);
 const TIMEOUT: Duration = Duration::from_secs(3);
 const INTERVAL: Duration = Duration::from_millis(250);
 /// Time between two checks of the keys and certificates on disk, while they are right.
@@ -101,9 +112,8 @@ pub struct Membership {
 impl Membership {
     /// Answers other nodes from now on.
     pub fn new(parts: Parts) -> Arc<Self> {
-        let calls = parts.calls.clone();
         let this = Arc::new(Self {
-            settings: Comparison::new(&parts.config, parts.store, &calls),
+            settings: Comparison::new(&parts.config, parts.store, &parts.calls),
             parts,
             audit: OnceLock::new(),
             reading: tokio::sync::Semaphore::new(1).into(),
@@ -111,8 +121,15 @@ impl Membership {
             drained: Mutex::default(),
             failure: Mutex::default(),
         });
-        let Some(mesh) = &this.parts.mesh else { return this };
-        mesh.receive_guests(Arc::<Self>::downgrade(&this));
+        if let Some(mesh) = &this.parts.mesh {
+            mesh.receive_guests(Arc::<Self>::downgrade(&this));
+            this.answer_peers(mesh);
+        }
+        this
+    }
+
+    fn answer_peers(self: &Arc<Self>, mesh: &MeshHandle) {
+        let calls = &self.parts.calls;
         let own = mesh.clone();
         calls.answer(ROSTER, move |peer, theirs: Roster| {
             let mesh = own.clone();
@@ -121,6 +138,7 @@ impl Membership {
                     && blocking(mesh.trust(), |trust| trust.save()).await.is_ok()
             }
         });
+
         let trust = mesh.trust().clone();
         calls.answer(RENEW, move |peer, name: String| {
             let trust = trust.clone();
@@ -131,21 +149,15 @@ impl Membership {
                 blocking(&trust, move |trust| trust.issue(&name)).await.map_err(|error| error.to_string())
             }
         });
-        let weak = Arc::downgrade(&this);
+
+        let weak = Arc::downgrade(self);
         calls.answer(DRAINED, move |peer, (): ()| {
             if let Some(this) = weak.upgrade() {
-                this.drained.lock().extend(
-                    this.parts
-                        .calls
-                        .links()
-                        .into_iter()
-                        .filter(|(node, _)| *node == peer)
-                        .map(|link| (link, Instant::now())),
-                );
+                let links = this.parts.calls.links().into_iter().filter(|(node, _)| *node == peer);
+                this.drained.lock().extend(links.map(|link| (link, Instant::now())));
             }
             std::future::ready(())
         });
-        this
     }
 
     /// Starts the background work. A node without a mesh has none.
@@ -232,6 +244,7 @@ impl Membership {
                 let _ = blocking(mesh.trust(), |trust| trust.save()).await;
                 return self.parts.lifecycle.stop_now();
             }
+
             roster.removed.iter().for_each(|node| mesh.forget(NodeId::of(node)));
             let known = mesh.known();
             for (node, entry) in roster.members() {
@@ -241,14 +254,16 @@ impl Membership {
                     mesh.remember(node.as_str().into(), entry.address.as_str().into());
                 }
             }
+
             if roster.admitted(&me.name).is_some_and(|entry| *entry.address != *me.address) {
                 // The mesh has validated its address.
                 let _ = mesh.change_roster(|roster| roster.move_to(&me.name, &me.address));
             }
+
             let links = self.parts.calls.links();
-            self.drained.lock().retain(|old, at| {
-                at.elapsed() < DRAIN_MEMORY && !links.iter().any(|link| link.0 == old.0 && link != old)
-            });
+            self.drained
+                .lock()
+                .retain(|link, at| decisions::removing::is_still_drained(*link, at.elapsed(), &links));
             tokio::time::sleep(INTERVAL).await;
         }
     }
@@ -278,13 +293,14 @@ impl Membership {
     }
 
     async fn update_files(&self, mesh: &MeshHandle) -> anyhow::Result<()> {
-        let Parts { config, hub, calls, .. } = &self.parts;
+        let Parts { config, hub, .. } = &self.parts;
         let trust = mesh.trust();
         let saved = blocking(trust, |trust| trust.save().and_then(|()| trust.repair()));
         saved.await.context("cannot store which nodes belong to the cluster")?;
         if !hub.is_ready() {
             return Ok(());
         }
+
         if config.managed {
             origin::mark(hub, &self.roster()).await.context("cannot store the id of its cluster")?;
             // A node that is ready has copied all that its backup lacked.
@@ -292,15 +308,24 @@ impl Membership {
                 .await
                 .context("cannot write its data directory")?;
         }
+
         if blocking(trust, |trust| trust.replace_authority(&[]))
             .await
             .context("cannot create a new authority")?
         {
             info!("this node has replaced the cluster's certificate authority, whose key is gone");
         }
+        self.renew_certificate(mesh).await
+    }
+
+    /// Gets a new certificate for links from the node with the key of the authority, if that is due.
+    async fn renew_certificate(&self, mesh: &MeshHandle) -> anyhow::Result<()> {
+        let Parts { config, calls, .. } = &self.parts;
+        let trust = mesh.trust();
         let Some(holder) = blocking(trust, |trust| anyhow::Ok(trust.renewal_from())).await? else {
             return Ok(());
         };
+
         let renewal = async {
             let certificate = if holder == config.node {
                 blocking(&(trust.clone(), holder.clone()), |(trust, node)| trust.issue(&node)).await?
@@ -321,26 +346,19 @@ impl Membership {
         let own = &self.parts.config.node;
         let roster = self.roster();
         let mut found = Kind::Certificate.each(self.failure.lock().clone());
-        for (node, entry) in roster.members() {
-            if node != own && !peers.contains(&node.as_str()) {
-                let text = format!(
-                    "no link to {node}: it is stopped, refuses this node, or {} cannot be reached over UDP",
-                    entry.address
-                );
-                found.push(Problem::of_link(Kind::NoLink, node, text));
-            }
+        found.extend(problems::unknown_members(&roster, own, peers));
+
+        let Some(mesh) = self.parts.mesh.as_ref().filter(|_| !roster.removed.is_empty()) else {
+            return found;
+        };
+        for (by, node) in mesh.disputed_removals() {
+            found.push(Problem::new(Kind::AdmitsRemoved, problems::disputed_removal(own, &by, &node)));
         }
-        for mesh in self.parts.mesh.iter().filter(|_| !roster.removed.is_empty()) {
-            for (by, node) in mesh.disputed_removals() {
-                let text = format!(
-                    "{by} is removed, but says that {node} was removed, too. If you have removed {node}, repeat that on {own}. Otherwise, restart that node to end this report"
-                );
-                found.push(Problem::new(Kind::AdmitsRemoved, text));
+        for peer in peers {
+            let id = NodeId::of(peer);
+            if mesh.is_linked(id) && !mesh.has_roster(id) {
+                found.push(Problem::new(Kind::AdmitsRemoved, problems::too_old(peer)));
             }
-            let old = peers
-                .iter()
-                .filter(|peer| mesh.is_linked(NodeId::of(peer)) && !mesh.has_roster(NodeId::of(peer)));
-            found.extend(old.map(|peer| Problem::new(Kind::AdmitsRemoved, removing::too_old(peer))));
         }
         found
     }

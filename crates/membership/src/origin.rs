@@ -3,7 +3,8 @@
 //! The id is a record in the log, and a note beside it. A store that is still being copied, or was repaired, can lack the record.
 //! Repaired files can lack the note instead.
 
-use anyhow::{Context as _, bail, ensure};
+use crate::decisions::origin::{Evidence, INSIDE, OUTSIDE};
+use anyhow::{Context as _, ensure};
 use hongyan_config::Config;
 use hongyan_core::{
     log::{FactKey, MAX_ENTRIES, Table},
@@ -16,10 +17,6 @@ use tracing::warn;
 
 /// Maximum number of notes in one read. An import writes at most two for each entry of a version vector.
 const MAX_NOTES: usize = 16 * MAX_ENTRIES;
-/// The values of [`Note::cluster`].
-const INSIDE: u64 = 0;
-const OUTSIDE: u64 = 1;
-const LAST_NODE: &str = "If no other node is left, use: hongyan serve --authoritative";
 
 fn is_marked(store: &dyn Store, cluster: u64) -> Result<bool, StoreError> {
     Ok(store
@@ -40,7 +37,7 @@ pub(super) async fn mark(hub: &Hub, roster: &Roster) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// What a store says about its origin.
+/// The record and the notes of a store.
 struct Origin {
     /// Whether its log has the id of this node's cluster.
     is_marked: bool,
@@ -71,43 +68,22 @@ impl Origin {
         })
     }
 
-    /// Whether the store of `config` has the record, and no sign of a use outside the cluster.
-    fn is_own(&self, config: &Config) -> bool {
-        self.is_marked
-            && self.others.is_empty()
-            && self.note.map_or(config.store.url.is_empty(), |note| note == INSIDE)
+    fn evidence(&self) -> Evidence {
+        Evidence {
+            is_marked: self.is_marked,
+            note: self.note,
+            has_other_cluster: !self.others.is_empty(),
+            is_importing: !self.imports.is_empty(),
+            is_empty: self.state.vector.is_empty(),
+            was_complete: self.state.was_complete(),
+        }
     }
 
     /// Fails if the node of `config` would mix two installations with this store. Blocks.
     fn check(&self, config: &Config) -> anyhow::Result<()> {
-        let is_database = !config.store.url.is_empty();
-        if !config.managed {
-            ensure!(
-                !is_database || self.others.is_empty(),
-                "the database belongs to a cluster that this node has not joined. Correct store.url, or use hongyan node join. {LAST_NODE}"
-            );
-            return Ok(());
-        }
-        let is_repaired = !is_database && hongyan_store::has_lost_items(&config.store_directory());
-        let may_lack_record = is_repaired || !self.imports.is_empty() || !self.state.was_complete();
-        if self.is_own(config)
-            || self.others.is_empty()
-                && (self.state.vector.is_empty() || may_lack_record && self.note == Some(INSIDE))
-        {
-            return Ok(());
-        }
-        ensure!(
-            !is_repaired || self.note.is_some() || !self.others.is_empty(),
-            "the store has other data than this node's cluster, or a repair has dropped the id of the cluster. If it is this node's own store, start the node once with: hongyan serve --authoritative"
-        );
-        let remedy = if is_database {
-            "Correct store.url, or use an empty database".into()
-        } else {
-            format!("Check store.url, or move {} away", config.store_directory().display())
-        };
-        bail!(
-            "the store has other data than this node's cluster, was used outside it, or is older than its first invitation. {remedy}. {LAST_NODE}"
-        )
+        let is_repaired =
+            config.store.url.is_empty() && hongyan_store::has_lost_items(&config.store_directory());
+        self.evidence().check_use(config, is_repaired)
     }
 
     /// Notes that only this cluster uses the store.
@@ -139,6 +115,7 @@ pub fn claim(config: &Config, store: &dyn Store) -> anyhow::Result<()> {
         Err(_) if config.store.url.is_empty() => return Ok(()),
         Err(error) => return Err(error.into()),
     };
+
     if !config.authoritative {
         origin.check(config)?;
         ensure!(
@@ -146,6 +123,7 @@ pub fn claim(config: &Config, store: &dyn Store) -> anyhow::Result<()> {
             "hongyan import has not finished. Run it again. If the old store is lost, start the node once with: hongyan serve --authoritative"
         );
     }
+
     if let Err(error) = origin.write(store, cluster).and_then(|()| set_notes(store, origin.imports, None)) {
         // A node with a full disk has to start, too.
         warn!(%error, "cannot note the cluster in the store");
@@ -155,24 +133,7 @@ pub fn claim(config: &Config, store: &dyn Store) -> anyhow::Result<()> {
 
 /// Fails if the source of an import is empty, is incomplete, or belongs to another installation. Blocks.
 pub fn check_import(config: &Config, old: &Config, from: &dyn Store) -> anyhow::Result<()> {
-    let origin = Origin::read(from, cluster_of(config)?)?;
-    ensure!(origin.imports.is_empty(), "the import into the old store has not finished. Nothing was copied");
-    ensure!(
-        !origin.state.vector.is_empty(),
-        "the old store is empty. Check data and store.url in its configuration"
-    );
-    ensure!(
-        config.managed || origin.others.is_empty(),
-        "the old store belongs to a cluster that this node has not joined. Nothing was copied. To move a member to a new data directory, copy its directory cluster there first"
-    );
-    if !config.managed || origin.is_own(old) {
-        return Ok(());
-    }
-    ensure!(
-        origin.note != Some(INSIDE),
-        "the old store is not complete. Run the node with it until it is ready, and repeat the command. Nothing was copied"
-    );
-    bail!("the old store has other data than this node's cluster, or was used outside it. Nothing was copied")
+    Origin::read(from, cluster_of(config)?)?.evidence().check_import(config, old)
 }
 
 /// Runs an import into the node's store, unless that has other data. No node starts with the store until it has succeeded. Blocks.
@@ -185,12 +146,15 @@ pub fn importing<T>(
     let cluster = cluster_of(config)?;
     let origin = Origin::read(to, cluster)?;
     origin.check(config).context("nothing was copied to the new store")?;
+
     origin.write(to, cluster)?;
     let left =
         from.notes(Note::all_clusters(), MAX_NOTES)?.into_iter().filter(|(_, value)| *value == OUTSIDE);
     set_notes(to, left.map(|(note, _)| note), Some(OUTSIDE))?;
     set_notes(to, from.state()?.vector.items().map(Note::importing), Some(0))?;
+
     let result = import()?;
+
     let Origin { imports, state, .. } = Origin::read(to, cluster)?;
     ensure!(
         imports.iter().filter_map(Note::awaited_import).all(|item| state.vector.covers(item)),
@@ -203,6 +167,7 @@ pub fn importing<T>(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use anyhow::bail;
     use hongyan_core::{
         model::{Kind, Timestamp},
         store::{Batch, Indexer, MemoryStore, conformance::Author, copy},

@@ -1,38 +1,15 @@
 //! Compares the shared settings of linked nodes. They change only with a restart, so each link is asked once.
 
 use super::{INTERVAL, TIMEOUT};
-use aws_lc_rs::digest::{SHA256, digest};
-use hongyan_config::{Config, cluster::MUST_BE_EQUAL};
+use crate::decisions::settings::{Difference, Summary};
+use hongyan_config::Config;
 use hongyan_core::model::NodeId;
 use hongyan_hub::peer_calls::{CallError, PeerCalls, Service};
 use parking_lot::Mutex;
-use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc};
-use toml::Value;
 
 /// The answer is a [`Summary`].
 const SERVICE: Service = Service::Settings;
-
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-enum Compared {
-    Shown(String),
-    /// The hash of a text, which can contain a secret.
-    Hidden(Vec<u8>),
-}
-
-#[derive(Clone, Default, Serialize, Deserialize)]
-struct Summary {
-    values: BTreeMap<String, Compared>,
-    database: Option<u64>,
-}
-
-/// A setting that another node has with another value.
-pub struct Difference {
-    /// One sentence.
-    pub text: String,
-    /// Whether the nodes delete different data because of it.
-    pub must_be_equal: bool,
-}
 
 /// The shared settings of this node and of the linked ones.
 pub struct Comparison {
@@ -44,18 +21,7 @@ pub struct Comparison {
 
 impl Comparison {
     pub(super) fn new(config: &Config, database: Option<u64>, calls: &PeerCalls) -> Arc<Self> {
-        let values = config.shared().into_iter().map(|(key, value)| {
-            let compared = match &value {
-                Value::String(path) if key.is_path() => {
-                    Compared::Shown(if path.is_empty() { "empty" } else { "set" }.into())
-                }
-                Value::Integer(_) | Value::Boolean(_) => Compared::Shown(value.to_string()),
-                Value::Float(number) => Compared::Shown(number.to_string()),
-                _ => Compared::Hidden(digest(&SHA256, value.to_string().as_bytes()).as_ref().into()),
-            };
-            (key.name.to_owned(), compared)
-        });
-        let own = Summary { values: values.collect(), database };
+        let own = Summary::of(config, database);
         let answer = own.clone();
         calls.answer(SERVICE, move |_, (): ()| std::future::ready(answer.clone()));
         Arc::new(Self { node: config.node.clone(), own, calls: calls.clone(), others: Mutex::default() })
@@ -86,20 +52,9 @@ impl Comparison {
 
     /// `name` returns the name of another node.
     pub fn differences(&self, name: impl Fn(NodeId) -> String) -> Vec<Difference> {
-        let node = &self.node;
         let mut found = Vec::new();
         for ((other, _), theirs) in &*self.others.lock() {
-            let other = name(*other);
-            for (key, own) in &self.own.values {
-                let text = match (own, theirs.values.get(key).filter(|theirs| *theirs != own)) {
-                    (_, None) => continue,
-                    (Compared::Shown(own), Some(Compared::Shown(theirs))) => {
-                        format!("{key} is {own} on {node}, but {theirs} on {other}")
-                    }
-                    _ => format!("{key} differs between {node} and {other}"),
-                };
-                found.push(Difference { text, must_be_equal: MUST_BE_EQUAL.contains(&key.as_str()) });
-            }
+            found.extend(self.own.differences(&self.node, theirs, &name(*other)));
         }
         found
     }
