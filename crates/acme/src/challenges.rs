@@ -2,6 +2,7 @@
 //!
 //! Behind one name, the authority can reach any node, so a node sends its challenges to all others first.
 
+use crate::decisions::redirect;
 use axum::{
     http::{Request, StatusCode, header, uri::PathAndQuery},
     response::{IntoResponse as _, Redirect, Response},
@@ -113,6 +114,7 @@ impl Challenges {
                 tokio::time::sleep(RETRY).await;
                 continue;
             };
+
             while tasks.try_join_next().is_some() {}
             open.retain(|task| !task.is_finished());
             if open.len() >= MAX_CONNECTIONS
@@ -120,6 +122,7 @@ impl Challenges {
             {
                 oldest.abort();
             }
+
             let this = self.clone();
             let service =
                 service_fn(move |request| std::future::ready(Ok::<_, Infallible>(this.respond(&request))));
@@ -137,22 +140,12 @@ impl Challenges {
             let answer = answers.iter().find(|answer| answer.split('.').next() == Some(token));
             return answer.cloned().ok_or(StatusCode::NOT_FOUND).into_response();
         }
-        let domains = &self.config.tls.domains;
-        let host = request.headers().get(header::HOST).and_then(|host| host.to_str().ok()?.split(':').next());
-        let domain = domains
-            .iter()
-            .find(|domain| host.is_some_and(|host| host.eq_ignore_ascii_case(domain)))
-            .unwrap_or(&domains[0]);
+
         let public = BaseUrl::configured(&self.config);
-        let port = public
-            .as_ref()
-            .and_then(|url| url.host().rfind(':').map(|at| &url.host()[at..]))
-            .unwrap_or_default();
-        let path = request
-            .uri()
-            .path_and_query()
-            .map(PathAndQuery::as_str)
-            .filter(|path| path.starts_with('/') && path.is_ascii());
-        Redirect::permanent(&format!("https://{domain}{port}{}", path.unwrap_or("/"))).into_response()
+        let public_host = public.as_ref().map(BaseUrl::host);
+        let host = request.headers().get(header::HOST).and_then(|host| host.to_str().ok());
+        let target = request.uri().path_and_query().map(PathAndQuery::as_str);
+        let location = redirect::location(&self.config.tls.domains, public_host, host, target);
+        Redirect::permanent(&location).into_response()
     }
 }

@@ -2,9 +2,11 @@
 
 use super::{
     challenges::Challenges,
-    now,
-    schedule::{Cause, Failure},
-    write,
+    decisions::{
+        problems,
+        schedule::{Cause, Failure, retry_time, time_in_window},
+    },
+    now, write,
 };
 use anyhow::Context as _;
 use axum::http::{Request, header};
@@ -17,17 +19,15 @@ use instant_acme::{
 };
 use parking_lot::Mutex;
 use rustls::pki_types::CertificateDer;
-use std::{
-    path::PathBuf,
-    sync::Arc,
-    time::{Duration, UNIX_EPOCH},
-};
+use std::{path::PathBuf, sync::Arc, time::Duration};
 
 const TIMEOUT: Duration = Duration::from_secs(30);
 const MAX_BODY: usize = 1 << 20;
 const POLLING: RetryPolicy = RetryPolicy::new().timeout(Duration::from_secs(180));
 /// Seconds until the authority is asked again when to renew: the least, the default and the most (RFC 9773, 4.3).
-const SUGGESTION_PAUSES: (u64, u64, u64) = (60, 6 * 3_600, 86_400);
+const MIN_SUGGESTION_PAUSE: u64 = 60;
+const DEFAULT_SUGGESTION_PAUSE: u64 = 6 * 3_600;
+const MAX_SUGGESTION_PAUSE: u64 = 86_400;
 
 #[derive(Clone)]
 struct Transport {
@@ -49,8 +49,10 @@ impl HttpClient for Transport {
                 .map_err(|error| Error::Other(error.into()))?;
             let response = this.http.send(Request::from_parts(head, body), TIMEOUT, MAX_BODY).await;
             let (parts, body) = response.map_err(|error| Error::Other(error.into()))?.into_parts();
-            *this.retry_at.lock() =
-                parts.headers.get(header::RETRY_AFTER).and_then(|value| retry_time(value.to_str().ok()?));
+            *this.retry_at.lock() = parts
+                .headers
+                .get(header::RETRY_AFTER)
+                .and_then(|value| retry_time(value.to_str().ok()?, now()));
             // The library ignores the status of some responses. It needs those with 400 for its nonces.
             if parts.status.as_u16() > 400 {
                 return Err(serde_json::from_slice(&body)
@@ -59,11 +61,6 @@ impl HttpClient for Transport {
             Ok(BytesResponse { parts, body: Box::new(body) })
         })
     }
-}
-
-fn retry_time(text: &str) -> Option<u64> {
-    let date = || Some(httpdate::parse_http_date(text).ok()?.duration_since(UNIX_EPOCH).ok()?.as_secs());
-    text.parse().ok().map(|seconds| now().saturating_add(seconds)).or_else(date)
 }
 
 /// The last part of an error's type, such as `dns`.
@@ -109,6 +106,7 @@ impl Client {
         {
             return builder.from_credentials(credentials).await;
         }
+
         let mailto = format!("mailto:{}", email.trim_start_matches("mailto:"));
         let contact: &[&str] = if email.is_empty() { &[] } else { &[&mailto] };
         let new = NewAccount { contact, terms_of_service_agreed: *accept_terms, only_return_existing: false };
@@ -119,18 +117,15 @@ impl Client {
 
     /// When the authority wants a certificate renewed, and after how many seconds to ask again.
     pub async fn suggestion(&self, certificate: &CertificateDer<'_>) -> (Option<u64>, u64) {
-        let (least, default, most) = SUGGESTION_PAUSES;
         let ask = async {
             let id = CertificateIdentifier::try_from(certificate).ok()?;
             let (info, pause) = self.account().await.ok()?.renewal_info(&id).await.ok()?;
             let start = u64::try_from(info.suggested_window.start.unix_timestamp()).ok()?;
-            let length =
-                u64::try_from(info.suggested_window.end.unix_timestamp()).ok()?.checked_sub(start)?;
-            // The signature at the end of a certificate is random, and stays the same between two questions.
-            let offset = u64::from_be_bytes(*certificate.last_chunk()?).checked_rem(length)?;
-            Some((Some(start + offset), pause.as_secs().clamp(least, most)))
+            let end = u64::try_from(info.suggested_window.end.unix_timestamp()).ok()?;
+            let time = time_in_window(&(start..end), certificate)?;
+            Some((Some(time), pause.as_secs().clamp(MIN_SUGGESTION_PAUSE, MAX_SUGGESTION_PAUSE)))
         };
-        ask.await.unwrap_or((None, default))
+        ask.await.unwrap_or((None, DEFAULT_SUGGESTION_PAUSE))
     }
 
     /// Orders a certificate. Returns its key and its chain in PEM format.
@@ -174,41 +169,10 @@ impl Client {
             );
             return Failure { cause: Cause::Unreachable, text };
         };
+
         let retry_at = *self.transport.retry_at.lock();
-        let (cause, remedy) = match kind(error).unwrap_or_default() {
-            "rateLimited" => (
-                Cause::RateLimit(retry_at),
-                "This is a rate limit. Wait, or give this node a name of its own in tls.domains",
-            ),
-            "serverInternal" | "badNonce" => (Cause::Unreachable, "The fault is at the authority"),
-            "dns" => (
-                Cause::Refused,
-                "Create a DNS record (A or AAAA) for each name in tls.domains, then reload the service",
-            ),
-            "connection" => (
-                Cause::Refused,
-                "Check that the DNS records (A and AAAA) point to this machine and that TCP port 80 is open, then reload the service",
-            ),
-            "unauthorized" | "incorrectResponse" | "tls" => (
-                Cause::Refused,
-                "Another server answers on port 80 of this name. Correct the DNS records (A and AAAA) or the proxy, then reload the service",
-            ),
-            "caa" => (
-                Cause::Refused,
-                "Allow this authority in the CAA record of the domain, then reload the service",
-            ),
-            "invalidContact" | "unsupportedContact" => (Cause::Refused, "Correct tls.email"),
-            _ => (Cause::Refused, "Check tls.domains and tls.acme_url"),
-        };
-        let detail =
-            problem.detail.clone().unwrap_or_else(|| problem.to_string()).replace(char::is_control, " ");
-        Failure {
-            cause,
-            text: format!(
-                "the authority says \"{}\". {remedy}",
-                hongyan_support::text::shorten(&detail, 500)
-            ),
-        }
+        let detail = problem.detail.clone().unwrap_or_else(|| problem.to_string());
+        problems::refusal(kind(error).unwrap_or_default(), &detail, retry_at)
     }
 }
 
@@ -223,12 +187,14 @@ async fn validate(order: &mut Order, challenges: &Challenges) -> Result<(), Erro
             challenge.set_ready().await?;
         }
     }
+
     let error = match order.poll_ready(&POLLING).await {
         Ok(OrderStatus::Ready) => return Ok(()),
         Ok(_) => Error::Other("the order is invalid".into()),
         Err(error @ Error::Api(_)) if kind(&error) != Some("rateLimited") => error,
         Err(error) => return Err(error),
     };
+
     // Only the challenges have the cause.
     let mut authorizations = order.authorizations();
     while let Some(mut authorization) = authorizations.next().await.transpose()? {

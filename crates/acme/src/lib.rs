@@ -1,20 +1,25 @@
 //! Gets and renews the certificate for `tls.domains` through ACME (RFC 8555).
+//!
+//! `decisions` says when to order and what errors mean, `client` talks to the authority, and `challenges` answers its requests.
 
 mod challenges;
 mod client;
-mod schedule;
+mod decisions;
 
 use anyhow::Context as _;
 use aws_lc_rs::digest::{SHA256, digest};
 use challenges::Challenges;
 use client::Client;
+use decisions::{
+    problems::Situation,
+    schedule::{self, Attempts, Cause, Failure},
+};
 use hongyan_config::Config;
 use hongyan_http_server::{certificate::Identity, tls::Tls};
 use hongyan_hub::{Hub, peer_calls::PeerCalls, supervisor::Supervisor};
-use hongyan_support::{calendar, data_directory::AcmeDirectory, disk, task::blocking};
+use hongyan_support::{data_directory::AcmeDirectory, disk, task::blocking};
 use parking_lot::Mutex;
 use rustls::pki_types::CertificateDer;
-use schedule::{Attempts, Cause, Failure};
 use std::{ops::Range, path::Path, sync::Arc, time::Duration};
 use tokio::sync::watch;
 use tracing::{error, info};
@@ -121,10 +126,13 @@ impl Acme {
         while !self.hub.is_ready() && began.elapsed() < LINKS_TIME {
             tokio::time::sleep(LINKS_TIME / 100).await;
         }
+
         let stored = tokio::fs::read(self.directory.attempts()).await.unwrap_or_default();
         let mut attempts = Attempts::load(&stored, &self.request, now());
         // When the authority suggests to renew, and when to ask it again.
-        let (mut suggested, mut ask_at) = (None, 0);
+        let mut suggested = None;
+        let mut ask_at = 0;
+
         let job = self.hub.jobs().register("acme");
         let mut pause = Duration::ZERO;
         loop {
@@ -141,21 +149,26 @@ impl Acme {
             let issued = blocking(&self, |this| anyhow::Ok(this.issued(&this.directory.certificate())))
                 .await
                 .unwrap_or_default();
-            let due = |suggested| {
-                issued.as_ref().map_or(0, |issued| schedule::renewal(&issued.validity, suggested))
-            };
             if let Some(issued) = issued.as_ref().filter(|_| now() >= ask_at) {
                 let (time, pause) = self.client.suggestion(&issued.certificate).await;
                 suggested = time.or(suggested);
                 ask_at = now() + pause;
             }
-            let due = due(suggested);
+
+            let due = issued.as_ref().map_or(0, |issued| schedule::renewal(&issued.validity, suggested));
             let next = due.max(attempts.next(issued.is_some()));
-            *self.problem.lock() =
-                self.describe(issued.as_ref(), attempts.error.as_deref().filter(|_| due <= now()), next);
+            let situation = Situation {
+                expires: issued.as_ref().map(|issued| issued.validity.end),
+                serves: self.has_certificate(),
+                error: attempts.error.as_deref().filter(|_| due <= now()),
+                next_order: next,
+            };
+            *self.problem.lock() = situation.problem(&self.config.node, now());
+
             if next <= now() && self.challenges.is_listening() {
                 if self.attempt(&mut attempts, issued.as_ref()).await {
-                    (suggested, ask_at) = (None, 0);
+                    suggested = None;
+                    ask_at = 0;
                 }
                 run.finish(&attempts.error.as_ref().map_or(Ok(()), Err));
                 pause = Duration::ZERO;
@@ -165,50 +178,9 @@ impl Acme {
         }
     }
 
-    fn describe(&self, issued: Option<&Issued>, error: Option<&str>, next: u64) -> Option<String> {
-        let time = |seconds: u64| calendar::format(seconds.cast_signed());
-        let node = &self.config.node;
-        let state = match issued.map(|issued| &issued.validity) {
-            None if self.has_certificate() => format!("{node} needs a new certificate for tls.domains"),
-            None => format!("{node} has no certificate for tls.domains"),
-            Some(validity) if validity.end <= now() => {
-                format!("the certificate of {node} for tls.domains has expired")
-            }
-            Some(validity) => error.map(|_| {
-                format!("{node} cannot renew its certificate, which expires at {} UTC", time(validity.end))
-            })?,
-        };
-        Some(match error {
-            Some(error) => format!("{state}: {error}. The next attempt is at {} UTC", time(next)),
-            None => format!("{state}, and is requesting one"),
-        })
-    }
-
-    /// Returns whether there is a new certificate.
+    /// Orders a certificate, and records the result. Returns whether there is a new one.
     async fn attempt(&self, attempts: &mut Attempts, old: Option<&Issued>) -> bool {
-        let save = async |attempts: &Attempts| {
-            write(&self.directory.attempts(), serde_json::to_string(attempts)?).await
-        };
-        let order = async {
-            // Counts as failed if the process ends meanwhile. It also shows that the result can be stored.
-            let mut interrupted = attempts.clone();
-            interrupted.failed(
-                now(),
-                Failure { cause: Cause::Unreachable, text: "the last attempt was interrupted".into() },
-            );
-            save(&interrupted).await?;
-            let pem = self.client.order(&self.challenges, old.map(|old| &old.certificate)).await?;
-            let current = self.directory.certificate();
-            let received = self.directory.received();
-            write(&received, format!("{}\n{pem}", self.first_line(&pem))).await?;
-            let issued = self.issued(&received).context("the authority's certificate cannot be used")?;
-            blocking(&current, move |current| {
-                std::fs::rename(received, &current).and_then(|()| disk::sync_parent(&current))
-            })
-            .await?;
-            Ok::<_, Failure>(issued)
-        };
-        match order.await {
+        match self.order(attempts, old).await {
             Ok(issued) => {
                 info!(domains = self.config.tls.domains.join(", "), "certificate issued");
                 attempts.succeeded(now(), &issued.validity);
@@ -220,8 +192,33 @@ impl Acme {
                 attempts.failed(now(), failure);
             }
         }
+
         // The next attempt reports such an error.
-        let _ = save(attempts).await;
+        let _ = self.save(attempts).await;
         attempts.error.is_none()
+    }
+
+    /// Gets a certificate, and replaces the stored one with it.
+    async fn order(&self, attempts: &Attempts, old: Option<&Issued>) -> Result<Issued, Failure> {
+        // Counts as failed if the process ends meanwhile. It also shows that the result can be stored.
+        let failure = Failure { cause: Cause::Unreachable, text: "the last attempt was interrupted".into() };
+        let mut interrupted = attempts.clone();
+        interrupted.failed(now(), failure);
+        self.save(&interrupted).await?;
+
+        let pem = self.client.order(&self.challenges, old.map(|old| &old.certificate)).await?;
+        let received = self.directory.received();
+        write(&received, format!("{}\n{pem}", self.first_line(&pem))).await?;
+        let issued = self.issued(&received).context("the authority's certificate cannot be used")?;
+
+        blocking(&self.directory.certificate(), move |current| {
+            std::fs::rename(received, &current).and_then(|()| disk::sync_parent(&current))
+        })
+        .await?;
+        Ok(issued)
+    }
+
+    async fn save(&self, attempts: &Attempts) -> anyhow::Result<()> {
+        write(&self.directory.attempts(), serde_json::to_string(attempts)?).await
     }
 }

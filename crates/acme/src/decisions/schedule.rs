@@ -1,14 +1,15 @@
-//! Decides when to order a certificate. Times are in seconds since 1970.
+//! Decides when to order a certificate.
 
 use serde::{Deserialize, Serialize};
-use std::ops::Range;
+use std::{ops::Range, time::UNIX_EPOCH};
 
 const HOUR: u64 = 3_600;
 /// The longest rate limit of Let's Encrypt.
 const WEEK: u64 = 168 * HOUR;
 
 /// Why an order has failed.
-pub(super) enum Cause {
+#[derive(Debug, PartialEq, Eq)]
+pub enum Cause {
     /// The authority has not answered.
     Unreachable,
     /// It has refused the order, or the result cannot be used.
@@ -17,7 +18,7 @@ pub(super) enum Cause {
     RateLimit(Option<u64>),
 }
 
-pub(super) struct Failure {
+pub struct Failure {
     pub cause: Cause,
     /// The cause and the remedy.
     pub text: String,
@@ -30,15 +31,33 @@ impl From<anyhow::Error> for Failure {
 }
 
 /// When to renew: as the authority suggests, otherwise after two thirds of the lifetime.
-pub(super) fn renewal(validity: &Range<u64>, suggested: Option<u64>) -> u64 {
+pub fn renewal(validity: &Range<u64>, suggested: Option<u64>) -> u64 {
     let lifetime = validity.end.saturating_sub(validity.start);
     suggested.unwrap_or(validity.end - lifetime / 3).min(validity.end - lifetime / 10)
+}
+
+/// A time within the `window` that the authority suggests for the renewal. `None` if the window is empty.
+///
+/// The signature at the end of a `certificate` is random, and stays the same between two questions.
+pub fn time_in_window(window: &Range<u64>, certificate: &[u8]) -> Option<u64> {
+    let length = window.end.checked_sub(window.start)?;
+    let offset = u64::from_be_bytes(*certificate.last_chunk()?).checked_rem(length)?;
+    Some(window.start + offset)
+}
+
+/// The time that a header `Retry-After` names, as seconds from `now` or as a date.
+pub fn retry_time(header: &str, now: u64) -> Option<u64> {
+    if let Ok(seconds) = header.parse() {
+        return Some(now.saturating_add(seconds));
+    }
+    let date = httpdate::parse_http_date(header).ok()?;
+    Some(date.duration_since(UNIX_EPOCH).ok()?.as_secs())
 }
 
 /// The result of the latest orders.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Attempts {
+pub struct Attempts {
     request: String,
     failures: u32,
     not_before: u64,
@@ -95,6 +114,40 @@ mod tests {
     #[test]
     fn a_suggestion_counts_unless_it_is_too_late() {
         assert_eq!([None, Some(110), Some(900)].map(|time| renewal(&(100..190), time)), [160, 110, 181]);
+    }
+
+    #[test]
+    fn the_certificate_selects_a_time_in_the_suggested_window() {
+        let certificate = 1_042_u64.to_be_bytes();
+        assert_eq!(time_in_window(&(500..600), &certificate), Some(542));
+        assert_eq!(time_in_window(&(500..500), &certificate), None);
+    }
+
+    #[test]
+    fn retry_after_is_a_duration_or_a_date() {
+        assert_eq!(retry_time("120", 1_000), Some(1_120));
+        assert_eq!(retry_time("Fri, 02 Jan 1970 00:00:00 GMT", 1_000), Some(86_400));
+        assert_eq!(retry_time("soon", 1_000), None);
+    }
+
+    #[test]
+    fn a_reload_ends_the_backoff_but_not_a_rate_limit() {
+        let next_after_reload = |cause| {
+            let mut attempts = Attempts::default();
+            attempts.failed(1_000, Failure { cause, text: String::new() });
+            attempts.hurry();
+            attempts.next(false)
+        };
+        assert_eq!(next_after_reload(Cause::Refused), 0);
+        assert_eq!(next_after_reload(Cause::RateLimit(Some(5_000))), 5_000);
+    }
+
+    #[test]
+    fn after_a_success_only_a_lost_certificate_is_ordered_at_once() {
+        let mut attempts = Attempts::default();
+        attempts.succeeded(1_000, &(1_000..2_000));
+        assert_eq!(attempts.next(true), 1_100);
+        assert_eq!(attempts.next(false), 0);
     }
 
     #[test]
