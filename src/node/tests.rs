@@ -1,6 +1,7 @@
 //! A node with a background task that panics.
 
 use super::*;
+use std::time::Duration;
 
 #[tokio::test]
 async fn a_task_that_keeps_panicking_stops_the_node() {

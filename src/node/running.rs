@@ -1,0 +1,237 @@
+//! A node that serves, and its end: it drains, so that its clients and its data reach other nodes, and then stops.
+//!
+//! Invariant: [`Running::stop`] ends all tasks and drops all components. That releases the store for the next start.
+
+use super::{
+    assembly::Components,
+    lifecycle::{self, Drain},
+};
+use crate::services::Services;
+use anyhow::anyhow;
+use hongyan_config::Config;
+use hongyan_edge::peers::PeerNode;
+use hongyan_hub::{
+    DriverEnd, Hub,
+    supervisor::{Failed, Supervisor},
+};
+use hongyan_membership::Lifecycle as _;
+use hongyan_mesh::MeshHandle;
+use hongyan_upkeep::{Restart, Written};
+use std::{sync::Arc, time::Duration};
+use tokio::{
+    sync::{oneshot, watch},
+    time::{Instant, timeout},
+};
+use tokio_util::sync::CancellationToken;
+use tracing::{error, info, warn};
+
+/// Maximum time for the last writes of the store during the shutdown.
+const STORE_TIMEOUT: Duration = Duration::from_secs(30);
+/// Maximum time for closing the links during the shutdown.
+const LINKS_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// A node whose tasks run.
+pub(super) struct Running {
+    pub components: Components,
+    pub mesh: Option<RunningMesh>,
+    /// Cancelled when the node accepts no more connections of clients.
+    pub accepting: CancellationToken,
+    /// Cancelled just before the tasks are aborted.
+    pub background: CancellationToken,
+    pub tasks: Supervisor,
+    pub driver_end: oneshot::Receiver<DriverEnd>,
+    pub services: Arc<Services>,
+    pub hub: Hub,
+    pub written: Option<Arc<Written>>,
+    pub has_shared_store: bool,
+    pub config: Config,
+    /// Keeps the channel open for the tasks that watch it.
+    pub _reloaded: watch::Sender<Config>,
+}
+
+/// The links to other nodes.
+pub(super) struct RunningMesh {
+    pub handle: MeshHandle,
+    /// Cancelling it closes the links.
+    pub stop: CancellationToken,
+    /// Cancelled when they are closed.
+    pub ended: CancellationToken,
+}
+
+/// Why a node ends.
+pub(super) enum Cause {
+    /// A signal, an operator or a component has asked for it.
+    Stop,
+    /// A background task cannot continue.
+    TaskFailed(Failed),
+    /// The state machine has ended by itself. `None` after a panic.
+    DriverEnded(Option<DriverEnd>),
+}
+
+impl Running {
+    /// Waits until the node has to end.
+    pub async fn wait(&mut self, stop: &CancellationToken) -> Cause {
+        tokio::select! {
+            () = stop.cancelled() => Cause::Stop,
+            end = &mut self.driver_end => Cause::DriverEnded(end.ok()),
+            task = self.tasks.failed() => {
+                error!(error = %task, "the node shuts down, because a background task has failed");
+                Cause::TaskFailed(task)
+            }
+        }
+    }
+
+    /// Ends without a drain, which would need the state machine. Returns the reason.
+    pub async fn abort(self, end: Option<DriverEnd>) -> anyhow::Error {
+        if let Some(written) = &self.written {
+            written.save(&self.hub).await;
+        }
+        self.accepting.cancel();
+        self.components.lifecycle.fail();
+
+        match end {
+            Some(DriverEnd::StoreFailed(error)) => {
+                anyhow!(error).context("the node has stopped, because it cannot use its store")
+            }
+            Some(DriverEnd::Stopped) => anyhow!("the state machine has stopped without a request"),
+            None => anyhow!("the state machine has panicked, see the log above"),
+        }
+    }
+
+    /// Moves the clients and the data to other nodes, as far as the time allows.
+    pub async fn drain(&self) {
+        let Components { lifecycle, edge, .. } = &self.components;
+        let time = lifecycle.begin_drain(self.config.sessions.drain_timeout);
+        info!(sessions = edge.sessions(), timeout_s = time.as_secs(), "draining");
+        let deadline = Instant::now() + time;
+
+        self.move_clients(time * 3 / 4).await;
+        self.finish_events(deadline).await;
+        let has_copies = self.hand_over_data(deadline).await;
+        self.report_drain(has_copies).await;
+    }
+
+    /// Asks the clients to connect to other nodes, and serves them until they have.
+    async fn move_clients(&self, time: Duration) {
+        let edge = &self.components.edge;
+        edge.close();
+        edge.send_report().await;
+
+        // The node still accepts connections, because polling clients need new ones to learn which node to use.
+        let connected = edge.drain(time).await;
+        self.accepting.cancel();
+        if connected > 0 {
+            warn!(
+                sessions = connected,
+                "drain timed out with open sessions. Their clients connect to other nodes"
+            );
+        }
+
+        let stays = |node: &PeerNode| edge.peers().report(node.id).is_some_and(|report| !report.draining);
+        if !edge.peers().nodes().iter().any(stays) {
+            // No other node could continue the streamed messages.
+            hongyan_hub::streams::end_abandoned(&self.hub, true).await;
+        }
+    }
+
+    /// Sends the webhook events and push notifications that are waiting.
+    async fn finish_events(&self, deadline: Instant) {
+        let Services { hub, webhooks, push, .. } = &*self.services;
+        let readers = hub.readers().finish(hub, deadline, webhooks.settle());
+        tokio::join!(readers, webhooks.finish(deadline));
+        push.flush().await;
+    }
+
+    /// Waits until other nodes have the log and the uploaded files.
+    ///
+    /// Returns `false` if a file lacks a copy, or a linked node does not count as a full copy.
+    async fn hand_over_data(&self, deadline: Instant) -> bool {
+        let Components { lifecycle, membership, incomplete, .. } = &self.components;
+        if self.mesh.is_none() || membership.roster().removed.contains(&self.config.node) {
+            return true;
+        }
+
+        let log = async {
+            // A database keeps the log. But after a requested drain, the operator may delete the data.
+            let is_requested = lifecycle.is_requested();
+            if is_requested || !self.has_shared_store {
+                lifecycle::replicate(&self.hub, is_requested, deadline).await;
+            }
+        };
+        let ((), files_have_copies) = tokio::join!(log, self.services.files.drain(deadline));
+        files_have_copies && incomplete.are_peers_whole()
+    }
+
+    /// Tells the other nodes and the operator how the drain has ended.
+    async fn report_drain(&self, has_copies: bool) {
+        let Components { lifecycle, membership, edge, .. } = &self.components;
+        let Some(remaining) = lifecycle::remaining(&self.hub, edge, self.mesh.is_some()).await else {
+            return;
+        };
+
+        let replicated = remaining.replicated && has_copies;
+        if replicated && lifecycle.is_requested() {
+            membership.announce_drained().await;
+        }
+        lifecycle.end_drain(Drain { replicated, ..remaining }).await;
+    }
+
+    /// Stops the state machine, the links and the tasks. Returns whether the node has to start again.
+    pub async fn stop(mut self) -> anyhow::Result<Option<Restart>> {
+        let Components { lifecycle, upkeep, .. } = &self.components;
+
+        // A node that heals needs its links until after its last write.
+        let healing =
+            upkeep.healing.as_ref().filter(|healing| healing.is_draining() && !lifecycle.is_requested());
+        if healing.is_none() {
+            self.leave_cluster().await;
+        }
+
+        let stopped = stop_driver(&self.hub, &mut self.driver_end).await;
+        let mut restart = lifecycle.restarts().then(Restart::default);
+        if let Some(healing) = healing {
+            restart = healing.confirm().await;
+            self.leave_cluster().await;
+        }
+        self.close_links().await;
+
+        // While the admin address still responds, because `hongyan drain` waits only for that.
+        if stopped.is_ok() {
+            let _ = timeout(STORE_TIMEOUT, upkeep.scrub.check_journals()).await;
+        }
+
+        self.background.cancel();
+        self.tasks.shutdown().await;
+        if let Some(written) = &self.written {
+            written.save(&self.hub).await;
+        }
+        stopped.map(|()| restart)
+    }
+
+    /// Tells the other nodes that this one leaves.
+    async fn leave_cluster(&self) {
+        if let Some(mesh) = &self.mesh {
+            mesh.handle.leave().await;
+        }
+    }
+
+    async fn close_links(&self) {
+        if let Some(mesh) = &self.mesh {
+            mesh.stop.cancel();
+            let _ = timeout(LINKS_TIMEOUT, mesh.ended.cancelled()).await;
+        }
+    }
+}
+
+/// Stops the state machine, and waits for the last writes of the store.
+async fn stop_driver(hub: &Hub, end: &mut oneshot::Receiver<DriverEnd>) -> anyhow::Result<()> {
+    hub.stop().await;
+    match timeout(STORE_TIMEOUT, end).await {
+        Ok(Ok(DriverEnd::Stopped)) => Ok(()),
+        Ok(Ok(DriverEnd::StoreFailed(error))) => {
+            Err(anyhow!(error).context("the store has failed during the shutdown"))
+        }
+        Ok(Err(_)) => Err(anyhow!("the state machine has panicked during shutdown, see the log above")),
+        Err(_) => Err(anyhow!("the store has not finished its writes within {} s", STORE_TIMEOUT.as_secs())),
+    }
+}

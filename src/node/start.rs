@@ -1,0 +1,151 @@
+//! The steps of [`Node::bind`](super::Node::bind): the apps, the store, the mesh, and the options of the state machine.
+
+use super::peers::Peers;
+use crate::admin::access::AccessFile;
+use anyhow::{Context as _, anyhow, ensure};
+use hongyan_config::{Config, MeshConfig};
+use hongyan_core::{log::Vector, model::NodeId, replica};
+use hongyan_hub::{
+    HubOptions, Links,
+    apps::{App, Apps, SharedApps},
+    metrics::Metrics,
+};
+use hongyan_membership::origin;
+use hongyan_mesh::{Events, Mesh, MeshHandle};
+use hongyan_support::task::blocking;
+use hongyan_upkeep::{self as upkeep, Storage, Written};
+use std::sync::Arc;
+use tokio::net::TcpListener;
+use tracing::warn;
+
+/// Maximum number of seconds by which the clock can be behind the newest stored data.
+const MAX_CLOCK_LAG: u64 = 60;
+
+/// The apps of the configuration and of `apps.toml`. Those that the cluster stores are added later.
+pub(super) fn load_apps(config: &Config) -> anyhow::Result<SharedApps> {
+    let configured = config.all_apps()?;
+    let apps = Apps::new(configured.iter().map(App::from)).map_err(|problems| {
+        let list: Vec<_> = problems.iter().map(ToString::to_string).collect();
+        anyhow!(list.join("; "))
+    });
+    let apps = apps.context("invalid apps")?;
+
+    hongyan_hub::apps::cluster::check(config)?;
+    Ok(SharedApps::new(apps))
+}
+
+/// Opens the store. Fails if it is newer than the clock, or belongs to another installation.
+pub(super) async fn open_store(config: &Config, metrics: &Arc<Metrics>) -> anyhow::Result<Storage> {
+    let metrics = metrics.clone();
+    blocking(config, move |config| {
+        let storage = Storage::open(&config, &metrics)?;
+        check_clock(&storage)?;
+        origin::claim(&config, &*storage.store())?;
+        anyhow::Ok(storage)
+    })
+    .await
+}
+
+/// Fails if the clock is more than a minute behind the newest stored data. Item numbers and timestamps could be used twice. Blocks.
+fn check_clock(storage: &Storage) -> anyhow::Result<()> {
+    let last = storage.store().state()?.checkpoint.at;
+    let behind = last.since(hongyan_hub::now()) / 1_000_000;
+    ensure!(
+        behind <= MAX_CLOCK_LAG,
+        "the clock of this machine is {behind} s behind the newest stored data. Correct the clock, then start the node again"
+    );
+    Ok(())
+}
+
+/// What the state of its store means for a node's place in its cluster.
+pub(super) struct Beginning {
+    /// Whether it may begin a new, empty cluster with its seeds.
+    pub may_found: bool,
+    /// If it heals: what its old store had. It has to copy that before it serves.
+    old_vector: Option<Vector>,
+}
+
+impl Beginning {
+    pub fn of(config: &Config, storage: &Storage) -> anyhow::Result<Self> {
+        let state = storage.store().state()?;
+        let awaits_refill = upkeep::is_refilling(config) && !state.complete;
+        let is_empty_member = config.managed && state.vector.is_empty();
+
+        let must_copy = awaits_refill && !config.authoritative;
+        let old_vector = if must_copy { Some(upkeep::old_vector(config)?) } else { None };
+
+        Ok(Self { may_found: !awaits_refill && !is_empty_member, old_vector })
+    }
+}
+
+/// The links to other nodes, before they run.
+pub(super) struct MeshParts {
+    pub mesh: Mesh,
+    pub events: Events,
+    pub peers: Arc<Peers>,
+}
+
+impl MeshParts {
+    /// `None` if `mesh.listen` is off.
+    pub fn bind(config: &Config, metrics: &Metrics, may_found: bool) -> anyhow::Result<Option<Self>> {
+        let Some(options) = config.mesh_options(metrics.mesh.clone()) else { return Ok(None) };
+        let (mesh, events) = Mesh::bind(options)?;
+        let peers = Peers::new(mesh.handle(), may_found);
+        Ok(Some(Self { mesh, events, peers }))
+    }
+
+    pub fn handle(&self) -> MeshHandle {
+        self.mesh.handle()
+    }
+}
+
+/// The settings of the state machine, and what it has to know about the past of its store.
+pub(super) fn hub_options(
+    config: &Config,
+    storage: &Storage,
+    beginning: Beginning,
+    mesh: Option<&MeshParts>,
+    written: Option<&Written>,
+) -> anyhow::Result<HubOptions> {
+    let founders = if beginning.may_found { founders(&config.mesh) } else { usize::MAX };
+    let required = match beginning.old_vector {
+        Some(vector) => vector,
+        None => upkeep::cluster_files::required(config)?,
+    };
+
+    let replica = replica::Options {
+        founders: mesh.map(|_| founders),
+        replicated: config.replication.acks > 0,
+        pending: config.limits.pending,
+        window: config.limits.outbox,
+        room_rate: config.groups.room_rate,
+        store: storage.shared_id(),
+        store_created: mesh.map(|_| storage.created(config)).unwrap_or_default(),
+        written: written.map(Written::items).unwrap_or_default(),
+        required,
+        doubtful: storage.embedded().map(|store| store.doubtful()).unwrap_or_default(),
+        ..replica::Options::alone(NodeId::of(&config.node))
+    };
+
+    Ok(HubOptions {
+        replica,
+        links: mesh.map(|mesh| mesh.peers.clone() as Arc<dyn Links>),
+        queue: config.limits.queue,
+        authoritative: config.authoritative,
+    })
+}
+
+/// The number of other nodes that have to be linked before a new cluster starts: all seeds except this node.
+fn founders(mesh: &MeshConfig) -> usize {
+    let own = [mesh.advertise.clone(), mesh.listen.map_or_else(String::new, |address| address.to_string())];
+    mesh.seeds.iter().filter(|seed| !own.contains(seed)).count()
+}
+
+/// Writes `admin.json`, which commands read to reach the node. On failure, logs a warning and returns `None`.
+pub(super) fn write_access(config: &Config, admin: &TcpListener) -> Option<Arc<AccessFile>> {
+    let written = admin.local_addr().and_then(|address| AccessFile::write(&config.data, address));
+    if let Err(error) = &written {
+        warn!(%error, "cannot write to the data directory, so `hongyan app` cannot reach this node");
+    }
+    written.ok().map(Arc::new)
+}
