@@ -1,4 +1,6 @@
 //! Connects the features to each other, to the edge and to the server API.
+//!
+//! A new feature is created in [`Services::new`], and adds its tasks, calls and routes in the methods below it.
 
 #[cfg(test)]
 mod tests;
@@ -36,7 +38,8 @@ pub fn server_api(
     apps: &SharedApps,
     options: api::Options,
 ) -> anyhow::Result<Router> {
-    let (api, documents) = Services::new(config, hub, apps, PeerCalls::default())?.server_api(options);
+    let services = Services::new(config, hub, apps, PeerCalls::default())?;
+    let (api, documents) = services.server_api(options);
     Ok(documents.fallback_service(api))
 }
 
@@ -83,21 +86,27 @@ impl Services {
         let push = Push::new(config, hub, apps, &calls)?;
         let sign_in = SignIn::new(config, hub, apps, &calls);
         let words = Words::new(hub, config.api.max_words, config.limits.content, config.api.whole_words);
+
         let api = hongyan_api::Services::new(config, hub, apps, files.clone());
         hongyan_hub::recalls::answer(hub, &calls);
+
+        let importer = Importer::new(config, hub, apps, files.clone());
+        let search = Search::new(config, hub);
+        let voice = Voice::new(config, hub.metrics());
+
         Ok(Arc::new(Self {
             hub: hub.clone(),
             apps: apps.clone(),
             calls,
-            importer: Importer::new(config, hub, apps, files.clone()),
             files,
             api,
+            importer,
             refusals: Arc::default(),
             webhooks,
             push,
-            search: Search::new(config, hub),
+            search,
             sign_in,
-            voice: Voice::new(config, hub.metrics()),
+            voice,
             words,
             failures: Failures::default(),
         }))
@@ -106,28 +115,34 @@ impl Services {
     /// Reads what they need before the first client connects.
     pub async fn load(&self) -> anyhow::Result<()> {
         self.words.load().await?;
-        Ok(self.sign_in.sign_outs.load().await?)
+        self.sign_in.sign_outs.load().await?;
+        Ok(())
     }
 
     /// Starts their background work. It is aborted after the state machine has stopped.
     pub fn tasks(self: &Arc<Self>, edge: &Arc<Edge>, tasks: &mut Supervisor) {
         tasks.spawn("files", &self.files, Files::run);
         self.api.tasks(tasks);
+
         tasks.spawn("webhooks", &self.webhooks, Webhooks::run);
         tasks.spawn("push", &self.push, Push::run);
         tasks.spawn_once("push_senders", self.push.clone().keep_senders().map(Ok));
+
         tasks.spawn("search", &self.search, Search::run);
         tasks.spawn("words", &self.words, Words::run);
-        tasks.spawn("sign_outs", &(self.sign_in.clone(), edge.clone()), |(sign_in, edge)| async move {
+
+        let state = (self.sign_in.clone(), edge.clone());
+        tasks.spawn("sign_outs", &state, |(sign_in, edge)| async move {
             sign_in.sign_outs.follow(|| edge.end_signed_out_sessions()).await;
         });
+
         tasks.spawn("directories", edge, Edge::drop_unused_directories);
         tasks.spawn("group_pictures", edge, Edge::release_pictures);
         tasks.spawn("dismissals", &self.hub, Hub::complete_dismissals);
         tasks.spawn("device_offers", &self.sign_in, SignIn::sweep_offers);
-        tasks.spawn("recalls", &(self.hub.clone(), self.calls.clone()), |(hub, calls)| {
-            hongyan_hub::recalls::run(hub, calls)
-        });
+
+        let state = (self.hub.clone(), self.calls.clone());
+        tasks.spawn("recalls", &state, |(hub, calls)| hongyan_hub::recalls::run(hub, calls));
     }
 
     /// What sessions use of them.
@@ -163,6 +178,7 @@ impl Services {
             vec![self.files.api(), self.push.api(self.api.broadcasts.clone())],
             subjects::of_messages(&self.api),
         ];
+
         let calls = Arc::new(Calls::new(subjects.concat()));
         Reference { calls, ignored: hongyan_api::IGNORED, notices: hongyan_api::NOTICES }
     }
@@ -177,7 +193,9 @@ impl Services {
             refusals: self.refusals.clone(),
             options,
         });
-        (api, api::reference::routes(reference).merge(self.api.message_logs.routes()))
+
+        let documents = api::reference::routes(reference).merge(self.api.message_logs.routes());
+        (api, documents)
     }
 
     /// Their routes for clients, except those of files.

@@ -1,26 +1,26 @@
 //! `hongyan serve`: run a node.
+//!
+//! It checks the configuration and the machine, runs a [`Node`] until a signal stops it, and starts the process again if the node asks for that.
 
-use super::{
-    console, files,
-    output::{self, bold, cyan},
-    reload::Reloader,
-    secrets,
-};
+mod banner;
+mod signals;
+
+use super::{files, reload::Reloader, secrets};
 use crate::node::{Node, Restart};
 use anyhow::Context as _;
 use clap::Args;
 use futures_util::FutureExt as _;
 use hongyan_config::{self as config, App, Config, Loaded, Sources, apps_file, logging};
 use hongyan_upkeep as upkeep;
+use signals::{Hangup, Hangups, StopSignals};
 use std::{
-    io::{self, IsTerminal as _},
+    io,
     net::{SocketAddr, TcpListener},
     os::unix::process::CommandExt as _,
+    pin::pin,
     process::Command,
-    thread,
     time::Duration,
 };
-use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 use tracing::{error, info, warn};
 
@@ -51,71 +51,118 @@ pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> an
         ..loaded.config.clone()
     };
     logging::start(&config.log)?;
+
     upkeep::prepare(&config)?;
     let apps = load_apps(&config)?;
-    if apps.is_empty() && !config.managed {
-        warn!(
-            "no apps found in the configuration. Unless the cluster has one, create one with: hongyan app create"
-        );
-    }
-    for problem in
-        config::mistakes(&config, &apps).into_iter().chain(hongyan_http_client::environment_problems())
-    {
-        error!(problem, "the configuration has a mistake");
-        // The mistake can be the filter of the log.
-        if !tracing::enabled!(tracing::Level::ERROR) {
-            eprintln!("hongyan: {problem}");
-        }
-    }
-    for setting in config::overridden(&sources) {
-        warn!(setting, "a variable overrides the configuration file");
-    }
+    report_mistakes(&config, &apps, &sources);
+
     if config.local && !loaded.origins.contains_key("admin_listen") {
         config.admin_listen = config.admin_listen.map(or_free_port);
     }
-    for file in secrets::exposed(&config, sources.file.as_deref()) {
-        warn!(file = %file.display(), "all users of this machine can read a file with secrets. Change its mode to 600");
-    }
-    let files = files::raise_limit((config.limits.connections + OTHER_FILES) as u64);
-    if let Some(connections) = lowered(config.limits.connections, files) {
-        config.limits.connections = connections;
-        // Few clients are expected on a loopback address.
-        if !config.listen.ip().is_loopback() {
-            warn!(
-                max_files = files,
-                limits.connections = connections,
-                "limits.connections is lowered, because the system allows too few open files. Raise `ulimit -Hn` or LimitNOFILE"
-            );
-        }
-    }
+    report_exposed_secrets(&config, &sources);
+    fit_connections_to_open_files(&mut config);
+
     let reloader = Reloader::new(sources, loaded.config);
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     let runtime = runtime.context("cannot start the runtime")?;
-    let result = runtime.block_on(serve(config.clone(), &apps, &reloader, arguments.with_parent));
+    let result = runtime.block_on(serve(&config, &apps, &reloader, arguments.with_parent));
     runtime.shutdown_timeout(EXIT_TIMEOUT);
-    let Some(restart) = result.as_ref().err().and_then(|error| error.downcast_ref::<Restart>()) else {
-        return result;
-    };
-    if let Err(error) = restart.prepare(&config) {
-        error!(%error, "cannot move the damaged store aside");
+
+    // The threads have ended, so nothing uses the store any more.
+    let restart = result.as_ref().err().and_then(|error| error.downcast_ref::<Restart>());
+    match restart {
+        Some(restart) => start_again(restart, &config),
+        None => result,
     }
-    Err(start_again()).context("cannot start the node again")
+}
+
+/// Runs the node. The first SIGTERM or SIGINT drains it, and the second one ends the process immediately.
+async fn serve(config: &Config, apps: &[App], reloader: &Reloader, with_parent: bool) -> anyhow::Result<()> {
+    let mut stop_signals = StopSignals::listen()?;
+    let hangups = Hangups::listen()?;
+    let stop = CancellationToken::new();
+    if with_parent {
+        signals::stop_with_parent(stop.clone())?;
+    }
+
+    let mut node = pin!(run_node(config, apps, reloader, hangups, &stop));
+    let signal = tokio::select! {
+        result = &mut node => return result,
+        signal = stop_signals.next() => signal,
+    };
+
+    info!(signal, "shutting down. Send the signal again to stop immediately");
+    // This has no effect if `hongyan drain` has already begun a drain.
+    stop.cancel();
+
+    let result = tokio::select! {
+        result = &mut node => result,
+        signal = stop_signals.next() => {
+            eprintln!("hongyan: received a second signal ({signal}), stopping immediately");
+            // All acknowledged messages are on disk.
+            std::process::exit(1)
+        }
+    };
+    match result {
+        // The signal overrides a restart that the node had planned.
+        Err(error) if error.is::<Restart>() => Ok(()),
+        result => result,
+    }
+}
+
+/// Starts the node, and runs it until `stop`. SIGHUP reloads the configuration.
+async fn run_node(
+    config: &Config,
+    apps: &[App],
+    reloader: &Reloader,
+    mut hangups: Hangups,
+    stop: &CancellationToken,
+) -> anyhow::Result<()> {
+    let mut node = Node::bind(config.clone()).await?;
+    node.sources = Some(reloader.origin());
+
+    let address = node.address();
+    let admin = node.admin_address();
+    info!(
+        %address,
+        admin = admin.map_or_else(|| "off".to_owned(), |admin| admin.to_string()),
+        node = config.node,
+        data = %config.data.display(),
+        apps = apps.len(),
+        dev_login = config.dev_login_on(),
+        version = env!("CARGO_PKG_VERSION"),
+        "serving"
+    );
+
+    let reloaded = node.reloaded();
+    let mut announced = pin!(banner::announce(config, apps, address, admin).fuse());
+    let mut running = pin!(node.run(stop.clone()));
+    loop {
+        tokio::select! {
+            result = &mut running => break result?,
+            result = &mut announced => result?,
+            hangup = hangups.next() => match hangup {
+                Hangup::Reload => reloader.reload(&reloaded),
+                Hangup::TerminalClosed => stop.cancel(),
+            },
+        }
+    }
+
+    info!("stopped");
+    Ok(())
 }
 
 /// Replaces this process with a new node. Returns only if that fails.
-fn start_again() -> io::Error {
+fn start_again(restart: &Restart, config: &Config) -> anyhow::Result<()> {
+    if let Err(error) = restart.prepare(config) {
+        error!(%error, "cannot move the damaged store aside");
+    }
+
     // With this flag, the node would serve from its empty store.
     let mut arguments = std::env::args_os().filter(|argument| argument != "--authoritative");
-    Command::new(arguments.next().unwrap_or_default()).args(arguments).exec()
-}
-
-/// The default admin address, or another port if a program such as Prometheus uses it.
-fn or_free_port(address: SocketAddr) -> SocketAddr {
-    if !TcpListener::bind(address).is_err_and(|error| error.kind() == io::ErrorKind::AddrInUse) {
-        return address;
-    }
-    warn!(%address, "the default admin address is in use, so the node takes a free port. Commands such as status need --admin-listen");
-    SocketAddr::new(address.ip(), 0)
+    let program = arguments.next().unwrap_or_default();
+    let error = Command::new(program).args(arguments).exec();
+    Err(error).context("cannot start the node again")
 }
 
 /// Loads the apps. In local mode, creates one if there are none.
@@ -128,149 +175,56 @@ fn load_apps(config: &Config) -> anyhow::Result<Vec<App>> {
     Ok(apps)
 }
 
-/// Runs the node. The first SIGTERM or SIGINT drains it, the second one ends the process immediately. SIGHUP reloads the configuration.
-async fn serve(config: Config, apps: &[App], reloader: &Reloader, with_parent: bool) -> anyhow::Result<()> {
-    let mut terminate = signal(SignalKind::terminate())?;
-    let mut interrupt = signal(SignalKind::interrupt())?;
-    let mut hangup = signal(SignalKind::hangup())?;
-    let had_terminal = io::stderr().is_terminal();
-    let stop = CancellationToken::new();
-    let mut is_stopping = false;
-    if with_parent {
-        stop_with_parent(stop.clone())?;
-    }
-    let work = async {
-        let mut node = Node::bind(config.clone()).await?;
-        node.sources = Some(reloader.origin());
-        let (address, admin) = (node.address(), node.admin_address());
-        info!(
-            %address,
-            admin = admin.map_or_else(|| "off".to_owned(), |a| a.to_string()),
-            node = config.node,
-            data = %config.data.display(),
-            apps = apps.len(),
-            dev_login = config.dev_login_on(),
-            version = env!("CARGO_PKG_VERSION"),
-            "serving"
+/// Logs what is probably not intended, but does not keep the node from starting.
+fn report_mistakes(config: &Config, apps: &[App], sources: &Sources) {
+    if apps.is_empty() && !config.managed {
+        warn!(
+            "no apps found in the configuration. Unless the cluster has one, create one with: hongyan app create"
         );
-        let mut announced = std::pin::pin!(announce(&config, apps, address, admin).fuse());
-        let reloaded = node.reloaded();
-        let mut running = std::pin::pin!(node.run(stop.clone()));
-        loop {
-            tokio::select! {
-                result = &mut running => break result?,
-                result = &mut announced => result?,
-                // A terminal that is closed sends this signal, too.
-                _ = hangup.recv() => if had_terminal && !io::stderr().is_terminal() {
-                    stop.cancel();
-                } else {
-                    reloader.reload(&reloaded);
-                },
-            }
-        }
-        info!("stopped");
-        anyhow::Ok(())
-    };
-    tokio::pin!(work);
-    loop {
-        tokio::select! {
-            result = &mut work => return match result {
-                Err(error) if is_stopping && error.is::<Restart>() => Ok(()),
-                result => result,
-            },
-            signal = next_signal(&mut terminate, &mut interrupt) => {
-                if is_stopping {
-                    eprintln!("hongyan: received a second signal ({signal}), stopping immediately");
-                    // All acknowledged messages are on disk.
-                    std::process::exit(1);
-                }
-                info!(signal, "shutting down. Send the signal again to stop immediately");
-                // `cancel` has no effect if `hongyan drain` has already begun a drain.
-                is_stopping = true;
-                stop.cancel();
-            }
+    }
+
+    let mistakes = config::mistakes(config, apps);
+    for problem in mistakes.into_iter().chain(hongyan_http_client::environment_problems()) {
+        error!(problem, "the configuration has a mistake");
+        // The mistake can be the filter of the log.
+        if !tracing::enabled!(tracing::Level::ERROR) {
+            eprintln!("hongyan: {problem}");
         }
     }
-}
 
-/// Shuts down when standard input is closed. This happens when the parent process ends, even if it is killed.
-fn stop_with_parent(stop: CancellationToken) -> io::Result<()> {
-    let wait = move || {
-        // An error also means that the parent process has ended.
-        let _ = io::copy(&mut io::stdin().lock(), &mut io::sink());
-        stop.cancel();
-    };
-    thread::Builder::new().name("parent".into()).spawn(wait).map(|_| ())
-}
-
-async fn next_signal(terminate: &mut Signal, interrupt: &mut Signal) -> &'static str {
-    tokio::select! {
-        _ = terminate.recv() => "SIGTERM",
-        _ = interrupt.recv() => "SIGINT",
+    for setting in config::overridden(sources) {
+        warn!(setting, "a variable overrides the configuration file");
     }
 }
 
-/// In local mode, prints where the node is. The link to the console needs the running node.
-async fn announce(
-    config: &Config,
-    apps: &[App],
-    address: SocketAddr,
-    admin: Option<SocketAddr>,
-) -> anyhow::Result<()> {
-    if !config.local {
-        return Ok(());
+/// The default admin address, or another port if a program such as Prometheus uses it.
+fn or_free_port(address: SocketAddr) -> SocketAddr {
+    if !TcpListener::bind(address).is_err_and(|error| error.kind() == io::ErrorKind::AddrInUse) {
+        return address;
     }
-    let mut console = None;
-    if admin.is_some() {
-        let command = match config.data == Config::default().data {
-            true => "hongyan console".to_owned(),
-            false => format!("hongyan console --data {}", config.data.display()),
-        };
-        let config = config.clone();
-        console = Some(tokio::task::spawn_blocking(move || console::announcement(&config, &command)).await?);
-    }
-    Ok(output::line(&banner(config, apps, address, admin, console))?)
+    warn!(%address, "the default admin address is in use, so the node takes a free port. Commands such as status need --admin-listen");
+    SocketAddr::new(address.ip(), 0)
 }
 
-/// The text that is printed at the start in local mode. `console` is the line about the console.
-fn banner(
-    config: &Config,
-    apps: &[App],
-    address: SocketAddr,
-    admin: Option<SocketAddr>,
-    console: Option<String>,
-) -> String {
-    let scheme = if config.tls_files().is_some() { "https" } else { "http" };
-    let host = if address.ip().is_unspecified() { "localhost".to_owned() } else { url_host(address) };
-    let key = apps.first().map_or("none", |app| app.key.as_str());
-    let secrets = apps_file::path(&config.data);
-    let login = if config.dev_login_on() {
-        "Open it and log in with any name"
-    } else {
-        "Log in with a token: hongyan token --user NAME"
-    };
-    let mut lines = vec![
-        String::new(),
-        format!("  {} {} is ready.", bold("Hongyan"), env!("CARGO_PKG_VERSION")),
-        String::new(),
-        format!("  Chat page   {}", cyan(&format!("{scheme}://{host}:{}/", address.port()))),
-        format!("              {login}"),
-        format!("  Server API  {scheme}://{host}:{}/docs", address.port()),
-        format!("  App key     {key}"),
-        format!("  App secret  in {}", secrets.display()),
-    ];
-    lines.extend(console);
-    if let Some(admin) = admin {
-        lines.push(format!("  Metrics     http://{admin}/metrics"));
+fn report_exposed_secrets(config: &Config, sources: &Sources) {
+    for file in secrets::exposed(config, sources.file.as_deref()) {
+        warn!(file = %file.display(), "all users of this machine can read a file with secrets. Change its mode to 600");
     }
-    lines.extend([String::new(), "  Press Ctrl-C to stop.".to_owned(), String::new()]);
-    lines.join("\n")
 }
 
-fn url_host(address: SocketAddr) -> String {
-    match address {
-        SocketAddr::V4(v4) => v4.ip().to_string(),
-        SocketAddr::V6(v6) => format!("[{}]", v6.ip()),
+/// Raises the limit of open files. Lowers `limits.connections` if the system does not allow enough.
+fn fit_connections_to_open_files(config: &mut Config) {
+    let files = files::raise_limit((config.limits.connections + OTHER_FILES) as u64);
+    let Some(connections) = lowered(config.limits.connections, files) else { return };
+    config.limits.connections = connections;
+
+    // Few clients are expected on a loopback address.
+    if !config.listen.ip().is_loopback() {
+        warn!(
+            max_files = files,
+            limits.connections = connections,
+            "limits.connections is lowered, because the system allows too few open files. Raise `ulimit -Hn` or LimitNOFILE"
+        );
     }
 }
 
@@ -305,23 +259,5 @@ mod tests {
         {
             assert_eq!(lowered(20_000, files), connections, "{files}");
         }
-    }
-
-    #[test]
-    fn the_banner_contains_the_address_but_not_the_secret() {
-        let app = App { key: "k1".into(), secret: "s3cr3t-example".into(), ..App::default() };
-        let config = Config { local: true, ..Config::default() };
-        let text = banner(&config, std::slice::from_ref(&app), "127.0.0.1:8080".parse().unwrap(), None, None);
-        assert!(
-            text.contains("http://127.0.0.1:8080/") && text.contains("k1") && text.contains("with any name")
-        );
-        assert!(!text.contains("s3cr3t-example"));
-        let open = Config { listen: "[::]:8080".parse().unwrap(), ..config };
-        let text = banner(&open, &[app], open.listen, open.admin_listen, None);
-        assert!(
-            text.contains("http://localhost:8080/")
-                && text.contains("hongyan token")
-                && text.contains(":9090/metrics")
-        );
     }
 }
