@@ -135,6 +135,26 @@ mod tests {
     }
 
     #[test]
+    fn filters_for_the_node_select_the_modules_that_have_left_it() {
+        for (directives, expected) in [
+            ("info,hongyan::node=debug", [true, true, true, true, false]),
+            ("info,hongyan::node::http=debug", [true, false, false, false, false]),
+            ("info,hongyan::node=debug,hongyan::node::acme=warn", [true, true, false, true, false]),
+        ] {
+            let debugs = with_default(fmt().with_env_filter(filter(directives).unwrap()).finish(), || {
+                [
+                    enabled!(target: "hongyan_server::listener::http2", Level::DEBUG),
+                    enabled!(target: "hongyan_server::tls", Level::DEBUG),
+                    enabled!(target: "hongyan_acme::challenges", Level::DEBUG),
+                    enabled!(target: "hongyan_membership::origin", Level::DEBUG),
+                    enabled!(target: "hongyan_server::api", Level::DEBUG),
+                ]
+            });
+            assert_eq!(debugs, expected, "{directives}");
+        }
+    }
+
+    #[test]
     fn every_alias_names_a_module() {
         let crates = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         for (_, new) in ALIASES {
