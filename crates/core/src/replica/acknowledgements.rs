@@ -1,4 +1,9 @@
 //! Decides when a request is answered: once its item is on disk, and on other nodes if that is required.
+//!
+//! An answer waits first in `storing`, for the local disk, and then in `replicating`, for the reports of peers. It leaves as an
+//! [`Effect::Reply`], which the driver passes to the caller.
+//!
+//! Invariant: no request is answered as accepted before its item is on the local disk.
 
 use super::{Answer, Caller, Effect, Turn, replication::Replication, suspension::ends_access};
 use crate::{
@@ -10,6 +15,7 @@ use std::collections::VecDeque;
 /// How long the answer to a change of a fact waits until all linked nodes have stored it, in microseconds.
 const FACT_TIMEOUT: u64 = 500_000;
 
+/// An answer that is held back.
 #[derive(Debug)]
 struct Waiting {
     item: ItemId,
@@ -24,13 +30,17 @@ struct Waiting {
 impl Waiting {
     /// Whether enough other nodes have the item. `replicated`: see [`Acknowledgements::replicated`].
     fn is_safe(&self, now: Timestamp, replicated: bool, replication: &Replication) -> bool {
-        let (able, copies) = replication.copies(self.item, false);
-        if replicated && copies == 0 && able > 0 {
+        let copies = replication.copies(self.item, false);
+        if replicated && copies.stored == 0 && copies.possible > 0 {
             return false;
         }
-        self.deadline.is_none_or(|deadline| {
-            now >= deadline || copies >= replication.copies(self.item, self.ends_access).0
-        })
+
+        match self.deadline {
+            Some(deadline) if now < deadline => {
+                copies.stored >= replication.copies(self.item, self.ends_access).possible
+            }
+            _ => true,
+        }
     }
 }
 
@@ -52,7 +62,9 @@ impl Acknowledgements {
     /// `caller` gets `answer` once the item is on disk, and on other nodes if that is required.
     pub fn wait(&mut self, turn: &Turn, item: &Item, caller: Caller, answer: Answer) {
         // An import must not outrun the links, because new messages would wait behind it.
-        let deadline = (item.body.is_fact() || item.is_imported()).then(|| turn.steady.plus(FACT_TIMEOUT));
+        let waits_for_all_nodes = item.body.is_fact() || item.is_imported();
+        let deadline = waits_for_all_nodes.then(|| turn.steady.plus(FACT_TIMEOUT));
+
         self.storing.push_back(Waiting {
             item: item.id,
             caller,
@@ -65,7 +77,10 @@ impl Acknowledgements {
     /// The item is on disk here. Answers the request, unless other nodes have to store the item, too. Returns the caller.
     pub fn stored(&mut self, turn: &mut Turn, item: &Item, replication: &Replication) -> Option<Caller> {
         // Facts and messages are two series, but both are stored in the order in which they were accepted.
-        self.storing.front().filter(|waiting| waiting.item == item.id)?;
+        if self.storing.front()?.item != item.id {
+            return None;
+        }
+
         let waiting = self.storing.pop_front()?;
         let caller = waiting.caller;
         self.replicate(turn, waiting, replication);
@@ -81,13 +96,11 @@ impl Acknowledgements {
         answer: Answer,
         replication: &Replication,
     ) {
-        self.replicate(
-            turn,
-            Waiting { item, caller, answer, deadline: None, ends_access: false },
-            replication,
-        );
+        let waiting = Waiting { item, caller, answer, deadline: None, ends_access: false };
+        self.replicate(turn, waiting, replication);
     }
 
+    /// Answers now if enough other nodes have the item, and otherwise waits for their reports.
     fn replicate(&mut self, turn: &mut Turn, waiting: Waiting, replication: &Replication) {
         if waiting.is_safe(turn.steady, self.replicated, replication) {
             turn.push(Effect::Reply(waiting.caller, Ok(waiting.answer)));

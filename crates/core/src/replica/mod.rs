@@ -4,17 +4,21 @@
 //! out the effects in order, and calls [`Replica::finish`] after each batch of inputs. Time is an argument; reads of the store
 //! are effects.
 //!
-//! | component | task |
+//! A message passes through the components in this order:
+//!
+//! 1. `requests` queues it behind the earlier requests of its session, and `answering` dispatches it.
+//! 2. `sending` decides whether the user may send it.
+//! 3. `writer` numbers it, and has the driver append it to the log.
+//! 4. When [`Input::Appended`] arrives, `acknowledgements` answers the sender, and `sessions` delivers it to the devices on this node.
+//! 5. `replication` and `stream` send it to the other nodes, where it continues with step 3.
+//!
+//! Invariants: nobody learns of an item before it is on disk here; the same inputs cause the same effects in the same order.
+//!
+//! | other component | task |
 //! | --- | --- |
-//! | `writer` | numbers items and appends them to the log |
-//! | `sessions` | sends entries to the connected devices |
-//! | `requests` | requests of users and of the server API |
-//! | `sending` | who may send and recall a message |
 //! | `sent` | which ids senders have used recently |
 //! | `facts` | what a stored fact does to sessions |
 //! | `group_changes` | tells members that their group has changed |
-//! | `acknowledgements` | when a request is answered: once its item is on disk, and perhaps on another node |
-//! | `replication` | streams of items between nodes, and how a node catches up |
 //! | `reserve` | what a full node still accepts |
 //! | `suspension` | when a node refuses to serve, and which nodes can work |
 //! | `presence` | who is online |
@@ -22,10 +26,12 @@
 //! | `recent` | the newest items |
 //! | `cluster` | the feature level, and forgotten nodes |
 //! | `backlog` | what other nodes lack, for operators |
+//! | `periodic` | the work that a timer triggers |
 
 mod acknowledgements;
 mod agreement;
 mod amending;
+mod answering;
 mod api;
 mod backlog;
 mod checks;
@@ -34,6 +40,7 @@ mod facts;
 #[cfg(test)]
 mod frame_tests;
 mod group_changes;
+mod periodic;
 mod presence;
 mod query;
 mod recent;
@@ -66,7 +73,7 @@ pub use streaming::{NewPiece, Piece};
 pub(crate) use writer::has_spare_epoch;
 
 use crate::{
-    log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, Recall, Vector},
+    log::{Body, Item, Recall, Vector},
     model::{Clock, DeviceId, Kind, Message, NodeId, Timestamp, UserId},
     read::Position,
     store::{Appended, State, StoreError},
@@ -75,23 +82,18 @@ use acknowledgements::Acknowledgements;
 use backlog::Samples;
 use cluster::Cluster;
 use facts::Unconfirmed;
+use periodic::{Leaver, RoomScan};
 use presence::Online;
 use recent::Recent;
 use replication::Replication;
 use requests::Lookups;
 use rooms::Rooms;
 use sessions::Sessions;
-use std::{collections::VecDeque, sync::Arc};
+use std::{
+    collections::{BTreeSet, VecDeque},
+    sync::Arc,
+};
 use writer::Writer;
-
-/// How often links are checked and refused writes are repeated, in microseconds.
-const CHECK_EVERY: u64 = 250_000;
-/// How often a node looks for new items of others in a shared store, in microseconds. Usually, they tell each other.
-const READ_EVERY: u64 = 100_000;
-/// For so many users who have left a chatroom, the attributes to remove are read at once, every [`CHECK_EVERY`].
-const LEAVERS: usize = 50;
-/// How often all chatrooms are checked, in microseconds.
-const ROOMS_EVERY: u64 = 60_000_000;
 
 /// Consecutive messages of a group are sent to each member together, up to this number. This saves a lookup of the session
 /// for each message.
@@ -198,17 +200,17 @@ pub struct Replica {
     samples: Samples,
     group_changes: group_changes::GroupChanges,
     /// See [`Input::FriendsOnly`].
-    friends_only: std::collections::BTreeSet<Arc<str>>,
-    /// Which part of the chatrooms is checked next, see [`Self::check_rooms`].
-    rooms_checked: (Timestamp, Option<GroupKey>),
-    /// Who has left which chatroom and when. `true`: from a node that is lost. Some of their attributes may have to be removed.
-    leavers: VecDeque<(GroupKey, Arc<str>, Timestamp, bool)>,
+    friends_only: BTreeSet<Arc<str>>,
+    room_scan: RoomScan,
+    /// Users who have left a chatroom. Some of their attributes may have to be removed.
+    leavers: VecDeque<Leaver>,
     /// Why the last batch has not been written yet.
     refused: Option<StoreError>,
     /// The batch has to be written again.
     retry: bool,
     reserve: reserve::Reserve,
     is_suspended: bool,
+    /// When the periodic checks last ran.
     checked: Timestamp,
     /// Number of timestamps of other nodes that the clock has ignored, because they were too far ahead.
     skewed: u64,
@@ -221,10 +223,11 @@ impl Replica {
         let Options { node, replicated, window, room_rate, store, fault, .. } = options;
         let mut clock = Clock::default();
         clock.observe(state.latest, state.latest);
+
         Self {
             writer: Writer::new(&options, state, now),
             replication: Replication::new(&options, state, now),
-            friends_only: std::collections::BTreeSet::new(),
+            friends_only: BTreeSet::new(),
             options,
             clock,
             recent: Recent::new(state.seq, state.vector.clone()),
@@ -240,7 +243,7 @@ impl Replica {
             unconfirmed: Unconfirmed::new(state.latest),
             samples: Samples::default(),
             group_changes: group_changes::GroupChanges::default(),
-            rooms_checked: (Timestamp::ZERO, None),
+            room_scan: RoomScan::default(),
             leavers: VecDeque::new(),
             refused: None,
             retry: false,
@@ -251,7 +254,7 @@ impl Replica {
         }
     }
 
-    /// Takes an input.
+    /// Processes an input, and appends its effects to `turn`.
     pub fn handle(&mut self, turn: &mut Turn, input: Input) {
         match input {
             Input::Open(open) => self.open(turn, open),
@@ -261,7 +264,8 @@ impl Replica {
             Input::Request(caller, user, request) => self.request(turn, caller, user, request),
             Input::Appended(new) => self.appended(turn, &new),
             Input::NotAppended(error) => {
-                (self.refused, self.retry) = (Some(error), true);
+                self.refused = Some(error);
+                self.retry = true;
                 self.writer.refused = true;
             }
             Input::Stalled => {
@@ -271,25 +275,14 @@ impl Replica {
             Input::Space(space) => self.set_space(space),
             Input::Found(found) => self.found(turn, found),
             Input::AppsApplied(seq) => self.apps_applied(turn, seq),
-            Input::LinkUp(peer) => {
-                self.replication.up(turn, peer, &mut self.writer);
-                let silent = self.options.fault == Some(Fault::SilentRooms);
-                let members = if silent { Vec::new() } else { self.rooms.members_on(self.options.node) };
-                self.online.link_up(peer, members);
-                self.streams.link_up(peer);
-            }
+            Input::LinkUp(peer) => self.link_up(turn, peer),
             Input::Level(peer, level) => self.cluster.announced(turn, peer, level),
             Input::FriendsOnly(apps) => {
                 self.friends_only = apps;
                 self.sessions.check_all_again();
             }
             Input::Founders(count) => self.replication.set_founders(turn, count, &mut self.writer),
-            Input::LinkDown(peer) => {
-                self.cluster.link_down(peer);
-                self.replication.down(turn, peer, &mut self.writer);
-                self.online.link_down(turn, peer);
-                self.acknowledgements.advance(turn, &self.replication);
-            }
+            Input::LinkDown(peer) => self.link_down(turn, peer),
             Input::Frame(from, frame) => self.frame(turn, from, frame),
             Input::Gap => self.writer.has_gap = true,
             Input::LossAccepted => self.replication.accept_loss(),
@@ -303,13 +296,16 @@ impl Replica {
         for session in std::mem::take(&mut turn.ended) {
             self.close(turn, session);
         }
+
         turn.room_events.extend(std::mem::take(&mut self.rooms.events));
         self.show_streams(turn);
         self.hand_over_streams(turn);
+
         if self.refused.is_none() {
             self.writer.advance(turn, self.replication.met());
         }
         self.replication.advance(turn, &self.recent, &self.writer.stored);
+
         if !self.online.is_settled() || !self.rooms.is_settled() {
             let linked: Vec<_> = self.replication.linked().collect();
             self.online.tick(turn, &linked, &mut self.rooms);
@@ -370,7 +366,7 @@ impl Replica {
 
     /// The members of a chatroom.
     #[cfg(test)]
-    pub(crate) fn room_members(&self, room: &GroupKey) -> (usize, Vec<crate::read::Member>) {
+    pub(crate) fn room_members(&self, room: &crate::log::GroupKey) -> (usize, Vec<crate::read::Member>) {
         self.rooms.members(room.conversation(), usize::MAX, false)
     }
 
@@ -400,6 +396,25 @@ impl Replica {
         self.skewed
     }
 
+    fn link_up(&mut self, turn: &mut Turn, peer: NodeId) {
+        self.replication.up(turn, peer, &mut self.writer);
+
+        let silent = self.options.fault == Some(Fault::SilentRooms);
+        let members = if silent { Vec::new() } else { self.rooms.members_on(self.options.node) };
+        self.online.link_up(peer, members);
+        self.streams.link_up(peer);
+    }
+
+    fn link_down(&mut self, turn: &mut Turn, peer: NodeId) {
+        self.cluster.link_down(peer);
+        self.replication.down(turn, peer, &mut self.writer);
+        self.online.link_down(turn, peer);
+
+        // Answers that waited for this peer may be due now.
+        self.acknowledgements.advance(turn, &self.replication);
+    }
+
+    /// A device connects. Its session begins once the store has admitted it.
     fn open(&mut self, turn: &mut Turn, open: Open) {
         // Later than the device's sessions on other nodes, as far as these have announced them.
         let at = self.clock.tick(turn.now);
@@ -410,12 +425,15 @@ impl Replica {
     fn admitted(&mut self, turn: &mut Turn, id: SessionId) {
         let Some(session) = self.sessions.all.get(&id) else { return };
         let Some(key) = self.sessions.users.get(&session.user).map(|user| user.key.clone()) else { return };
-        let (user, device, at) = (session.user, session.device.clone(), session.opened);
+        let user = session.user;
+        let device = session.device.clone();
+        let opened = session.opened;
+
         for peer in self.replication.linked() {
-            turn.send(peer, Frame::Session { user: key.clone(), device: device.clone(), at });
+            turn.send(peer, Frame::Session { user: key.clone(), device: device.clone(), at: opened });
         }
-        self.end_older(turn, user, &device, at);
-        self.online.set(turn.steady, user, Some(at));
+        self.end_older(turn, user, &device, opened);
+        self.online.set(turn.steady, user, Some(opened));
     }
 
     /// Ends the sessions of a device that began before `at`.
@@ -430,27 +448,38 @@ impl Replica {
         let Some(session) = self.sessions.close(id) else { return };
         self.online.watch(id, &session.watching, &[]);
         self.rooms.close(turn.steady, id);
-        if !self.sessions.users.contains_key(&session.user) {
+
+        let was_last_session = !self.sessions.users.contains_key(&session.user);
+        if was_last_session {
             self.online.set(turn.steady, session.user, None);
         }
     }
 
+    /// New items are on disk: answers their requests, delivers them to sessions, and reports them to peers.
     fn appended(&mut self, turn: &mut Turn, new: &Appended) {
         self.refused = None;
         self.writer.appended(turn, new);
+
+        // A run is a single item, or consecutive messages of one group.
+        let runs = new.items.chunk_by(|a, b| is_same_group(a, b)).flat_map(|items| items.chunks(MAX_RUN));
         let mut run = Vec::new();
-        for items in new.items.chunk_by(|a, b| is_same_group(a, b)).flat_map(|items| items.chunks(MAX_RUN)) {
+        for items in runs {
             run.extend(items.iter().map(|item| (item, self.acknowledge(turn, item))));
             self.sessions.push(turn, &run, &self.rooms);
             for (item, sender) in run.drain(..) {
                 self.stored(turn, item, sender);
             }
         }
+
+        // The vector of the store also covers items that were deleted before they arrived here.
         self.sessions.vector.merge(&new.state.vector);
         self.sessions.finish(turn);
+
         self.unconfirmed.read(turn);
         self.replication.stored(turn, new, &mut self.writer);
         self.acknowledgements.advance(turn, &self.replication);
+
+        // Some requests have waited for these items.
         self.serve_waiting(turn);
     }
 
@@ -459,6 +488,7 @@ impl Replica {
         if !self.clock.observe(turn.now, item.at()) {
             self.skewed += 1;
         }
+
         match self.acknowledgements.stored(turn, item, &self.replication) {
             // The session that has made an amendment gets it like all others, with its time.
             Some(Caller::Session(session, _)) if item.amendment().is_none() => Some(session),
@@ -471,31 +501,41 @@ impl Replica {
         if item.is_imported() {
             return self.recent.push(item.clone());
         }
+
         // The ids of this node's sessions were recorded when their requests arrived.
-        if let Some(message) = item.message().filter(|_| sender.is_none()) {
+        if sender.is_none()
+            && let Some(message) = item.message()
+        {
             self.sent.add(item.concerned().user, message.cid);
         }
         if item.id.series.facts {
             self.group_changes.stored(item, &self.sessions);
         }
+
         match &item.body {
             Body::Membership(change) => self.membership_stored(change),
             Body::Fact(key, fact) => self.fact_stored(turn, item.id.series.node, key, fact),
             Body::Message(Message { kind: Kind::Chatroom, .. })
             | Body::Recall(Recall { kind: Kind::Chatroom, .. }) => {
-                self.sessions.send_room_item(turn, self.rooms.stored(turn.now, item, sender), item);
+                let receivers = self.rooms.stored(turn.now, item, sender);
+                self.sessions.send_room_item(turn, receivers, item);
             }
-            Body::Amendment(of) if of.is_for_group() && of.conversation.kind == Kind::Chatroom => {
-                self.sessions.send_room_item(turn, self.rooms.stored(turn.now, item, None), item);
+            Body::Amendment(amendment)
+                if amendment.is_for_group() && amendment.conversation.kind == Kind::Chatroom =>
+            {
+                let receivers = self.rooms.stored(turn.now, item, None);
+                self.sessions.send_room_item(turn, receivers, item);
             }
             Body::Message(_) | Body::Recall(_) => self.streams.stored(turn.steady, item),
             Body::Unreadable if crate::store::index::is_placeholder(item) => {}
             Body::Unreadable => turn.push(Effect::Report(Problem::Unreadable(item.id))),
-            _ => {}
+            Body::Read(_) | Body::Amendment(_) | Body::Event(_) => {}
         }
+
         self.recent.push(item.clone());
     }
 
+    /// Passes the result of a read to the component that has asked for it.
     fn found(&mut self, turn: &mut Turn, found: Found) {
         match found {
             Found::Open(session, opened) => {
@@ -508,19 +548,15 @@ impl Replica {
             Found::Stream { to, source, number, items } => {
                 self.replication.read(turn, to, source, number, items.ok());
             }
-            Found::OwnAttributes(room, Ok(attributes)) => {
-                for attribute in attributes {
-                    // Another user may have set it since, here or on another node.
-                    self.remove_fact(FactKey::Attribute(room.clone(), attribute.key), attribute.at.plus(1));
-                }
-            }
+            Found::OwnAttributes(room, Ok(attributes)) => self.remove_attributes(&room, attributes),
             Found::Rooms(Ok(page)) => self.close_rooms(turn, page),
-            Found::Rooms(Err(_)) => self.rooms_checked = (turn.steady.plus(ROOMS_EVERY), None),
+            Found::Rooms(Err(_)) => self.postpone_room_scan(turn),
             Found::Facts(keys, valid) => self.facts_read(turn, keys, valid),
             Found::OwnAttributes(_, Err(_)) => {}
         }
     }
 
+    /// Passes a peer's frame to the component that handles it.
     fn frame(&mut self, turn: &mut Turn, from: NodeId, frame: Frame) {
         match frame {
             Frame::Want { source, stream, vector, series } => {
@@ -557,90 +593,12 @@ impl Replica {
             Frame::WantText(id) => self.text_wanted(turn, from, id),
         }
     }
-
-    fn tick(&mut self, turn: &mut Turn) {
-        if self.options.store.is_some() && turn.steady.since(self.writer.read_at) >= READ_EVERY {
-            self.writer.request_read();
-        }
-        self.acknowledgements.advance(turn, &self.replication);
-        self.serve_waiting(turn);
-        if turn.steady.since(self.checked) >= CHECK_EVERY {
-            self.checked = turn.steady;
-            if std::mem::take(&mut self.retry) {
-                self.writer.retry(turn);
-            }
-            self.read_again(turn);
-            self.sent.tick(turn.now);
-            self.group_changes.announce(turn, &self.sessions);
-            self.streams.tick(turn.steady);
-            self.unconfirmed.read(turn);
-            self.check_cluster(turn);
-            self.samples.add(turn.now, &self.writer.stored);
-            self.replication.tick(turn, &mut self.writer);
-            self.online.unable = self.unable();
-            let linked: Vec<_> = self.replication.linked().collect();
-            let at = self.clock.tick(turn.now);
-            for node in self.online.find_lost(turn, &linked) {
-                let gone = self.rooms.forget(node).into_iter();
-                self.leavers.extend(gone.map(|(room, user)| (room, user, at, true)));
-            }
-            let left = self.rooms.tick(turn.steady, at).into_iter();
-            self.leavers.extend(left.map(|(room, user, at)| (room, user, at, false)));
-            for (room, user, left, lost) in self.leavers.drain(..LEAVERS.min(self.leavers.len())) {
-                // One node does this instead of a lost one.
-                if !lost || self.online.owner(UserId::in_app(room.key.app(), &user)) == self.options.node {
-                    if lost {
-                        self.rooms.report(&room, Some(&user), RoomEventKind::Absent);
-                    }
-                    if self.rooms.confirm_leave(&room, &user, left) {
-                        turn.push(Effect::Read(Query::OwnAttributes { room, user, left }));
-                    }
-                }
-            }
-            self.check_rooms(turn);
-        }
-    }
-
-    /// Looks for chatrooms to close, one page at a time, and starts again every minute.
-    fn check_rooms(&mut self, turn: &mut Turn) {
-        let (due, after) = &mut self.rooms_checked;
-        if turn.steady >= *due && self.replication.is_ready() {
-            turn.push(Effect::Read(Query::Rooms { after: after.take(), now: turn.now }));
-            // Until the page has been read.
-            *due = Timestamp::MAX;
-        }
-    }
-
-    /// Closes the chatrooms of a page for which this node is responsible.
-    fn close_rooms(&mut self, turn: &Turn, page: RoomsPage) {
-        let wait = if page.next.is_some() { 0 } else { ROOMS_EVERY };
-        self.rooms_checked = (turn.steady.plus(wait), page.next);
-        if let Some(classes) = page.classes {
-            self.rooms.set_classes(classes);
-        }
-        // A room that is idle here may be in use at a node that this one has not heard from.
-        let is_informed = self.everything().is_some_and(|all| self.sessions.vector.includes(&all));
-        for (room, is_due) in page.rooms {
-            let id = room.conversation();
-            if self.online.owner(UserId(id.0)) == self.options.node
-                && (is_due || is_informed && self.rooms.members(id, 0, false).0 == 0)
-            {
-                self.rooms.report(&room, None, RoomEventKind::Expired);
-                let now = self.clock.tick(turn.now);
-                self.remove_fact(FactKey::Group(GroupSetting::Created, room), now);
-            }
-        }
-    }
-
-    /// Removes a fact without being asked.
-    fn remove_fact(&mut self, key: FactKey, at: Timestamp) {
-        self.writer.accept(Body::Fact(key, Fact { at, value: None }));
-    }
 }
 
 /// Whether both items are messages of one group or discussion.
 fn is_same_group(a: &Item, b: &Item) -> bool {
-    let is_for_group =
-        |item: &Item| item.message().is_some_and(|of| matches!(of.kind, Kind::Group | Kind::Discussion));
+    let is_for_group = |item: &Item| {
+        item.message().is_some_and(|message| matches!(message.kind, Kind::Group | Kind::Discussion))
+    };
     is_for_group(a) && is_for_group(b) && a.concerned().conversation == b.concerned().conversation
 }

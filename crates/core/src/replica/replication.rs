@@ -7,6 +7,9 @@
 //! Several nodes can share a store. They request nothing from each other: each one reads what the others have written. One of them, which
 //! rendezvous hashing selects, requests the items of a node elsewhere.
 //!
+//! Items leave through a [`Stream`]. Those that arrive are checked in [`Replication::on_log`], and go to `writer`. [`reports`] tells
+//! peers what has been stored.
+//!
 //! Invariant: a peer gets an item only after all facts that were stored before it here (rule 2), because every stream
 //! contains the facts of all nodes in the order of the log.
 
@@ -15,9 +18,10 @@ mod facts_only;
 mod joining;
 mod known;
 mod repaired;
+mod reports;
 
 use super::{
-    Effect, Fault, Frame, Have, Options, Source, StreamPage, Turn,
+    Effect, Fault, Frame, Options, Source, StreamPage, Turn,
     checks::{NewEpochs, WRONG_CLOCK, check, is_ahead},
     presence::select,
     recent::Recent,
@@ -28,38 +32,35 @@ use crate::{
     hash::{Map, map},
     log::{Item, ItemId, MAX_ENTRIES, Series, Vector},
     model::{NodeId, Timestamp},
-    store::{Appended, State},
+    store::State,
 };
 use joining::Joining;
+use reports::Report;
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
 };
 
-/// How often this node reports new items to a peer, in microseconds. Items of the peer are acknowledged at once.
-const REPORT_EVERY: u64 = 1_000_000;
-/// A known node that has never written anything counts as new if its start takes longer, in microseconds.
-const RESTART_TIME: u64 = 5_000_000;
 /// Streams that a peer can request per second. Each costs a read.
 const MAX_WANTS: u32 = 100;
-/// Maximum number of nodes to remember as known.
-const MAX_NODES: usize = 1_024;
-/// Bytes of commits to send to a peer between two of its reports. This limits the queue of a peer that has stopped.
-const COMMIT_WINDOW: usize = 16 << 20;
 
 /// A link to a peer.
 #[derive(Debug, Default)]
 struct Link {
+    /// The stream of this node's own items to the peer.
     own: Stream,
+    /// The stream of other nodes' items to the peer.
     others: Stream,
     /// What the peer has on disk.
     have: Vector,
+    /// See [`Have::complete`](super::Have::complete).
     complete: bool,
+    /// See [`Have::refuses`](super::Have::refuses).
     refuses: bool,
     /// Whether the peer has sent a report since the link came up.
     reported: bool,
-    /// The last report to the peer about this node's disk, and when it was sent.
-    told: Option<(Timestamp, Told)>,
+    /// The last report to the peer about this node's disk.
+    told: Option<Report>,
     /// A report is due, because the peer waits for it.
     owes: bool,
     /// Whether the peer gets no items for now, see [`repaired`].
@@ -82,12 +83,19 @@ struct Link {
     requested: u64,
     /// Numbers of the current streams from the peer: its own items, and those of others.
     streams: [u64; 2],
-    /// The second in which the peer last requested a stream, and how often it did then.
-    wants: (u64, u32),
+    /// The second in which the peer last requested a stream.
+    want_second: u64,
+    /// How many streams it has requested in that second.
+    wants: u32,
 }
 
-/// Vector, complete, refuses: see [`Have`].
-type Told = (Arc<Vector>, bool, bool);
+/// How far an item has spread among the linked nodes.
+pub(super) struct Copies {
+    /// The number of nodes that have the item.
+    pub stored: usize,
+    /// The number of nodes that have the item or can store it.
+    pub possible: usize,
+}
 
 #[derive(Debug)]
 pub(super) struct Replication {
@@ -129,6 +137,7 @@ impl Replication {
                 Joining::Behind { goals: BTreeMap::new(), heard: now, complete, required }
             }
         };
+
         Self {
             node,
             store,
@@ -163,19 +172,20 @@ impl Replication {
         self.links.keys().copied()
     }
 
-    /// Number of linked nodes that have this item or can store it, and number of those that have it.
+    /// Counts the linked nodes that have this item, and those that can have it.
     ///
     /// * `uses_reserve`: whether nodes that refuse messages may store it, too.
-    pub fn copies(&self, item: ItemId, uses_reserve: bool) -> (usize, usize) {
-        let copies = self.links.values().filter(|link| link.have.covers(item)).count();
-        let full = self
-            .links
-            .values()
-            .filter(|link| {
-                (link.is_new && link.reported || link.refuses && !uses_reserve) && !link.have.covers(item)
-            })
-            .count();
-        (self.links.len() - full, copies)
+    pub fn copies(&self, item: ItemId, uses_reserve: bool) -> Copies {
+        let mut copies = Copies { stored: 0, possible: 0 };
+        for link in self.links.values() {
+            let has_item = link.have.covers(item);
+            let is_copying_log = link.is_new && link.reported;
+            let is_full = link.refuses && !uses_reserve;
+
+            copies.stored += usize::from(has_item);
+            copies.possible += usize::from(has_item || !is_copying_log && !is_full);
+        }
+        copies
     }
 
     /// Whether linked nodes have all of these items. An author sends only items that are on its disk, so it has those of its latest
@@ -184,6 +194,7 @@ impl Replication {
         if self.links.values().any(|link| link.shares_store) {
             return true;
         }
+
         let mut rest = items.clone();
         rest.retain(|item| {
             let Series { node, epoch, .. } = item.series;
@@ -213,28 +224,32 @@ impl Replication {
             turn.effects.retain(|effect| !is_stale(effect));
         }
         writer.forget_peer(peer);
+
         let is_held = !self.doubtful.is_empty() && self.fault != Some(Fault::SpreadGap);
         let is_new = self.is_ready() && !self.known.contains(&peer);
         self.links.insert(peer, Link { is_held, is_new, since: turn.steady, ..Link::default() });
         self.known.insert(peer);
         self.met.insert(peer);
+
         self.linked_changed(turn, writer);
         self.report(turn, peer, writer);
     }
 
     /// Tells the nodes with the same store to which nodes this one is linked, and requests the items for which it is responsible.
     fn linked_changed(&mut self, turn: &mut Turn, writer: &mut Writer) {
-        let sharing: Vec<_> =
-            self.links.iter().filter(|(_, link)| link.shares_store).map(|(peer, _)| *peer).collect();
-        sharing.into_iter().for_each(|peer| self.report(turn, peer, writer));
+        self.report_where(turn, writer, |link| link.shares_store);
         self.select(turn, writer);
     }
 
     /// Whether this node requests the items of `author` from `peer`, and no other node with the same store does.
     fn is_responsible(&self, author: NodeId, peer: NodeId) -> bool {
-        if self.facts_only || self.store.is_none() {
-            return !self.facts_only;
+        if self.facts_only {
+            return false;
         }
+        if self.store.is_none() {
+            return true;
+        }
+
         // Until the first report, it is not known whether the peer uses the same store.
         let is_elsewhere = self.links.get(&peer).is_some_and(|link| link.reported && !link.shares_store);
         let others = self
@@ -252,6 +267,7 @@ impl Replication {
             if selected == link.requested_own {
                 continue;
             }
+
             link.requested_own = selected;
             if selected {
                 link.request(turn, *peer, Source::Own, writer);
@@ -272,14 +288,17 @@ impl Replication {
         }
     }
 
+    /// A link is down. Remembers what the peer had, and drops what it has sent and this node has not accepted yet.
     pub fn down(&mut self, turn: &mut Turn, peer: NodeId, writer: &mut Writer) {
         if let Some(link) = self.links.remove(&peer).filter(|link| link.reported) {
             self.unlinked.insert(peer, (link.have, link.shares_store));
         }
+
         // A suspended node needs the revocations that wait for its store, and may have no other link.
         if !writer.is_blocked() || writer.revocations.is_empty() {
             writer.forget_peer(peer);
         }
+
         if let Joining::Behind { goals, .. } = &mut self.joining {
             goals.remove(&peer);
         }
@@ -300,17 +319,19 @@ impl Replication {
         if let Err(why) = check(turn, &vector) {
             return turn.push(Effect::Disconnect(peer, why));
         }
-        let second = turn.steady.0 / 1_000_000;
-        link.wants = if link.wants.0 == second { (second, link.wants.1 + 1) } else { (second, 1) };
-        if link.wants.1 > MAX_WANTS || series.len() > 2 * MAX_ENTRIES {
+
+        let wants = link.count_want(turn.steady);
+        if wants > MAX_WANTS || series.len() > 2 * MAX_ENTRIES {
             return turn.push(Effect::Disconnect(peer, "it requests too many items"));
         }
+
         // Unlike the peer's reports, this covers items that are on their way to its disk.
         writer.learn(turn, vector.items());
-        let (author, series) = ((source == Source::Own).then_some(self.node), series.into_iter().collect());
+
         self.streams += 1;
-        let id = self.streams;
-        *link.stream(source) = Stream::new(vector, author, series, (number, id));
+        let author = (source == Source::Own).then_some(self.node);
+        *link.stream(source) =
+            Stream::new(vector, author, series.into_iter().collect(), (number, self.streams));
     }
 
     /// Items of a peer have arrived.
@@ -323,9 +344,11 @@ impl Replication {
         skipped: Vector,
         writer: &mut Writer,
     ) {
+        // Frames of a stream that was replaced may still be on their way.
         if self.links.get(&peer).is_none_or(|link| link.streams[source as usize] != stream) {
             return;
         }
+
         let (count, bytes) = writer.queued((peer, source));
         if count > 2 * WINDOW_ITEMS || bytes > 2 * WINDOW_BYTES {
             turn.push(Effect::Disconnect(peer, "it sends more than its window allows"));
@@ -334,11 +357,14 @@ impl Replication {
         if let Err(why) = self.check_items(turn, (peer, source), &items, &skipped, writer) {
             return turn.push(Effect::Disconnect(peer, why));
         }
+
         if source == Source::Own {
+            // The author delivers these series again, so no other peer needs to.
             let new = items.iter().filter(|item| !writer.has(item.id));
             let delivered: Vec<_> = new.map(|item| item.id.series).collect();
             self.withdraw(turn, &delivered, writer);
         }
+
         writer.learn(turn, items.iter().map(|item| item.id).chain(skipped.items()));
         writer.enqueue((peer, source), items, skipped);
     }
@@ -353,13 +379,15 @@ impl Replication {
         writer: &Writer,
     ) -> Result<(), &'static str> {
         check(turn, skipped)?;
+
         let asked = self.links.get(&peer).map(|link| &link.asked);
         let is_expected = |series: Series| match source {
             _ if series.facts => true,
             Source::Own => series.node == peer,
             Source::Others => asked.is_some_and(|asked| asked.contains(&series)),
         };
-        let mut new = BTreeSet::new();
+
+        let mut new_epochs = BTreeSet::new();
         for id in items.iter().map(|item| item.id).chain(skipped.items()) {
             if is_ahead(turn, id) {
                 return Err(WRONG_CLOCK);
@@ -367,112 +395,16 @@ impl Replication {
             if !is_expected(id.series) {
                 return Err("it has sent items of another node that were not requested");
             }
-            if !writer.accepted().has_epoch(id.series) && new.len() <= MAX_ENTRIES {
-                new.insert(Series { facts: false, ..id.series });
+            if !writer.accepted().has_epoch(id.series) && new_epochs.len() <= MAX_ENTRIES {
+                new_epochs.insert(Series { facts: false, ..id.series });
             }
+        }
+
+        if new_epochs.is_empty() {
+            return Ok(());
         }
         let is_ready = self.is_ready();
-        if new.is_empty() {
-            Ok(())
-        } else {
-            self.new_epochs.add(turn, peer, new, writer.accepted(), is_ready)
-        }
-    }
-
-    /// The peer has this on disk.
-    pub fn on_have(&mut self, turn: &mut Turn, peer: NodeId, have: Have, writer: &mut Writer) {
-        let Some(link) = self.links.get_mut(&peer) else { return };
-        let Have { vector, complete, refuses, nodes, store } = have;
-        if let Err(why) = check(turn, &vector) {
-            return turn.push(Effect::Disconnect(peer, why));
-        }
-        let room = MAX_NODES.saturating_sub(self.known.len());
-        link.linked =
-            nodes.iter().filter(|(_, linked)| *linked).map(|(node, _)| *node).take(MAX_NODES).collect();
-        self.known.extend(nodes.into_iter().map(|(node, _)| node).take(room));
-        writer.learn(turn, vector.items());
-        link.shares_store = self.store.is_some() && store == self.store;
-        link.commit_bytes = 0;
-        let may_be_new = link.is_new || turn.steady.since(link.since) > RESTART_TIME;
-        link.is_new = may_be_new && !complete && writer.stored.epochs(peer).next().is_none();
-        if link.shares_store && !writer.stored.includes(&vector) {
-            writer.request_read();
-        }
-        (link.have, link.complete, link.refuses, link.reported) = (vector, complete, refuses, true);
-        for stream in [&mut link.own, &mut link.others] {
-            stream.confirm(&link.have);
-        }
-        if let Joining::Behind { goals, heard, .. } = &mut self.joining
-            && complete
-        {
-            *heard = turn.steady;
-            goals.entry(peer).or_insert_with(|| link.have.clone());
-        }
-        if self.store.is_some() {
-            self.select(turn, writer);
-        }
-        self.release(turn, writer);
-        self.join(turn, writer);
-    }
-
-    /// Reports new items of the log to the peers that have sent them.
-    ///
-    /// With a shared store, also sends the commit to the other nodes, and requests another read if they have reported newer items.
-    pub fn stored(&mut self, turn: &mut Turn, new: &Appended, writer: &mut Writer) {
-        let items = &new.items;
-        // During catch-up, `new.others` also counts this node's own items.
-        let wrote = new.commit.is_some()
-            || items.len() > new.others
-            || items.iter().any(|item| item.id.series.node == writer.node);
-        for (peer, link) in &mut self.links {
-            // The author of a fact waits until all nodes have it.
-            let is_sent = |item: &Arc<Item>| {
-                let series = item.id.series;
-                series.node == *peer && (link.requested_own || series.facts) || link.asked.contains(&series)
-            };
-            link.owes |= wrote && link.shares_store || items.iter().any(is_sent);
-            if let Some(commit) = &new.commit
-                && link.shares_store
-                && link.commit_bytes < COMMIT_WINDOW
-            {
-                link.commit_bytes += commit.len();
-                turn.send(*peer, Frame::Commit(commit.clone()));
-            }
-        }
-        let sharing = || self.links.values().filter(|link| link.shares_store);
-        if sharing().all(|link| writer.stored.includes(&link.have)) {
-            writer.cancel_read();
-        } else if !items.is_empty() {
-            // Only after progress. Otherwise, a peer that reports items that do not exist would cause endless reads.
-            writer.request_read();
-        }
-        let others = new.items[..new.others].iter().map(|item| item.id.series);
-        let delivered = others.filter(|series| sharing().any(|link| link.linked.contains(&series.node)));
-        self.withdraw(turn, &delivered.collect::<Vec<_>>(), writer);
-        if let Joining::Behind { complete, .. } = &mut self.joining {
-            *complete |= writer.is_complete();
-        }
-        self.join(turn, writer);
-        let owing: Vec<_> = self.links.iter().filter(|(_, link)| link.owes).map(|(peer, _)| *peer).collect();
-        owing.into_iter().for_each(|peer| self.report(turn, peer, writer));
-    }
-
-    /// Whether the peer can catch up by copying from this node.
-    const fn is_complete_for(&self, link: &Link, writer: &Writer) -> bool {
-        self.is_ready() && !writer.has_gap && !link.is_held
-    }
-
-    fn report(&mut self, turn: &mut Turn, peer: NodeId, writer: &Writer) {
-        let complete = self.links.get(&peer).is_some_and(|link| self.is_complete_for(link, writer));
-        let refuses = writer.refuses();
-        let linked: BTreeSet<_> = self.links.keys().copied().collect();
-        let Some(link) = self.links.get_mut(&peer) else { return };
-        link.owes = false;
-        link.told = Some((turn.steady, (writer.stored.clone(), complete, refuses)));
-        let nodes = self.known.iter().map(|node| (*node, linked.contains(node))).collect();
-        let have =
-            Have { vector: Vector::clone(&writer.stored), complete, refuses, nodes, store: self.store };
-        turn.send(peer, Frame::Have(have));
+        self.new_epochs.add(turn, peer, new_epochs, writer.accepted(), is_ready)
     }
 
     /// Periodic work: sends reports that are due and requests missing items from other peers.
@@ -480,14 +412,8 @@ impl Replication {
         self.join(turn, writer);
         self.follow_store(turn, writer);
         self.release(turn, writer);
-        let is_due = |link: &Link| {
-            link.told.as_ref().is_none_or(|(at, (stored, complete, refuses))| {
-                (*complete, *refuses) != (self.is_complete_for(link, writer), writer.refuses())
-                    || turn.steady.since(*at) >= REPORT_EVERY && *stored != writer.stored
-            })
-        };
-        let due: Vec<_> = self.links.iter().filter(|(_, link)| is_due(link)).map(|(peer, _)| *peer).collect();
-        due.into_iter().for_each(|peer| self.report(turn, peer, writer));
+        self.send_due_reports(turn, writer);
+
         let passes_facts = self.fault != Some(Fault::OwnFactsOnly);
         for (peer, Link { own, others, have, .. }) in self.links.iter_mut().filter(|(_, link)| !link.refuses)
         {
@@ -495,6 +421,7 @@ impl Replication {
             own.review(to, &writer.stored);
             others.review(Receiver { source: Source::Others, ..to }, &writer.stored);
         }
+
         if self.fault != Some(Fault::OwnStreamOnly) {
             self.request_elsewhere(turn, writer);
         }
@@ -536,13 +463,27 @@ impl Link {
         }
     }
 
+    /// Counts a request of the peer for a stream. Returns how many it has made in this second.
+    fn count_want(&mut self, now: Timestamp) -> u32 {
+        let second = now.0 / 1_000_000;
+        if self.want_second != second {
+            self.want_second = second;
+            self.wants = 0;
+        }
+        self.wants += 1;
+        self.wants
+    }
+
     /// Requests a stream from this peer. It replaces the previous one, and contains what this has delivered and is not accepted yet.
     fn request(&mut self, turn: &mut Turn, peer: NodeId, source: Source, writer: &mut Writer) {
         writer.forget((peer, source));
         self.requested += 1;
         self.streams[source as usize] = self.requested;
+
         let series = if source == Source::Own { Vec::new() } else { self.asked.iter().copied().collect() };
-        let (stream, vector) = (self.requested, writer.accepted().clone());
-        turn.send(peer, Frame::Want { source, stream, vector, series });
+        turn.send(
+            peer,
+            Frame::Want { source, stream: self.requested, vector: writer.accepted().clone(), series },
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! Serves the requests of users and of the server API.
+//! Queues the requests of users and of the server API, and serves them in order.
 //!
 //! The requests of a session are served in order, most of them from memory. Some need a read of the store first, for example
 //! the first message to a receiver. Such a request is tried, waits for the read, and is then tried again with its result.
@@ -6,24 +6,23 @@
 //!
 //! A client can have several messages in flight. If one is refused temporarily, here or by the rate limiter, the later ones
 //! must not overtake it. Each message therefore names its predecessor, and is refused unless that was the last one served.
+//!
+//! Next, `answering` dispatches each request by its kind. A message goes to `sending`, and returns to [`Replica::accept`] here,
+//! which passes it to `writer`.
 
 use super::{
-    Answer, Caller, Effect, Frame, IMPORT_LEVEL, MessageState, Query, Refused, Replica, Request,
-    RoomEventKind, SessionId, Turn, rooms,
+    Answer, Caller, Effect, Fault, MessageState, Outgoing, Query, Refused, Replica, Request, SessionId, Turn,
     sessions::Lookup,
-    user::{MAX_GROUPS, User},
 };
 use crate::{
     access::{MAX_ID_AGE, MAX_ID_AHEAD},
-    log::{
-        Amend, Body, Draft, Event, Fact, FactKey, FactValue, GroupKey, GroupSetting, Membership, ReadMark,
-        Recall,
-    },
-    model::{Clock, Flags, Kind, Message, UserId, UserKey},
+    log::Draft,
+    model::{Flags, Kind, Timestamp, UserKey},
     store::Result as StoreResult,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
+    ops::ControlFlow,
     sync::Arc,
     time::Duration,
 };
@@ -32,7 +31,8 @@ use std::{
 const MAX_WAIT: u64 = 1_000_000;
 /// The response while the node cannot write.
 const CANNOT_WRITE: Refused = Refused::Busy(Duration::from_millis(500));
-const TOO_MANY_ROOMS: Refused = Refused::Full { what: "chatrooms per session", max: rooms::MAX_ROOMS };
+/// The response to a request that would have to wait, and cannot.
+const CANNOT_WAIT: Refused = Refused::Busy(Duration::from_millis(200));
 /// Acknowledgements that may wait for other nodes.
 const MAX_REPLICATING: usize = 16_384;
 /// Requests of the server API that may wait for a read of the store.
@@ -75,102 +75,131 @@ impl Request {
     }
 }
 
+impl Outgoing {
+    /// Whether the time in the client's id is close enough to `now`. The id of a repeated message may be older.
+    fn has_plausible_time(&self, now: Timestamp) -> bool {
+        let written = self.cid.time();
+        let max_age = if self.again { MAX_ID_AGE } else { MAX_ID_AHEAD };
+        written.since(now) <= MAX_ID_AHEAD && now.since(written) <= max_age
+    }
+}
+
 impl Replica {
-    pub(super) fn request(&mut self, turn: &mut Turn, caller: Caller, user: UserKey, mut request: Request) {
+    /// A request has arrived.
+    pub(super) fn request(&mut self, turn: &mut Turn, caller: Caller, user: UserKey, request: Request) {
         // Checked when the message arrives, because it may have to wait until the store can be read.
-        if let Request::Send(out) = &request {
-            let (ahead, behind) = (out.cid.time().since(turn.now), turn.now.since(out.cid.time()));
-            if ahead > MAX_ID_AHEAD || behind > if out.again { MAX_ID_AGE } else { MAX_ID_AHEAD } {
-                return turn.push(Effect::Reply(caller, Err(Refused::BadTime { now: turn.now })));
-            }
+        if let Request::Send(message) = &request
+            && !message.has_plausible_time(turn.now)
+        {
+            return turn.push(Effect::Reply(caller, Err(Refused::BadTime { now: turn.now })));
         }
+
         match caller {
-            Caller::Session(id, r) => {
-                let Some(session) = self.sessions.all.get_mut(&id) else { return };
-                if session.requests.len() >= MAX_REQUESTS {
-                    let busy = Refused::Busy(Duration::from_millis(200));
-                    return turn.push(Effect::Reply(caller, Err(busy)));
-                }
-                if let Request::Send(out) = &mut request
-                    && !out.flags.has(Flags::STATUS)
-                {
-                    out.again |= !self.sent.add(session.user, out.cid);
-                }
-                session.requests.push_back((r, request));
-                if session.requests.len() == 1 {
-                    self.serve(turn, id);
-                }
+            Caller::Session(id, number) => self.enqueue_request(turn, id, number, request),
+            Caller::Api(ticket) => self.serve_api(turn, ticket, user, request),
+        }
+    }
+
+    /// Queues the request of a session, and serves it unless earlier ones wait.
+    fn enqueue_request(&mut self, turn: &mut Turn, id: SessionId, number: u64, mut request: Request) {
+        let Some(session) = self.sessions.all.get_mut(&id) else { return };
+        if session.requests.len() >= MAX_REQUESTS {
+            return turn.push(Effect::Reply(Caller::Session(id, number), Err(CANNOT_WAIT)));
+        }
+
+        // A client can repeat a message without saying so.
+        if let Request::Send(message) = &mut request
+            && !message.flags.has(Flags::STATUS)
+        {
+            let is_new = self.sent.add(session.user, message.cid);
+            message.again |= !is_new;
+        }
+
+        session.requests.push_back((number, request));
+        if session.requests.len() == 1 {
+            self.serve(turn, id);
+        }
+    }
+
+    /// Serves a request of the server API. It waits for a read of the store, but for nothing else.
+    fn serve_api(&mut self, turn: &mut Turn, ticket: u64, user: UserKey, request: Request) {
+        let caller = Caller::Api(ticket);
+        match self.try_serve(turn, caller, &user, &request, None) {
+            Attempt::Answered => {}
+            Attempt::Busy => turn.push(Effect::Reply(caller, Err(CANNOT_WRITE))),
+            Attempt::NeedsLookup(query) if self.lookups.api.len() < MAX_LOOKUPS => {
+                self.lookups.api.insert(ticket, (user, request));
+                turn.push(Effect::Read(query));
             }
-            Caller::Api(ticket) => match self.try_serve(turn, caller, &user, &request, None) {
-                Attempt::Answered => {}
-                Attempt::Busy => turn.push(Effect::Reply(caller, Err(CANNOT_WRITE))),
-                Attempt::NeedsLookup(_) if self.lookups.api.len() >= MAX_LOOKUPS => {
-                    let busy = Refused::Busy(Duration::from_millis(200));
-                    turn.push(Effect::Reply(caller, Err(busy)));
-                }
-                Attempt::NeedsLookup(query) => {
-                    self.lookups.api.insert(ticket, (user, request));
-                    turn.push(Effect::Read(query));
-                }
-                Attempt::Retry => {
-                    let busy = Refused::Busy(Duration::from_millis(200));
-                    turn.push(Effect::Reply(caller, Err(busy)));
-                }
-            },
+            Attempt::NeedsLookup(_) | Attempt::Retry => turn.push(Effect::Reply(caller, Err(CANNOT_WAIT))),
         }
     }
 
     /// Serves the requests of a session until one has to wait.
     fn serve(&mut self, turn: &mut Turn, id: SessionId) {
-        loop {
-            let Some(session) = self.sessions.all.get_mut(&id).filter(|of| !of.has_ended()) else { return };
-            let Some(user) = self.sessions.users.get_mut(&session.user) else { return };
-            user.follow_receivers(self.sessions.receiver_changes);
-            // The device has items that this node lacks. Its requests may depend on them.
-            if !self.writer.stored.includes_latest(&session.known)
-                && turn.steady.since(session.started) < MAX_WAIT
-            {
+        while self.serve_first(turn, id).is_continue() {}
+    }
+
+    /// Serves the first request of a session. Breaks if there is none, or if it has to wait.
+    fn serve_first(&mut self, turn: &mut Turn, id: SessionId) -> ControlFlow<()> {
+        let Some(session) = self.sessions.all.get_mut(&id).filter(|session| !session.has_ended()) else {
+            return ControlFlow::Break(());
+        };
+        let Some(user) = self.sessions.users.get_mut(&session.user) else { return ControlFlow::Break(()) };
+        user.follow_receivers(self.sessions.receiver_changes);
+
+        // The requests may depend on items that the device has and this node lacks.
+        let is_device_ahead = !self.writer.stored.includes_latest(&session.known);
+        if is_device_ahead && turn.steady.since(session.started) < MAX_WAIT {
+            self.lookups.waiting.insert(id);
+            return ControlFlow::Break(());
+        }
+
+        let state = match &session.lookup {
+            Lookup::Running(_) => return ControlFlow::Break(()),
+            Lookup::Done(state) => Some(state.clone()),
+            Lookup::None => None,
+        };
+        let Some((number, request)) = session.requests.pop_front() else { return ControlFlow::Break(()) };
+        let caller = Caller::Session(id, number);
+
+        // A message must not overtake a predecessor that was refused temporarily.
+        if let Request::Send(message) = &request
+            && message.follows.is_some()
+            && message.follows != session.last_message
+        {
+            turn.push(Effect::Reply(caller, Err(Refused::OutOfOrder)));
+            return ControlFlow::Continue(());
+        }
+
+        let user_key = user.key.clone();
+        let user_changes = user.changes;
+        let attempt = self.try_serve(turn, caller, &user_key, &request, state);
+
+        let Some(session) = self.sessions.all.get_mut(&id) else { return ControlFlow::Break(()) };
+        session.lookup = Lookup::None;
+        match attempt {
+            Attempt::Answered => {
+                if matches!(request, Request::Send(_)) {
+                    session.last_message = Some(number);
+                }
+                ControlFlow::Continue(())
+            }
+            Attempt::Busy => {
+                self.refuse_messages(turn, id, number);
+                ControlFlow::Continue(())
+            }
+            Attempt::NeedsLookup(query) => {
+                session.lookup = Lookup::Running(user_changes);
+                session.requests.push_front((number, request));
+                turn.push(Effect::Read(query));
+                ControlFlow::Break(())
+            }
+            Attempt::Retry => {
+                session.requests.push_front((number, request));
                 self.lookups.waiting.insert(id);
-                return;
+                ControlFlow::Break(())
             }
-            let state = match session.lookup {
-                Lookup::Running(_) => return,
-                Lookup::Done(ref state) => Some(state.clone()),
-                Lookup::None => None,
-            };
-            let Some((r, request)) = session.requests.pop_front() else { return };
-            if let Request::Send(out) = &request
-                && out.follows.is_some()
-                && out.follows != session.last_message
-            {
-                turn.push(Effect::Reply(Caller::Session(id, r), Err(Refused::OutOfOrder)));
-                continue;
-            }
-            let (key, changes) = (user.key.clone(), user.changes);
-            let served = self.try_serve(turn, Caller::Session(id, r), &key, &request, state);
-            let Some(session) = self.sessions.all.get_mut(&id) else { return };
-            session.lookup = Lookup::None;
-            match served {
-                Attempt::Answered => {
-                    if matches!(request, Request::Send(_)) {
-                        session.last_message = Some(r);
-                    }
-                    continue;
-                }
-                Attempt::Busy => {
-                    self.refuse(turn, id, r);
-                    continue;
-                }
-                Attempt::NeedsLookup(query) => {
-                    session.lookup = Lookup::Running(changes);
-                    turn.push(Effect::Read(query));
-                }
-                Attempt::Retry => {
-                    self.lookups.waiting.insert(id);
-                }
-            }
-            session.requests.push_front((r, request));
-            return;
         }
     }
 
@@ -191,52 +220,70 @@ impl Replica {
     /// A read of the store has finished.
     pub(super) fn looked_up(&mut self, turn: &mut Turn, caller: Caller, state: StoreResult<MessageState>) {
         match caller {
-            Caller::Api(ticket) => {
-                let Some((user, request)) = self.lookups.api.remove(&ticket) else { return };
-                let served = match state {
-                    Ok(state) => self.try_serve(turn, caller, &user, &request, Some(state)),
-                    Err(error) => return turn.push(Effect::Reply(caller, Err(error.into()))),
-                };
-                let busy = match served {
-                    Attempt::Answered => return,
-                    Attempt::Busy => CANNOT_WRITE,
-                    Attempt::NeedsLookup(_) | Attempt::Retry => Refused::Busy(Duration::from_millis(200)),
-                };
-                turn.push(Effect::Reply(caller, Err(busy)));
-            }
-            Caller::Session(id, r) => {
-                let Some(session) = self.sessions.all.get_mut(&id) else { return };
-                let state = match state {
-                    Ok(state) => state,
-                    // If the request were refused, later messages of the device could overtake it.
-                    Err(error) if error.is_temporary() => {
-                        session.lookup = Lookup::None;
-                        self.lookups.unread.insert(id);
-                        return;
-                    }
-                    Err(error) => {
-                        session.lookup = Lookup::None;
-                        session.requests.pop_front();
-                        turn.push(Effect::Reply(caller, Err(error.into())));
-                        return self.serve(turn, id);
-                    }
-                };
-                let is_allowed = !state.blocked && !state.is_stranger && !state.muted && !state.stopped;
-                let asked = std::mem::replace(&mut session.lookup, Lookup::Done(state));
-                if let Some((of, request)) = session.requests.front()
-                    && let Some((kind, to)) = request.receiver()
-                    && *of == r
-                    && is_allowed
-                    && let Some(user) = self.sessions.users.get_mut(&session.user)
-                    && asked == Lookup::Running(user.changes)
-                {
-                    user.allow(kind, to.clone());
-                }
-                self.serve(turn, id);
-            }
+            Caller::Api(ticket) => self.resume_api(turn, ticket, state),
+            Caller::Session(id, number) => self.resume_session(turn, id, number, state),
         }
     }
 
+    /// Tries a request of the server API a second and last time, with the result of its read.
+    fn resume_api(&mut self, turn: &mut Turn, ticket: u64, state: StoreResult<MessageState>) {
+        let caller = Caller::Api(ticket);
+        let Some((user, request)) = self.lookups.api.remove(&ticket) else { return };
+
+        let refusal = match state {
+            Ok(state) => match self.try_serve(turn, caller, &user, &request, Some(state)) {
+                Attempt::Answered => return,
+                Attempt::Busy => CANNOT_WRITE,
+                Attempt::NeedsLookup(_) | Attempt::Retry => CANNOT_WAIT,
+            },
+            Err(error) => error.into(),
+        };
+        turn.push(Effect::Reply(caller, Err(refusal)));
+    }
+
+    /// Continues with the requests of a session, after the read for the request `number`.
+    fn resume_session(
+        &mut self,
+        turn: &mut Turn,
+        id: SessionId,
+        number: u64,
+        state: StoreResult<MessageState>,
+    ) {
+        let Some(session) = self.sessions.all.get_mut(&id) else { return };
+        let state = match state {
+            Ok(state) => state,
+            // If the request were refused, later messages of the device could overtake it.
+            Err(error) if error.is_temporary() => {
+                session.lookup = Lookup::None;
+                self.lookups.unread.insert(id);
+                return;
+            }
+            Err(error) => {
+                session.lookup = Lookup::None;
+                session.requests.pop_front();
+                turn.push(Effect::Reply(Caller::Session(id, number), Err(error.into())));
+                return self.serve(turn, id);
+            }
+        };
+
+        let is_allowed = !state.blocked && !state.is_stranger && !state.muted && !state.stopped;
+        let finished = std::mem::replace(&mut session.lookup, Lookup::Done(state));
+
+        // Cache the permission, so that the next message needs no read. If the user has changed during the read, it may be outdated.
+        if is_allowed
+            && let Some((first, request)) = session.requests.front()
+            && *first == number
+            && let Some((kind, to)) = request.receiver()
+            && let Some(user) = self.sessions.users.get_mut(&session.user)
+            && finished == Lookup::Running(user.changes)
+        {
+            user.allow(kind, to.clone());
+        }
+
+        self.serve(turn, id);
+    }
+
+    /// Tries to serve a request, and replies if it is refused. `state` is the result of its read, if it has had one.
     fn try_serve(
         &mut self,
         turn: &mut Turn,
@@ -245,160 +292,13 @@ impl Replica {
         request: &Request,
         state: Option<MessageState>,
     ) -> Attempt {
-        let answer = self.answer(turn, caller, user, request, state);
-        answer.unwrap_or_else(|why| {
-            turn.push(Effect::Reply(caller, Err(why)));
-            Attempt::Answered
-        })
-    }
-
-    fn answer(
-        &mut self,
-        turn: &mut Turn,
-        caller: Caller,
-        user: &UserKey,
-        request: &Request,
-        state: Option<MessageState>,
-    ) -> Result<Attempt, Refused> {
-        let answer = match request {
-            Request::Send(out) => return self.send(turn, caller, user, out, state),
-            Request::Recall { kind, to, id, extra, marks } => {
-                let (from, to, extra, only) = (user.clone(), to.clone(), extra.clone(), Default::default());
-                let recall =
-                    Recall { from, kind: *kind, to, id: *id, extra, only, at: turn.now, marks: *marks };
-                return self.recall(turn, caller, recall, state);
+        match self.answer(turn, caller, user, request, state) {
+            Ok(attempt) => attempt,
+            Err(refusal) => {
+                turn.push(Effect::Reply(caller, Err(refusal)));
+                Attempt::Answered
             }
-            Request::RepeatRecall(recall) => {
-                let recall = Recall { at: self.clock.tick(turn.now), ..Recall::clone(recall) };
-                return Ok(self.accept(turn, caller, Body::Recall(recall), Answer::Done));
-            }
-            Request::Amend { conversation, id, change } => {
-                return self.amend(turn, caller, user, (conversation, *id, change, false), state);
-            }
-            Request::Lock { conversation, id, content } => {
-                let edit = Amend::Edit(content.clone());
-                return self.amend(turn, caller, user, (conversation, *id, &edit, true), state);
-            }
-            Request::Piece(piece) => return self.write_piece(turn, caller, user, piece, state),
-            Request::Streamed(id) => self.streamed(turn, user, *id)?,
-            Request::Abandoned(all) => Answer::Streams(self.streams.abandoned(turn.steady, *all)),
-            Request::Purge => {
-                self.recent.clear();
-                Answer::Done
-            }
-            Request::Read { conversation, upto, newest, removed } => {
-                let (user, conversation, upto) = (user.clone(), conversation.clone(), upto.clone());
-                let mark =
-                    ReadMark { user, conversation, upto, newest: *newest, removed: *removed, at: turn.now };
-                return Ok(self.mark_read(turn, caller, mark, state));
-            }
-            Request::Set { key, value, replaces } => {
-                self.require_level(turn, key.level(), &[])?;
-                let now = self.clock.tick(turn.now);
-                let at = match (key, value) {
-                    // The latest fact wins. Of two concurrent revocations, that has to be the one which covers more tokens.
-                    (FactKey::TokensBefore(_), Some(FactValue::Time(before))) => now.min(*before),
-                    _ => now,
-                };
-                let fact = Fact { at: at.max(replaces.plus(1)), value: value.clone() };
-                let attempt = self.accept(turn, caller, Body::Fact(key.clone(), fact), Answer::Done);
-                if let (Attempt::Answered, FactKey::Group(GroupSetting::Created, room)) = (&attempt, key)
-                    && (value.is_some() || replaces.0 > 0)
-                {
-                    let kind = if value.is_some() { RoomEventKind::Created } else { RoomEventKind::Closed };
-                    self.rooms.report(room, (*user != room.key).then(|| user.id()), kind);
-                }
-                return Ok(attempt);
-            }
-            Request::Event(event) => {
-                self.require_level(turn, Event::LEVEL, &[])?;
-                let event = Event { at: self.clock.tick(turn.now), ..Event::clone(event) };
-                return Ok(self.accept(turn, caller, Body::Event(Box::new(event)), Answer::Done));
-            }
-            Request::Revise(key, value, replaces) => {
-                let fact = Fact { at: replaces.plus(1), value: Some(value.clone()) };
-                return Ok(self.accept(turn, caller, Body::Fact(key.clone(), fact), Answer::Done));
-            }
-            Request::Withdraw(key, replaces) => {
-                let fact = Fact { at: replaces.plus(1), value: None };
-                return Ok(self.accept(turn, caller, Body::Fact(key.clone(), fact), Answer::Done));
-            }
-            Request::Member { kind, group, joined } => {
-                let at = self.clock.tick(turn.now);
-                let change =
-                    Membership { kind: *kind, user: user.clone(), group: group.clone(), at, joined: *joined };
-                return Ok(self.accept(turn, caller, Body::Membership(change), Answer::Done));
-            }
-            Request::Import(message) => {
-                if !message.is_imported() || message.at.since(turn.now) > Clock::MAX_SKEW {
-                    return Err(Refused::BadTime { now: turn.now });
-                }
-                self.require_level(turn, IMPORT_LEVEL, &[])?;
-                return Ok(self.accept(turn, caller, Body::Message(Message::clone(message)), Answer::Done));
-            }
-            Request::JoinAt(GroupKey { kind, key }, at) | Request::LeaveAt(GroupKey { kind, key }, at) => {
-                let change = Membership {
-                    kind: *kind,
-                    user: user.clone(),
-                    group: key.id().into(),
-                    at: *at,
-                    joined: matches!(request, Request::JoinAt(..)),
-                };
-                return Ok(self.accept(turn, caller, Body::Membership(change), Answer::Done));
-            }
-            Request::Level { level, without } => {
-                self.require_level(turn, *level, without).map(|()| Answer::Done)?
-            }
-            Request::MayJoin if self.sessions.users.get(&UserId::of(user)).is_none_or(User::may_join) => {
-                Answer::Done
-            }
-            Request::MayJoin => {
-                return Err(Refused::Full { what: "groups and discussions per user", max: MAX_GROUPS });
-            }
-            Request::Watch(users) => {
-                if let Caller::Session(id, _) = caller
-                    && let Some(session) = self.sessions.all.get_mut(&id)
-                {
-                    let online = self.online.watch(id, &session.watching, users);
-                    session.watching = users.iter().map(UserId::of).collect();
-                    Answer::Online(online)
-                } else {
-                    self.who_is_online(users)
-                }
-            }
-            Request::Online(users) => self.who_is_online(users),
-            Request::EnterRoom { session, room, stays } => {
-                let at = self.clock.tick(turn.now);
-                self.sessions.check_again(UserId::of(user), Kind::Chatroom, Some(room.key.id()));
-                if self.sessions.all.contains_key(session)
-                    && !self.rooms.enter(*session, user.id(), room, *stays, at)
-                {
-                    return Err(TOO_MANY_ROOMS);
-                }
-                Answer::Done
-            }
-            Request::EnterRoomEverywhere(room) => {
-                for peer in self.replication.linked() {
-                    turn.send(peer, Frame::EnterRoom(user.clone(), room.clone()));
-                }
-                self.enter_room(turn, user, room).then_some(Answer::Done).ok_or(TOO_MANY_ROOMS)?
-            }
-            Request::LeaveRoom(session, room) => {
-                let at = self.clock.tick(turn.now);
-                self.rooms.leave(*session, room, at);
-                Answer::Done
-            }
-            Request::RoomMembers { room, limit, newest } => {
-                let (total, members) = self.rooms.members(room.conversation(), *limit, *newest);
-                Answer::Room { total, members }
-            }
-            Request::InRoom(room, users) => {
-                let id = room.conversation();
-                Answer::Online(users.iter().filter(|user| self.rooms.is_member(id, user)).cloned().collect())
-            }
-        };
-        turn.push(Effect::Reply(caller, Ok(answer)));
-        Ok(Attempt::Answered)
+        }
     }
 
     /// Writes an item, and answers once it is stored.
@@ -409,54 +309,39 @@ impl Replica {
         draft: impl Into<Draft>,
         answer: Answer,
     ) -> Attempt {
-        let full = self.writer.pending_bytes() > self.options.pending
-            || self.acknowledgements.replicating() > MAX_REPLICATING;
         let draft = draft.into();
+        let is_congested = self.writer.pending_bytes() > self.options.pending
+            || self.acknowledgements.replicating() > MAX_REPLICATING;
         // Before the node is ready, it may continue an epoch of which its disk has lost items.
-        if full || !self.is_ready() || !self.has_space_for(draft.body()) {
+        if is_congested || !self.is_ready() || !self.has_space_for(draft.body()) {
             return Attempt::Busy;
         }
-        match self.writer.accept(draft) {
-            Some(item) if self.options.fault == Some(super::Fault::AnswerEarly) => {
-                drop(item);
-                turn.push(Effect::Reply(caller, Ok(answer)));
-            }
-            Some(item) => self.acknowledgements.wait(turn, &item, caller, answer),
-            None => {
-                turn.push(Effect::Reply(caller, Err(Refused::Invalid("the request is too large".into()))));
-            }
+
+        let Some(item) = self.writer.accept(draft) else {
+            turn.push(Effect::Reply(caller, Err(Refused::Invalid("the request is too large".into()))));
+            return Attempt::Answered;
+        };
+
+        if self.options.fault == Some(Fault::AnswerEarly) {
+            turn.push(Effect::Reply(caller, Ok(answer)));
+        } else {
+            self.acknowledgements.wait(turn, &item, caller, answer);
         }
         Attempt::Answered
     }
 
-    /// Refuses the request `r` and all queued messages of the session. This avoids a store lookup for each of them.
-    fn refuse(&mut self, turn: &mut Turn, id: SessionId, r: u64) {
-        let mut refuse = |r| turn.push(Effect::Reply(Caller::Session(id, r), Err(CANNOT_WRITE)));
-        refuse(r);
+    /// Refuses the request `number` and all queued messages of the session. This avoids a store lookup for each of them.
+    fn refuse_messages(&mut self, turn: &mut Turn, id: SessionId, number: u64) {
+        let mut refuse = |number| turn.push(Effect::Reply(Caller::Session(id, number), Err(CANNOT_WRITE)));
+        refuse(number);
+
         let Some(session) = self.sessions.all.get_mut(&id) else { return };
-        session.requests.retain(|(r, request)| {
+        session.requests.retain(|(number, request)| {
             let is_message = matches!(request, Request::Send(_));
             if is_message {
-                refuse(*r);
+                refuse(*number);
             }
             !is_message
         });
-    }
-
-    fn who_is_online(&self, users: &[UserKey]) -> Answer {
-        let online = users.iter().filter(|user| self.online.is_online(UserId::of(user)));
-        Answer::Online(online.map(|user| user.id().into()).collect())
-    }
-
-    /// Lets all sessions of a user on this node enter a chatroom. Returns `false` if one of them is in too many rooms.
-    pub(super) fn enter_room(&mut self, turn: &Turn, user: &UserKey, room: &GroupKey) -> bool {
-        let (at, id) = (self.clock.tick(turn.now), UserId::of(user));
-        // The room may have been muted while the user was not in it.
-        self.sessions.check_again(id, Kind::Chatroom, Some(room.key.id()));
-        self.sessions
-            .live(id)
-            .filter(|session| !self.rooms.enter(*session, user.id(), room, false, at))
-            .count()
-            == 0
     }
 }

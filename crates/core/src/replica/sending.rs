@@ -1,7 +1,12 @@
 //! Sends and recalls messages. [`Replica::refusal`] decides for both whether the user may write to the conversation.
+//!
+//! A message that passes the checks gets its time here, and goes to `writer`. A status message, such as a typing indicator, is not
+//! stored: it goes straight to the live sessions and to the peers.
+//!
+//! Invariant: a repeated message is answered like the original, and is not stored again on a node that has it.
 
 use super::{
-    Answer, Caller, Effect, Fault, Frame, MessageState, Outgoing, Query, Refused, Replica, Turn,
+    Answer, Caller, Effect, Fault, Frame, MessageState, Outgoing, Query, Refused, Replica, SessionId, Turn,
     amending::LOCKED, requests::Attempt,
 };
 use crate::{
@@ -43,6 +48,15 @@ impl Outgoing {
     }
 }
 
+impl MessageState {
+    /// Whether `outgoing` replaces the stored message. The writer's complete text replaces what a node has made of an abandoned stream.
+    fn is_replaced_by(&self, outgoing: &Outgoing, caller: Caller) -> bool {
+        self.fragment.as_ref().is_some_and(|fragment| outgoing.completes(fragment))
+            && !outgoing.content.json().starts_with(INTERRUPTED.as_bytes())
+            && !(self.is_locked && matches!(caller, Caller::Session(..)))
+    }
+}
+
 impl Replica {
     /// Whether the private messages of a caller need friendship.
     pub(super) fn needs_friendship(&self, caller: Caller, user: &UserKey) -> bool {
@@ -80,21 +94,23 @@ impl Replica {
         state: Option<&MessageState>,
     ) -> Option<Refused> {
         if let Caller::Session(session, _) = caller {
-            let id = || ConversationId::of(kind, from.app(), from.id(), to);
+            let conversation = || ConversationId::of(kind, from.app(), from.id(), to);
             let is_member = match kind {
                 Kind::Private => true,
                 Kind::System => {
                     return Some(Refused::NotAllowed("only the server API sends system messages"));
                 }
-                Kind::Chatroom => self.rooms.has(session, id()),
+                Kind::Chatroom => self.rooms.has(session, conversation()),
                 Kind::Group | Kind::Discussion | Kind::CustomerService => {
-                    self.sessions.caller(caller).is_some_and(|user| user.is_member(id()))
+                    self.sessions.caller(caller).is_some_and(|user| user.is_member(conversation()))
                 }
             };
+
             if !is_member {
                 return Some(Refused::NotMember { group: to.clone() });
             }
         }
+
         match state? {
             MessageState { blocked: true, .. } => Some(Refused::Blocked { to: to.clone() }),
             MessageState { is_stranger: true, .. } => Some(Refused::strangers(to)),
@@ -108,31 +124,31 @@ impl Replica {
         }
     }
 
+    /// Sends a message. `state` is what the store knows of the message and its receiver, once that has been read.
     pub(super) fn send(
         &mut self,
         turn: &mut Turn,
         caller: Caller,
         user: &UserKey,
-        out: &Outgoing,
+        outgoing: &Outgoing,
         state: Option<MessageState>,
     ) -> Result<Attempt, Refused> {
-        let id = MessageId::of(user, out.cid);
-        check_id(&out.to).map_err(|bad| Refused::Invalid(format!("the receiver {bad}")))?;
+        let id = MessageId::of(user, outgoing.cid);
+        check_id(&outgoing.to).map_err(|bad| Refused::Invalid(format!("the receiver {bad}")))?;
         self.streams.check_writer(caller, id)?;
-        let mut ends_stream = self.streams.check_end(id, out)?;
-        let look = || Ok(self.look_up(turn, caller, user, (out.kind, &out.to), id));
-        let is_status = out.flags.has(Flags::STATUS);
+        let mut ends_stream = self.streams.check_end(id, outgoing)?;
+        let is_status = outgoing.flags.has(Flags::STATUS);
+        let look_up = || Ok(self.look_up(turn, caller, user, (outgoing.kind, &outgoing.to), id));
+
         // A message that is stored is acknowledged again, even if its sender may no longer write.
-        if out.again && !is_status {
+        if outgoing.again && !is_status {
             if self.writer.is_pending(id) {
                 return Ok(Attempt::Retry);
             }
-            let Some(state) = &state else { return look() };
-            // The writer's complete text replaces what a node has made of an abandoned stream.
-            let is_replaced = state.fragment.as_ref().is_some_and(|fragment| out.completes(fragment))
-                && !out.content.json().starts_with(INTERRUPTED.as_bytes())
-                && !(state.is_locked && matches!(caller, Caller::Session(..)));
-            if let Some((item, at)) = state.accepted.filter(|_| !is_replaced) {
+            let Some(state) = &state else { return look_up() };
+
+            let is_replaced = state.is_replaced_by(outgoing, caller);
+            if !is_replaced && let Some((item, at)) = state.accepted {
                 let answer = Answer::Sent { id, at, duplicate: true };
                 self.acknowledgements.wait_stored(turn, item, caller, answer, &self.replication);
                 return Ok(Attempt::Answered);
@@ -140,55 +156,68 @@ impl Replica {
             ends_stream |= is_replaced;
         }
         self.streams.check_not_discarded(id)?;
-        let cached = self.sessions.caller(caller).and_then(|user| user.allowed(out.kind, &out.to));
-        let checks = out.check_allowed && cached.is_none();
-        let state = state.filter(|_| checks);
-        if let Some(why) = self.refusal(caller, user, out.kind, &out.to, state.as_ref()) {
+
+        // Only the first message to a receiver needs a read. After that, the permission is cached with the ids of the conversation.
+        let cached_ids =
+            self.sessions.caller(caller).and_then(|user| user.allowed(outgoing.kind, &outgoing.to));
+        let needs_state = outgoing.check_allowed && cached_ids.is_none();
+        let state = state.filter(|_| needs_state);
+        if let Some(why) = self.refusal(caller, user, outgoing.kind, &outgoing.to, state.as_ref()) {
             return Err(why);
         }
-        if checks && state.is_none() {
-            return look();
+        if needs_state && state.is_none() {
+            return look_up();
         }
-        let ids = cached.unwrap_or_else(|| Concerned::messages(user, out.kind, &out.to));
-        let mut message = self.message(turn, user, out);
+
+        let ids = cached_ids.unwrap_or_else(|| Concerned::messages(user, outgoing.kind, &outgoing.to));
+        let mut message = self.message(turn, user, outgoing);
         message.marks.streamed |= ends_stream;
-        let is_discarded = out.kind == Kind::Chatroom
-            && matches!(caller, Caller::Session(..))
-            && (state.is_some_and(|state| state.stopped)
-                || !is_status && !self.rooms.accepts(turn.now, ids.conversation, user, &out.class));
-        let answer = match is_discarded {
-            true => Answer::Discarded { id, at: message.at },
-            false => Answer::Sent { id, at: message.at, duplicate: false },
-        };
-        if !is_discarded {
-            if !is_status {
-                let draft = Draft::message(message, Concerned { message: id, ..ids });
-                return Ok(self.accept(turn, caller, draft, answer));
+
+        // A chatroom discards the messages of clients if it is stopped, or if they exceed its rate.
+        if outgoing.kind == Kind::Chatroom && matches!(caller, Caller::Session(..)) {
+            let is_stopped = state.is_some_and(|state| state.stopped);
+            if is_stopped
+                || !is_status && !self.rooms.accepts(turn.now, ids.conversation, user, &outgoing.class)
+            {
+                turn.push(Effect::Reply(caller, Ok(Answer::Discarded { id, at: message.at })));
+                return Ok(Attempt::Answered);
             }
-            let message = Arc::new(message);
-            for peer in self.replication.linked() {
-                turn.send(peer, Frame::Status(message.clone()));
-            }
-            self.deliver_status(turn, &message);
         }
-        turn.push(Effect::Reply(caller, Ok(answer)));
-        Ok(Attempt::Answered)
+
+        let answer = Answer::Sent { id, at: message.at, duplicate: false };
+        if is_status {
+            self.broadcast_status(turn, message);
+            turn.push(Effect::Reply(caller, Ok(answer)));
+            return Ok(Attempt::Answered);
+        }
+
+        let draft = Draft::message(message, Concerned { message: id, ..ids });
+        Ok(self.accept(turn, caller, draft, answer))
+    }
+
+    /// Sends a status message to all peers, and to its receivers on this node.
+    fn broadcast_status(&self, turn: &mut Turn, message: Message) {
+        let message = Arc::new(message);
+        for peer in self.replication.linked() {
+            turn.send(peer, Frame::Status(message.clone()));
+        }
+        self.deliver_status(turn, &message);
     }
 
     /// The message that this node accepts now.
-    pub(super) fn message(&mut self, turn: &Turn, user: &UserKey, out: &Outgoing) -> Message {
+    pub(super) fn message(&mut self, turn: &Turn, user: &UserKey, outgoing: &Outgoing) -> Message {
         Message {
-            cid: out.cid,
-            kind: out.kind,
+            cid: outgoing.cid,
+            kind: outgoing.kind,
             from: user.clone(),
-            to: out.to.clone(),
+            to: outgoing.to.clone(),
             at: self.clock.tick(turn.now),
-            class: out.class.clone(),
-            content: out.content.clone(),
-            flags: out.flags.with(Flags::DIRECTED, !out.only.is_empty()),
-            push: out.push.clone(),
-            only: out.only.clone(),
-            marks: out.marks,
+            class: outgoing.class.clone(),
+            content: outgoing.content.clone(),
+            flags: outgoing.flags.with(Flags::DIRECTED, !outgoing.only.is_empty()),
+            push: outgoing.push.clone(),
+            only: outgoing.only.clone(),
+            marks: outgoing.marks,
         }
     }
 
@@ -200,7 +229,8 @@ impl Replica {
         mut mark: ReadMark,
         state: Option<MessageState>,
     ) -> Attempt {
-        let (kind, to) = (mark.conversation.kind, mark.conversation.target.clone());
+        let kind = mark.conversation.kind;
+        let to = mark.conversation.target.clone();
         if let Some(id) = mark.newest.filter(|_| kind == Kind::Private)
             && self.sessions.caller(caller).is_some_and(|user| !user.is_allowed(kind, &to))
         {
@@ -209,13 +239,16 @@ impl Replica {
             };
             mark.newest.take_if(|_| state.blocked || state.is_stranger);
         }
+
         // The client can send any cursor. Nodes that do not exist would only take space.
         mark.upto.retain_known(self.writer.accepted());
+
         mark.at = self.clock.tick(turn.now);
         // An id from the future would mark all later messages as read.
         if mark.newest.is_some_and(|id| id.time().since(mark.at) > MAX_ID_AHEAD) {
             mark.newest = Some(MessageId::last_at(mark.at));
         }
+
         if self.sessions.users.get(&UserId::of(&mark.user)).is_some_and(|user| user.has_read(&mark)) {
             turn.push(Effect::Reply(caller, Ok(Answer::Done)));
             return Attempt::Answered;
@@ -240,59 +273,80 @@ impl Replica {
         let Some(state) = state else {
             return Ok(self.look_up(turn, caller, &from, (kind, &to), id));
         };
+
         if state.recalled {
             turn.push(Effect::Reply(caller, Ok(Answer::Done)));
             return Ok(Attempt::Answered);
         }
+
         let conversation = ConversationId::of(kind, from.app(), from.id(), &to);
         if matches!(caller, Caller::Session(..)) {
             if state.is_locked {
                 return Err(LOCKED);
             }
+
             let is_silent = match (self.refusal(caller, &from, kind, &to, Some(&state)), state.accepted) {
                 (Some(why), None) => return Err(why),
                 (Some(_), Some(_)) => true,
                 (None, _) => state.stopped,
             };
+
             // All members of a room get a recall, so invented ones count as messages.
             let is_unknown = kind == Kind::Chatroom && state.accepted.is_none();
             if is_unknown && !self.rooms.accepts(turn.now, conversation, &from, "") {
                 return Err(Refused::Busy(Duration::from_secs(1)));
             }
+
             if is_silent {
                 recall.extra = "".into();
             }
         }
+
         let streamed = self.streams.receivers(conversation, id).filter(|_| state.accepted.is_none());
-        // The audience of an unknown message is unknown. That of a dismissed group is not today's members.
-        if state.accepted.is_none() && streamed.is_none() && !kind.is_between_two() || state.is_dismissed {
+        let is_audience_unknown = state.accepted.is_none() && streamed.is_none() && !kind.is_between_two();
+        // The text is only for the audience of the message. That of a dismissed group is not today's members.
+        if is_audience_unknown || state.is_dismissed {
             recall.extra = "".into();
         }
-        (recall.only, recall.at) = (streamed.unwrap_or(state.only), self.clock.tick(turn.now));
+
+        recall.only = streamed.unwrap_or(state.only);
+        recall.at = self.clock.tick(turn.now);
         Ok(self.accept(turn, caller, Body::Recall(recall), Answer::Done))
     }
 
     /// Sends a status message to the live sessions of its receivers.
     pub(super) fn deliver_status(&self, turn: &mut Turn, message: &Arc<Message>) {
-        let (id, sender) = (message.conversation_id(), UserId::of(&message.from));
-        let sessions: Vec<_> = if message.kind == Kind::Chatroom {
-            self.rooms.receivers(id, message)
-        } else if message.kind.is_between_two() {
-            self.sessions.live(UserId::in_app(message.from.app(), &message.to)).collect()
-        } else {
-            let sees = |member: &UserId| {
-                let reader = self.sessions.users.get(member).and_then(|user| user.in_group(*member, id));
-                reader.is_some_and(|reader| reader.sees_message(message))
-                    || self.options.fault == Some(Fault::StatusToAll)
-            };
-            let members = self.sessions.members(id).filter(|member| *member != sender).filter(sees);
-            members.flat_map(|member| self.sessions.live(member)).collect()
-        };
-        let is_in_doubt = |id: &super::SessionId| {
-            self.sessions.all.get(id).is_some_and(|of| self.sessions.is_in_doubt(of.user))
-        };
-        for session in sessions.into_iter().filter(|id| !is_in_doubt(id)) {
-            turn.push(Effect::Status(session, message.clone()));
+        for session in self.status_receivers(message) {
+            let is_in_doubt = self
+                .sessions
+                .all
+                .get(&session)
+                .is_some_and(|session| self.sessions.is_in_doubt(session.user));
+            if !is_in_doubt {
+                turn.push(Effect::Status(session, message.clone()));
+            }
         }
+    }
+
+    /// The sessions on this node that a status message is for.
+    fn status_receivers(&self, message: &Message) -> Vec<SessionId> {
+        let conversation = message.conversation_id();
+        if message.kind == Kind::Chatroom {
+            return self.rooms.receivers(conversation, message);
+        }
+        if message.kind.is_between_two() {
+            let receiver = UserId::in_app(message.from.app(), &message.to);
+            return self.sessions.live(receiver).collect();
+        }
+
+        let sender = UserId::of(&message.from);
+        let sees = |member: &UserId| {
+            let reader =
+                self.sessions.users.get(member).and_then(|user| user.in_group(*member, conversation));
+            reader.is_some_and(|reader| reader.sees_message(message))
+                || self.options.fault == Some(Fault::StatusToAll)
+        };
+        let members = self.sessions.members(conversation).filter(|member| *member != sender).filter(sees);
+        members.flat_map(|member| self.sessions.live(member)).collect()
     }
 }

@@ -1,6 +1,9 @@
 //! A stream of items to a peer.
 //!
 //! Reads the newest items from memory, and older ones from the disk. Limits the number and the size of items in flight.
+//! The items leave in a [`Frame::Log`], which the peer passes to its `replication`.
+//!
+//! Invariants: only items that are on disk are sent; they leave in the order of the log.
 
 use super::{Effect, Frame, Query, Source, StreamPage, Turn, recent::Recent};
 use crate::{
@@ -16,13 +19,14 @@ use std::{
 /// Maximum number of items in flight per stream: sent, but not reported as stored. The others are read from disk later.
 /// Sufficient for 50,000 items a second with a round trip of 160 ms. Part of the link protocol: peers refuse twice as much.
 pub(super) const WINDOW_ITEMS: usize = crate::small_in_tests(8_192, 16);
-/// The same in bytes.
+/// Maximum number of bytes in flight per stream. Like [`WINDOW_ITEMS`], it is part of the link protocol.
 pub(super) const WINDOW_BYTES: usize = 16 << 20;
-/// Items and bytes of one frame.
+/// Maximum number of items in a frame.
 const FRAME_ITEMS: usize = crate::small_in_tests(256, 3);
+/// A frame takes no further items once it has this many bytes.
 const FRAME_BYTES: usize = 256 << 10;
 /// Frames that one stream sends in a turn.
-const FRAMES: usize = crate::small_in_tests(8, 2);
+const FRAMES_PER_TURN: usize = crate::small_in_tests(8, 2);
 
 /// A stream to a peer.
 #[derive(Debug, Default)]
@@ -41,8 +45,11 @@ pub(super) struct Stream {
     after: Option<Seq>,
     /// Whether the stream has reached the end of the log, and the peer has been told which items the log covers, including deleted ones.
     complete: bool,
+    /// Whether a page is being read from the disk.
     reading: bool,
+    /// The items that were sent and are not reported as stored, with their sizes.
     in_flight: VecDeque<(ItemId, usize)>,
+    /// The sum of these sizes.
     bytes: usize,
 }
 
@@ -53,6 +60,7 @@ pub(super) struct Receiver<'a> {
     pub source: Source,
     /// What the peer has on disk.
     pub have: &'a Vector,
+    /// Whether the stream contains the facts of all nodes. Only a planted fault turns this off.
     pub passes_facts: bool,
 }
 
@@ -73,8 +81,11 @@ impl Stream {
 
     /// The peer has this on disk.
     pub fn confirm(&mut self, have: &Vector) {
-        while self.in_flight.front().is_some_and(|(item, _)| have.covers(*item)) {
-            self.bytes -= self.in_flight.pop_front().map_or(0, |(_, bytes)| bytes);
+        while let Some(&(item, bytes)) = self.in_flight.front()
+            && have.covers(item)
+        {
+            self.in_flight.pop_front();
+            self.bytes -= bytes;
         }
     }
 
@@ -84,32 +95,38 @@ impl Stream {
             return;
         }
         self.reading = false;
-        if let Some(page) = page {
-            // The page can have holes where items were deleted. The peer learns of them when the stream reaches the end.
-            self.complete = false;
-            self.after = Some(page.upto);
-            self.send(turn, to, page.items.iter().map(|(_, item)| item));
-        }
+        let Some(page) = page else { return };
+
+        // The page can have holes where items were deleted. The peer learns of them when the stream reaches the end.
+        self.complete = false;
+        self.after = Some(page.upto);
+        self.send(turn, to, page.items.iter().map(|(_, item)| item));
     }
 
     /// Sends what the window allows.
     pub fn advance(&mut self, turn: &mut Turn, to: Receiver<'_>, recent: &Recent, stored: &Vector) {
-        for _ in 0..FRAMES {
+        for _ in 0..FRAMES_PER_TURN {
             let Some(want) = &self.want else { return };
-            if self.reading || self.author.is_none() && self.series.is_empty() {
+            let wants_nothing = self.author.is_none() && self.series.is_empty();
+            let is_window_full = self.in_flight.len() >= WINDOW_ITEMS || self.bytes >= WINDOW_BYTES;
+            if self.reading || wants_nothing || is_window_full {
                 return;
             }
-            if self.in_flight.len() >= WINDOW_ITEMS || self.bytes >= WINDOW_BYTES {
-                return;
-            }
-            let Some((after, items)) = self.after.and_then(|after| Some((after, recent.after(after)?)))
-            else {
-                self.reading = true;
+
+            let in_memory = self.after.and_then(|after| Some((after, recent.after(after)?)));
+            let Some((after, items)) = in_memory else {
+                // The first read finds its position from the peer's vector.
                 let after = self.after.ok_or_else(|| want.clone());
-                let (number, source) = (self.id, to.source);
-                turn.push(Effect::Read(Query::Stream { to: to.peer, source, number, after }));
+                turn.push(Effect::Read(Query::Stream {
+                    to: to.peer,
+                    source: to.source,
+                    number: self.id,
+                    after,
+                }));
+                self.reading = true;
                 return;
             };
+
             let items: Vec<_> = items.take(FRAME_ITEMS).map(|(_, item)| item).collect();
             if items.is_empty() {
                 return self.complete(turn, to, stored);
@@ -122,26 +139,34 @@ impl Stream {
     /// Sends those of `items` that the peer lacks and has asked for.
     fn send<'a>(&mut self, turn: &mut Turn, to: Receiver<'_>, items: impl Iterator<Item = &'a Arc<Item>>) {
         let Some(want) = &self.want else { return };
-        let (source, stream) = (to.source, self.number);
-        let (mut frame, mut bytes) = (Vec::new(), 0);
+
+        let mut frame = Vec::new();
+        let mut frame_bytes = 0;
         for item in items {
             if !self.contains(to, item.id.series) || want.covers(item.id) || to.have.covers(item.id) {
                 continue;
             }
+
             let len = item.bytes().len();
             self.in_flight.push_back((item.id, len));
             self.bytes += len;
-            bytes += len;
+            frame_bytes += len;
             frame.push(item.clone());
-            if bytes >= FRAME_BYTES || frame.len() == FRAME_ITEMS {
-                let items = std::mem::take(&mut frame);
-                bytes = 0;
-                turn.send(to.peer, Frame::Log { source, stream, items, skipped: Vector::new() });
+
+            if frame_bytes >= FRAME_BYTES || frame.len() == FRAME_ITEMS {
+                turn.send(to.peer, self.frame(to, std::mem::take(&mut frame), Vector::new()));
+                frame_bytes = 0;
             }
         }
+
         if !frame.is_empty() {
-            turn.send(to.peer, Frame::Log { source, stream, items: frame, skipped: Vector::new() });
+            turn.send(to.peer, self.frame(to, frame, Vector::new()));
         }
+    }
+
+    /// A frame of this stream.
+    const fn frame(&self, to: Receiver<'_>, items: Vec<Arc<Item>>, skipped: Vector) -> Frame {
+        Frame::Log { source: to.source, stream: self.number, items, skipped }
     }
 
     /// Reports the end of the log again if the peer lacks something that is not on its way. The vector of this node can grow without
@@ -165,9 +190,9 @@ impl Stream {
         if std::mem::replace(&mut self.complete, true) {
             return;
         }
+
         let mut skipped = stored.clone();
         skipped.retain(|item| self.contains(to, item.series));
-        let (source, stream) = (to.source, self.number);
-        turn.send(to.peer, Frame::Log { source, stream, items: Vec::new(), skipped });
+        turn.send(to.peer, self.frame(to, Vec::new(), skipped));
     }
 }

@@ -3,13 +3,17 @@
 //! While the disk writes a batch, new items collect for the next one. It begins with the items of this node, followed by a
 //! limited number from each peer, so that a peer's backlog does not delay this node's users.
 //!
-//! **Epochs.** A node continues a series only if its disk has everything that it has ever written there. Otherwise, the nodes would
-//! have different items up to the same number, and version vectors could not tell them apart. If the disk may have lost something,
-//! the node begins a new epoch, and with it new series.
+//! The driver passes the batch to the store, and `store::index` decides which rows it adds. The result returns as
+//! [`Input::Appended`](super::Input::Appended). [`epochs`] decides in which series an item is numbered.
 //!
-//! Invariant: a number is never given to two items, even if the disk is an old copy (R3).
+//! Invariants: one batch is written at a time; the items of a series are appended in the order of their numbers.
 
-use super::{Effect, Fault, Options, Problem, Source, Turn, suspension::is_revocation};
+mod epochs;
+
+#[cfg(test)]
+pub(crate) use epochs::has_spare_epoch;
+
+use super::{Effect, Fault, Options, Source, Turn, suspension::is_revocation};
 use crate::{
     hash::{Map, map},
     log::{Body, Draft, Item, ItemId, Series, Vector},
@@ -25,15 +29,8 @@ use std::{
 const PER_PEER: usize = crate::small_in_tests(256, 4);
 /// A batch takes no further items from a stream once it has this many bytes of it.
 const BYTES_PER_PEER: usize = 1 << 20;
-/// A node that is not sure of its disk begins a new epoch. Vectors must not grow with every start, so beyond its first epochs, it begins only
-/// some per year, and none if the cluster has many.
-const FIRST_EPOCHS: usize = 4;
-const EPOCHS_PER_YEAR: usize = 4;
-const MANY_EPOCHS: usize = 200;
 
-/// In microseconds.
-const DAY: u64 = 86_400_000_000;
-
+/// The items that are on their way to the disk, and the vectors that describe the disk.
 #[derive(Debug)]
 pub(super) struct Writer {
     pub node: NodeId,
@@ -68,6 +65,7 @@ pub(super) struct Writer {
     waiting: BTreeMap<(NodeId, Source), Queue>,
     /// Messages whose send or recall this node has accepted and not yet stored.
     pending: Map<MessageId, ItemId>,
+    /// Covers the items that peers have reported as deleted since the last batch. The next batch records them as stored.
     skipped: Vector,
     /// The store refuses writes at the moment.
     pub refused: bool,
@@ -127,18 +125,11 @@ impl Queue {
     }
 }
 
-/// Whether a node whose disk has `stored` may begin another epoch as a precaution.
-pub(crate) fn has_spare_epoch(stored: &Vector, node: NodeId, now: Timestamp) -> bool {
-    let is_recent = |epoch: &u32| now.since(Timestamp(u64::from(*epoch) * 1_000_000)) < 365 * DAY;
-    let recent = stored.epochs(node).skip(FIRST_EPOCHS).filter(is_recent).count();
-    stored.epochs(node).count() < FIRST_EPOCHS || recent < EPOCHS_PER_YEAR && stored.len() < MANY_EPOCHS
-}
-
 impl Writer {
     /// `now` is the time of the start.
     pub fn new(options: &Options, state: &State, now: Timestamp) -> Self {
-        let Options { node, fault, store_created, .. } = *options;
-        let mut this = Self {
+        let Options { node, fault, .. } = *options;
+        let mut writer = Self {
             node,
             fault,
             started: now,
@@ -164,43 +155,9 @@ impl Writer {
             read_at: now,
             progress: if state.complete { Progress::Recorded } else { Progress::Behind },
         };
-        // An epoch is the time of its beginning, in seconds.
-        let is_copy = u64::from(this.epoch) < store_created.0 / 1_000_000;
-        // After the clock was set back, the time no longer skips the numbers that an old copy of the disk lacks.
-        let is_set_back = state.vector.items().any(|id| this.continues(id.series) && id.number > now.0);
-        if this.epoch == 0 || is_copy || is_set_back && state.vector.len() < MANY_EPOCHS {
-            this.begin_epoch();
-        }
-        this.learn_lost(&mut Turn::new(now), options.written.items());
-        this
-    }
 
-    /// Begins a new epoch.
-    pub fn begin_epoch(&mut self) {
-        self.has_begun_epoch = true;
-        if self.fault == Some(Fault::KeepEpoch) {
-            self.epoch = 1;
-            return;
-        }
-        let now = u32::try_from(self.started.0 / 1_000_000).unwrap_or(u32::MAX);
-        self.epoch = now.max(self.epoch.saturating_add(1));
-    }
-
-    /// Whether this node can begin a new epoch, because its disk may lack some of its items: if it has not done so yet, and if its
-    /// epochs are not too many.
-    pub fn can_begin_epoch(&self) -> bool {
-        self.stored.epochs(self.node).any(|epoch| epoch == self.epoch)
-            && has_spare_epoch(&self.stored, self.node, self.started)
-    }
-
-    /// Whether this node continues its series even if it is not sure of its disk.
-    pub fn must_continue(&self) -> bool {
-        !self.has_begun_epoch && !has_spare_epoch(&self.stored, self.node, self.started)
-    }
-
-    /// Whether this node continues this series.
-    pub fn continues(&self, series: Series) -> bool {
-        series.node == self.node && series.epoch == self.epoch
+        writer.choose_first_epoch(options, state);
+        writer
     }
 
     /// Accepts a new item of this node. `None` if it is too large to be stored.
@@ -208,11 +165,15 @@ impl Writer {
         let draft = draft.into();
         let facts = draft.body().is_fact() && self.fault != Some(Fault::CommonNumbers);
         let series = Series { node: self.node, epoch: self.epoch, facts };
+
         // After a start, continues from the current time: devices may have items that the disk has lost.
         let floor = if self.fault == Some(Fault::ContinueNumbers) { 0 } else { self.started.0 };
         let last = ItemId { series, number: self.accepted.get(series) };
-        let item = Item::new(ItemId { series, number: (last.number + 1).max(floor) }, draft).ok()?;
-        if last.number + 1 < floor {
+        let number = (last.number + 1).max(floor);
+        let item = Item::new(ItemId { series, number }, draft).ok()?;
+
+        let skips_numbers = last.number + 1 < floor;
+        if skips_numbers {
             self.continued.push(last);
         }
         self.has_written = true;
@@ -223,6 +184,7 @@ impl Writer {
         } else if is_revocation(&item.body) {
             self.revocations.add(item.id);
         }
+
         self.next.push(item.clone());
         Some(item)
     }
@@ -269,6 +231,7 @@ impl Writer {
     /// Queues what a stream has delivered: items, and a vector that covers deleted ones.
     pub fn enqueue(&mut self, from: (NodeId, Source), items: Vec<Arc<Item>>, deleted: Vector) {
         let queue = self.waiting.entry(from).or_default();
+
         // Others may already have arrived from another peer.
         for item in items.into_iter().filter(|item| !self.accepted.covers(item.id)) {
             if is_revocation(&item.body) {
@@ -277,6 +240,7 @@ impl Writer {
             queue.bytes += item.bytes().len();
             queue.received.push_back(Received::Item(item));
         }
+
         if !deleted.is_empty() {
             queue.received.push_back(Received::Deleted(deleted));
         }
@@ -304,52 +268,14 @@ impl Writer {
         }
     }
 
-    /// A peer has these items, or had them. Reports it if this node has lost some of them, and can no longer get them because it has
-    /// continued their series. See also [`Self::learn_lost`].
-    pub fn learn(&mut self, turn: &mut Turn, items: impl Iterator<Item = ItemId>) {
-        let own: Vec<_> = items.filter(|item| item.series.node == self.node).collect();
-        let is_skipped = |last: &ItemId| {
-            own.iter().any(|item| {
-                item.series == last.series && (last.number + 1..self.started.0).contains(&item.number)
-            })
-        };
-        if self.continued.iter().any(is_skipped) {
-            self.continued.clear();
-            self.has_gap = true;
-            turn.push(Effect::Report(Problem::SkippedOwnItems));
-        }
-        self.learn_lost(turn, own.into_iter());
-    }
-
-    /// These items exist, or have existed. If this node does not know one of them, it begins a new epoch, because its disk has lost
-    /// the item. Items of its earlier epochs do not matter.
-    ///
-    /// If this node has already written something in the current epoch, the disk cannot be the reason: two processes use this node's
-    /// name, or the machine was restored from a snapshot while it ran. The peer may also be wrong, so this begins at most
-    /// one epoch per day.
-    fn learn_lost(&mut self, turn: &mut Turn, items: impl Iterator<Item = ItemId>) {
-        let is_lost = |item: &ItemId| {
-            item.series.node == self.node && item.series.epoch >= self.epoch && !self.accepted.covers(*item)
-        };
-        let Some(last) = items.filter(is_lost).map(|item| item.series.epoch).max() else { return };
-        if self.has_written {
-            if self.contradicted.is_some_and(|at| turn.steady.since(at) < DAY) {
-                return;
-            }
-            self.contradicted = Some(turn.steady);
-            turn.push(Effect::Report(Problem::UnknownOwnItems));
-        }
-        self.epoch = last;
-        self.begin_epoch();
-    }
-
     /// Accepts queued items of peers, a limited number of each stream. Drops those that have already arrived from another peer.
     /// Without space for messages, a stream waits at the first item that is not a fact.
     fn accept_waiting(&mut self, items: &mut Vec<Arc<Item>>) {
         let space = self.space;
         let fits = |item: &Item| space == Space::Free || space == Space::Reserve && item.id.series.facts;
         for queue in self.waiting.values_mut() {
-            let (mut count, mut bytes) = (0, 0);
+            let mut count = 0;
+            let mut bytes = 0;
             while let Some(received) = queue.received.pop_front() {
                 match received {
                     Received::Item(item) if self.accepted.covers(item.id) => {
@@ -374,6 +300,7 @@ impl Writer {
                 }
             }
         }
+
         self.waiting.retain(|_, queue| !queue.received.is_empty());
     }
 
@@ -383,62 +310,88 @@ impl Writer {
     /// * `nodes`: the nodes with which this one has been linked.
     pub fn advance(&mut self, turn: &mut Turn, nodes: &BTreeSet<NodeId>) {
         if self.writing.is_some() {
-            if let Some(offered) = self.offered.filter(|offered| *offered < self.next.len()) {
-                turn.push(Effect::Extend(self.next[offered..].to_vec(), turn.now));
-                self.offered = Some(self.next.len());
-            }
+            self.extend_batch(turn);
             return;
         }
+
         let mut items = std::mem::take(&mut self.next);
         self.accept_waiting(&mut items);
-        let completed = self.progress == Progress::CaughtUp;
-        if items.is_empty() && self.skipped.is_empty() && !completed && !self.is_behind {
+        let has_caught_up = self.progress == Progress::CaughtUp;
+        let has_work = !items.is_empty() || !self.skipped.is_empty() || has_caught_up || self.is_behind;
+        if !has_work {
             return;
         }
+
+        let batch = Batch {
+            at: turn.now,
+            items,
+            skipped: std::mem::take(&mut self.skipped),
+            complete: self.progress != Progress::Behind,
+            nodes: nodes.clone(),
+        };
         self.is_behind = false;
-        let skipped = std::mem::take(&mut self.skipped);
-        let (complete, nodes) = (self.progress != Progress::Behind, nodes.clone());
-        let batch = Batch { at: turn.now, items, skipped, complete, nodes };
         self.writing = Some(batch.clone());
         self.offered = Some(0);
         turn.push(Effect::Append(batch));
+    }
+
+    /// Offers the store the items that were accepted since it got the current batch, or the last offer.
+    fn extend_batch(&mut self, turn: &mut Turn) {
+        if let Some(offered) = self.offered
+            && offered < self.next.len()
+        {
+            turn.push(Effect::Extend(self.next[offered..].to_vec(), turn.now));
+            self.offered = Some(self.next.len());
+        }
     }
 
     /// The store has returned what is new.
     pub fn appended(&mut self, turn: &mut Turn, new: &Appended) {
         self.refused = false;
         self.read_at = turn.steady;
+
         self.learn_lost(turn, new.items.iter().map(|item| item.id));
         self.accepted.merge(&new.state.vector);
         self.stored = Arc::new(new.state.vector.clone());
         if !self.revocations.is_empty() {
             self.revocations.retain(|item| !new.state.vector.covers(item));
         }
+        if new.state.complete {
+            self.progress = Progress::Recorded;
+        }
+
+        // The store may have taken some of the items that were offered to it.
         let written = match self.offered.take() {
             Some(offered) if self.fault == Some(Fault::TrustExtension) => offered,
             _ => self.next.iter().take_while(|item| self.stored.covers(item.id)).count(),
         };
         self.next.drain(..written);
-        if new.state.complete {
-            self.progress = Progress::Recorded;
-        }
-        for item in new.items.iter().filter(|item| item.id.series.node == self.node) {
-            if item.body == Body::Unreadable {
-                // The store has replaced the item of an erased user.
-                self.pending.retain(|_, id| *id != item.id);
-            } else if !matches!(item.body, Body::Read(_) | Body::Amendment(_)) {
-                self.pending.remove(&item.concerned().message);
-            }
-        }
+        self.release_pending(&new.items);
+
         if new.done {
             self.writing = None;
             self.bytes = self.next.iter().map(|item| item.bytes().len()).sum();
         } else {
             self.retry(turn);
         }
+
         // Peers count these as stored, and send more.
         if new.others > 0 {
-            self.waiting.values_mut().for_each(|queue| queue.drop_known(&self.accepted));
+            for queue in self.waiting.values_mut() {
+                queue.drop_known(&self.accepted);
+            }
+        }
+    }
+
+    /// Removes the messages and recalls among `stored` from those that are on their way to the disk.
+    fn release_pending(&mut self, stored: &[Arc<Item>]) {
+        for item in stored.iter().filter(|item| item.id.series.node == self.node) {
+            if item.body == Body::Unreadable {
+                // The store has replaced the item of an erased user.
+                self.pending.retain(|_, id| *id != item.id);
+            } else if !matches!(item.body, Body::Read(_) | Body::Amendment(_)) {
+                self.pending.remove(&item.concerned().message);
+            }
         }
     }
 

@@ -1,0 +1,282 @@
+//! Dispatches a request by its kind, once `requests` has decided that its turn has come.
+//!
+//! A request either writes an item, and is answered when that is stored, or is answered at once from memory. Messages, read marks and
+//! recalls continue in `sending`.
+
+use super::{
+    Answer, Caller, Effect, Frame, IMPORT_LEVEL, MessageState, Refused, Replica, Request, RoomEventKind,
+    SessionId, Turn,
+    requests::Attempt,
+    rooms,
+    user::{MAX_GROUPS, User},
+};
+use crate::{
+    log::{
+        Amend, Body, Event, Fact, FactKey, FactValue, GroupKey, GroupSetting, Membership, ReadMark, Recall,
+    },
+    model::{Clock, Kind, Message, Timestamp, UserId, UserKey},
+};
+use std::sync::Arc;
+
+const TOO_MANY_ROOMS: Refused = Refused::Full { what: "chatrooms per session", max: rooms::MAX_ROOMS };
+
+impl Replica {
+    /// Serves a request. `state` is the result of its read of the store, if it has had one.
+    pub(super) fn answer(
+        &mut self,
+        turn: &mut Turn,
+        caller: Caller,
+        user: &UserKey,
+        request: &Request,
+        state: Option<MessageState>,
+    ) -> Result<Attempt, Refused> {
+        let answer = match request {
+            // Requests that may need a read of the store.
+            Request::Send(message) => return self.send(turn, caller, user, message, state),
+            Request::Piece(piece) => return self.write_piece(turn, caller, user, piece, state),
+            Request::Recall { kind, to, id, extra, marks } => {
+                let recall = Recall {
+                    from: user.clone(),
+                    kind: *kind,
+                    to: to.clone(),
+                    id: *id,
+                    extra: extra.clone(),
+                    only: Arc::default(),
+                    at: turn.now,
+                    marks: *marks,
+                };
+                return self.recall(turn, caller, recall, state);
+            }
+            Request::Amend { conversation, id, change } => {
+                return self.amend(turn, caller, user, (conversation, *id, change, false), state);
+            }
+            Request::Lock { conversation, id, content } => {
+                let edit = Amend::Edit(content.clone());
+                return self.amend(turn, caller, user, (conversation, *id, &edit, true), state);
+            }
+            Request::Read { conversation, upto, newest, removed } => {
+                let mark = ReadMark {
+                    user: user.clone(),
+                    conversation: conversation.clone(),
+                    upto: upto.clone(),
+                    newest: *newest,
+                    removed: *removed,
+                    at: turn.now,
+                };
+                return Ok(self.mark_read(turn, caller, mark, state));
+            }
+
+            // Requests that write an item without a read.
+            Request::RepeatRecall(recall) => {
+                let recall = Recall { at: self.clock.tick(turn.now), ..Recall::clone(recall) };
+                return self.write(turn, caller, Body::Recall(recall));
+            }
+            Request::Import(message) => return self.import_message(turn, caller, message),
+            Request::Event(event) => return self.write_event(turn, caller, event),
+            Request::Set { key, value, replaces } => {
+                return self.set_fact(turn, caller, user, key, value.as_ref(), *replaces);
+            }
+            Request::Revise(key, value, replaces) => {
+                let fact = Fact { at: replaces.plus(1), value: Some(value.clone()) };
+                return self.write(turn, caller, Body::Fact(key.clone(), fact));
+            }
+            Request::Withdraw(key, replaces) => {
+                let fact = Fact { at: replaces.plus(1), value: None };
+                return self.write(turn, caller, Body::Fact(key.clone(), fact));
+            }
+            Request::Member { kind, group, joined } => {
+                let at = self.clock.tick(turn.now);
+                let change =
+                    Membership { kind: *kind, user: user.clone(), group: group.clone(), at, joined: *joined };
+                return self.write(turn, caller, Body::Membership(change));
+            }
+            Request::JoinAt(group, at) => {
+                return self.write(turn, caller, membership(user, group, *at, true));
+            }
+            Request::LeaveAt(group, at) => {
+                return self.write(turn, caller, membership(user, group, *at, false));
+            }
+
+            // Requests that are answered from memory.
+            Request::Streamed(id) => self.streamed(turn, user, *id)?,
+            Request::Abandoned(all) => Answer::Streams(self.streams.abandoned(turn.steady, *all)),
+            Request::Purge => {
+                self.recent.clear();
+                Answer::Done
+            }
+            Request::Level { level, without } => {
+                self.require_level(turn, *level, without)?;
+                Answer::Done
+            }
+            Request::MayJoin => self.may_join_group(user)?,
+            Request::Watch(users) => self.watch_users(caller, users),
+            Request::Online(users) => self.who_is_online(users),
+            Request::EnterRoom { session, room, stays } => {
+                self.enter_room_with(turn, *session, user, room, *stays)?
+            }
+            Request::EnterRoomEverywhere(room) => self.enter_room_everywhere(turn, user, room)?,
+            Request::LeaveRoom(session, room) => {
+                let at = self.clock.tick(turn.now);
+                self.rooms.leave(*session, room, at);
+                Answer::Done
+            }
+            Request::RoomMembers { room, limit, newest } => {
+                let (total, members) = self.rooms.members(room.conversation(), *limit, *newest);
+                Answer::Room { total, members }
+            }
+            Request::InRoom(room, users) => self.who_is_in_room(room, users),
+        };
+
+        turn.push(Effect::Reply(caller, Ok(answer)));
+        Ok(Attempt::Answered)
+    }
+
+    /// Writes an item, and answers [`Answer::Done`] once it is stored.
+    fn write(&mut self, turn: &mut Turn, caller: Caller, body: Body) -> Result<Attempt, Refused> {
+        Ok(self.accept(turn, caller, body, Answer::Done))
+    }
+
+    fn import_message(
+        &mut self,
+        turn: &mut Turn,
+        caller: Caller,
+        message: &Message,
+    ) -> Result<Attempt, Refused> {
+        if !message.is_imported() || message.at.since(turn.now) > Clock::MAX_SKEW {
+            return Err(Refused::BadTime { now: turn.now });
+        }
+        self.require_level(turn, IMPORT_LEVEL, &[])?;
+
+        self.write(turn, caller, Body::Message(message.clone()))
+    }
+
+    fn write_event(&mut self, turn: &mut Turn, caller: Caller, event: &Event) -> Result<Attempt, Refused> {
+        self.require_level(turn, Event::LEVEL, &[])?;
+
+        let event = Event { at: self.clock.tick(turn.now), ..event.clone() };
+        self.write(turn, caller, Body::Event(Box::new(event)))
+    }
+
+    /// Sets a fact, or removes it if `value` is `None`. The new fact is later than `replaces`.
+    fn set_fact(
+        &mut self,
+        turn: &mut Turn,
+        caller: Caller,
+        user: &UserKey,
+        key: &FactKey,
+        value: Option<&FactValue>,
+        replaces: Timestamp,
+    ) -> Result<Attempt, Refused> {
+        self.require_level(turn, key.level(), &[])?;
+
+        let now = self.clock.tick(turn.now);
+        let at = match (key, value) {
+            // The latest fact wins. Of two concurrent revocations, that has to be the one which covers more tokens.
+            (FactKey::TokensBefore(_), Some(FactValue::Time(before))) => now.min(*before),
+            _ => now,
+        };
+        let fact = Fact { at: at.max(replaces.plus(1)), value: value.cloned() };
+        let attempt = self.accept(turn, caller, Body::Fact(key.clone(), fact), Answer::Done);
+
+        // A room that has never existed is not reported as closed.
+        if let (Attempt::Answered, FactKey::Group(GroupSetting::Created, room)) = (&attempt, key)
+            && (value.is_some() || replaces > Timestamp::ZERO)
+        {
+            let kind = if value.is_some() { RoomEventKind::Created } else { RoomEventKind::Closed };
+            let actor = (*user != room.key).then(|| user.id());
+            self.rooms.report(room, actor, kind);
+        }
+        Ok(attempt)
+    }
+
+    /// Refuses if a connected user cannot be in one more group.
+    fn may_join_group(&self, user: &UserKey) -> Result<Answer, Refused> {
+        if !self.sessions.users.get(&UserId::of(user)).is_none_or(User::may_join) {
+            return Err(Refused::Full { what: "groups and discussions per user", max: MAX_GROUPS });
+        }
+        Ok(Answer::Done)
+    }
+
+    /// Replaces the users whose presence a session follows. Answers which of them are online.
+    fn watch_users(&mut self, caller: Caller, users: &[UserKey]) -> Answer {
+        let Caller::Session(id, _) = caller else { return self.who_is_online(users) };
+        let Some(session) = self.sessions.all.get_mut(&id) else { return self.who_is_online(users) };
+
+        let online = self.online.watch(id, &session.watching, users);
+        session.watching = users.iter().map(UserId::of).collect();
+        Answer::Online(online)
+    }
+
+    fn who_is_online(&self, users: &[UserKey]) -> Answer {
+        let online = users.iter().filter(|user| self.online.is_online(UserId::of(user)));
+        Answer::Online(online.map(|user| user.id().into()).collect())
+    }
+
+    fn who_is_in_room(&self, room: &GroupKey, users: &[Arc<str>]) -> Answer {
+        let id = room.conversation();
+        let members = users.iter().filter(|user| self.rooms.is_member(id, user));
+        Answer::Online(members.cloned().collect())
+    }
+
+    /// Lets one session of a user enter a chatroom.
+    fn enter_room_with(
+        &mut self,
+        turn: &Turn,
+        session: SessionId,
+        user: &UserKey,
+        room: &GroupKey,
+        stays: bool,
+    ) -> Result<Answer, Refused> {
+        let at = self.clock.tick(turn.now);
+        // The room may have been muted while the user was not in it.
+        self.sessions.check_again(UserId::of(user), Kind::Chatroom, Some(room.key.id()));
+
+        let is_connected = self.sessions.all.contains_key(&session);
+        if is_connected && !self.rooms.enter(session, user.id(), room, stays, at) {
+            return Err(TOO_MANY_ROOMS);
+        }
+        Ok(Answer::Done)
+    }
+
+    /// Lets the sessions of a user on all nodes enter a chatroom.
+    fn enter_room_everywhere(
+        &mut self,
+        turn: &mut Turn,
+        user: &UserKey,
+        room: &GroupKey,
+    ) -> Result<Answer, Refused> {
+        for peer in self.replication.linked() {
+            turn.send(peer, Frame::EnterRoom(user.clone(), room.clone()));
+        }
+
+        if !self.enter_room(turn, user, room) {
+            return Err(TOO_MANY_ROOMS);
+        }
+        Ok(Answer::Done)
+    }
+
+    /// Lets all sessions of a user on this node enter a chatroom. Returns `false` if one of them is in too many rooms.
+    pub(super) fn enter_room(&mut self, turn: &Turn, user: &UserKey, room: &GroupKey) -> bool {
+        let at = self.clock.tick(turn.now);
+        let id = UserId::of(user);
+        // The room may have been muted while the user was not in it.
+        self.sessions.check_again(id, Kind::Chatroom, Some(room.key.id()));
+
+        let mut all_entered = true;
+        for session in self.sessions.live(id) {
+            all_entered &= self.rooms.enter(session, user.id(), room, false, at);
+        }
+        all_entered
+    }
+}
+
+/// A join or leave that takes effect at the time `at`.
+fn membership(user: &UserKey, group: &GroupKey, at: Timestamp, joined: bool) -> Body {
+    Body::Membership(Membership {
+        kind: group.kind,
+        user: user.clone(),
+        group: group.key.id().into(),
+        at,
+        joined,
+    })
+}

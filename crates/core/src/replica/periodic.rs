@@ -1,0 +1,164 @@
+//! The work that a timer triggers: repeated writes and reads, checks of links, and the upkeep of chatrooms.
+
+use super::{Effect, Query, Replica, RoomEventKind, RoomsPage, Turn};
+use crate::{
+    log::{Body, Fact, FactKey, GroupKey, GroupSetting},
+    model::{Timestamp, UserId},
+    read::Attribute,
+};
+use std::sync::Arc;
+
+/// How often links are checked and refused writes are repeated, in microseconds.
+const CHECK_EVERY: u64 = 250_000;
+/// How often a node looks for new items of others in a shared store, in microseconds. Usually, they tell each other.
+const READ_EVERY: u64 = 100_000;
+/// The number of users who have left a chatroom, and whose attributes are read in one check.
+const LEAVERS_PER_CHECK: usize = 50;
+/// How often all chatrooms are checked, in microseconds.
+const ROOMS_EVERY: u64 = 60_000_000;
+
+/// A user who has left a chatroom.
+#[derive(Debug)]
+pub(super) struct Leaver {
+    room: GroupKey,
+    user: Arc<str>,
+    left: Timestamp,
+    /// Whether the user was connected to a node that is lost.
+    was_on_lost_node: bool,
+}
+
+/// The progress of the search for chatrooms to close.
+#[derive(Debug, Default)]
+pub(super) struct RoomScan {
+    /// When the next page is read.
+    due: Timestamp,
+    /// The last room of the previous page.
+    after: Option<GroupKey>,
+}
+
+impl Replica {
+    pub(super) fn tick(&mut self, turn: &mut Turn) {
+        if self.options.store.is_some() && turn.steady.since(self.writer.read_at) >= READ_EVERY {
+            self.writer.request_read();
+        }
+
+        self.acknowledgements.advance(turn, &self.replication);
+        self.serve_waiting(turn);
+
+        if turn.steady.since(self.checked) >= CHECK_EVERY {
+            self.checked = turn.steady;
+            self.run_checks(turn);
+        }
+    }
+
+    /// The work that is done every [`CHECK_EVERY`].
+    fn run_checks(&mut self, turn: &mut Turn) {
+        if std::mem::take(&mut self.retry) {
+            self.writer.retry(turn);
+        }
+        self.read_again(turn);
+
+        self.sent.tick(turn.now);
+        self.group_changes.announce(turn, &self.sessions);
+        self.streams.tick(turn.steady);
+        self.unconfirmed.read(turn);
+
+        self.check_cluster(turn);
+        self.samples.add(turn.now, &self.writer.stored);
+        self.replication.tick(turn, &mut self.writer);
+        self.online.unable = self.unable();
+
+        self.collect_leavers(turn);
+        self.confirm_leavers(turn);
+        self.scan_rooms(turn);
+    }
+
+    /// Queues the chatroom members of lost nodes, and the members on this node who have left.
+    fn collect_leavers(&mut self, turn: &mut Turn) {
+        let linked: Vec<_> = self.replication.linked().collect();
+        let now = self.clock.tick(turn.now);
+
+        for node in self.online.find_lost(turn, &linked) {
+            for (room, user) in self.rooms.forget(node) {
+                self.leavers.push_back(Leaver { room, user, left: now, was_on_lost_node: true });
+            }
+        }
+        for (room, user, left) in self.rooms.tick(turn.steady, now) {
+            self.leavers.push_back(Leaver { room, user, left, was_on_lost_node: false });
+        }
+    }
+
+    /// Reads the attributes of the first queued leavers, unless they have returned to their rooms.
+    fn confirm_leavers(&mut self, turn: &mut Turn) {
+        let count = LEAVERS_PER_CHECK.min(self.leavers.len());
+        for Leaver { room, user, left, was_on_lost_node } in self.leavers.drain(..count) {
+            if was_on_lost_node {
+                // Only the user's owner acts for the lost node.
+                let owner = self.online.owner(UserId::in_app(room.key.app(), &user));
+                if owner != self.options.node {
+                    continue;
+                }
+                self.rooms.report(&room, Some(&user), RoomEventKind::Absent);
+            }
+
+            if self.rooms.confirm_leave(&room, &user, left) {
+                turn.push(Effect::Read(Query::OwnAttributes { room, user, left }));
+            }
+        }
+    }
+
+    /// Removes the attributes that a user has left behind in a chatroom.
+    pub(super) fn remove_attributes(&mut self, room: &GroupKey, attributes: Vec<Attribute>) {
+        for attribute in attributes {
+            // Another user may have set it since, here or on another node.
+            self.remove_fact(FactKey::Attribute(room.clone(), attribute.key), attribute.at.plus(1));
+        }
+    }
+
+    /// Looks for chatrooms to close, one page at a time, and starts again every minute.
+    fn scan_rooms(&mut self, turn: &mut Turn) {
+        if turn.steady < self.room_scan.due || !self.replication.is_ready() {
+            return;
+        }
+
+        let after = self.room_scan.after.take();
+        turn.push(Effect::Read(Query::Rooms { after, now: turn.now }));
+        // No further page is due until this one has been read.
+        self.room_scan.due = Timestamp::MAX;
+    }
+
+    /// A page of chatrooms could not be read. The scan starts again later.
+    pub(super) fn postpone_room_scan(&mut self, turn: &Turn) {
+        self.room_scan = RoomScan { due: turn.steady.plus(ROOMS_EVERY), after: None };
+    }
+
+    /// Closes the chatrooms of a page for which this node is responsible.
+    pub(super) fn close_rooms(&mut self, turn: &Turn, page: RoomsPage) {
+        let due = if page.next.is_some() { turn.steady } else { turn.steady.plus(ROOMS_EVERY) };
+        self.room_scan = RoomScan { due, after: page.next };
+        if let Some(classes) = page.classes {
+            self.rooms.set_classes(classes);
+        }
+
+        // A room that is idle here may be in use at a node that this one has not heard from.
+        let is_informed = self.everything().is_some_and(|all| self.sessions.vector.includes(&all));
+        for (room, is_due) in page.rooms {
+            let id = room.conversation();
+            if self.online.owner(UserId(id.0)) != self.options.node {
+                continue;
+            }
+
+            let is_empty = || self.rooms.members(id, 0, false).0 == 0;
+            if is_due || is_informed && is_empty() {
+                self.rooms.report(&room, None, RoomEventKind::Expired);
+                let now = self.clock.tick(turn.now);
+                self.remove_fact(FactKey::Group(GroupSetting::Created, room), now);
+            }
+        }
+    }
+
+    /// Removes a fact without being asked.
+    fn remove_fact(&mut self, key: FactKey, at: Timestamp) {
+        self.writer.accept(Body::Fact(key, Fact { at, value: None }));
+    }
+}

@@ -1,0 +1,182 @@
+//! Reports between nodes: each one tells its peers in a [`Have`] what it has on disk.
+//!
+//! A report opens the window of the streams to its sender, and releases the answers that wait for a second copy.
+
+use super::{Joining, Link, Replication};
+use crate::{
+    log::{Item, Vector},
+    model::{NodeId, Timestamp},
+    replica::{Effect, Frame, Have, Turn, checks::check, writer::Writer},
+    store::Appended,
+};
+use std::sync::Arc;
+
+/// How often this node reports new items to a peer, in microseconds. Items of the peer are acknowledged at once.
+const REPORT_EVERY: u64 = 1_000_000;
+/// A known node that has never written anything counts as new if its start takes longer, in microseconds.
+const RESTART_TIME: u64 = 5_000_000;
+/// Maximum number of nodes to remember as known.
+const MAX_NODES: usize = 1_024;
+/// Bytes of commits to send to a peer between two of its reports. This limits the queue of a peer that has stopped.
+const COMMIT_WINDOW: usize = 16 << 20;
+
+/// What this node has told a peer in a [`Have`].
+#[derive(Debug)]
+pub(super) struct Report {
+    sent: Timestamp,
+    vector: Arc<Vector>,
+    complete: bool,
+    refuses: bool,
+}
+
+impl Replication {
+    /// The peer has this on disk.
+    pub fn on_have(&mut self, turn: &mut Turn, peer: NodeId, have: Have, writer: &mut Writer) {
+        let Some(link) = self.links.get_mut(&peer) else { return };
+        let Have { vector, complete, refuses, nodes, store } = have;
+        if let Err(why) = check(turn, &vector) {
+            return turn.push(Effect::Disconnect(peer, why));
+        }
+
+        let room = MAX_NODES.saturating_sub(self.known.len());
+        link.linked =
+            nodes.iter().filter(|(_, linked)| *linked).map(|(node, _)| *node).take(MAX_NODES).collect();
+        self.known.extend(nodes.into_iter().map(|(node, _)| node).take(room));
+        writer.learn(turn, vector.items());
+
+        link.shares_store = self.store.is_some() && store == self.store;
+        link.commit_bytes = 0;
+        if link.shares_store && !writer.stored.includes(&vector) {
+            writer.request_read();
+        }
+
+        let may_be_new = link.is_new || turn.steady.since(link.since) > RESTART_TIME;
+        link.is_new = may_be_new && !complete && writer.stored.epochs(peer).next().is_none();
+
+        link.have = vector;
+        link.complete = complete;
+        link.refuses = refuses;
+        link.reported = true;
+        link.own.confirm(&link.have);
+        link.others.confirm(&link.have);
+
+        // A node that is behind has to reach the first report of a complete peer.
+        if let Joining::Behind { goals, heard, .. } = &mut self.joining
+            && complete
+        {
+            *heard = turn.steady;
+            goals.entry(peer).or_insert_with(|| link.have.clone());
+        }
+
+        if self.store.is_some() {
+            self.select(turn, writer);
+        }
+        self.release(turn, writer);
+        self.join(turn, writer);
+    }
+
+    /// Reports new items of the log to the peers that have sent them.
+    ///
+    /// With a shared store, also sends the commit to the other nodes, and requests another read if they have reported newer items.
+    pub fn stored(&mut self, turn: &mut Turn, new: &Appended, writer: &mut Writer) {
+        self.announce_commit(turn, new, writer);
+        self.follow_sharing_nodes(turn, new, writer);
+
+        if let Joining::Behind { complete, .. } = &mut self.joining {
+            *complete |= writer.is_complete();
+        }
+        self.join(turn, writer);
+
+        self.report_where(turn, writer, |link| link.owes);
+    }
+
+    /// Marks the peers that wait for a report of these items, and sends the commit to those that share the store.
+    fn announce_commit(&mut self, turn: &mut Turn, new: &Appended, writer: &Writer) {
+        let items = &new.items;
+        // During catch-up, `new.others` also counts this node's own items.
+        let wrote = new.commit.is_some()
+            || items.len() > new.others
+            || items.iter().any(|item| item.id.series.node == writer.node);
+
+        for (peer, link) in &mut self.links {
+            // The author of a fact waits until all nodes have it.
+            let is_sent = |item: &Arc<Item>| {
+                let series = item.id.series;
+                series.node == *peer && (link.requested_own || series.facts) || link.asked.contains(&series)
+            };
+            link.owes |= wrote && link.shares_store || items.iter().any(is_sent);
+
+            if let Some(commit) = &new.commit
+                && link.shares_store
+                && link.commit_bytes < COMMIT_WINDOW
+            {
+                link.commit_bytes += commit.len();
+                turn.send(*peer, Frame::Commit(commit.clone()));
+            }
+        }
+    }
+
+    /// Reads a shared store again if another node has reported more. Stops requesting the series that other nodes write to it.
+    fn follow_sharing_nodes(&mut self, turn: &mut Turn, new: &Appended, writer: &mut Writer) {
+        let sharing = || self.links.values().filter(|link| link.shares_store);
+        if sharing().all(|link| writer.stored.includes(&link.have)) {
+            writer.cancel_read();
+        } else if !new.items.is_empty() {
+            // Only after progress. Otherwise, a peer that reports items that do not exist would cause endless reads.
+            writer.request_read();
+        }
+
+        let others = new.items[..new.others].iter().map(|item| item.id.series);
+        let delivered = others.filter(|series| sharing().any(|link| link.linked.contains(&series.node)));
+        self.withdraw(turn, &delivered.collect::<Vec<_>>(), writer);
+    }
+
+    /// Reports to the peers whose last report is outdated.
+    pub(super) fn send_due_reports(&mut self, turn: &mut Turn, writer: &Writer) {
+        let is_due = |link: &Link| {
+            let Some(last) = &link.told else { return true };
+            let has_new_status =
+                last.complete != self.is_complete_for(link, writer) || last.refuses != writer.refuses();
+            has_new_status || turn.steady.since(last.sent) >= REPORT_EVERY && last.vector != writer.stored
+        };
+
+        let due: Vec<_> = self.links.iter().filter(|(_, link)| is_due(link)).map(|(peer, _)| *peer).collect();
+        for peer in due {
+            self.report(turn, peer, writer);
+        }
+    }
+
+    /// Reports to each peer whose link meets the condition.
+    pub(super) fn report_where(
+        &mut self,
+        turn: &mut Turn,
+        writer: &Writer,
+        condition: impl Fn(&Link) -> bool,
+    ) {
+        let peers: Vec<_> =
+            self.links.iter().filter(|(_, link)| condition(link)).map(|(peer, _)| *peer).collect();
+        for peer in peers {
+            self.report(turn, peer, writer);
+        }
+    }
+
+    /// Tells a peer what this node has on disk, and which nodes it knows.
+    pub(super) fn report(&mut self, turn: &mut Turn, peer: NodeId, writer: &Writer) {
+        let complete = self.links.get(&peer).is_some_and(|link| self.is_complete_for(link, writer));
+        let refuses = writer.refuses();
+
+        let Some(link) = self.links.get_mut(&peer) else { return };
+        link.owes = false;
+        link.told = Some(Report { sent: turn.steady, vector: writer.stored.clone(), complete, refuses });
+
+        let nodes = self.known.iter().map(|node| (*node, self.links.contains_key(node))).collect();
+        let have =
+            Have { vector: Vector::clone(&writer.stored), complete, refuses, nodes, store: self.store };
+        turn.send(peer, Frame::Have(have));
+    }
+
+    /// Whether the peer can catch up by copying from this node.
+    const fn is_complete_for(&self, link: &Link, writer: &Writer) -> bool {
+        self.is_ready() && !writer.has_gap && !link.is_held
+    }
+}

@@ -1,0 +1,124 @@
+//! Decides when a node begins a new epoch.
+//!
+//! A node continues a series only if its disk has everything that it has ever written there. Otherwise, the nodes would
+//! have different items up to the same number, and version vectors could not tell them apart. If the disk may have lost something,
+//! the node begins a new epoch, and with it new series.
+//!
+//! Invariant: a number is never given to two items, even if the disk is an old copy (R3).
+
+use super::Writer;
+use crate::{
+    log::{ItemId, Series, Vector},
+    model::{NodeId, Timestamp},
+    replica::{Effect, Fault, Options, Problem, Turn},
+    store::State,
+};
+
+/// The number of epochs that a node may begin as a precaution at any time. Later ones are limited, so that vectors do not grow with every start.
+const FIRST_EPOCHS: usize = 4;
+/// The number of further epochs that a node may begin as a precaution within a year.
+const EPOCHS_PER_YEAR: usize = 4;
+/// If the vector has this many epochs, a node begins no further one as a precaution.
+const MANY_EPOCHS: usize = 200;
+
+/// In microseconds.
+const DAY: u64 = 86_400_000_000;
+
+/// Whether a node whose disk has `stored` may begin another epoch as a precaution.
+pub(crate) fn has_spare_epoch(stored: &Vector, node: NodeId, now: Timestamp) -> bool {
+    if stored.epochs(node).count() < FIRST_EPOCHS {
+        return true;
+    }
+
+    let is_recent = |epoch: &u32| now.since(Timestamp(u64::from(*epoch) * 1_000_000)) < 365 * DAY;
+    let recent = stored.epochs(node).skip(FIRST_EPOCHS).filter(is_recent).count();
+    recent < EPOCHS_PER_YEAR && stored.len() < MANY_EPOCHS
+}
+
+impl Writer {
+    /// At the start: begins an epoch if the node has none, or if its disk may lack some of its items.
+    pub(super) fn choose_first_epoch(&mut self, options: &Options, state: &State) {
+        // An epoch is the time of its beginning, in seconds.
+        let is_copy = u64::from(self.epoch) < options.store_created.0 / 1_000_000;
+        // After the clock was set back, the time no longer skips the numbers that an old copy of the disk lacks.
+        let is_set_back =
+            state.vector.items().any(|id| self.continues(id.series) && id.number > self.started.0);
+        if self.epoch == 0 || is_copy || is_set_back && state.vector.len() < MANY_EPOCHS {
+            self.begin_epoch();
+        }
+
+        self.learn_lost(&mut Turn::new(self.started), options.written.items());
+    }
+
+    /// Begins a new epoch.
+    pub fn begin_epoch(&mut self) {
+        self.has_begun_epoch = true;
+        if self.fault == Some(Fault::KeepEpoch) {
+            self.epoch = 1;
+            return;
+        }
+
+        let now = u32::try_from(self.started.0 / 1_000_000).unwrap_or(u32::MAX);
+        self.epoch = now.max(self.epoch.saturating_add(1));
+    }
+
+    /// Whether this node can begin a new epoch, because its disk may lack some of its items: if it has not done so yet, and if its
+    /// epochs are not too many.
+    pub fn can_begin_epoch(&self) -> bool {
+        self.stored.epochs(self.node).any(|epoch| epoch == self.epoch)
+            && has_spare_epoch(&self.stored, self.node, self.started)
+    }
+
+    /// Whether this node continues its series even if it is not sure of its disk.
+    pub fn must_continue(&self) -> bool {
+        !self.has_begun_epoch && !has_spare_epoch(&self.stored, self.node, self.started)
+    }
+
+    /// Whether this node continues this series.
+    pub fn continues(&self, series: Series) -> bool {
+        series.node == self.node && series.epoch == self.epoch
+    }
+
+    /// A peer has these items, or had them. Reports it if this node has lost some of them, and can no longer get them because it has
+    /// continued their series. See also [`Self::learn_lost`].
+    pub fn learn(&mut self, turn: &mut Turn, items: impl Iterator<Item = ItemId>) {
+        let own: Vec<_> = items.filter(|item| item.series.node == self.node).collect();
+        let is_skipped = |last: &ItemId| {
+            own.iter().any(|item| {
+                item.series == last.series && (last.number + 1..self.started.0).contains(&item.number)
+            })
+        };
+
+        if self.continued.iter().any(is_skipped) {
+            self.continued.clear();
+            self.has_gap = true;
+            turn.push(Effect::Report(Problem::SkippedOwnItems));
+        }
+
+        self.learn_lost(turn, own.into_iter());
+    }
+
+    /// These items exist, or have existed. If this node does not know one of them, it begins a new epoch, because its disk has lost
+    /// the item. Items of its earlier epochs do not matter.
+    ///
+    /// If this node has already written something in the current epoch, the disk cannot be the reason: two processes use this node's
+    /// name, or the machine was restored from a snapshot while it ran. The peer may also be wrong, so this begins at most
+    /// one epoch per day.
+    pub(super) fn learn_lost(&mut self, turn: &mut Turn, items: impl Iterator<Item = ItemId>) {
+        let is_lost = |item: &ItemId| {
+            item.series.node == self.node && item.series.epoch >= self.epoch && !self.accepted.covers(*item)
+        };
+        let Some(last) = items.filter(is_lost).map(|item| item.series.epoch).max() else { return };
+
+        if self.has_written {
+            if self.contradicted.is_some_and(|at| turn.steady.since(at) < DAY) {
+                return;
+            }
+            self.contradicted = Some(turn.steady);
+            turn.push(Effect::Report(Problem::UnknownOwnItems));
+        }
+
+        self.epoch = last;
+        self.begin_epoch();
+    }
+}

@@ -1,0 +1,238 @@
+//! The rows that each kind of item adds or changes.
+//!
+//! Invariant: an item sees the earlier items of its batch as if they were in the tables already.
+
+use super::{Change, Indexer, Lookup, is_placeholder};
+use crate::{
+    fault::Fault,
+    hash::{Map, Set, map, set},
+    log::{Body, Concerned, Fact, FactKey, FactValue, GroupKey, Item, ReadMark, Recall, RecallKey},
+    model::{ConversationId, Flags, Message, MessageId, UserId},
+    store::{Checkpoint, Note, Result, Row, Seq, What},
+};
+use std::sync::Arc;
+
+/// A private message, the most common item, changes the log, a history and two inboxes.
+const CHANGES_PER_ITEM: usize = 4;
+
+/// Collects the changes for a batch.
+pub(super) struct Planner<'a> {
+    pub tables: &'a dyn Lookup,
+    pub changes: Vec<Change>,
+    /// Messages of this batch, by id. `None` unless the batch contains a recall, which needs them.
+    pub messages: Option<Map<MessageId, Vec<Row>>>,
+    /// The facts that this batch has set.
+    facts: Map<FactKey, Fact>,
+    /// The messages that this batch has recalled.
+    recalled: Set<RecallKey>,
+}
+
+impl<'a> Planner<'a> {
+    pub fn new<'i>(tables: &'a dyn Lookup, mut items: impl ExactSizeIterator<Item = &'i Arc<Item>>) -> Self {
+        let changes = Vec::with_capacity(items.len() * CHANGES_PER_ITEM);
+        let has_recall = items.any(|item| matches!(item.body, Body::Recall(_)) || item.is_blank());
+        Self { tables, changes, messages: has_recall.then(map), facts: map(), recalled: set() }
+    }
+
+    /// Whether an item is a message or an amendment that arrives after the recall.
+    pub fn is_recalled(&self, item: &Item) -> Result<bool> {
+        let Some(key) = item.sought_recall() else { return Ok(false) };
+        Ok(self.recalled.contains(&key) || self.tables.is_recalled(&key)?)
+    }
+
+    /// Adds the changes for an item. The last one writes the item itself.
+    pub fn add_item(
+        &mut self,
+        indexer: &Indexer,
+        seq: Seq,
+        checkpoint: &Checkpoint,
+        item: &Arc<Item>,
+        recalled: bool,
+    ) -> Result<()> {
+        let about = item.concerned();
+        let row = Row {
+            seq,
+            item: item.id,
+            conversation: about.conversation,
+            message: about.message,
+            what: What::Message,
+            flags: Flags::default(),
+            sender: about.user.short(),
+            at: item.at(),
+        };
+        // Second rows are sorted by the time of the newest checkpoint.
+        let second = about.message.with_time(checkpoint.at);
+
+        match &item.body {
+            Body::Message(message) if message.is_imported() => self.imported(message, about, row)?,
+            Body::Message(message) => {
+                let row = Row { flags: message.flags.with(Flags::RECALLED, recalled), ..row };
+                if indexer.is_late(about.message, checkpoint) {
+                    self.changes.push(Change::History(second, Row { what: What::Late, ..row.clone() }));
+                }
+                self.add_message(message, about, row);
+            }
+            Body::Recall(recall) => self.add_recall(recall, about, second, row)?,
+            Body::Read(mark) => self.add_read_mark(mark, about, row)?,
+            Body::Fact(key, fact) => {
+                let is_latest = self.fact(key)?.is_none_or(|known| known < *fact);
+                if is_latest || indexer.has(Fault::FactsByArrival) {
+                    self.set(key.clone(), fact.clone());
+                }
+            }
+            Body::Membership(change) => self.changes.push(Change::Membership(change.clone())),
+            Body::Amendment(amendment) => self.amendment(amendment, about, second, row),
+            Body::Event(_) => {}
+            Body::Unreadable if is_placeholder(item) => {}
+            Body::Unreadable => self.changes.push(Change::Note(Note::unreadable(seq), Some(seq))),
+        }
+
+        self.changes.push(Change::Log(seq, item.clone()));
+        Ok(())
+    }
+
+    /// Adds a message to the history of its conversation, and to the inboxes.
+    fn add_message(&mut self, message: &Message, about: &Concerned, row: Row) {
+        if let Some(messages) = &mut self.messages {
+            messages.entry(about.message).or_default().push(row.clone());
+        }
+        self.changes.push(Change::History(about.message, row.clone()));
+        self.message_in_inboxes(message, about, row);
+    }
+
+    /// Adds a message between two users to their inboxes.
+    pub fn message_in_inboxes(&mut self, message: &Message, about: &Concerned, row: Row) {
+        if message.kind.is_between_two() {
+            let has_sender_copy =
+                !message.flags.has(Flags::NO_SENDER_COPY) || about.other == Some(about.user);
+            self.inbox(has_sender_copy.then_some(about.user), about.other, row);
+        }
+    }
+
+    /// Erases the recalled message, and adds the rows of the recall itself. `second` is the key of its row in the history.
+    fn add_recall(
+        &mut self,
+        recall: &Recall,
+        about: &Concerned,
+        second: MessageId,
+        mut row: Row,
+    ) -> Result<()> {
+        self.recall(about)?;
+        self.changes.push(Change::Note(Note::awaited_recall(about.recall_key()), None));
+
+        row.what = What::Recall;
+        row.flags = Flags::default().with(Flags::DIRECTED, !recall.only.is_empty());
+        self.changes.push(Change::History(second, row.clone()));
+        if recall.kind.is_between_two() {
+            self.inbox(Some(about.user), about.other, row);
+        }
+        Ok(())
+    }
+
+    /// Adds a read mark to the reader's inbox, and a receipt to that of the other user.
+    fn add_read_mark(&mut self, mark: &ReadMark, about: &Concerned, row: Row) -> Result<()> {
+        if !mark.conversation.kind.is_between_two() {
+            self.read_upto(mark)?;
+        }
+
+        let other = about.other.filter(|other| *other != about.user);
+        self.inbox(Some(about.user), None, Row { what: What::Read, ..row.clone() });
+        self.inbox(None, other, Row { what: What::Receipt, ..row });
+        Ok(())
+    }
+
+    /// The fact with this key, from the tables or from this batch.
+    fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {
+        match self.facts.get(key) {
+            Some(known) => Ok(Some(known.clone())),
+            None => self.tables.fact(key),
+        }
+    }
+
+    fn set(&mut self, key: FactKey, fact: Fact) {
+        self.facts.insert(key.clone(), fact.clone());
+        self.changes.push(Change::Fact(key, fact));
+    }
+
+    /// Records what a member has read of a group.
+    fn read_upto(&mut self, mark: &ReadMark) -> Result<()> {
+        let Ok(group) = mark.user.sibling(&mark.conversation.target) else { return Ok(()) };
+        let key = FactKey::ReadUpto(GroupKey::new(mark.conversation.kind, group), mark.user.id().into());
+
+        // Marks can arrive in any order, so the fact keeps the union of all of them.
+        let mut at = mark.at;
+        let mut upto = mark.upto.clone();
+        if let Some(Fact { at: known_at, value: Some(FactValue::Vector(read)) }) = self.fact(&key)? {
+            at = at.max(known_at);
+            upto.merge(&read);
+        }
+
+        self.set(key, Fact { at, value: Some(FactValue::Vector(upto)) });
+        Ok(())
+    }
+
+    /// Adds a row to the inboxes of up to two users.
+    pub fn inbox(&mut self, user: Option<UserId>, other: Option<UserId>, row: Row) {
+        if let Some(other) = other.filter(|other| Some(*other) != user) {
+            self.changes.push(Change::Inbox(other, row.clone()));
+        }
+        if let Some(user) = user {
+            self.changes.push(Change::Inbox(user, row));
+        }
+    }
+
+    /// The rows of a message, from the tables and from this batch.
+    pub fn rows(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
+        let mut rows = self.tables.rows(conversation, id..=id)?;
+        rows.extend(self.messages.iter().filter_map(|messages| messages.get(&id)).flatten().cloned());
+        rows.retain(|row| row.what == What::Message && row.message == id && row.conversation == conversation);
+        Ok(rows)
+    }
+
+    /// The item of a row, from the tables or from this batch.
+    pub fn stored(&self, seq: Seq) -> Result<Option<Arc<Item>>> {
+        let in_batch = self.changes.iter().rev().find_map(|change| match change {
+            Change::Log(at, item) if *at == seq => Some(item.clone()),
+            _ => None,
+        });
+        in_batch.map_or_else(|| self.tables.item(seq), |item| Ok(Some(item)))
+    }
+
+    /// Records that a message is recalled, and erases what is stored of it.
+    pub fn recall(&mut self, about: &Concerned) -> Result<()> {
+        for row in self.rows(about.conversation, about.message)? {
+            if row.sender == about.user.short() {
+                self.erase(row)?;
+            }
+        }
+        if let Some(old_id) = about.message.old_id() {
+            self.recall_imported(about, old_id)?;
+        }
+        self.erase_amendments(about)?;
+
+        self.note_recall(about.recall_key());
+        Ok(())
+    }
+
+    /// A blank item has arrived before its recall. It has the same effect, because the recall may be lost.
+    pub fn await_recall(&mut self, seq: Seq, item: &Item) -> Result<()> {
+        let Some(key @ (_, _, sender)) = item.erased_by() else { return Ok(()) };
+        self.changes.push(Change::Note(Note::awaited_recall(key), Some(seq)));
+        self.recall(&Concerned { user: sender, ..*item.concerned() })
+    }
+
+    pub fn note_recall(&mut self, key: RecallKey) {
+        self.recalled.insert(key);
+        self.changes.push(Change::Recalled(key));
+    }
+
+    /// Erases the content of a message. Returns its item, unless that was deleted.
+    pub fn erase(&mut self, row: Row) -> Result<Option<Arc<Item>>> {
+        let Some(item) = self.stored(row.seq)? else { return Ok(None) };
+
+        self.changes.push(Change::Log(row.seq, item.erased()));
+        let flags = row.flags.with(Flags::RECALLED, true);
+        self.changes.push(Change::History(row.message, Row { flags, ..row }));
+        Ok(Some(item))
+    }
+}
