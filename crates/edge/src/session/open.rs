@@ -4,7 +4,6 @@ use super::{Client, End, Session, Transport};
 use crate::{
     Edge, Tap,
     protocol::{
-        Hello,
         codec::Codec,
         errors::{ClientError, Code},
     },
@@ -19,6 +18,8 @@ use hongyan_core::{
 use std::{net::IpAddr, sync::Arc};
 
 pub(crate) const SIGNED_OUT: &str = "the token was signed out";
+/// The largest window that a client can ask for, in entries.
+const MAX_WINDOW: u32 = 1_024;
 
 /// Opens a session with the first message of a connection, which must be a `hello`. The session sends the response.
 ///
@@ -34,7 +35,7 @@ pub async fn open(
     open_with(edge, codec, message, transport, address, None).await
 }
 
-/// The same. A session with a `tap` gets no entries until [`Input::Resume`].
+/// Opens a session like [`open`], optionally for an adapter. A session with a `tap` gets no entries until [`Input::Resume`].
 ///
 /// # Errors
 /// If `hello` is invalid or refused.
@@ -47,76 +48,39 @@ pub async fn open_with(
     tap: Option<Arc<dyn Tap>>,
 ) -> Result<Arc<Session>, ClientError> {
     let hello = codec.decode_hello(message)?;
-    let leaving = || ClientError::new(Code::Busy, "this node is shutting down; connect to another one");
-    if edge.is_draining() {
-        return Err(leaving());
-    }
-    if let Some(why) = edge.hub.why_not_ready() {
-        return Err(ClientError::new(Code::Busy, format!("{why}; connect again in a moment")));
-    }
+    check_node(edge)?;
     let window = match hello.window {
         None => edge.config.limits.window,
-        Some(window) if (1..=1_024).contains(&window) => window,
-        Some(_) => return Err(ClientError::field("window", "must be 1 to 1024")),
+        Some(window) if (1..=MAX_WINDOW).contains(&window) => window,
+        Some(_) => return Err(ClientError::field("window", format_args!("must be 1 to {MAX_WINDOW}"))),
     };
-    let Hello {
-        token,
-        device,
-        cursor,
-        delivered,
-        cursor_deltas,
-        parts,
-        amendments,
-        streams,
-        group_changes,
-        ..
-    } = hello;
+
     let apps = edge.apps.now();
-    let (claims, secret) = edge.hub.verify_token(&apps, &token).await?.map_err(|error| match error {
-        TokenError::Expired { .. } => ClientError::new(Code::TokenExpired, error.to_string()),
-        _ => ClientError::new(Code::BadToken, error.to_string()),
-    })?;
-    let user = claims.user;
+    let (claims, secret) = edge.hub.verify_token(&apps, &hello.token).await?.map_err(refused_token)?;
+
     let client = Client {
-        user: user.clone(),
-        device: device.clone(),
+        user: claims.user.clone(),
+        device: hello.device.clone(),
         transport,
         codec,
         address,
         window,
-        delivered,
-        cursor_deltas,
-        parts,
-        amendments,
-        streams,
-        group_changes,
+        delivered: hello.delivered,
+        cursor_deltas: hello.cursor_deltas,
+        parts: hello.parts,
+        amendments: hello.amendments,
+        streams: hello.streams,
+        group_changes: hello.group_changes,
     };
     let window = if tap.is_some() { Open::HELD } else { window };
     let session = Session::with_tap(edge, client, tap);
     let secret = session.secret.get_or_init(|| secret).clone();
     session.token_issued.get_or_init(|| claims.issued);
-    // Before the session costs its user anything.
-    if session.is_signed_out() {
-        return Err(ClientError::new(Code::TokenExpired, SIGNED_OUT));
-    }
-    session
-        .quota
-        .frames
-        .lock()
-        .open()
-        .map_err(|wait| {
-            ClientError::new(Code::RateLimited, "the user opens too many sessions").retry_after(wait)
-        })
-        .inspect_err(|error| session.remember(error))?;
-    edge.registry
-        .add(&session)
-        .map_err(|full| ClientError::new(Code::TooMany, full.to_string()))
-        .inspect_err(|error| session.remember(error))?;
-    edge.hub.metrics().sessions.get(transport.word()).inc();
-    edge.hub.metrics().sessions_opened.get(transport.word()).inc();
+    register(&session)?;
+
     // If the client disconnects while `open` waits for the full queue, this future is dropped, and the guard closes the session.
     let guard = CloseOnDrop(Some(session.clone()));
-    if !edge.apps.now().accepts(user.app(), &secret) {
+    if !edge.apps.now().accepts(claims.user.app(), &secret) {
         // The token has become invalid before `Edge::replace_apps` could find the session.
         return Err(ClientError::new(Code::Busy, "the apps have changed; connect again"));
     }
@@ -124,15 +88,72 @@ pub async fn open_with(
     if session.is_signed_out() {
         return Err(ClientError::new(Code::TokenExpired, SIGNED_OUT));
     }
-    let open =
-        Open { session: session.id, user, device, token_issued: claims.issued, cursor, window, amendments };
+
+    let open = Open {
+        session: session.id,
+        user: claims.user,
+        device: hello.device,
+        token_issued: claims.issued,
+        cursor: hello.cursor,
+        window,
+        amendments: hello.amendments,
+    };
     let opened = edge.hub.open(open, session.clone()).await;
     guard.disarm();
     if opened.is_err() {
         close(&session);
-        return Err(leaving());
+        return Err(shutting_down());
     }
     Ok(session)
+}
+
+/// Checks that this node takes new sessions.
+fn check_node(edge: &Edge) -> Result<(), ClientError> {
+    if edge.is_draining() {
+        return Err(shutting_down());
+    }
+    if let Some(why) = edge.hub.why_not_ready() {
+        return Err(ClientError::new(Code::Busy, format!("{why}; connect again in a moment")));
+    }
+    Ok(())
+}
+
+fn shutting_down() -> ClientError {
+    ClientError::new(Code::Busy, "this node is shutting down; connect to another one")
+}
+
+fn refused_token(error: TokenError) -> ClientError {
+    match error {
+        TokenError::Expired { .. } => ClientError::new(Code::TokenExpired, error.to_string()),
+        _ => ClientError::new(Code::BadToken, error.to_string()),
+    }
+}
+
+/// Charges the user for a new session, and adds the session to the registry.
+fn register(session: &Arc<Session>) -> Result<(), ClientError> {
+    // Before the session costs its user anything.
+    if session.is_signed_out() {
+        return Err(ClientError::new(Code::TokenExpired, SIGNED_OUT));
+    }
+
+    let charged = session.quota.frames.lock().open();
+    if let Err(wait) = charged {
+        let error = ClientError::new(Code::RateLimited, "the user opens too many sessions").retry_after(wait);
+        session.remember(&error);
+        return Err(error);
+    }
+
+    if let Err(full) = session.edge.registry.add(session) {
+        let error = ClientError::new(Code::TooMany, full.to_string());
+        session.remember(&error);
+        return Err(error);
+    }
+
+    let metrics = session.edge.hub.metrics();
+    let transport = session.client.transport.word();
+    metrics.sessions.get(transport).inc();
+    metrics.sessions_opened.get(transport).inc();
+    Ok(())
 }
 
 impl Session {
@@ -143,7 +164,10 @@ impl Session {
 
     /// Fails if its token would no longer be admitted. A session outlives the revocation of its token, but must not gain access that lasts longer.
     pub async fn check_token(&self) -> Result<(), ClientError> {
-        let (user, issued, now) = (self.client.user.clone(), self.issued(), self.hub.now());
+        let user = self.client.user.clone();
+        let issued = self.issued();
+        let now = self.hub.now();
+
         match self.hub.read(move |view| account::denies_token(view, &user, issued, now)).await? {
             None => Ok(()),
             Some(why @ Denied::Revoked) => Err(ClientError::new(Code::TokenExpired, why.to_string())),
@@ -183,14 +207,17 @@ pub fn close(session: &Session) {
     if !edge.registry.remove(session) {
         return;
     }
+
     session.end(End::Leaving, "");
     edge.features.webhooks.session_ended(session.id, session.ended() == Some(End::Bye));
     edge.hub.metrics().sessions.get(session.client.transport.word()).dec();
     let reason = session.ended().map_or("", End::word);
     edge.hub.metrics().sessions_ended.get(reason).inc();
+
     if !edge.hub.submit_now(vec![Input::Close(session.id)]) {
         // The queue is full. A task waits for it, because the caller can be cancelled.
-        let (hub, id) = (edge.hub.clone(), session.id);
+        let hub = edge.hub.clone();
+        let id = session.id;
         edge.tracker.spawn(async move { hub.submit(vec![Input::Close(id)]).await });
     }
 }

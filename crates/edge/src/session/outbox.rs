@@ -15,15 +15,15 @@ use std::{
 };
 
 /// A chunk of at least this many bytes gets no more frames.
-const CHUNK: usize = 64 * 1_024;
+const CHUNK_BYTES: usize = 64 * 1_024;
 
 /// Oversized frames that can wait at a time: an entry and a response.
 const OVERSIZED: usize = 2;
 
 /// Smallest capacity of a new chunk, in bytes.
-const FIRST: usize = 1_024;
+const MIN_CAPACITY: usize = 1_024;
 
-/// See the module documentation.
+/// The encoded frames of a session that its transport has not taken yet.
 #[derive(Debug, Default)]
 pub struct Outbox {
     chunks: VecDeque<Chunk>,
@@ -59,7 +59,7 @@ impl Outbox {
 
     /// Updates `total`.
     fn count(&mut self) {
-        let large = if self.bytes > CHUNK { self.bytes } else { 0 };
+        let large = if self.bytes > CHUNK_BYTES { self.bytes } else { 0 };
         if large != self.counted {
             self.total.fetch_add(large.wrapping_sub(self.counted), Ordering::Relaxed);
             self.counted = large;
@@ -96,18 +96,19 @@ impl Outbox {
     /// Reserves `bytes` for the next frames, at most one chunk. This avoids repeated reallocation.
     pub fn expect(&mut self, bytes: usize) {
         match self.chunks.back_mut() {
-            Some(last) => last.bytes.reserve(bytes.min(CHUNK.saturating_sub(last.bytes.len()))),
+            Some(last) => last.bytes.reserve(bytes.min(CHUNK_BYTES.saturating_sub(last.bytes.len()))),
             None => self.expected = bytes,
         }
     }
 
     /// Adds a frame, which `encode` appends to the buffer.
     pub fn push(&mut self, delimiters: Delimiters, encode: impl FnOnce(&mut Vec<u8>)) {
-        let is_open = self.chunks.back().is_some_and(|last| last.bytes.len() < CHUNK);
+        let is_open = self.chunks.back().is_some_and(|last| last.bytes.len() < CHUNK_BYTES);
         if !is_open {
-            let capacity = std::mem::take(&mut self.expected).clamp(FIRST, CHUNK);
+            let capacity = std::mem::take(&mut self.expected).clamp(MIN_CAPACITY, CHUNK_BYTES);
             self.chunks.push_back(Chunk { bytes: Vec::with_capacity(capacity), entries: 0 });
         }
+
         let Some(chunk) = self.chunks.back_mut() else { return };
         let before = chunk.bytes.len();
         chunk.bytes.extend_from_slice(if is_open { delimiters.separator } else { delimiters.begin });
@@ -133,10 +134,12 @@ impl Outbox {
         self.taken = entries;
         self.bytes -= bytes.len();
         self.count();
+
         if self.chunks.is_empty() {
             self.chunks = VecDeque::new();
             self.ready = false;
         }
+
         bytes.extend_from_slice(delimiters.end);
         Some(bytes)
     }
@@ -177,13 +180,15 @@ mod tests {
         let fill = |outbox: &mut Outbox, bytes| {
             outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', bytes)));
         };
-        fill(&mut outboxes[0], CHUNK / 2);
-        fill(&mut outboxes[1], 2 * CHUNK);
-        fill(&mut outboxes[2], 3 * CHUNK);
-        assert!(!outboxes[0].exceeds_total(CHUNK), "a small outbox is never the reason");
-        assert!(outboxes[1].exceeds_total(5 * CHUNK) && !outboxes[1].exceeds_total(5 * CHUNK + 2));
+        fill(&mut outboxes[0], CHUNK_BYTES / 2);
+        fill(&mut outboxes[1], 2 * CHUNK_BYTES);
+        fill(&mut outboxes[2], 3 * CHUNK_BYTES);
+        assert!(!outboxes[0].exceeds_total(CHUNK_BYTES), "a small outbox is never the reason");
+        assert!(
+            outboxes[1].exceeds_total(5 * CHUNK_BYTES) && !outboxes[1].exceeds_total(5 * CHUNK_BYTES + 2)
+        );
         outboxes.pop();
-        assert!(!outboxes[1].exceeds_total(2 * CHUNK + 1));
+        assert!(!outboxes[1].exceeds_total(2 * CHUNK_BYTES + 1));
         outboxes[1].take(JSON);
         assert_eq!(total.load(Ordering::Relaxed), 0);
     }
@@ -193,10 +198,10 @@ mod tests {
         let mut outbox = Outbox::default();
         let mut backlogs = Vec::new();
         for _ in 0..3 {
-            outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', 5 * CHUNK - 1)));
-            backlogs.push((outbox.backlog(2 * CHUNK), outbox.exceeds_total(4 * CHUNK)));
+            outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', 5 * CHUNK_BYTES - 1)));
+            backlogs.push((outbox.backlog(2 * CHUNK_BYTES), outbox.exceeds_total(4 * CHUNK_BYTES)));
         }
-        assert_eq!(backlogs, [(0, false), (0, true), (5 * CHUNK, true)]);
+        assert_eq!(backlogs, [(0, false), (0, true), (5 * CHUNK_BYTES, true)]);
     }
 
     const JSON: Delimiters = Delimiters { begin: b"[", separator: b",", end: b"]" };
@@ -216,7 +221,7 @@ mod tests {
     fn an_outbox_is_ready_from_its_release_until_it_is_empty() {
         let mut outbox = Outbox::default();
         let add_chunk =
-            |outbox: &mut Outbox| outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', CHUNK)));
+            |outbox: &mut Outbox| outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', CHUNK_BYTES)));
         outbox.release();
         add_chunk(&mut outbox);
         assert!(!outbox.is_ready(), "releasing an empty outbox has no effect");
@@ -235,7 +240,7 @@ mod tests {
     #[test]
     fn expected_frames_fit_without_growing_up_to_the_size_of_a_chunk() {
         let mut outbox = Outbox::default();
-        for (expected, capacity) in [(5_000, 5_000), (0, FIRST), (100 * CHUNK, CHUNK)] {
+        for (expected, capacity) in [(5_000, 5_000), (0, MIN_CAPACITY), (100 * CHUNK_BYTES, CHUNK_BYTES)] {
             outbox.expect(expected);
             outbox.push(JSON, |out| out.extend_from_slice(b"{}"));
             assert_eq!(outbox.take(JSON).unwrap().capacity(), capacity);
@@ -247,7 +252,7 @@ mod tests {
         let mut outbox = Outbox::default();
         for _ in 0..2 {
             outbox.count_entry();
-            outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', CHUNK)));
+            outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', CHUNK_BYTES)));
             outbox.push(JSON, |out| out.extend_from_slice(b"{}"));
         }
         let mut taken = Vec::new();
@@ -261,7 +266,7 @@ mod tests {
     fn long_chunks_end_between_frames() {
         let mut outbox = Outbox::default();
         for _ in 0..3 {
-            outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', CHUNK)));
+            outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', CHUNK_BYTES)));
         }
         let mut count = 0;
         while let Some(chunk) = outbox.take(JSON) {

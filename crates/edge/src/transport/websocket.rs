@@ -2,6 +2,9 @@
 //!
 //! One task per connection reads and writes, and neither blocks the other. Each chunk of the outbox is sent as one message.
 //!
+//! Incoming frames go to [`requests::process`], and the resulting inputs to the queue of the hub. While that queue is full, nothing more is
+//! read, so backpressure reaches the client. Outgoing frames come from the outbox of the [`Session`].
+//!
 //! A page sees neither the beginning of a message nor the progress of its own. On a slow line, it would take that for silence. Clients
 //! can therefore ask for large messages in parts, and get an empty message each second while one of theirs is arriving.
 
@@ -12,7 +15,7 @@ use crate::{
         errors::{ClientError, Code},
     },
     requests,
-    session::{End, Session, Transport, idle::Backlog, open},
+    session::{Client, End, Session, Transport, idle::Backlog, open},
 };
 use axum::{
     body::Bytes,
@@ -38,7 +41,7 @@ pub const CLOSE_WITHIN: Duration = Duration::from_secs(3);
 pub const CONTROL_HEADER: usize = 6;
 
 /// Largest part of a message, in bytes. It takes half a second at 64 kbit/s.
-const PART: usize = 4_096;
+const MAX_PART_BYTES: usize = 4_096;
 
 /// How often a client learns that its message is still arriving.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);
@@ -51,10 +54,11 @@ pub async fn run(
     address: IpAddr,
     connection: Arc<Connection>,
 ) {
-    let first = first_message(&mut socket, codec);
-    let first = connection.while_receiving(edge.config.sessions.hello_timeout, first).await;
+    let hello = first_message(&mut socket, codec);
+    let hello = connection.while_receiving(edge.config.sessions.hello_timeout, hello).await;
     connection.completed();
-    let error = match first {
+
+    let error = match hello {
         None => ClientError::new(Code::Timeout, "the client did not send hello in time"),
         Some(None) => return,
         Some(Some(Err(error))) => error,
@@ -69,8 +73,10 @@ pub async fn run(
             }
         }
     };
+
     edge.hub.metrics().requests_refused.get(error.code.word()).inc();
     tracing::debug!(code = error.code.word(), %address, %error, "hello refused");
+
     let mut frame = Vec::new();
     codec.encode_refusal(&mut frame, &error);
     let refuse = async {
@@ -81,14 +87,15 @@ pub async fn run(
     let _ = tokio::time::timeout(CLOSE_WITHIN, refuse).await;
 }
 
+/// Reads the first message of a connection. `None` if the client disconnects instead.
 async fn first_message(socket: &mut WebSocket, codec: &dyn Codec) -> Option<Result<Bytes, ClientError>> {
     match socket.recv().await? {
         Ok(Message::Close(_)) => None,
         Ok(message) => Some(incoming(codec, message)),
-        Err(error) => {
-            let too_large = || Err(ClientError::new(Code::TooLarge, "the message is too large"));
-            is_too_large(&error).then(too_large)
+        Err(error) if is_too_large(&error) => {
+            Some(Err(ClientError::new(Code::TooLarge, "the message is too large")))
         }
+        Err(_) => None,
     }
 }
 
@@ -105,6 +112,7 @@ fn incoming(codec: &dyn Codec, message: Message) -> Result<Bytes, ClientError> {
     }
 }
 
+/// Wraps a chunk in a message of the type that the codec uses.
 fn outgoing(codec: &dyn Codec, message: Vec<u8>) -> Message {
     if !codec.is_text() {
         return Message::Binary(message.into());
@@ -115,16 +123,21 @@ fn outgoing(codec: &dyn Codec, message: Vec<u8>) -> Message {
 
 /// Removes the next part from a text in UTF-8. `+` precedes each part but the last, and `.` precedes that.
 fn next_part(rest: &mut Bytes) -> Vec<u8> {
-    let is_boundary = |at: &usize| rest.get(*at).is_none_or(|byte| byte & 0xc0 != 0x80);
-    let end = (1..=rest.len().min(PART)).rev().find(is_boundary).unwrap_or(rest.len());
+    let is_continuation = |byte: &u8| byte & 0b1100_0000 == 0b1000_0000;
+    let is_boundary = |at: &usize| !rest.get(*at).is_some_and(is_continuation);
+    let end = (1..=rest.len().min(MAX_PART_BYTES)).rev().find(is_boundary).unwrap_or(rest.len());
     let part = rest.split_to(end);
+
     if rest.is_empty() {
         // Frees the chunk.
         *rest = Bytes::new();
     }
-    [if rest.is_empty() { b"." } else { b"+" }, &part[..]].concat()
+
+    let mark = if rest.is_empty() { b"." } else { b"+" };
+    [mark, &part[..]].concat()
 }
 
+/// The task of a session that has begun. The driver is boxed, so that the task itself stays small.
 fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connection>) -> impl Future<Output = ()> {
     let queue = PollSender::new(session.edge.hub.queue());
     let backlog = Backlog::new(Instant::now());
@@ -141,6 +154,7 @@ fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connection>) 
         progress,
         backlog,
     });
+
     async move {
         let end = poll_fn(|cx| driver.poll(cx)).await;
         Box::pin(finish(*driver, end)).await;
@@ -151,17 +165,17 @@ fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connection>) 
 async fn finish(Driver { mut socket, session, .. }: Driver, end: Option<End>) {
     let _closing = Closing::begin(&session.edge);
     open::close(&session);
-    if let Some(end) = end {
-        let close = async {
-            while let (Some(message), _) = session.take() {
-                if socket.send(outgoing(session.client.codec, message)).await.is_err() {
-                    return;
-                }
+    let Some(end) = end else { return };
+
+    let close = async {
+        while let (Some(message), _) = session.take() {
+            if socket.send(outgoing(session.client.codec, message)).await.is_err() {
+                return;
             }
-            close(&mut socket, end.close(), end.word()).await;
-        };
-        let _ = tokio::time::timeout(CLOSE_WITHIN, close).await;
-    }
+        }
+        close(&mut socket, end.close(), end.word()).await;
+    };
+    let _ = tokio::time::timeout(CLOSE_WITHIN, close).await;
 }
 
 /// Counts a connection that is being closed, so that a drain waits for it.
@@ -200,6 +214,7 @@ struct Driver {
     job: Option<Job>,
     /// Nothing is read until then, because the user has sent too many bytes.
     pause: Option<Pin<Box<Sleep>>>,
+    /// Whether a message was passed to the socket, and is not flushed yet.
     writing: bool,
     /// What is left of a chunk that is sent in parts.
     rest: Bytes,
@@ -227,14 +242,13 @@ impl Driver {
             if self.session.is_aborted() {
                 return Poll::Ready(None);
             }
+
             // Frames that precede `bye` in the same message are queued first.
-            if let Some(end) = self.session.ended()
-                && !self.writing
-                && self.rest.is_empty()
-                && self.job.is_none()
-            {
+            let is_busy = self.writing || !self.rest.is_empty() || self.job.is_some();
+            if !is_busy && let Some(end) = self.session.ended() {
                 return Poll::Ready(Some(end));
             }
+
             match self.poll_write(cx) {
                 Poll::Ready(Ok(true)) => continue,
                 Poll::Ready(Err(_)) => return Poll::Ready(None),
@@ -256,54 +270,71 @@ impl Driver {
             self.session.mark_active();
             self.session.mark_reading();
         }
+
         let progress = &mut self.progress;
         let before = std::mem::replace(&mut progress.traffic, self.connection.traffic());
+        let was_blocked = std::mem::replace(&mut progress.blocked, self.writing);
+
         // A socket with room takes data even if the client is gone.
-        if std::mem::replace(&mut progress.blocked, self.writing) && progress.traffic.sent != before.sent {
+        if was_blocked && progress.traffic.sent != before.sent {
             self.session.mark_active();
             self.session.mark_reading();
         }
+
         if progress.traffic.received == before.received || !self.connection.is_receiving() {
             return false;
         }
         self.session.mark_active();
+
         let is_due = progress.arriving.get_or_insert_with(Instant::now).elapsed() >= REPORT_INTERVAL;
         if is_due {
-            (progress.arriving, progress.report) = (Some(Instant::now()), true);
+            progress.arriving = Some(Instant::now());
+            progress.report = true;
         }
         is_due
     }
 
     /// The next chunk, part, report or ping.
     fn next_message(&mut self) -> Option<Message> {
-        let client = &self.session.client;
+        let Client { codec, parts, .. } = self.session.client;
         if self.rest.is_empty()
             && let (Some(chunk), _) = self.session.take()
         {
-            self.session.edge.hub.metrics().sent_bytes.add(chunk.len() as u64);
-            if client.parts {
-                let now = Instant::now();
-                self.backlog.add(now, chunk.len());
-                if self.backlog.explains_silence(now) {
-                    self.connection.expect_large();
-                }
-            }
-            if chunk.len() <= PART || !client.parts || !client.codec.is_text() {
-                return Some(outgoing(client.codec, chunk));
+            self.count_chunk(chunk.len());
+
+            let needs_parts = parts && codec.is_text() && chunk.len() > MAX_PART_BYTES;
+            if !needs_parts {
+                return Some(outgoing(codec, chunk));
             }
             self.rest = chunk.into();
         }
+
         if !self.rest.is_empty() {
-            return Some(outgoing(client.codec, next_part(&mut self.rest)));
+            return Some(outgoing(codec, next_part(&mut self.rest)));
         }
+
         if std::mem::take(&mut self.progress.report) {
-            let delimiters = client.codec.delimiters();
-            return Some(outgoing(client.codec, [delimiters.begin, delimiters.end].concat()));
+            let delimiters = codec.delimiters();
+            return Some(outgoing(codec, [delimiters.begin, delimiters.end].concat()));
         }
         if let Some(payload) = self.backlog.take_ping() {
             return Some(Message::Ping(Bytes::copy_from_slice(&payload)));
         }
         self.session.take_probe().then(|| Message::Ping(Bytes::new()))
+    }
+
+    /// Counts a chunk that is about to be sent.
+    fn count_chunk(&mut self, bytes: usize) {
+        self.session.edge.hub.metrics().sent_bytes.add(bytes as u64);
+        if !self.session.client.parts {
+            return;
+        }
+
+        let now = Instant::now();
+        self.backlog.add(now, bytes);
+        if self.backlog.explains_silence(now) {
+            self.connection.expect_large();
+        }
     }
 
     /// Writes the next message. Returns whether there was one. An error means that the connection has ended.
@@ -314,6 +345,7 @@ impl Driver {
             self.socket.start_send_unpin(message)?;
             self.writing = true;
         }
+
         ready!(self.socket.poll_flush_unpin(cx))?;
         self.writing = false;
         Poll::Ready(Ok(true))
@@ -322,21 +354,14 @@ impl Driver {
     /// Reads a message, or queues the previous one. An error means that the connection has ended.
     fn poll_read(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), Option<End>>> {
         if self.job.is_some() {
-            if ready!(Pin::new(&mut self.queue).poll_reserve(cx)).is_err() {
-                self.job = None;
-                self.session.end(End::Leaving, "");
-                return Poll::Ready(Ok(()));
-            }
-            if let Some(job) = self.job.take() {
-                // There is room, because `poll_reserve` was successful.
-                let _ = self.queue.send_item(job);
-            }
-            return Poll::Ready(Ok(()));
+            return self.poll_submit(cx).map(Ok);
         }
+
         if let Some(pause) = &mut self.pause {
             ready!(pause.as_mut().poll(cx));
             self.pause = None;
         }
+
         match ready!(self.socket.poll_next_unpin(cx)) {
             Some(Ok(Message::Ping(payload) | Message::Pong(payload))) => {
                 // It can arrive between the parts of a message, which continue to count.
@@ -355,23 +380,40 @@ impl Driver {
         Poll::Ready(Ok(()))
     }
 
+    /// Passes the inputs of the last message to the hub, once its queue has room.
+    fn poll_submit(&mut self, cx: &mut Context<'_>) -> Poll<()> {
+        if ready!(Pin::new(&mut self.queue).poll_reserve(cx)).is_err() {
+            self.job = None;
+            self.session.end(End::Leaving, "");
+            return Poll::Ready(());
+        }
+
+        if let Some(job) = self.job.take() {
+            // There is room, because `poll_reserve` was successful.
+            let _ = self.queue.send_item(job);
+        }
+        Poll::Ready(())
+    }
+
+    /// Decodes and processes a message. The next poll submits its inputs.
     fn receive(&mut self, message: Message) {
         self.connection.completed();
         self.progress.arriving = None;
+
         let codec = self.session.client.codec;
-        let frames = incoming(codec, message).and_then(|message| {
+        let decoded = incoming(codec, message).and_then(|message| {
             let frames = codec.decode(&message, self.session.edge.config.limits.content)?;
             Ok((message.len(), frames))
         });
-        match frames {
-            Ok((bytes, frames)) => {
-                let inputs = requests::process(&self.session, bytes, frames);
-                self.pause = self.session.pause().map(|time| Box::pin(tokio::time::sleep(time)));
-                if !inputs.is_empty() {
-                    self.job = Some(Job::Inputs(inputs));
-                }
-            }
-            Err(error) => self.session.end(End::Code(error.code), &error.message),
+        let (bytes, frames) = match decoded {
+            Ok(decoded) => decoded,
+            Err(error) => return self.session.end(End::Code(error.code), &error.message),
+        };
+
+        let inputs = requests::process(&self.session, bytes, frames);
+        self.pause = self.session.pause().map(|time| Box::pin(tokio::time::sleep(time)));
+        if !inputs.is_empty() {
+            self.job = Some(Job::Inputs(inputs));
         }
     }
 }
@@ -390,11 +432,11 @@ mod tests {
     #[test]
     fn parts_end_between_characters() {
         for shift in 0..4 {
-            let text = "x".repeat(shift) + &"😀".repeat(PART);
+            let text = "x".repeat(shift) + &"😀".repeat(MAX_PART_BYTES);
             let (mut rest, mut joined, mut marks) = (Bytes::from(text.clone()), String::new(), String::new());
             while !rest.is_empty() {
                 let part = String::from_utf8(next_part(&mut rest)).unwrap();
-                assert!(part.len() <= PART + 1);
+                assert!(part.len() <= MAX_PART_BYTES + 1);
                 marks += &part[..1];
                 joined += &part[1..];
             }

@@ -6,7 +6,10 @@ mod people;
 mod pinyin;
 mod requests;
 
-use super::{ITEM, page_size};
+use super::{
+    cost::{ITEM_OVERHEAD_BYTES, MAX_NAME_MATCHES},
+    fields::{self, page_size},
+};
 use crate::{
     protocol::{
         Response,
@@ -34,6 +37,10 @@ use std::sync::Arc;
 const MAX_USERS: usize = 100;
 /// The default and the largest size of a page of users.
 const USERS_PAGE: (usize, usize) = (100, 500);
+/// The default and the largest size of a page of remarks.
+const REMARKS_PAGE: (usize, usize) = (1_000, 1_000);
+/// The default and the largest size of a page of requests.
+const REQUESTS_PAGE: (usize, usize) = (50, 100);
 
 type Result<T = Value, E = ClientError> = std::result::Result<T, E>;
 
@@ -61,7 +68,7 @@ impl Asker {
     }
 
     fn users(&self, ids: &[Arc<str>]) -> Result<Vec<UserKey>> {
-        let mut users = super::users(&self.session, "users", ids, MAX_USERS)?;
+        let mut users = fields::users(&self.session, "users", ids, MAX_USERS)?;
         users.sort_unstable();
         users.dedup();
         Ok(users)
@@ -133,7 +140,7 @@ pub(super) fn cost(request: &ContactRequest) -> Cost {
     use ContactRequest as Of;
     let users = match request {
         Of::Card { .. } => return Cost { lookups: 1, ..Cost::default() },
-        Of::Directory { .. } => return Cost { lookups: super::FOUND, ..Cost::default() },
+        Of::Directory { .. } => return Cost { lookups: MAX_NAME_MATCHES, ..Cost::default() },
         Of::Contacts { .. }
         | Of::FriendRemarks { .. }
         | Of::HostedGroups { .. }
@@ -164,7 +171,7 @@ pub(super) fn cost(request: &ContactRequest) -> Cost {
         | Of::HostedPin { .. }
         | Of::HostedLink { .. } => 0,
     };
-    Cost { send: true, written: 5 * ITEM * (1 + users), ..Cost::default() }
+    Cost { send: true, written: 5 * ITEM_OVERHEAD_BYTES * (1 + users), ..Cost::default() }
 }
 
 /// The error for every request while the functions are off.
@@ -175,9 +182,11 @@ pub(super) fn off() -> ClientError {
     )
 }
 
+/// Answers a request about friends or hosted groups.
 pub(super) async fn answer(asker: Asker, request: ContactRequest) -> Result<Response> {
     use ContactRequest as Of;
     let fields = match request {
+        // Users and friends.
         Of::Card { user, handle } => asker.card(user.as_deref(), handle).await,
         Of::CardSet { set } => asker.edit_card(set).await,
         Of::Contacts { text, after, limit } => {
@@ -188,15 +197,17 @@ pub(super) async fn answer(asker: Asker, request: ContactRequest) -> Result<Resp
         }
         Of::FriendAdd { user, text } => asker.add_friend(&user, text.unwrap_or_default()).await,
         Of::FriendRemarks { after, limit } => {
-            asker.remarks(wanted(after.as_deref(), limit, (1_000, 1_000))?).await
+            asker.remarks(wanted(after.as_deref(), limit, REMARKS_PAGE)?).await
         }
-        Of::HostedGroups { after, limit } => asker.groups(wanted(after.as_deref(), limit, USERS_PAGE)?).await,
         Of::FriendRemove { users } => asker.remove_friends(&users).await,
         Of::FriendSet { user, set } => asker.edit_friend(&user, set).await,
         Of::Requests { sent, after, limit } => {
-            asker.requests(sent == Some(true), wanted(after.as_deref(), limit, (50, 100))?).await
+            asker.requests(sent == Some(true), wanted(after.as_deref(), limit, REQUESTS_PAGE)?).await
         }
         Of::RequestAnswer { request, accept } => asker.answer(request, accept).await,
+
+        // Hosted groups.
+        Of::HostedGroups { after, limit } => asker.groups(wanted(after.as_deref(), limit, USERS_PAGE)?).await,
         Of::HostedCreate { id, name, users, set } => {
             asker.create(id.as_deref(), name, &users.unwrap_or_default(), set.unwrap_or_default()).await
         }
@@ -220,7 +231,8 @@ pub(super) async fn answer(asker: Asker, request: ContactRequest) -> Result<Resp
             asker.change_group(&target, |plan, group, _| plan.dismiss_group(group)).await
         }
         Of::HostedTransfer { target, user, leave } => {
-            let (user, leaving) = (asker.user("user", &user)?, (leave == Some(true)).then_some(Keep::MUTE));
+            let user = asker.user("user", &user)?;
+            let leaving = (leave == Some(true)).then_some(Keep::MUTE);
             asker.change_group(&target, move |plan, group, _| plan.transfer(group, &user, leaving)).await
         }
         Of::HostedManagers { target, users, on } => {
@@ -253,5 +265,6 @@ pub(super) async fn answer(asker: Asker, request: ContactRequest) -> Result<Resp
         Of::HostedPins { target, after } => return asker.pins(&target, after.as_deref()).await,
         Of::HostedLink { target, action } => asker.link(&target, action.unwrap_or_default()).await,
     };
+
     Ok(Response::Fields(fields?))
 }

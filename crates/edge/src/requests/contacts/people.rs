@@ -11,7 +11,7 @@ use crate::{
         contacts::{CardEdit, FriendEdit},
         errors::{ClientError, Code},
     },
-    requests::MAX_SEARCH,
+    requests::fields::MAX_SEARCH,
 };
 use hongyan_core::{
     account::Account,

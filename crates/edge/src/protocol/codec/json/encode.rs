@@ -16,7 +16,7 @@ use hongyan_core::{
 pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) {
     match frame {
         ServerFrame::Welcome(start) => welcome(out, user, start),
-        ServerFrame::Entry(of) => entry(out, user, of),
+        ServerFrame::Entry(next) => entry(out, user, next),
         ServerFrame::Cursor(n, cursor) => {
             Object::frame(out, "cursor").number("n", *n).cursor("cursor", cursor).end();
         }
@@ -27,10 +27,10 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
             Object::frame(out, "cursor").number("n", *n).cursor("delta", changes).end();
         }
         ServerFrame::Live => Object::frame(out, "live").end(),
-        ServerFrame::Status(of) => {
+        ServerFrame::Status(message) => {
             let mut object = Object::frame(out, "msg");
-            let id = MessageId::of(&of.from, of.cid);
-            unstored(object.key("m"), of, id, user);
+            let id = MessageId::of(&message.from, message.cid);
+            unstored(object.key("m"), message, id, user);
             object.end();
         }
         ServerFrame::Piece(piece) => {
@@ -287,13 +287,13 @@ fn profile(out: &mut Vec<u8>, (user, profile): &(UserKey, Profile)) {
 }
 
 /// An attribute of a chatroom.
-fn attribute(out: &mut Vec<u8>, of: &Attribute) {
+fn attribute(out: &mut Vec<u8>, attribute: &Attribute) {
     let mut object = Object::begin(out);
-    object.text("key", &of.key);
-    if let Some(value) = &of.value {
-        object.text("value", value).text("by", &of.by);
+    object.text("key", &attribute.key);
+    if let Some(value) = &attribute.value {
+        object.text("value", value).text("by", &attribute.by);
     }
-    object.number("at", of.at.millis()).end();
+    object.number("at", attribute.at.millis()).end();
 }
 
 /// An error frame, or the body of an HTTP error.

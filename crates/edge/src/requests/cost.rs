@@ -1,0 +1,88 @@
+//! What a frame costs its user, for the rate limits.
+
+use super::contacts;
+use crate::{
+    protocol::{
+        ClientFrame, ClientRequest as Request, Decoded, PushRequest,
+        errors::{ClientError, Code},
+    },
+    session::{Session, rate::Cost},
+};
+
+/// The number of users whom a search by name finds, approximately.
+pub(super) const MAX_NAME_MATCHES: usize = 20;
+/// Bytes that an item without content needs on disk, approximately.
+pub(super) const ITEM_OVERHEAD_BYTES: usize = 200;
+/// When a user whose webhook events are backed up should try again.
+const BACKLOG_RETRY_MS: u64 = 1_000;
+
+/// What a frame costs its user.
+pub(super) fn cost(frame: &Decoded) -> Cost {
+    let Ok(ClientFrame::Request(_, request)) = frame else { return Cost::default() };
+
+    let written = match request {
+        Request::Send(message) => ITEM_OVERHEAD_BYTES * (1 + message.only.len() / 8),
+        Request::CreateGroup { users, .. }
+        | Request::AddMembers { users, .. }
+        | Request::RemoveMembers(_, users) => ITEM_OVERHEAD_BYTES * (1 + users.len()),
+        Request::SetAttribute { .. }
+        | Request::Recall { .. }
+        | Request::Amend(..)
+        | Request::MarkedRecall(..)
+        | Request::SetGroup { .. }
+        | Request::Setting { .. }
+        | Request::EnterRoom { .. }
+        | Request::SetProfile(..)
+        | Request::Block(_)
+        | Request::Unblock(_) => ITEM_OVERHEAD_BYTES,
+        Request::Push(PushRequest::Register(new)) => ITEM_OVERHEAD_BYTES * 4 + new.address.len(),
+        Request::Push(PushRequest::Unregister(_)) => ITEM_OVERHEAD_BYTES,
+        Request::Contacts(request) => return contacts::cost(request),
+        Request::Read { .. } => return Cost { written: ITEM_OVERHEAD_BYTES, ..Cost::default() },
+        Request::Users(ids) | Request::Watch(ids) => return Cost { lookups: ids.len(), ..Cost::default() },
+        Request::Piece { .. } => return Cost { is_open_ended: true, ..Cost::default() },
+        Request::Find(..) => return Cost { lookups: MAX_NAME_MATCHES, ..Cost::default() },
+        // The time of a read is charged when it has run.
+        Request::Blocks
+        | Request::IsBlocked(_)
+        | Request::History { .. }
+        | Request::HistoryAt { .. }
+        | Request::Imported(..)
+        | Request::Conversations { .. }
+        | Request::Conversation(..)
+        | Request::Unread { .. }
+        | Request::Groups { .. }
+        | Request::Members { .. }
+        | Request::Readers(..)
+        | Request::Push(PushRequest::Key)
+        | Request::Profile
+        | Request::Search(_)
+        | Request::LeaveRoom(_)
+        | Request::RoomInfo { .. } => return Cost::default(),
+    };
+
+    Cost { send: true, written, ..Cost::default() }
+}
+
+/// Refuses the writes of a user whose webhook events would otherwise fill the queue for everybody.
+///
+/// The user can still protect themselves and read, because that causes no such events.
+pub(super) fn check_backlog(session: &Session, frame: &Decoded, cost: Cost) -> Result<(), ClientError> {
+    let Ok(ClientFrame::Request(_, request)) = frame else { return Ok(()) };
+    let is_exempt = matches!(
+        request,
+        Request::Block(_)
+            | Request::Unblock(_)
+            | Request::Recall { .. }
+            | Request::MarkedRecall(..)
+            | Request::Setting { .. }
+            | Request::Push(_)
+            | Request::EnterRoom { .. }
+    );
+
+    if cost.send && !is_exempt && session.edge.features.webhooks.has_backlog(&session.client.user) {
+        let why = "too many events of this user wait for the application's server";
+        return Err(ClientError::new(Code::RateLimited, why).retry_after(BACKLOG_RETRY_MS));
+    }
+    Ok(())
+}

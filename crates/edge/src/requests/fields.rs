@@ -1,0 +1,147 @@
+//! Checks the fields of requests against the limits of the protocol.
+
+use super::groups;
+use crate::{
+    protocol::{
+        NewMessage,
+        errors::{ClientError, Code},
+    },
+    session::{Session, Transport},
+};
+use hongyan_core::{
+    model::{Conversation, Flags, Kind, Marks, UserKey, class_flags},
+    replica::Outgoing,
+};
+use std::sync::Arc;
+
+/// Longest message class, in bytes.
+const MAX_CLASS: usize = 64;
+/// Longest text or payload of a notification, and longest explanation of a recall, in bytes.
+pub(super) const MAX_PUSH: usize = 4_096;
+/// Maximum number of members in a request.
+pub(super) const MAX_MEMBERS: usize = 1_000;
+/// Longest text to search for, in bytes.
+pub(super) const MAX_SEARCH: usize = 64;
+
+/// Checks a client's message, and converts it for the state machine.
+pub(super) fn outgoing(session: &Session, message: NewMessage) -> Result<Outgoing, ClientError> {
+    let Conversation { kind, target } = supported(message.conversation)?;
+    if kind == Kind::System {
+        return Err(ClientError::new(Code::NotAllowed, "only the server API sends system messages"));
+    }
+    if !message.only.is_empty() && !matches!(kind, Kind::Group | Kind::Discussion) {
+        return Err(ClientError::field("to", "is only allowed for groups and discussions"));
+    }
+    users(session, "to", &message.only, MAX_MEMBERS)?;
+
+    let class = message.class;
+    if class.is_empty() || class.len() > MAX_CLASS || class.chars().any(char::is_control) {
+        let why = format_args!("must be 1 to {MAX_CLASS} bytes without control characters");
+        return Err(ClientError::field("type", why));
+    }
+    if let Some(push) = &message.push
+        && push.text.len().max(push.data.len()).max(push.options.title.len()) > MAX_PUSH
+    {
+        let why = format_args!("has a title, text or data of more than {MAX_PUSH} bytes");
+        return Err(ClientError::field("push", why));
+    }
+
+    // The class decides what the client has left open.
+    let defaults = class_flags(&class);
+    let status = message.status.unwrap_or(defaults.status);
+    let flags = Flags::default()
+        .with(Flags::COUNTED, !status && message.counted.unwrap_or(defaults.counted))
+        .with(Flags::STORED, !status && message.stored.unwrap_or(defaults.stored))
+        .with(Flags::STATUS, status)
+        .with(Flags::MENTIONED, message.mentioned);
+    let marks =
+        Marks { streamed: message.streamed, keeps_last: message.keeps_last, ..Marks::of_client(&class) };
+
+    // A client that polls repeats the whole request if the response is lost.
+    let may_be_repeated = session.client.transport == Transport::Polling && !session.is_new(message.cid);
+
+    Ok(Outgoing {
+        cid: message.cid,
+        kind,
+        to: target,
+        marks,
+        class,
+        content: message.content,
+        flags,
+        push: message.push,
+        only: message.only.into(),
+        check_allowed: true,
+        again: may_be_repeated || message.again,
+        follows: message.follows,
+    })
+}
+
+/// Checks the `limit` of a request for a page.
+pub(super) fn page_size(limit: Option<u64>, default: usize, max: usize) -> Result<usize, ClientError> {
+    match limit {
+        None => Ok(default),
+        Some(limit) if (1..=max as u64).contains(&limit) => Ok(limit as usize),
+        Some(_) => Err(ClientError::field("limit", format_args!("must be 1 to {max}"))),
+    }
+}
+
+/// Checks the `limit` of a request for which an empty page is useful, too.
+pub(super) fn page_size_or_zero(
+    limit: Option<u64>,
+    default: usize,
+    max: usize,
+) -> Result<usize, ClientError> {
+    if limit == Some(0) { Ok(0) } else { page_size(limit, default, max) }
+}
+
+/// Checks that the server supports this kind of conversation.
+pub(super) fn supported(conversation: Conversation) -> Result<Conversation, ClientError> {
+    if conversation.kind != Kind::CustomerService {
+        return Ok(conversation);
+    }
+    let why = format!("conversation kind {} is not supported yet", conversation.kind.number());
+    Err(ClientError::new(Code::NotSupported, why))
+}
+
+/// Checks that a conversation appears in the conversation list.
+pub(super) fn listed(conversation: Conversation) -> Result<Conversation, ClientError> {
+    match supported(conversation)? {
+        Conversation { kind: Kind::Chatroom, .. } => {
+            Err(ClientError::new(Code::NotSupported, "chatrooms are not in the conversation list"))
+        }
+        conversation => Ok(conversation),
+    }
+}
+
+/// Checks that a conversation is a group or a discussion.
+pub(super) fn managed(conversation: Conversation) -> Result<Conversation, ClientError> {
+    match conversation.kind {
+        Kind::Group | Kind::Discussion => Ok(conversation),
+        _ => Err(ClientError::field("kind", "must be 2 or 3")),
+    }
+}
+
+/// Checks the name of a group.
+pub(super) fn group_name(name: Arc<str>) -> Result<Arc<str>, ClientError> {
+    if name.trim().is_empty() || name.len() > groups::MAX_NAME || name.chars().any(char::is_control) {
+        let why = format_args!("must be 1 to {} bytes without control characters", groups::MAX_NAME);
+        return Err(ClientError::field("name", why));
+    }
+    Ok(name)
+}
+
+/// Checks a list of user ids.
+pub(super) fn users(
+    session: &Session,
+    field: &str,
+    ids: &[Arc<str>],
+    max: usize,
+) -> Result<Vec<UserKey>, ClientError> {
+    if ids.len() > max {
+        return Err(ClientError::field(field, format_args!("has more than {max} ids")));
+    }
+
+    ids.iter()
+        .map(|id| session.client.user.sibling(id).map_err(|bad| ClientError::field(field, bad)))
+        .collect()
+}

@@ -1,0 +1,186 @@
+//! Puts frames into the outbox of a session, and hands its chunks to the transport.
+//!
+//! Invariant: the outbox is bounded. A frame that a client can do without is dropped while the outbox is full. Otherwise, a session
+//! whose client does not read ends, and the client continues later from its cursor.
+
+use super::{Client, End, Session, State};
+use crate::protocol::{
+    Response, ServerFrame,
+    errors::{ClientError, Code},
+};
+use hongyan_core::{log::Item, model::Content};
+use hongyan_hub::Encoded;
+use std::sync::atomic::Ordering;
+
+/// A session ends when the backlog of its outbox exceeds this many times `limits.outbox`. The state machine
+/// stops sending entries much earlier, so most of these bytes are responses to the client's own requests.
+const MAX_OUTBOX: usize = 4;
+
+/// Milliseconds after which a client repeats a request whose large response was refused.
+const RETRY_LARGE_MS: u64 = 500;
+
+impl Session {
+    /// Sends a frame at once.
+    pub fn send(&self, frame: &ServerFrame<'_>) {
+        let mut state = self.state.lock();
+        self.push(&mut state, frame);
+        state.outbox.release();
+        drop(state);
+        self.waker.wake();
+    }
+
+    /// Adds a frame to the outbox. The transport sends it after the driver has called [`Port::flush`](hongyan_hub::Port::flush).
+    pub(super) fn queue(&self, frame: &ServerFrame<'_>) {
+        self.push(&mut self.state.lock(), frame);
+    }
+
+    /// Adds a frame to the outbox, unless more than `limits.outbox` bytes are waiting.
+    pub(super) fn queue_unless_busy(&self, frame: &ServerFrame<'_>) {
+        let mut state = self.state.lock();
+        if state.outbox.bytes() <= self.edge.config.limits.outbox {
+            self.push(&mut state, frame);
+        }
+    }
+
+    /// Encodes a frame into the outbox, or passes it to the tap.
+    pub(super) fn push(&self, state: &mut State, frame: &ServerFrame<'_>) {
+        let Client { codec, user, .. } = &self.client;
+        if state.end.is_none()
+            && let Some(tap) = &self.tap
+        {
+            return tap.receive(user, frame);
+        }
+
+        self.push_with(state, frame, |out| codec.encode(out, user, frame));
+    }
+
+    /// Adds the frame of an item that other sessions get, too. It is encoded once for all of them.
+    pub(super) fn push_shared(
+        &self,
+        state: &mut State,
+        item: &Item,
+        frame: &ServerFrame<'_>,
+        encoded: &Encoded,
+    ) {
+        let Client { codec, user, .. } = &self.client;
+
+        // Senders also get the id that their client has chosen. In private conversations, the two users get different frames.
+        let is_same =
+            item.message().is_some_and(|message| message.from != *user && !message.kind.is_between_two());
+        if !is_same || self.tap.is_some() {
+            return self.push(state, frame);
+        }
+
+        self.push_with(state, frame, |out| {
+            encoded.write(codec.name(), out, |out| codec.encode(out, user, frame));
+        });
+    }
+
+    /// Adds the bytes that `encode` writes for `frame` to the outbox. Ends the session if that overflows.
+    fn push_with(&self, state: &mut State, frame: &ServerFrame<'_>, encode: impl FnOnce(&mut Vec<u8>)) {
+        if state.end.is_some() {
+            return;
+        }
+
+        let was_empty = state.outbox.is_empty();
+        if matches!(frame, ServerFrame::Entry(_)) {
+            state.outbox.count_entry();
+        }
+        state.outbox.push(self.client.codec.delimiters(), encode);
+        self.edge.hub.metrics().frames_sent.inc();
+
+        if self.overflows(state) {
+            self.edge.hub.metrics().outbox_overflows.inc();
+            state.end = Some(End::Code(Code::Busy));
+            // The client continues from its cursor.
+            state.outbox.clear();
+        }
+        if was_empty {
+            self.waiting_since.store(self.edge.seconds().max(1), Ordering::Relaxed);
+        }
+    }
+
+    /// Whether the outbox exceeds its own limit, or that for all outboxes of the node.
+    fn overflows(&self, state: &State) -> bool {
+        let limits = &self.edge.config.limits;
+        let max = limits.outbox.saturating_mul(MAX_OUTBOX);
+        // The backlog needs a scan of the chunks, so the total size is compared first.
+        let is_too_large = state.outbox.bytes() > max && state.outbox.backlog(limits.outbox) > max;
+        is_too_large || state.outbox.exceeds_total(limits.outgoing)
+    }
+
+    /// Responds to the request `r`. While an oversized frame waits, another large response is refused as busy.
+    pub fn respond(&self, r: u64, response: &Response) {
+        let oversized = self.edge.config.limits.outbox;
+        let mut state = self.state.lock();
+
+        let has_oversized_frame = state.outbox.bytes() > oversized && state.outbox.largest() > oversized;
+        if has_oversized_frame && response.weight() > oversized / 4 {
+            drop(state);
+            let error = ClientError::new(Code::Busy, "a large frame is still being sent");
+            return self.refuse(r, &error.retry_after(RETRY_LARGE_MS));
+        }
+
+        self.push(&mut state, &ServerFrame::Response(r, response));
+        state.outbox.release();
+        drop(state);
+        self.waker.wake();
+    }
+
+    /// Records that the content of the request `r` was changed. The response then includes the new content.
+    pub(crate) fn replaced(&self, r: u64, content: &Content) {
+        // The vendor's protocol has no field for it.
+        if self.tap.is_some() {
+            return;
+        }
+
+        let mut state = self.state.lock();
+        state.take_replaced(r);
+        state.replaced.push((r, content.clone()));
+    }
+
+    /// Refuses the request `r`, or a frame without a number.
+    pub fn refuse(&self, r: impl Into<Option<u64>>, error: &ClientError) {
+        self.edge.hub.metrics().requests_refused.get(error.code.word()).inc();
+        self.remember(error);
+
+        let r = r.into();
+        if let Some(r) = r {
+            self.state.lock().take_replaced(r);
+        }
+        self.send(&ServerFrame::Error(r, error));
+    }
+
+    /// Records a refusal for `hongyan why`.
+    pub(crate) fn remember(&self, error: &ClientError) {
+        // The error of the JSON parser can quote the frame.
+        let message = if error.code == Code::BadFrame { "a frame is invalid" } else { &error.message };
+        self.edge.refusals.add_request(&self.client.user, self.hub.now(), error.code, message);
+    }
+
+    /// The next transport message, and whether the session has ended.
+    pub fn take(&self) -> (Option<Vec<u8>>, Option<End>) {
+        let mut state = self.state.lock();
+        if !state.has_news() {
+            return (None, None);
+        }
+
+        let message = state.outbox.take(self.client.codec.delimiters());
+        if message.is_some() {
+            let waiting_since = if state.outbox.is_empty() { 0 } else { self.edge.seconds().max(1) };
+            self.waiting_since.store(waiting_since, Ordering::Relaxed);
+        }
+        (message, state.end)
+    }
+
+    /// How many entries the client can have received.
+    pub fn entries_sent(&self) -> u64 {
+        // With a tap, it is the server that counts them.
+        if self.tap.is_some() { u64::MAX } else { self.state.lock().outbox.taken() }
+    }
+
+    /// Whether there is something to send, or the session has ended.
+    pub(crate) fn has_news(&self) -> bool {
+        self.state.lock().has_news()
+    }
+}

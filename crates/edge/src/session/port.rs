@@ -1,0 +1,204 @@
+//! Turns the output of the state machine into the frames of a session.
+//!
+//! The hub's driver calls these methods, so they only add to the outbox and never wait. [`Port::flush`] wakes the transport at the end of
+//! the turn, so that an entry and its cursor leave in one message.
+
+use super::{End, Session};
+use crate::{
+    peers::nodes,
+    protocol::{self, Response, ServerFrame, errors::Code},
+};
+use hongyan_core::{
+    log::{Body, ConversationSetting, Item, Recall, Vector},
+    model::{Conversation, Message, MessageId},
+    read::{Attribute, Entry, GroupLimits},
+    replica::{Answer, Kick, Piece, Refused, RoomEnd, Welcome},
+};
+use hongyan_hub::{Encoded, Port, ReadQuota};
+use std::sync::Arc;
+
+impl Port for Session {
+    fn read_quota(&self) -> Option<&Arc<ReadQuota>> {
+        Some(&self.quota.reads)
+    }
+
+    fn group_limits(&self) -> GroupLimits {
+        self.tap.as_ref().map(|tap| tap.group_limits()).unwrap_or_default()
+    }
+
+    fn reserve(&self, bytes: usize) {
+        self.state.lock().outbox.expect(bytes);
+    }
+
+    fn flush(&self) {
+        let mut state = self.state.lock();
+        state.outbox.release();
+
+        // There is nothing to send after a receipt that the client has not asked for.
+        let wake = self.tap.is_some() || state.has_news();
+        drop(state);
+        if wake {
+            self.waker.wake();
+        }
+    }
+
+    fn welcome(&self, welcome: &Welcome) {
+        let config = &self.edge.config;
+        let nodes = if self.edge.peers.exist() { nodes::list(&self.edge) } else { Vec::new() };
+        let contacts = self.edge.contact_rules(self.client.user.app());
+
+        let mut state = self.state.lock();
+        state.welcomed = true;
+        // Under the lock, so that the end of the session cannot come first.
+        if state.end.is_none() {
+            self.edge.features.webhooks.session_began(self.id, &self.client.user, self.client.address);
+        }
+
+        let welcome = protocol::Welcome {
+            session: &format!("{}-{}", config.node, self.id.0),
+            name: &welcome.name,
+            portrait: &welcome.portrait,
+            node: &config.node,
+            time: self.edge.hub.now(),
+            why: welcome.why,
+            ping: config.sessions.ping_interval.as_secs().max(1),
+            max_content: config.limits.content,
+            max_frame: config.limits.frame,
+            window: self.client.window,
+            nodes: &nodes,
+            contacts: contacts.as_ref(),
+        };
+        self.push(&mut state, &ServerFrame::Welcome(welcome));
+        drop(state);
+
+        self.report_ended_registrations();
+    }
+
+    fn entry(&self, entry: &Entry, encoded: &Encoded) {
+        let frame = ServerFrame::Entry(entry);
+        match entry {
+            Entry::Item(item) => self.push_shared(&mut self.state.lock(), item, &frame, encoded),
+            Entry::Gap(_) => self.queue(&frame),
+        }
+    }
+
+    fn cursor(&self, n: u64, cursor: &Vector) {
+        self.watch.cursor(self.edge.push(), &self.client.user, n, cursor);
+
+        let mut state = self.state.lock();
+        match state.cursor.as_ref().and_then(|last| cursor.changes_since(last)) {
+            Some(changes) => self.push(&mut state, &ServerFrame::CursorDelta(n, &changes)),
+            None => self.push(&mut state, &ServerFrame::Cursor(n, cursor)),
+        }
+
+        if self.client.cursor_deltas {
+            state.cursor = Some(cursor.clone());
+        }
+    }
+
+    fn live(&self) {
+        self.queue(&ServerFrame::Live);
+    }
+
+    fn status(&self, message: &Message) {
+        self.queue_unless_busy(&ServerFrame::Status(message));
+    }
+
+    fn charge(&self, bytes: usize) {
+        self.quota.frames.lock().refill(bytes);
+    }
+
+    fn piece(&self, piece: &Piece) {
+        if self.client.streams {
+            self.queue_unless_busy(&ServerFrame::Piece(piece));
+        }
+    }
+
+    fn delivered(&self, conversation: &Conversation, id: MessageId) {
+        if self.client.delivered {
+            self.queue_unless_busy(&ServerFrame::Delivered(conversation, id));
+        }
+    }
+
+    fn presence(&self, user: &str, online: bool) {
+        self.queue(&ServerFrame::Presence(user, online));
+    }
+
+    fn room_item(&self, item: &Item, encoded: &Encoded) {
+        if item.amendment().is_some() && !self.client.amendments {
+            return;
+        }
+
+        let mut state = self.state.lock();
+        if state.outbox.bytes() <= self.edge.config.limits.outbox {
+            state.missed.clear();
+            return self.push_shared(&mut state, item, &ServerFrame::RoomItem(item), encoded);
+        }
+
+        // The item is dropped. The client is told once for each room.
+        if let Body::Message(Message { to, .. }) | Body::Recall(Recall { to, .. }) = &item.body
+            && !state.missed.contains(to)
+        {
+            state.missed.push(to.clone());
+            self.push(&mut state, &ServerFrame::RoomMissed(to));
+        }
+    }
+
+    fn room_attribute(&self, room: &str, changed: &Attribute) {
+        self.queue(&ServerFrame::RoomAttribute(room, changed));
+    }
+
+    fn room_ended(&self, room: &str, why: RoomEnd) {
+        self.queue(&ServerFrame::RoomEnded(room, why));
+    }
+
+    fn group_changed(&self, group: &Conversation) {
+        if self.client.group_changes && self.is_welcomed() {
+            self.queue_unless_busy(&ServerFrame::GroupChanged(group));
+        }
+    }
+
+    fn hint(&self, hint: &hongyan_core::log::Hint) {
+        if self.is_welcomed() {
+            self.queue_unless_busy(&ServerFrame::Changed(hint));
+        }
+    }
+
+    fn setting(&self, conversation: &Conversation, setting: ConversationSetting, on: bool) {
+        self.queue(&ServerFrame::Setting(conversation, setting, on));
+    }
+
+    fn kick(&self, why: Kick) {
+        let (code, message) = match why {
+            Kick::Replaced => (Code::Replaced, "the device has a newer session"),
+            Kick::Banned(_) => (Code::Banned, "the user is banned"),
+            Kick::TokenRevoked => (Code::TokenExpired, "the token was revoked"),
+            Kick::Failed => (Code::Internal, "the server cannot read its store"),
+            Kick::Stale => (Code::Busy, "the user's groups or tokens have changed; connect again"),
+        };
+        self.edge.hub.metrics().requests_refused.get(code.word()).inc();
+
+        if why == Kick::TokenRevoked {
+            // A revoked token must not use up the user's rate of new sessions.
+            self.quota.frames.lock().refund_open();
+        }
+
+        // The client continues from its cursor, so it does not need what is still waiting.
+        self.state.lock().outbox.clear();
+        self.end(End::Code(code), message);
+    }
+
+    fn reply(&self, r: u64, answer: &Result<Answer, Refused>) {
+        let answer = match answer {
+            Ok(answer) => answer.clone(),
+            Err(why) => return self.refuse(r, &why.into()),
+        };
+
+        let mut state = self.state.lock();
+        let response = match state.take_replaced(r) {
+            Some(content) => Response::Replaced(answer, content),
+            None => Response::Answer(answer),
+        };
+        self.push(&mut state, &ServerFrame::Response(r, &response));
+    }
+}
