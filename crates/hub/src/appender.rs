@@ -1,4 +1,8 @@
 //! The store thread. It writes one batch at a time, with one fsync each. Meanwhile, the state machine collects the next batch.
+//!
+//! The driver leaves a batch with [`Appender::append`], and collects the outcome with [`Appender::result`] in a later turn.
+//!
+//! Invariant: a batch can grow until the store begins to write it, and not afterwards.
 
 use crate::metrics::Metrics;
 use bytes::Bytes;
@@ -18,68 +22,90 @@ use tokio::sync::Notify;
 
 /// Minimum time between two appends while other nodes write to the same store. Fewer, larger transactions reduce the CPU
 /// load of the database.
-const INTERVAL: Duration = Duration::from_millis(5);
+const SHARED_STORE_INTERVAL: Duration = Duration::from_millis(5);
 
-/// The result of the last batch.
-#[derive(Default)]
-struct Outcome {
+/// What the driver and the store thread share.
+struct Shared {
+    store: Arc<dyn Store>,
+    /// The next batch, until the store begins to write it.
+    batch: Mutex<Option<Batch>>,
+    /// The result of the last batch, until the driver takes it.
     result: Mutex<Option<Result<Appended, StoreError>>>,
+    /// Reports a new result.
     done: Notify,
 }
 
 /// The handle of the store thread. Dropping it waits for the batch that is being written.
 pub(super) struct Appender {
-    store: Arc<dyn Store>,
-    /// The next batch, until the store begins to write it.
-    batch: Arc<Mutex<Option<Batch>>>,
+    shared: Arc<Shared>,
     /// Reports a new batch.
     start: Option<mpsc::Sender<()>>,
-    outcome: Arc<Outcome>,
     thread: Option<JoinHandle<()>>,
 }
 
-impl Appender {
-    pub fn start(store: Arc<dyn Store>, metrics: Arc<Metrics>) -> std::io::Result<Self> {
-        let (start, starts) = mpsc::channel();
-        let (batch, outcome) = (Arc::<Mutex<Option<Batch>>>::default(), Arc::new(Outcome::default()));
-        let (next, theirs, handle) = (batch.clone(), outcome.clone(), store.clone());
-        let thread = std::thread::Builder::new().name("store".into()).spawn(move || {
-            let mut earliest = Instant::now();
-            while starts.recv().is_ok() {
-                std::thread::sleep(earliest.saturating_duration_since(Instant::now()));
-                let started = Instant::now();
-                let mut count = 0;
-                let write = || {
-                    let is_empty = next.lock().as_ref().is_none_or(|batch| batch.items.is_empty());
-                    let begun = if is_empty { Ok(()) } else { store.begin() };
-                    // Items that arrive from now on are for the next batch.
-                    let batch = next.lock().take().unwrap_or_default();
-                    count = batch.items.len();
-                    begun.and_then(|()| store.append(&batch))
-                };
-                // After a panic, nobody knows what was written, as after other fatal errors.
-                let result = std::panic::catch_unwind(AssertUnwindSafe(write))
-                    .unwrap_or_else(|_| Err(StoreError::Failed("the store panicked, see the log".into())));
-                match &result {
-                    Ok(new) => {
-                        if new.others > 0 && new.done {
-                            earliest = started + INTERVAL;
-                        }
-                        metrics.store_write_items.observe(count as u64);
-                        metrics.store_write_duration.observe_time(started.elapsed());
+impl Shared {
+    /// The store thread: writes a batch for each signal, until the sender of the signals is dropped.
+    fn run(&self, starts: &mpsc::Receiver<()>, metrics: &Metrics) {
+        let mut earliest = Instant::now();
+        while starts.recv().is_ok() {
+            std::thread::sleep(earliest.saturating_duration_since(Instant::now()));
+
+            let started = Instant::now();
+            let mut count = 0;
+            // After a panic, nobody knows what was written, as after other fatal errors.
+            let result = std::panic::catch_unwind(AssertUnwindSafe(|| self.write(&mut count)))
+                .unwrap_or_else(|_| Err(StoreError::Failed("the store panicked, see the log".into())));
+
+            match &result {
+                Ok(new) => {
+                    if new.others > 0 && new.done {
+                        earliest = started + SHARED_STORE_INTERVAL;
                     }
-                    Err(_) => metrics.store_write_errors.inc(),
+                    metrics.store_write_items.observe(count as u64);
+                    metrics.store_write_duration.observe_time(started.elapsed());
                 }
-                *theirs.result.lock() = Some(result);
-                theirs.done.notify_one();
+                Err(_) => metrics.store_write_errors.inc(),
             }
-        })?;
-        Ok(Self { store: handle, batch, start: Some(start), outcome, thread: Some(thread) })
+
+            *self.result.lock() = Some(result);
+            self.done.notify_one();
+        }
+    }
+
+    /// Writes the next batch, and sets `count` to the number of its items.
+    fn write(&self, count: &mut usize) -> Result<Appended, StoreError> {
+        // A shared store waits here for other nodes. Meanwhile, the batch can still grow.
+        let is_empty = self.batch.lock().as_ref().is_none_or(|batch| batch.items.is_empty());
+        let begun = if is_empty { Ok(()) } else { self.store.begin() };
+
+        // Items that arrive from now on are for the next batch.
+        let batch = self.batch.lock().take().unwrap_or_default();
+        *count = batch.items.len();
+        begun?;
+        self.store.append(&batch)
+    }
+}
+
+impl Appender {
+    /// Starts the store thread.
+    pub fn start(store: Arc<dyn Store>, metrics: Arc<Metrics>) -> std::io::Result<Self> {
+        let shared = Arc::new(Shared {
+            store,
+            batch: Mutex::default(),
+            result: Mutex::default(),
+            done: Notify::new(),
+        });
+        let (start, starts) = mpsc::channel();
+
+        let worker = shared.clone();
+        let thread =
+            std::thread::Builder::new().name("store".into()).spawn(move || worker.run(&starts, &metrics))?;
+        Ok(Self { shared, start: Some(start), thread: Some(thread) })
     }
 
     /// Starts to write a batch. The previous one must be finished.
     pub fn append(&self, batch: Batch) {
-        *self.batch.lock() = Some(batch);
+        *self.shared.batch.lock() = Some(batch);
         if let Some(start) = &self.start {
             // The thread ends only when this sender is dropped.
             let _ = start.send(());
@@ -88,29 +114,29 @@ impl Appender {
 
     /// Adds items to the last batch, unless the store has begun to write it.
     pub fn extend(&self, items: Vec<Arc<Item>>, now: Timestamp) {
-        if let Some(batch) = &mut *self.batch.lock() {
+        if let Some(batch) = &mut *self.shared.batch.lock() {
             batch.extend(items, now);
         }
     }
 
     /// See [`Store::cache`].
     pub fn cache(&self, commit: Bytes) {
-        self.store.cache(commit);
+        self.shared.store.cache(commit);
     }
 
     /// See [`Store::space`].
     pub fn space(&self) -> Space {
-        self.store.space()
+        self.shared.store.space()
     }
 
     /// Waits until a batch is finished.
     pub async fn done(&self) {
-        self.outcome.done.notified().await;
+        self.shared.done.notified().await;
     }
 
     /// Takes the result of the last batch. `None` if it is not finished, or the result has already been taken.
     pub fn result(&self) -> Option<Result<Appended, StoreError>> {
-        self.outcome.result.lock().take()
+        self.shared.result.lock().take()
     }
 }
 

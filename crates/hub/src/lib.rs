@@ -3,6 +3,11 @@
 //! One task, the driver, feeds [`Replica`](hongyan_core::replica::Replica) with inputs from a bounded queue and carries out its
 //! effects: it hands batches to the store thread, entries to sessions, and frames to links. It never waits for a socket or the
 //! disk. [`Hub`] is the handle for all other modules.
+//!
+//! A client's message arrives in a [`Job::Inputs`]. The driver passes it to the state machine, and the batch with its item to `appender`. After
+//! the commit, the answer and the entries go to the [`Port`]s of sessions, and the item goes through `peers` to the links.
+//!
+//! Invariant: only the driver touches the state machine, so that needs no lock.
 
 mod actions;
 pub mod agreement;
@@ -20,6 +25,7 @@ pub mod metrics;
 mod observers;
 pub mod peer_calls;
 mod peers;
+mod port;
 pub mod problems;
 mod reads;
 pub mod recalls;
@@ -37,6 +43,7 @@ pub use app_cache::AppCache;
 pub use contacts::{Author, EventListener};
 pub use driver::DriverEnd;
 pub use peers::{Links, PeerEvent, Unsent, fuzz_chunk, read_chunk};
+pub use port::{Encoded, Port};
 pub use reads::ReadQuota;
 pub use records::MAX_RECORD;
 pub use register::NotRegistered;
@@ -44,14 +51,12 @@ pub use watch::{Change, Changed, Changes, Watch};
 
 use futures_util::future::BoxFuture;
 use hongyan_core::{
-    log::{ConversationSetting, Item},
-    model::{Conversation, Message, MessageId, NodeId, Timestamp, UserId, UserKey},
-    read::{Attribute, Entry, GroupLimits, View},
-    replica::{Answer, Backlog, Input, Kick, Open, Options, Refused, Request, RoomEnd, SessionId, Welcome},
+    model::{MessageId, NodeId, Timestamp, UserId, UserKey},
+    read::View,
+    replica::{Answer, Backlog, Input, Open, Options, Refused, Request, SessionId},
     store::{Erasing, Store, StoreError},
 };
 use metrics::Metrics;
-use parking_lot::Mutex;
 use std::{
     sync::{
         Arc,
@@ -61,74 +66,6 @@ use std::{
 };
 use tokio::sync::{mpsc, oneshot};
 use tokio_util::task::TaskTracker;
-
-/// Sends the output of the state machine to a session. The driver calls the methods, so they must not block. What they send can
-/// wait until [`Port::flush`].
-pub trait Port: Send + Sync + 'static {
-    /// Limits the reads of the session's user. `None`: no limit.
-    fn read_quota(&self) -> Option<&Arc<ReadQuota>> {
-        None
-    }
-    /// How many messages of groups the session gets when it catches up.
-    fn group_limits(&self) -> GroupLimits {
-        GroupLimits::default()
-    }
-    /// Entries of about this many bytes follow in this turn.
-    fn reserve(&self, _bytes: usize) {}
-    /// Lets the session send, after the end of a turn. Until then, an entry and its cursor are kept together.
-    fn flush(&self);
-    /// The session has begun.
-    fn welcome(&self, welcome: &Welcome);
-    /// Sends an entry. `encoded` is shared by all sessions that get the same one.
-    fn entry(&self, entry: &Entry, encoded: &Encoded);
-    /// Sends the cursor after the first `n` entries of the session. It covers exactly what was sent so far.
-    fn cursor(&self, n: u64, cursor: &hongyan_core::log::Vector);
-    /// The device has caught up. From now on, it gets new entries at once.
-    fn live(&self);
-    /// Sends a message that is not stored, such as a typing indicator.
-    fn status(&self, message: &Message);
-    /// Sends a piece of a streamed message. Dropped if the client does not read.
-    fn piece(&self, _piece: &hongyan_core::replica::Piece) {}
-    /// Counts bytes for the rate limit of the session's user, see [`Effect::Charge`](hongyan_core::replica::Effect::Charge).
-    fn charge(&self, _bytes: usize) {}
-    /// A device of the receiver has received this message of the session's user.
-    fn delivered(&self, conversation: &Conversation, id: MessageId);
-    /// A watched user is now online or offline.
-    fn presence(&self, user: &str, online: bool);
-    /// Sends a message of a chatroom, or its recall. Dropped if the client does not read.
-    fn room_item(&self, item: &Item, encoded: &Encoded);
-    /// An attribute of a chatroom has changed.
-    fn room_attribute(&self, room: &str, changed: &Attribute);
-    /// The user is no longer in a chatroom.
-    fn room_ended(&self, room: &str, why: RoomEnd);
-    /// The user has changed a setting of a conversation.
-    fn setting(&self, conversation: &Conversation, setting: ConversationSetting, on: bool);
-    /// Tells the client to read something again. Dropped if the client does not read.
-    fn hint(&self, _hint: &hongyan_core::log::Hint) {}
-    /// The name, the members or the mutes of a group have changed. Dropped if the client does not read.
-    fn group_changed(&self, _group: &Conversation) {}
-    /// Ends the session and sends the reason to the client.
-    fn kick(&self, why: Kick);
-    /// Answers the request with the number `r`.
-    fn reply(&self, r: u64, answer: &Result<Answer, Refused>);
-}
-
-/// A frame that several sessions get. The first one encodes it for all that use the same encoding.
-#[derive(Default)]
-pub struct Encoded(Mutex<Vec<(&'static str, Vec<u8>)>>);
-
-impl Encoded {
-    /// Appends the frame to `out`. `encode` does this for the first session with this encoding.
-    pub fn write(&self, encoding: &'static str, out: &mut Vec<u8>, encode: impl FnOnce(&mut Vec<u8>)) {
-        let mut known = self.0.lock();
-        if let Some((_, bytes)) = known.iter().find(|(of, _)| *of == encoding) {
-            return out.extend_from_slice(bytes);
-        }
-        let start = out.len();
-        encode(out);
-        known.push((encoding, out[start..].to_vec()));
-    }
-}
 
 /// A job for the driver.
 pub enum Job {
@@ -157,7 +94,10 @@ pub struct Call {
 
 /// Delay before the next attempt that [`Refused::Busy`] suggests while the node starts or shuts down.
 const RETRY: Duration = Duration::from_secs(1);
+/// How far the time in a result of [`Hub::new_id`] can be ahead of the clock, in milliseconds.
+const MAX_ID_LEAD_MS: u64 = 1_000;
 
+/// What all clones of a [`Hub`] share.
 struct Inner {
     queue: mpsc::Sender<Job>,
     reads: reads::Reads,
@@ -242,34 +182,31 @@ impl Hub {
         tracker: &TaskTracker,
     ) -> BoxFuture<'_, Result<(Self, oneshot::Receiver<DriverEnd>), StoreError>> {
         Box::pin(async move {
-            let (queue, jobs) = mpsc::channel(options.queue);
             let erasing = tokio::task::spawn_blocking(move || Erasing::new(store)).await;
             let erasing = Arc::new(erasing.map_err(|_| StoreError::Failed("a read was aborted".into()))??);
+
+            let (queue, jobs) = mpsc::channel(options.queue);
             let driver =
                 driver::Driver::new(erasing.clone(), options, metrics.clone(), queue.clone()).await?;
-            let (reads, ready, watchers) =
-                (driver.reads.clone(), driver.ready.clone(), driver.watchers.clone());
-            let observers = driver.observers.clone();
+            let inner = Inner {
+                queue,
+                reads: driver.reads.clone(),
+                erasing,
+                observers: driver.observers.clone(),
+                watchers: driver.watchers.clone(),
+                next_session: AtomicU64::new(1),
+                last_id: AtomicU64::new(0),
+                metrics,
+                ready: driver.ready.clone(),
+                closed: AtomicBool::new(false),
+            };
+
             let (sender, end) = oneshot::channel();
             tracker.spawn(async move {
                 // An error means that the node no longer waits for the driver.
                 let _ = sender.send(driver.run(jobs).await);
             });
-            let next_session = AtomicU64::new(1);
-            let closed = AtomicBool::new(false);
-            let last_id = AtomicU64::new(0);
-            let inner = Inner {
-                queue,
-                reads,
-                erasing,
-                observers,
-                watchers,
-                next_session,
-                last_id,
-                metrics,
-                ready,
-                closed,
-            };
+
             Ok((Self { inner: Arc::new(inner), quota: None, user: None }, end))
         })
     }
@@ -306,14 +243,10 @@ impl Hub {
             if self.user.is_some_and(|(user, erased)| self.inner.erasing.erased_at(user) != erased) {
                 return vec![Err(Refused::TokenRevoked); count];
             }
-            let (sender, answers) = oneshot::channel();
-            if self
-                .inner
-                .queue
-                .send(Job::Call(Call { requests, caller: sender, quota: self.quota.clone() }))
-                .await
-                .is_err()
-            {
+
+            let (caller, answers) = oneshot::channel();
+            let call = Call { requests, caller, quota: self.quota.clone() };
+            if self.inner.queue.send(Job::Call(call)).await.is_err() {
                 return busy();
             }
             answers.await.unwrap_or_else(|_| busy())
@@ -460,10 +393,12 @@ impl Hub {
         let mut random = [0_u8; 16];
         let filled = getrandom::fill(&mut random[6..]);
         debug_assert!(filled.is_ok(), "the operating system provides random bytes");
+
         let now = now().millis();
-        let next = |last: u64| Some((last + 1).clamp(now, now + 1_000));
+        let next = |last: u64| Some((last + 1).clamp(now, now + MAX_ID_LEAD_MS));
         let last = self.inner.last_id.fetch_update(Ordering::Relaxed, Ordering::Relaxed, next);
         let time = next(last.unwrap_or_default()).unwrap_or(now);
+
         MessageId(u128::from_be_bytes(random)).with_time(Timestamp::from_millis(time))
     }
 }

@@ -2,6 +2,8 @@
 //!
 //! The first `PORTION` sessions of a group get an item at once. Delivery to the others is deferred and done in portions, so that a
 //! large group does not delay private chats.
+//!
+//! Invariant: a session gets its output in the order of the effects. Its deferred items are delivered before anything that is not deferred.
 
 use super::Driver;
 use crate::{Encoded, Port};
@@ -17,7 +19,7 @@ const PORTION: usize = 64;
 /// Maximum number of deferred items, for all sessions together. Beyond it, the sessions that have waited longest get theirs at once. This
 /// keeps the driver busy, so it accepts fewer new messages.
 const MAX_DEFERRED: usize = 100_000;
-/// The same for their size in bytes. An item counts once for each session.
+/// Maximum size of the deferred items in bytes. An item counts once for each session.
 const MAX_DEFERRED_BYTES: usize = 64 << 20;
 /// A frame is about this many bytes larger than its item.
 const FRAME_OVERHEAD: usize = 128;
@@ -42,6 +44,13 @@ pub(super) struct Deferred {
     pub cursor: Option<(u64, Arc<Vector>)>,
 }
 
+/// The number and the size of deferred items.
+#[derive(Default)]
+pub(super) struct DeferredSize {
+    items: usize,
+    bytes: usize,
+}
+
 impl Driver {
     /// Delivers a portion of the deferred items, and wakes all sessions that have something to write.
     pub(super) fn flush(&mut self) {
@@ -52,31 +61,38 @@ impl Driver {
                     self.tell(session, |_| {});
                 }
             }
+
             // The runtime polls up to 61 other tasks before it resumes a task that has yielded.
             self.pause.spawn(async {
                 tokio::task::yield_now().await;
                 tokio::task::yield_now().await;
             });
         }
+
         self.touched.sort_unstable();
         self.touched.dedup();
         for session in self.touched.drain(..) {
-            self.ports.get(&session).inspect(|port| port.flush());
+            if let Some(port) = self.ports.get(&session) {
+                port.flush();
+            }
         }
     }
 
     /// Delivers an item that many sessions may get. The members of a group get the same few items, one member after the other.
     pub(super) fn share(&mut self, session: SessionId, item: Arc<Item>, latest: &mut VecDeque<Shared>) {
         let index = latest.iter().position(|shared| Arc::ptr_eq(&shared.item, &item)).unwrap_or_else(|| {
-            let (entry, encoded) = (Entry::Item(item.clone()), Encoded::default());
+            let entry = Entry::Item(item.clone());
+            let encoded = Encoded::default();
             let deliver = Arc::new(move |port: &dyn Port| port.entry(&entry, &encoded));
             latest.truncate(MAX_RUN - 1);
             latest.push_front(Shared { item, deliver, sessions: 0 });
             0
         });
+
         let shared = &mut latest[index];
         shared.sessions += 1;
         self.tell_or_defer(session, shared.sessions, shared.item.bytes().len(), &shared.deliver);
+
         // The waiting cursor does not count this entry. A new one follows in this turn.
         if shared.sessions > PORTION
             && let Some(deferred) = self.deferred.get_mut(&session)
@@ -89,15 +105,21 @@ impl Driver {
     pub(super) fn tell(&mut self, session: SessionId, say: impl FnOnce(&dyn Port)) {
         let deferred = if self.deferred.is_empty() { None } else { self.deferred.remove(&session) };
         if let Some(Deferred { items, bytes, .. }) = &deferred {
-            self.deferred_size.0 -= items.len();
-            self.deferred_size.1 -= bytes;
+            self.deferred_size.items -= items.len();
+            self.deferred_size.bytes -= bytes;
         }
+
         let Some(port) = self.ports.get(&session) else { return };
         if let Some(Deferred { items, cursor, bytes }) = deferred {
             port.reserve(bytes + (items.len() + 1) * FRAME_OVERHEAD);
-            items.iter().for_each(|deliver| deliver(&**port));
-            cursor.inspect(|(n, cursor)| port.cursor(*n, cursor));
+            for deliver in &items {
+                deliver(&**port);
+            }
+            if let Some((n, cursor)) = cursor {
+                port.cursor(n, &cursor);
+            }
         }
+
         say(&**port);
         self.touched.push(session);
     }
@@ -120,18 +142,20 @@ impl Driver {
         if count <= PORTION {
             return self.tell(session, |port| deliver(port));
         }
-        while (self.deferred_size.0 >= MAX_DEFERRED || self.deferred_size.1 >= MAX_DEFERRED_BYTES)
+
+        while (self.deferred_size.items >= MAX_DEFERRED || self.deferred_size.bytes >= MAX_DEFERRED_BYTES)
             && let Some(oldest) = self.deferred_order.pop_front()
         {
             self.tell(oldest, |_| {});
         }
+
         let deferred = self.deferred.entry(session).or_default();
         if deferred.items.is_empty() {
             self.deferred_order.push_back(session);
         }
         deferred.items.push(deliver.clone());
         deferred.bytes += bytes;
-        self.deferred_size.0 += 1;
-        self.deferred_size.1 += bytes;
+        self.deferred_size.items += 1;
+        self.deferred_size.bytes += bytes;
     }
 }

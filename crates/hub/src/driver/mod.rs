@@ -1,10 +1,16 @@
 //! The task that runs the state machine.
+//!
+//! It works in turns. A turn takes the result of the last write and the jobs that have arrived, passes them to the state machine as inputs,
+//! and then carries out the effects in order (`effects`). Output for sessions continues in `delivery`.
+//!
+//! Invariants: the driver never waits for a socket or the disk; reads see an item before any client learns of it.
 
 mod delivery;
+mod effects;
 mod health;
 
 use super::{
-    Call, Encoded, HubOptions, HubStatus, Job, PeerEvent, Port,
+    Call, HubOptions, HubStatus, Job, PeerEvent, Port,
     appender::Appender,
     calls::Calls,
     clock::SteadyClock,
@@ -14,36 +20,34 @@ use super::{
     reads::Reads,
     watch::Watchers,
 };
-use crate::reads::Stage;
 use crate::{follow::Readers, metrics::Metrics};
-use delivery::{Deferred, Shared};
+use delivery::{Deferred, DeferredSize};
 use health::Health;
-use hongyan_core::hash::{Map, map};
 use hongyan_core::{
-    read::{self, Entry, GroupLimits, Position, View},
-    replica::{Answer, Caller, Effect, Input, Problem, Query, Replica, SessionId, Turn},
+    hash::{Map, map},
+    read::{self, Position, View},
+    replica::{Caller, Effect, Input, Replica, SessionId, Turn},
     store::{Store, StoreError},
 };
 use parking_lot::RwLock;
 use std::{
     collections::VecDeque,
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::{Arc, atomic::AtomicBool},
     time::{Duration, Instant},
 };
 use tokio::{sync::mpsc, task::JoinSet};
 
 /// Maximum number of jobs in one turn.
-const BATCH: usize = 512;
+const MAX_JOBS_PER_TURN: usize = 512;
 /// How often the driver lets other tasks add jobs to a turn at most. The runtime polls up to 61 tasks each time.
-const GATHER: usize = 4;
+const MAX_GATHER_ROUNDS: usize = 4;
 /// The next turn reuses the list of effects, unless its capacity exceeds this number.
 const KEPT_EFFECTS: usize = 16_384;
-/// Maximum time between two turns: without links, with links, and while the queue of a link is full.
+/// Maximum time between two turns of a node without links.
 const TICK: Duration = Duration::from_millis(500);
+/// Maximum time between two turns of a node with links.
 const TICK_LINKED: Duration = Duration::from_millis(50);
+/// Maximum time between two turns while the queue of a link is full.
 const TICK_FULL: Duration = Duration::from_millis(2);
 /// A turn processes frames of other nodes for this time. The rest waits for the next turn.
 const PEER_TIME: Duration = Duration::from_millis(2);
@@ -57,6 +61,7 @@ pub enum DriverEnd {
     StoreFailed(StoreError),
 }
 
+/// The state machine, and the handles of everything that carries out its effects.
 pub(super) struct Driver {
     replica: Replica,
     clock: SteadyClock,
@@ -75,8 +80,8 @@ pub(super) struct Driver {
     touched: Vec<SessionId>,
     /// Items of large groups. Their members get them in portions, between which private chats are processed.
     deferred: Map<SessionId, Deferred>,
-    /// Number and size of these items.
-    deferred_size: (usize, usize),
+    /// The total of the deferred items of all sessions.
+    deferred_size: DeferredSize,
     /// The order in which the sessions get them. A session can have got them earlier, with a private message.
     deferred_order: VecDeque<SessionId>,
     /// Runs until the sessions of the last portion have written to their sockets.
@@ -93,6 +98,7 @@ pub(super) struct Driver {
 }
 
 impl Driver {
+    /// Reads the state of the store, and starts the state machine and the store thread.
     pub async fn new(
         store: Arc<dyn Store>,
         options: HubOptions,
@@ -100,21 +106,23 @@ impl Driver {
         queue: mpsc::Sender<Job>,
     ) -> Result<Self, StoreError> {
         let reader = store.clone();
-        let state = tokio::task::spawn_blocking(move || {
+        let read_state = move || {
             let view = View { store: &*reader, end: &Position::default() };
             let has_gap = crate::agreement::has_gap(&*reader)?;
             if has_gap && options.authoritative {
                 crate::agreement::record_gap(&*reader, false)?;
             }
             Ok::<_, StoreError>((reader.state()?, read::cluster(view)?, has_gap))
-        })
-        .await;
+        };
+        let state = tokio::task::spawn_blocking(read_state).await;
         let (state, cluster, has_gap) =
             state.map_err(|_| StoreError::Failed("a read was aborted".into()))??;
-        let appender = Appender::start(store.clone(), metrics.clone());
-        let appender = appender
+
+        let appender = Appender::start(store.clone(), metrics.clone())
             .map_err(|error| StoreError::Failed(format!("cannot start the store thread: {error}")))?;
-        let (begin, node) = (now(), options.replica.node);
+
+        let begin = now();
+        let node = options.replica.node;
         let mut replica = Replica::new(options.replica, &state, begin);
         if has_gap {
             replica.handle(&mut Turn::new(begin), Input::Gap);
@@ -123,6 +131,7 @@ impl Driver {
             replica.authorize();
         }
         replica.load(begin, &cluster);
+
         let position = Arc::new(RwLock::new(replica.position()));
         Ok(Self {
             reads: Reads::new(store, position.clone()),
@@ -141,7 +150,7 @@ impl Driver {
             ports: map(),
             touched: Vec::new(),
             deferred: map(),
-            deferred_size: (0, 0),
+            deferred_size: DeferredSize::default(),
             deferred_order: VecDeque::new(),
             pause: JoinSet::new(),
             calls: Calls::default(),
@@ -150,79 +159,132 @@ impl Driver {
         })
     }
 
+    /// Runs turns until it is asked to stop, or the store fails.
     pub async fn run(mut self, mut jobs: mpsc::Receiver<Job>) -> DriverEnd {
-        let (mut batch, mut effects) = (Vec::with_capacity(BATCH), Vec::new());
-        // The first turn does not wait, because the state machine may have something to write.
-        let (mut stopping, mut open, mut full) = (false, true, true);
+        let mut batch = Vec::with_capacity(MAX_JOBS_PER_TURN);
+        let mut effects = Vec::new();
         let mut timer = std::pin::pin!(tokio::time::sleep(TICK));
+        let mut is_queue_open = true;
+        let mut is_stopping = false;
+        // The first turn does not wait, because the state machine may have something to write.
+        let mut is_link_full = true;
+
         loop {
-            let tick = match (full, self.peers.has_links()) {
-                (true, _) => TICK_FULL,
-                (false, true) => TICK_LINKED,
-                (false, false) => TICK,
-            };
             // Setting a timer for every turn would cost more than an unnecessary turn.
-            let deadline = tokio::time::Instant::now() + tick;
+            let deadline = tokio::time::Instant::now() + self.max_pause(is_link_full);
             if timer.is_elapsed() || deadline < timer.deadline() {
                 timer.as_mut().reset(deadline);
             }
+
             tokio::select! {
                 biased; // finished writes first, because they free capacity
                 () = self.appender.done() => {}
-                taken = jobs.recv_many(&mut batch, BATCH), if open => open = taken > 0,
+                taken = jobs.recv_many(&mut batch, MAX_JOBS_PER_TURN), if is_queue_open => is_queue_open = taken > 0,
                 // Lets other tasks run before the next turn.
                 () = tokio::task::yield_now(), if !self.arrived.is_empty() || self.replica.has_more() => {}
                 Some(_) = self.pause.join_next() => {}
                 () = &mut timer => {}
             }
             gather(&mut jobs, &mut batch).await;
-            let (now, steady) = self.clock.read();
-            let mut turn = Turn::new(now);
-            (turn.steady, turn.effects) = (steady, effects);
-            match self.appender.result() {
-                Some(Ok(new)) => {
-                    self.writing = None;
-                    self.watchers.stored(&new.items);
-                    self.replica.handle(&mut turn, Input::Appended(new));
-                }
-                Some(Err(error)) if error.is_temporary() => {
-                    self.writing = None;
-                    self.replica.handle(&mut turn, Input::NotAppended(error));
-                }
-                Some(Err(error)) => return DriverEnd::StoreFailed(error),
-                None => {}
+
+            let mut turn = self.begin_turn(effects);
+            if let Err(error) = self.take_store_result(&mut turn) {
+                return DriverEnd::StoreFailed(error);
             }
-            self.check_store(&mut turn);
-            if let Some(apps) = self.observers.contacts.take_friends_only() {
-                self.replica.handle(&mut turn, Input::FriendsOnly(apps));
-            }
-            self.metrics.hub_batch_inputs.observe(batch.len() as u64);
-            for job in batch.drain(..) {
-                stopping |= self.job(&mut turn, job);
-            }
-            self.hear_peers(&mut turn);
-            if stopping {
+            is_stopping |= self.process_jobs(&mut turn, &mut batch);
+            if is_stopping {
                 jobs.close();
             }
-            self.replica.handle(&mut turn, Input::Tick);
-            self.replica.finish(&mut turn);
-            self.publish();
-            let mut shared = VecDeque::new();
-            for effect in turn.effects.drain(..) {
-                self.carry_out(effect, &mut shared);
-            }
-            effects = if turn.effects.capacity() > KEPT_EFFECTS { Vec::new() } else { turn.effects };
-            self.observers.room_events(turn.room_events);
-            self.flush();
-            self.calls.finish();
-            full = self.peers.flush();
-            // A batch that the store refuses can be dropped, because none of its items has been acknowledged.
-            let refused = self.writing.is_none() && self.replica.store_error().is_some();
-            if stopping && (self.replica.is_idle() || refused) && self.deferred_order.is_empty() {
+            effects = self.finish_turn(turn);
+            is_link_full = self.peers.flush();
+
+            if is_stopping && self.can_stop() {
                 return DriverEnd::Stopped;
             }
             self.metrics.hub_queue_length.set(jobs.len());
         }
+    }
+
+    /// The longest time until the next turn.
+    fn max_pause(&self, is_link_full: bool) -> Duration {
+        if is_link_full {
+            TICK_FULL
+        } else if self.peers.has_links() {
+            TICK_LINKED
+        } else {
+            TICK
+        }
+    }
+
+    /// A turn at the current time. `effects` is an empty list whose memory it reuses.
+    fn begin_turn(&mut self, effects: Vec<Effect>) -> Turn {
+        let (now, steady) = self.clock.read();
+        let mut turn = Turn::new(now);
+        turn.steady = steady;
+        turn.effects = effects;
+        turn
+    }
+
+    /// Tells the state machine the result of the last write, if there is one, and the state of the store. An error is fatal.
+    fn take_store_result(&mut self, turn: &mut Turn) -> Result<(), StoreError> {
+        match self.appender.result() {
+            Some(Ok(new)) => {
+                self.writing = None;
+                self.watchers.stored(&new.items);
+                self.replica.handle(turn, Input::Appended(new));
+            }
+            Some(Err(error)) if error.is_temporary() => {
+                self.writing = None;
+                self.replica.handle(turn, Input::NotAppended(error));
+            }
+            Some(Err(error)) => return Err(error),
+            None => {}
+        }
+
+        self.check_store(turn);
+        Ok(())
+    }
+
+    /// Passes the jobs of `batch` to the state machine, and then the events of links. Returns whether a job asks the driver to stop.
+    fn process_jobs(&mut self, turn: &mut Turn, batch: &mut Vec<Job>) -> bool {
+        if let Some(apps) = self.observers.contacts.take_friends_only() {
+            self.replica.handle(turn, Input::FriendsOnly(apps));
+        }
+
+        self.metrics.hub_batch_inputs.observe(batch.len() as u64);
+        let mut must_stop = false;
+        for job in batch.drain(..) {
+            must_stop |= self.job(turn, job);
+        }
+
+        self.hear_peers(turn);
+        must_stop
+    }
+
+    /// Lets the state machine finish the turn, and carries out its effects. Returns the empty list of effects, for the next turn.
+    fn finish_turn(&mut self, mut turn: Turn) -> Vec<Effect> {
+        self.replica.handle(&mut turn, Input::Tick);
+        self.replica.finish(&mut turn);
+
+        // Before the effects, so that a client who learns of an item finds it in a read.
+        self.publish();
+
+        let mut shared = VecDeque::new();
+        for effect in turn.effects.drain(..) {
+            self.carry_out(effect, &mut shared);
+        }
+        self.observers.room_events(turn.room_events);
+        self.flush();
+        self.calls.finish();
+
+        if turn.effects.capacity() > KEPT_EFFECTS { Vec::new() } else { turn.effects }
+    }
+
+    /// Whether everything that was accepted is on disk and delivered.
+    fn can_stop(&self) -> bool {
+        // A batch that the store refuses can be dropped, because none of its items has been acknowledged.
+        let is_refused = self.writing.is_none() && self.replica.store_error().is_some();
+        (self.replica.is_idle() || is_refused) && self.deferred_order.is_empty()
     }
 
     /// Makes processed items visible to reads, and updates whether the node is ready.
@@ -280,6 +342,7 @@ impl Driver {
         }
     }
 
+    /// Passes an event of a link to the state machine, unless the link has been replaced.
     fn peer(&mut self, turn: &mut Turn, event: PeerEvent) {
         match event {
             PeerEvent::LinkUp { peer, generation, level } => {
@@ -323,173 +386,19 @@ impl Driver {
             backlog: self.replica.backlog(),
         }
     }
-
-    /// Starts a read. Its result is queued as an input.
-    fn read(&self, query: Query) {
-        let mut limits = GroupLimits::default();
-        let quota = match query.caller() {
-            None => None,
-            Some(Caller::Api(ticket)) => self.calls.quota(ticket),
-            Some(Caller::Session(session, _)) => match self.ports.get(&session) {
-                Some(port) => {
-                    limits = port.group_limits();
-                    port.read_quota().cloned()
-                }
-                // The session has ended, so nobody needs the result.
-                None => return,
-            },
-        };
-        let (reads, queue, metrics) = (self.reads.clone(), self.queue.clone(), self.metrics.clone());
-        let unavailable = self.unavailable.clone();
-        tokio::spawn(async move {
-            let panicked = query.failed(StoreError::Failed("a read panicked, see the log".into()));
-            let opening = matches!(query, Query::Open { .. }).then_some(Stage::Opening);
-            let stage = opening.or(matches!(query, Query::Page { .. }).then_some(Stage::Paging));
-            let read = move |view: View<'_>| Ok(query.run(view, limits));
-            let found = if let Some(stage) = stage {
-                reads.run_catch_up(stage, quota.as_ref(), read).await
-            } else {
-                reads.run(quota.as_ref(), read).await
-            };
-            let found = found.unwrap_or(panicked);
-            if let Some(error) = found.error() {
-                metrics.store_read_errors.inc();
-                // Reads are repeated until the database is available again.
-                if !(error.is_temporary() && unavailable.swap(true, Ordering::Relaxed)) {
-                    tracing::error!(%error, "the store cannot be read");
-                }
-            } else {
-                unavailable.store(false, Ordering::Relaxed);
-            }
-            // If the driver has ended, nobody waits for the result.
-            let _ = queue.send(Job::Inputs(vec![Input::Found(found)])).await;
-        });
-    }
-
-    /// Carries out an effect. `shared` has the latest items of groups in this turn.
-    fn carry_out(&mut self, effect: Effect, shared: &mut VecDeque<Shared>) {
-        match effect {
-            Effect::Append(batch) => {
-                self.writing = Some(Instant::now());
-                self.appender.append(batch);
-            }
-            Effect::Extend(items, now) => self.appender.extend(items, now),
-            Effect::Cache(commit) => self.appender.cache(commit),
-            Effect::Read(query) => self.read(query),
-            Effect::Send(to, frame) => self.peers.send(to, &frame),
-            Effect::Disconnect(peer, why) => self.peers.close(peer, why),
-            Effect::Report(problem) => self.report(problem),
-            Effect::Reply(Caller::Api(ticket), answer) => {
-                if matches!(answer, Ok(Answer::Sent { duplicate: false, .. })) {
-                    self.metrics.api_messages.inc();
-                }
-                self.calls.answer(ticket, answer);
-            }
-            Effect::Reply(Caller::Session(session, r), answer) => {
-                match &answer {
-                    Ok(Answer::Sent { duplicate: false, .. }) => self.metrics.messages_accepted.inc(),
-                    Ok(Answer::Sent { duplicate: true, .. }) => self.metrics.messages_duplicated.inc(),
-                    _ => {}
-                }
-                self.tell(session, |port| port.reply(r, &answer));
-            }
-            Effect::Welcome(session, welcome) => self.tell(session, |port| port.welcome(&welcome)),
-            Effect::Entry(session, entry) => {
-                self.metrics.entries_sent.inc();
-                if matches!(entry, Entry::Gap(_)) {
-                    self.metrics.gaps_sent.inc();
-                }
-                match entry {
-                    Entry::Item(item) if item.concerned().other.is_none() => {
-                        self.share(session, item, shared);
-                    }
-                    Entry::Item(_) | Entry::Gap(_) => {
-                        self.tell(session, |port| port.entry(&entry, &Encoded::default()));
-                    }
-                }
-            }
-            Effect::Cursor(session, n, cursor) => match self.deferred.get_mut(&session) {
-                Some(deferred) => deferred.cursor = Some((n, cursor)),
-                None => self.tell(session, |port| port.cursor(n, &cursor)),
-            },
-            Effect::Live(session) => self.tell(session, Port::live),
-            Effect::Status(session, message) => {
-                self.metrics.status_messages.inc();
-                self.tell(session, |port| port.status(&message));
-            }
-            Effect::Piece(sessions, piece) => {
-                self.tell_all(sessions, piece.text.len(), move |port| port.piece(&piece));
-            }
-            Effect::Charge(session, bytes) => self.tell(session, |port| port.charge(bytes)),
-            Effect::Delivered(session, conversation, id) => {
-                self.tell(session, |port| port.delivered(&conversation, id));
-            }
-            Effect::Presence(session, user, online) => {
-                self.tell(session, |port| port.presence(&user, online));
-            }
-            Effect::RoomItem(sessions, item) => {
-                self.metrics.room_messages.add(sessions.len() as u64);
-                let encoded = Encoded::default();
-                self.tell_all(sessions, item.bytes().len(), move |port| port.room_item(&item, &encoded));
-            }
-            Effect::RoomAttribute(sessions, room, changed) => {
-                self.tell_all(sessions, 0, move |port| port.room_attribute(&room, &changed));
-            }
-            Effect::RoomEnded(sessions, room, why) => {
-                self.tell_all(sessions, 0, move |port| port.room_ended(&room, why));
-            }
-            Effect::GroupChanged(sessions, group) => {
-                self.tell_all(sessions, 0, move |port| port.group_changed(&group));
-            }
-            Effect::Hint(sessions, hint) => self.tell_all(sessions, 0, move |port| port.hint(&hint)),
-            Effect::Setting(session, conversation, setting, on) => {
-                self.tell(session, |port| port.setting(&conversation, setting, on));
-            }
-            Effect::Kick(session, why) => {
-                self.tell(session, |port| port.kick(why));
-                self.ports.remove(&session);
-            }
-        }
-    }
-
-    fn report(&self, problem: Problem) {
-        match problem {
-            Problem::Unreadable(id) => {
-                self.metrics.unreadable_items.inc();
-                tracing::error!(
-                    author = %id.series.node,
-                    number = id.number,
-                    "an item of another node is invalid, or needs a newer version of this program. It is stored without effect"
-                );
-            }
-            Problem::UnknownOwnItems => tracing::error!(
-                "another node has items of this node that were never written here. Either two processes have the same node name, or \
-                 this machine was restored from a snapshot while it ran. Messages of the last minutes may be missing on some nodes"
-            ),
-            Problem::SkippedOwnItems => {
-                tracing::error!(
-                    "this node has started with an old copy of its store, and lacks what it wrote after the copy was made. \
-                     See \"Nodes differ\" in docs/operations.md"
-                );
-            }
-            Problem::TooManyUsers(node) => tracing::error!(
-                %node,
-                "a node has reported too many connected users or chatroom members. The others count as offline here"
-            ),
-        }
-    }
 }
 
 /// Adds the jobs of tasks that are ready to run to a batch. The runtime resumes the driver right after the task that has sent a job. Without
 /// this, each request would have a turn of its own, and commits would be smaller. It does not wait if the runtime is idle.
 async fn gather(jobs: &mut mpsc::Receiver<Job>, batch: &mut Vec<Job>) {
     let mut before = 0;
-    for _ in 0..GATHER {
-        if batch.len() == before || batch.len() == BATCH {
+    for _ in 0..MAX_GATHER_ROUNDS {
+        if batch.len() == before || batch.len() == MAX_JOBS_PER_TURN {
             return;
         }
+
         before = batch.len();
         tokio::task::yield_now().await;
-        batch.extend(std::iter::from_fn(|| jobs.try_recv().ok()).take(BATCH - before));
+        batch.extend(std::iter::from_fn(|| jobs.try_recv().ok()).take(MAX_JOBS_PER_TURN - before));
     }
 }

@@ -2,6 +2,9 @@
 //!
 //! The frames of one turn are combined into one chunk per lane, which is sent at the end of the turn. While the queue of the
 //! lane is full, chunks wait here in order. Frames for a link that has ended are dropped.
+//! Chunks leave through [`Links::send`], to the mesh. Those of other nodes return as [`PeerEvent::Frames`].
+//!
+//! Invariant: the frames of a lane keep their order. Only [`Lane::Ephemeral`] loses frames while its queue is full.
 
 use bytes::Bytes;
 use hongyan_core::{
@@ -15,7 +18,7 @@ use std::{
 use tokio::sync::oneshot;
 
 /// Chunks of this size are sent before the end of the turn.
-const CHUNK: usize = 64 << 10;
+const CHUNK_BYTES: usize = 64 << 10;
 /// Maximum size of the chunks that wait for a link, in bytes. Beyond it, the link is closed. Stream windows usually prevent this.
 const MAX_WAITING: usize = 256 << 20;
 
@@ -111,12 +114,14 @@ impl Arrived {
 /// # Errors
 /// If the chunk contains an invalid frame, or more frames than another node puts into one.
 pub fn read_chunk(mut chunk: &[u8], frames: &mut Vec<Frame>) -> Result<(), postcard::Error> {
-    let last = chunk.len().saturating_sub(CHUNK);
+    // A sender ends a chunk once it is full, so every frame begins within its first `CHUNK_BYTES`.
+    let min_rest = chunk.len().saturating_sub(CHUNK_BYTES);
     while !chunk.is_empty() {
         // Decoded, small frames need much more memory.
-        if chunk.len() <= last {
+        if chunk.len() <= min_rest {
             return Err(postcard::Error::DeserializeBadEncoding);
         }
+
         let (frame, rest) = postcard::take_from_bytes(chunk)?;
         frames.push(frame);
         chunk = rest;
@@ -124,6 +129,7 @@ pub fn read_chunk(mut chunk: &[u8], frames: &mut Vec<Frame>) -> Result<(), postc
     Ok(())
 }
 
+/// What waits to be sent on a link.
 struct Link {
     generation: u64,
     /// Chunks to which frames are being added, one per lane.
@@ -191,11 +197,8 @@ impl Peers {
         if let Frame::Log { stream, .. } = frame {
             link.begin_stream(lane, *stream);
         }
-        let place = link.open.iter().position(|(of, _)| *of == lane).unwrap_or_else(|| {
-            link.open.push((lane, Vec::new()));
-            link.open.len() - 1
-        });
-        let Some((_, chunk)) = link.open.get_mut(place) else { return };
+
+        let chunk = link.open_chunk(lane);
         match postcard::to_extend(frame, std::mem::take(chunk)) {
             Ok(written) => *chunk = written,
             Err(error) => {
@@ -203,7 +206,8 @@ impl Peers {
                 return links.close(to, link.generation, &format!("a frame cannot be encoded: {error}"));
             }
         }
-        if chunk.len() >= CHUNK {
+
+        if chunk.len() >= CHUNK_BYTES {
             link.ship(links.as_ref(), to);
         }
     }
@@ -211,25 +215,40 @@ impl Peers {
     /// Sends waiting and new chunks until the queues of the lanes are full. Returns whether chunks are still waiting.
     pub fn flush(&mut self) -> bool {
         let Some(links) = &self.links else { return false };
-        let mut more = false;
+
+        let mut is_waiting = false;
         for (peer, link) in &mut self.all {
-            for (lane, waiting) in Lane::ALL.into_iter().zip(&mut link.waiting) {
-                while let Some(chunk) = waiting.front() {
-                    if links.send(*peer, link.generation, lane, chunk.clone()) == Err(Unsent::Full) {
-                        break;
-                    }
-                    link.bytes -= chunk.len();
-                    waiting.pop_front();
-                }
-            }
+            link.send_waiting(links.as_ref(), *peer);
             link.ship(links.as_ref(), *peer);
-            more |= link.waiting.iter().any(|waiting| !waiting.is_empty());
+            is_waiting |= link.waiting.iter().any(|waiting| !waiting.is_empty());
         }
-        more
+        is_waiting
     }
 }
 
 impl Link {
+    /// The chunk to which the next frame of a lane is added.
+    fn open_chunk(&mut self, lane: Lane) -> &mut Vec<u8> {
+        let index = self.open.iter().position(|(open, _)| *open == lane).unwrap_or_else(|| {
+            self.open.push((lane, Vec::new()));
+            self.open.len() - 1
+        });
+        &mut self.open[index].1
+    }
+
+    /// Sends the waiting chunks of each lane, until its queue is full.
+    fn send_waiting(&mut self, links: &dyn Links, to: NodeId) {
+        for (lane, waiting) in Lane::ALL.into_iter().zip(&mut self.waiting) {
+            while let Some(chunk) = waiting.front() {
+                if links.send(to, self.generation, lane, chunk.clone()) == Err(Unsent::Full) {
+                    break;
+                }
+                self.bytes -= chunk.len();
+                waiting.pop_front();
+            }
+        }
+    }
+
     /// Drops the chunks that wait for a lane of items if they belong to an earlier stream. The peer would ignore them, and each
     /// stream has a window of its own, so they would add up on a slow link.
     fn begin_stream(&mut self, lane: Lane, stream: u64) {
@@ -244,8 +263,12 @@ impl Link {
             if chunk.is_empty() {
                 continue;
             }
-            let room = Vec::with_capacity(chunk.len());
-            let (lane, chunk) = (*lane, Bytes::from(std::mem::replace(chunk, room)));
+
+            // The next chunk will probably have about the same size.
+            let next = Vec::with_capacity(chunk.len());
+            let chunk = Bytes::from(std::mem::replace(chunk, next));
+            let lane = *lane;
+
             let Some(waiting) = self.waiting.get_mut(lane as usize) else { continue };
             if waiting.is_empty() || lane == Lane::Ephemeral {
                 match links.send(to, self.generation, lane, chunk.clone()) {
@@ -258,6 +281,7 @@ impl Link {
                     }
                 }
             }
+
             self.bytes += chunk.len();
             waiting.push_back(chunk);
             if self.bytes > MAX_WAITING {

@@ -104,7 +104,7 @@ fn each_lane_has_its_own_chunk_and_large_chunks_are_sent_early() {
     while narrow.sent.lock().len() == 2 {
         peers.send(peer, &small(u32::MAX));
     }
-    assert!(narrow.sent.lock()[2].len() >= CHUNK);
+    assert!(narrow.sent.lock()[2].len() >= CHUNK_BYTES);
     assert!(read_chunk(&[0xFF; 9], &mut Vec::new()).is_err());
 }
 
