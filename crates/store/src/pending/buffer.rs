@@ -36,10 +36,13 @@ pub(super) struct Buffer {
 }
 
 impl Buffer {
+    /// Adds the changes of a batch. A change replaces an earlier one at the same position.
     pub(super) fn apply(&mut self, batch: BatchId, changes: Vec<ListChange>) {
         self.last = batch;
         for ListChange { list, position, row } in changes {
-            let entry = Entry { id: position.0, seq: position.1, row: row.map(|row| self.add_row(row)) };
+            let (id, seq) = position;
+            let entry = Entry { id, seq, row: row.map(|row| self.add_row(row)) };
+
             let entries = self.lists.entry(list).or_default();
             let capacity = entries.capacity();
             if entries.back().is_none_or(|last| last.position() < position) {
@@ -54,6 +57,7 @@ impl Buffer {
         }
     }
 
+    /// Returns the index of a row. The changes of a message are consecutive, so only the last row can be the same.
     fn add_row(&mut self, row: Row) -> u32 {
         if self.rows.last() != Some(&row) {
             self.rows.push(row);
@@ -84,6 +88,7 @@ impl Buffer {
             entries.range(start..end.max(start))
         });
         let mut range = range.unwrap_or_default();
+
         std::iter::from_fn(move || if query.reverse { range.next_back() } else { range.next() })
             .filter(|entry| entry.seq <= query.upto)
             .map(|entry| self.resolve(entry))

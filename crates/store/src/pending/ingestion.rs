@@ -21,7 +21,7 @@ use std::{
 };
 
 /// Maximum number of records that one batch deletes.
-const DELETIONS: usize = 64;
+const MAX_DELETIONS_PER_BATCH: usize = 64;
 
 /// The writer's part of the pending rows: it decides when a buffer is ingested, and which records are no longer needed.
 pub(crate) struct Ingester {
@@ -51,6 +51,33 @@ impl Ingester {
         meta: &Keyspace,
         last_batches: &mut LastBatches,
     ) -> Result<()> {
+        self.flush_memtables(path)?;
+
+        let in_tables = *last_batches;
+        self.ingested = BUFFERED.map(|index| in_tables[index]).into_iter().min().unwrap_or_default();
+
+        for record in meta.prefix(RECORD_PREFIX) {
+            let (key, value) = record.into_inner().map_err(|error| explain(path, error))?;
+            let number = codec::read_record_key(&key).map_err(|error| malformed(meta, error))?;
+            self.records.push_back(number);
+            if number <= self.ingested {
+                continue;
+            }
+
+            let mut changes = codec::read_record(&value).map_err(|error| malformed(meta, error))?;
+            changes.retain(|change| number > in_tables[change.list.keyspace()]);
+            for change in &changes {
+                last_batches[change.list.keyspace()] = number;
+            }
+
+            // The next batch supplies time and position before the buffer is sealed.
+            self.pending.apply(BatchId { number, ..BatchId::default() }, changes);
+        }
+        Ok(())
+    }
+
+    /// Waits until the memtables of the buffered keyspaces are empty.
+    fn flush_memtables(&self, path: &Path) -> Result<()> {
         for keyspace in &self.keyspaces {
             // The journals of format 4 contain rows of these keyspaces. The engine's thread has to write them, because it accounts
             // for the memory of memtables.
@@ -60,23 +87,6 @@ impl Ingester {
                 self.db.persist(fjall::PersistMode::Buffer).map_err(|error| explain(path, error))?;
                 thread::sleep(std::time::Duration::from_millis(5));
             }
-        }
-        let in_tables = *last_batches;
-        self.ingested = BUFFERED.map(|index| in_tables[index]).into_iter().min().unwrap_or_default();
-        for record in meta.prefix(RECORD_PREFIX) {
-            let (key, value) = record.into_inner().map_err(|error| explain(path, error))?;
-            let number = codec::read_record_key(&key).map_err(|error| malformed(meta, error))?;
-            self.records.push_back(number);
-            if number <= self.ingested {
-                continue;
-            }
-            let mut changes = codec::read_record(&value).map_err(|error| malformed(meta, error))?;
-            changes.retain(|change| number > in_tables[change.list.keyspace()]);
-            for change in &changes {
-                last_batches[change.list.keyspace()] = number;
-            }
-            // The next batch supplies time and position before the buffer is sealed.
-            self.pending.apply(BatchId { number, ..BatchId::default() }, changes);
         }
         Ok(())
     }
@@ -91,7 +101,11 @@ impl Ingester {
 
     /// The records that the next batch deletes.
     pub(crate) fn obsolete(&self) -> impl Iterator<Item = u64> {
-        self.records.iter().copied().take(DELETIONS).take_while(|number| *number <= self.ingested)
+        self.records
+            .iter()
+            .copied()
+            .take(MAX_DELETIONS_PER_BATCH)
+            .take_while(|number| *number <= self.ingested)
     }
 
     /// Applies the changes of a batch that has stored them as a record, and has deleted the [`Self::obsolete`] records. Starts an
@@ -106,8 +120,10 @@ impl Ingester {
         if changes.is_empty() {
             return Ok(());
         }
+
         self.records.push_back(batch.number);
         self.pending.apply(batch, changes);
+
         if self.thread.is_none() && self.pending.is_active_full() {
             self.start()?;
         }
@@ -125,6 +141,7 @@ impl Ingester {
                 tracing::error!(%error, "cannot write or merge the tables of the index. The node stops at its next write");
             })
         };
+
         self.thread = Some(thread::Builder::new().name("ingestion".into()).spawn(run)?);
         Ok(())
     }
@@ -148,9 +165,11 @@ fn ingest(
     for (index, keyspace) in BUFFERED.into_iter().zip(keyspaces) {
         write_table(keyspace, index, &sealed)?.finish()?;
     }
+
     pending.release();
     let last = sealed.last().number;
     drop(sealed);
+
     for keyspace in keyspaces {
         keyspace.tree.compact(options::merging(), db.supervisor.snapshot_tracker.get_seqno_safe_to_gc())?;
     }
@@ -165,6 +184,7 @@ pub(super) fn write_table<'a>(
 ) -> fjall::Result<lsm_tree::AnyIngestion<'a>> {
     let mut table = keyspace.tree.ingestion()?;
     table.write(LAST_BATCH_KEY, codec::last_batch_value(buffer.last()))?;
+
     let mut value = Vec::new();
     for (list, position, row) in buffer.sorted(index) {
         match row {

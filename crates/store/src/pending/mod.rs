@@ -29,6 +29,11 @@ use std::{iter::Peekable, ops::RangeInclusive, sync::Arc};
 /// The keyspaces whose rows are written through buffers.
 pub(crate) const BUFFERED: [usize; 2] = [HISTORY, INBOX];
 
+/// The ingestion is behind when the pending rows would fill more than this number of buffers.
+const USUAL_BUFFERS: u64 = 2;
+/// Commits wait for the ingestion when the pending rows would fill this number of buffers.
+const MAX_BUFFERS: u64 = 6;
+
 /// A read of one list.
 pub(crate) struct Query {
     pub(crate) list: List,
@@ -82,12 +87,12 @@ impl Pending {
 
     /// Whether more rows wait than two full buffers hold.
     pub(crate) fn is_behind(&self) -> bool {
-        self.bytes() > 2 * self.size
+        self.bytes() > USUAL_BUFFERS * self.size
     }
 
     /// Whether commits have to wait for the ingestion. Backpressure begins earlier.
     fn is_at_limit(&self) -> bool {
-        self.bytes() >= 6 * self.size
+        self.bytes() >= MAX_BUFFERS * self.size
     }
 
     /// Returns the pending rows that a query needs, and the result of `snapshot`. No buffer is sealed or released between the two, so
@@ -123,16 +128,19 @@ fn merge<'a>(
     mut newer: Peekable<impl Iterator<Item = (Position, Option<&'a Row>)>>,
     mut older: Peekable<impl Iterator<Item = (Position, Option<&'a Row>)>>,
 ) -> Found {
-    let mut found = Found::new();
-    let mut rows = 0;
-    while rows < query.limit {
+    let mut merged = Found::new();
+    let mut live_rows = 0;
+    while live_rows < query.limit {
+        // Of two entries at the same position, the newer one is valid.
         let next_newer = newer.peek().map(|(position, _)| *position);
         older.next_if(|(position, _)| Some(*position) == next_newer);
-        let next =
+
+        let earlier =
             older.next_if(|(position, _)| next_newer.is_none_or(|next| query.is_before(*position, next)));
-        let Some((position, row)) = next.or_else(|| newer.next()) else { break };
-        rows += usize::from(row.is_some());
-        found.push((position, row.cloned()));
+        let Some((position, row)) = earlier.or_else(|| newer.next()) else { break };
+
+        live_rows += usize::from(row.is_some());
+        merged.push((position, row.cloned()));
     }
-    found
+    merged
 }
