@@ -2,6 +2,8 @@
 //!
 //! Each lost packet holds up its lane for a round trip, and again if the retransmission is lost. Fewer, fuller packets make that
 //! rarer. Links without loss do not wait.
+//!
+//! The writer of a lane pauses between two writes. Frames wait in the lane's queue meanwhile, so their order does not change.
 
 use quinn::Connection;
 use std::time::{Duration, Instant};
@@ -10,6 +12,7 @@ use std::time::{Duration, Instant};
 const PAUSES_PER_ROUND_TRIP: u32 = 16;
 /// Timers cannot measure shorter pauses.
 const MIN_PAUSE: Duration = Duration::from_millis(2);
+/// Limits the latency that batching adds.
 const MAX_PAUSE: Duration = Duration::from_millis(10);
 /// How often the statistics of the connection are read.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
@@ -17,6 +20,7 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The pause between two writes of a lane.
 #[derive(Debug, Default)]
 pub(super) struct Batching {
+    /// When the statistics of the connection were last read.
     checked: Option<Instant>,
     /// Lost packets of the connection at that time.
     lost: u64,
@@ -35,14 +39,21 @@ impl Batching {
         }
     }
 
+    /// The pause after a write at `now`. There is one if the link has lost packets between the last two checks.
+    ///
     /// * `path`: returns the number of lost packets so far, and the round trip.
     fn next_pause(&mut self, now: Instant, path: impl FnOnce() -> (u64, Duration)) -> Option<Duration> {
-        if self.checked.is_none_or(|checked| now - checked >= CHECK_INTERVAL) {
-            let (lost, round_trip) = path();
-            let pause = (round_trip / PAUSES_PER_ROUND_TRIP).min(MAX_PAUSE);
-            self.pause = (lost > self.lost && pause >= MIN_PAUSE).then_some(pause);
-            (self.checked, self.lost) = (Some(now), lost);
+        if self.checked.is_some_and(|checked| now - checked < CHECK_INTERVAL) {
+            return self.pause;
         }
+
+        let (lost, round_trip) = path();
+        let has_new_loss = lost > self.lost;
+        self.checked = Some(now);
+        self.lost = lost;
+
+        let pause = (round_trip / PAUSES_PER_ROUND_TRIP).min(MAX_PAUSE);
+        self.pause = (has_new_loss && pause >= MIN_PAUSE).then_some(pause);
         self.pause
     }
 }

@@ -3,6 +3,8 @@
 //! Each lane is a separate stream in each direction, so a full lane does not delay the others. A frame is encoded as its length
 //! in four bytes, big-endian, and its content. [`FrameReader`] does no I/O. Frames that lie in a single chunk of the stream are
 //! not copied.
+//!
+//! Invariant: the frames that are read do not depend on how the network has cut the stream into chunks.
 
 use bytes::{Buf as _, BufMut as _, Bytes, BytesMut};
 use serde::Serialize;
@@ -115,31 +117,48 @@ impl FrameReader {
     /// If a frame is too long. The reader cannot be used after that.
     pub fn push(&mut self, mut chunk: Bytes, frames: &mut Vec<Bytes>) -> Result<(), TooLong> {
         loop {
-            if self.partial.is_empty() {
-                let Some(len) = self.length(&chunk)? else { break };
-                if chunk.len() < LENGTH_SIZE + len {
-                    break;
-                }
-                chunk.advance(LENGTH_SIZE);
-                frames.push(chunk.split_to(len));
-                continue;
-            }
-            if self.partial.len() < LENGTH_SIZE {
-                self.fill(LENGTH_SIZE, &mut chunk);
-            }
-            let Some(len) = self.length(&self.partial)? else { return Ok(()) };
-            self.fill(LENGTH_SIZE + len, &mut chunk);
-            if self.partial.len() < LENGTH_SIZE + len {
-                return Ok(());
-            }
-            let mut frame = self.partial.split().freeze();
-            frame.advance(LENGTH_SIZE);
+            let frame = if self.partial.is_empty() {
+                self.split_whole(&mut chunk)?
+            } else {
+                self.complete_partial(&mut chunk)?
+            };
+            let Some(frame) = frame else { break };
             frames.push(frame);
         }
+
         self.partial.extend_from_slice(&chunk);
         Ok(())
     }
 
+    /// Removes the first frame from `chunk` without a copy, if the chunk contains all of it.
+    fn split_whole(&self, chunk: &mut Bytes) -> Result<Option<Bytes>, TooLong> {
+        let Some(len) = self.length(chunk)? else { return Ok(None) };
+        if chunk.len() < LENGTH_SIZE + len {
+            return Ok(None);
+        }
+
+        chunk.advance(LENGTH_SIZE);
+        Ok(Some(chunk.split_to(len)))
+    }
+
+    /// Continues the incomplete frame with bytes from `chunk`. Returns the frame if it is complete now; otherwise, the chunk is used up.
+    fn complete_partial(&mut self, chunk: &mut Bytes) -> Result<Option<Bytes>, TooLong> {
+        if self.partial.len() < LENGTH_SIZE {
+            self.fill(LENGTH_SIZE, chunk);
+        }
+        let Some(len) = self.length(&self.partial)? else { return Ok(None) };
+
+        self.fill(LENGTH_SIZE + len, chunk);
+        if self.partial.len() < LENGTH_SIZE + len {
+            return Ok(None);
+        }
+
+        let mut frame = self.partial.split().freeze();
+        frame.advance(LENGTH_SIZE);
+        Ok(Some(frame))
+    }
+
+    /// The length of the frame at the start of `bytes`. `None` if its prefix is incomplete.
     fn length(&self, bytes: &[u8]) -> Result<Option<usize>, TooLong> {
         let Some(prefix) = bytes.first_chunk::<LENGTH_SIZE>() else { return Ok(None) };
         let len = u32::from_be_bytes(*prefix) as usize;
@@ -157,13 +176,15 @@ impl FrameReader {
 ///
 /// Returns the number of encoded frames. It stops when the chunks reach [`MAX_WRITE`] bytes.
 pub(super) fn encode_frames(frames: &[Bytes], buffer: &mut BytesMut, chunks: &mut Vec<Bytes>) -> usize {
-    let (mut bytes, mut count) = (0, 0);
+    let mut bytes = 0;
+    let mut count = 0;
     for frame in frames {
         if bytes >= MAX_WRITE {
             break;
         }
         bytes += LENGTH_SIZE + frame.len();
         count += 1;
+
         buffer.put_u32(u32::try_from(frame.len()).unwrap_or(u32::MAX));
         if frame.len() <= COPY_LIMIT {
             buffer.extend_from_slice(frame);
@@ -172,6 +193,7 @@ pub(super) fn encode_frames(frames: &[Bytes], buffer: &mut BytesMut, chunks: &mu
             chunks.push(frame.clone());
         }
     }
+
     if !buffer.is_empty() {
         chunks.push(buffer.split().freeze());
     }

@@ -1,42 +1,39 @@
 //! A link: its queues, and the tasks that transfer frames.
 //!
-//! Each lane has a writer and a reader. Writers combine queued frames into one write, and readers pass on all frames that
-//! arrive together. If one of the tasks ends, the whole link ends.
+//! Each lane has a queue, a writer and a reader. [`Link::send`] queues a frame, and the tasks in `tasks` transfer it. If one of the tasks
+//! ends, the whole link ends.
+//!
+//! Invariant: the end of a link is reported before the start of the link that replaces it.
+
+mod tasks;
 
 use super::{
-    batching::Batching,
     calls::{self, Slots},
     error::CloseReason,
     event::{Event, PeerInfo},
-    hello::{COPIES, GOSSIP_STREAM, MAGIC, RELAY, RELAY_STREAM},
-    lanes::{FrameReader, Lane, encode_frames},
+    hello::{COPIES, GOSSIP_STREAM, MAGIC, RELAY},
+    lanes::Lane,
     meter::{self, Meter},
     queue::{LaneQueue, SendError},
-    redundancy, relay,
+    relay,
     shared::Shared,
-    streams::{next_frames, read_preamble, write_failed},
-    swim::{MAX_PACKET, SwimInput},
+    swim::SwimInput,
 };
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use parking_lot::Mutex;
 use quinn::{Connection, RecvStream, SendStream};
 use std::{
-    sync::{
-        Arc, OnceLock,
-        atomic::{AtomicUsize, Ordering::Relaxed},
-    },
+    sync::{Arc, OnceLock},
     time::{Duration, Instant},
 };
 use tokio::{sync::mpsc, task::JoinSet};
 use tokio_util::sync::CancellationToken;
 use tracing::{debug, info, warn};
 
-/// Maximum number of frames that a writer takes from its queue at once.
-const MAX_FRAMES: usize = 256;
-/// Maximum time for reading a gossip message from its stream.
-const GOSSIP_TIMEOUT: Duration = Duration::from_secs(5);
+/// After this time, a message is too late for the failure detector.
+const GOSSIP_SEND_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// A link.
+/// The QUIC connection to a peer, with the queues of its lanes.
 pub(super) struct Link {
     pub(super) peer: PeerInfo,
     /// Set when the link is registered in [`Links`](super::links::Links).
@@ -72,6 +69,7 @@ impl Link {
             queues.push(receiver);
             LaneQueue::new(queue, max_bytes)
         });
+
         let link = Self {
             peer,
             generation: OnceLock::new(),
@@ -117,10 +115,12 @@ impl Link {
 
     /// Queues a frame. Never waits.
     pub(super) fn send(&self, shared: &Shared, lane: Lane, frame: Bytes) -> Result<(), SendError> {
-        let (len, max) = (frame.len(), lane.max_frame());
+        let len = frame.len();
+        let max = lane.max_frame();
         if len > max {
             return Err(SendError::TooLong { len, max });
         }
+
         self.lanes[lane as usize].push(frame).inspect_err(|error| {
             if *error == SendError::Full {
                 shared.metrics.mesh_queue_full.get(lane.name()).inc();
@@ -139,38 +139,54 @@ impl Link {
         control: (SendStream, RecvStream),
         previous: Option<Arc<Self>>,
     ) {
-        let peer = &self.peer.member;
         // Without the guard, a panic would block the link that replaces this one.
         let _ended = self.ended.clone().drop_guard();
         if let Some(previous) = previous {
             previous.replaced.cancel();
             previous.ended.cancelled().await;
         }
-        shared.connect_succeeded(&peer.name);
-        // A refused certificate is recorded by its address.
-        shared.connect_succeeded(&format!("at {}", self.connection.remote_address().ip()));
-        shared.metrics.mesh_links.inc();
-        let (address, version) = (self.connection.remote_address(), self.peer.version);
-        match shared.via(&self) {
-            Some(via) => info!(peer = %peer.name, %via, version, "link up"),
-            None => info!(peer = %peer.name, %address, version, "link up"),
-        }
-        shared.router.changed.notify_one();
-        let up = Event::LinkUp { peer: self.peer.clone(), generation: self.generation() };
-        let reported = shared.events.send(up).await.is_ok()
-            && shared.swim.send(SwimInput::LinkUp(peer.clone())).await.is_ok();
-        let reason = if reported {
+
+        let reason = if self.report_up(&shared).await {
             self.transfer(&shared, queues, control).await
         } else {
             self.connection.close(CloseReason::Shutdown.close_frame().0, b"");
             CloseReason::Shutdown
         };
+
+        self.report_down(&shared, reason).await;
+    }
+
+    /// Tells the node and the failure detector that the link is up. Returns `false` if they have shut down.
+    async fn report_up(self: &Arc<Self>, shared: &Shared) -> bool {
+        let peer = &self.peer.member;
+        shared.connect_succeeded(&peer.name);
+        // A refused certificate is recorded by its address.
+        shared.connect_succeeded(&format!("at {}", self.connection.remote_address().ip()));
+        shared.metrics.mesh_links.inc();
+
+        let address = self.connection.remote_address();
+        let version = self.peer.version;
+        match shared.via(self) {
+            Some(via) => info!(peer = %peer.name, %via, version, "link up"),
+            None => info!(peer = %peer.name, %address, version, "link up"),
+        }
+        shared.router.changed.notify_one();
+
+        let up = Event::LinkUp { peer: self.peer.clone(), generation: self.generation() };
+        shared.events.send(up).await.is_ok()
+            && shared.swim.send(SwimInput::LinkUp(peer.clone())).await.is_ok()
+    }
+
+    /// Removes the link from the node's links, and tells the failure detector and the node why it has ended.
+    async fn report_down(self: &Arc<Self>, shared: &Shared, reason: CloseReason) {
+        let peer = &self.peer.member;
         match reason {
-            CloseReason::ClosedByPeer(_) => shared.links.record_close(&self),
+            CloseReason::ClosedByPeer(_) => shared.links.record_close(self),
             CloseReason::ProtocolError(_) => shared.links.record_violation(peer.node),
             _ => {}
         }
-        shared.links.remove(&self);
+        shared.links.remove(self);
+
         shared.metrics.mesh_links.dec();
         shared.metrics.mesh_links_ended.get(reason.label()).inc();
         match reason {
@@ -179,6 +195,7 @@ impl Link {
             }
             _ => warn!(peer = %peer.name, %reason, "link down"),
         }
+
         let left = reason == CloseReason::PeerLeft;
         let _ = shared.swim.send(SwimInput::LinkDown { node: peer.node, left }).await;
         let down = Event::LinkDown { peer: peer.node, generation: self.generation(), reason };
@@ -195,19 +212,22 @@ impl Link {
         (control_out, control_in): (SendStream, RecvStream),
     ) -> CloseReason {
         let mut tasks = JoinSet::new();
+        // The first lane, `Control`, continues the stream of the handshake.
         let mut control_out = Some(control_out);
         for (lane, queue) in Lane::ALL.into_iter().zip(queues) {
             let stream = control_out.take();
-            tasks.spawn(write(self.clone(), shared.clone(), lane, queue, stream));
+            tasks.spawn(tasks::write(self.clone(), shared.clone(), lane, queue, stream));
         }
+
         if self.carries() {
             tasks.spawn(relay::stream::write(self.clone(), shared.router.attach(self)));
         }
         tasks.spawn(meter::run(self.clone(), shared.clone()));
-        tasks.spawn(read(self.clone(), shared.clone(), Lane::Control, control_in));
-        tasks.spawn(accept(self.clone(), shared.clone()));
+        tasks.spawn(tasks::read(self.clone(), shared.clone(), Lane::Control, control_in));
+        tasks.spawn(tasks::accept(self.clone(), shared.clone()));
         tasks.spawn(calls::accept(self.clone(), shared.clone()));
-        tasks.spawn(read_datagrams(self.clone(), shared.clone()));
+        tasks.spawn(tasks::read_datagrams(self.clone(), shared.clone()));
+
         let reason = tokio::select! {
             () = self.replaced.cancelled() => CloseReason::Replaced,
             closed = self.connection.closed() => closed.into(),
@@ -217,12 +237,14 @@ impl Link {
                 _ => CloseReason::ProtocolError("a task of the link panicked".into()),
             },
         };
+
         // If the connection has ended, the errors of the tasks are only consequences.
         let reason = match (reason, self.connection.close_reason()) {
             (reason @ (CloseReason::ProtocolError(_) | CloseReason::Replaced), _) | (reason, None) => reason,
             (_, Some(closed)) => closed.into(),
         };
         let reason = self.abort_reason.get().cloned().map_or(reason, CloseReason::ProtocolError);
+
         shared.note_removal(&self.peer.member.name, &self.connection);
         // Close before the tasks drop their streams. Otherwise, the peer could report a protocol error.
         let (code, text) = reason.close_frame();
@@ -239,6 +261,7 @@ impl Link {
             }
             return;
         }
+
         let link = self.clone();
         tasks.spawn(async move {
             let sent = async {
@@ -251,8 +274,7 @@ impl Link {
                 stream.finish()?;
                 stream.stopped().await.map(drop).map_err(SendFailed::from)
             };
-            // After a second, the message is too late for the failure detector.
-            let _ = tokio::time::timeout(Duration::from_secs(1), sent).await;
+            let _ = tokio::time::timeout(GOSSIP_SEND_TIMEOUT, sent).await;
         });
     }
 }
@@ -264,177 +286,5 @@ struct SendFailed;
 impl<E: std::error::Error> From<E> for SendFailed {
     fn from(_: E) -> Self {
         Self
-    }
-}
-
-/// Writes the queued frames of a lane.
-///
-/// * `stream`: the stream of the lane if it is already open.
-async fn write(
-    link: Arc<Link>,
-    shared: Arc<Shared>,
-    lane: Lane,
-    mut queue: mpsc::Receiver<Bytes>,
-    stream: Option<SendStream>,
-) -> CloseReason {
-    let failed = |error| write_failed(lane.name(), error);
-    let mut stream = match stream {
-        Some(stream) => stream,
-        None => match link.connection.open_uni().await {
-            Ok(mut stream) => {
-                let mut preamble = MAGIC.to_vec();
-                preamble.push(lane.number());
-                if let Err(error) = stream.write_all(&preamble).await {
-                    return failed(error);
-                }
-                stream
-            }
-            Err(error) => return error.into(),
-        },
-    };
-    let _ = stream.set_priority(lane.priority());
-    let counts = &link.lanes[lane as usize];
-    let metrics =
-        (shared.metrics.mesh_frames_sent.get(lane.name()), shared.metrics.mesh_sent_bytes.get(lane.name()));
-    let (mut frames, mut buffer, mut chunks) = (Vec::with_capacity(MAX_FRAMES), BytesMut::new(), Vec::new());
-    let mut batching = Batching::default();
-    let mut copies = link.has_copies(lane).then(|| redundancy::Sender::new(&link.connection));
-    while queue.recv_many(&mut frames, MAX_FRAMES).await > 0 {
-        let mut rest = &frames[..];
-        while !rest.is_empty() {
-            let count = encode_frames(rest, &mut buffer, &mut chunks);
-            let bytes: usize = rest[..count].iter().map(Bytes::len).sum();
-            if let Some(copies) = &mut copies {
-                copies.add(&chunks);
-            }
-            if let Err(error) = stream.write_all_chunks(&mut chunks).await {
-                return failed(error);
-            }
-            chunks.clear();
-            counts.written(count, bytes);
-            metrics.0.add(count as u64);
-            metrics.1.add(bytes as u64);
-            rest = &rest[count..];
-        }
-        let written = Instant::now();
-        if matches!(lane, Lane::Chat | Lane::Bulk) && frames.len() < MAX_FRAMES {
-            batching.pause(&link.connection).await;
-        }
-        if let Some(copies) = &mut copies {
-            shared.metrics.mesh_redundant_bytes.add(copies.flush(&link.connection, written).await);
-        }
-        frames.clear();
-    }
-    CloseReason::Shutdown
-}
-
-/// Reads the frames of a lane and passes them on as events.
-async fn read(link: Arc<Link>, shared: Arc<Shared>, lane: Lane, mut stream: RecvStream) -> CloseReason {
-    let counts = &link.lanes[lane as usize];
-    let metrics = (
-        shared.metrics.mesh_frames_received.get(lane.name()),
-        shared.metrics.mesh_received_bytes.get(lane.name()),
-    );
-    let mut reader = FrameReader::new(lane.max_frame());
-    let mut copies = link.has_copies(lane).then(|| {
-        let (sender, receiver) = mpsc::channel(redundancy::QUEUE);
-        link.copies.get_or_init(|| sender);
-        redundancy::Receiver::new(receiver)
-    });
-    loop {
-        let frames = match &mut copies {
-            Some(copies) => copies.next_frames(&link.connection, &mut stream, &mut reader).await,
-            None => next_frames(&link.connection, lane.name(), &mut stream, &mut reader).await,
-        };
-        let frames = match frames {
-            Ok(frames) => frames,
-            Err(reason) => return reason,
-        };
-        let bytes: usize = frames.iter().map(Bytes::len).sum();
-        counts.received_frames.fetch_add(frames.len() as u64, Relaxed);
-        counts.received_bytes.fetch_add(bytes as u64, Relaxed);
-        metrics.0.add(frames.len() as u64);
-        metrics.1.add(bytes as u64);
-        let event =
-            Event::Frames { peer: link.peer.member.node, generation: link.generation(), lane, frames };
-        if shared.events.send(event).await.is_err() {
-            return CloseReason::Shutdown;
-        }
-    }
-}
-
-/// Accepts the streams that the peer opens.
-async fn accept(link: Arc<Link>, shared: Arc<Shared>) -> CloseReason {
-    let seen = Arc::new(AtomicUsize::new(1 << Lane::Control.number()));
-    let mut streams = JoinSet::new();
-    loop {
-        tokio::select! {
-            stream = link.connection.accept_uni() => match stream {
-                Ok(stream) => {
-                    streams.spawn(serve_stream(link.clone(), shared.clone(), seen.clone(), stream));
-                }
-                Err(error) => return error.into(),
-            },
-            Some(ended) = streams.join_next() => match ended {
-                Ok(None) => {}
-                Ok(Some(reason)) => return reason,
-                Err(_) => return CloseReason::ProtocolError("a task of the link panicked".into()),
-            },
-        }
-    }
-}
-
-/// Reads a stream until it ends. Returns `None` if that does not end the link.
-async fn serve_stream(
-    link: Arc<Link>,
-    shared: Arc<Shared>,
-    seen: Arc<AtomicUsize>,
-    mut stream: RecvStream,
-) -> Option<CloseReason> {
-    // No timeout: on a full link, the first bytes of a lane with a low priority can wait for long. The number of streams is limited.
-    let number = match read_preamble(&mut stream).await {
-        Ok(number) => number,
-        Err(error) => return Some(CloseReason::ProtocolError(error.to_string())),
-    };
-    if number == GOSSIP_STREAM {
-        // The failure detector tolerates lost messages.
-        let message =
-            tokio::time::timeout(GOSSIP_TIMEOUT, stream.read_to_end(MAX_PACKET)).await.ok()?.ok()?;
-        forward_gossip(&link, &shared, message.into());
-        return None;
-    }
-    let lane = Lane::from_number(number);
-    if lane.is_none() && !(number == RELAY_STREAM && link.carries()) {
-        return Some(CloseReason::ProtocolError(format!("unknown lane {number}")));
-    }
-    let bit = 1 << number;
-    if seen.fetch_or(bit, Relaxed) & bit != 0 {
-        let name = lane.map_or(relay::stream::NAME, Lane::name);
-        return Some(CloseReason::ProtocolError(format!("lane {name} opened twice")));
-    }
-    Some(match lane {
-        Some(lane) => read(link, shared, lane, stream).await,
-        None => relay::stream::read(&link, &shared, stream).await,
-    })
-}
-
-/// Receives datagrams, which contain gossip or copies.
-async fn read_datagrams(link: Arc<Link>, shared: Arc<Shared>) -> CloseReason {
-    loop {
-        match link.connection.read_datagram().await {
-            Ok(copy) if copy.first() == Some(&redundancy::TAG) && link.has_copies(Lane::Chat) => {
-                // The stream has the same bytes, so a copy can be dropped.
-                let _ = link.copies.get().map(|copies| copies.try_send(copy));
-            }
-            Ok(message) => forward_gossip(&link, &shared, message),
-            Err(error) => return error.into(),
-        }
-    }
-}
-
-/// Passes a message to the failure detector. If its queue is full, the message is dropped.
-fn forward_gossip(link: &Link, shared: &Shared, message: Bytes) {
-    if shared.swim.try_send(SwimInput::Message { from: link.peer.member.node, message }).is_err() {
-        shared.metrics.mesh_gossip_errors.get("queue_full").inc();
     }
 }
