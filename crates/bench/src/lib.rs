@@ -44,7 +44,7 @@ pub use arguments::Arguments;
 pub use configuration::{App, Configuration};
 pub use echo::serve as serve_echo;
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, bail, ensure};
 use cluster::Cluster;
 use hongyan_http_client::local as http;
 use hongyan_support::{
@@ -53,9 +53,10 @@ use hongyan_support::{
 };
 use load::{Endpoint, Load, Target};
 use rounds::Measurement;
-use server::{LOAD_CORE, ServerOptions};
+use server::{LOAD_CORE, Server, ServerOptions};
 use std::{
     net::ToSocketAddrs as _,
+    path::Path,
     process::{self, Command, Stdio},
     time::Duration,
 };
@@ -63,6 +64,9 @@ use tokio::signal::unix::{SignalKind, signal};
 
 /// Open files that a process needs in addition to its sessions.
 const OTHER_FILES: u64 = 512;
+
+const DELIVERY_FAILED: &str = "the results contain delivery errors, or no message was delivered";
+const FANOUT_FAILED: &str = "members have not received all messages";
 
 /// Runs the measurement and prints its report.
 ///
@@ -127,13 +131,25 @@ fn pin() -> anyhow::Result<bool> {
 /// Raises the limit of open files of this process and its children.
 fn raise_file_limit(required: u64) -> anyhow::Result<()> {
     let allowed = files::raise_limit(required);
-    anyhow::ensure!(
+    ensure!(
         allowed >= required,
         "this load needs {required} open files, but the system allows {allowed}. Raise the limit with `ulimit -Hn` or LimitNOFILE"
     );
     Ok(())
 }
 
+/// What all measurements of a run share.
+struct Bench<'a> {
+    arguments: &'a Arguments,
+    load: &'a Load,
+    /// Contains the data of the nodes.
+    directory: &'a Path,
+    options: ServerOptions<'a>,
+    /// A random text that distinguishes the users of this run from those of others.
+    run: String,
+}
+
+/// Runs the measurement that the arguments select.
 async fn measure(
     arguments: &Arguments,
     load: &Load,
@@ -149,22 +165,41 @@ async fn measure(
         let service = measurement.finish();
         return finish(arguments, load, pinned, Results { disk: None, single_node: None, service }).await;
     }
+
     let directory = TempDir::new_in(&config.parent_directory(), "bench")?;
-    if let Some(kind) = probe::file_system(directory.path()).filter(|kind| kind == "tmpfs" || kind == "ramfs")
-    {
-        eprintln!(
-            "hongyan: {} is in memory ({kind}), so results exclude disk latency. Choose a disk with --data",
-            directory.path().display()
-        );
-    }
+    warn_if_in_memory(directory.path());
+
     let connections = arguments.connections(load);
     let options = ServerOptions { config, connections, pin: pinned, program: arguments.program.as_deref() };
     if let Some(turn) = &arguments.turn {
         let result = turn::run(turn, arguments, load, directory.path(), options, run).await?;
         return Ok(output::line(&pretty(&result)?)?);
     }
+
     let disk = probe::disk(directory.path())?;
+    let bench = Bench { arguments, load, directory: directory.path(), options, run };
     if arguments.conditions().is_some() || arguments.baseline.is_some() {
+        bench.links().await
+    } else if arguments.drain {
+        bench.drain().await
+    } else {
+        bench.single_node(disk).await
+    }
+}
+
+fn warn_if_in_memory(directory: &Path) {
+    if let Some(kind) = probe::file_system(directory).filter(|kind| kind == "tmpfs" || kind == "ramfs") {
+        eprintln!(
+            "hongyan: {} is in memory ({kind}), so results exclude disk latency. Choose a disk with --data",
+            directory.display()
+        );
+    }
+}
+
+impl Bench<'_> {
+    /// Measures a cluster over emulated links, or against another program.
+    async fn links(&self) -> anyhow::Result<()> {
+        let Self { arguments, load, .. } = *self;
         let plan = links::Plan {
             load,
             transport: arguments.transport,
@@ -175,91 +210,120 @@ async fn measure(
             rounds: arguments.rounds,
             baseline: arguments.baseline.as_deref(),
         };
-        let outcome = links::run(directory.path(), &plan, options, &run).await?;
-        output::line(&if arguments.json { pretty(&outcome.json())? } else { outcome.table() })?;
-        if !outcome.passed() {
-            bail!("the results contain delivery errors, or no message was delivered");
-        }
-        return Ok(());
+
+        let outcome = links::run(self.directory, &plan, self.options, &self.run).await?;
+        self.print(&outcome.json(), &outcome.table())?;
+        ensure!(outcome.passed(), DELIVERY_FAILED);
+        Ok(())
     }
-    if arguments.drain {
-        let Cluster { nodes, app, .. } =
-            cluster::start(directory.path(), arguments.nodes.into(), options, None).await?;
+
+    /// Measures a cluster while one of its nodes is drained.
+    async fn drain(&self) -> anyhow::Result<()> {
+        let (target, nodes) = self.start_cluster().await?;
+
+        let outcome = drain::run(self.load, &target, nodes).await?;
+        self.print(&outcome.json(), &outcome.table())?;
+        ensure!(outcome.passed(), DELIVERY_FAILED);
+        Ok(())
+    }
+
+    /// Starts a single node, and runs one of the measurements that need it.
+    async fn single_node(&self, disk: probe::Spread) -> anyhow::Result<()> {
+        let Self { arguments, load, .. } = *self;
+        let (target, server) = self.start_node().await?;
+
+        if let Some(count) = arguments.idle {
+            let outcome = idle::run(count as usize, &target, &server).await?;
+            self.print(&report::idle_json(&outcome), &report::idle_table(&outcome))
+        } else if let Some((kind, members)) = arguments.fanout() {
+            let echo = server::start_echo(self.options.pin).await?;
+            let outcome = fanout::run(kind, members, arguments.rounds, load, &target, &server, &echo).await?;
+            self.print(&outcome.json(), &outcome.table())?;
+            ensure!(outcome.passed(), FANOUT_FAILED);
+            Ok(())
+        } else if let Some(members) = arguments.large_group {
+            let outcome =
+                large_group::run(members as usize, arguments.rounds, load, &target, &server).await?;
+            self.print(&outcome.json(), &outcome.table())?;
+            ensure!(outcome.passed(), FANOUT_FAILED);
+            Ok(())
+        } else if let Some(groups) = arguments.returning {
+            let outcome = returning::run(groups as usize, &target, &server).await?;
+            self.print(&outcome.json(), &outcome.table())
+        } else if let Some(groups) = arguments.groups {
+            let counts = (groups as usize, arguments.left.unwrap_or(0) as usize);
+            let outcome = many_groups::run(counts, arguments.rounds, &target, &server).await?;
+            self.print(&outcome.json(), &outcome.table())
+        } else {
+            self.private_messages(&target, server, disk).await
+        }
+    }
+
+    /// Measures private messages on a single node. With several nodes, a cluster and the single node take turns.
+    async fn private_messages(
+        &self,
+        target: &Target,
+        server: Server,
+        disk: probe::Spread,
+    ) -> anyhow::Result<()> {
+        let Self { arguments, load, .. } = *self;
+        let pinned = self.options.pin;
+
+        let servers = [server];
+        let mut single_node = Measurement::open(load, arguments.transport, target, &servers).await?;
+        if arguments.nodes < 2 {
+            single_node.round(load).await?;
+            let results = Results { disk: Some(disk), single_node: None, service: single_node.finish() };
+            return finish(arguments, load, pinned, results).await;
+        }
+
+        let (target, nodes) = self.start_cluster().await?;
+        let mut cluster = Measurement::open(load, arguments.transport, &target, &nodes).await?;
+        for _ in 0..arguments.rounds {
+            single_node.round(load).await?;
+            cluster.round(load).await?;
+        }
+
+        let results =
+            Results { disk: Some(disk), single_node: Some(single_node.finish()), service: cluster.finish() };
+        drop((servers, nodes));
+        finish(arguments, load, pinned, results).await
+    }
+
+    async fn start_node(&self) -> anyhow::Result<(Target, Server)> {
+        let data = self.directory.join("single-node");
+        let app = self.options.config.create_app(&data, None)?;
+
+        let mut settings = vec![
+            ("groups.room_rate", "100000".to_owned()),
+            ("groups.max_members", "100000".to_owned()),
+            ("groups.client_join", "true".to_owned()),
+        ];
+        if self.arguments.groups.is_some() {
+            // The quota would measure itself, because the users list their groups without a pause.
+            settings.push(("limits.read_time", "0".to_owned()));
+        }
+
+        let server = server::start_node(&data, self.options, &settings).await?;
+        Ok((self.target(app, std::slice::from_ref(&server)), server))
+    }
+
+    async fn start_cluster(&self) -> anyhow::Result<(Target, Vec<Server>)> {
+        let count = self.arguments.nodes.into();
+        let Cluster { nodes, app, .. } = cluster::start(self.directory, count, self.options, None).await?;
+        Ok((self.target(app, &nodes), nodes))
+    }
+
+    fn target(&self, app: App, nodes: &[Server]) -> Target {
         let endpoints = nodes.iter().map(Endpoint::of).collect();
-        let target = Target { endpoints, app: app.key, secret: app.secret, run };
-        let outcome = drain::run(load, &target, nodes).await?;
-        output::line(&if arguments.json { pretty(&outcome.json())? } else { outcome.table() })?;
-        if !outcome.passed() {
-            bail!("the results contain delivery errors, or no message was delivered");
-        }
-        return Ok(());
+        Target { endpoints, app: app.key, secret: app.secret, run: self.run.clone() }
     }
-    let data = directory.path().join("single-node");
-    let app = config.create_app(&data, None)?;
-    let mut settings = vec![
-        ("groups.room_rate", "100000".to_owned()),
-        ("groups.max_members", "100000".to_owned()),
-        ("groups.client_join", "true".to_owned()),
-    ];
-    if arguments.groups.is_some() {
-        // The quota would measure itself, because the users list their groups without a pause.
-        settings.push(("limits.read_time", "0".to_owned()));
+
+    /// Prints a result in the form that the arguments ask for.
+    fn print(&self, json: &serde_json::Value, table: &str) -> anyhow::Result<()> {
+        let text = if self.arguments.json { &pretty(json)? } else { table };
+        Ok(output::line(text)?)
     }
-    let server = server::start_node(&data, options, &settings).await?;
-    let target =
-        Target { endpoints: vec![Endpoint::of(&server)], app: app.key, secret: app.secret, run: run.clone() };
-    if let Some(count) = arguments.idle {
-        let outcome = idle::run(count as usize, &target, &server).await?;
-        let text =
-            if arguments.json { pretty(&report::idle_json(&outcome))? } else { report::idle_table(&outcome) };
-        return Ok(output::line(&text)?);
-    }
-    if let Some((kind, members)) = arguments.fanout() {
-        let echo = server::start_echo(pinned).await?;
-        let outcome = fanout::run(kind, members, arguments.rounds, load, &target, &server, &echo).await?;
-        output::line(&if arguments.json { pretty(&outcome.json())? } else { outcome.table() })?;
-        if !outcome.passed() {
-            bail!("members have not received all messages");
-        }
-        return Ok(());
-    }
-    if let Some(members) = arguments.large_group {
-        let outcome = large_group::run(members as usize, arguments.rounds, load, &target, &server).await?;
-        output::line(&if arguments.json { pretty(&outcome.json())? } else { outcome.table() })?;
-        if !outcome.passed() {
-            bail!("members have not received all messages");
-        }
-        return Ok(());
-    }
-    if let Some(groups) = arguments.returning {
-        let outcome = returning::run(groups as usize, &target, &server).await?;
-        return Ok(output::line(&if arguments.json { pretty(&outcome.json())? } else { outcome.table() })?);
-    }
-    if let Some(groups) = arguments.groups {
-        let counts = (groups as usize, arguments.left.unwrap_or(0) as usize);
-        let outcome = many_groups::run(counts, arguments.rounds, &target, &server).await?;
-        return Ok(output::line(&if arguments.json { pretty(&outcome.json())? } else { outcome.table() })?);
-    }
-    let servers = [server];
-    let mut single_node = Measurement::open(load, arguments.transport, &target, &servers).await?;
-    if arguments.nodes < 2 {
-        single_node.round(load).await?;
-        let results = Results { disk: Some(disk), single_node: None, service: single_node.finish() };
-        return finish(arguments, load, pinned, results).await;
-    }
-    let Cluster { nodes, app, .. } =
-        cluster::start(directory.path(), arguments.nodes.into(), options, None).await?;
-    let endpoints = nodes.iter().map(Endpoint::of).collect();
-    let target = Target { endpoints, app: app.key, secret: app.secret, run };
-    let mut cluster = Measurement::open(load, arguments.transport, &target, &nodes).await?;
-    for _ in 0..arguments.rounds {
-        single_node.round(load).await?;
-        cluster.round(load).await?;
-    }
-    let results =
-        Results { disk: Some(disk), single_node: Some(single_node.finish()), service: cluster.finish() };
-    drop((servers, nodes));
-    finish(arguments, load, pinned, results).await
 }
 
 /// The results, without those of the echo server.
@@ -278,14 +342,14 @@ async fn finish(arguments: &Arguments, load: &Load, pinned: bool, results: Resul
         let server = server::start_echo(pinned).await?;
         Some(echo::run(load, &server).await.context("echo server")?)
     };
+
     let Results { disk, single_node, service } = results;
     let nodes = arguments.nodes;
     let transport = arguments.transport;
     let report = report::Report { load: *load, transport, nodes, pinned, disk, service, single_node, echo };
+
     output::line(&if arguments.json { pretty(&report.json())? } else { report.table() })?;
-    if !report.passed() {
-        bail!("the results contain delivery errors, or no message was delivered");
-    }
+    ensure!(report.passed(), DELIVERY_FAILED);
     Ok(())
 }
 

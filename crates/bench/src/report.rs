@@ -45,6 +45,16 @@ fn cores(cpu: f64, used: &ResourceUsage) -> f64 {
     cpu / used.seconds.max(1e-9)
 }
 
+/// The rows of a table, each with a label and a value.
+#[derive(Default)]
+struct Rows(Vec<String>);
+
+impl Rows {
+    fn add(&mut self, label: &str, value: String) {
+        self.0.push(format!("{label:<42}{value}"));
+    }
+}
+
 impl Report {
     /// Whether all messages were delivered once and in order.
     pub(super) fn passed(&self) -> bool {
@@ -77,8 +87,21 @@ impl Report {
 
     /// The report as a table.
     pub(super) fn table(&self) -> String {
+        let mut rows = Rows::default();
+        self.add_service(&mut rows);
+        self.add_writes(&mut rows);
+        self.add_single_node(&mut rows);
+        self.add_disk(&mut rows);
+        self.add_echo(&mut rows);
+        self.add_verdict(&mut rows);
+
+        format!("{}\n\n{}", self.heading(), rows.0.join("\n"))
+    }
+
+    /// Describes the load.
+    fn heading(&self) -> String {
         let Self { load, service, .. } = self;
-        let mut rows = vec![format!(
+        format!(
             "{} users, {} pairs, {}window {}, {} bytes, {}; rounds: {} × {:.1} s after {:.1} s of warm-up; {}",
             load.users,
             load.pairs,
@@ -90,86 +113,110 @@ impl Report {
             load.measure.as_secs_f64(),
             load.warmup.as_secs_f64(),
             if self.pinned { "servers on core 0, load on core 1" } else { "not pinned" },
-        )];
-        rows.push(String::new());
-        let mut row = |label: &str, value: String| rows.push(format!("{label:<42}{value}"));
-        row("delivered, messages/s", format!("{:.0}", rate(service.delivered, &service.used)));
-        row(
+        )
+    }
+
+    /// Adds the throughput, the latencies and the resources of the service.
+    fn add_service(&self, rows: &mut Rows) {
+        let service = &self.service;
+        rows.add("delivered, messages/s", format!("{:.0}", rate(service.delivered, &service.used)));
+        rows.add(
             "server CPU, µs per message",
             cost(service.delivered, &service.used).map_or_else(unknown, fixed1),
         );
-        row("send to ok, ms p50 / p99 / max", millis(&service.ack));
-        row("send to receive, ms p50 / p99 / max", millis(&service.end_to_end));
-        row(
+        rows.add("send to ok, ms p50 / p99 / max", millis(&service.ack));
+        rows.add("send to receive, ms p50 / p99 / max", millis(&service.end_to_end));
+
+        rows.add(
             "server CPU, cores",
             service.used.server_cpu.map_or_else(unknown, |cpu| fixed2(cores(cpu, &service.used))),
         );
-        row("load generator CPU, cores", fixed2(cores(service.used.own_cpu, &service.used)));
-        row(
+        rows.add("load generator CPU, cores", fixed2(cores(service.used.own_cpu, &service.used)));
+        rows.add(
             "server memory, MiB",
             service.used.resident.map_or_else(unknown, |kib| fixed1(kib as f64 / 1_024.0)),
         );
-        row(
+        rows.add(
             "messages per transport message",
             fixed1(service.delivered as f64 / service.batches.max(1) as f64),
         );
-        let [messages, items] = [self.messages_per_fsync(), self.items_per_fsync()]
-            .map(|number| number.map_or_else(unknown, fixed1));
-        row("messages / items per fsync", format!("{messages} / {items}"));
-        row(
+    }
+
+    /// Adds how the servers have written to their disks.
+    fn add_writes(&self, rows: &mut Rows) {
+        let messages = self.messages_per_fsync().map_or_else(unknown, fixed1);
+        let items = self.items_per_fsync().map_or_else(unknown, fixed1);
+        rows.add("messages / items per fsync", format!("{messages} / {items}"));
+        rows.add(
             "write with fsync, ms p50",
             self.write_duration().map_or_else(unknown, |us| fixed2(us / 1_000.0)),
         );
-        if let Some(single) = &self.single_node {
-            row("single node, messages/s", format!("{:.0}", rate(single.delivered, &single.used)));
-            row(
-                "single node, CPU µs per message",
-                cost(single.delivered, &single.used).map_or_else(unknown, fixed1),
-            );
-            row("single node, send to ok, ms", millis(&single.ack));
-            row("single node, send to receive, ms", millis(&single.end_to_end));
-            let total = |outcome: &load::Outcome| {
-                RoundTotal::sum(&outcome.rounds).cost().map_or_else(unknown, fixed1)
-            };
-            row("CPU with background work, µs per message", total(service));
-            row("single node, CPU with background work", total(single));
-            let efficiency = self.relative_efficiency().map_or_else(unknown, |ratio| {
-                format!("{:.2} / {:.2} / {:.2}", ratio.min, ratio.median, ratio.max)
-            });
-            row("messages per CPU time / single node", efficiency);
-            row("the same ratio for all rounds", self.total_efficiency().map_or_else(unknown, fixed2));
-        }
-        if let Some(disk) = self.disk {
-            let ms = [disk.min, disk.median, disk.max].map(|us| fixed2(us / 1_000.0));
-            row("disk: fdatasync, ms min / p50 / max", ms.join(" / "));
-            row("send to ok p50 / fdatasync", fixed1(service.ack.p50 / disk.median.max(1e-9)));
-        }
-        if let Some(echo) = &self.echo {
-            row("echo server, messages/s", format!("{:.0}", rate(echo.returned, &echo.used)));
-            row(
-                "echo server, CPU µs per message",
-                cost(echo.returned, &echo.used).map_or_else(unknown, fixed1),
-            );
-            row("echo server, ms p50 / p99 / max", millis(&echo.round_trip));
-            row("echo server, load generator CPU, cores", fixed2(cores(echo.used.own_cpu, &echo.used)));
-            row("CPU per message / echo server", self.cost_relative_to_echo().map_or_else(unknown, fixed2));
-        }
+    }
+
+    /// Compares a cluster with a single node.
+    fn add_single_node(&self, rows: &mut Rows) {
+        let Self { service, single_node: Some(single), .. } = self else { return };
+
+        rows.add("single node, messages/s", format!("{:.0}", rate(single.delivered, &single.used)));
+        rows.add(
+            "single node, CPU µs per message",
+            cost(single.delivered, &single.used).map_or_else(unknown, fixed1),
+        );
+        rows.add("single node, send to ok, ms", millis(&single.ack));
+        rows.add("single node, send to receive, ms", millis(&single.end_to_end));
+
+        let total =
+            |outcome: &load::Outcome| RoundTotal::sum(&outcome.rounds).cost().map_or_else(unknown, fixed1);
+        rows.add("CPU with background work, µs per message", total(service));
+        rows.add("single node, CPU with background work", total(single));
+
+        let efficiency = self.relative_efficiency().map_or_else(unknown, |ratio| {
+            format!("{:.2} / {:.2} / {:.2}", ratio.min, ratio.median, ratio.max)
+        });
+        rows.add("messages per CPU time / single node", efficiency);
+        rows.add("the same ratio for all rounds", self.total_efficiency().map_or_else(unknown, fixed2));
+    }
+
+    fn add_disk(&self, rows: &mut Rows) {
+        let Self { service, disk: Some(disk), .. } = self else { return };
+
+        let ms = [disk.min, disk.median, disk.max].map(|us| fixed2(us / 1_000.0));
+        rows.add("disk: fdatasync, ms min / p50 / max", ms.join(" / "));
+        rows.add("send to ok p50 / fdatasync", fixed1(service.ack.p50 / disk.median.max(1e-9)));
+    }
+
+    fn add_echo(&self, rows: &mut Rows) {
+        let Some(echo) = &self.echo else { return };
+
+        rows.add("echo server, messages/s", format!("{:.0}", rate(echo.returned, &echo.used)));
+        rows.add(
+            "echo server, CPU µs per message",
+            cost(echo.returned, &echo.used).map_or_else(unknown, fixed1),
+        );
+        rows.add("echo server, ms p50 / p99 / max", millis(&echo.round_trip));
+        rows.add("echo server, load generator CPU, cores", fixed2(cores(echo.used.own_cpu, &echo.used)));
+        rows.add("CPU per message / echo server", self.cost_relative_to_echo().map_or_else(unknown, fixed2));
+    }
+
+    /// Adds the delivery errors and the refusals.
+    fn add_verdict(&self, rows: &mut Rows) {
+        let service = &self.service;
         let verdict = &service.verdict;
-        row(
+        rows.add(
             "lost / duplicated / reordered",
             format!("{} / {} / {}", verdict.lost, verdict.duplicates, verdict.reordered),
         );
-        row(
+        rows.add(
             "wrong cursors / refused, but delivered",
             format!("{} / {}", verdict.wrong_cursors, verdict.refused_but_delivered),
         );
+
         if service.unanswered > 0 {
-            row("without a response", service.unanswered.to_string());
+            rows.add("without a response", service.unanswered.to_string());
         }
         for (code, count) in &service.refused {
-            row(&format!("refused, {code}"), count.to_string());
+            rows.add(&format!("refused, {code}"), count.to_string());
         }
-        rows.join("\n")
     }
 
     /// Messages per CPU time of the cluster, relative to a single node. Measured in each round.

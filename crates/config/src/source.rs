@@ -47,6 +47,7 @@ pub(super) fn file(path: &Path) -> Parsed {
             return parsed;
         }
     };
+
     let origin_of = |span: Range<usize>| at_line(line_number(&text, span.start));
     let (table, errors) = DeTable::parse_recoverable(&text);
     if !errors.is_empty() {
@@ -65,6 +66,7 @@ pub(super) fn file(path: &Path) -> Parsed {
         }
         return parsed;
     }
+
     for (name, value) in table.into_inner() {
         let (name, span) = (name.get_ref().to_string(), name.span());
         match value.get_ref() {
@@ -119,77 +121,55 @@ fn app(
         problems.push(Problem::new("apps", None, why).with_origin(origin));
         return None;
     };
+
     let mut app = App::default();
     let before = problems.len();
     for (name, value) in fields {
         let field: &str = name.get_ref().as_ref();
-        let why = match (field, to_value(value.clone()).map(|value| app_settings::normalised(field, value))) {
-            (_, Err(why)) => why,
-            ("key", Ok(Value::String(text))) => {
-                app.key = text;
-                continue;
-            }
-            ("secret", Ok(Value::String(text))) => {
-                app.secret = text;
-                continue;
-            }
-            ("name", Ok(Value::String(text))) => {
-                app.name = text;
-                continue;
-            }
-            ("disabled", Ok(Value::Boolean(yes))) => {
-                app.disabled = yes;
-                continue;
-            }
-            // The message of the decoder would repeat the value, and a URL can contain a secret.
-            ("webhooks", Ok(Value::String(_))) => {
-                "must be a table such as { messages = \"https://example.com/hook\" }".into()
-            }
-            ("webhooks", Ok(value)) => match Settings::deserialize(value) {
-                Ok(webhooks) => {
-                    app.webhooks = webhooks;
-                    continue;
-                }
-                Err(error) => error.message().to_owned(),
-            },
-            ("oidc", Ok(value)) => match from_table(value) {
-                Ok(oidc) => {
-                    app.oidc = oidc;
-                    continue;
-                }
-                Err(why) => why,
-            },
-            ("profile", Ok(value)) => match from_table(value) {
-                Ok(profile) => {
-                    app.profile = profile;
-                    continue;
-                }
-                Err(why) => why,
-            },
-            ("contacts", Ok(value)) => match from_table(value) {
-                Ok(contacts) => {
-                    app.contacts = contacts;
-                    continue;
-                }
-                Err(why) => why,
-            },
-            ("api_edition", Ok(Value::Integer(edition @ 0..=2))) => {
-                app.api_edition = edition as u8;
-                continue;
-            }
-            ("api_edition", _) => "must be 1 or 2".into(),
-            ("disabled", _) => "must be true or false".into(),
-            ("key" | "secret" | "name", _) => "must be a string in quotes".into(),
-            (unknown, _) => match similar(unknown, APP_FIELDS) {
-                Some(known) => format!("unknown key, did you mean apps.{known}?"),
-                None => format!("unknown key. The keys of an app are {}", APP_FIELDS.join(", ")),
-            },
-        };
-        let key = format!("apps.{}", name.get_ref());
-        problems.push(Problem::new(key, None, why).with_origin(origin_of(name.span())));
+        let result = to_value(value.clone()).and_then(|value| set_field(&mut app, field, value));
+        if let Err(why) = result {
+            let problem = Problem::new(format!("apps.{field}"), None, why);
+            problems.push(problem.with_origin(origin_of(name.span())));
+        }
     }
+
     // Without this, a misspelt field would also be reported as missing.
     (problems.len() == before).then_some((app, origin))
+}
+
+/// Sets a field of an app. The error says what is wrong with the name or the value.
+fn set_field(app: &mut App, field: &str, value: Value) -> Result<(), String> {
+    match (field, app_settings::normalised(field, value)) {
+        ("key", Value::String(text)) => app.key = text,
+        ("secret", Value::String(text)) => app.secret = text,
+        ("name", Value::String(text)) => app.name = text,
+        ("key" | "secret" | "name", _) => return Err("must be a string in quotes".into()),
+
+        ("disabled", Value::Boolean(is_disabled)) => app.disabled = is_disabled,
+        ("disabled", _) => return Err("must be true or false".into()),
+
+        ("api_edition", Value::Integer(edition @ 0..=2)) => app.api_edition = edition as u8,
+        ("api_edition", _) => return Err("must be 1 or 2".into()),
+
+        // The message of the decoder would repeat the value, and a URL can contain a secret.
+        ("webhooks", Value::String(_)) => {
+            return Err("must be a table such as { messages = \"https://example.com/hook\" }".into());
+        }
+        ("webhooks", value) => {
+            app.webhooks = Settings::deserialize(value).map_err(|error| error.message().to_owned())?;
+        }
+        ("oidc", value) => app.oidc = from_table(value)?,
+        ("profile", value) => app.profile = from_table(value)?,
+        ("contacts", value) => app.contacts = from_table(value)?,
+
+        (unknown, _) => {
+            return Err(match similar(unknown, APP_FIELDS) {
+                Some(known) => format!("unknown key, did you mean apps.{known}?"),
+                None => format!("unknown key. The keys of an app are {}", APP_FIELDS.join(", ")),
+            });
+        }
+    }
+    Ok(())
 }
 
 /// Parses the environment variables with the prefix `HONGYAN_`.

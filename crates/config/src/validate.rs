@@ -10,6 +10,9 @@ pub(super) struct Conflict {
     pub(super) other: &'static str,
 }
 
+/// Records a conflict: the key that has the problem, the other key, and what is wrong.
+type Report<'a> = dyn FnMut(&'static str, &'static str, &str) + 'a;
+
 impl Config {
     /// Validates all values and their combinations.
     ///
@@ -26,6 +29,7 @@ impl Config {
                 }
             }
         }
+
         problems.extend(apps::problems(self.apps.iter().map(|app| (app, Origin::Default))));
         problems.extend(self.conflicts().into_iter().map(|conflict| conflict.problem));
         if problems.is_empty() { Ok(()) } else { Err(Problems(problems)) }
@@ -33,151 +37,144 @@ impl Config {
 
     /// Combinations of valid values that are not allowed.
     pub(super) fn conflicts(&self) -> Vec<Conflict> {
-        let values = flatten(self);
         let mut conflicts = Vec::new();
-        let mut check = |key: &'static str, other: &'static str, conflict: bool, why: String| {
-            if conflict {
-                let shown = values.get(key).filter(|_| key != "console.oidc_client_secret");
-                let problem = Problem::new(key, shown, why);
-                conflicts.push(Conflict { problem, other });
-            }
+        let values = flatten(self);
+        let mut report = |key: &'static str, other: &'static str, why: &str| {
+            let shown = values.get(key).filter(|_| key != "console.oidc_client_secret");
+            conflicts.push(Conflict { problem: Problem::new(key, shown, why), other });
         };
-        let Self { limits, sessions, tls, mesh, .. } = self;
-        check(
-            "limits.frame",
-            "limits.content",
-            limits.frame < limits.content.saturating_add(1_024),
-            format!("must be at least 1024 more than limits.content, which is {}", limits.content),
-        );
-        check(
-            "limits.outbox",
-            "limits.frame",
-            limits.outbox < limits.frame,
-            format!("must be at least limits.frame, which is {}", limits.frame),
-        );
-        check(
-            "limits.incoming",
-            "limits.frame",
-            limits.incoming < limits.frame.saturating_mul(4),
-            format!("must be at least four times limits.frame, which is {}", limits.frame),
-        );
-        check(
-            "sessions.ping_interval",
-            "sessions.idle_timeout",
-            sessions.ping_interval >= sessions.idle_timeout,
-            format!(
-                "must be less than sessions.idle_timeout, which is {} s",
-                sessions.idle_timeout.as_secs_f64()
-            ),
-        );
-        check(
-            "dev_login",
-            "listen",
-            self.dev_login == BoolOrAuto::On && !self.listen.ip().is_loopback(),
-            format!(
+
+        self.check_limits(&mut report);
+        self.check_listeners(&mut report);
+        self.check_mesh(&mut report);
+        self.check_acme(&mut report);
+        for (key, why) in self.console.problems() {
+            report(key, "console.oidc_issuer", why);
+        }
+        self.check_bucket(&mut report);
+        self.check_certificate(&mut report);
+
+        conflicts
+    }
+
+    fn check_limits(&self, report: &mut Report<'_>) {
+        let Self { limits, sessions, .. } = self;
+
+        if limits.frame < limits.content.saturating_add(1_024) {
+            let why = format!("must be at least 1024 more than limits.content, which is {}", limits.content);
+            report("limits.frame", "limits.content", &why);
+        }
+        if limits.outbox < limits.frame {
+            let why = format!("must be at least limits.frame, which is {}", limits.frame);
+            report("limits.outbox", "limits.frame", &why);
+        }
+        if limits.incoming < limits.frame.saturating_mul(4) {
+            let why = format!("must be at least four times limits.frame, which is {}", limits.frame);
+            report("limits.incoming", "limits.frame", &why);
+        }
+
+        if sessions.ping_interval >= sessions.idle_timeout {
+            let timeout = sessions.idle_timeout.as_secs_f64();
+            let why = format!("must be less than sessions.idle_timeout, which is {timeout} s");
+            report("sessions.ping_interval", "sessions.idle_timeout", &why);
+        }
+    }
+
+    fn check_listeners(&self, report: &mut Report<'_>) {
+        if self.dev_login == BoolOrAuto::On && !self.listen.ip().is_loopback() {
+            let why = format!(
                 "is only allowed on a loopback address, because it needs no token. Remove it, or set listen = 127.0.0.1:{} \
                  (now {})",
                 self.listen.port(),
                 self.listen
-            ),
-        );
-        check(
-            "admin_listen",
-            "listen",
-            self.admin_listen == Some(self.listen) && self.listen.port() != 0,
-            "must be different from listen".into(),
-        );
-        check(
-            "node",
-            "mesh.listen",
-            mesh.listen.is_some() && self.node == "local" && !self.managed,
-            "must be a unique name if mesh.listen is set, such as eu-1".into(),
-        );
-        check(
-            "mesh.advertise",
-            "mesh.listen",
-            mesh.advertise.is_empty() && mesh.listen.is_some_and(|address| address.ip().is_unspecified()),
-            "is required if mesh.listen is 0.0.0.0 or [::]. Set the host and port at which other nodes reach this one"
-                .into(),
-        );
-        check(
-            "mesh.listen",
-            "data",
-            self.managed && mesh.listen.is_none(),
-            "cannot be off in a cluster of hongyan node. Remove this setting".into(),
-        );
-        let uses_acme = !tls.domains.is_empty();
-        check(
-            "tls.accept_terms",
-            "tls.domains",
-            uses_acme && !tls.accept_terms,
-            "must be true if tls.domains is set. With it, you accept the terms of the \
-             certificate authority. Those of Let's Encrypt are at https://letsencrypt.org/repository/"
-                .into(),
-        );
-        check(
-            "tls.domains",
-            "tls.certificate",
-            uses_acme && !tls.certificate.as_os_str().is_empty(),
-            "must be [] if tls.certificate is set".into(),
-        );
-        check(
-            "tls.acme_url",
-            "tls.domains",
-            uses_acme && !tls.acme_url.starts_with("https://"),
-            "must begin with https://".into(),
-        );
-        let is_direct =
-            self.listen.port() == 443 || mesh.public_url.ends_with(&format!(":{}", self.listen.port()));
-        check(
-            "listen",
-            "tls.domains",
-            uses_acme && is_direct && self.listen.ip().is_loopback() && !tls.http_listen.ip().is_loopback(),
-            "lets no other machine reach the names in tls.domains. Remove this setting, so that \
-             the node uses port 443. Behind a proxy, set mesh.public_url"
-                .into(),
-        );
-        for (key, why) in self.console.problems() {
-            check(key, "console.oidc_issuer", true, why.into());
+            );
+            report("dev_login", "listen", &why);
         }
+
+        if self.admin_listen == Some(self.listen) && self.listen.port() != 0 {
+            report("admin_listen", "listen", "must be different from listen");
+        }
+    }
+
+    fn check_mesh(&self, report: &mut Report<'_>) {
+        let mesh = &self.mesh;
+
+        if mesh.listen.is_some() && self.node == "local" && !self.managed {
+            report("node", "mesh.listen", "must be a unique name if mesh.listen is set, such as eu-1");
+        }
+        if mesh.advertise.is_empty() && mesh.listen.is_some_and(|address| address.ip().is_unspecified()) {
+            let why = "is required if mesh.listen is 0.0.0.0 or [::]. Set the host and port at which other nodes \
+                       reach this one";
+            report("mesh.advertise", "mesh.listen", why);
+        }
+        if self.managed && mesh.listen.is_none() {
+            report("mesh.listen", "data", "cannot be off in a cluster of hongyan node. Remove this setting");
+        }
+    }
+
+    /// Checks the settings for certificates that the node requests itself.
+    fn check_acme(&self, report: &mut Report<'_>) {
+        let Self { tls, mesh, listen, .. } = self;
+        if tls.domains.is_empty() {
+            return;
+        }
+
+        if !tls.accept_terms {
+            let why = "must be true if tls.domains is set. With it, you accept the terms of the \
+                       certificate authority. Those of Let's Encrypt are at https://letsencrypt.org/repository/";
+            report("tls.accept_terms", "tls.domains", why);
+        }
+        if !tls.certificate.as_os_str().is_empty() {
+            report("tls.domains", "tls.certificate", "must be [] if tls.certificate is set");
+        }
+        if !tls.acme_url.starts_with("https://") {
+            report("tls.acme_url", "tls.domains", "must begin with https://");
+        }
+
+        let is_direct = listen.port() == 443 || mesh.public_url.ends_with(&format!(":{}", listen.port()));
+        if is_direct && listen.ip().is_loopback() && !tls.http_listen.ip().is_loopback() {
+            let why = "lets no other machine reach the names in tls.domains. Remove this setting, so that \
+                       the node uses port 443. Behind a proxy, set mesh.public_url";
+            report("listen", "tls.domains", why);
+        }
+    }
+
+    fn check_bucket(&self, report: &mut Report<'_>) {
         let files = &self.files;
-        for (key, value) in
-            [("files.s3_access_key", &files.s3_access_key), ("files.s3_secret_key", &files.s3_secret_key)]
-        {
-            let is_missing = value.is_empty() && !files.s3_url.is_empty();
-            check(key, "files.s3_url", is_missing, "is required if files.s3_url is set".into());
+        if files.s3_url.is_empty() {
+            if !files.s3_public_url.is_empty() {
+                report("files.s3_url", "files.s3_public_url", "is required if files.s3_public_url is set");
+            }
+            return;
         }
-        check(
-            "files.s3_url",
-            "files.s3_public_url",
-            files.s3_url.is_empty() && !files.s3_public_url.is_empty(),
-            "is required if files.s3_public_url is set".into(),
-        );
-        let (certificate, key) = (tls.certificate.as_os_str(), tls.key.as_os_str());
-        check(
-            "tls.certificate",
-            "tls.key",
-            certificate.is_empty() && !key.is_empty(),
-            "is required if tls.key is set".into(),
-        );
-        check(
-            "tls.key",
-            "tls.certificate",
-            key.is_empty() && !certificate.is_empty(),
-            "is required if tls.certificate is set".into(),
-        );
+
+        if files.s3_access_key.is_empty() {
+            report("files.s3_access_key", "files.s3_url", "is required if files.s3_url is set");
+        }
+        if files.s3_secret_key.is_empty() {
+            report("files.s3_secret_key", "files.s3_url", "is required if files.s3_url is set");
+        }
+    }
+
+    /// Checks that the certificate and its key are set together, and can be read.
+    fn check_certificate(&self, report: &mut Report<'_>) {
+        let tls = &self.tls;
+        let has_certificate = !tls.certificate.as_os_str().is_empty();
+        let has_key = !tls.key.as_os_str().is_empty();
+        if has_key && !has_certificate {
+            report("tls.certificate", "tls.key", "is required if tls.key is set");
+        }
+        if has_certificate && !has_key {
+            report("tls.key", "tls.certificate", "is required if tls.certificate is set");
+        }
+
         for (name, path) in [("tls.certificate", &tls.certificate), ("tls.key", &tls.key)] {
-            if !path.as_os_str().is_empty() {
-                let error = std::fs::File::open(path).err();
-                check(
-                    name,
-                    name,
-                    error.is_some(),
-                    error.map_or_else(String::new, |e| hongyan_pem::Error::Io(e).to_string()),
-                );
+            if !path.as_os_str().is_empty()
+                && let Err(error) = std::fs::File::open(path)
+            {
+                report(name, name, &hongyan_pem::Error::Io(error).to_string());
             }
         }
-        conflicts
     }
 }
 

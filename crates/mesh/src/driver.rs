@@ -20,7 +20,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::{
-    sync::mpsc,
+    sync::{mpsc, oneshot},
     task::{JoinError, JoinSet},
 };
 use tokio_util::sync::CancellationToken;
@@ -28,6 +28,8 @@ use tracing::{debug, error, info, warn};
 
 /// How long the direct links stay up for the close frames of the relayed ones.
 const RELAYED_CLOSE_TIME: Duration = Duration::from_millis(300);
+/// Maximum number of inputs that the failure detector takes from its queue at once.
+const MAX_SWIM_INPUTS: usize = 64;
 
 fn log_panic(ended: Result<(), JoinError>) {
     if let Err(error) = ended
@@ -152,12 +154,13 @@ pub(super) async fn membership(
     let events: EventSender = shared.events.clone();
     let mut has_receiver = true;
     let mut members = BTreeMap::new();
+
     loop {
         let notify = has_receiver && swim.has_events();
         tokio::select! {
             biased;
             () = stop.cancelled() => return,
-            count = inputs.recv_many(&mut waiting, 64) => if count == 0 { return },
+            count = inputs.recv_many(&mut waiting, MAX_SWIM_INPUTS) => if count == 0 { return },
             slot = events.reserve(), if notify => match (slot, swim.next_event()) {
                 (Ok(slot), Some((event, member))) => {
                     log_event(&event, &member);
@@ -168,51 +171,64 @@ pub(super) async fn membership(
             },
             () = tokio::time::sleep_until(swim.deadline().into()) => {}
         }
+
         let now = Instant::now();
-        let mut leave_requests = Vec::new();
-        for input in waiting.drain(..) {
-            match input {
-                SwimInput::Message { from, message } => {
-                    if let Err(error) = swim.receive(now, from, &message) {
-                        shared.metrics.mesh_gossip_errors.get(error).inc();
-                        debug!(%from, error, "invalid gossip ignored");
-                    }
-                }
-                SwimInput::LinkUp(peer) => swim.link_up(now, peer),
-                SwimInput::LinkDown { node, left } => {
-                    swim.link_down(now, node, left);
-                    if left && !swim.members().contains_key(&node) {
-                        // It can have been marked as down before the reason was known.
-                        shared.dialer.lock().remove(node);
-                    }
-                }
-                SwimInput::Leave(reply) => {
-                    swim.leave(now);
-                    leave_requests.push(reply);
-                }
-            }
-        }
-        let defunct = swim.is_defunct();
-        swim.tick(now);
-        if swim.is_defunct() && !defunct {
-            error!("this node was declared dead too often and cannot rejoin the cluster; restart it");
-        }
-        for (node, message) in swim.take_messages() {
-            // The failure detector tolerates lost messages.
-            if let Some(link) = shared.links.get(node) {
-                link.send_gossip(message, &mut sends);
-            }
-        }
-        while sends.try_join_next().is_some() {}
+        let leave_requests: Vec<_> =
+            waiting.drain(..).filter_map(|input| apply(&shared, &mut swim, now, input)).collect();
+        advance(&shared, &mut swim, now, &mut sends);
+
         if *swim.members() != members {
             update_members(&shared, &swim, &members, now);
             members.clone_from(swim.members());
         }
+
         for reply in leave_requests {
             close_links(&shared).await;
             let _ = reply.send(());
         }
     }
+}
+
+/// Passes an input to the failure detector. For a request to leave, returns where to report that the links are closed.
+fn apply(shared: &Shared, swim: &mut Swim, now: Instant, input: SwimInput) -> Option<oneshot::Sender<()>> {
+    match input {
+        SwimInput::Message { from, message } => {
+            if let Err(error) = swim.receive(now, from, &message) {
+                shared.metrics.mesh_gossip_errors.get(error).inc();
+                debug!(%from, error, "invalid gossip ignored");
+            }
+        }
+        SwimInput::LinkUp(peer) => swim.link_up(now, peer),
+        SwimInput::LinkDown { node, left } => {
+            swim.link_down(now, node, left);
+            if left && !swim.members().contains_key(&node) {
+                // It can have been marked as down before the reason was known.
+                shared.dialer.lock().remove(node);
+            }
+        }
+        SwimInput::Leave(reply) => {
+            swim.leave(now);
+            return Some(reply);
+        }
+    }
+    None
+}
+
+/// Runs the timers of the failure detector, and sends its messages.
+fn advance(shared: &Shared, swim: &mut Swim, now: Instant, sends: &mut JoinSet<()>) {
+    let was_defunct = swim.is_defunct();
+    swim.tick(now);
+    if swim.is_defunct() && !was_defunct {
+        error!("this node was declared dead too often and cannot rejoin the cluster; restart it");
+    }
+
+    for (node, message) in swim.take_messages() {
+        // The failure detector tolerates lost messages.
+        if let Some(link) = shared.links.get(node) {
+            link.send_gossip(message, sends);
+        }
+    }
+    while sends.try_join_next().is_some() {}
 }
 
 fn log_event(event: &Event, member: &Member) {

@@ -111,6 +111,35 @@ pub fn check_certificates(options: &MeshOptions) -> Result<(), MeshError> {
     Ok(())
 }
 
+/// Checks the options that need no file and no socket.
+fn check_options(options: &MeshOptions) -> Result<(), MeshError> {
+    let checks = [
+        ("MeshOptions::node", names::is_name(&options.node)),
+        ("MeshOptions::region", options.region.is_empty() || names::is_name(&options.region)),
+        ("MeshOptions::url", options.url.is_empty() || names::is_url(&options.url)),
+        ("MeshOptions::lane_frames", options.lane_frames > 0),
+        ("MeshOptions::events", options.events > 0),
+        ("MeshOptions::protocol", !options.protocol.is_empty()),
+    ];
+
+    match checks.iter().find(|(_, is_valid)| !is_valid) {
+        Some((name, _)) => Err(MeshError::Invalid(name)),
+        None => Ok(()),
+    }
+}
+
+/// The address at which other nodes reach this one: the configured one, or else that of the socket.
+fn advertised_address(configured: Option<String>, local: SocketAddr) -> Result<String, MeshError> {
+    match configured {
+        Some(address) if names::is_endpoint(&address) => Ok(address),
+        Some(_) => Err(MeshError::Invalid("mesh.advertise")),
+        None if local.ip().is_unspecified() => Err(MeshError::NoAddress),
+        // A link-local address contains a zone, which is meaningful on this machine only.
+        None if !names::is_endpoint(&local.to_string()) => Err(MeshError::NoAddress),
+        None => Ok(local.to_string()),
+    }
+}
+
 /// A mesh that is bound to its address. It is idle until [`Mesh::run`] is called.
 pub struct Mesh {
     shared: Arc<Shared>,
@@ -126,32 +155,16 @@ impl Mesh {
     /// # Errors
     /// If an option is invalid, the certificates cannot be used or the address cannot be bound.
     pub fn bind(options: MeshOptions) -> Result<(Self, Events), MeshError> {
-        let checks = [
-            ("MeshOptions::node", names::is_name(&options.node)),
-            ("MeshOptions::region", options.region.is_empty() || names::is_name(&options.region)),
-            ("MeshOptions::url", options.url.is_empty() || names::is_url(&options.url)),
-            ("MeshOptions::lane_frames", options.lane_frames > 0),
-            ("MeshOptions::events", options.events > 0),
-            ("MeshOptions::protocol", !options.protocol.is_empty()),
-        ];
-        if let Some((name, _)) = checks.iter().find(|(_, valid)| !valid) {
-            return Err(MeshError::Invalid(name));
-        }
+        check_options(&options)?;
         let trust = trust::Trust::load(&options.roster, &options.node)?;
         let tls = Tls::load(&options.certs, &options.node, Some(&trust))?;
+
         let socket = listen::bind_udp("mesh.listen", options.listen)?;
         let credentials = tls.credentials();
         options.metrics.mesh_certificate_expires.set(credentials.expires);
         let endpoint = transport::endpoint(socket, &credentials, options.congestion_control)?;
-        let local = endpoint.local_addr()?;
-        let address = match options.advertise {
-            Some(address) if names::is_endpoint(&address) => address,
-            Some(_) => return Err(MeshError::Invalid("mesh.advertise")),
-            None if local.ip().is_unspecified() => return Err(MeshError::NoAddress),
-            // A link-local address contains a zone, which is meaningful on this machine only.
-            None if !names::is_endpoint(&local.to_string()) => return Err(MeshError::NoAddress),
-            None => local.to_string(),
-        };
+        let address = advertised_address(options.advertise, endpoint.local_addr()?)?;
+
         let me = Arc::new(Member {
             node: NodeId::of(&options.node),
             name: options.node.as_str().into(),
@@ -166,12 +179,14 @@ impl Mesh {
         let swim = Swim::new(me.clone(), now, getrandom::u64()?);
         let mut dialer = Dialer::new(me.node, &options.seeds, now, getrandom::u64()?);
         dialer.add_own(&me.address);
+
         let (router, relayed) = relay::bind(
             me.node,
             options.metrics.clone(),
             &credentials,
             transport::server(&credentials, options.congestion_control),
         )?;
+
         let shared = Shared {
             me,
             protocol: options.protocol,
@@ -199,6 +214,7 @@ impl Mesh {
             leaving: AtomicBool::new(false),
             lane: (options.lane_frames, options.lane_bytes),
         };
+
         let shared = Arc::new(shared);
         let handlers = calls::HandlersGuard(shared.clone());
         let mesh = Self { shared, handlers, swim, inputs, certs_interval: options.certs_interval };

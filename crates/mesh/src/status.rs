@@ -1,6 +1,13 @@
 //! The state of all peers and their links, for `hongyan status`.
 
-use super::{lanes::Lane, member::Member, meter::Traffic, shared::Shared};
+use super::{
+    error::ConnectError,
+    lanes::Lane,
+    link::Link,
+    member::Member,
+    meter::Traffic,
+    shared::{Refusal, Shared},
+};
 use hongyan_core::model::NodeId;
 use serde::Serialize;
 use std::{
@@ -103,85 +110,96 @@ impl PeerStatus {
             lanes: Vec::new(),
         }
     }
+
+    /// A peer that this node does not try to reach, and that it has refused. `name` is its name or its address.
+    fn refused(name: &str, refusal: &Refusal) -> Self {
+        let is_name = hongyan_support::names::is_name(name) && name != refusal.address;
+        Self {
+            node: if is_name { NodeId::of(name) } else { NodeId::default() },
+            name: if is_name { name.into() } else { "".into() },
+            state: PeerState::Refused { why: refusal.error.to_string() },
+            since: refusal.at,
+            ..Self::without_link(None, refusal.address.as_str().into(), false)
+        }
+    }
+
+    /// Records why there is no link: the error of this node's last attempt, or its refusal of an attempt of the peer.
+    fn explain(&mut self, last_error: Option<ConnectError>, refusal: Option<Refusal>) {
+        self.state = match (last_error, refusal) {
+            (Some(error), _) if error.is_refusal() => PeerState::Refused { why: error.to_string() },
+            (_, Some(refusal)) => {
+                self.since = refusal.at;
+                PeerState::Refused { why: refusal.error.to_string() }
+            }
+            (error, None) => PeerState::Connecting { last_error: error.map(|error| error.to_string()) },
+        };
+    }
+}
+
+impl LaneStatus {
+    fn of(link: &Link, lane: Lane) -> Self {
+        let queue = &link.lanes[lane as usize];
+        Self {
+            lane,
+            queued_frames: queue.queued_frames(),
+            queued_bytes: queue.queued_bytes(),
+            sent_frames: queue.sent_frames.load(Relaxed),
+            sent_bytes: queue.sent_bytes.load(Relaxed),
+            received_frames: queue.received_frames.load(Relaxed),
+            received_bytes: queue.received_bytes.load(Relaxed),
+            full: queue.full.load(Relaxed),
+        }
+    }
 }
 
 impl Shared {
     /// All peers: linked ones first, then targets of the dialer, then other refused ones.
     pub(super) fn peers(&self) -> Vec<PeerStatus> {
         let members = self.members.read().clone();
-        let mut peers: Vec<PeerStatus> = Vec::new();
+        let mut peers = Vec::new();
+
         let mut linked = BTreeSet::new();
         for link in self.links.all() {
-            let lane = |lane: Lane| {
-                let queue = &link.lanes[lane as usize];
-                LaneStatus {
-                    lane,
-                    queued_frames: queue.queued_frames(),
-                    queued_bytes: queue.queued_bytes(),
-                    sent_frames: queue.sent_frames.load(Relaxed),
-                    sent_bytes: queue.sent_bytes.load(Relaxed),
-                    received_frames: queue.received_frames.load(Relaxed),
-                    received_bytes: queue.received_bytes.load(Relaxed),
-                    full: queue.full.load(Relaxed),
-                }
-            };
-            let member = &link.peer.member;
-            linked.insert(member.node);
-            peers.push(PeerStatus {
-                state: PeerState::Up,
-                version: link.peer.version,
-                features: link.peer.features,
-                software: link.peer.software.clone(),
-                rtt: Some(link.connection.rtt()),
-                via: self.via(&link),
-                traffic: link.meter.lock().traffic(),
-                since: link.since,
-                lanes: Lane::ALL.map(lane).to_vec(),
-                ..PeerStatus::without_link(
-                    Some(member),
-                    member.address.clone(),
-                    members.contains_key(&member.node),
-                )
-            });
+            let node = link.peer.member.node;
+            linked.insert(node);
+            peers.push(self.linked_peer(&link, members.contains_key(&node)));
         }
-        let (mut refusals, now) = (self.refusals.lock().clone(), self.clock.now());
+
+        let mut refusals = self.refusals.lock().clone();
+        let now = self.clock.now();
         let targets = self.dialer.lock().targets(|node| linked.contains(&node));
         for target in targets {
             let member = target.member.as_deref();
-            let is_member = member.is_some_and(|m| members.contains_key(&m.node));
+            let is_member = member.is_some_and(|member| members.contains_key(&member.node));
             let mut peer = PeerStatus::without_link(member, target.address.clone(), is_member);
-            // This node can have refused a connection that the peer had opened.
             let refusal = refusals.remove(&*peer.name);
-            match (target.last_error, refusal) {
-                (Some(error), _) if error.is_refusal() => {
-                    peer.state = PeerState::Refused { why: error.to_string() };
-                }
-                (_, Some(refusal)) => {
-                    peer.state = PeerState::Refused { why: refusal.error.to_string() };
-                    peer.since = refusal.at;
-                }
-                (last_error, None) => {
-                    peer.state =
-                        PeerState::Connecting { last_error: last_error.map(|error| error.to_string()) };
-                }
-            }
+            peer.explain(target.last_error, refusal);
             peers.push(peer);
         }
+
+        // A refused node with the name or id of a linked one is listed separately.
         let shown: BTreeSet<_> = peers.iter().map(|peer| peer.address.to_string()).collect();
         for (name, refusal) in refusals {
-            // A refused node with the name or id of a linked one is listed separately.
-            if shown.contains(&refusal.address) || now.saturating_sub(refusal.at) > REFUSAL_SHOWN_US {
-                continue;
+            if !shown.contains(&refusal.address) && now.saturating_sub(refusal.at) <= REFUSAL_SHOWN_US {
+                peers.push(PeerStatus::refused(&name, &refusal));
             }
-            let is_name = hongyan_support::names::is_name(&name) && name != refusal.address;
-            peers.push(PeerStatus {
-                node: if is_name { NodeId::of(&name) } else { NodeId::default() },
-                name: if is_name { name.as_str().into() } else { "".into() },
-                state: PeerState::Refused { why: refusal.error.to_string() },
-                since: refusal.at,
-                ..PeerStatus::without_link(None, refusal.address.as_str().into(), false)
-            });
         }
         peers
+    }
+
+    fn linked_peer(&self, link: &Arc<Link>, is_member: bool) -> PeerStatus {
+        let member = &link.peer.member;
+        PeerStatus {
+            state: PeerState::Up,
+            version: link.peer.version,
+            features: link.peer.features,
+            software: link.peer.software.clone(),
+            rtt: Some(link.connection.rtt()),
+            via: self.via(link),
+            traffic: link.meter.lock().traffic(),
+            since: link.since,
+            lanes: Lane::ALL.map(|lane| LaneStatus::of(link, lane)).to_vec(),
+            ..PeerStatus::without_link(Some(member), member.address.clone(), is_member)
+        }
     }
 }

@@ -150,7 +150,7 @@ impl Adapter {
                 self.link.process(bytes, Vec::new()).await;
                 self.next_id = self.next_id.wrapping_add(1);
                 // Boxed, because an idle session would otherwise reserve the memory of this future.
-                let task = Box::pin(sending::publish(self.link.clone(), call, self.next_id)).await;
+                let task = Box::pin(sending::publish(&self.link, call, self.next_id)).await;
                 self.tasks.push(task);
             }
             Incoming::Query(call) if call.topic == "pullMsg" => self.pull(&call, bytes),

@@ -38,86 +38,117 @@ const MAX_AHEAD: u64 = 1_000;
 /// The id and the time of what was sent.
 type Sent = Result<(MessageId, i64), Failure>;
 
-/// Passes a message on, in the order of the calls. The task waits for the result.
-pub async fn publish(link: Link, call: Call, random: u64) -> Task {
-    let (id, now) = (call.id, link.now());
-    let respond = move |sent: Sent| {
+/// What the response to a call needs.
+#[derive(Clone, Copy)]
+struct Responder {
+    /// The number of the call. With 0, the client wants no response.
+    call: u16,
+    /// When the call arrived, in milliseconds since 1970.
+    now: i64,
+}
+
+impl Responder {
+    /// A task that waits for the result of the call, and responds.
+    fn task(self, result: impl Future<Output = Sent> + Send + 'static) -> Task {
+        result.map(move |sent| self.response(sent)).boxed()
+    }
+
+    fn response(self, sent: Sent) -> Option<Outgoing> {
         let (status, time, uid) = match sent {
             Ok((uid, time)) => (0, time, uid.to_string()),
-            Err(Failure(status)) => (status, now, String::new()),
+            Err(Failure(status)) => (status, self.now, String::new()),
         };
-        (id != 0).then_some(Outgoing::Published { id, status, time: time as u64, uid })
-    };
-    let fail = |link: &Link, failure| {
+        (self.call != 0).then_some(Outgoing::Published { id: self.call, status, time: time as u64, uid })
+    }
+}
+
+/// Passes a message on, in the order of the calls. The task waits for the result.
+pub async fn publish(link: &Link, call: Call, random: u64) -> Task {
+    let responder = Responder { call: call.id, now: link.now() };
+    dispatch(link.clone(), call, random, responder).await.unwrap_or_else(|failure| {
         // No request is made, so this counts the frame.
         requests::process_control(&link.session, 0);
-        std::future::ready(respond(Err(failure))).boxed()
-    };
+        responder.task(std::future::ready(Err(failure)))
+    })
+}
+
+/// Begins what a call asks for. After an error, no request has been made.
+async fn dispatch(link: Link, call: Call, random: u64, responder: Responder) -> Result<Task, Failure> {
     if call.topic == "recallMsg" {
-        return match link.dialect.decode(&call.payload) {
-            Ok(up) => async move { respond(recall(&link, &up).await) }.boxed(),
-            Err(failure) => fail(&link, failure),
-        };
+        let up = link.dialect.decode(&call.payload)?;
+        return Ok(responder.task(async move { recall(&link, &up).await }));
     }
     if call.topic == "sendMsgRead" {
         requests::process_control(&link.session, 0);
         let id = new_id(&link, random);
-        return async move { respond(receipts::mark(&link, &call).await.map(|()| (id, now))) }.boxed();
+        return Ok(
+            responder.task(async move { receipts::mark(&link, &call).await.map(|()| (id, responder.now)) })
+        );
     }
-    let (to, is_status, up) = match parse(&link, &call) {
-        Ok(parsed) => parsed,
-        Err(failure) => return fail(&link, failure),
-    };
-    let read = matches!(&*up.classname, RECEIPT | GROUP_RECEIPT | READ_ELSEWHERE).then(|| what_was_read(&up));
+
+    let (to, is_status, up) = parse(&link, &call)?;
     if up.classname == READ_ELSEWHERE {
         // The user's other devices get the read mark instead.
-        let (id, time) = (new_id(&link, random), read.flatten().map_or(now, |(time, _)| time));
-        return async move { respond(mark_read(&link, to, time, None, false).await.map(|()| (id, now))) }
-            .boxed();
+        let id = new_id(&link, random);
+        let time = what_was_read(&up).map_or(responder.now, |(time, _)| time);
+        return Ok(responder.task(async move {
+            mark_read(&link, to, time, None, false).await.map(|()| (id, responder.now))
+        }));
     }
     if up.classname == EXPANSION {
-        let (message, keys) = match amendments::parse_command(&up.content) {
-            Ok(change) => change,
-            Err(failure) => return fail(&link, failure),
-        };
-        // The id is looked up here, so that changes keep their order.
-        let message = match link.message_id(&to, &message).await {
-            Ok(Some(message)) => message,
-            Ok(None) => return fail(&link, Failure::NO_MESSAGE_TO_EXPAND),
-            Err(failure) => return fail(&link, failure),
-        };
-        let id = new_id(&link, random);
-        return async move {
-            respond(
-                amendments::amend(&link, to, Some(message), Amend::Expansion(keys)).await.map(|()| (id, now)),
-            )
-        }
-        .boxed();
+        return expand(link, to, &up, random, responder).await;
     }
-    let expansion = match amendments::parse_initial(&link, &up.extra_content) {
-        Ok(keys) => keys.filter(|_| !is_status && up.session_id & STORED != 0),
-        Err(failure) => return fail(&link, failure),
+
+    send_message(link, to, up, is_status, random, responder).await
+}
+
+/// Changes the expansion of an earlier message.
+async fn expand(
+    link: Link,
+    to: Conversation,
+    up: &Up,
+    random: u64,
+    responder: Responder,
+) -> Result<Task, Failure> {
+    let (message, keys) = amendments::parse_command(&up.content)?;
+    // The id is looked up here, so that changes keep their order.
+    let message = link.message_id(&to, &message).await?.ok_or(Failure::NO_MESSAGE_TO_EXPAND)?;
+
+    let id = new_id(&link, random);
+    let outcome = async move {
+        amendments::amend(&link, to, Some(message), Amend::Expansion(keys)).await?;
+        Ok((id, responder.now))
     };
-    let pending = match start(&link, to.clone(), up, is_status, random).await {
-        Ok(pending) => pending,
-        Err(failure) => return fail(&link, failure),
-    };
-    async move {
-        let mut sent = finish(pending, to.kind).await;
-        if let (Ok((id, _)), Some(keys)) = (sent, expansion) {
-            sent = Box::pin(amendments::amend(&link, to.clone(), Some(id), Amend::Expansion(keys)))
-                .await
-                .and(sent);
+    Ok(responder.task(outcome))
+}
+
+/// Sends a message. Its initial expansion follows, and after a receipt, the read mark.
+async fn send_message(
+    link: Link,
+    to: Conversation,
+    up: Up,
+    is_status: bool,
+    random: u64,
+    responder: Responder,
+) -> Result<Task, Failure> {
+    let is_receipt = matches!(&*up.classname, RECEIPT | GROUP_RECEIPT);
+    let read = if is_receipt { what_was_read(&up) } else { None };
+    let is_stored = !is_status && up.session_id & STORED != 0;
+    let expansion = amendments::parse_initial(&link, &up.extra_content)?.filter(|_| is_stored);
+
+    let pending = start(&link, to.clone(), up, is_status, random).await?;
+    let outcome = async move {
+        let (id, time) = finish(pending, to.kind).await?;
+        if let Some(keys) = expansion {
+            Box::pin(amendments::amend(&link, to.clone(), Some(id), Amend::Expansion(keys))).await?;
         }
-        if sent.is_ok()
-            && let Some((time, newest)) = read.flatten()
-        {
+        if let Some((read_until, newest)) = read {
             // The receipt was sent, even if this fails.
-            let _ = Box::pin(mark_read(&link, to, time, newest, false)).await;
+            let _ = Box::pin(mark_read(&link, to, read_until, newest, false)).await;
         }
-        respond(sent)
-    }
-    .boxed()
+        Ok((id, time))
+    };
+    Ok(responder.task(outcome))
 }
 
 /// The conversation of a message, whether it is a status message, and the message.

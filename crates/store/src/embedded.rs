@@ -75,9 +75,11 @@ impl Embedded {
     pub fn open(path: impl AsRef<Path>, options: &Options) -> Result<Self> {
         let path = path.as_ref().to_path_buf();
         disk::create_directory(&path).map_err(io_error(&path))?;
+
         let (acks, found) = AckFile::open(&path)?;
         format::check(&path)?;
         creation::prepare(&path, &found).map_err(io_error(&path))?;
+
         let check = check::check(&path, &found, &repair::accepted(&path)?)?;
         if let Some(finding) = check.findings.first() {
             return Err(finding.error());
@@ -96,54 +98,30 @@ impl Embedded {
         disk::remove(&path.join(SNAPSHOTS)).map_err(io_error(&path))?;
         let torn =
             check.torn.as_ref().map(|(journal, bytes)| repair::truncate(journal, bytes)).transpose()?;
+
         let db = open_engine(&path, options)?;
-        let open = |name: &str| {
-            let keyspace = db.keyspace(name, || options::keyspace(name, options.memtable));
-            keyspace.map_err(|error| explain(&path, error))
-        };
-        let meta = open("meta")?;
-        let mut keyspaces = Vec::with_capacity(KEYSPACES.len());
-        for name in KEYSPACES {
-            keyspaces.push(open(name)?);
-        }
-        let Ok(keyspaces) = <[Keyspace; KEYSPACES.len()]>::try_from(keyspaces) else {
-            return Err(StoreError::Failed("the engine opened too few keyspaces".into()));
-        };
-        let header = get(&path, &meta, BATCH_KEY, codec::read_header)?.unwrap_or_default();
-        if header.id != check.last {
-            return Err(StoreError::Damaged {
-                file: path,
-                what: format!(
-                    "its last batch was {} before the engine opened it, but {} afterwards",
-                    check.last.number, header.id.number
-                ),
-                advice: "Do not change the data directory, and report this".into(),
-            });
-        }
-        let mut last_batches = LastBatches::default();
-        for (keyspace, last) in keyspaces.iter().zip(&mut last_batches) {
-            *last = match keyspace.name().as_ref() {
-                "log" => {
-                    last_row(&path, keyspace, |_, value| Ok(codec::split_log(value)?.0))?.unwrap_or_default()
-                }
-                _ => get(&path, keyspace, LAST_BATCH_KEY, codec::read_last_batch)?.unwrap_or_default().number,
-            };
-        }
+        let (meta, keyspaces) = open_keyspaces(&path, &db, options)?;
+        verify_last_batch(&path, &meta, check)?;
+        let mut last_batches = read_last_batches(&path, &keyspaces)?;
+
         let pending = Arc::new(Pending::new(options.buffer));
         let mut ingester = Ingester::new(pending.clone(), db.clone(), &keyspaces);
         ingester.recover(&path, &meta, &mut last_batches)?;
+
         acks.set(check.highest, last_batches, false)?;
         creation::finish(&path).map_err(io_error(&path))?;
         if let Some(torn) = torn {
             // The store has opened, so the removed end of the journal is not needed. It contains no acknowledged data.
             let _ = std::fs::remove_file(torn);
         }
+
         let newest_recall = last_row(&path, &keyspaces[RECALLS], |key, _| {
             Ok(MessageId(key.first_chunk().map_or(0, |message| u128::from_be_bytes(*message))))
         })?;
         let last_item = last_row(&path, &keyspaces[LOG], |key, _| codec::read_seq(key))?.unwrap_or_default();
         let mut state = read_state(&path, &meta, &keyspaces)?;
         state.seq = state.seq.max(check.highest.seq);
+
         let store = Self {
             space: Space::new(&path, options.reserve),
             path,
@@ -162,6 +140,7 @@ impl Embedded {
             state: RwLock::new(state),
             writer: Mutex::new(Writer::new(newest_recall.unwrap_or_default(), last_item, acks, ingester)),
         };
+
         if format::needs_rebuild(&store.path) {
             store.rebuild()?;
             format::rebuilt(&store.path)?;
@@ -171,6 +150,57 @@ impl Embedded {
         store.measure()?;
         Ok(store)
     }
+}
+
+/// Opens `meta`, and the keyspaces of [`KEYSPACES`] in this order.
+fn open_keyspaces(
+    path: &Path,
+    db: &Database,
+    options: &Options,
+) -> Result<(Keyspace, [Keyspace; KEYSPACES.len()])> {
+    let open = |name: &str| {
+        let keyspace = db.keyspace(name, || options::keyspace(name, options.memtable));
+        keyspace.map_err(|error| explain(path, error))
+    };
+
+    let meta = open("meta")?;
+    let mut keyspaces = Vec::with_capacity(KEYSPACES.len());
+    for name in KEYSPACES {
+        keyspaces.push(open(name)?);
+    }
+    let Ok(keyspaces) = <[Keyspace; KEYSPACES.len()]>::try_from(keyspaces) else {
+        return Err(StoreError::Failed("the engine opened too few keyspaces".into()));
+    };
+    Ok((meta, keyspaces))
+}
+
+/// Verifies that the engine has recovered the batches that the check has found in its files.
+fn verify_last_batch(path: &Path, meta: &Keyspace, check: &Check) -> Result<()> {
+    let header = get(path, meta, BATCH_KEY, codec::read_header)?.unwrap_or_default();
+    if header.id == check.last {
+        return Ok(());
+    }
+
+    Err(StoreError::Damaged {
+        file: path.to_owned(),
+        what: format!(
+            "its last batch was {} before the engine opened it, but {} afterwards",
+            check.last.number, header.id.number
+        ),
+        advice: "Do not change the data directory, and report this".into(),
+    })
+}
+
+/// Reads which batch has last changed each keyspace.
+fn read_last_batches(path: &Path, keyspaces: &[Keyspace]) -> Result<LastBatches> {
+    let mut last_batches = LastBatches::default();
+    for (keyspace, last) in keyspaces.iter().zip(&mut last_batches) {
+        *last = match keyspace.name().as_ref() {
+            "log" => last_row(path, keyspace, |_, value| Ok(codec::split_log(value)?.0))?.unwrap_or_default(),
+            _ => get(path, keyspace, LAST_BATCH_KEY, codec::read_last_batch)?.unwrap_or_default().number,
+        };
+    }
+    Ok(last_batches)
 }
 
 type Decode<T> = fn(&[u8]) -> Decoded<T>;

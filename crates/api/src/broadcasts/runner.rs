@@ -3,7 +3,7 @@
 //! The runner has one small batch in flight, rests as long as the batch took, and waits for linked nodes that fall behind. Apps take
 //! turns. The jobs of one app run in order.
 
-use super::{Job, Progress, Task, executor::Nodes, receivers};
+use super::{Audience, Job, Progress, Task, executor::Nodes, receivers};
 use bytes::Bytes;
 use hongyan_core::{
     access::MAX_ID_AHEAD,
@@ -50,6 +50,18 @@ enum Round {
     Nothing,
 }
 
+/// The result of a page of a job.
+struct Processed {
+    /// The user after whom the next page begins. `None` if the job is complete.
+    next: Option<Arc<str>>,
+    /// Whether none of the page's users had the message, so that those of later pages do not have it either.
+    is_in_step: bool,
+}
+
+impl Processed {
+    const COMPLETE: Self = Self { next: None, is_in_step: true };
+}
+
 impl Runner {
     pub fn new(hub: Hub, node: NodeId, is_alone: bool) -> Self {
         Self { hub, node, is_alone, nodes: Nodes::default(), in_step: HashSet::new() }
@@ -84,14 +96,17 @@ impl Runner {
             self.in_step.clear();
             return Ok(Round::Nothing);
         }
+
         let erased = jobs.extract_if(.., |job| self.is_erased(&job.value, job.at));
         let erased: Vec<_> = erased.map(|job| (job.owner, job.name, None::<Job>)).collect();
         if !erased.is_empty() {
             self.hub.set_records(Table::BROADCASTS, erased).await?;
         }
+
         self.select(&mut jobs).await;
         self.in_step.retain(|(owner, name)| jobs.iter().any(|job| job.owner == *owner && job.name == *name));
         jobs.dedup_by(|later, first| later.owner == first.owner);
+
         let round = if jobs.is_empty() { Round::Others } else { Round::Worked };
         for job in jobs {
             self.page(job).await?;
@@ -135,23 +150,25 @@ impl Runner {
             let key = (owner.clone(), name.clone());
             let is_in_step = self.in_step.remove(&key);
             let after = progress.map_or_else(|| "".into(), |progress| progress.after);
-            let (next, found_none) = self.process(&job, &name, at, after, is_in_step).await?;
+            let Processed { next, is_in_step } = self.process(&job, &name, at, after, is_in_step).await?;
+
             let ended = next.is_none().then(|| self.hub.new_id().time());
             let progress = Progress { from: job.from.clone(), after: next.unwrap_or_default(), ended };
             self.hub.set_record(Table::BROADCAST_PROGRESS, &owner, &name, Some(&progress)).await?;
-            if found_none {
+            if is_in_step {
                 self.in_step.insert(key);
             }
             if ended.is_none() {
                 return Ok(());
             }
         }
+
         self.hub.set_record::<Job>(Table::BROADCASTS, &owner, &name, None).await?;
         info!(app = owner.app(), id = &*name, "broadcast complete");
         Ok(())
     }
 
-    /// Processes the page after the user `after`. Returns where the next one begins, and whether none of its users had the message.
+    /// Processes the page after the user `after`.
     ///
     /// * `accepted`: the time of the job.
     async fn process(
@@ -161,86 +178,136 @@ impl Runner {
         accepted: Timestamp,
         after: Arc<str>,
         is_in_step: bool,
-    ) -> Result<(Option<Arc<str>>, bool), NotRegistered> {
-        let from = job.from.clone();
+    ) -> Result<Processed, NotRegistered> {
         match &job.task {
             Task::Send { class, content, flags, push, audience } => {
-                let Ok(broadcast) = name.parse::<MessageId>() else { return Ok((None, true)) };
-                let audience = audience.clone();
-                let page = self.hub.read(move |view| {
-                    let page = receivers::registered(view, from.app(), &after, accepted)?;
-                    let selected = receivers::select(view, page.users, &audience)?;
-                    let mut users = Vec::with_capacity(selected.len());
-                    for user in &selected {
-                        if is_in_step || receivers::sent(view, &from, broadcast, user)?.is_none() {
-                            users.push(user.clone());
-                        }
-                    }
-                    // An empty page says nothing about the next one.
-                    let found_none = is_in_step || !users.is_empty() && users.len() == selected.len();
-                    Ok((users, page.next, found_none))
-                });
-                let (users, next, found_none) = page.await?;
-                let content = Content::trusted(Bytes::copy_from_slice(content.get().as_bytes()));
-                let size = (BATCH_BYTES / content.json().len().max(1)).clamp(1, BATCH);
-                for users in users.chunks(size) {
-                    if self.is_erased(job, accepted) {
-                        return Ok((None, true));
-                    }
-                    let time = receivers::time(broadcast, self.hub.now());
-                    // Only a message that is sent again may have an old id. It costs a read.
-                    let again = self.hub.now().since(time) > MAX_ID_AHEAD / 4 * 3;
-                    let request = |to: &UserKey| {
-                        Request::Send(Outgoing {
-                            cid: receivers::cid(broadcast, to, time),
-                            kind: Kind::System,
-                            to: to.id().into(),
-                            class: class.clone(),
-                            content: content.clone(),
-                            // A message to the sender has only one copy, which must be delivered.
-                            flags: flags
-                                .with(Flags::NO_SENDER_COPY, *to != job.from)
-                                .with(Flags::FROM_SERVER, true),
-                            push: push.clone().map(|(push, options)| Box::new(Push { options, ..*push })),
-                            only: Arc::default(),
-                            marks: Default::default(),
-                            check_allowed: false,
-                            again,
-                            follows: None,
-                        })
-                    };
-                    self.batch(&job.from, users.iter().map(request).collect(), size).await?;
-                }
-                Ok((next, found_none))
+                let Ok(broadcast) = name.parse::<MessageId>() else { return Ok(Processed::COMPLETE) };
+                let (users, page) =
+                    self.receivers(job, broadcast, audience, accepted, after, is_in_step).await?;
+
+                let template = Outgoing {
+                    cid: broadcast,
+                    kind: Kind::System,
+                    to: "".into(),
+                    class: class.clone(),
+                    content: Content::trusted(Bytes::copy_from_slice(content.get().as_bytes())),
+                    flags: flags.with(Flags::FROM_SERVER, true),
+                    push: push.clone().map(|(push, options)| Box::new(Push { options, ..*push })),
+                    only: Arc::default(),
+                    marks: Default::default(),
+                    check_allowed: false,
+                    again: false,
+                    follows: None,
+                };
+                let is_sent = self.send(job, accepted, &template, &users).await?;
+                Ok(if is_sent { page } else { Processed::COMPLETE })
             }
             Task::Recall { broadcast, extra, admin, delete } => {
-                let Ok(broadcast) = broadcast.parse::<MessageId>() else { return Ok((None, true)) };
-                let page = self.hub.read(move |view| {
-                    let page = receivers::registered(view, from.app(), &after, Timestamp::MAX)?;
-                    let mut messages = Vec::new();
-                    for user in page.users {
-                        if let Some((id, false)) = receivers::sent(view, &from, broadcast, &user)? {
-                            messages.push((user, id));
-                        }
-                    }
-                    Ok((messages, page.next))
-                });
-                let (messages, next) = page.await?;
+                let Ok(broadcast) = broadcast.parse::<MessageId>() else { return Ok(Processed::COMPLETE) };
                 let marks = RecallMarks { admin: *admin, delete: *delete, keeps_last: false };
-                let size = (BATCH_BYTES / extra.len().max(1)).clamp(1, BATCH);
-                for messages in messages.chunks(size) {
-                    let request = |(to, id): &(UserKey, MessageId)| Request::Recall {
-                        kind: Kind::System,
-                        to: to.id().into(),
-                        id: *id,
-                        extra: extra.clone(),
-                        marks,
-                    };
-                    self.batch(&job.from, messages.iter().map(request).collect(), size).await?;
-                }
-                Ok((next, true))
+                self.recall(job, broadcast, extra, marks, after).await
             }
         }
+    }
+
+    /// Reads the page after the user `after`. Returns those of its users who are in the audience and lack the broadcast.
+    async fn receivers(
+        &self,
+        job: &Job,
+        broadcast: MessageId,
+        audience: &Audience,
+        accepted: Timestamp,
+        after: Arc<str>,
+        is_in_step: bool,
+    ) -> Result<(Vec<UserKey>, Processed), NotRegistered> {
+        let from = job.from.clone();
+        let audience = audience.clone();
+        let page = self.hub.read(move |view| {
+            let page = receivers::registered(view, from.app(), &after, accepted)?;
+            let selected = receivers::select(view, page.users, &audience)?;
+
+            let mut users = Vec::with_capacity(selected.len());
+            for user in &selected {
+                if is_in_step || receivers::sent(view, &from, broadcast, user)?.is_none() {
+                    users.push(user.clone());
+                }
+            }
+
+            // An empty page says nothing about the next one.
+            let is_in_step = is_in_step || !users.is_empty() && users.len() == selected.len();
+            Ok((users, Processed { next: page.next, is_in_step }))
+        });
+        Ok(page.await?)
+    }
+
+    /// Sends each user a copy of `template`, whose `cid` is the id of the broadcast. Returns `false` if the sender is erased meanwhile.
+    async fn send(
+        &self,
+        job: &Job,
+        accepted: Timestamp,
+        template: &Outgoing,
+        users: &[UserKey],
+    ) -> Result<bool, NotRegistered> {
+        let broadcast = template.cid;
+        let size = batch_size(template.content.json().len());
+
+        for users in users.chunks(size) {
+            if self.is_erased(job, accepted) {
+                return Ok(false);
+            }
+
+            let time = receivers::time(broadcast, self.hub.now());
+            // Only a message that is sent again may have an old id. It costs a read.
+            let again = self.hub.now().since(time) > MAX_ID_AHEAD / 4 * 3;
+            let request = |to: &UserKey| {
+                Request::Send(Outgoing {
+                    cid: receivers::cid(broadcast, to, time),
+                    to: to.id().into(),
+                    // A message to the sender has only one copy, which must be delivered.
+                    flags: template.flags.with(Flags::NO_SENDER_COPY, *to != job.from),
+                    again,
+                    ..template.clone()
+                })
+            };
+            self.batch(&job.from, users.iter().map(request).collect(), size).await?;
+        }
+        Ok(true)
+    }
+
+    /// Recalls the messages of a broadcast to the users of the page after `after`.
+    async fn recall(
+        &self,
+        job: &Job,
+        broadcast: MessageId,
+        extra: &Arc<str>,
+        marks: RecallMarks,
+        after: Arc<str>,
+    ) -> Result<Processed, NotRegistered> {
+        let from = job.from.clone();
+        let page = self.hub.read(move |view| {
+            let page = receivers::registered(view, from.app(), &after, Timestamp::MAX)?;
+            let mut messages = Vec::new();
+            for user in page.users {
+                if let Some((id, false)) = receivers::sent(view, &from, broadcast, &user)? {
+                    messages.push((user, id));
+                }
+            }
+            Ok((messages, page.next))
+        });
+        let (messages, next) = page.await?;
+
+        let size = batch_size(extra.len());
+        for messages in messages.chunks(size) {
+            let request = |(to, id): &(UserKey, MessageId)| Request::Recall {
+                kind: Kind::System,
+                to: to.id().into(),
+                id: *id,
+                extra: extra.clone(),
+                marks,
+            };
+            self.batch(&job.from, messages.iter().map(request).collect(), size).await?;
+        }
+        Ok(Processed { next, is_in_step: true })
     }
 
     /// Sends a batch, then waits until the next one may follow. `size` is that of a full batch.
@@ -250,6 +317,7 @@ impl Runner {
         for answer in self.hub.call_all(requests).await {
             answer?;
         }
+
         sleep(started.elapsed()).await;
         let waiting = Instant::now();
         while waiting.elapsed() < MAX_LAG_WAIT
@@ -260,4 +328,9 @@ impl Runner {
         }
         Ok(())
     }
+}
+
+/// The number of requests in a batch, if each has this many bytes.
+fn batch_size(bytes: usize) -> usize {
+    (BATCH_BYTES / bytes.max(1)).clamp(1, BATCH)
 }

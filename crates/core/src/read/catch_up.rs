@@ -15,10 +15,10 @@ use super::{
 };
 use crate::{
     access::Reader,
-    hash::{Map, map, set},
+    hash::{Map, Set, map, set},
     log::{Body, GroupKey, Item, Vector},
     model::{Conversation, ConversationId, Flags, Message, MessageId, Timestamp, UserId, UserKey},
-    store::{Checkpoint, Result, Row, Seq, What},
+    store::{Checkpoint, HistoryRow, Result, Row, Seq, What},
 };
 use std::{cmp::Reverse, collections::BTreeSet, sync::Arc};
 
@@ -121,6 +121,115 @@ struct Lacks {
     read: Option<Map<ConversationId, Vector>>,
 }
 
+/// What a catch-up sends of one group, and what it leaves to a gap.
+struct Selection {
+    /// How many messages are sent. The same limit applies to recalls, and to amendments.
+    room: usize,
+    /// The oldest message that is omitted, or whose change is.
+    omitted_since: Option<MessageId>,
+}
+
+impl Selection {
+    fn omit(&mut self, id: MessageId) {
+        self.omitted_since = Some(self.omitted_since.map_or(id, |since| since.min(id)));
+    }
+
+    /// Extends the gap over the amended messages of a group, and over the recalled ones of a page. This is needed if the group has too
+    /// many changes to read, so that the device may lack any of them.
+    fn omit_changed(
+        &mut self,
+        view: View<'_>,
+        reader: Reader<'_>,
+        group: ConversationId,
+        page: &[HistoryRow],
+    ) -> Result<()> {
+        for (id, _) in view.store.messages(group.amendments(), reader.ids(), false, view.end.seq, 1)? {
+            self.omit(id);
+        }
+
+        let recalled = page.iter().filter(|(_, row)| row.flags.has(Flags::RECALLED) && reader.may_see(row));
+        for (id, row) in recalled {
+            if view.sees(reader, row)? {
+                self.omit(*id);
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the recalls and amendments that the reader sees to `selected`, as far as there is room.
+    fn select_changes(
+        &mut self,
+        view: View<'_>,
+        reader: Reader<'_>,
+        changes: Vec<Row>,
+        selected: &mut Vec<Row>,
+    ) -> Result<()> {
+        let mut recalled = set();
+        let mut amendments = 0;
+        for row in changes {
+            if row.what == What::Amendment {
+                if amendments >= self.room {
+                    self.omit(row.message);
+                } else if view.sees(reader, &row)? {
+                    amendments += 1;
+                    selected.push(row);
+                }
+            } else if view.sees(reader, &row)? && recalled.insert(row.message) {
+                if recalled.len() <= self.room {
+                    selected.push(row);
+                } else {
+                    self.omit(row.message);
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A row that a page may contain.
+struct Candidate {
+    row: Row,
+    /// Whether it was selected from the history of a group. The others are from the inbox.
+    is_of_group: bool,
+}
+
+/// A page that is being filled.
+struct Filling<'a> {
+    entries: Vec<Entry>,
+    max_entries: usize,
+    bytes: usize,
+    max_bytes: usize,
+    /// The messages on the page: conversation, id, and whether it is an interrupted stream.
+    messages: Set<(ConversationId, MessageId, bool)>,
+    shown: Shown<'a>,
+}
+
+impl Filling<'_> {
+    fn is_full(&self) -> bool {
+        self.entries.len() >= self.max_entries || self.bytes > self.max_bytes
+    }
+
+    /// Adds an item with its amendments, unless the reader has deleted it, or the page has a copy of it.
+    fn add(&mut self, view: View<'_>, reader: Reader<'_>, item: Arc<Item>) -> Result<()> {
+        if self.shown.is_deleted(reader, &item)? {
+            return Ok(());
+        }
+
+        // A message that was sent again through another node is in the log twice.
+        let about = item.concerned();
+        if let Some(message) = item.message()
+            && !self.messages.insert((about.conversation, about.message, message.is_interrupted()))
+        {
+            return Ok(());
+        }
+
+        let item = amended(view, &mut self.shown, reader, item)?;
+        self.bytes += item.weight();
+        self.entries.push(Entry::Item(item));
+        Ok(())
+    }
+}
+
 impl Lacks {
     fn row(&self, row: &Row) -> bool {
         let is_unread = |read: &Map<ConversationId, Vector>| {
@@ -203,7 +312,8 @@ impl CatchUp {
         // A group that the user has left has no unread messages, so a new device needs only the latest of these groups.
         let memberships =
             Memberships::read(view, user, if summaries.is_some() { Timestamp::MAX } else { start.at })?;
-        let mut this = Self {
+
+        let mut catch_up = Self {
             user: user.clone(),
             erased: view.reader(user)?.erased(),
             known,
@@ -215,7 +325,9 @@ impl CatchUp {
             gaps: Vec::new(),
             limits,
         };
-        let (stop, mut active) = (oldest_after(start), Vec::new());
+
+        let stop = oldest_after(start);
+        let mut active = Vec::new();
         for groups in memberships.groups.chunks(ROWS) {
             let ids: Vec<_> = groups.iter().map(|group| group.id).collect();
             for (group, (row, second)) in groups.iter().zip(view.store.newest(&ids, view.end.seq)?) {
@@ -227,14 +339,16 @@ impl CatchUp {
         }
         // The groups with the newest messages use `GroupLimits::all` first.
         active.sort_unstable_by_key(|(newest, group, _)| Reverse((*newest, group.id)));
+
         for groups in active.chunks(ROWS) {
-            let lacks = this.lacks(view, groups.iter().map(|(_, group, _)| group.id))?;
+            let lacks = catch_up.lacks(view, groups.iter().map(|(_, group, _)| group.id))?;
             for (_, group, has_second_rows) in groups {
-                this.group(view, group, *has_second_rows, start, &lacks)?;
+                catch_up.group(view, group, *has_second_rows, start, &lacks)?;
             }
         }
-        this.groups.sort_unstable_by_key(|row| row.seq);
-        Ok((this, memberships))
+
+        catch_up.groups.sort_unstable_by_key(|row| row.seq);
+        Ok((catch_up, memberships))
     }
 
     /// What the device had when it connected.
@@ -275,57 +389,37 @@ impl CatchUp {
         let wanted = |row: &Row| row.seq > start.seq && reader.may_see(row) && lacks.row(row);
         let second = has_second_rows.then_some::<&dyn Fn(&Row) -> bool>(&wanted);
         let mut rows = StoredAfter::new(view, group.id, reader.ids(), start, second, counted)?;
-        let room = each.min(all.saturating_sub(self.groups.len())).max(1);
-        let (mut count, mut since) = (0, None);
-        let mut omit = |id: MessageId| since = Some(since.map_or(id, |since: MessageId| since.min(id)));
-        while count < room + counted
+
+        let mut selection =
+            Selection { room: each.min(all.saturating_sub(self.groups.len())).max(1), omitted_since: None };
+        let mut count = 0;
+        while count < selection.room + counted
             && let Some(page) = rows.next()?
         {
             if rows.overflows {
-                // Not all amendments are known, so the device may lack that of any amended message.
-                let amended =
-                    view.store.messages(group.id.amendments(), reader.ids(), false, view.end.seq, 1)?;
-                amended.into_iter().for_each(|(id, _)| omit(id));
-                // The same holds for recalls.
-                let recalled =
-                    page.iter().filter(|(_, row)| row.flags.has(Flags::RECALLED) && reader.may_see(row));
-                for (id, row) in recalled {
-                    if view.sees(reader, row)? {
-                        omit(*id);
-                    }
-                }
+                selection.omit_changed(view, reader, group.id, &page)?;
             }
             for copies in copies(&page) {
                 if let Some(row) = choose_row(view, reader, copies.filter(|row| wanted(row)))? {
                     count += 1;
-                    if count <= room {
+                    if count <= selection.room {
                         self.groups.push(row.clone());
                     } else {
-                        omit(row.message);
+                        selection.omit(row.message);
                     }
                 }
             }
         }
-        rows.remaining().into_iter().for_each(&mut omit);
-        let (mut recalled, mut amendments) = (set(), 0);
-        for row in rows.recalls {
-            if row.what == What::Amendment && amendments >= room {
-                omit(row.message);
-            } else if row.what == What::Amendment {
-                if view.sees(reader, &row)? {
-                    amendments += 1;
-                    self.groups.push(row);
-                }
-            } else if view.sees(reader, &row)? && recalled.insert(row.message) {
-                if recalled.len() <= room {
-                    self.groups.push(row);
-                } else {
-                    omit(row.message);
-                }
-            }
+
+        if let Some(id) = rows.remaining() {
+            selection.omit(id);
         }
-        let missed = count.saturating_sub(room).min(counted);
-        self.gaps.extend(since.map(|since| Gap { conversation: group.conversation.clone(), missed, since }));
+        selection.select_changes(view, reader, rows.recalls, &mut self.groups)?;
+
+        if let Some(since) = selection.omitted_since {
+            let missed = count.saturating_sub(selection.room).min(counted);
+            self.gaps.push(Gap { conversation: group.conversation.clone(), missed, since });
+        }
         Ok(())
     }
 
@@ -335,74 +429,96 @@ impl CatchUp {
     /// If the store cannot be read.
     pub fn next(&mut self, view: View<'_>, limit: usize, bytes: usize) -> Result<Page> {
         // All gaps come first, because a cursor that covers a later entry can cover their messages.
-        let gaps = self.gaps.drain(..self.gaps.len().min(limit.max(1)));
-        let mut page = Page { entries: gaps.map(Entry::Gap).collect(), ..Page::default() };
+        let max_entries = limit.max(1);
+        let gaps = self.gaps.drain(..self.gaps.len().min(max_entries));
+        let entries = gaps.map(Entry::Gap).collect();
         if !self.gaps.is_empty() {
-            return Ok(Page { cursor: self.cursor.clone(), ..page });
+            return Ok(Page { entries, cursor: self.cursor.clone(), done: None });
         }
-        let (mut total, mut ids) = (0, set());
-        let (user, mut shown) = (self.user.clone(), Shown::new(view));
+
+        let mut page = Filling {
+            entries,
+            max_entries,
+            bytes: 0,
+            max_bytes: bytes,
+            messages: set(),
+            shown: Shown::new(view),
+        };
+        let is_complete = self.fill(view, &mut page)?;
+        if is_complete {
+            self.cursor.merge(&self.end.vector);
+            self.cursor.merge(&self.known);
+        }
+
+        merge_receipts(&mut page.entries, &self.user);
+        Ok(Page {
+            entries: page.entries,
+            cursor: self.cursor.clone(),
+            done: is_complete.then_some(self.end.seq),
+        })
+    }
+
+    /// Adds entries until the page is full or the catch-up is complete. Returns whether it is complete.
+    fn fill(&mut self, view: View<'_>, page: &mut Filling<'_>) -> Result<bool> {
+        let user = self.user.clone();
         let reader = Reader::with_id(&user, UserId::of(&user), None).after(self.erased);
+
         loop {
-            let inbox = view.store.inbox(reader.id(), self.after, self.end.seq, ROWS)?;
-            let upto = if inbox.len() == ROWS {
-                inbox.last().map_or(self.end.seq, |row| row.seq)
-            } else {
-                self.end.seq
-            };
-            let lacks = self.lacks(view, inbox.iter().map(|row| row.conversation))?;
-            let groups = self.groups.partition_point(|row| row.seq <= upto);
-            let groups = self.groups.drain(..groups).map(|row| (row, true));
-            let mut rows: Vec<(Row, bool)> =
-                groups.chain(inbox.into_iter().map(|row| (row, false))).collect();
-            rows.retain(|(row, group)| *group || lacks.row(row));
-            rows.sort_by_key(|(row, _)| row.seq);
+            let (mut candidates, upto) = self.candidates(view, reader.id())?;
             let mut items = Vec::new().into_iter();
-            for at in 0..rows.len() {
-                if page.entries.len() >= limit.max(1) || total > bytes {
-                    self.after = rows[at].0.seq - 1;
-                    let rest = rows.drain(at..).filter(|(_, group)| *group).map(|(row, _)| row);
-                    self.groups.splice(0..0, rest);
-                    page.cursor = self.cursor.clone();
-                    merge_receipts(&mut page.entries, &user);
-                    return Ok(page);
+            for index in 0..candidates.len() {
+                if page.is_full() {
+                    // The next page reads the inbox again, but not the groups.
+                    self.after = candidates[index].row.seq - 1;
+                    let rest = candidates.drain(index..).filter(|candidate| candidate.is_of_group);
+                    self.groups.splice(0..0, rest.map(|candidate| candidate.row));
+                    return Ok(false);
                 }
+
                 if items.len() == 0 {
-                    let seqs: Vec<_> = rows[at..].iter().take(ITEMS).map(|(row, _)| row.seq).collect();
+                    let seqs: Vec<_> =
+                        candidates[index..].iter().take(ITEMS).map(|candidate| candidate.row.seq).collect();
                     items = view.store.items(&seqs)?.into_iter();
-                    shown.prepare(reader, items.as_slice().iter().flatten())?;
+                    page.shown.prepare(reader, items.as_slice().iter().flatten())?;
                 }
                 let Some(item) = items.next().flatten() else { continue };
                 self.cursor.add(item.id);
-                if self.summaries.is_some() && item.message().is_some_and(|of| of.flags.has(Flags::RECALLED))
-                {
+
+                let is_recalled = item.message().is_some_and(|message| message.flags.has(Flags::RECALLED));
+                if is_recalled && self.summaries.is_some() {
                     continue;
                 }
                 // The rows of groups were selected by their reader.
-                let is_for_user = rows[at].1 || matches!(item.body, Body::Read(_)) || reader.sees(&item);
-                if !is_for_user || shown.is_deleted(reader, &item)? {
-                    continue;
-                }
-                // A message that was sent again through another node is in the log twice.
-                let about = item.concerned();
-                let copy = |message: &Message| (about.conversation, about.message, message.is_interrupted());
-                if item.message().is_none_or(|message| ids.insert(copy(message))) {
-                    let item = amended(view, &mut shown, reader, item)?;
-                    total += item.weight();
-                    page.entries.push(Entry::Item(item));
+                if candidates[index].is_of_group || matches!(item.body, Body::Read(_)) || reader.sees(&item) {
+                    page.add(view, reader, item)?;
                 }
             }
+
             self.after = upto;
             if upto == self.end.seq {
-                break;
+                return Ok(true);
             }
         }
-        self.cursor.merge(&self.end.vector);
-        self.cursor.merge(&self.known);
-        page.cursor = self.cursor.clone();
-        page.done = Some(self.end.seq);
-        merge_receipts(&mut page.entries, &user);
-        Ok(page)
+    }
+
+    /// The next rows of the inbox that the device lacks, merged with the selected rows of groups. Also returns the position up to which
+    /// they are complete.
+    fn candidates(&mut self, view: View<'_>, user: UserId) -> Result<(Vec<Candidate>, Seq)> {
+        let inbox = view.store.inbox(user, self.after, self.end.seq, ROWS)?;
+        let upto = match inbox.last() {
+            Some(last) if inbox.len() == ROWS => last.seq,
+            _ => self.end.seq,
+        };
+        let lacks = self.lacks(view, inbox.iter().map(|row| row.conversation))?;
+
+        let due = self.groups.partition_point(|row| row.seq <= upto);
+        let of_groups = self.groups.drain(..due).map(|row| Candidate { row, is_of_group: true });
+        let of_inbox = inbox.into_iter().map(|row| Candidate { row, is_of_group: false });
+
+        let mut candidates: Vec<_> = of_groups.chain(of_inbox).collect();
+        candidates.retain(|candidate| candidate.is_of_group || lacks.row(&candidate.row));
+        candidates.sort_by_key(|candidate| candidate.row.seq);
+        Ok((candidates, upto))
     }
 }
 

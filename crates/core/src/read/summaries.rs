@@ -117,40 +117,20 @@ fn update(
     {
         return Ok(());
     }
-    let user = reader.user();
-    let known = all.contains_key(&row.conversation);
-    let item = if known && row.what != What::Read {
-        None
-    } else {
-        let Some(item) = view.store.items(&[row.seq])?.into_iter().flatten().next() else {
-            return Ok(());
-        };
-        Some(item)
-    };
-    if let Some(item) = &item
-        && !known
-    {
-        let conversation = match &item.body {
-            Body::Message(message) => message.conversation(user),
-            Body::Read(mark) if mark.user == *user => mark.conversation.clone(),
-            Body::Read(mark) => Conversation { kind: mark.conversation.kind, target: mark.user.id().into() },
-            _ => return Ok(()),
-        };
-        // Older messages count as read. They exist only in data of format 1, which has at most 5,000 summaries per user.
-        let read = if conversation.kind.is_between_two() {
-            view.store.checkpoint(row.seq - 1)?.vector
-        } else {
-            Vector::new()
-        };
-        let summary = Summary {
-            conversation,
-            newest: None,
-            read,
-            removed: Vector::new(),
-            receipt: MessageId::default(),
-        };
+
+    // Only a read mark and the first row of a conversation need their item.
+    let is_known = all.contains_key(&row.conversation);
+    let mut item = None;
+    if !is_known || row.what == What::Read {
+        let Some(stored) = view.store.items(&[row.seq])?.into_iter().flatten().next() else { return Ok(()) };
+        item = Some(stored);
+    }
+
+    if !is_known && let Some(item) = &item {
+        let Some(summary) = first_summary(view, reader.user(), row, &item.body)? else { return Ok(()) };
         all.insert(row.conversation, summary);
     }
+
     let Some(summary) = all.get_mut(&row.conversation) else { return Ok(()) };
     match row.what {
         What::Receipt => summary.receipt = summary.receipt.max(row.message),
@@ -164,11 +144,36 @@ fn update(
         }
         _ => {
             let newest = Newest { message: row.message, item: row.item, seq: row.seq };
-            let rank = |of: &Newest| (of.message, Reverse(of.item));
+            let rank = |newest: &Newest| (newest.message, Reverse(newest.item));
             if summary.newest.is_none_or(|old| rank(&newest) > rank(&old)) {
                 summary.newest = Some(newest);
             }
         }
     }
     Ok(())
+}
+
+/// The summary of a conversation before its first row. `None` if the item of the row names no conversation.
+fn first_summary(view: View<'_>, user: &UserKey, row: &Row, body: &Body) -> Result<Option<Summary>> {
+    let conversation = match body {
+        Body::Message(message) => message.conversation(user),
+        Body::Read(mark) if mark.user == *user => mark.conversation.clone(),
+        Body::Read(mark) => Conversation { kind: mark.conversation.kind, target: mark.user.id().into() },
+        _ => return Ok(None),
+    };
+
+    // Older messages count as read. They exist only in data of format 1, which has at most 5,000 summaries per user.
+    let read = if conversation.kind.is_between_two() {
+        view.store.checkpoint(row.seq - 1)?.vector
+    } else {
+        Vector::new()
+    };
+
+    Ok(Some(Summary {
+        conversation,
+        newest: None,
+        read,
+        removed: Vector::new(),
+        receipt: MessageId::default(),
+    }))
 }

@@ -81,7 +81,39 @@ fn check_disk(config: &Config) -> Result<Vec<String>, String> {
     Ok(lines)
 }
 
+/// Completes an upload and downloads the file, as a node and a page would.
 async fn check_bucket(bucket: &Bucket, config: &Config, id: FileId, upload: &str) -> Result<(), String> {
+    let origins: Vec<&str> =
+        config.origins.iter().map(|origin| if origin == "*" { ANY_ORIGIN } else { origin }).collect();
+
+    check_upload(bucket, id, upload, &origins).await?;
+    check_completion(bucket, id, upload).await?;
+    check_download(bucket, id, &origins).await?;
+    check_is_private(bucket).await
+}
+
+/// Sends a part as a client does, and checks that pages may do so.
+async fn check_upload(bucket: &Bucket, id: FileId, upload: &str, origins: &[&str]) -> Result<(), String> {
+    let link = bucket.part_link(id, upload, 1, CONTENT.len() as u64);
+    let put = bucket.request(Method::PUT, &link, &[], Bytes::from_static(CONTENT)).await.and_then(accepted);
+    put.map_err(|failure| explain("send a part to the address for clients (files.s3_public_url)", &failure))?;
+
+    for origin in origins {
+        let headers = [("origin", *origin), ("access-control-request-method", "PUT")];
+        let response = bucket.request(Method::OPTIONS, &link, &headers, Bytes::new()).await;
+        let response = response.map_err(|failure| explain("send a CORS preflight", &failure))?;
+
+        let methods = text(&response, &header::ACCESS_CONTROL_ALLOW_METHODS);
+        let allows_put = methods.contains("PUT") || methods == "*";
+        if !response.status().is_success() || !allows(&response, origin) || !allows_put {
+            return Err(cors("PUT", origin));
+        }
+    }
+    Ok(())
+}
+
+/// Completes an upload as a node does.
+async fn check_completion(bucket: &Bucket, id: FileId, upload: &str) -> Result<(), String> {
     let size = CONTENT.len() as u64;
     let stored = Stored {
         owner: UserKey::of_cluster(),
@@ -95,23 +127,6 @@ async fn check_bucket(bucket: &Bucket, config: &Config, id: FileId, upload: &str
         kept: false,
         key: None,
     };
-    let origins: Vec<&str> =
-        config.origins.iter().map(|origin| if origin == "*" { ANY_ORIGIN } else { origin }).collect();
-    let link = bucket.part_link(id, upload, 1, size);
-    let put = bucket.request(Method::PUT, &link, &[], Bytes::from_static(CONTENT)).await.and_then(accepted);
-    put.map_err(|failure| explain("send a part to the address for clients (files.s3_public_url)", &failure))?;
-    for origin in &origins {
-        let headers = [("origin", *origin), ("access-control-request-method", "PUT")];
-        let response = bucket.request(Method::OPTIONS, &link, &headers, Bytes::new()).await;
-        let response = response.map_err(|failure| explain("send a CORS preflight", &failure))?;
-        let methods = text(&response, &header::ACCESS_CONTROL_ALLOW_METHODS);
-        if !response.status().is_success()
-            || !allows(&response, origin)
-            || !(methods.contains("PUT") || methods == "*")
-        {
-            return Err(cors("PUT", origin));
-        }
-    }
     let parts = bucket
         .parts(id, upload, &stored)
         .await
@@ -119,14 +134,21 @@ async fn check_bucket(bucket: &Bucket, config: &Config, id: FileId, upload: &str
     if parts.len() != 1 {
         return Err("the bucket lacks a part that was sent to files.s3_public_url. Both URLs must name the same bucket".into());
     }
+
     // S3 tells only keys that may list the bucket that an object is missing.
     bucket.exists(id).await.map_err(|failure| explain("ask for a file that does not exist", &failure))?;
     bucket.complete(id, upload, &parts).await.map_err(|failure| explain("complete an upload", &failure))?;
+    Ok(())
+}
+
+/// Downloads the file from each origin.
+async fn check_download(bucket: &Bucket, id: FileId, origins: &[&str]) -> Result<(), String> {
     let link = bucket.link(id, "text/plain", "check", false, hongyan_hub::now().millis() / 1_000).await;
-    for origin in &origins {
+    for origin in origins {
         let response =
             bucket.request(Method::GET, &link, &[("origin", *origin)], Bytes::new()).await.and_then(accepted);
         let response = response.map_err(|failure| explain("fetch a file", &failure))?;
+
         if response.body() != CONTENT {
             return Err("the bucket has returned other bytes than were stored".into());
         }
@@ -140,6 +162,10 @@ async fn check_bucket(bucket: &Bucket, config: &Config, id: FileId, upload: &str
             return Err(cors("GET", origin));
         }
     }
+    Ok(())
+}
+
+async fn check_is_private(bucket: &Bucket) -> Result<(), String> {
     match bucket.request(Method::GET, &bucket.anonymous_list(), &[], Bytes::new()).await.and_then(accepted) {
         Ok(list) if String::from_utf8_lossy(list.body()).contains("<ListBucketResult") => {
             Err("anybody can list the bucket, and thus download all files. Make it private".into())

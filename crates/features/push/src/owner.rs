@@ -11,6 +11,7 @@ use super::{
     settings::Restrictions,
 };
 use hongyan_core::{
+    access::Reader,
     log::{FactKey, GroupKey, MemberSetting, Table, Vector},
     model::{Conversation, ConversationId, Flags, MessageId, Timestamp, UserId, UserKey},
     notification::{Levels, Mention},
@@ -44,6 +45,55 @@ struct Decisions {
     made: Vec<(UserKey, MessageId, Decision)>,
 }
 
+/// The first of `digests` that the user has neither read nor deleted. `marks` covers what the user has read.
+fn newest_unread<'a>(
+    view: View<'_>,
+    reader: Reader<'_>,
+    conversation: ConversationId,
+    marks: &Vector,
+    digests: &[&'a Digest],
+) -> Result<Option<&'a Digest>, StoreError> {
+    let mut shown = Shown::new(view);
+    for digest in digests.iter().filter(|digest| !marks.covers(digest.item)) {
+        if !shown.has_deleted(reader, conversation, digest.id, digest.message.at)? {
+            return Ok(Some(digest));
+        }
+    }
+    Ok(None)
+}
+
+/// The part of a notification that is the same for all devices of a user: everything but the title and the body.
+fn common_part(
+    view: View<'_>,
+    user: &UserKey,
+    conversation: Conversation,
+    digest: &Digest,
+    unread: &read::Unread,
+) -> Result<Notification, StoreError> {
+    // This node may not have the message yet.
+    let at_least = usize::from(digest.message.flags.has(Flags::COUNTED));
+    let badge = match read::unmuted_unread(view, user)?.count {
+        0 if !Levels::read(view, user, &conversation)?.own.is_muted() => at_least,
+        count => count,
+    };
+
+    let tag = tag(&conversation);
+    Ok(Notification {
+        id: digest.id,
+        at: digest.message.at,
+        user: user.id().into(),
+        sender: digest.message.from.id().into(),
+        unread: unread.count.max(at_least),
+        badge: Some(badge),
+        mentioned: unread.mention.is_some() || digest.mention(user.id()).any(),
+        data: digest.data().into(),
+        thread: tag.clone(),
+        tag,
+        conversation: Some(conversation),
+        ..Notification::default()
+    })
+}
+
 impl Push {
     /// Notifies users. Returns whether it has done so; if not, it has sent nothing.
     pub(super) async fn notify(self: Arc<Self>, parts: Vec<Part>) -> bool {
@@ -54,6 +104,7 @@ impl Push {
         let users: Vec<UserId> = receivers.flat_map(|part| &part.users).map(UserId::of).collect();
         let seen = if users.is_empty() { HashMap::new() } else { self.seen_anywhere(&users).await };
         let Ok(decided) = self.decide_all(parts, seen).await else { return false };
+
         let untried = TaskTracker::new();
         let mut crowded = Vec::new();
         for (user, id, decision) in decided {
@@ -73,6 +124,7 @@ impl Push {
                 }
             }
         }
+
         for job in crowded {
             self.enqueue(job, untried.token()).await;
         }
@@ -118,8 +170,9 @@ impl Push {
                     (announcement.id, self.decide_announcement(view, &user, announcement)?)
                 }
                 Subject::Messages(digests) => {
-                    let others: Vec<_> = digests.iter().rev().filter(|of| of.message.from != user).collect();
-                    let Some(newest) = others.first().map(|of| of.id) else { continue };
+                    let others: Vec<_> =
+                        digests.iter().rev().filter(|digest| digest.message.from != user).collect();
+                    let Some(newest) = others.first().map(|digest| digest.id) else { continue };
                     let seen = seen.get(&UserId::of(&user)).unwrap_or(&nothing);
                     (newest, self.decide(view, &user, others, seen, names)?)
                 }
@@ -142,16 +195,19 @@ impl Push {
         let Some(conversation) = digests.first().map(|digest| digest.message.conversation(user)) else {
             return Ok(Err(Outcome::Seen));
         };
+
         let limits = Restrictions::read(view, user, Some(&conversation), (self.hub.now(), self.utc_offset))?;
         if let Err(outcome) =
             limits.retain(&mut digests, |digest| (digest.message.from.id(), digest.mention(user.id())))
         {
             return Ok(Err(outcome));
         }
+
         let registrations = registrations::active(view, user)?;
         if registrations.is_empty() {
             return Ok(Err(Outcome::Unregistered));
         }
+
         let group = group(user, &conversation);
         let access = group.as_ref().map(|group| read::access(view, group, user.id())).transpose()?;
         let reader = view.reader(user)?.within(access.as_ref());
@@ -159,44 +215,22 @@ impl Push {
         if digests.is_empty() || access.as_ref().is_some_and(|access| access.left().is_some()) {
             return Ok(Err(Outcome::NotReceiver));
         }
+
         // The author may not know an erasure that this node has.
         digests.retain(|digest| !self.is_erased(UserId::of(&digest.message.from), digest.message.at));
         if digests.is_empty() {
             return Ok(Err(Outcome::Recalled));
         }
+
         let id = conversation.id(user);
         let marks = read::marks(view, user, id)?;
-        let mut shown = Shown::new(view);
-        let mut unread = None;
-        for digest in digests.into_iter().filter(|digest| !marks.covers(digest.item)) {
-            if !shown.has_deleted(reader, id, digest.id, digest.message.at)? {
-                unread = Some(digest);
-                break;
-            }
-        }
-        let Some(digest) = unread else { return Ok(Err(Outcome::Read)) };
+        let Some(digest) = newest_unread(view, reader, id, &marks, &digests)? else {
+            return Ok(Err(Outcome::Read));
+        };
+
         let unread = read::unread(view, id, reader, &marks)?;
-        // This node may not have the message yet.
-        let at_least = usize::from(digest.message.flags.has(Flags::COUNTED));
-        let badge = match read::unmuted_unread(view, user)?.count {
-            0 if !Levels::read(view, user, &conversation)?.own.is_muted() => at_least,
-            count => count,
-        };
-        let tag = tag(&conversation);
-        let common = Notification {
-            id: digest.id,
-            at: digest.message.at,
-            user: user.id().into(),
-            sender: digest.message.from.id().into(),
-            unread: unread.count.max(at_least),
-            badge: Some(badge),
-            mentioned: unread.mention.is_some() || digest.mention(user.id()).any(),
-            data: digest.data().into(),
-            thread: tag.clone(),
-            tag,
-            conversation: Some(conversation),
-            ..Notification::default()
-        };
+        let common = common_part(view, user, conversation, digest, &unread)?;
+
         let [sender, group] = names.read(view, user, &digest.message.from, group.as_ref())?;
         let job = |to: Record<Registration>| {
             let preview = self.preview && !to.value.hide_preview;
@@ -210,14 +244,14 @@ impl Push {
         &self,
         view: View<'_>,
         user: &UserKey,
-        of: &Announcement,
+        announcement: &Announcement,
     ) -> Result<Decision, StoreError> {
         let limits = Restrictions::read(view, user, None, (self.hub.now(), self.utc_offset))?;
         if let Some(outcome) = limits.refusal("", Mention::default()) {
             return Ok(Err(outcome));
         }
         let job = |to: Record<Registration>| {
-            Some(Job { notification: of.notification(user, &to.value)?, to, item: None })
+            Some(Job { notification: announcement.notification(user, &to.value)?, to, item: None })
         };
         let jobs: Vec<Job> = registrations::active(view, user)?.into_iter().filter_map(job).collect();
         Ok(if jobs.is_empty() { Err(Outcome::Unregistered) } else { Ok(jobs) })

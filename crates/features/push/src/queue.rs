@@ -22,8 +22,12 @@ use std::{
 use tokio::{sync::Semaphore, time::Instant};
 use tokio_util::{sync::CancellationToken, task::task_tracker::TaskTrackerToken};
 
-/// Requests at a time for one device, for one host, and in total.
-const REQUESTS: [usize; 3] = [4, 128, 1_024];
+/// Maximum number of concurrent requests for one device.
+const DEVICE_REQUESTS: usize = 4;
+/// Maximum number of concurrent requests to one host.
+const HOST_REQUESTS: usize = 128;
+/// Maximum number of concurrent requests in total.
+const REQUESTS: usize = 1_024;
 /// Slots for one host. Further notifications wait outside, or are dropped while the host fails. Only half of them are used for retries.
 const HOST_SLOTS: usize = 50_000;
 /// Slots of one sender for one host. Further notifications wait outside while the host works.
@@ -74,6 +78,15 @@ struct Gate {
     answered: CancellationToken,
 }
 
+impl Gate {
+    /// Of a host: lets the first request go ahead of the others, so that they share its connection.
+    async fn await_first_answer(&self) {
+        if self.contacted.swap(true, Ordering::Relaxed) && !self.answered.is_cancelled() {
+            let _ = tokio::time::timeout(FIRST_REQUEST, self.answered.cancelled()).await;
+        }
+    }
+}
+
 #[derive(Default)]
 struct Gates {
     all: HashMap<String, Weak<Gate>>,
@@ -119,7 +132,7 @@ impl Default for Queue {
             devices: Mutex::default(),
             hosts: Mutex::default(),
             shares: Mutex::default(),
-            requests: Semaphore::new(REQUESTS[2]),
+            requests: Semaphore::new(REQUESTS),
         }
     }
 }
@@ -130,7 +143,7 @@ impl Queue {
     }
 
     fn share_of_host(&self, job: &Job) -> Arc<Gate> {
-        self.share(job, &super::providers::host(&job.to), REQUESTS[1])
+        self.share(job, &super::providers::host(&job.to), HOST_REQUESTS)
     }
 
     /// Whether the sender of a notification has used up the slots for its host.
@@ -153,11 +166,12 @@ impl Push {
 
     /// Puts a notification into its slot. Waits while its host works but has too many.
     pub(super) async fn enqueue(self: &Arc<Self>, job: Job, untried: TaskTrackerToken) {
-        let host = self.queue.hosts.lock().get(&super::providers::host(&job.to), REQUESTS[1]);
+        let host = self.queue.hosts.lock().get(&super::providers::host(&job.to), HOST_REQUESTS);
         let is_full = || Arc::strong_count(&host) > HOST_SLOTS;
         while (is_full() || self.queue.is_crowded(&job)) && !host.failing.load(Ordering::Relaxed) {
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
+
         let id = job.notification.collapse_id(&job.to.value);
         let mut new = Waiting { job: Box::new(job), since: Instant::now(), untried: Some(untried) };
         let mut slots = self.queue.slots.lock();
@@ -178,9 +192,9 @@ impl Push {
         } else if slots.len() >= SLOTS || (is_full() && host.failing.load(Ordering::Relaxed)) {
             self.conclude(&new.job, Outcome::Dropped, "too many notifications are waiting");
         } else {
-            let device = self.queue.devices.lock().get(&new.job.to.value.address, REQUESTS[0]);
+            let device = self.queue.devices.lock().get(&new.job.to.value.address, DEVICE_REQUESTS);
             let shares = [
-                self.queue.share(&new.job, &new.job.to.value.address, REQUESTS[0] - 1),
+                self.queue.share(&new.job, &new.job.to.value.address, DEVICE_REQUESTS - 1),
                 self.queue.share_of_host(&new.job),
             ];
             slots.insert(id.clone(), Slot { next: Some(new), is_held: false });
@@ -195,18 +209,18 @@ impl Push {
         id: String,
         device: Arc<Gate>,
         host: Arc<Gate>,
-        [of_device, of_host]: [Arc<Gate>; 2],
+        [device_share, host_share]: [Arc<Gate>; 2],
     ) {
-        let (mut failures, mut is_first) = (0, true);
+        let mut failures = 0;
+        let mut is_first = true;
+
         loop {
-            if of_device.permits.available_permits() == 0 || device.permits.available_permits() == 0 {
+            if device_share.permits.available_permits() == 0 || device.permits.available_permits() == 0 {
                 self.hold(&id);
             }
-            let own = (of_device.permits.acquire().await, device.permits.acquire().await);
-            let mut paused = *device.paused.lock();
-            if self.hub.may_lack_erasures() {
-                paused = paused.max(Instant::now() + HELD);
-            }
+            let device_permits = (device_share.permits.acquire().await, device.permits.acquire().await);
+
+            let paused = self.paused_until(&device);
             if paused > Instant::now() {
                 self.hold(&id);
                 if !self.pause(paused).await {
@@ -215,26 +229,25 @@ impl Push {
                 is_first = false;
                 continue;
             }
-            if host.contacted.swap(true, Ordering::Relaxed) && !host.answered.is_cancelled() {
-                let _ = tokio::time::timeout(FIRST_REQUEST, host.answered.cancelled()).await;
-            }
+
+            host.await_first_answer().await;
             let permits = (
-                own,
-                of_host.permits.acquire().await,
+                device_permits,
+                host_share.permits.acquire().await,
                 host.permits.acquire().await,
                 self.queue.requests.acquire().await,
             );
             let Some(mut waiting) = self.take(&id) else { return };
-            let age = Duration::from_micros(self.hub.now().since(waiting.job.notification.at));
-            let is_withdrawal = waiting.job.notification.withdrawn.is_some();
-            let check =
-                !is_first || is_withdrawal || waiting.since.elapsed() > STALE || age > self.delay + STALE;
+
+            let check = !is_first || self.may_be_obsolete(&waiting);
             let started = Instant::now();
             // Boxed, because most tasks only wait.
             let answer = Box::pin(self.attempt(&waiting.job, check, failures)).await;
             drop(permits);
-            (waiting.untried, is_first) = (None, false);
+            waiting.untried = None;
+            is_first = false;
             host.answered.cancel();
+
             let mut retry = None;
             if let Some(answer) = answer {
                 host.failing.store(matches!(answer.verdict, Verdict::Retry { .. }), Ordering::Relaxed);
@@ -242,28 +255,51 @@ impl Push {
                 retry = Box::pin(self.settle(&waiting, &answer, &device, may_retry)).await;
             }
             // A read mark or a recall during the request may have been reported before the notification was noted.
+            let is_withdrawal = waiting.job.notification.withdrawn.is_some();
             if !is_withdrawal && started.elapsed() >= self.delay {
                 self.review_late(&waiting.job);
             }
+
             failures = if retry.is_some() { failures + 1 } else { 0 };
-            if let Some(slot) = self.queue.slots.lock().get_mut(&id) {
-                slot.is_held = retry.is_some();
-                if slot.is_held && slot.next.is_none() {
-                    slot.next = Some(waiting);
-                    self.metrics.push_waiting.inc();
-                }
-            }
+            self.finish_attempt(&id, waiting, retry.is_some());
             if !self.pause(Instant::now() + retry.unwrap_or(self.delay)).await && retry.is_some() {
                 break;
             }
+
             let mut slots = self.queue.slots.lock();
             if slots.get(&id).is_none_or(|slot| slot.next.is_none()) {
                 slots.remove(&id);
                 return;
             }
         }
+
         while let Some(waiting) = self.take(&id) {
             self.conclude(&waiting.job, Outcome::Dropped, "the node shuts down");
+        }
+    }
+
+    /// The earliest time for the next request to a device.
+    fn paused_until(&self, device: &Gate) -> Instant {
+        let paused = *device.paused.lock();
+        if self.hub.may_lack_erasures() { paused.max(Instant::now() + HELD) } else { paused }
+    }
+
+    /// Whether a notification has to be checked again before its first attempt.
+    fn may_be_obsolete(&self, waiting: &Waiting) -> bool {
+        let age = Duration::from_micros(self.hub.now().since(waiting.job.notification.at));
+        let is_withdrawal = waiting.job.notification.withdrawn.is_some();
+        is_withdrawal || waiting.since.elapsed() > STALE || age > self.delay + STALE
+    }
+
+    /// Puts a notification back into its slot if it is to be repeated, unless a newer one has taken its place.
+    fn finish_attempt(&self, id: &str, waiting: Waiting, is_repeated: bool) {
+        let mut slots = self.queue.slots.lock();
+        let Some(slot) = slots.get_mut(id) else { return };
+
+        slot.is_held = is_repeated;
+        if is_repeated && slot.next.is_none() {
+            slot.next = Some(waiting);
+            self.metrics.push_waiting.inc();
         }
     }
 

@@ -49,6 +49,48 @@ impl Backlog {
         }
         self.schedule.heads().map(Waiting::position).collect()
     }
+
+    /// Queues an event that is not in the log.
+    fn add_unstored(&mut self, event: Event) {
+        self.schedule.push(event.lane, event.payer, Waiting::Whole(Box::new((event, None))));
+    }
+
+    /// Removes an event that was delivered or set aside.
+    fn finish(&mut self, endpoint: &Endpoint, finished: Waiting) {
+        if let Some(event) = self.memory.finish(finished) {
+            endpoint.finish(&event);
+        }
+        // Last, because a shutdown then stores the position.
+        endpoint.waiting.fetch_sub(1, Ordering::Relaxed);
+    }
+}
+
+/// Decides when the progress of a webhook is [recorded](ahead).
+struct Recorder {
+    /// When the progress was last recorded, or events began to wait.
+    since: Instant,
+    has_progress: bool,
+    is_due: bool,
+}
+
+impl Recorder {
+    /// An event was delivered or set aside.
+    fn advance(&mut self) {
+        self.has_progress = true;
+        self.is_due = self.since.elapsed() >= RECORD_EVERY;
+    }
+
+    /// The first event of each lane, if a record is to be written now. `is_idle`: whether nothing else is being written.
+    fn take_due(&mut self, backlog: &Backlog, is_closing: bool, is_idle: bool) -> Option<Vec<Seq>> {
+        let is_due = std::mem::take(&mut self.is_due) || is_closing;
+        if !is_due || !is_idle || !std::mem::take(&mut self.has_progress) {
+            return None;
+        }
+
+        let heads = backlog.heads()?;
+        self.since = Instant::now();
+        Some(heads)
+    }
 }
 
 impl Webhooks {
@@ -82,6 +124,7 @@ impl Webhooks {
         {
             backlog.ahead = self.ahead(endpoint).await;
         }
+
         let with_server = self.apps.now().get(&endpoint.app).is_none_or(|app| app.webhooks.server_messages);
         let ticket = Arc::new(ticket);
         for (item, seq) in items.into_iter().zip(positions) {
@@ -98,6 +141,7 @@ impl Webhooks {
         ticket.release();
     }
 
+    /// Sends the events of the log (`batches`) and the others (`inbox`), until the node shuts down.
     async fn deliver(
         &self,
         endpoint: &Endpoint,
@@ -106,40 +150,34 @@ impl Webhooks {
     ) {
         let mut backlog = Backlog::default();
         let started = Instant::now();
-        let mut recorded = started;
-        let (mut has_progress, mut is_record_due) = (false, false);
+        let mut recorder = Recorder { since: started, has_progress: false, is_due: false };
         let mut sending = FuturesUnordered::new();
         let mut storing = FuturesUnordered::new();
         let mut recording = FuturesUnordered::new();
         let mut closing = self.closing.subscribe();
+
         loop {
-            let would_lose = || endpoint.has_unstored() && endpoint.failing().is_none();
-            let is_closing = *closing.borrow_and_update()
-                && reader_name(&endpoint.app, endpoint.hook).is_some()
-                && !would_lose();
-            if (std::mem::take(&mut is_record_due) || is_closing)
-                && storing.is_empty()
-                && recording.is_empty()
-                && std::mem::take(&mut has_progress)
-                && let Some(heads) = backlog.heads()
+            let is_closing = *closing.borrow_and_update() && can_close(endpoint);
+            if let Some(heads) =
+                recorder.take_due(&backlog, is_closing, storing.is_empty() && recording.is_empty())
             {
-                recorded = Instant::now();
                 recording.push(self.record_ahead(endpoint, backlog.read.clone(), heads));
             }
             if is_closing && sending.is_empty() && storing.is_empty() && recording.is_empty() {
                 break;
             }
-            let is_held = is_closing
-                || self.hub.is_suspended()
-                || endpoint.hook == Hook::Messages && self.hub.may_lack_erasures();
+
+            let is_held = is_closing || self.must_hold(endpoint);
             while !is_held && let Some((lane, waiting)) = backlog.schedule.start(follow::steady(started)) {
                 sending.push(self.attempt(endpoint, lane, waiting.event()));
             }
             let due = backlog.schedule.deadline().map(|at| started + Duration::from_micros(at.0));
             let deadline = if is_held { Some(Instant::now() + HELD) } else { due };
+
             let is_full = backlog.schedule.shares().is_full();
             endpoint.exhausted.lock().clone_from(backlog.schedule.shares().exhausted());
             endpoint.has_more.store(is_full, Ordering::Relaxed);
+
             let finished = tokio::select! {
                 Some((lane, attempt, failed)) = sending.next() => {
                     match (backlog.schedule.end(follow::steady(started), lane, attempt), failed) {
@@ -158,12 +196,12 @@ impl Webhooks {
                 // After a failure, more events would be sent again.
                 Some(_) = recording.next() => continue,
                 Some(event) = inbox.recv() => {
-                    backlog.schedule.push(event.lane, event.payer, Waiting::Whole(Box::new((event, None))));
+                    backlog.add_unstored(event);
                     continue;
                 }
                 Some(batch) = batches.recv(), if !is_full => {
                     if backlog.schedule.lanes() == 0 {
-                        recorded = Instant::now();
+                        recorder.since = Instant::now();
                     }
                     self.take(endpoint, &mut backlog, batch).await;
                     continue;
@@ -171,13 +209,17 @@ impl Webhooks {
                 Ok(()) = closing.changed() => continue,
                 () = sleep_until(deadline.unwrap_or(started)), if deadline.is_some() => continue,
             };
-            backlog.memory.finish(finished).inspect(|event| endpoint.finish(event));
-            // Last, because a shutdown then stores the position.
-            endpoint.waiting.fetch_sub(1, Ordering::Relaxed);
-            has_progress = true;
-            is_record_due = recorded.elapsed() >= RECORD_EVERY;
+
+            backlog.finish(endpoint, finished);
+            recorder.advance();
         }
+
         endpoint.is_settled.store(true, Ordering::Relaxed);
+    }
+
+    /// Whether this node must not send for now, because it may lack a revocation or an erasure.
+    fn must_hold(&self, endpoint: &Endpoint) -> bool {
+        self.hub.is_suspended() || endpoint.hook == Hook::Messages && self.hub.may_lack_erasures()
     }
 
     /// Reads an event again. `None` if its item was deleted.
@@ -202,6 +244,7 @@ impl Webhooks {
             Err(seq) => self.load(seq).await,
         };
         let Some(event) = event else { return (lane, Attempt::Obsolete, None) };
+
         let payload = event.payload(&self.hub.erasing(), self.lists(&endpoint.app));
         let mut result = None;
         // Requests to a failing receiver would only occupy the links.
@@ -212,6 +255,7 @@ impl Webhooks {
             Some(result) => result.err(),
             None => self.post(&endpoint.app, endpoint.hook, &payload).await.err(),
         };
+
         endpoint.record(failure.as_ref());
         let attempt = match &failure {
             None => Attempt::Accepted,
@@ -220,6 +264,12 @@ impl Webhooks {
         };
         (lane, attempt, failure.map(|failure| (event, failure.text)))
     }
+}
+
+/// Whether a webhook can stop at a shutdown. It first sends the events that are only in memory, unless its receiver fails.
+fn can_close(endpoint: &Endpoint) -> bool {
+    let would_lose = || endpoint.has_unstored() && endpoint.failing().is_none();
+    reader_name(&endpoint.app, endpoint.hook).is_some() && !would_lose()
 }
 
 fn has_event(item: &Item, endpoint: &Endpoint, with_server: bool) -> bool {

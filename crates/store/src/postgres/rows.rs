@@ -100,8 +100,49 @@ impl Rows {
     /// Writes the rows and the new end of the log, and commits.
     ///
     /// * `before`: the last log position before this transaction.
-    pub async fn commit(mut self, session: &mut Session, before: Seq, state: &State) -> Result<(), Error> {
+    pub async fn commit(self, session: &mut Session, before: Seq, state: &State) -> Result<(), Error> {
+        let level = self.level;
+        let tables = self.into_tables(session, before).await?;
+
+        let mut statements = Vec::new();
+        for (sql, params) in change_statements(&tables, level) {
+            statements.push((session.prepare(&sql, &params).await?, params));
+        }
+
+        let (log, items) = &tables[LOG].added;
+        let (history, messages) = &tables[HISTORY].added;
+        let (inbox, entries) = &tables[INBOX].added;
+        let old_end = &before.to_be_bytes()[..];
+        let new_end = &state.seq.to_be_bytes()[..];
+        let encoded_state = encode_state(state)?;
+        let end: Params<'_> =
+            &[log, items, history, messages, inbox, entries, &old_end, &new_end, &encoded_state];
+        let add = session.prepare(ADD, end).await?;
+
+        session.in_transaction = false;
+        // Pipelined: one round trip.
+        let changes =
+            try_join_all(statements.iter().map(|(statement, params)| session.run(statement, params)));
+        let commit = async { Ok::<_, Error>(session.client.batch_execute("commit").await?) };
+        let (_, updated, ()) = tokio::try_join!(biased; changes, session.execute(&add, end), commit)?;
+
+        if updated != 1 {
+            let text =
+                "the table ends was not updated. Remove triggers and rules that Hongyan has not created";
+            return Err(StoreError::Failed(text.into()).into());
+        }
+        Ok(())
+    }
+
+    /// Sorts the rows by table, and by whether they are added, replaced or deleted. `before` is the old end of the log.
+    async fn into_tables(
+        mut self,
+        session: &mut Session,
+        before: Seq,
+    ) -> Result<[Table; TABLE_COUNT], Error> {
         let new = self.log.split_off(&(before + 1));
+
+        // A row of `log` can contain several items, so a change of an older item needs a read.
         if !self.log.is_empty() {
             let keys: Vec<_> = self.log.keys().map(|seq| seq.to_be_bytes().to_vec()).collect();
             for row in session.query(log::FIND, &[&keys]).await? {
@@ -109,9 +150,11 @@ impl Rows {
                 self.others.insert((LOG, key), value);
             }
         }
+
         let mut tables: [Table; TABLE_COUNT] = Default::default();
         let items = new.iter().filter_map(|(seq, item)| Some((*seq, &item.as_ref()?.bytes()[..])));
         tables[LOG].added = log::rows(&items.collect::<Vec<_>>());
+
         for ((table, key), value) in self.others {
             let is_new = matches!(table, HISTORY | INBOX)
                 && key.last_chunk().is_some_and(|seq| u64::from_be_bytes(*seq) > before);
@@ -124,51 +167,35 @@ impl Rows {
             keys.push(key);
             values.extend(value);
         }
-
-        let mut texts: Vec<(String, Vec<&dyn Param>)> = Vec::new();
-        if !tables[USER_NAMES].replaced.0.is_empty() || !tables[USER_NAMES].deleted.0.is_empty() {
-            texts.push((format!("select set_config('{LISTS_NAMES}', 'on', true)"), Vec::new()));
-        }
-        if self.level > 0 {
-            texts.push((super::schema::exclude_below(self.level), Vec::new()));
-        }
-        for (index, table) in tables.iter().enumerate() {
-            let name = table_name(index);
-            if !table.replaced.0.is_empty() {
-                let sql = format!(
-                    "insert into {name} select unnest($1::bytea[]), unnest($2::bytea[]) \
-                     on conflict (key) do update set value = excluded.value"
-                );
-                texts.push((sql, vec![&table.replaced.0, &table.replaced.1]));
-            }
-            if !table.deleted.0.is_empty() {
-                texts.push((
-                    format!("delete from only {name} where key = any($1::bytea[])"),
-                    vec![&table.deleted.0],
-                ));
-            }
-        }
-        let mut statements = Vec::new();
-        for (sql, params) in texts {
-            statements.push((session.prepare(&sql, &params).await?, params));
-        }
-        let [(log, items), (history, messages), (inbox, entries)] =
-            [LOG, HISTORY, INBOX].map(|table| &tables[table].added);
-        let (old, key, value) =
-            (&before.to_be_bytes()[..], &state.seq.to_be_bytes()[..], encode_state(state)?);
-        let end: Params<'_> = &[log, items, history, messages, inbox, entries, &old, &key, &value];
-        let add = session.prepare(ADD, end).await?;
-        session.in_transaction = false;
-        // Pipelined: one round trip.
-        let changes =
-            try_join_all(statements.iter().map(|(statement, params)| session.run(statement, params)));
-        let commit = async { Ok::<_, Error>(session.client.batch_execute("commit").await?) };
-        let (_, updated, ()) = tokio::try_join!(biased; changes, session.execute(&add, end), commit)?;
-        if updated != 1 {
-            let text =
-                "the table ends was not updated. Remove triggers and rules that Hongyan has not created";
-            return Err(StoreError::Failed(text.into()).into());
-        }
-        Ok(())
+        Ok(tables)
     }
+}
+
+/// The statements for everything but new rows, with their parameters. `level` is the new feature level, or 0.
+fn change_statements(tables: &[Table; TABLE_COUNT], level: u32) -> Vec<(String, Vec<&dyn Param>)> {
+    let mut texts: Vec<(String, Vec<&dyn Param>)> = Vec::new();
+    if !tables[USER_NAMES].replaced.0.is_empty() || !tables[USER_NAMES].deleted.0.is_empty() {
+        texts.push((format!("select set_config('{LISTS_NAMES}', 'on', true)"), Vec::new()));
+    }
+    if level > 0 {
+        texts.push((super::schema::exclude_below(level), Vec::new()));
+    }
+
+    for (index, table) in tables.iter().enumerate() {
+        let name = table_name(index);
+        if !table.replaced.0.is_empty() {
+            let sql = format!(
+                "insert into {name} select unnest($1::bytea[]), unnest($2::bytea[]) \
+                     on conflict (key) do update set value = excluded.value"
+            );
+            texts.push((sql, vec![&table.replaced.0, &table.replaced.1]));
+        }
+        if !table.deleted.0.is_empty() {
+            texts.push((
+                format!("delete from only {name} where key = any($1::bytea[])"),
+                vec![&table.deleted.0],
+            ));
+        }
+    }
+    texts
 }
