@@ -7,6 +7,7 @@ use hongyan_config::{BaseUrl, Config};
 use hongyan_core::model::UserKey;
 use hongyan_hub as hub;
 use hongyan_signin::invitations;
+use std::time::Duration;
 
 /// Options of `hongyan invite`.
 #[derive(Debug, Args)]
@@ -59,7 +60,13 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     );
     operator::note_access(config, "users.invite", &user)?;
     let now = hub::now();
-    Ok(output::line(&invitations::link(&base, &app.secret, user, now, now.plus(expires * 1_000_000)))?)
+    Ok(output::line(&invitations::link(
+        &base,
+        &app.secret,
+        user,
+        now,
+        now.plus(Duration::from_secs(*expires)),
+    ))?)
 }
 
 fn local_address(config: &Config) -> String {

@@ -9,11 +9,10 @@ use clap::Args;
 use hongyan_config::{App, Config};
 use hongyan_core::{
     model::{Timestamp, UserKey},
+    time,
     token::{Claims, issue},
 };
 use std::time::{SystemTime, UNIX_EPOCH};
-
-const DAY_US: u64 = 86_400_000_000;
 
 /// Options of `hongyan token`.
 #[derive(Debug, Args)]
@@ -51,7 +50,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     }
     operator::note_access(config, "tokens.create", &user)?;
     let days = arguments.days.unwrap_or(config.tokens.lifetime);
-    let expires = (days != 0).then(|| Timestamp(now.0.saturating_add(u64::from(days) * DAY_US)));
+    let expires = (days != 0).then(|| now.plus(time::DAY * days));
     let claims = Claims { user, issued: now, expires };
     output::line(&issue(&app.secret, &claims))?;
     Ok(())

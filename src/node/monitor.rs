@@ -56,7 +56,7 @@ pub(super) async fn run(hub: Hub, collector: Arc<Collector>, store: Storage) {
         }
         metrics.ready.set(collector.ready().await.is_ok().into());
         if let Some(status) = collector.hub_status().await {
-            let age = status.oldest_missing.map_or(0, |at| hub.now().since(at) / 1_000_000);
+            let age = status.oldest_missing.map_or(0, |at| hub.now().since(at).as_secs());
             metrics.oldest_missing.set(age as usize);
             metrics.users_online.set(status.online);
             metrics.store_items.set(status.items as usize);

@@ -49,7 +49,7 @@ pub(super) async fn open_store(config: &Config, metrics: &Arc<Metrics>) -> anyho
 /// Fails if the clock is more than a minute behind the newest stored data. Item numbers and timestamps could be used twice. Blocks.
 fn check_clock(storage: &Storage) -> anyhow::Result<()> {
     let last = storage.store().state()?.checkpoint.at;
-    let behind = last.since(hongyan_hub::now()) / 1_000_000;
+    let behind = last.since(hongyan_hub::now()).as_secs();
     ensure!(
         behind <= MAX_CLOCK_LAG,
         "the clock of this machine is {behind} s behind the newest stored data. Correct the clock, then start the node again"

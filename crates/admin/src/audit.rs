@@ -147,11 +147,7 @@ impl Audit {
 
     /// Earlier entries have expired.
     fn oldest(&self) -> Timestamp {
-        if self.retention.is_zero() {
-            Timestamp::ZERO
-        } else {
-            self.hub.now().minus(self.retention.as_micros() as u64)
-        }
+        if self.retention.is_zero() { Timestamp::ZERO } else { self.hub.now().minus(self.retention) }
     }
 
     /// Up to `limit` entries of a period for which `matches` is true, newest first, and where the next page begins.
@@ -163,7 +159,7 @@ impl Audit {
         limit: usize,
         matches: impl Fn(&Entry) -> bool + Send + 'static,
     ) -> Result<(Entries, Option<Arc<str>>)> {
-        let end = position(since.max(self.oldest()).minus(1));
+        let end = position(since.max(self.oldest()).previous());
         let mut after: Arc<str> = after.unwrap_or_default().max(position(until)).into();
         let read = hub.read(move |view| {
             let mut found = Vec::new();

@@ -3,7 +3,7 @@
 //! The values are also in a file of fixed size, with one slot for each sample of a day, so that they outlast a restart.
 
 use crate::Parts;
-use hongyan_core::{model::Timestamp, store::Seq};
+use hongyan_core::{model::Timestamp, store::Seq, time::DAY};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -17,9 +17,10 @@ use std::{
 };
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
 
-/// The time between two samples, and the time for which they are kept, in milliseconds.
+/// The time between two samples, in milliseconds.
 const STEP: u64 = 15_000;
-const DAY: u64 = 86_400_000;
+/// How long samples are kept, in milliseconds like their times.
+const KEPT_MS: u64 = DAY.as_millis() as u64;
 /// Samples in a chart.
 const POINTS: u64 = 288;
 /// Size of a slot in bytes: the six numbers of a sample, little-endian.
@@ -63,7 +64,7 @@ impl Sample {
     }
 
     fn slot_number(self) -> u64 {
-        self.at % DAY / STEP
+        self.at % KEPT_MS / STEP
     }
 }
 
@@ -88,7 +89,7 @@ fn load(path: &Path, now: u64) -> Vec<Sample> {
     let bytes = std::fs::read(path).unwrap_or_default();
     let slots = (0..).zip(bytes.as_chunks().0.iter().map(Sample::of_slot));
     let is_valid = |(number, sample): &(u64, Sample)| {
-        sample.slot_number() == *number && sample.at <= now && now - sample.at < DAY
+        sample.slot_number() == *number && sample.at <= now && now - sample.at < KEPT_MS
     };
     let mut samples: Vec<_> = slots.filter(is_valid).map(|(_, sample)| sample).collect();
     samples.sort_by_key(|sample| sample.at);
@@ -143,7 +144,7 @@ impl History {
             if ends.back().is_none_or(|(_, last)| *last < end) {
                 ends.push_back((self.parts.hub.now(), end));
             }
-            if ends.len() as u64 > DAY / 1_000 {
+            if ends.len() as u64 > KEPT_MS / 1_000 {
                 ends.pop_front();
             }
         }
@@ -190,7 +191,7 @@ impl History {
     fn add(&self, sample: Sample) {
         let mut samples = self.samples.lock();
         // The clock can be set back.
-        samples.retain(|old| old.at < sample.at && sample.at - old.at < DAY);
+        samples.retain(|old| old.at < sample.at && sample.at - old.at < KEPT_MS);
         samples.push_back(sample);
     }
 }
@@ -199,7 +200,7 @@ impl History {
 mod tests {
     use super::*;
 
-    const NOW: u64 = 20_000 * DAY;
+    const NOW: u64 = 20_000 * KEPT_MS;
 
     fn sample(age: u64, value: u64) -> Sample {
         let latency = (value > 0).then_some(value as f64);
@@ -210,13 +211,14 @@ mod tests {
     fn the_file_keeps_one_day_and_survives_damage() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("charts");
-        for sample in [sample(DAY + 9 * STEP, 1), sample(DAY + STEP, 2), sample(2 * STEP, 0), sample(STEP, 4)]
+        for sample in
+            [sample(KEPT_MS + 9 * STEP, 1), sample(KEPT_MS + STEP, 2), sample(2 * STEP, 0), sample(STEP, 4)]
         {
             save(&path, sample).unwrap();
         }
         assert_eq!(load(&path, NOW), [sample(2 * STEP, 0), sample(STEP, 4)]);
         let mut bytes = std::fs::read(&path).unwrap();
-        assert_eq!(bytes.len() as u64, DAY / STEP * SLOT as u64);
+        assert_eq!(bytes.len() as u64, KEPT_MS / STEP * SLOT as u64);
         bytes[..1_000].fill(0xff);
         bytes.pop();
         std::fs::write(&path, bytes).unwrap();
@@ -225,7 +227,7 @@ mod tests {
 
     #[test]
     fn a_day_has_288_points_that_keep_the_peaks() {
-        assert_eq!((step(DAY), step(DAY / 24)), (20 * STEP, STEP));
+        assert_eq!((step(KEPT_MS), step(KEPT_MS / 24)), (20 * STEP, STEP));
         let samples = [sample(4 * STEP, 0), sample(3 * STEP, 6), sample(2 * STEP, 8), sample(STEP, 2)];
         let [first, second] = merged(&samples, 2 * STEP)[..] else { panic!("two points") };
         assert_eq!(first, Sample { messages: 3.0, ..sample(3 * STEP, 6) });

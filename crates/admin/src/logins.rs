@@ -281,7 +281,7 @@ impl Logins {
 
     fn login(&self, kind: Kind, name: String, role: Role, by: Option<String>) -> Login {
         let created = self.parts.hub.now();
-        let expires = created.plus(self.parts.config.console.login_time.as_micros() as u64);
+        let expires = created.plus(self.parts.config.console.login_time);
         Login { kind, name, role, by, created, expires, links: Vec::new(), granted: None }
     }
 }

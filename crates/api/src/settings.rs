@@ -4,7 +4,7 @@ use super::context::Context;
 use hongyan_core::{
     log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
     model::{Kind, Timestamp, UserKey},
-    read,
+    read, time,
 };
 use hongyan_http_server::api::{
     call::Outcome, error::ApiError, parameter::Number, reply::Fields, time::datetime,
@@ -46,7 +46,7 @@ impl Context {
     pub(crate) fn end_after(&self, minutes: u64) -> Timestamp {
         match minutes {
             0 => Timestamp::MAX,
-            minutes => self.hub.now().plus(minutes * 60_000_000),
+            minutes => self.hub.now().plus(time::minutes(minutes)),
         }
     }
 

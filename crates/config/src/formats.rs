@@ -41,15 +41,14 @@ pub mod days {
     use serde::{Deserializer, Serializer};
     use std::time::Duration;
 
-    /// Seconds per day.
-    const DAY: u32 = 86_400;
+    const SECONDS_PER_DAY: u32 = hongyan_core::time::DAY.as_secs() as u32;
 
     /// Writes an integer or a fraction.
     ///
     /// # Errors
     /// Errors of the serializer.
     pub fn serialize<S: Serializer>(value: &Duration, serializer: S) -> Result<S::Ok, S::Error> {
-        seconds::serialize(&(*value / DAY), serializer)
+        seconds::serialize(&(*value / SECONDS_PER_DAY), serializer)
     }
 
     /// Reads an integer or a fraction.
@@ -57,7 +56,7 @@ pub mod days {
     /// # Errors
     /// If the value is not a number, or is negative.
     pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Duration, D::Error> {
-        seconds::deserialize(deserializer).map(|days| days.saturating_mul(DAY))
+        seconds::deserialize(deserializer).map(|days| days.saturating_mul(SECONDS_PER_DAY))
     }
 }
 

@@ -14,13 +14,14 @@ use crate::{
     log::{Body, Changes, Item, dismissal::Dismissals},
     model::{ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey, is_directed_at},
     store::Row,
+    time::DAY,
 };
-use std::ops::RangeInclusive;
+use std::{ops::RangeInclusive, time::Duration};
 
-/// How far the time of a message id can be ahead of the time at which a node accepts it, in microseconds.
-pub const MAX_ID_AHEAD: u64 = 60_000_000;
+/// How far the time of a message id can be ahead of the time at which a node accepts it.
+pub const MAX_ID_AHEAD: Duration = Duration::from_secs(60);
 /// How far it can be behind, if the message is sent again: seven days.
-pub const MAX_ID_AGE: u64 = 7 * 86_400 * 1_000_000;
+pub const MAX_ID_AGE: Duration = DAY.saturating_mul(7);
 
 /// The times of a group whose messages a user sees.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -43,6 +43,7 @@ pub mod replica;
 pub mod signature;
 pub mod store;
 pub mod text;
+pub mod time;
 pub mod token;
 mod why;
 

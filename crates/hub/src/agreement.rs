@@ -133,8 +133,7 @@ impl Agreement {
 
     /// Messages before this time have expired.
     fn expired(&self) -> Timestamp {
-        let age = u64::try_from(self.retention.as_micros()).ok().filter(|age| *age > 0);
-        age.map_or(Timestamp::ZERO, |age| self.hub.now().minus(age))
+        if self.retention.is_zero() { Timestamp::ZERO } else { self.hub.now().minus(self.retention) }
     }
 
     /// The result of a read and its duration. The hub counts a failure.

@@ -71,7 +71,7 @@ pub struct PeriodicJob(Arc<watch::Sender<JobStatus>>);
 impl PeriodicJob {
     /// Waits until `pause` has passed and the job is not held, or until a run is requested. It is cancel safe.
     pub async fn due(&self, pause: Duration) -> Run {
-        let next_run = crate::now().plus(u64::try_from(pause.as_micros()).unwrap_or(u64::MAX));
+        let next_run = crate::now().plus(pause);
         self.0.send_modify(|job| job.next_run = (next_run <= Timestamp::MAX).then(|| next_run.millis()));
 
         // The result does not matter: both a request and the end of the pause end this wait.
@@ -183,9 +183,8 @@ impl Drop for Run {
 mod tests {
     use super::*;
     use futures_util::FutureExt as _;
+    use hongyan_core::time::HOUR;
     use std::pin::pin;
-
-    const HOUR: Duration = Duration::from_secs(3_600);
 
     #[tokio::test]
     async fn a_job_keeps_its_last_success_and_its_last_error() {

@@ -406,5 +406,5 @@ impl Hub {
 /// The current system time.
 pub fn now() -> Timestamp {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    Timestamp(u64::try_from(since.as_micros()).unwrap_or(u64::MAX))
+    Timestamp::ZERO.plus(since)
 }

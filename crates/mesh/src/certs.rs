@@ -7,6 +7,7 @@
 //! The files are `ca.pem`, `ca.key`, `NODE.pem` and `NODE.key`. Private keys have mode 0600. Files are written atomically.
 //! `ca.key` is needed only to issue certificates. Do not copy it to the nodes.
 
+use hongyan_core::time::DAY;
 use hongyan_support::names::is_name;
 use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer,
@@ -28,7 +29,6 @@ pub const CA_DAYS: u32 = 3_650;
 pub const NODE_DAYS: u32 = 730;
 /// The URI of a node is this prefix and its name.
 const URI_PREFIX: &str = "hongyan://node/";
-const DAY: Duration = Duration::from_secs(86_400);
 /// Certificates are valid from an hour before they were issued, because the clocks of nodes differ.
 const BACKDATED: Duration = Duration::from_secs(3_600);
 

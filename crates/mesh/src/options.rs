@@ -2,6 +2,7 @@
 
 use super::hello::PROTOCOL;
 use crate::metrics::Metrics;
+use hongyan_core::time::micros;
 use serde::{Deserialize, Serialize};
 use std::{
     fmt,
@@ -45,7 +46,7 @@ impl Default for WallClock {
     fn default() -> Self {
         Self::new(|| {
             let age = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-            u64::try_from(age.as_micros()).unwrap_or(u64::MAX)
+            micros(age)
         })
     }
 }

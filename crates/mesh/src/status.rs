@@ -8,7 +8,7 @@ use super::{
     meter::Traffic,
     shared::{Refusal, Shared},
 };
-use hongyan_core::model::NodeId;
+use hongyan_core::model::{NodeId, Timestamp};
 use serde::Serialize;
 use std::{
     collections::BTreeSet,
@@ -16,8 +16,8 @@ use std::{
     time::Duration,
 };
 
-/// How long a refusal is shown, in microseconds: ten minutes.
-const REFUSAL_SHOWN_US: u64 = 600_000_000;
+/// How long a refusal is shown: ten minutes.
+const REFUSAL_SHOWN: Duration = Duration::from_secs(600);
 
 /// The state of a peer, or of a seed whose node is unknown.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -166,7 +166,7 @@ impl Shared {
         }
 
         let mut refusals = self.refusals.lock().clone();
-        let now = self.clock.now();
+        let now = Timestamp(self.clock.now());
         let targets = self.dialer.lock().targets(|node| linked.contains(&node));
         for target in targets {
             let member = target.member.as_deref();
@@ -180,7 +180,7 @@ impl Shared {
         // A refused node with the name or id of a linked one is listed separately.
         let shown: BTreeSet<_> = peers.iter().map(|peer| peer.address.to_string()).collect();
         for (name, refusal) in refusals {
-            if !shown.contains(&refusal.address) && now.saturating_sub(refusal.at) <= REFUSAL_SHOWN_US {
+            if !shown.contains(&refusal.address) && now.since(Timestamp(refusal.at)) <= REFUSAL_SHOWN {
                 peers.push(PeerStatus::refused(&name, &refusal));
             }
         }

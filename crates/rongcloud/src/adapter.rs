@@ -29,6 +29,7 @@ use hongyan_core::{
     read::{CatchUp, NEW_DEVICE},
     replica::Input,
     store::StoreError,
+    time::HOUR,
 };
 use hongyan_edge::{
     Edge,
@@ -52,8 +53,8 @@ use tokio::time::{Sleep, sleep, timeout};
 
 /// Requests of a session that are in progress. The transport reads no more until one is answered.
 const MAX_TASKS: usize = 64;
-/// A browser with an unknown time resumes this long before it, in microseconds: an hour.
-const MARGIN: u64 = 3_600_000_000;
+/// A browser with an unknown time resumes this long before it: an hour.
+const MARGIN: Duration = HOUR;
 /// Earlier values, in milliseconds, are not times: the browser is new.
 const FIRST_TIME: i64 = 1_000_000_000_000;
 /// Time for each step of a move: the confirmation of the last page, and the replication of the cursor.

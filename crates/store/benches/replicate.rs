@@ -36,7 +36,7 @@ fn cpu() -> u64 {
 }
 
 fn now() -> Timestamp {
-    Timestamp(SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_micros() as u64)
+    Timestamp::ZERO.plus(SystemTime::now().duration_since(UNIX_EPOCH).unwrap())
 }
 
 /// An encoded frame with the messages after `last`.
@@ -50,7 +50,7 @@ fn frame(last: u64) -> Vec<u8> {
             kind: Kind::Private,
             from,
             to: format!("user-{}", (mixed >> 8) % USERS).into(),
-            at: at.plus(number - last),
+            at: at.plus(Duration::from_micros(number - last)),
             class: "RC:TxtMsg".into(),
             content: Content::from_text(&format!("{{\"content\":\"{mixed:0184x}\"}}"), 1_000).unwrap(),
             flags: Flags(Flags::COUNTED.0 | Flags::STORED.0),

@@ -21,8 +21,8 @@ const LOG: &str = "hongyan::node::purge";
 const SERVICE: Service = Service::Purge;
 /// Longest duration of a purge on another node.
 const TIMEOUT: Duration = Duration::from_secs(86_400);
-/// Superseded facts stay in a shared store for this long, in microseconds, until the other nodes have read them.
-const SHARED: u64 = 60_000_000;
+/// Superseded facts stay in a shared store for this long, until the other nodes have read them.
+const SHARED: Duration = Duration::from_secs(60);
 const BATCH: usize = 2_000;
 
 /// Purges this node, and asks the others to purge themselves.
@@ -115,7 +115,7 @@ impl Purge {
         if self.storage.shared_id().is_none() || first.1.is_err() {
             return first;
         }
-        tokio::time::sleep(Duration::from_micros(SHARED) + Duration::from_secs(1)).await;
+        tokio::time::sleep(SHARED + Duration::from_secs(1)).await;
         self.report().await
     }
 

@@ -2,7 +2,7 @@
 //!
 //! Each step writes only if the log has grown or something is due, so an idle node writes nothing.
 
-use crate::decisions::retention::{Periods, before, expiry};
+use crate::decisions::retention::{Periods, expiry};
 use hongyan_config::RetentionConfig;
 use hongyan_core::{
     model::Timestamp,
@@ -51,7 +51,7 @@ async fn delete_old_items(hub: &Hub, expired: Option<Expired>, periods: Periods)
                 store.write_checkpoint(now)?;
             }
             let more = expired.map_or(Ok(false), |expired| expired.delete(store, BATCH))?;
-            Ok(more | compact(store, before(now, periods.superseded), SEARCHED)?)
+            Ok(more | compact(store, now.minus(periods.superseded), SEARCHED)?)
         });
         let has_more = step.await?;
         if !has_more {
@@ -86,7 +86,7 @@ impl Expired {
         }
 
         let upto = hub.end();
-        let needed = follow::needed_since(hub, before(now, age + settings.unsent)).await;
+        let needed = follow::needed_since(hub, now.minus(age + settings.unsent)).await;
         Some(Self { before: expiry(now, age, needed), upto })
     }
 

@@ -4,6 +4,7 @@ use super::options::{Input, Zone};
 use anyhow::{Context as _, bail};
 use clap::Args;
 use hongyan_config::{App, BaseUrl, Config};
+use hongyan_core::time::DAY;
 use hongyan_migrate::{
     batch::{Copying, Field, Outcome, Reason, Sent},
     command::{Ending, Import},
@@ -15,10 +16,10 @@ use hongyan_migrate::{
     },
 };
 use hongyan_support::UsageError;
-use std::path::PathBuf;
+use std::{path::PathBuf, time::Duration};
 
-/// How far the history query reaches back, in microseconds: six months.
-const QUERY_PERIOD: u64 = 184 * 86_400 * 1_000_000;
+/// How far the history query reaches back: six months.
+const QUERY_PERIOD: Duration = DAY.saturating_mul(184);
 
 /// Options of `hongyan migrate messages`.
 #[derive(Debug, Args)]

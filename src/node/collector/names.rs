@@ -47,7 +47,7 @@ impl Names {
             node: self.get(*node),
             items: backlog.map(|backlog| backlog.items as u64),
             more: backlog.is_some_and(|backlog| backlog.more),
-            seconds: backlog.and_then(|b| b.since).map_or(0.0, |at| (now.since(at) / 1_000) as f64 / 1e3),
+            seconds: backlog.and_then(|b| b.since).map_or(0.0, |at| now.since(at).as_millis() as f64 / 1e3),
         });
         let mut all: Vec<_> = all.collect();
         all.sort_by(|a, b| a.node.cmp(&b.node));

@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 /// After this many seconds, a node that is still starting is reported as waiting for other nodes.
 pub(super) const START_TIME: u64 = 5;
 /// Certificates that expire within this time are reported, in seconds.
-const RENEWAL_TIME: i64 = 14 * DAY;
-pub(super) const DAY: i64 = 86_400;
+const RENEWAL_TIME: i64 = 14 * DAY_SECONDS;
+pub(super) const DAY_SECONDS: i64 = hongyan_core::time::DAY.as_secs().cast_signed();
 /// How long a wrong clock is reported after it was last detected.
 pub(super) const CLOCK_ERROR_TIME: Duration = Duration::from_secs(600);
 /// A linked node that has lacked an item for this many seconds is a problem.
@@ -26,7 +26,7 @@ pub(super) fn certificate_problem(key: &str, expires: i64, now: u64) -> Option<S
     }
     Some(match left {
         ..=0 => format!("the certificate in {key} has expired"),
-        _ => format!("the certificate in {key} expires in {} days", left / DAY),
+        _ => format!("the certificate in {key} expires in {} days", left / DAY_SECONDS),
     })
 }
 

@@ -1,5 +1,5 @@
 use super::{
-    problems::{CLOCK_ERROR_TIME, DAY, START_TIME, certificate_problem, problems},
+    problems::{CLOCK_ERROR_TIME, DAY_SECONDS, START_TIME, certificate_problem, problems},
     *,
 };
 use crate::node::status::MAX_LAG;
@@ -104,8 +104,8 @@ fn a_status_contains_the_reports_of_the_other_nodes() {
 fn certificates_are_reported_before_they_expire() {
     let now = 1_800_000_000;
     let problem = |left: i64| certificate_problem("mesh.certs", 1_800_000_000 + left, now);
-    assert_eq!((certificate_problem("x", 0, now), problem(31 * DAY)), (None, None));
-    assert_eq!(problem(3 * DAY).unwrap(), "the certificate in mesh.certs expires in 3 days");
+    assert_eq!((certificate_problem("x", 0, now), problem(31 * DAY_SECONDS)), (None, None));
+    assert_eq!(problem(3 * DAY_SECONDS).unwrap(), "the certificate in mesh.certs expires in 3 days");
     assert_eq!(problem(-1).unwrap(), "the certificate in mesh.certs has expired");
 }
 

@@ -6,6 +6,7 @@ use hongyan_core::{
     model::{Kind, UserId, UserKey},
     read,
     store::index::is_placeholder,
+    time::MINUTE,
 };
 use std::collections::BTreeSet;
 
@@ -19,8 +20,6 @@ const KINDS: &str = "Message(Private) Message(Discussion) Message(Group) Message
 const LEVEL_1: &str = "Level Forgotten Invited Group(Dismissed)";
 /// Those of the fixtures since feature level 2. Placeholders stand for the items of an erased user.
 const LEVEL_2: &str = "Record Amendment Placeholder";
-/// In microseconds.
-const MINUTE: u64 = 60_000_000;
 
 fn kind(item: &Item) -> String {
     let variant = |debug: String| debug.split(['(', ' ']).next().unwrap().to_owned();
@@ -60,7 +59,7 @@ pub async fn check(node: &TestNode, is_first_release: bool) {
     let fact = async |key: FactKey| node.hub.read(move |view| view.store.fact(&key)).await.unwrap().unwrap();
     let minutes = async |key| {
         let fact = fact(key).await;
-        (fact.time().unwrap().since(fact.at) + MINUTE / 2) / MINUTE
+        (fact.time().unwrap().since(fact.at) + MINUTE / 2).as_secs() / MINUTE.as_secs()
     };
     let room = |setting, id| FactKey::Group(setting, GroupKey::new(Kind::Chatroom, user(id)));
     assert_eq!(minutes(FactKey::Banned(user("banned"))).await, 43_200);
@@ -79,7 +78,7 @@ pub async fn check_final_dismissals(node: &TestNode) {
         let dismissals = node.hub.read(move |view| read::dismissals(view, &group)).await.unwrap();
         assert_eq!(dismissals.finals.len(), count, "{id}: {dismissals:?}");
         for at in &dismissals.finals {
-            assert!(dismissals.last.0.abs_diff(at.0) < MINUTE, "{id}: {dismissals:?}");
+            assert!(dismissals.last.abs_diff(at) < MINUTE, "{id}: {dismissals:?}");
         }
     }
 }

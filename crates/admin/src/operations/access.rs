@@ -12,6 +12,7 @@ use hongyan_core::{read, text::fold};
 use hongyan_signin::invitations::check_name;
 use serde::Deserialize;
 use serde_json::json;
+use std::time::Duration;
 
 /// The default and the longest validity of a link, in seconds.
 const LINK_TIME: u64 = 900;
@@ -95,7 +96,7 @@ pub(super) async fn link(call: &Call, NewLink { name, role, expires }: NewLink) 
         role,
         by,
         created,
-        expires: created.plus(seconds * 1_000_000),
+        expires: created.plus(Duration::from_secs(seconds)),
     };
     let secret = call.logins.add(&link).await?;
     Ok(

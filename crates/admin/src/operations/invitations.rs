@@ -12,7 +12,7 @@ use hongyan_core::{
 use hongyan_signin::invitations;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// Invitations per operation, and their default validity in seconds.
 const MAX_INVITED: usize = 500;
@@ -50,7 +50,7 @@ pub(super) async fn invite(
     if app.disabled {
         return Err(Code::Conflict.because("the app is disabled, so nodes refuse its invitations"));
     }
-    let expires = call.hub.now().plus(seconds * 1_000_000);
+    let expires = call.hub.now().plus(Duration::from_secs(seconds));
     let invite = async |invited: &Invited| {
         let mut row =
             json!({ "id": invited.id, "name": invited.name.as_deref().unwrap_or_default(), "isNew": false });

@@ -30,7 +30,7 @@ use hongyan_config::{self as config, BaseUrl, console::Role};
 use hongyan_core::model::{Timestamp, UserKey};
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::Value;
-use std::{ops::Deref, sync::Arc};
+use std::{ops::Deref, sync::Arc, time::Duration};
 use table::{Audited, Operation, Scope};
 use target::Target;
 
@@ -91,7 +91,7 @@ fn check_length<T>(name: &str, list: &[T], max: usize) -> Result<()> {
 /// A period from optional times in milliseconds. It includes both.
 fn period(since: Option<u64>, until: Option<u64>) -> (Timestamp, Timestamp) {
     let time = |millis: u64| Timestamp::from_millis(millis.min(Timestamp::MAX.millis() - 1));
-    (since.map_or(Timestamp::ZERO, time), time(until.unwrap_or(u64::MAX)).plus(999))
+    (since.map_or(Timestamp::ZERO, time), time(until.unwrap_or(u64::MAX)).plus(Duration::from_micros(999)))
 }
 
 /// The end of a ban or mute in milliseconds. One without an end has the last second of the year 9999.
@@ -126,11 +126,7 @@ impl Call {
     fn end_after(&self, seconds: Option<u64>) -> Result<Timestamp> {
         match seconds {
             Some(0) => Err(Error::field("the duration", "must be at least 1 second")),
-            Some(seconds) => Ok(self
-                .hub
-                .now()
-                .plus(seconds.saturating_mul(1_000_000).min(Timestamp::MAX.0))
-                .min(Timestamp::MAX)),
+            Some(seconds) => Ok(self.hub.now().plus(Duration::from_secs(seconds)).min(Timestamp::MAX)),
             None => Ok(Timestamp::MAX),
         }
     }

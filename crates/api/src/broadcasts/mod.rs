@@ -27,8 +27,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use std::{sync::Arc, time::Duration};
 
-/// How long a repeated id is recognised, in microseconds.
-const REPEAT_WINDOW: u64 = 60_000_000;
+/// How long a repeated id is recognised.
+const REPEAT_WINDOW: Duration = Duration::from_secs(60);
 /// The response while the node refuses messages.
 const BUSY: Refused = Refused::Busy(Duration::from_millis(500));
 

@@ -9,7 +9,7 @@ use hongyan_core::{
     store::{Result, Row},
 };
 use sha2::{Digest as _, Sha256};
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// Users who are read at a time. The progress is recorded after each page.
 const PAGE: usize = 2_000;
@@ -49,8 +49,9 @@ pub(super) fn select(view: View<'_>, users: Vec<UserKey>, audience: &Audience) -
 /// The time for the ids of a broadcast's messages. It is derived from the broadcast's id, so that all nodes choose the same ids. It
 /// advances every few days, because older ids are refused.
 pub(super) const fn time(broadcast: MessageId, now: Timestamp) -> Timestamp {
-    const STEP: u64 = MAX_ID_AGE / 2;
-    broadcast.time().plus(now.since(broadcast.time()) / STEP * STEP)
+    const STEP_SECONDS: u64 = MAX_ID_AGE.as_secs() / 2;
+    let steps = now.since(broadcast.time()).as_secs() / STEP_SECONDS;
+    broadcast.time().plus(Duration::from_secs(steps * STEP_SECONDS))
 }
 
 /// The `cid` of the message that a broadcast sends to a user at this time.

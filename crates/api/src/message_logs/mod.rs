@@ -26,19 +26,18 @@ use hongyan_core::{
     replica::Refused,
     signature::Purpose,
     store::StoreError,
+    time::{DAY, HOUR},
 };
 use hongyan_hub::{
     Hub, ReadQuota,
     apps::{App, SharedApps},
 };
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use zip::Zip;
 
-/// In microseconds.
-const HOUR: u64 = 3_600_000_000;
 /// How long a link is valid.
-const LINK_LIFETIME: u64 = 72 * HOUR;
+const LINK_LIFETIME: Duration = DAY.saturating_mul(3);
 /// Downloads that a node serves at a time.
 const MAX_DOWNLOADS: usize = 16;
 /// Milliseconds per second for which all downloads together may read and compress.

@@ -22,7 +22,7 @@ use std::time::Duration;
 /// A message of the last seconds may still be on its way from another node. A call waits for it this often, for [`PAUSE`] each time.
 const WAITS: usize = 20;
 const PAUSE: Duration = Duration::from_millis(100);
-const RECENT: u64 = 10_000_000;
+const RECENT: Duration = Duration::from_secs(10);
 
 impl Context {
     /// Finds a message for an amendment.

@@ -17,6 +17,7 @@ use hongyan_core::{
     read::{self, Member},
     replica::{Answer, Request},
     store::StoreError,
+    time::MINUTE,
 };
 use hongyan_http_server::api::{
     call::{Outcome, call, parameters},
@@ -27,9 +28,6 @@ use hongyan_http_server::api::{
 };
 use serde_json::{Value, json};
 use std::sync::Arc;
-
-/// Microseconds.
-const MINUTE: u64 = 60_000_000;
 
 pub(crate) const fn room(key: UserKey) -> GroupKey {
     GroupKey::new(Kind::Chatroom, key)
@@ -245,7 +243,7 @@ impl Room {
             let closes = current(GroupSetting::Closes)?.and_then(|fact| Some(fact.time()?.since(fact.at)));
             let idle = current(GroupSetting::ClosesIdle)?.and_then(|fact| fact.value);
             let (kind, minutes) = match (closes, idle) {
-                (Some(duration), _) => (1, (duration + MINUTE / 2) / MINUTE),
+                (Some(duration), _) => (1, (duration + MINUTE / 2).as_secs() / MINUTE.as_secs()),
                 (None, Some(FactValue::Number(minutes))) => (0, minutes),
                 _ => (0, 60),
             };

@@ -133,7 +133,7 @@ impl Erasure {
         self.remove_names(named).await?;
         let missed = groups.iter().filter(|of| of.changes.joined().is_some_and(|joined| joined <= erased));
         let leave = |of: &GroupOf| {
-            Some(Request::LeaveAt(GroupKey::new(of.kind, user.sibling(&of.group).ok()?), erased.plus(1)))
+            Some(Request::LeaveAt(GroupKey::new(of.kind, user.sibling(&of.group).ok()?), erased.next()))
         };
         self.call_all(user, &missed.filter_map(leave).collect::<Vec<_>>()).await
     }

@@ -49,10 +49,7 @@ impl GetToken {
         let portrait = self.portrait.map(|portrait| portrait.0);
         context.hub.register(&self.user, Some(self.name.0), portrait).await?;
         let issued = context.hub.now();
-        let expires = context.options.token_lifetime.map(|lifetime| {
-            let micros = u64::try_from(lifetime.as_micros()).unwrap_or(u64::MAX);
-            Timestamp(issued.0.saturating_add(micros))
-        });
+        let expires = context.options.token_lifetime.map(|lifetime| issued.plus(lifetime));
         let claims = Claims { user: self.user, issued, expires };
         let token = token::issue(context.app.secret.reveal(), &claims);
         Ok(Fields::none().with("userId", claims.user.id()).with("token", token))

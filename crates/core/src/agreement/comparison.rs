@@ -10,12 +10,12 @@ use crate::{
     read::View,
     store::{Change, Note, Result},
 };
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
-/// Within this time, in microseconds, every linked node has reported what it has.
-const GRACE: u64 = 5_000_000;
-/// The pause between two passes over the whole log, in microseconds.
-const PASS_PAUSE: u64 = 600_000_000;
+/// Within this time, every linked node has reported what it has.
+const GRACE: Duration = Duration::from_secs(5);
+/// The pause between two passes over the whole log.
+const PASS_PAUSE: Duration = Duration::from_secs(600);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Cursor {

@@ -204,7 +204,7 @@ impl<'a> Plan<'a> {
         let message = Outgoing::notice(self.notice, group, "RC:GrpNtf", &content);
         self.decision.requests.push((by.clone(), Request::Send(message)));
         // Histories are sorted by the milliseconds of the ids.
-        self.notice = self.notice.with_time(self.notice.time().plus(1_000));
+        self.notice = self.notice.with_time(self.notice.time().plus(Duration::from_millis(1)));
     }
 
     /// Fails if the change is a user's, and that user is muted in private conversations or in all groups.

@@ -1,12 +1,12 @@
 //! What a node knows about the copies on its disk: the result of reading each, until the copy changes or the result is old.
 
-use super::{Id, SECOND};
-use crate::model::Timestamp;
+use super::Id;
+use crate::{model::Timestamp, time::DAY};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
-/// A copy counts as unread again after this time, in microseconds.
-const READING_LIFETIME: u64 = 7 * 86_400 * SECOND;
+/// A copy counts as unread again after this time.
+const READING_LIFETIME: Duration = DAY.saturating_mul(7);
 
 /// A hash of the checksums of all blocks of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

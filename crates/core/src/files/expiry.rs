@@ -62,8 +62,7 @@ impl Lifetimes {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    const DAY: Duration = Duration::from_secs(86_400);
+    use crate::time::DAY;
 
     #[test]
     fn another_node_removes_an_expired_file_that_the_first_one_has_left() {

@@ -6,24 +6,27 @@
 mod questions;
 
 use super::{
-    Effect, Fault, Id, Input, Record, SECOND, Summary, Task,
+    Effect, Fault, Id, Input, Record, Summary, Task,
     jobs::{Jobs, Lane, Next},
     peers::Peers,
     review::{Job, rank},
     summary::{Condition, Safety},
 };
-use crate::model::{NodeId, Timestamp, UserId};
+use crate::{
+    model::{NodeId, Timestamp, UserId},
+    time::SECOND,
+};
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
     time::Duration,
 };
 
 /// The shortest time between two reviews of a safe file.
-const MIN_INTERVAL: u64 = 10 * SECOND;
+const MIN_INTERVAL: Duration = Duration::from_secs(10);
 /// Longest time between two reviews of a file that lacks a good copy.
-const MAX_RETRY: u64 = 60 * SECOND;
+const MAX_RETRY: Duration = Duration::from_secs(60);
 /// How long this node waits for another one to copy a new file, or to remove the checksum of a deleted one.
-const GRACE: u64 = 3 * SECOND;
+const GRACE: Duration = Duration::from_secs(3);
 
 /// Settings of a [`Keeper`].
 #[derive(Clone, Copy, Debug)]
@@ -85,7 +88,7 @@ impl Keeper {
             due: BTreeSet::new(),
             question: None,
             questions: 0,
-            peers: Peers::new(options.repair_delay.as_micros() as u64, options.fault),
+            peers: Peers::new(options.repair_delay, options.fault),
             jobs: Jobs::new(options.first),
             effects: VecDeque::new(),
             orphans: VecDeque::new(),
@@ -306,7 +309,9 @@ impl Keeper {
                         // A failed fetch may have read the whole file, so it pauses for a microsecond per byte.
                         let cost =
                             if file.condition.is_damaged_here && !succeeded { file.record.size } else { 0 };
-                        file.paused_until = now.plus(backoff(file.tries / 2).min(MAX_RETRY)).plus(cost);
+                        file.paused_until = now
+                            .plus(backoff(file.tries / 2).min(MAX_RETRY))
+                            .plus(Duration::from_micros(cost));
                     }
                     if is_leaving {
                         file.condition.safety = Safety::Unconfirmed;
@@ -319,6 +324,6 @@ impl Keeper {
 }
 
 /// 1 s, doubled for each try, up to about an hour.
-fn backoff(tries: u8) -> u64 {
-    SECOND << tries.min(12)
+fn backoff(tries: u8) -> Duration {
+    SECOND * (1 << tries.min(12))
 }

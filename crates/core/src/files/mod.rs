@@ -39,9 +39,6 @@ use serde::{Deserialize, Serialize};
 /// The id of a file.
 pub type Id = u128;
 
-/// In microseconds.
-const SECOND: u64 = 1_000_000;
-
 /// A complete file on the disks of the nodes, as its records describe it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Record {

@@ -4,7 +4,7 @@
 
 use super::Fault;
 use crate::model::{NodeId, Timestamp};
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
 struct Peer {
     link: Option<u64>,
@@ -13,13 +13,13 @@ struct Peer {
 
 pub(super) struct Peers {
     peers: BTreeMap<NodeId, Peer>,
-    /// `files.repair_delay`, in microseconds.
-    repair_delay: u64,
+    /// `files.repair_delay`.
+    repair_delay: Duration,
     fault: Option<Fault>,
 }
 
 impl Peers {
-    pub const fn new(repair_delay: u64, fault: Option<Fault>) -> Self {
+    pub const fn new(repair_delay: Duration, fault: Option<Fault>) -> Self {
         Self { peers: BTreeMap::new(), repair_delay, fault }
     }
 
@@ -60,7 +60,7 @@ impl Peers {
 
     /// The nodes that are away, but not for long enough to replace their copies.
     pub fn awaited(&self, now: Timestamp) -> Vec<NodeId> {
-        let delay = if self.fault == Some(Fault::NoRepairDelay) { 0 } else { self.repair_delay };
+        let delay = if self.fault == Some(Fault::NoRepairDelay) { Duration::ZERO } else { self.repair_delay };
         let is_awaited = |peer: &Peer| peer.away_since.is_some_and(|since| now.since(since) < delay);
         self.peers.iter().filter(|(_, peer)| is_awaited(peer)).map(|(node, _)| *node).collect()
     }

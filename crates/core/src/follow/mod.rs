@@ -27,13 +27,13 @@ use crate::{
     replica::Fault,
     store::{Result, Seq},
 };
-use std::{collections::VecDeque, sync::Arc};
+use std::{collections::VecDeque, sync::Arc, time::Duration};
 use takeover::Takeover;
 
-/// Shortest time between two writes of a position, in microseconds.
-const SAVE_EVERY: u64 = 2_000_000;
+/// Shortest time between two writes of a position.
+const SAVE_EVERY: Duration = Duration::from_secs(2);
 /// The same until the first position of a reader is stored.
-const FIRST_SAVE_EVERY: u64 = 250_000;
+const FIRST_SAVE_EVERY: Duration = Duration::from_millis(250);
 /// Maximum number of reads in [`Begin::at`]. A few are enough, unless the node has copied a long backlog from its peers.
 const MAX_READS: usize = 64;
 
@@ -91,8 +91,8 @@ struct Open {
 #[derive(Debug)]
 pub struct Follower {
     node: NodeId,
-    /// Items are handed out at this age, in microseconds.
-    delay: u64,
+    /// Items are handed out at this age.
+    delay: Duration,
     /// Covers the items that were handed out, or that others have handled.
     handed: Vector,
     /// Covers the items that were handled.
@@ -113,9 +113,9 @@ pub struct Follower {
 impl Follower {
     /// Continues from the stored positions. If this node has none, the reader is new and starts at `begin`.
     ///
-    /// Read `positions` after the node has become ready. `delay` is in microseconds.
+    /// Read `positions` after the node has become ready.
     #[must_use]
-    pub fn new(node: NodeId, delay: u64, positions: &Positions, begin: &Begin) -> Self {
+    pub fn new(node: NodeId, delay: Duration, positions: &Positions, begin: &Begin) -> Self {
         let first = (!positions.running.contains(&node)).then(|| {
             let mut first = Vector::new();
             for id in positions.end.items().filter(|id| id.series.node == node && !id.series.facts) {

@@ -6,7 +6,7 @@ use crate::{
     read::View,
     store::{Checkpoint, Result, Seq, Stored},
 };
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// Items that are read at a time, and their size in bytes.
 const ITEMS: usize = crate::small_in_tests(1_024, 8);
@@ -20,7 +20,7 @@ pub struct Scan {
     pub(super) handed: Vector,
     pub(super) after: Option<Seq>,
     pub(super) now: Timestamp,
-    pub(super) delay: u64,
+    pub(super) delay: Duration,
 }
 
 /// The result of a [`Scan`].
@@ -103,7 +103,7 @@ impl Scan {
 
     /// An item from a wrong clock does not wait, because it would hold back all later ones.
     fn is_due(&self, item: &Item) -> bool {
-        self.delay == 0
+        self.delay.is_zero()
             || item.is_imported()
             || item.at().plus(self.delay) <= self.now
             || item.at().since(self.now) > Clock::MAX_SKEW

@@ -12,25 +12,28 @@ use super::{
     turns::{Place, Turns},
 };
 use crate::model::Timestamp;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::{
+    collections::{BTreeMap, BTreeSet, VecDeque},
+    time::Duration,
+};
 
 /// Maximum number of requests at a time.
 const PARALLEL: usize = 64;
-/// Pause after the first failure of an event, in microseconds. It doubles up to the maximum.
-const FIRST_PAUSE: u64 = 250_000;
-const MAX_PAUSE: u64 = 10_000_000;
+/// Pause after the first failure of an event. It doubles up to the maximum.
+const FIRST_PAUSE: Duration = Duration::from_millis(250);
+const MAX_PAUSE: Duration = Duration::from_secs(10);
 /// An event is set aside after this many attempts, of which some were made while the receiver worked.
 const ATTEMPTS: u32 = 6;
 const REFUSALS: u32 = 2;
-/// A failure that takes longer, in microseconds, does not show that the receiver is still down.
-const QUICK: u64 = 1_000_000;
+/// A failure that takes longer, does not show that the receiver is still down.
+const QUICK: Duration = Duration::from_secs(1);
 /// After this many attempts, a later event is tried even after a slow failure.
 const SLOW_ATTEMPTS: u32 = 10;
-/// After this many failures in a row, requests begin at intervals, in microseconds.
+/// After this many failures in a row, requests begin at intervals.
 const OUTAGE: u32 = 64;
-const OUTAGE_INTERVAL: u64 = 100_000;
-/// For this time after a success, in microseconds, a lane sets a series of refused events aside after one attempt each.
-const WORKING: u64 = 60_000_000;
+const OUTAGE_INTERVAL: Duration = Duration::from_millis(100);
+/// For this time after a success, a lane sets a series of refused events aside after one attempt each.
+const WORKING: Duration = Duration::from_secs(60);
 
 /// The result of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -229,7 +232,7 @@ impl<T> Schedule<T> {
                 return None;
             }
         }
-        let pause = (FIRST_PAUSE << failures.attempts.saturating_sub(1).min(16)).min(MAX_PAUSE);
+        let pause = (FIRST_PAUSE * (1 << failures.attempts.saturating_sub(1).min(16))).min(MAX_PAUSE);
         self.paused.insert((now.plus(pause), key));
         None
     }

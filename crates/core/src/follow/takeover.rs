@@ -9,12 +9,12 @@ use crate::{
     model::{NodeId, Timestamp},
     replica::select,
 };
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
-/// After this time, an absent author is gone, in microseconds.
-const GONE_AFTER: u64 = 30_000_000;
-/// How often the positions are read while an author that is gone has unhandled items, in microseconds.
-const CHECK_EVERY: u64 = 10_000_000;
+/// After this time, an absent author is gone.
+const GONE_AFTER: Duration = Duration::from_secs(30);
+/// How often the positions are read while an author that is gone has unhandled items.
+const CHECK_EVERY: Duration = Duration::from_secs(10);
 
 /// The one of `nodes` that does the work of the absent node `of`.
 pub fn successor(of: NodeId, nodes: impl Iterator<Item = NodeId>) -> Option<NodeId> {

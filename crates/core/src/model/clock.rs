@@ -1,7 +1,8 @@
 //! Time, and the hybrid logical clock of a node.
 
+use crate::time::micros;
 use serde::{Deserialize, Serialize};
-use std::fmt;
+use std::{fmt, time::Duration};
 
 /// A point in time, in microseconds since 1970. Below 2^53, so that JavaScript represents it exactly.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -25,22 +26,46 @@ impl Timestamp {
         self.0 / 1_000
     }
 
-    /// This time plus `us` microseconds.
+    /// Seconds since 1970, rounded down.
     #[must_use]
-    pub const fn plus(self, us: u64) -> Self {
-        Self(self.0.saturating_add(us))
+    pub const fn seconds(self) -> u64 {
+        self.0 / 1_000_000
     }
 
-    /// This time minus `us` microseconds.
+    /// This time plus the whole microseconds of `duration`. Saturates.
     #[must_use]
-    pub const fn minus(self, us: u64) -> Self {
-        Self(self.0.saturating_sub(us))
+    pub const fn plus(self, duration: Duration) -> Self {
+        Self(self.0.saturating_add(micros(duration)))
     }
 
-    /// Microseconds since `earlier`, or zero if `earlier` is later.
+    /// This time minus the whole microseconds of `duration`. Saturates.
     #[must_use]
-    pub const fn since(self, earlier: Self) -> u64 {
-        self.0.saturating_sub(earlier.0)
+    pub const fn minus(self, duration: Duration) -> Self {
+        Self(self.0.saturating_sub(micros(duration)))
+    }
+
+    /// The timestamp just after this one.
+    #[must_use]
+    pub const fn next(self) -> Self {
+        Self(self.0.saturating_add(1))
+    }
+
+    /// The timestamp just before this one.
+    #[must_use]
+    pub const fn previous(self) -> Self {
+        Self(self.0.saturating_sub(1))
+    }
+
+    /// The time since `earlier`, or zero if `earlier` is later.
+    #[must_use]
+    pub const fn since(self, earlier: Self) -> Duration {
+        Duration::from_micros(self.0.saturating_sub(earlier.0))
+    }
+
+    /// The time between the two, whichever is earlier.
+    #[must_use]
+    pub const fn abs_diff(self, other: Self) -> Duration {
+        Duration::from_micros(self.0.abs_diff(other.0))
     }
 }
 
@@ -61,13 +86,13 @@ pub struct Clock {
 }
 
 impl Clock {
-    /// How far timestamps of other nodes may be ahead of wall time, in microseconds: 5 s. The clock ignores later ones,
+    /// How far timestamps of other nodes may be ahead of wall time: 5 s. The clock ignores later ones,
     /// because a single wrong clock would otherwise move the clocks of all nodes.
-    pub const MAX_SKEW: u64 = 5_000_000;
+    pub const MAX_SKEW: Duration = Duration::from_secs(5);
 
     /// The next timestamp.
     pub fn tick(&mut self, now: Timestamp) -> Timestamp {
-        self.last = now.max(self.last.plus(1));
+        self.last = now.max(self.last.next());
         self.last
     }
 
@@ -95,10 +120,19 @@ mod tests {
     }
 
     #[test]
+    fn arithmetic_uses_whole_microseconds_and_saturates() {
+        assert_eq!(Timestamp(5).plus(Duration::new(2, 3_999)), Timestamp(2_000_008));
+        assert_eq!(Timestamp(2_000_008).since(Timestamp(5)), Duration::new(2, 3_000));
+        assert_eq!(Timestamp(5).plus(Duration::MAX), Timestamp(u64::MAX));
+        assert_eq!(Timestamp(5).minus(Duration::MAX), Timestamp::ZERO);
+        assert_eq!(Timestamp(5).since(Timestamp(6)), Duration::ZERO);
+    }
+
+    #[test]
     fn a_wrong_clock_elsewhere_does_not_move_this_one() {
         let mut clock = Clock::default();
-        assert!(clock.observe(Timestamp(100), Timestamp(100 + Clock::MAX_SKEW)));
-        assert!(!clock.observe(Timestamp(100), Timestamp(101 + Clock::MAX_SKEW)));
-        assert_eq!(clock.tick(Timestamp(100)), Timestamp(101 + Clock::MAX_SKEW));
+        assert!(clock.observe(Timestamp(100), Timestamp(100).plus(Clock::MAX_SKEW)));
+        assert!(!clock.observe(Timestamp(100), Timestamp(101).plus(Clock::MAX_SKEW)));
+        assert_eq!(clock.tick(Timestamp(100)), Timestamp(101).plus(Clock::MAX_SKEW));
     }
 }

@@ -7,11 +7,11 @@ use crate::{
     model::{ConversationId, Flags, MessageId, Timestamp},
     store::{HistoryRow, Result, Row, Seq},
 };
-use std::{ops::RangeInclusive, sync::Arc};
+use std::{ops::RangeInclusive, sync::Arc, time::Duration};
 
-/// A message that is accepted after a clear survives it if its id is at most this much older, in microseconds. It limits the rows that
+/// A message that is accepted after a clear survives it if its id is at most this much older. It limits the rows that
 /// the history reads behind a clear.
-pub(crate) const CLEAR_GRACE: u64 = 300_000_000;
+pub(crate) const CLEAR_GRACE: Duration = Duration::from_secs(300);
 
 /// A user has cleared a conversation.
 #[derive(Clone, Copy)]

@@ -17,13 +17,14 @@ use crate::{
     access::Reader,
     hash::{Map, Set, map, set},
     log::{Body, GroupKey, Item, Vector},
-    model::{Conversation, ConversationId, Flags, Message, MessageId, Timestamp, UserId, UserKey},
+    model::{Conversation, ConversationId, Flags, MessageId, Timestamp, UserId, UserKey},
     store::{Checkpoint, HistoryRow, Result, Row, Seq, What},
+    time::DAY,
 };
-use std::{cmp::Reverse, collections::BTreeSet, sync::Arc};
+use std::{cmp::Reverse, collections::BTreeSet, sync::Arc, time::Duration};
 
-/// A device without a cursor gets the unread messages of this period, in microseconds: seven days.
-pub const NEW_DEVICE: u64 = 7 * 86_400 * 1_000_000;
+/// A device without a cursor gets the unread messages of this period: seven days.
+pub const NEW_DEVICE: Duration = DAY.saturating_mul(7);
 const ROWS: usize = crate::small_in_tests(256, 3);
 
 /// Limits for the group messages of a catch-up.

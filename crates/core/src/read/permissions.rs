@@ -7,6 +7,7 @@ use crate::{
     model::{Flags, Kind, MessageId, Timestamp, UserId, UserKey},
     refused::Refused,
     store::Result,
+    time::HOUR,
 };
 
 /// Whether `to` refuses the private messages of `from`, and whether `from` is muted in private conversations at `now`.
@@ -66,7 +67,6 @@ pub fn invitation(view: View<'_>, from: &UserKey, to: &UserKey, now: Timestamp) 
 /// Notices that a muted user can cause within an hour, among the newest messages of a group.
 const MUTED_NOTICES: usize = 10;
 const NEWEST_MESSAGES: usize = 200;
-const HOUR: u64 = 3_600_000_000;
 
 /// Whether a change by this user gets a notice in its group. A muted user must not fill the chat with them.
 ///

@@ -6,6 +6,7 @@ use crate::{
     model::{ConversationId, MessageId, Timestamp},
     store::Result,
 };
+use std::time::Duration;
 
 /// Maximum number of rows that are searched on each side of the time.
 const MAX_ROWS: usize = 4_096;
@@ -24,7 +25,7 @@ pub fn direction_at(
     before: bool,
 ) -> Result<Direction> {
     let direction = if before { Direction::Before } else { Direction::After };
-    let next = MessageId::at(time.plus(1_000));
+    let next = MessageId::at(time.plus(Duration::from_millis(1)));
     let earlier = MessageId::at(time.minus(2 * MAX_ID_AGE))..=next;
     let later = next..=MessageId::at(time.plus(2 * MAX_ID_AHEAD));
     for (ids, reverse) in [(earlier, true), (later, false)] {
@@ -38,5 +39,5 @@ pub fn direction_at(
             count += page.len();
         }
     }
-    Ok(direction(MessageId::at(if before { time.plus(999) } else { time })))
+    Ok(direction(MessageId::at(if before { time.plus(Duration::from_micros(999)) } else { time })))
 }

@@ -10,10 +10,10 @@ use crate::{
     log::{Item, ItemId},
     model::Timestamp,
 };
-use std::collections::VecDeque;
+use std::{collections::VecDeque, time::Duration};
 
-/// How long the answer to a change of a fact waits until all linked nodes have stored it, in microseconds.
-const FACT_TIMEOUT: u64 = 500_000;
+/// How long the answer to a change of a fact waits until all linked nodes have stored it.
+const FACT_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// An answer that is held back.
 #[derive(Debug)]

@@ -231,7 +231,7 @@ impl Replica {
             (target.template, Some(target.amended.at))
         };
         // Later than the amendments that the user has seen, even if their node's clock is wrong.
-        let at = self.clock.tick(turn.now).max(latest.unwrap_or_default().plus(1));
+        let at = self.clock.tick(turn.now).max(latest.unwrap_or_default().next());
         let amendment = Amendment { at, change, ..template };
         Ok(self.accept(turn, caller, Body::Amendment(Box::new(amendment)), Answer::Done))
     }

@@ -77,11 +77,11 @@ impl Replica {
                 return self.set_fact(turn, caller, user, key, value.as_ref(), *replaces);
             }
             Request::Revise(key, value, replaces) => {
-                let fact = Fact { at: replaces.plus(1), value: Some(value.clone()) };
+                let fact = Fact { at: replaces.next(), value: Some(value.clone()) };
                 return self.write(turn, caller, Body::Fact(key.clone(), fact));
             }
             Request::Withdraw(key, replaces) => {
-                let fact = Fact { at: replaces.plus(1), value: None };
+                let fact = Fact { at: replaces.next(), value: None };
                 return self.write(turn, caller, Body::Fact(key.clone(), fact));
             }
             Request::Member { kind, group, joined } => {
@@ -175,7 +175,7 @@ impl Replica {
             (FactKey::TokensBefore(_), Some(FactValue::Time(before))) => now.min(*before),
             _ => now,
         };
-        let fact = Fact { at: at.max(replaces.plus(1)), value: value.cloned() };
+        let fact = Fact { at: at.max(replaces.next()), value: value.cloned() };
         let attempt = self.accept(turn, caller, Body::Fact(key.clone(), fact), Answer::Done);
 
         // A room that has never existed is not reported as closed.

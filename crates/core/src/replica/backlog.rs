@@ -7,10 +7,10 @@ use crate::{
     log::{Body, Item, ItemId, Vector},
     model::{NodeId, Timestamp},
 };
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
-/// Shortest time between two samples, in microseconds.
-const SAMPLE_EVERY: u64 = 1_000_000;
+/// Shortest time between two samples.
+const SAMPLE_EVERY: Duration = Duration::from_secs(1);
 /// Maximum number of samples. At this limit, the older half is merged in pairs.
 const MAX_SAMPLES: usize = 256;
 

@@ -4,17 +4,20 @@ use super::Turn;
 use crate::{
     log::{ItemId, MAX_ENTRIES, Series, Vector},
     model::{NodeId, Timestamp},
+    time::DAY,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
-/// How far item numbers may be ahead of the time, in microseconds. After an item with a number in the far future, all nodes
+/// How far item numbers may be ahead of the time. After an item with a number in the far future, all nodes
 /// would ignore its author's later items.
-const MAX_AHEAD: u64 = 86_400_000_000;
+const MAX_AHEAD: Duration = DAY;
 pub(super) const WRONG_CLOCK: &str =
     "its item numbers are more than a day ahead of the time; its clock is or was wrong";
 /// Epochs of other nodes that a peer can introduce per day, once this node has caught up. All vectors keep them forever.
 const MAX_NEW_EPOCHS: usize = 64;
-const DAY: u64 = 86_400_000_000;
 
 /// Checks a version vector of a peer. The error is the reason to disconnect the peer.
 pub(super) fn check(turn: &Turn, vector: &Vector) -> Result<(), &'static str> {
@@ -26,8 +29,8 @@ pub(super) fn check(turn: &Turn, vector: &Vector) -> Result<(), &'static str> {
 
 /// Whether the number or epoch of an item is too far in the future.
 pub(super) const fn is_ahead(turn: &Turn, item: ItemId) -> bool {
-    let latest = turn.now.0.saturating_add(MAX_AHEAD);
-    item.number > latest || item.series.epoch as u64 > latest / 1_000_000
+    let latest = turn.now.plus(MAX_AHEAD);
+    item.number > latest.0 || item.series.epoch as u64 > latest.seconds()
 }
 
 /// For each peer, the epochs whose first items it has sent, and when it sent the first of them.

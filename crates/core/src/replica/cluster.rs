@@ -169,7 +169,7 @@ impl Replica {
             self.cluster.supported.get(node).is_some_and(|level| *level >= self.cluster.level)
         };
         for (node, since) in self.cluster.forgotten().filter(has_returned).collect::<Vec<_>>() {
-            let at = self.clock.tick(turn.now).max(since.plus(1));
+            let at = self.clock.tick(turn.now).max(since.next());
             self.write_cluster_fact(turn, FactKey::Forgotten(node), Fact { at, value: None });
         }
     }

@@ -7,10 +7,10 @@ use crate::{
     log::{Body, FactKey, GroupKey, Hint, Item, MemberSetting, Table},
     model::{Kind, Timestamp},
 };
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
-/// The changes within this time are announced together, in microseconds.
-const INTERVAL: u64 = 1_000_000;
+/// The changes within this time are announced together.
+const INTERVAL: Duration = Duration::from_secs(1);
 
 /// The changes that are not announced yet.
 #[derive(Debug, Default)]

@@ -6,16 +6,16 @@ use crate::{
     model::{Timestamp, UserId},
     read::Attribute,
 };
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
-/// How often links are checked and refused writes are repeated, in microseconds.
-const CHECK_EVERY: u64 = 250_000;
-/// How often a node looks for new items of others in a shared store, in microseconds. Usually, they tell each other.
-const READ_EVERY: u64 = 100_000;
+/// How often links are checked and refused writes are repeated.
+const CHECK_EVERY: Duration = Duration::from_millis(250);
+/// How often a node looks for new items of others in a shared store. Usually, they tell each other.
+const READ_EVERY: Duration = Duration::from_millis(100);
 /// The number of users who have left a chatroom, and whose attributes are read in one check.
 const LEAVERS_PER_CHECK: usize = 50;
-/// How often all chatrooms are checked, in microseconds.
-const ROOMS_EVERY: u64 = 60_000_000;
+/// How often all chatrooms are checked.
+const ROOMS_EVERY: Duration = Duration::from_secs(60);
 
 /// A user who has left a chatroom.
 #[derive(Debug)]
@@ -111,7 +111,7 @@ impl Replica {
     pub(super) fn remove_attributes(&mut self, room: &GroupKey, attributes: Vec<Attribute>) {
         for attribute in attributes {
             // Another user may have set it since, here or on another node.
-            self.remove_fact(FactKey::Attribute(room.clone(), attribute.key), attribute.at.plus(1));
+            self.remove_fact(FactKey::Attribute(room.clone(), attribute.key), attribute.at.next());
         }
     }
 

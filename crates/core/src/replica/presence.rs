@@ -17,13 +17,14 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     ops::Bound,
     sync::Arc,
+    time::Duration,
 };
 
-/// How long the users of a node count as online after its link broke, in microseconds.
-const GRACE: u64 = 5_000_000;
-/// Watchers learn after this delay, in microseconds, that a user is offline, because the device may reconnect. It also applies
+/// How long the users of a node count as online after its link broke.
+const GRACE: Duration = Duration::from_secs(5);
+/// Watchers learn after this delay, that a user is offline, because the device may reconnect. It also applies
 /// to the changes of a complete list, which can arrive in several frames.
-const SETTLE: u64 = 500_000;
+const SETTLE: Duration = Duration::from_millis(500);
 /// Maximum number of users in one frame, and of changes of chatroom members.
 const PER_FRAME: usize = crate::small_in_tests(2_000, 3);
 /// Maximum number of frames per turn with complete lists, so that long lists do not delay users.
@@ -32,8 +33,8 @@ const FRAMES: usize = crate::small_in_tests(4, 1);
 const CHECKS: usize = crate::small_in_tests(20_000, 10);
 /// Maximum number of users that count as online on another node.
 const MAX_USERS: usize = crate::small_in_tests(1_000_000, 100);
-/// A peer that asks for the users of a node again within this time gets no answer, in microseconds.
-const ANSWER_EVERY: u64 = 1_000_000;
+/// A peer that asks for the users of a node again within this time gets no answer.
+const ANSWER_EVERY: Duration = Duration::from_secs(1);
 
 /// Selects one of `nodes` for some work by rendezvous hashing. If another node is lost, the selection stays the same.
 pub(crate) fn select(work: u64, nodes: impl Iterator<Item = NodeId>) -> Option<NodeId> {

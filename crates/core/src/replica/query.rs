@@ -9,16 +9,17 @@ use crate::{
     },
     read::{self, Attribute, CatchUp, GroupLimits, Memberships, Page, View},
     store::{Result, Seq, StoreError, Stored},
+    time::{self, HOUR},
 };
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// Items that are read for a stream at a time.
 const STREAM_ITEMS: usize = crate::small_in_tests(1_024, 4);
 const STREAM_BYTES: usize = 1 << 20;
 /// Chatrooms that are checked at a time.
 const ROOMS: usize = 100;
-/// Chatrooms close after this time without members and messages, in microseconds: an hour.
-const ROOM_IDLE: u64 = 3_600_000_000;
+/// Chatrooms close after this time without members and messages: an hour.
+const ROOM_IDLE: Duration = HOUR;
 
 /// A read.
 #[derive(Clone, Debug)]
@@ -414,7 +415,7 @@ fn rooms(view: View<'_>, after: Option<GroupKey>, now: Timestamp) -> Result<Room
         let newest =
             view.store.messages(room.conversation(), MessageId(0)..=MessageId::MAX, true, view.end.seq, 1)?;
         let idle = match setting(GroupSetting::ClosesIdle)?.filter(is_valid).and_then(|fact| fact.value) {
-            Some(FactValue::Number(minutes)) => minutes * 60_000_000,
+            Some(FactValue::Number(minutes)) => time::minutes(minutes),
             _ => ROOM_IDLE,
         };
         let used = newest.first().map_or(fact.at, |(_, row)| row.at.max(fact.at));

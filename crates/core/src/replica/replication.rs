@@ -465,7 +465,7 @@ impl Link {
 
     /// Counts a request of the peer for a stream. Returns how many it has made in this second.
     fn count_want(&mut self, now: Timestamp) -> u32 {
-        let second = now.0 / 1_000_000;
+        let second = now.seconds();
         if self.want_second != second {
             self.want_second = second;
             self.wants = 0;

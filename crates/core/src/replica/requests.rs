@@ -27,8 +27,8 @@ use std::{
     time::Duration,
 };
 
-/// How long the requests of a device wait for items that the device has and this node lacks, in microseconds.
-const MAX_WAIT: u64 = 1_000_000;
+/// How long the requests of a device wait for items that the device has and this node lacks.
+const MAX_WAIT: Duration = Duration::from_secs(1);
 /// The response while the node cannot write.
 const CANNOT_WRITE: Refused = Refused::Busy(Duration::from_millis(500));
 /// The response to a request that would have to wait, and cannot.

@@ -18,10 +18,11 @@ use crate::{
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
+    time::Duration,
 };
 
-/// How long a user stays a member without a session, in microseconds.
-const ABSENCE: u64 = 30_000_000;
+/// How long a user stays a member without a session.
+const ABSENCE: Duration = Duration::from_secs(30);
 /// Maximum number of rooms per session.
 pub const MAX_ROOMS: usize = 50;
 /// Maximum number of members in the rooms of this node that are connected to another one.
@@ -275,7 +276,7 @@ impl Rooms {
     /// Whether the room accepts another message of this class in this second. Beyond half of the limit, those of low priority are
     /// discarded.
     pub fn accepts(&mut self, now: Timestamp, room: ConversationId, from: &UserKey, class: &str) -> bool {
-        let (second, limit) = (now.0 / 1_000_000, self.rate);
+        let (second, limit) = (now.seconds(), self.rate);
         let Some(of) = self.all.get_mut(&room) else { return true };
         if of.rate.0 != second {
             of.rate = (second, 0);
@@ -297,10 +298,10 @@ impl Rooms {
     pub fn stored(&mut self, now: Timestamp, item: &Item, sender: Option<SessionId>) -> Vec<SessionId> {
         let room = item.concerned().conversation;
         let Some(of) = self.all.get_mut(&room) else { return Vec::new() };
-        let second = now.0 / 1_000_000;
+        let second = now.seconds();
         // `accepts` counts local messages. A message from another node counts only if it was sent in the current second.
         // Otherwise, a backlog could use up the rate limit.
-        let is_current = item.message().is_some_and(|message| message.at.0 / 1_000_000 >= second);
+        let is_current = item.message().is_some_and(|message| message.at.seconds() >= second);
         if item.id.series.node != self.node && is_current {
             of.rate = if of.rate.0 == second { (second, of.rate.1 + 1) } else { (second, 1) };
         }

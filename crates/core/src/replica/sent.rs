@@ -8,6 +8,7 @@ use crate::{
     hash::{Map, map},
     model::{MessageId, Timestamp, UserId},
 };
+use std::time::Duration;
 
 /// Ids per sender. Up to this number of messages can be out of order without a lookup.
 const IDS: usize = crate::small_in_tests(16, 2);
@@ -24,7 +25,11 @@ pub(super) struct Sent {
 impl Sent {
     /// `latest`: the time of the newest stored item.
     pub fn new(latest: Timestamp) -> Self {
-        Self { ids: map(), first: MessageId::at(latest.plus(999)), pruned: Timestamp::ZERO }
+        Self {
+            ids: map(),
+            first: MessageId::at(latest.plus(Duration::from_micros(999))),
+            pruned: Timestamp::ZERO,
+        }
     }
 
     /// Records the `cid` of a message. Returns `false` if the sender may have used it before.
@@ -44,7 +49,7 @@ impl Sent {
 
     /// Forgets the senders whose ids are too old for new messages.
     pub fn tick(&mut self, now: Timestamp) {
-        if now.0.abs_diff(self.pruned.0) >= MAX_ID_AHEAD {
+        if now.abs_diff(self.pruned) >= MAX_ID_AHEAD {
             self.pruned = now;
             let oldest = MessageId::at(now.minus(2 * MAX_ID_AHEAD));
             self.ids.retain(|_, ids| ids.last().is_some_and(|newest| *newest >= oldest));

@@ -13,29 +13,30 @@ use crate::{
     access::{MAX_ID_AGE, MAX_ID_AHEAD, Reader},
     log::Item,
     model::{ConversationId, Flags, Kind, Message, MessageId, NodeId, Timestamp, UserId, UserKey},
+    time::HOUR,
 };
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, ops::Bound, sync::Arc};
+use std::{collections::BTreeMap, ops::Bound, sync::Arc, time::Duration};
 
-/// A stream without a piece for this long is ended by the node that took its last piece, in microseconds.
-const SILENT: u64 = 30_000_000;
+/// A stream without a piece for this long is ended by the node that took its last piece.
+const SILENT: Duration = Duration::from_secs(30);
 /// The other nodes wait this much longer. It is also the time between two attempts.
-const LATER: u64 = 10_000_000;
+const LATER: Duration = Duration::from_secs(10);
 /// A stream that cannot be ended is dropped after this time without a piece. Ended streams are remembered as long.
-const GIVE_UP: u64 = 120_000_000;
+const GIVE_UP: Duration = Duration::from_secs(120);
 /// Longest duration of a stream.
-const LONGEST: u64 = 3_600_000_000;
+const LONGEST: Duration = HOUR;
 /// Time between two requests for the whole text.
-const ASK_EVERY: u64 = 1_000_000;
+const ASK_EVERY: Duration = Duration::from_secs(1);
 /// Maximum number of open streams: of the cluster, and of one user through clients.
 const MAX_STREAMS: usize = 10_000;
 const MAX_OWN: usize = 16;
 /// Maximum size of all texts, in bytes.
 const MAX_BYTES: usize = 256 << 20;
-/// Size in bytes and interval in microseconds of the batches in which a new peer gets the open streams. Larger ones would overflow the
+/// Size in bytes and interval of the batches in which a new peer gets the open streams. Larger ones would overflow the
 /// link's queue for pieces, which drops frames.
 const HANDOVER_BYTES: usize = 256 << 10;
-const HANDOVER_EVERY: u64 = 20_000;
+const HANDOVER_EVERY: Duration = Duration::from_millis(20);
 const ENDED: Refused = Refused::NotAllowed("the stream has ended");
 
 /// A part of a streamed message.

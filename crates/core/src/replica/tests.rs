@@ -18,7 +18,9 @@ use crate::{
     model::{Content, Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
     read::{GroupLimits, View},
     store::{Batch, Indexer, MemoryStore, Store as _, StoreError, conformance::Author},
+    time::SECOND,
 };
+use std::time::Duration;
 
 const WEST: NodeId = NodeId(2);
 
@@ -92,7 +94,7 @@ impl Node {
     }
 
     fn wait(&mut self, micros: u64) {
-        self.now = self.now.plus(micros);
+        self.now = self.now.plus(Duration::from_micros(micros));
         self.feed(Input::Tick);
     }
 
@@ -212,7 +214,7 @@ fn messages_do_not_overtake_one_that_is_refused() {
     // The database can be read again, but not written.
     east.is_unavailable = false;
     east.feed(Input::Stalled);
-    east.now = east.now.plus(1_000_000);
+    east.now = east.now.plus(Duration::from_secs(1));
     let mut turn = Turn::new(east.now);
     east.replica.handle(&mut turn, Input::Tick);
     let read = |effect| if let Effect::Read(query) = effect { Some(east.read(query)) } else { None };
@@ -433,7 +435,7 @@ fn a_node_begins_a_new_epoch_if_another_one_does_not_report() {
     while !east.replica.is_ready() {
         east.wait(250_000);
     }
-    assert!((3_000_000..4_000_000).contains(&east.now.since(started)));
+    assert!((3 * SECOND..4 * SECOND).contains(&east.now.since(started)));
     assert!(east.write().series.epoch > 1);
 }
 
@@ -498,7 +500,7 @@ fn a_snapshot_whose_clock_was_set_back_uses_no_number_twice() {
     east.wait(1_000_000);
     let lost = east.write();
 
-    east.now = east.now.minus(30_000_000);
+    east.now = east.now.minus(Duration::from_secs(30));
     east.replica = Replica::new(Options::alone(NodeId(1)), &snapshot.state().unwrap(), east.now);
     east.store = snapshot;
     assert!(east.write() > lost);
@@ -658,7 +660,7 @@ fn the_oldest_item_that_another_node_lacks_is_known() {
     node.wait(10_000_000);
     node.has(Vector::new(), false);
     let oldest = node.replica.oldest_missing().unwrap();
-    assert!(oldest.since(began) < 1_000_000, "{oldest:?}");
+    assert!(oldest.since(began) < SECOND, "{oldest:?}");
     node.has(node.vector(), false);
     assert_eq!(node.replica.oldest_missing(), None);
 }

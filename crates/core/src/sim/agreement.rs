@@ -14,8 +14,12 @@ use crate::{
     read::View,
     replica::{Caller, Fault, Input},
     store::{Change, Note, Store as _},
+    time::SECOND,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 /// What a running node knows of its comparisons.
 #[derive(Default)]
@@ -155,8 +159,8 @@ impl World {
                 while self.compare(at, other, now)?
                     && self.nodes[at].comparer.peers[&peer].lasting().is_none()
                 {
-                    now = now.plus(2_000_000);
-                    if now.since(self.now) > 1_000_000_000 {
+                    now = now.plus(Duration::from_secs(2));
+                    if now.since(self.now) > 1_000 * SECOND {
                         return Err(format!("R10: the comparison with node {peer} does not end"));
                     }
                 }

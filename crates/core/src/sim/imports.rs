@@ -7,18 +7,19 @@ use crate::{
     replica::{Caller, Input, Request},
     store::Store as _,
 };
+use std::time::Duration;
 
 /// The messages of the other service. Half of them are older than the cluster, and the others lie between its messages.
 const MESSAGES: usize = 24;
-/// The time between two of them, in microseconds.
-const INTERVAL: u64 = 5_000_000;
+/// The time between two of them.
+const INTERVAL: Duration = Duration::from_secs(5);
 
 impl World {
     pub fn import(&mut self) {
         let ready: Vec<_> = (0..self.nodes.len()).filter(|node| self.nodes[*node].is_ready()).collect();
         let Some(&node) = self.rng.pick(&ready) else { return };
         let number = self.rng.below(MESSAGES);
-        let at = BEGIN.minus(MESSAGES as u64 / 2 * INTERVAL).plus(number as u64 * INTERVAL);
+        let at = BEGIN.minus(MESSAGES as u32 / 2 * INTERVAL).plus(number as u32 * INTERVAL);
         if at > self.now {
             return;
         }

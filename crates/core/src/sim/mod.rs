@@ -34,6 +34,7 @@ mod watch;
 mod world;
 
 use crate::replica::Fault;
+use std::time::Duration;
 use world::{Failure, World};
 
 fn run(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
@@ -95,7 +96,7 @@ fn run_in(mut world: World) -> Result<(), Failure> {
     world.settle()?;
     let healed = world.heal();
     // Users without a session leave the chatrooms.
-    world.now = world.now.plus(60_000_000);
+    world.now = world.now.plus(Duration::from_secs(60));
     world.settle()?;
     if world.moderated {
         world.refill()?;

@@ -9,10 +9,9 @@ use crate::{
     model::{Content, Flags, Kind, MessageId, NodeId, Timestamp, UserKey},
     replica::{Caller, Input, Outgoing, Request},
     store::Store as _,
+    time::HOUR,
 };
-use std::sync::Arc;
-
-const HOUR: u64 = 3_600_000_000;
+use std::{sync::Arc, time::Duration};
 
 impl World {
     /// The ids of the groups.
@@ -37,7 +36,7 @@ impl World {
         let on = self.rng.chance(500);
         match self.rng.below(21) {
             0..3 => {
-                let until = self.now.plus(self.rng.below(15_000_000) as u64);
+                let until = self.now.plus(Duration::from_micros(self.rng.below(15_000_000) as u64));
                 self.set(node, FactKey::Banned(self.users[0].clone()), on.then_some(FactValue::Time(until)));
             }
             3..6 => {

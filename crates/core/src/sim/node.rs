@@ -9,7 +9,7 @@ use crate::{
     replica::{Caller, Effect, Fault, Frame, Input, Options, Problem, Query, Replica, SessionId, Turn},
     store::{Batch, Change, Indexer, MemoryStore, Note, Space, Store, StoreError, Stored},
 };
-use std::collections::VecDeque;
+use std::{collections::VecDeque, time::Duration};
 
 /// A frame on its way to another node.
 pub type Sent = (NodeId, Frame);
@@ -27,10 +27,10 @@ pub struct Node {
     pub reads: Vec<Query>,
     /// What sessions have been sent and have not received yet.
     pub sessions: Map<SessionId, VecDeque<Down>>,
-    /// How far the node's clock is ahead, in microseconds.
-    pub ahead: u64,
+    /// How far the node's clock is ahead.
+    pub ahead: Duration,
     /// The same when it was started. Timers do not follow later changes.
-    ahead_at_start: u64,
+    ahead_at_start: Duration,
     /// Its time when it was started.
     pub started: Timestamp,
     /// The disk writes nothing until then.
@@ -70,8 +70,8 @@ impl Node {
             append: None,
             reads: Vec::new(),
             sessions: map(),
-            ahead: 0,
-            ahead_at_start: 0,
+            ahead: Duration::ZERO,
+            ahead_at_start: Duration::ZERO,
             started: Timestamp::ZERO,
             hangs_until: Timestamp::ZERO,
             space: Space::Free,

@@ -12,8 +12,9 @@ use crate::{
     read::{Position, View},
     replica::{Caller, Fault, Input, Request},
     store::{MemoryStore, Store as _},
+    time::SECOND,
 };
-use std::{collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 const NAME: &str = "reader";
 
@@ -29,7 +30,7 @@ struct Reader {
 pub struct Readers {
     rng: Rng,
     fault: Option<Fault>,
-    delay: u64,
+    delay: Duration,
     /// The consumer of this node never finishes a batch. The node is lost in the end.
     stuck: Option<NodeId>,
     running: BTreeMap<NodeId, Reader>,
@@ -43,7 +44,8 @@ pub struct Readers {
 impl Readers {
     pub fn new(seed: u64, fault: Option<Fault>) -> Self {
         let mut rng = Rng::new(seed ^ 11);
-        let (delay, stuck) = ([0, 3_000_000][rng.below(2)], rng.chance(500).then_some(NodeId(1)));
+        let (delay, stuck) =
+            ([Duration::ZERO, 3 * SECOND][rng.below(2)], rng.chance(500).then_some(NodeId(1)));
         Self {
             rng,
             fault,
@@ -175,7 +177,7 @@ impl World {
         }
         for _ in 0..4 {
             self.settle()?;
-            self.now = self.now.plus(31_000_000);
+            self.now = self.now.plus(Duration::from_secs(31));
         }
         let end = self.nodes[0].store_vector();
         self.settle()?;

@@ -10,7 +10,7 @@ use crate::{
     replica::Fault,
     store::{Batch, MemoryStore, Store as _},
 };
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, time::Duration};
 
 pub fn run(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     let mut world = World::new(seed, fault);
@@ -113,7 +113,7 @@ impl World {
                 120 => self.cut.clear(),
                 _ => {}
             }
-            self.now = self.now.plus(100_000);
+            self.now = self.now.plus(Duration::from_millis(100));
             self.exchange();
             self.halted()?;
         }

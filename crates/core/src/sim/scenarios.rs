@@ -10,9 +10,8 @@ use crate::{
     model::{MessageId, NodeId},
     read::NotResumed,
     store::Store as _,
+    time::DAY,
 };
-
-const DAY: u64 = 86_400_000_000;
 
 /// A cluster in which every device has sent `count` messages.
 fn busy(seed: u64, count: usize) -> World {

@@ -8,7 +8,9 @@ use crate::{
     log::{Body, FactKey, Item},
     replica::{Input, has_spare_epoch},
     store::Store as _,
+    time::DAY,
 };
+use std::time::Duration;
 
 impl World {
     /// What happens only in runs with snapshots. It concerns one node, so that this node uses up its epochs.
@@ -55,9 +57,9 @@ impl World {
         self.crash(at);
         let id = self.nodes[at].id;
         self.cut.extend(self.nodes.iter().map(|other| (id, other.id)));
-        self.now = self.now.plus(1_000_000);
+        self.now = self.now.plus(Duration::from_secs(1));
         self.nodes[at].start(self.now);
-        self.now = self.now.plus(4_000_000);
+        self.now = self.now.plus(Duration::from_secs(4));
         self.feed(at, [Input::Tick]);
         self.set(at, FactKey::Name(self.users[0].clone()), None);
         (0..2).for_each(|_| self.disk(at));
@@ -120,7 +122,7 @@ fn a_node_that_is_cut_off_serves_after_each_of_2000_starts_and_uses_few_epochs()
     }
     assert_eq!(epochs(&world), 8);
 
-    world.now = world.now.plus(366 * 86_400_000_000);
+    world.now = world.now.plus(366 * DAY);
     (0..10).for_each(|_| world.start_cut_off(0));
     assert_eq!(epochs(&world), 12);
     world.settle().unwrap();

@@ -9,7 +9,7 @@ use crate::{
     replica::{Caller, Input, Query, Request},
     store::{Space, Store as _},
 };
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
 impl World {
     pub fn trouble(&mut self) {
@@ -20,7 +20,10 @@ impl World {
                 let space = [Space::Free, Space::Free, Space::Reserve, Space::Exhausted][self.rng.below(4)];
                 self.set_space(at, space);
             }
-            42 => self.nodes[at].hangs_until = self.now.plus(self.rng.below(10_000_000) as u64),
+            42 => {
+                self.nodes[at].hangs_until =
+                    self.now.plus(Duration::from_micros(self.rng.below(10_000_000) as u64));
+            }
             43 => self.revoke(at),
             _ => {}
         }
@@ -90,7 +93,7 @@ impl World {
         }
         let mut problem = None;
         for round in 0..300 {
-            self.now = self.now.plus(250_000);
+            self.now = self.now.plus(Duration::from_millis(250));
             self.exchange();
             self.halted()?;
             problem = (0..self.nodes.len()).find_map(|at| Some((self.nodes[at].id, self.disobeys(at)?)));

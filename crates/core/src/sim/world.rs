@@ -18,6 +18,7 @@ use crate::{
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
     sync::Arc,
+    time::Duration,
 };
 
 /// When the simulation begins.
@@ -192,7 +193,7 @@ impl World {
         let store = store.unwrap_or_else(|| self.store());
         let mut node = Node::new(id, store, self.fault, founders);
         node.shares_store = shares_store;
-        node.ahead = self.rng.below(2_000_000) as u64;
+        node.ahead = Duration::from_micros(self.rng.below(2_000_000) as u64);
         node.start(self.now);
         self.nodes.push(node);
     }
@@ -296,7 +297,7 @@ impl World {
         let has_expired = |item: &Arc<Item>| {
             self.nodes.iter().any(|node| node.id == item.id.series.node && node.shares_store)
                 && !item.is_imported()
-                && item.at() < self.trimmed.minus(60_000_000)
+                && item.at() < self.trimmed.minus(Duration::from_secs(60))
         };
         message.at <= self.trimmed || message.items.iter().all(|copy| has_expired(&self.numbers[copy]))
     }
@@ -386,7 +387,7 @@ impl World {
 
     /// Deletes old items of a node.
     fn trim(&mut self) {
-        let before = self.now.minus(self.rng.below(60_000_000) as u64);
+        let before = self.now.minus(Duration::from_micros(self.rng.below(60_000_000) as u64));
         self.trimmed = self.trimmed.max(before);
         let node = self.rng.below(self.nodes.len());
         let limit = 1 + self.rng.below(20);
@@ -439,11 +440,14 @@ impl World {
             96 => {
                 // An old copy of the only store does not show that a clock was set back (`docs/guarantees.md`, "Clocks").
                 let far = if self.rng.chance(300) && !self.nodes[at].shares_store { 1_000 } else { 1 };
-                self.nodes[at].ahead = self.rng.below(4_000_000 * far) as u64;
+                self.nodes[at].ahead = Duration::from_micros(self.rng.below(4_000_000 * far) as u64);
             }
-            97 => self.nodes[at].hangs_until = self.now.plus(self.rng.below(20_000_000) as u64),
+            97 => {
+                self.nodes[at].hangs_until =
+                    self.now.plus(Duration::from_micros(self.rng.below(20_000_000) as u64));
+            }
             // A long time passes, so that messages become late.
-            98..100 => self.now = self.now.plus(self.rng.below(200) as u64 * 1_000_000),
+            98..100 => self.now = self.now.plus(Duration::from_secs(self.rng.below(200) as u64)),
             _ => {}
         }
     }
@@ -451,7 +455,7 @@ impl World {
     // The course of events.
 
     pub fn step(&mut self, calm: bool) -> Result<(), Failure> {
-        self.now = self.now.plus(1_000 + self.rng.below(400_000) as u64);
+        self.now = self.now.plus(Duration::from_micros(1_000 + self.rng.below(400_000) as u64));
         for _ in 0..3 {
             self.net();
         }
@@ -533,7 +537,7 @@ impl World {
             for node in self.nodes.iter_mut().filter(|node| !node.is_up()) {
                 node.start(self.now);
             }
-            self.now = self.now.plus(100_000);
+            self.now = self.now.plus(Duration::from_millis(100));
             if round % 100 == 99 && !self.nodes.iter().any(Node::is_ready) {
                 // Every disk is empty or outdated. An operator selects one.
                 let largest = (0..self.nodes.len()).max_by_key(|at| {

@@ -10,9 +10,10 @@ use crate::{
     fault::Fault,
     log::{Body, Fact, FactKey, Item, Membership, RecallKey},
     model::{ConversationId, MessageId, Timestamp, UserId},
+    time::HOUR,
 };
 use planner::Planner;
-use std::{ops::RangeInclusive, sync::Arc};
+use std::{ops::RangeInclusive, sync::Arc, time::Duration};
 
 mod amendments;
 mod imported;
@@ -78,19 +79,19 @@ pub struct Plan {
     pub changes: Vec<Change>,
 }
 
-/// A message gets a second row if it is older than the newest checkpoint by more than this, in microseconds. To find everything
+/// A message gets a second row if it is older than the newest checkpoint by more than this. To find everything
 /// that was stored after a checkpoint, readers therefore start this much before the checkpoint's time.
-pub(crate) const LATE_AFTER: u64 = 60_000_000;
+pub(crate) const LATE_AFTER: Duration = Duration::from_secs(60);
 
-/// An item gets a [`Note::delayed`] if it is stored more than this after it was accepted, in microseconds. Items that were accepted within
+/// An item gets a [`Note::delayed`] if it is stored more than this after it was accepted. Items that were accepted within
 /// this time share a note.
-const DELAYED_AFTER: u64 = 1_000_000;
+const DELAYED_AFTER: Duration = Duration::from_secs(1);
 /// Maximum number of items that one [`Note::delayed`] covers.
 const DELAYED_ITEMS: u64 = 256;
 /// A [`Note::delayed`] covers no further items once it has this many bytes.
 const DELAYED_BYTES: usize = 1 << 20;
-/// Imported messages share a note if they were sent within this time, in microseconds. Otherwise, most would have one of their own.
-const IMPORTED_SPAN: u64 = 3_600_000_000;
+/// Imported messages share a note if they were sent within this time. Otherwise, most would have one of their own.
+const IMPORTED_SPAN: Duration = HOUR;
 
 /// Settings of the index. They are part of the data: a store keeps those with which it was created.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -248,7 +249,7 @@ fn note_delayed(items: &[Arc<Item>], end: Seq, now: Timestamp, changes: &mut Vec
         // The following items share the note as long as they were accepted at about the same time.
         while let Some((seq, item)) = delayed.next_if(|(seq, item)| {
             item.is_imported() == oldest.is_imported()
-                && item.at().0.abs_diff(oldest.at().0) <= span
+                && item.at().abs_diff(oldest.at()) <= span
                 && seq - first < DELAYED_ITEMS
                 && bytes < DELAYED_BYTES
         }) {

@@ -97,8 +97,8 @@ impl End {
     }
 }
 
-/// How far the time of a new message's id is from that of the node at most, in microseconds. See [`Session::is_new`].
-const RECENT: u64 = 2_000_000;
+/// How far the time of a new message's id is from that of the node at most. See [`Session::is_new`].
+const RECENT: Duration = Duration::from_secs(2);
 
 /// The client of a session.
 pub struct Client {
@@ -270,7 +270,7 @@ impl Session {
         let mut state = self.state.lock();
         let is_greater = cid > state.newest;
         state.newest = state.newest.max(cid);
-        is_greater && cid.time().0.abs_diff(self.hub.now().0) < RECENT
+        is_greater && cid.time().abs_diff(self.hub.now()) < RECENT
     }
 
     /// How long the transport has to wait before it reads more from the client.

@@ -8,13 +8,14 @@ use hongyan_core::{
     account::{self, Denied},
     model::{Timestamp, UserKey},
     signature::Purpose,
+    time::DAY,
     token::{self, Claims, TokenError},
 };
-use std::{net::IpAddr, sync::Arc};
+use std::{net::IpAddr, sync::Arc, time::Duration};
 use subtle::ConstantTimeEq as _;
 
-/// How long an upload token is valid, in microseconds: one day.
-const TOKEN_LIFETIME: u64 = 86_400_000_000;
+/// How long an upload token is valid: one day.
+const TOKEN_LIFETIME: Duration = DAY;
 
 /// Upload tokens have the format of user tokens, but another key.
 fn upload_secret(secret: &str) -> Arc<str> {

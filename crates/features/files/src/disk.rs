@@ -79,7 +79,7 @@ impl Disk {
 
     /// A monotonic time.
     pub fn now(&self) -> Timestamp {
-        Timestamp(self.started.elapsed().as_micros() as u64)
+        Timestamp::ZERO.plus(self.started.elapsed())
     }
 
     pub fn path(&self, id: FileId) -> PathBuf {

@@ -10,12 +10,12 @@ use axum::{
 use futures_util::future::join_all;
 use hongyan_core::{model::UserKey, store::StoreError};
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// A reader that is this many seconds late is a problem.
 const MAX_LAG: f64 = 60.0;
-/// How long a failing service is a problem after its last failure, in seconds.
-const ERROR_TIME: u64 = 600;
+/// How long a failing service is a problem after its last failure.
+const ERROR_TIME: Duration = Duration::from_secs(600);
 
 /// The push notifications of a node since its start.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -115,8 +115,7 @@ impl Push {
         let (health, now) = (self.outcomes.health.lock().clone(), self.hub.now());
         let services = Service::ALL.into_iter().zip(health).filter(|(_, health)| health.requests > 0);
         let services = services.map(|(service, health)| {
-            let is_recent =
-                health.error.as_ref().is_some_and(|(_, at)| now.since(*at) / 1_000_000 < ERROR_TIME);
+            let is_recent = health.error.as_ref().is_some_and(|(_, at)| now.since(*at) < ERROR_TIME);
             ServiceStatus {
                 service,
                 requests: health.requests,

@@ -13,6 +13,7 @@ use hongyan_core::{
     model::{NodeId, UserId, UserKey},
     read,
     store::StoreError,
+    time::DAY,
 };
 use hongyan_hub::follow::{Batch, Ticket};
 use serde::{Deserialize, Serialize};
@@ -35,8 +36,8 @@ const MEMBERS: usize = 4_000;
 const TASKS: usize = 32;
 /// How often the author looks whether a sender whose messages wait has a share again.
 const BACKLOG_WAIT: Duration = Duration::from_millis(20);
-/// Older messages cause no notification, in microseconds: one day.
-const MAX_AGE: u64 = 86_400_000_000;
+/// Older messages cause no notification: one day.
+const MAX_AGE: Duration = DAY;
 /// After a batch with fewer items, the author waits for more, which it can collapse.
 const BURST: usize = 256;
 /// How long it waits for confirmations before the next batch. Hand-overs then continue beside it.

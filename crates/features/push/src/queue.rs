@@ -286,7 +286,7 @@ impl Push {
 
     /// Whether a notification has to be checked again before its first attempt.
     fn may_be_obsolete(&self, waiting: &Waiting) -> bool {
-        let age = Duration::from_micros(self.hub.now().since(waiting.job.notification.at));
+        let age = self.hub.now().since(waiting.job.notification.at);
         let is_withdrawal = waiting.job.notification.withdrawn.is_some();
         is_withdrawal || waiting.since.elapsed() > STALE || age > self.delay + STALE
     }

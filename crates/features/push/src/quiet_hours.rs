@@ -7,12 +7,11 @@ use hongyan_core::{
     read::{View, records},
     replica::Refused,
     store::StoreError,
+    time::DAY,
 };
 use hongyan_hub::Hub;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
-
-const DAY: i64 = 86_400;
 
 /// A daily period with fewer notifications.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -66,9 +65,9 @@ impl QuietHours {
     /// Whether `now` is within the period. `utc_offset` is `api.timezone`, in seconds east of UTC.
     #[must_use]
     pub fn contains(&self, now: Timestamp, utc_offset: i64) -> bool {
-        let utc = (now.0 / 1_000_000).cast_signed();
+        let utc = now.seconds().cast_signed();
         let local = utc + self.zone_offset(utc).unwrap_or(utc_offset);
-        (local - i64::from(self.start)).rem_euclid(DAY) < i64::from(self.minutes) * 60
+        (local - i64::from(self.start)).rem_euclid(DAY.as_secs().cast_signed()) < i64::from(self.minutes) * 60
     }
 
     /// Seconds east of UTC at this second, if the period has its own zone.

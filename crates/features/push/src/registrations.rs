@@ -14,15 +14,17 @@ use hongyan_core::{
     },
     replica::Refused,
     store::StoreError,
+    time::DAY,
 };
 use hongyan_hub::{Hub, NotRegistered};
 use serde::Serialize;
 use sha2::{Digest as _, Sha256};
+use std::time::Duration;
 
 /// Registrations that a user can have.
 pub const MAX_REGISTRATIONS: usize = 20;
-/// See [`Push::ended_for`]. In microseconds.
-const SHARED_TIME: u64 = 30 * 86_400_000_000;
+/// See [`Push::ended_for`].
+const SHARED_TIME: Duration = DAY.saturating_mul(30);
 
 type ActiveAndStale = [Vec<Record<Registration>>; 2];
 type Write = (FactKey, Option<FactValue>);

@@ -28,8 +28,8 @@ const PAGE_BYTES: usize = 256 << 10;
 /// A merge has no pauses. While chat is busy, parts are merged only up to this size in bytes, unless more than [`MAX_WAITING`] wait.
 const SMALL: u64 = 1 << 20;
 const MAX_WAITING: usize = 256;
-/// A purge makes no pauses after this time, in microseconds.
-const PATIENCE: u64 = 30 * 60 * 1_000_000;
+/// A purge makes no pauses after this time.
+const PATIENCE: Duration = Duration::from_secs(1_800);
 
 fn last(seq: Seq, item: &Item) -> (Seq, u64) {
     // Encoding an id into memory cannot fail.
@@ -50,8 +50,8 @@ pub(super) struct Indexer {
     tail: (Seq, Seq, usize),
     /// Whether a merge waits until chat is no longer busy.
     has_postponed: bool,
-    /// `retention.purge` in microseconds.
-    every: u64,
+    /// `retention.purge`.
+    every: Duration,
     /// When the last complete purge began. `None` until it is read from the index.
     purged: Option<Timestamp>,
     /// The end of the log when that time was last written.
@@ -67,7 +67,7 @@ impl Indexer {
             pace,
             tail: (0, 0, 0),
             has_postponed: false,
-            every: u64::try_from(every.as_micros()).unwrap_or(u64::MAX),
+            every,
             purged: None,
             recorded: 0,
             purging: None,
@@ -81,7 +81,7 @@ impl Indexer {
 
     /// Nodes that share a store also share the time of its purge, so the index has its own.
     fn is_purge_due(&self, now: Timestamp) -> bool {
-        self.every > 0 && self.purged.is_none_or(|at| at.0.abs_diff(now.0) >= self.every)
+        !self.every.is_zero() && self.purged.is_none_or(|at| at.abs_diff(now) >= self.every)
     }
 
     /// Does the next piece of work. Returns whether there may be more.

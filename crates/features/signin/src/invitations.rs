@@ -12,6 +12,7 @@ use hongyan_core::{
     log::Table,
     model::{NodeId, Timestamp, UserKey},
     read,
+    time::micros,
     token::{self, Claims, TokenError},
 };
 use hongyan_hub::{
@@ -26,11 +27,11 @@ use tokio::sync::Mutex;
 const SERVICE: Service = Service::UseInvitation;
 /// If the selected node does not answer in this time, the next one decides.
 const TIMEOUT: Duration = Duration::from_secs(3);
-/// For this many microseconds, the browser that has used an invitation can repeat its request.
-const REPEAT_US: u64 = 600_000_000;
+/// For this time, the browser that has used an invitation can repeat its request.
+const REPEAT_WINDOW: Duration = Duration::from_secs(600);
 
-/// A token counts as issued at most this many microseconds after its invitation.
-const ISSUE_WINDOW_US: u64 = 10_000;
+/// A token counts as issued at most this long after its invitation.
+const ISSUE_WINDOW: Duration = Duration::from_millis(10);
 
 /// Longest validity of an invitation, in seconds: 90 days.
 pub const MAX_VALIDITY: u64 = 90 * 86_400;
@@ -48,7 +49,8 @@ impl Use {
     ///
     /// It is just after that of the invitation, so a revocation also covers a use at a node that has not heard of it.
     fn issued(&self, invited: Timestamp) -> Timestamp {
-        invited.plus(ISSUE_WINDOW_US - self.at.0 % (ISSUE_WINDOW_US / 2)).min(self.at)
+        let offset = Duration::from_micros(self.at.0 % micros(ISSUE_WINDOW / 2));
+        invited.plus(ISSUE_WINDOW - offset).min(self.at)
     }
 }
 
@@ -167,7 +169,7 @@ impl SignIn {
 
     /// Fails unless the browser with this key has just made the first use.
     fn check_use(&self, user: &UserKey, invited: Timestamp, first: &Use, key: &str) -> Result<(), Failure> {
-        let is_recent = self.hub.now().since(first.at) < REPEAT_US;
+        let is_recent = self.hub.now().since(first.at) < REPEAT_WINDOW;
         // Release 0.3 issues the token at the time of the use.
         let is_signed_out =
             [first.issued(invited), first.at].iter().any(|issued| self.sign_outs.contains(user, *issued));

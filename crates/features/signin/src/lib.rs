@@ -30,15 +30,15 @@ use hongyan_core::{
     account::{Account, Denied, token_digest as digest},
     log::FactKey,
     model::{NodeId, Timestamp, UserKey},
+    time::DAY,
     token::{self, Claims},
 };
 use hongyan_hub::{Hub, ReadQuota, apps::SharedApps, peer_calls::PeerCalls};
 use hongyan_interfaces::sign_in::{MAX_NAME, SignIns};
 use hongyan_support::permits::Permits;
 use sha2::{Digest as _, Sha256};
-use std::{net::IpAddr, sync::Arc};
+use std::{net::IpAddr, sync::Arc, time::Duration};
 
-const DAY_US: u64 = 86_400_000_000;
 /// Lists of devices that a node reads at a time.
 const LIST_READS: usize = 2;
 /// Milliseconds per second that these reads can take.
@@ -56,8 +56,8 @@ pub struct SignIn {
     apps: SharedApps,
     node: NodeId,
     calls: PeerCalls,
-    /// `tokens.lifetime` in microseconds. 0: tokens never expire.
-    lifetime: u64,
+    /// `tokens.lifetime`. Zero: tokens never expire.
+    lifetime: Duration,
     ledger: Arc<invitations::Ledger>,
     providers: hongyan_oidc::Providers,
     exchanges: Permits<IpAddr, EXCHANGES_PER_ADDRESS>,
@@ -102,7 +102,7 @@ impl SignIn {
             apps: apps.clone(),
             node: NodeId::of(&config.node),
             calls: calls.clone(),
-            lifetime: u64::from(config.tokens.lifetime) * DAY_US,
+            lifetime: config.tokens.lifetime * DAY,
             ledger: invitations::Ledger::new(hub, calls),
             providers: hongyan_oidc::Providers::default(),
             exchanges: Permits::default(),
@@ -150,7 +150,7 @@ impl SignIn {
 
     /// The expiry of a token that is issued at this time.
     fn expiry(&self, issued: Timestamp) -> Option<Timestamp> {
-        (self.lifetime > 0).then(|| issued.plus(self.lifetime))
+        (!self.lifetime.is_zero()).then(|| issued.plus(self.lifetime))
     }
 
     /// Issues a token like those of the server API, and records it as a device. Its lifetime begins at `created`.

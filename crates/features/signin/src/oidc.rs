@@ -19,11 +19,11 @@ use hongyan_hub::apps::{App, Secret};
 use hongyan_oidc::Attempt;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use std::net::IpAddr;
+use std::{net::IpAddr, time::Duration};
 use subtle::ConstantTimeEq as _;
 
-/// Time for a sign-in at the provider, in microseconds: 30 minutes.
-const FLOW_US: u64 = 1_800_000_000;
+/// Time for a sign-in at the provider: 30 minutes.
+const FLOW_TIME: Duration = Duration::from_secs(1_800);
 
 /// A page begins a sign-in.
 #[derive(Deserialize)]
@@ -142,7 +142,7 @@ impl SignIn {
         }
         let mut random = [0; 16];
         getrandom::fill(&mut random).expect("the operating system provides random bytes");
-        let expires = self.hub.now().plus(FLOW_US);
+        let expires = self.hub.now().plus(FLOW_TIME);
         let flow = Flow { app: begin.app, redirect_uri: begin.redirect_uri, expires, random };
         let text = URL_SAFE_NO_PAD.encode(json!(flow).to_string());
         let attempt = attempt(secret, &text, &flow.redirect_uri);

@@ -21,6 +21,7 @@ use hongyan_core::{
         records::{self, Record},
     },
     store::StoreError,
+    time::SECOND,
 };
 use hongyan_hub::{
     NotRegistered,
@@ -37,7 +38,6 @@ const RETRIES: [Duration; 3] =
     [Duration::from_secs(60), Duration::from_secs(600), Duration::from_secs(3_600)];
 /// Maximum number of events per webhook that wait for such an attempt.
 const MAX_RETRIES: usize = 10_000;
-const SECOND: Duration = Duration::from_secs(1);
 
 /// The value of a record.
 #[derive(Serialize, Deserialize)]
@@ -224,7 +224,7 @@ impl Webhooks {
             app: owner.app().to_owned(),
             id: name.to_string(),
             webhook: value.webhook,
-            age: now.since(at) / 1_000_000,
+            age: now.since(at).as_secs(),
             reason: value.reason,
         };
         Ok(page.await?.into_iter().map(listed).collect())

@@ -13,7 +13,7 @@ use futures_util::{StreamExt as _, stream::FuturesUnordered};
 use hongyan_config::webhooks::Hook;
 use hongyan_core::{
     log::{Body, Item, Vector},
-    model::{Flags, UserId},
+    model::{Flags, Timestamp, UserId},
     store::Seq,
 };
 use hongyan_hub::follow::{self, Attempt, Batch, Begin, Ended, Schedule};
@@ -171,7 +171,7 @@ impl Webhooks {
             while !is_held && let Some((lane, waiting)) = backlog.schedule.start(follow::steady(started)) {
                 sending.push(self.attempt(endpoint, lane, waiting.event()));
             }
-            let due = backlog.schedule.deadline().map(|at| started + Duration::from_micros(at.0));
+            let due = backlog.schedule.deadline().map(|at| started + at.since(Timestamp::ZERO));
             let deadline = if is_held { Some(Instant::now() + HELD) } else { due };
 
             let is_full = backlog.schedule.shares().is_full();

@@ -43,7 +43,7 @@ use call::{Call, Context};
 use error::{ApiError, Code};
 use futures_util::future::BoxFuture;
 use hongyan_config::{ApiConfig, Config, TokenConfig, contacts::Mode};
-use hongyan_core::{model::Timestamp, replica::Refused};
+use hongyan_core::{model::Timestamp, replica::Refused, time::DAY};
 use hongyan_hub::{
     Hub, ReadQuota,
     apps::{App, SharedApps},
@@ -122,12 +122,11 @@ impl Options {
     /// The settings of these sections, and default limits.
     #[must_use]
     pub fn of(api: &ApiConfig, tokens: &TokenConfig) -> Self {
-        const DAY: u64 = 86_400;
-        let days = u64::from(tokens.lifetime);
+        let days = tokens.lifetime;
         Self {
             utc_offset: i32::from(api.timezone) * 60,
             timestamp_skew: Some(api.timestamp_skew).filter(|skew| !skew.is_zero()),
-            token_lifetime: (days > 0).then(|| Duration::from_secs(days * DAY)),
+            token_lifetime: (days > 0).then(|| days * DAY),
             calls_per_second: NonZeroU32::new(api.calls_per_second),
             ..Self::default()
         }

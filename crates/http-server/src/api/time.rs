@@ -6,7 +6,7 @@ use hongyan_support::calendar;
 /// Formats a time. `offset` is the time zone in minutes east of UTC.
 #[must_use]
 pub fn datetime(at: Timestamp, offset: i32) -> String {
-    let seconds = (at.0 / 1_000_000).cast_signed() + i64::from(offset) * 60;
+    let seconds = at.seconds().cast_signed() + i64::from(offset) * 60;
     calendar::format(seconds)
 }
 

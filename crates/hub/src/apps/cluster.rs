@@ -197,7 +197,7 @@ impl ClusterApps {
         let mut watch = self.hub.watch(&[Table::APPS], Duration::ZERO);
         let mut loaded = self.hub.now();
         loop {
-            let end = self.next_end(loaded).map(|end| Duration::from_micros(end.since(self.hub.now())));
+            let end = self.next_end(loaded).map(|end| end.since(self.hub.now()));
             let _ =
                 tokio::time::timeout(end.map_or(Duration::MAX, |end| end.min(CLOCK_INTERVAL)), watch.next())
                     .await;

@@ -12,6 +12,7 @@ use hongyan_core::model::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
+use std::time::Duration;
 
 /// Shortest content of the key file, in bytes.
 const MIN_KEY: usize = 32;
@@ -70,7 +71,7 @@ impl Stored {
 
     /// Replaces the secret. The earlier ones stay valid for at most `overlap` seconds.
     pub fn rotate(&mut self, secret: String, overlap: u64, now: Timestamp) {
-        let end = now.plus(overlap.saturating_mul(1_000_000).min(Timestamp::MAX.0));
+        let end = now.plus(Duration::from_secs(overlap).min(Timestamp::MAX.since(Timestamp::ZERO)));
         self.previous.push((std::mem::replace(&mut self.app.secret, secret), end));
         for (_, until) in &mut self.previous {
             *until = end.min(*until);

@@ -77,7 +77,7 @@ impl History {
 
 /// Records a change of a part. It is later than the previous one, whatever the clock says.
 pub(super) fn touch(changed: &mut Timestamp, now: Timestamp) {
-    *changed = now.max(changed.plus(1));
+    *changed = now.max(changed.next());
 }
 
 /// The settings that are merged one by one. Whether a webhook is guarded belongs to its URL.
@@ -169,8 +169,7 @@ pub(super) fn merge(
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    const HOUR: u64 = 3_600;
+    use hongyan_core::time::HOUR;
 
     fn second(number: u64) -> Timestamp {
         Timestamp(number * 1_000_000)
@@ -261,15 +260,16 @@ mod tests {
 
     #[test]
     fn of_two_rotations_the_later_secret_and_the_shorter_overlap_apply() {
-        let later = rotated(shop(), "third", HOUR, 20);
-        for (overlap, valid) in [(0, &["third"][..]), (5, &["third"]), (HOUR, &["third", "first"])] {
+        let later = rotated(shop(), "third", HOUR.as_secs(), 20);
+        for (overlap, valid) in [(0, &["third"][..]), (5, &["third"]), (HOUR.as_secs(), &["third", "first"])]
+        {
             assert_eq!(secrets(&merged(rotated(shop(), "second", overlap, 10), &later)), valid);
         }
     }
 
     #[test]
     fn a_version_that_has_missed_rotations_ends_no_overlap() {
-        let first = rotated(rotated(shop(), "second", 0, 5), "third", HOUR, 10);
+        let first = rotated(rotated(shop(), "second", 0, 5), "third", HOUR.as_secs(), 10);
         assert_eq!(secrets(&merged(first, &renamed(shop(), 20))), ["third", "second"]);
     }
 

@@ -85,7 +85,7 @@ pub async fn feed(hub: &Hub, name: &str, delay: Duration, begin: Begin, batches:
             None => sleep(CHECK).await,
         }
     };
-    let reader = hub.readers().add(name, Follower::new(hub.node(), micros(delay), &positions, &begin));
+    let reader = hub.readers().add(name, Follower::new(hub.node(), delay, &positions, &begin));
     tokio::join!(read(hub, &reader, PAUSE.max(delay / 10), batches), save(hub, &reader));
 }
 
@@ -126,11 +126,7 @@ pub async fn stop(hub: &Hub, name: &str) {
 
 /// A monotonic time for the decisions of the core.
 pub fn steady(since: Instant) -> Timestamp {
-    Timestamp(micros(since.elapsed()))
-}
-
-fn micros(time: Duration) -> u64 {
-    u64::try_from(time.as_micros()).unwrap_or(u64::MAX)
+    Timestamp::ZERO.plus(since.elapsed())
 }
 
 /// Waits until the node is ready. Until then, it may lack the stored positions.
@@ -170,7 +166,7 @@ async fn read(hub: &Hub, reader: &Arc<Reader>, pause: Duration, batches: mpsc::S
             sleep(CHECK).await;
             continue;
         };
-        let next = page.next.map(|due| Duration::from_micros(due.since(hub.now())));
+        let next = page.next.map(|due| due.since(hub.now()));
         let positions = std::mem::take(&mut page.positions);
         let taken = {
             // With the lock, a shutdown either sees the batch or prevents it.

@@ -27,8 +27,8 @@ use tokio::{
 const LAST_WORK: Duration = Duration::from_secs(2);
 /// Longest wait for requests in progress during a shutdown. A quarter of the remaining drain time is kept for replication.
 const LAST_ANSWERS: Duration = Duration::from_secs(10);
-/// The node warns if it cannot store positions so many microseconds after its start.
-const WARN_AFTER: u64 = 120_000_000;
+/// The node warns if it cannot store positions this long after its start.
+const WARN_AFTER: Duration = Duration::from_secs(120);
 
 /// A running reader.
 pub(super) struct Reader {
@@ -126,9 +126,9 @@ impl Readers {
     pub fn status(&self) -> Vec<ReaderStatus> {
         let now = crate::now();
         let status = |reader: Arc<Reader>| {
-            let lag = reader.follower.lock().waiting_since().map_or(0, |since| now.since(since));
+            let lag = reader.follower.lock().waiting_since().map_or(Duration::ZERO, |since| now.since(since));
             let gaps = reader.gaps.load(Ordering::Relaxed);
-            ReaderStatus { name: reader.name.clone(), lag: Duration::from_micros(lag), gaps }
+            ReaderStatus { name: reader.name.clone(), lag, gaps }
         };
         self.all().into_iter().map(status).collect()
     }

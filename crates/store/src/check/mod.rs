@@ -86,7 +86,7 @@ pub(crate) fn date(at: Timestamp) -> String {
     if at == Timestamp::ZERO {
         return "the creation of the store".into();
     }
-    format!("{} UTC", hongyan_support::calendar::format((at.0 / 1_000_000).cast_signed()))
+    format!("{} UTC", hongyan_support::calendar::format(at.seconds().cast_signed()))
 }
 
 /// A missing or damaged file.

@@ -8,6 +8,7 @@ use hongyan_core::{
     store::{Change, Row, What, conformance},
 };
 use proptest::{collection::vec, prelude::*, sample::select};
+use std::time::Duration;
 
 const WHATS: [What; 7] =
     [What::Message, What::Late, What::Recall, What::Read, What::Receipt, What::Amendment, What::Imported];
@@ -137,7 +138,7 @@ fn rows_of_a_message_are_small() {
         what: What::Message,
         flags: Flags(3),
         sender: about.user.short(),
-        at: Timestamp::from_millis(now).plus(1_000_000),
+        at: Timestamp::from_millis(now).plus(Duration::from_secs(1)),
     };
     let mut value = Vec::new();
     history_value(&mut value, row.message, &row);

@@ -162,9 +162,9 @@ mod tests {
     use hongyan_core::{
         log::{ItemId, Series},
         model::NodeId,
+        time::HOUR,
     };
 
-    const HOUR: Duration = Duration::from_secs(3_600);
     const WHOLE: Condition =
         Condition { is_damaged: false, has_lost_items: false, differs: false, is_ready: true };
     const RELIABLE: Voucher =

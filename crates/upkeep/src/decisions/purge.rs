@@ -33,7 +33,7 @@ pub fn until_turn(node: NodeId, others: &[NodeId], every: Duration, now: Timesta
 
 /// Whether the `last` purge is old enough, and something may have been deleted since.
 pub fn is_due(last: Moment, now: Moment, every: Duration) -> bool {
-    Duration::from_micros(now.at.since(last.at)) >= every && now.mark != last.mark
+    now.at.since(last.at) >= every && now.mark != last.mark
 }
 
 /// A line for each node, and whether all have succeeded.
@@ -50,8 +50,7 @@ pub fn summarise(reports: &[Report]) -> (Vec<String>, bool) {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    const DAY: Duration = Duration::from_secs(86_400);
+    use hongyan_core::time::DAY;
 
     #[test]
     fn three_nodes_purge_twenty_minutes_apart() {

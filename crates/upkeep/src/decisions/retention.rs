@@ -30,17 +30,13 @@ impl Periods {
 
     /// Whether a run writes a checkpoint: not if the `newest` one is from this interval.
     pub fn needs_checkpoint(self, newest: Timestamp, now: Timestamp) -> bool {
-        newest <= before(now, self.interval / 2)
+        newest <= now.minus(self.interval / 2)
     }
 }
 
 /// The time before which messages are deleted. Webhooks and push notifications still need those since `needed_since`.
 pub fn expiry(now: Timestamp, age: Duration, needed_since: Timestamp) -> Timestamp {
-    before(now, age).min(needed_since)
-}
-
-pub fn before(now: Timestamp, age: Duration) -> Timestamp {
-    now.minus(u64::try_from(age.as_micros()).unwrap_or(u64::MAX))
+    now.minus(age).min(needed_since)
 }
 
 #[cfg(test)]

@@ -114,8 +114,7 @@ pub fn with_lost_apps(
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    const DAY: Duration = Duration::from_secs(86_400);
+    use hongyan_core::time::DAY;
 
     fn known(backups: impl IntoIterator<Item = (u64, State)>) -> Known {
         let member =

@@ -112,7 +112,7 @@ impl Source {
             }
         })?;
         for (conversation, progress) in all {
-            let limit = first_unread.get(&conversation).map_or(Timestamp::MAX, |first| first.minus(1));
+            let limit = first_unread.get(&conversation).map_or(Timestamp::MAX, |first| first.previous());
             timeline.add_mark(user, &conversation, progress.read.min(limit), Mark::Read)?;
             timeline.add_mark(user, &conversation, progress.removed.min(limit), Mark::Removed)?;
             let theirs = Conversation { kind: conversation.kind, target: user.id().into() };

@@ -10,7 +10,7 @@ use hongyan_core::{
     store::{Batch, Store},
 };
 use serde::{Deserialize, Serialize};
-use std::{collections::HashMap, path::Path};
+use std::{collections::HashMap, path::Path, time::Duration};
 
 /// Items that are appended at a time, and their maximum size in bytes.
 const ITEMS: usize = 1_000;
@@ -154,7 +154,7 @@ impl Newest {
     fn assign_id(&mut self, message: &mut Message) {
         message.cid = message.cid.with_time(message.at.max(self.id.time()));
         if MessageId::of(&message.from, message.cid) <= self.id {
-            message.cid = message.cid.with_time(self.id.time().plus(1_000));
+            message.cid = message.cid.with_time(self.id.time().plus(Duration::from_millis(1)));
         }
         self.id = MessageId::of(&message.from, message.cid);
         self.sent_by[usize::from(*message.from.id() < *message.to)] = Some(self.id);

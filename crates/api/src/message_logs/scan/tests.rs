@@ -7,13 +7,11 @@ use hongyan_core::{
     read::{Position, View},
     store::{Batch, MemoryStore, Store as _},
 };
-use std::sync::Arc;
-
-const SECOND: u64 = 1_000_000;
+use std::{sync::Arc, time::Duration};
 
 /// The message that a node accepts at this second.
 fn message(node: u32, second: u64, sender: &str) -> Arc<Item> {
-    let at = Timestamp(second * SECOND);
+    let at = Timestamp::ZERO.plus(Duration::from_secs(second));
     let message = Message {
         cid: MessageId::at(at),
         kind: Kind::Private,
@@ -35,7 +33,7 @@ fn message(node: u32, second: u64, sender: &str) -> Arc<Item> {
 fn a_log_has_messages_that_arrive_late_and_does_not_read_all_that_lie_between() {
     let store = MemoryStore::default();
     let append = |now: u64, items| {
-        let at = Timestamp(now * SECOND);
+        let at = Timestamp::ZERO.plus(Duration::from_secs(now));
         store.append(&Batch { at, items, ..Batch::default() }).unwrap();
         store.write_checkpoint(at).unwrap();
     };
@@ -48,7 +46,10 @@ fn a_log_has_messages_that_arrive_late_and_does_not_read_all_that_lie_between() 
 
     let state = store.state().unwrap();
     let end = Position { seq: state.seq, vector: state.vector.into() };
-    let mut scan = Scan::new("app".into(), Timestamp(1_050 * SECOND)..Timestamp(1_053 * SECOND));
+    let mut scan = Scan::new(
+        "app".into(),
+        Timestamp::ZERO.plus(Duration::from_secs(1_050))..Timestamp::ZERO.plus(Duration::from_secs(1_053)),
+    );
     let pages: Vec<_> =
         std::iter::from_fn(|| scan.next(View { store: &store, end: &end }).unwrap()).collect();
     let found: Vec<_> = pages.iter().flatten().map(|item| (item.id.series.node.0, item.id.number)).collect();

@@ -13,16 +13,17 @@ use crate::{
     read::{View, records},
     replica::{Refused, Request},
     store::Result as StoreResult,
+    time::DAY,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
-use std::{collections::BTreeSet, sync::Arc};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
-/// How long a link is valid, in microseconds.
-const LINK_TIME: u64 = 7 * 86_400_000_000;
-/// A link that has less time left is not handed out again, in microseconds.
-const LINK_MARGIN: u64 = 86_400_000_000;
+/// How long a link is valid.
+const LINK_TIME: Duration = DAY.saturating_mul(7);
+/// A link that has less time left is not handed out again.
+const LINK_MARGIN: Duration = DAY;
 
 /// The secret with which users see a group and ask to join it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

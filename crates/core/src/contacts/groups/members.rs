@@ -335,7 +335,7 @@ impl Plan<'_> {
             if on {
                 group.require_member(self.view, other.id())?;
                 let term = self.view.store.member(key.conversation(), other.id())?.term();
-                followed.entry(other.id().into()).or_insert_with(|| self.now.max(term.plus(1)));
+                followed.entry(other.id().into()).or_insert_with(|| self.now.max(term.next()));
             } else {
                 followed.remove(other.id());
             }

@@ -35,7 +35,7 @@ impl Plan<'_> {
         self.require(&group, Who::Owner, "transfer the group")?;
         self.check_active(user)?;
         // The record of a successor can be up to one microsecond later than the stored one.
-        let floor = group.records.get(OWNER).map_or(crate::log::Fact::IMPORTED_UNTIL, |fact| fact.at).plus(1);
+        let floor = group.records.get(OWNER).map_or(crate::log::Fact::IMPORTED_UNTIL, |fact| fact.at).next();
         self.set_after(group.record(OWNER), Some(encode(&self.appointment(&group, user.id())?)), floor)?;
         self.hint_members(key);
         let previous = group.owner.as_ref().and_then(|id| user.sibling(id).ok());

@@ -23,14 +23,14 @@ use crate::{
     read::{View, friends, permissions, records},
     replica::{Refused, Request as Write},
     store::Result as StoreResult,
+    time::DAY,
 };
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
-const DAY: u64 = 86_400_000_000;
-/// How long a request can be answered, and how long it is listed, in microseconds.
-const OPEN: u64 = 7 * DAY;
-const LISTED: u64 = 30 * DAY;
+/// How long a request can be answered, and how long it is listed.
+const OPEN: Duration = DAY.saturating_mul(7);
+const LISTED: Duration = DAY.saturating_mul(30);
 /// Maximum number of requests that a user sends in a day.
 const MAX_DAILY: usize = crate::small_in_tests(500, 12);
 /// Maximum number of requests from one user to another that were not accepted, until [`OPEN`] has passed. Friend requests and
@@ -275,8 +275,10 @@ impl Plan<'_> {
                 self.unlist(known)?;
             }
             // The position has to be new, and the record later than all decisions on the previous request.
-            let made = known.as_ref().map_or(self.now, |known| self.now.max(known.stored.made.plus(1)));
-            let floor = known.map_or(Timestamp::ZERO, |known| known.at.plus(State::Accepted as u64));
+            let made = known.as_ref().map_or(self.now, |known| self.now.max(known.stored.made.next()));
+            let floor = known.map_or(Timestamp::ZERO, |known| {
+                known.at.plus(Duration::from_micros(State::Accepted as u64))
+            });
             let stored = Stored {
                 made,
                 text: text.into(),
@@ -367,7 +369,7 @@ impl Plan<'_> {
             return;
         }
         let rise = state as u64 - request.stored.state as u64;
-        self.revise(key, &stored, request.at.plus(rise - 1));
+        self.revise(key, &stored, request.at.plus(Duration::from_micros(rise - 1)));
         self.hint(&request.subject.from, Hint::Requests);
         if request.stored.state == State::Consent || state == State::Consent {
             self.hint(&request.subject.user, Hint::Requests);

@@ -3,19 +3,21 @@
 use super::{Keeper, MAX_RETRY, MIN_INTERVAL, Question, backoff};
 use crate::{
     files::{
-        CopyState, Effect, Id, Report, SECOND,
+        CopyState, Effect, Id, Report,
         review::{Answer, Review, rank},
         summary::Safety,
     },
     model::{NodeId, Timestamp},
     small_in_tests,
+    time::{HOUR, SECOND, micros},
 };
+use std::time::Duration;
 
 /// Files per question.
 const BATCH: usize = small_in_tests(4_096, 4);
 /// The time between two reviews of a safe file: 20 ms for each file of the cluster, and an hour at most.
-const INTERVAL_PER_FILE: u64 = 20_000;
-const MAX_INTERVAL: u64 = 3_600 * SECOND;
+const INTERVAL_PER_FILE: Duration = Duration::from_millis(20);
+const MAX_INTERVAL: Duration = HOUR;
 
 impl Keeper {
     /// The question about the files that are due, unless one is open.
@@ -97,10 +99,11 @@ impl Keeper {
         let holders = if is_safe || !review.awaits_holder { holders } else { file.holders };
         let has_copies = is_safe || (condition.safety == Safety::Single && !self.has_peers());
         let is_sound = has_copies && !condition.is_damaged_here;
-        let interval = (self.files.len() as u64 * INTERVAL_PER_FILE).clamp(MIN_INTERVAL, MAX_INTERVAL);
+        let count = u32::try_from(self.files.len()).unwrap_or(u32::MAX);
+        let interval = (count * INTERVAL_PER_FILE).clamp(MIN_INTERVAL, MAX_INTERVAL);
         let (tries, due) = if is_sound && review.checksum.is_some() {
             // Files with the same time share their questions.
-            (0, Timestamp((now.0 / interval + 1) * interval))
+            (0, Timestamp((now.0 / micros(interval) + 1) * micros(interval)))
         } else {
             let longest = if is_sound { interval } else { interval.min(MAX_RETRY) };
             (file.tries.saturating_add(1), now.plus(backoff(file.tries).min(longest)))

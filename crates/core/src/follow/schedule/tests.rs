@@ -1,7 +1,10 @@
 use super::*;
+use crate::time::SECOND;
 use proptest::prelude::*;
+use std::time::Duration;
 
-const SECOND: u64 = 1_000_000;
+/// The duration of a request that does not hang.
+const QUICKLY: Duration = Duration::from_millis(1);
 
 /// A receiver and what has become of its events. An event is its lane and its number.
 #[derive(Default)]
@@ -22,8 +25,8 @@ impl Run {
     }
 
     /// Runs for some seconds. `answer` returns the result of a request and its duration.
-    fn run(&mut self, seconds: u64, answer: impl Fn((u128, u32), Timestamp) -> (Attempt, u64)) {
-        let end = self.now.plus(seconds * SECOND);
+    fn run(&mut self, seconds: u64, answer: impl Fn((u128, u32), Timestamp) -> (Attempt, Duration)) {
+        let end = self.now.plus(Duration::from_secs(seconds));
         loop {
             while let Some((lane, event)) = self.schedule.start(self.now) {
                 let (attempt, time) = answer(*event, self.now);
@@ -52,8 +55,8 @@ impl Run {
     }
 }
 
-fn unless(fails: bool) -> (Attempt, u64) {
-    (if fails { Attempt::Failed } else { Attempt::Accepted }, 1_000)
+fn unless(fails: bool) -> (Attempt, Duration) {
+    (if fails { Attempt::Failed } else { Attempt::Accepted }, QUICKLY)
 }
 
 proptest! {
@@ -62,8 +65,8 @@ proptest! {
     #[test]
     fn an_outage_sets_nothing_aside(lanes in 1..200_u128, begin in 0..20_000_u64, seconds in 1..900_u64, hangs: bool) {
         let mut run = Run::new(lanes, 10);
-        let outage = begin..begin + seconds * SECOND;
-        run.run(seconds + 60, |_, now| if hangs && outage.contains(&now.0) { (Attempt::Failed, 5 * SECOND) } else { unless(outage.contains(&now.0)) });
+        let outage = Timestamp(begin)..Timestamp(begin).plus(Duration::from_secs(seconds));
+        run.run(seconds + 60, |_, now| if hangs && outage.contains(&now) { (Attempt::Failed, 5 * SECOND) } else { unless(outage.contains(&now)) });
         prop_assert_eq!(&run.set_aside, &[]);
         prop_assert_eq!(run.delivered.len(), lanes as usize * 10);
     }
@@ -71,11 +74,11 @@ proptest! {
 
 #[test]
 fn events_keep_their_order_through_an_outage() {
-    for (lanes, time) in [(1, 1_000), (1, 5 * SECOND), (300, 1_000), (300, 5 * SECOND)] {
+    for (lanes, time) in [(1, QUICKLY), (1, 5 * SECOND), (300, QUICKLY), (300, 5 * SECOND)] {
         let mut run = Run::new(lanes, 20);
         run.run(60, |_, _| (Attempt::Failed, time));
         run.run(60, |_, _| unless(false));
-        assert!((0..lanes).all(|lane| run.of_lane(lane) == (0..20).collect::<Vec<_>>()), "{lanes} {time}");
+        assert!((0..lanes).all(|lane| run.of_lane(lane) == (0..20).collect::<Vec<_>>()), "{lanes} {time:?}");
     }
 }
 
@@ -116,7 +119,7 @@ fn a_single_event_is_set_aside_only_if_the_receiver_calls_it_invalid() {
     let mut run = Run::new(1, 1);
     run.run(3_600, |_, _| unless(true));
     assert_eq!(run.set_aside, []);
-    run.run(30, |_, _| (Attempt::Invalid, 1_000));
+    run.run(30, |_, _| (Attempt::Invalid, QUICKLY));
     assert_eq!(run.set_aside, [(0, 0)]);
 }
 

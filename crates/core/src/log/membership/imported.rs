@@ -30,7 +30,7 @@ struct Grant {
 impl Grant {
     /// The change that cancels it, or that renews it.
     const fn reversal(&self) -> Change {
-        if self.is_valid { (self.changed.plus(1), false) } else { (self.changed, true) }
+        if self.is_valid { (self.changed.next(), false) } else { (self.changed, true) }
     }
 }
 
@@ -143,6 +143,7 @@ impl Changes {
 mod tests {
     use super::*;
     use proptest::prelude::*;
+    use std::time::Duration;
 
     const HERE: Timestamp = Timestamp(90_007);
 
@@ -153,7 +154,9 @@ mod tests {
     }
 
     fn seen(changes: &Changes) -> Vec<u64> {
-        (0..6).filter(|ms| changes.was_member(Timestamp::from_millis(*ms).plus(500))).collect()
+        (0..6)
+            .filter(|ms| changes.was_member(Timestamp::from_millis(*ms).plus(Duration::from_micros(500))))
+            .collect()
     }
 
     proptest! {
@@ -204,7 +207,7 @@ mod tests {
         assert_eq!(seen(&changes), [3, 4, 5]);
         assert!(changes.has_left_here());
 
-        changes.add(HERE.plus(9), true);
+        changes.add(HERE.plus(Duration::from_micros(9)), true);
         apply(&mut changes, Changes::withdrawal, usize::MAX);
         assert!(seen(&changes).is_empty());
         assert!(changes.is_member());

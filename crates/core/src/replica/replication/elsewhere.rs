@@ -5,10 +5,13 @@ use crate::{
     log::{ItemId, Series},
     model::NodeId,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
-/// After this time, an item that this node still lacks is requested from another peer that has it. In microseconds.
-const STALLED: u64 = 2_000_000;
+/// After this time, an item that this node still lacks is requested from another peer that has it.
+const STALLED: Duration = Duration::from_secs(2);
 
 impl Replication {
     /// Requests items that have been missing for [`STALLED`] from another peer that has them.

@@ -6,10 +6,10 @@ use crate::{
     model::{NodeId, Timestamp},
     store::Space,
 };
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
-/// How long a node with a complete disk waits for its peers after a start, in microseconds.
-const ALONE_AFTER: u64 = 3_000_000;
+/// How long a node with a complete disk waits for its peers after a start.
+const ALONE_AFTER: Duration = Duration::from_secs(3);
 
 /// Whether this node may serve users.
 #[derive(Debug)]

@@ -9,12 +9,12 @@ use crate::{
     replica::{Effect, Frame, Have, Turn, checks::check, writer::Writer},
     store::Appended,
 };
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
-/// How often this node reports new items to a peer, in microseconds. Items of the peer are acknowledged at once.
-const REPORT_EVERY: u64 = 1_000_000;
-/// A known node that has never written anything counts as new if its start takes longer, in microseconds.
-const RESTART_TIME: u64 = 5_000_000;
+/// How often this node reports new items to a peer. Items of the peer are acknowledged at once.
+const REPORT_EVERY: Duration = Duration::from_secs(1);
+/// A known node that has never written anything counts as new if its start takes longer.
+const RESTART_TIME: Duration = Duration::from_secs(5);
 /// Maximum number of nodes to remember as known.
 const MAX_NODES: usize = 1_024;
 /// Bytes of commits to send to a peer between two of its reports. This limits the queue of a peer that has stopped.

@@ -12,9 +12,10 @@ use crate::{
     read::Memberships,
     replica::{Fault, Kick, SessionId, Turn, rooms::Rooms},
 };
+use std::time::Duration;
 
-/// A user who has left a group gets its hints for this time, in microseconds. The hint of the change follows the leave.
-const JUST_LEFT: u64 = 5_000_000;
+/// A user who has left a group gets its hints for this time. The hint of the change follows the leave.
+const JUST_LEFT: Duration = Duration::from_secs(5);
 /// Dismissals that are kept for sessions whose groups are being read.
 const RECENT_DISMISSALS: usize = 512;
 

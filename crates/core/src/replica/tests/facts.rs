@@ -3,7 +3,7 @@
 use super::*;
 use crate::account;
 use crate::log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, Table, dismissal};
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 const SESSION: SessionId = SessionId(1);
 
@@ -66,7 +66,7 @@ fn a_fact_that_is_older_than_the_stored_one_has_no_effect() {
         let (mut east, mut west) = (Node::with_ann(), Author::new(WEST.0));
         east.set(&created, forever.clone());
         east.enter(&room);
-        east.now = east.now.plus(10_000);
+        east.now = east.now.plus(Duration::from_millis(10));
         east.set(&key, if value.is_some() { None } else { forever.clone() });
         let lost = east.hear(west.fact(key.clone(), east.now.millis() - 1, value.clone()));
         assert!(lost.is_empty(), "{key:?}: {lost:?}");
@@ -111,7 +111,7 @@ fn a_revocation_that_arrives_after_a_later_ban_ends_the_sessions() {
         let revoke = |at: Timestamp| {
             west.fact(FactKey::TokensBefore(user("ann")), at.millis(), Some(FactValue::Time(at)))
         };
-        let items = [now, now.plus(5_000)].map(revoke).into();
+        let items = [now, now.plus(Duration::from_millis(5))].map(revoke).into();
         east.feed(Input::Frame(
             WEST,
             Frame::Log { source: Source::Own, stream: 1, items, skipped: Vector::new() },
@@ -236,7 +236,7 @@ fn a_mute_applies_to_a_user_who_was_not_in_the_room_when_it_began() {
     let (mut east, room) = (Node::with_ann(), GroupKey::new(Kind::Chatroom, user("bo")));
     let send = |east: &mut Node, r| {
         east.enter(&room);
-        east.now = east.now.plus(1_000);
+        east.now = east.now.plus(Duration::from_millis(1));
         east.feed(Input::Request(
             Caller::Session(SESSION, r),
             user("ann"),

@@ -5,6 +5,7 @@ use crate::{
     log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, Table},
     read::{Position, cluster},
     replica::{Backlog, LEVEL},
+    time::SECOND,
 };
 
 const NORTH: NodeId = NodeId(3);
@@ -122,7 +123,7 @@ fn a_node_that_is_cut_off_has_a_backlog_beyond_the_items_in_memory() {
     else {
         panic!("{:?}", east.replica.backlog());
     };
-    assert!(since.since(cut) <= 1_000_000);
+    assert!(since.since(cut) <= SECOND);
 }
 
 #[test]
@@ -138,6 +139,6 @@ fn a_record_that_is_dated_earlier_does_not_make_a_backlog_old() {
     let [(WEST, Some(Backlog { items: 1.., since: Some(since), .. }))] = east.replica.backlog()[..] else {
         panic!("{:?}", east.replica.backlog());
     };
-    assert!(written.since(since) < 2_000_000, "{since:?}");
-    assert!(written.since(east.replica.oldest_missing().unwrap()) < 2_000_000);
+    assert!(written.since(since) < 2 * SECOND, "{since:?}");
+    assert!(written.since(east.replica.oldest_missing().unwrap()) < 2 * SECOND);
 }

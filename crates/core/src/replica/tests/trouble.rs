@@ -7,7 +7,7 @@ use crate::{
     replica::{Fault, LEVEL, NewPiece},
     store::Space,
 };
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 const EAST: NodeId = NodeId(1);
 
@@ -296,7 +296,7 @@ fn the_reader_of_a_linked_node_that_cannot_work_is_taken_over() {
     pair.east.feed(Input::Stalled);
     pair.run();
     let takes_over = |id, node: &Node| {
-        let mut follower = Follower::new(id, 0, &Positions::default(), &Begin::default());
+        let mut follower = Follower::new(id, Duration::ZERO, &Positions::default(), &Begin::default());
         let (workers, end) = (node.replica.workers(), node.vector());
         [0, 30_000_000].map(|steady| follower.observe(Timestamp(steady), &workers, &end))
     };
@@ -346,7 +346,7 @@ fn a_node_that_was_frozen_catches_up_before_it_ends_streams() {
     let piece = NewPiece { id, message, seq: 1, text: "one".into(), whole: false, max_content: 1_000 };
     east.call("ann", Request::Piece(Box::new(piece))).unwrap();
     let abandoned = [0, 45, 2, 2, 2, 2, 2].map(|seconds| {
-        east.now = east.now.plus(seconds * 1_000_000);
+        east.now = east.now.plus(Duration::from_secs(seconds));
         east.call("ann", Request::Abandoned(false)) != Ok(Answer::Streams(Vec::new()))
     });
     assert_eq!(abandoned, [false, false, false, false, false, false, true]);
@@ -356,12 +356,12 @@ fn a_node_that_was_frozen_catches_up_before_it_ends_streams() {
 fn a_reader_without_a_position_begins_where_it_was_switched_on() {
     let mut east = start(EAST, MemoryStore::new(Indexer::default()));
     (0..20).for_each(|_| drop(east.publish()));
-    let switched_on = east.now.plus(500);
+    let switched_on = east.now.plus(Duration::from_micros(500));
     (0..3).for_each(|_| drop(east.publish()));
     let end = east.replica.position();
     let view = View { store: &east.store, end: &end };
     let begin = Begin::at(view, EAST, switched_on).unwrap().unwrap();
-    let mut follower = Follower::new(EAST, 0, &Positions::read(view, "new").unwrap(), &begin);
+    let mut follower = Follower::new(EAST, Duration::ZERO, &Positions::read(view, "new").unwrap(), &begin);
     let batches = (0..10).filter_map(|_| follower.take(follower.scan(east.now).run(view).unwrap()));
     assert_eq!(batches.map(|(_, items)| items.len()).sum::<usize>(), 3);
 }

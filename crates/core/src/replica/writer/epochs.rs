@@ -12,6 +12,7 @@ use crate::{
     model::{NodeId, Timestamp},
     replica::{Effect, Fault, Options, Problem, Turn},
     store::State,
+    time::{DAY, SECOND},
 };
 
 /// The number of epochs that a node may begin as a precaution at any time. Later ones are limited, so that vectors do not grow with every start.
@@ -21,16 +22,13 @@ const EPOCHS_PER_YEAR: usize = 4;
 /// If the vector has this many epochs, a node begins no further one as a precaution.
 const MANY_EPOCHS: usize = 200;
 
-/// In microseconds.
-const DAY: u64 = 86_400_000_000;
-
 /// Whether a node whose disk has `stored` may begin another epoch as a precaution.
 pub(crate) fn has_spare_epoch(stored: &Vector, node: NodeId, now: Timestamp) -> bool {
     if stored.epochs(node).count() < FIRST_EPOCHS {
         return true;
     }
 
-    let is_recent = |epoch: &u32| now.since(Timestamp(u64::from(*epoch) * 1_000_000)) < 365 * DAY;
+    let is_recent = |epoch: &u32| now.since(Timestamp::ZERO.plus(*epoch * SECOND)) < 365 * DAY;
     let recent = stored.epochs(node).skip(FIRST_EPOCHS).filter(is_recent).count();
     recent < EPOCHS_PER_YEAR && stored.len() < MANY_EPOCHS
 }
@@ -39,7 +37,7 @@ impl Writer {
     /// At the start: begins an epoch if the node has none, or if its disk may lack some of its items.
     pub(super) fn choose_first_epoch(&mut self, options: &Options, state: &State) {
         // An epoch is the time of its beginning, in seconds.
-        let is_copy = u64::from(self.epoch) < options.store_created.0 / 1_000_000;
+        let is_copy = u64::from(self.epoch) < options.store_created.seconds();
         // After the clock was set back, the time no longer skips the numbers that an old copy of the disk lacks.
         let is_set_back =
             state.vector.items().any(|id| self.continues(id.series) && id.number > self.started.0);
@@ -58,7 +56,7 @@ impl Writer {
             return;
         }
 
-        let now = u32::try_from(self.started.0 / 1_000_000).unwrap_or(u32::MAX);
+        let now = u32::try_from(self.started.seconds()).unwrap_or(u32::MAX);
         self.epoch = now.max(self.epoch.saturating_add(1));
     }
 

@@ -8,7 +8,7 @@ use crate::{
     read::{Position, View},
     store::{self, Batch, Change, Erasing, MemoryStore, Store},
 };
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// Runs with messages, amendments, facts and imports, whose nodes agree.
 fn worlds() -> impl Iterator<Item = World> {
@@ -56,7 +56,8 @@ fn an_erasure_is_no_difference_at_any_stage_unless_it_is_lost() {
     for world in worlds() {
         let [first, second] = stores(&world).map(|store| Erasing::new(Arc::new(store)).unwrap());
         let id = ItemId { series: Series { node: NodeId(7), epoch: 1, facts: true }, number: 1 };
-        let fact = Fact { at: world.now.plus(10_000_000_000), value: Some(FactValue::Number(1)) };
+        let fact =
+            Fact { at: world.now.plus(Duration::from_secs(10_000)), value: Some(FactValue::Number(1)) };
         let sender =
             world.nodes[0].log().iter().find_map(|(_, item)| Some(UserId::of(&item.message()?.from)));
         let erasure = Item::new(id, Body::Fact(FactKey::erasure(sender.unwrap()), fact)).unwrap();
@@ -83,7 +84,7 @@ fn an_erasure_is_no_difference_at_any_stage_unless_it_is_lost() {
 fn expired_items_and_superseded_facts_are_no_difference() {
     for world in worlds() {
         let [first, refilled] = stores(&world);
-        let expired = super::super::world::BEGIN.plus(30_000_000);
+        let expired = super::super::world::BEGIN.plus(Duration::from_secs(30));
         while store::compact(&first, Timestamp::MAX, 100).unwrap() {}
         assert_eq!(lasting([&first, &refilled], Timestamp::ZERO, None), [None, None]);
         while store::expire(&refilled, expired, u64::MAX, 100).unwrap() {}

@@ -4,7 +4,8 @@ use super::{
     Edit, FactKey, FactValue, GroupKey, Joining, Keep, Kind, PermissionsEdit, Plan, Refused, State, UserKey,
     Who, World, account, friends,
 };
-use std::slice;
+use crate::time::DAY;
+use std::{slice, time::Duration};
 
 /// A cluster in which ann owns a group with bo, cy and di.
 struct Story {
@@ -21,8 +22,8 @@ impl Story {
         let has_own_stores = |world: &World| world.nodes.iter().all(|node| !node.shares_store);
         let mut world = (0..100).map(|seed| World::new(seed, None)).find(has_own_stores).unwrap();
         world.has_contacts = true;
-        world.nodes.iter_mut().for_each(|node| node.ahead = 0);
-        world.now = world.now.plus(10_000_000);
+        world.nodes.iter_mut().for_each(|node| node.ahead = Duration::ZERO);
+        world.now = world.now.plus(Duration::from_secs(10));
         world.settle().unwrap();
         for id in ["ann", "bo", "cy", "di", "ed"] {
             world.set(0, FactKey::Registered(user(id)), Some(FactValue::Time(world.now)));
@@ -43,7 +44,7 @@ impl Story {
         by: &str,
         change: impl FnOnce(&mut Plan<'_>, &GroupKey) -> Result<T, Refused>,
     ) {
-        self.world.now = self.world.now.plus(1_000);
+        self.world.now = self.world.now.plus(Duration::from_millis(1));
         let by = (!by.is_empty()).then(|| user(by));
         self.world.change(node, by.as_ref(), |plan| change(plan, &self.group)).unwrap();
         while let Some(written) = self.world.finish_write(node) {
@@ -163,7 +164,6 @@ fn changes_of_different_permissions_both_hold() {
 
 #[test]
 fn a_request_expires_after_seven_days_and_is_listed_for_thirty() {
-    const DAY: u64 = 86_400_000_000;
     let (mut story, ann, ed) = (Story::new(), user("ann"), user("ed"));
     story.on(0, "ed", |plan, _| plan.ask_friend(&ed, &ann, "hello"));
     let ((id, _), begin) = (story.request("ann"), story.world.now);

@@ -1,9 +1,10 @@
 //! What users, operators and broken machines do.
 
-use super::world::{Disk, ORIGINAL, SECOND, SIZE, Truth, World, Write, digest};
+use super::world::{Disk, ORIGINAL, SIZE, Truth, World, Write, digest};
 use crate::{
     files::{Id, Input, Record},
     sim::world::Failure,
+    time::SECOND,
 };
 
 const MAX_FILES: usize = 12;

@@ -1,15 +1,16 @@
 //! The invariants that hold after the nodes have had time.
 
-use super::world::{Blob, Disk, REPAIR_DELAY, SECOND, SIZE, World, id};
+use super::world::{Blob, Disk, REPAIR_DELAY, SIZE, World, id};
 use crate::{
     files::{Id, Keeper},
     sim::world::Failure,
+    time::{DAY, SECOND},
 };
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, time::Duration};
 
 /// Less than the time between two regular reviews.
-const PROMPTLY: u64 = 5 * SECOND;
-const WEEK: u64 = 7 * 86_400 * SECOND;
+const PROMPTLY: Duration = Duration::from_secs(5);
+const WEEK: Duration = DAY.saturating_mul(7);
 
 fn ensure(condition: bool, why: impl FnOnce() -> String) -> Result<(), Failure> {
     if condition { Ok(()) } else { Err(why()) }

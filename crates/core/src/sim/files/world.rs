@@ -10,9 +10,7 @@ use std::{
     time::Duration,
 };
 
-/// In microseconds.
-pub const SECOND: u64 = 1_000_000;
-pub const REPAIR_DELAY: u64 = 20 * SECOND;
+pub const REPAIR_DELAY: Duration = Duration::from_secs(20);
 /// Every file has two blocks of one byte.
 pub const SIZE: u64 = 2;
 pub type Content = [u8; 2];
@@ -206,9 +204,12 @@ impl World {
     }
 
     pub fn start(&mut self, node: usize) {
-        let repair_delay = Duration::from_micros(REPAIR_DELAY);
-        let options =
-            Options { node: id(node), repair_delay, first: self.rng.next().into(), fault: self.fault };
+        let options = Options {
+            node: id(node),
+            repair_delay: REPAIR_DELAY,
+            first: self.rng.next().into(),
+            fault: self.fault,
+        };
         self.nodes[node].process = Some(Process {
             keeper: Keeper::new(options),
             readings: Readings::default(),
@@ -301,9 +302,9 @@ impl World {
         self.observe_records(node, file);
     }
 
-    /// Runs without failures and delays for `time`, in turns of `turn` microseconds.
-    pub fn run_calmly(&mut self, time: u64, turn: u64) -> Result<(), Failure> {
-        for _ in 0..time / turn {
+    /// Runs without failures and delays for `time`, in turns of the length `turn`.
+    pub fn run_calmly(&mut self, time: Duration, turn: Duration) -> Result<(), Failure> {
+        for _ in 0..time.as_micros() / turn.as_micros() {
             self.now = self.now.plus(turn);
             for node in self.all() {
                 if self.nodes[node].process.is_some() && self.all().any(|other| self.is_linked(node, other)) {

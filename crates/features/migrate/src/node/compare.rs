@@ -119,7 +119,7 @@ pub(super) fn history(joined: Option<Timestamp>, sees: impl Fn(Timestamp) -> boo
         None => (!sees(LONG_AGO))
             .then_some("the row has no joinTime, but the member does not see the whole history"),
         Some(joined) if !sees(joined) => Some("the member does not see all messages since joinTime"),
-        Some(joined) => sees(joined.minus(1)).then_some("the member sees messages from before joinTime"),
+        Some(joined) => sees(joined.previous()).then_some("the member sees messages from before joinTime"),
     }
 }
 

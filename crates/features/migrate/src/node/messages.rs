@@ -14,7 +14,7 @@ use hongyan_core::{
     store::Result as StoreResult,
 };
 use hongyan_hub::imported::early_recall;
-use std::{collections::HashMap, sync::Arc};
+use std::{collections::HashMap, sync::Arc, time::Duration};
 
 /// Maximum number of receivers of a directed message.
 const MAX_RECEIVERS: usize = 1_000;
@@ -170,7 +170,7 @@ pub(super) fn convert(rules: &Rules, mut row: Sent) -> Result<(OldId, Message), 
         from,
         to: row.to.into(),
         // Clients page by time, which needs different times within a millisecond.
-        at: row.at.plus(u64::from(row.rank.min(999))),
+        at: row.at.plus(Duration::from_micros(row.rank.min(999).into())),
         class: row.class.into(),
         content,
         flags,

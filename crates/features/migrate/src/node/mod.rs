@@ -99,10 +99,6 @@ fn request(message: Message) -> (UserKey, Request) {
     (message.from.clone(), Request::Import(Box::new(message)))
 }
 
-fn micros(duration: Duration) -> u64 {
-    u64::try_from(duration.as_micros()).unwrap_or(u64::MAX)
-}
-
 impl Importer {
     /// An importer for the apps of a node.
     #[must_use]
@@ -182,8 +178,7 @@ impl Importer {
 
     fn rules(&self, settings: Settings) -> Arc<Rules> {
         let now = self.hub.now();
-        let oldest =
-            if self.retention.is_zero() { Timestamp::ZERO } else { now.minus(micros(self.retention)) };
+        let oldest = if self.retention.is_zero() { Timestamp::ZERO } else { now.minus(self.retention) };
         Arc::new(Rules { settings, apps: self.apps.now(), options: self.options.clone(), now, oldest })
     }
 

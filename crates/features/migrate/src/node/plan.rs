@@ -13,6 +13,7 @@ use hongyan_hub::apps::Apps;
 use std::{
     collections::{BTreeSet, HashMap},
     sync::Arc,
+    time::Duration,
 };
 
 /// What decides about the rows of a batch, besides the store.
@@ -75,7 +76,7 @@ impl Plan {
     /// Sets a fact that was loaded. A change that somebody makes at the same time wins.
     pub fn revise(&mut self, key: FactKey, value: FactValue) {
         let replaces = self.facts.get(&key).map_or(Timestamp::ZERO, |fact| replaced_time(&key, fact.at));
-        self.facts.insert(key.clone(), Fact { at: replaces.plus(1), value: Some(value.clone()) });
+        self.facts.insert(key.clone(), Fact { at: replaces.next(), value: Some(value.clone()) });
         self.requests.push((key.user().clone(), Request::Revise(key, value, replaces)));
     }
 
@@ -107,7 +108,7 @@ const fn step(key: &FactKey) -> u64 {
 
 /// The time just before that of the imported fact which replaces one with the time `at`.
 pub(super) const fn replaced_time(key: &FactKey, at: Timestamp) -> Timestamp {
-    at.plus(step(key) - 1)
+    at.plus(Duration::from_micros(step(key) - 1))
 }
 
 /// Whether an import has written a fact, and another one can replace it.

@@ -15,11 +15,11 @@ use hongyan_core::{
     store::Result as StoreResult,
 };
 use hongyan_interfaces::files::FileId;
-use std::{collections::BTreeSet, sync::Arc};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use url::Url;
 
-/// Logs and the query can disagree on a time by less than this, in microseconds.
-const TOLERANCE: u64 = 1_000_000;
+/// Logs and the query can disagree on a time by less than this.
+const TOLERANCE: Duration = Duration::from_secs(1);
 /// Members that are read at a time.
 const MEMBERS: usize = 16;
 
@@ -78,7 +78,7 @@ fn compare(view: View<'_>, rules: &Rules, row: Sent, copies: &mut Copies) -> Res
     let mut differences = Differences::default();
     differences.text("the sender", shown.from.id(), wanted.from.id());
     differences.text("the class", &shown.class, &wanted.class);
-    if shown.at.0.abs_diff(wanted.at.0) >= TOLERANCE {
+    if shown.at.abs_diff(wanted.at) >= TOLERANCE {
         differences.0.push(format!(
             "the time is {}, not {}",
             Field::Time(Some(shown.at)),

@@ -1,6 +1,6 @@
 //! Decides what a batch of users changes.
 
-use super::{Plan, Rules, Skipped, check_length, micros};
+use super::{Plan, Rules, Skipped, check_length};
 use crate::batch::{Outcome, Reason, User};
 use hongyan_core::{
     account::{self, Account},
@@ -115,7 +115,7 @@ fn add_token(
     if account::denies_token(view, user, old.issued(), rules.now)?.is_some() {
         plan.doubt();
     }
-    let expires = rules.options.token_lifetime.map(|lifetime| rules.now.plus(micros(lifetime)));
+    let expires = rules.options.token_lifetime.map(|lifetime| rules.now.plus(lifetime));
     let claims = Claims { user: user.clone(), issued: old.issued(), expires };
     let sealed =
         rules.apps.secret(&rules.settings.app).and_then(|secret| old.seal(&token::issue(&secret, &claims)));

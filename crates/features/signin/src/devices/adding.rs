@@ -6,7 +6,7 @@
 use super::{
     code::Code,
     login::{self, Login, Via},
-    offers::{Browser, GRACE_US, LIFETIME_US, Offer, Offers, Refusal, Stage, Status},
+    offers::{Browser, GRACE, LIFETIME, Offer, Offers, Refusal, Stage, Status},
     qr::Qr,
 };
 use crate::{
@@ -152,7 +152,7 @@ impl SignIn {
         let code = Code { node: self.node, user: user.clone(), first, expires, secret: caller.secret }.text();
         let link = format!("{url}#device={code}");
         let qr = Qr::new(&link).ok_or_else(bad_url)?;
-        Ok(Offered { code, link, qr, expires_in: Duration::from_micros(LIFETIME_US).as_secs() })
+        Ok(Offered { code, link, qr, expires_in: LIFETIME.as_secs() })
     }
 
     /// A new device asks for its token. It repeats this with the same `key` until the first device has decided.
@@ -217,7 +217,7 @@ impl SignIn {
     /// Lets the node that keeps the offer decide a step.
     async fn step(&self, code: &Code, step: Step) -> Result<Outcome, Failure> {
         let _share = self.adding.stepping.acquire(code.user.clone()).await;
-        if code.expires.plus(GRACE_US) <= self.hub.now() {
+        if code.expires.plus(GRACE) <= self.hub.now() {
             return Err(Refusal::Expired.into());
         }
         if code.node == self.node {

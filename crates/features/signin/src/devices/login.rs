@@ -3,12 +3,14 @@
 use crate::{digest, hash};
 use hongyan_core::{
     model::{Timestamp, UserKey},
+    time::micros,
     token::{self, Claims},
 };
 use serde::{Deserialize, Serialize};
+use std::time::Duration;
 
-/// An added token counts as issued at most this long before the token that has added it, in microseconds.
-const BACKDATING_US: u64 = 100_000;
+/// An added token counts as issued at most this long before the token that has added it.
+const BACKDATING: Duration = Duration::from_millis(100);
 
 /// How a device has got its token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -90,8 +92,9 @@ pub(crate) fn added_claims(
     is_taken: impl Fn(Timestamp) -> bool,
 ) -> Option<Claims> {
     const ATTEMPTS: u64 = 1_000;
-    let room = first.issued.since(valid_from).min(BACKDATING_US);
-    let mut times = (0..room.min(ATTEMPTS)).map(|i| first.issued.minus(1 + (u64::from(random) + i) % room));
+    let room = micros(first.issued.since(valid_from).min(BACKDATING));
+    let offset = |attempt| Duration::from_micros(1 + (u64::from(random) + attempt) % room);
+    let mut times = (0..room.min(ATTEMPTS)).map(|attempt: u64| first.issued.minus(offset(attempt)));
     let issued = times.find(|time| !is_taken(*time))?;
     Some(Claims { user: first.user.clone(), issued, expires: first.expires.into_iter().chain(latest).min() })
 }
@@ -108,20 +111,25 @@ mod tests {
 
     #[test]
     fn an_added_token_is_older_than_the_first_but_not_revoked() {
-        for valid_from in [Timestamp::ZERO, ISSUED.minus(1_000), ISSUED.minus(1)] {
+        for valid_from in [Timestamp::ZERO, ISSUED.minus(Duration::from_millis(1)), ISSUED.previous()] {
             for random in [0, 1, 999, 1_000, 99_999, u32::MAX] {
                 let added = added_claims(&first(None), valid_from, None, random, |_| false).unwrap();
-                assert!((valid_from.max(ISSUED.minus(BACKDATING_US))..ISSUED).contains(&added.issued));
+                assert!((valid_from.max(ISSUED.minus(BACKDATING))..ISSUED).contains(&added.issued));
             }
         }
     }
 
     #[test]
     fn an_added_token_never_shares_its_time_of_issue() {
-        let only_free = ISSUED.minus(2);
-        let added = added_claims(&first(None), ISSUED.minus(5), None, 3, |time| time != only_free);
+        let only_free = ISSUED.minus(Duration::from_micros(2));
+        let added = added_claims(&first(None), ISSUED.minus(Duration::from_micros(5)), None, 3, |time| {
+            time != only_free
+        });
         assert_eq!(added.unwrap().issued, only_free);
-        assert_eq!(added_claims(&first(None), ISSUED.minus(5), None, 3, |_| true), None);
+        assert_eq!(
+            added_claims(&first(None), ISSUED.minus(Duration::from_micros(5)), None, 3, |_| true),
+            None
+        );
         assert_eq!(added_claims(&first(None), ISSUED, None, 3, |_| false), None);
     }
 
@@ -145,7 +153,7 @@ mod tests {
         let login = Login::new(&claims, "secret", Via::Provider, String::new(), ISSUED);
         assert!(!login.has_ended(ISSUED, Timestamp(5_999_999)));
         assert!(login.has_ended(ISSUED, Timestamp(6_000_000)));
-        assert!(login.has_ended(ISSUED.plus(1), ISSUED));
+        assert!(login.has_ended(ISSUED.next(), ISSUED));
         assert!(login.is_signed_with(&claims.user, "secret"));
         assert!(!login.is_signed_with(&claims.user, "another"));
     }

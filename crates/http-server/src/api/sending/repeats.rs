@@ -15,10 +15,11 @@ use sha2::{Digest as _, Sha256};
 use std::{
     collections::{HashMap, VecDeque},
     sync::Arc,
+    time::Duration,
 };
 
-/// How long a key is valid, in microseconds. RongCloud's Java SDK documents one minute.
-const WINDOW: u64 = 60_000_000;
+/// How long a key is valid. RongCloud's Java SDK documents one minute.
+const WINDOW: Duration = Duration::from_secs(60);
 /// Calls that a node remembers. For older ones, only the history counts.
 const MAX_CALLS: usize = 200_000;
 /// Rows of the history that are read at a time.
@@ -150,11 +151,12 @@ mod tests {
         let batch = Batch::status(Kind::Private, user("ann"), vec![user("bo")], "x".into(), Content::empty());
         let repeats = Repeats::default();
         let record = |at| repeats.record(&batch, "7", Timestamp(at)).unwrap();
+        let window = hongyan_core::time::micros(WINDOW);
         assert_eq!(record(1), None);
-        assert_eq!(record(1 + WINDOW), Some(Timestamp(1)));
-        assert_eq!(record(2 + WINDOW), None);
+        assert_eq!(record(1 + window), Some(Timestamp(1)));
+        assert_eq!(record(2 + window), None);
         repeats.forget(&batch, "7");
-        assert_eq!(record(3 + WINDOW), None);
-        assert_eq!(record(3 + 2 * WINDOW), Some(Timestamp(3 + WINDOW)));
+        assert_eq!(record(3 + window), None);
+        assert_eq!(record(3 + 2 * window), Some(Timestamp(3 + window)));
     }
 }

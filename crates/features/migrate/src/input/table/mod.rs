@@ -19,20 +19,18 @@ use super::{
 };
 use crate::batch::{Field, Outcome, Reason};
 use csv::{Record, Records};
-use hongyan_core::model::Timestamp;
+use hongyan_core::{model::Timestamp, time::DAY};
 use joined::Multiline;
 use layout::Layout;
 use marks::Mark;
 use serde_json::value::RawValue;
-use std::{collections::BTreeMap, io::BufRead};
+use std::{collections::BTreeMap, io::BufRead, time::Duration};
 
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 /// The header is one of this many first lines that are not empty.
 const MAX_TITLE_LINES: usize = 20;
 /// Maximum number of unknown names in JSON lines that are reported.
 const MAX_IGNORED: usize = 100;
-/// In microseconds.
-const DAY: u64 = 86_400_000_000;
 
 /// Passes the cells of each row of a file to `sink`, in the order of `columns`.
 pub(super) fn read_source(
@@ -155,7 +153,8 @@ impl Reader<'_> {
         let joined = || time(&value((*joined?.1)?));
         for (name, mark, value) in &mut marks {
             // A date without a time stands for its whole day.
-            let span = if value.contains(['-', '/', '年']) && !value.contains(':') { DAY } else { 0 };
+            let span =
+                if value.contains(['-', '/', '年']) && !value.contains(':') { DAY } else { Duration::ZERO };
             let is_void =
                 |left: Timestamp| Some(left.plus(span)) < joined() || left.minus(DAY) > hongyan_hub::now();
             if *mark == Mark::Left && time(value).is_some_and(is_void) && !letters(name).ends_with("by") {

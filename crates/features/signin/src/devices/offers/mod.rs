@@ -16,12 +16,12 @@ use hongyan_core::{
     token::Claims,
 };
 use serde::{Deserialize, Serialize};
-use std::collections::HashMap;
+use std::{collections::HashMap, time::Duration};
 
-/// How long a code works, in microseconds.
-pub(super) const LIFETIME_US: u64 = 120_000_000;
-/// An offer is kept this long after its expiry, in microseconds. A device that was confirmed in the last moment can still collect its token.
-pub(super) const GRACE_US: u64 = 30_000_000;
+/// How long a code works.
+pub(super) const LIFETIME: Duration = Duration::from_secs(120);
+/// An offer is kept this long after its expiry. A device that was confirmed in the last moment can still collect its token.
+pub(super) const GRACE: Duration = Duration::from_secs(30);
 /// Offers of one user that are neither decided nor expired.
 const MAX_OPEN: usize = 5;
 /// Offers of one user in any state. This limits how fast a user can add devices and sign them out, which leaves records.
@@ -157,7 +157,7 @@ impl Offer {
     }
 
     fn is_kept(&self, now: Timestamp) -> bool {
-        now < self.expires.plus(GRACE_US)
+        now < self.expires.plus(GRACE)
     }
 }
 
@@ -187,9 +187,9 @@ impl Offers {
         if self.count >= MAX_OFFERS {
             return Err(Refusal::Full);
         }
-        let mut expires = now.plus(LIFETIME_US);
+        let mut expires = now.plus(LIFETIME);
         while own.iter().any(|offer| offer.expires == expires) {
-            expires = expires.minus(1);
+            expires = expires.previous();
         }
         self.by_user.entry(added.user.clone()).or_default().push(Offer {
             expires,

@@ -1,7 +1,7 @@
 use super::*;
 
 const NOW: Timestamp = Timestamp(1_000_000_000);
-const END: Timestamp = NOW.plus(LIFETIME_US);
+const END: Timestamp = NOW.plus(LIFETIME);
 
 fn claims(user: &str) -> Claims {
     Claims { user: UserKey::new("app", user).unwrap(), issued: Timestamp(7), expires: None }
@@ -23,7 +23,7 @@ fn only_the_first_browser_gets_the_token_and_only_after_the_confirmation() {
     assert_eq!(ask(&mut offer, 1, NOW), Ok(Stage::Requested));
     let shown = offer.status(NOW);
     assert_eq!(ask(&mut offer, 2, NOW), Err(Refusal::Used));
-    assert_eq!(ask(&mut offer, 1, NOW.plus(1)), Ok(Stage::Requested));
+    assert_eq!(ask(&mut offer, 1, NOW.next()), Ok(Stage::Requested));
     assert_eq!(offer.status(NOW), shown);
     for _ in 0..2 {
         assert_eq!(offer.grant(NOW), Ok(()));
@@ -51,7 +51,7 @@ fn a_refusal_is_final() {
 fn after_two_minutes_nothing_is_requested_or_granted() {
     let mut offer = offer();
     assert_eq!(ask(&mut offer, 1, END), Err(Refusal::Expired));
-    assert_eq!(ask(&mut offer, 1, END.minus(1)), Ok(Stage::Requested));
+    assert_eq!(ask(&mut offer, 1, END.previous()), Ok(Stage::Requested));
     assert_eq!(offer.grant(END), Err(Refusal::Expired));
     assert_eq!(ask(&mut offer, 1, END), Err(Refusal::Expired));
     assert_eq!(offer.status(END), Status::default());
@@ -64,19 +64,19 @@ fn a_token_that_is_granted_in_the_last_moment_can_be_collected() {
     assert_eq!(offers.open(claims("ann"), NOW), Ok(END));
     let offer = offers.find(&user, END, NOW).unwrap();
     ask(offer, 1, NOW).unwrap();
-    offer.grant(END.minus(1)).unwrap();
-    let late = END.plus(GRACE_US - 1);
+    offer.grant(END.previous()).unwrap();
+    let late = END.plus(GRACE).previous();
     assert_eq!(ask(offers.find(&user, END, late).unwrap(), 1, late), Ok(Stage::Granted));
-    assert_eq!(offers.find(&user, END, late.plus(1)).err(), Some(Refusal::Expired));
+    assert_eq!(offers.find(&user, END, late.next()).err(), Some(Refusal::Expired));
 }
 
 #[test]
 fn a_token_that_has_expired_is_not_handed_out() {
     let mut offer = offer();
-    offer.added.expires = Some(NOW.plus(1));
+    offer.added.expires = Some(NOW.next());
     ask(&mut offer, 1, NOW).unwrap();
     offer.grant(NOW).unwrap();
-    assert_eq!(ask(&mut offer, 1, NOW.plus(1)), Err(Refusal::Expired));
+    assert_eq!(ask(&mut offer, 1, NOW.next()), Err(Refusal::Expired));
 }
 
 #[test]
@@ -92,8 +92,8 @@ fn a_user_has_few_open_offers_and_makes_few_in_a_row() {
     }
     assert_eq!(offers.open(claims("ann"), NOW), Err(Refusal::TooMany));
     assert_eq!(offers.open(claims("bo"), NOW), Ok(END));
-    offers.sweep(END.plus(GRACE_US));
-    assert!(offers.open(claims("ann"), END.plus(GRACE_US)).is_ok());
+    offers.sweep(END.plus(GRACE));
+    assert!(offers.open(claims("ann"), END.plus(GRACE)).is_ok());
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn a_sweep_frees_the_memory_and_returns_the_tokens_that_nobody_has() {
     }
     ask(offers.find(&claims("ann").user, END, NOW).unwrap(), 1, NOW).unwrap();
     assert_eq!(offers.sweep(END), []);
-    assert_eq!(offers.sweep(END.plus(GRACE_US)), [claims("bo")]);
+    assert_eq!(offers.sweep(END.plus(GRACE)), [claims("bo")]);
     assert_eq!(offers.count, 0);
     assert!(offers.by_user.is_empty());
 }
