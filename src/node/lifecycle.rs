@@ -186,6 +186,8 @@ pub(super) async fn replicate(hub: &Hub, needs_link: bool, deadline: tokio::time
 #[cfg(test)]
 mod tests {
     use super::*;
+    use futures_util::FutureExt as _;
+    use std::pin::pin;
 
     fn lifecycle() -> Lifecycle {
         Lifecycle::new(CancellationToken::new())
@@ -208,22 +210,20 @@ mod tests {
     async fn a_requested_drain_ends_when_its_result_was_read_or_after_a_timeout() {
         let signalled = lifecycle();
         signalled.begin_drain(Duration::from_secs(10));
-        let start = Instant::now();
-        signalled.end_drain(Drain::default()).await;
-        assert!(start.elapsed() < RESULT_TIMEOUT, "no operator waits for the result");
+        let ended = signalled.end_drain(Drain::default()).now_or_never();
+        assert!(ended.is_some(), "no operator waits for the result");
 
         let requested = lifecycle();
         requested.request_drain(None);
         requested.begin_drain(Duration::from_secs(10));
         let remaining = Drain { sessions: 3, ..Drain::default() };
-        let read = async {
-            tokio::time::sleep(RESULT_TIMEOUT / 10).await;
-            requested.drain(Drain::default).unwrap()
-        };
-        let start = Instant::now();
-        let ((), result) = tokio::join!(requested.end_drain(remaining), read);
+        let mut end = pin!(requested.end_drain(remaining));
+        assert!(end.as_mut().now_or_never().is_none());
+
+        let result = requested.drain(Drain::default).unwrap();
         assert_eq!((result.sessions, result.done), (3, true));
-        assert!((RESULT_TIMEOUT / 10..RESULT_TIMEOUT).contains(&start.elapsed()), "{:?}", start.elapsed());
+        assert!(end.now_or_never().is_some(), "the result was read");
+
         let start = Instant::now();
         requested.end_drain(remaining).await;
         assert!(start.elapsed() >= RESULT_TIMEOUT, "{:?}", start.elapsed());

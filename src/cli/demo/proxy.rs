@@ -152,6 +152,7 @@ async fn receive_replies(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use hongyan_test_support::wait::in_time;
 
     #[tokio::test]
     async fn replies_reach_their_sender_in_order_and_after_the_delay() {
@@ -181,8 +182,7 @@ mod tests {
         for (number, client) in clients.iter().enumerate() {
             for text in ["1", "2", "3"] {
                 let mut buffer = [0; 64];
-                let read = tokio::time::timeout(Duration::from_secs(10), client.recv(&mut buffer));
-                let len = read.await.unwrap().unwrap();
+                let len = in_time("the reply", client.recv(&mut buffer)).await.unwrap();
                 assert_eq!(&buffer[..len], format!("{number}: {text}").as_bytes());
             }
         }
@@ -190,13 +190,14 @@ mod tests {
 
         cut_off.set(node, true);
         clients[0].send(b"lost").await.unwrap();
-        let mut buffer = [0; 64];
-        let read = tokio::time::timeout(4 * delay, clients[0].recv(&mut buffer));
-        assert!(read.await.is_err(), "the node is cut off");
+        // The duration of the cut. The proxy runs on this thread, so it gets the datagram meanwhile.
+        tokio::time::sleep(4 * delay).await;
         cut_off.set(node, false);
+
         clients[0].send(b"back").await.unwrap();
-        let read = tokio::time::timeout(Duration::from_secs(10), clients[0].recv(&mut buffer));
-        assert_eq!(read.await.unwrap().unwrap(), 4);
+        let mut buffer = [0; 64];
+        let len = in_time("the reply", clients[0].recv(&mut buffer)).await.unwrap();
+        assert_eq!(&buffer[..len], b"back");
     }
 
     #[tokio::test]
@@ -216,12 +217,15 @@ mod tests {
         let mut seen = std::collections::BTreeSet::new();
         let mut buffer = [0; 8];
         while seen.len() < MAX_SENDERS {
-            let read = tokio::time::timeout(Duration::from_secs(10), node.recv_from(&mut buffer));
-            seen.insert(read.await.unwrap().unwrap().1);
+            seen.insert(in_time("a datagram", node.recv_from(&mut buffer)).await.unwrap().1);
         }
+
         let late = connect(address).await.unwrap();
         late.send(b"late").await.unwrap();
-        let read = tokio::time::timeout(Duration::from_millis(200), node.recv_from(&mut buffer));
-        assert!(read.await.is_err(), "the datagram of one sender too many was forwarded");
+        for _ in 0..2 {
+            clients[0].send(b"marker").await.unwrap();
+            let len = in_time("the marker", node.recv(&mut buffer)).await.unwrap();
+            assert_eq!(&buffer[..len], b"marker", "the datagram of one sender too many was forwarded");
+        }
     }
 }
