@@ -26,14 +26,26 @@ look_for_tools() {
 
 # rust_tests ARGUMENTS OF CARGO TEST...
 rust_tests() {
+    local status=0
     look_for_tools
     if ! cargo nextest --version >/dev/null 2>&1; then
         cargo test --workspace --no-fail-fast "$@"
         return
     fi
-    # nextest also counts the tests of other steps as skipped. This lists the skipped ones of this step, as cargo test does.
-    cargo nextest list --workspace --cargo-quiet --run-ignored only --message-format oneline "$@" | sed 's/.*/test & ... ignored/'
-    cargo nextest run --workspace --cargo-quiet --no-fail-fast "$@"
+    cargo nextest run --workspace --cargo-quiet --no-fail-fast "$@" || status=$?
+    explain_ignored "$@"
+    return "$status"
+}
+
+# nextest counts the tests of other steps as skipped, too, and gives no reasons. cargo test prints the reason of an ignored test.
+explain_ignored() {
+    local ignored targets=()
+    ignored=$(cargo nextest list --workspace --cargo-quiet --run-ignored only --message-format oneline "$@" | cut -d ' ' -f 2)
+    [ -n "$ignored" ] || return 0
+
+    while [ $# -gt 0 ] && [ "$1" != -- ]; do targets+=("$1") && shift; done
+    # shellcheck disable=SC2086
+    cargo test --workspace "${targets[@]}" -- --exact $ignored 2>&1 | grep ' ignored, '
 }
 
 # npm_tests DIRECTORY SCRIPT
@@ -156,6 +168,7 @@ step_rust_extended() {
     local status=0
     rust_tests --lib --bins "${MAIN_PROGRAMS[@]}" -- extended:: || status=1
     rust_tests "${EXTENDED_PROGRAMS[@]}" || status=1
+    [ -z "${TEST_LONG:-}" ] || cargo test --workspace --test mesh_faults failover -- --ignored || status=1
     return "$status"
 }
 
