@@ -244,6 +244,9 @@ fn two_stray_quotes_give_nobody_the_token_of_another_row() {
         "userId,name,token\nann,\"A,c2VjcmV0IQ==@a.example;b.example\nbo,B\",2\n",
         "userId,name,token\n张三,\"A,0123456789abcdef\n李四,B\",2\n",
         "userId,token,name\nann,1,\"A\nbo,0123456789abcdef,B\"\n",
+        "userId,name,token\nann,\"Ann,0123456789abcdef\n李四,Bo\",2\n",
+        "userId,name,token\nann,\"Ann,0123456789abcdef\nbo, Bo\",2\n",
+        "name,note,userId\nAnn,\"hi, you all,ann\nBo,bye\",bo\n",
         "name,note,userId\nAnn,\"hi,ann\nBo,bye\",bo\n",
     ] {
         let (users, outcomes) = read(text, table(&rows::USERS, options()));
@@ -262,11 +265,25 @@ fn two_stray_quotes_give_nobody_the_token_of_another_row() {
 
 #[test]
 fn two_stray_quotes_put_nobody_into_the_group_of_another_row() {
-    for rows in ["club,\"hi,ann\nteam,bye\",bo", "一班,\"hi,张三\n二班,bye\",李四"] {
+    for rows in [
+        "club,\"hi,ann\nteam,bye\",bo",
+        "club,\"hi,张三\nteam,bye\",bo",
+        "club,\"hi,ann\n二班,bye\",李四",
+        "一班,\"hi,张三\n二班,bye\",李四",
+    ] {
         let text = format!("groupId,notice,userId\n{rows}\n");
         let (members, outcomes) = read(text, table(&rows::MEMBERS, options()));
         assert!(members.is_empty(), "{rows}");
         assert_failures(&outcomes, &[(2, "stray quotes")]);
+    }
+}
+
+#[test]
+fn prose_between_two_ids_is_imported_if_it_does_not_resemble_them() {
+    for notice in ["欢迎新人,请看群规\n禁止广告,违者踢出", "Welcome,all\nBe kind,please"] {
+        let text = format!("groupId,notice,userId\nclub,\"{notice}\",ann\n");
+        let (members, _) = read(text, table(&rows::MEMBERS, options()));
+        assert_eq!(members.iter().map(|member| &member.user).collect::<Vec<_>>(), ["ann"], "{notice}");
     }
 }
 

@@ -31,62 +31,76 @@ impl Multiline<'_> {
 
     /// Whether an id or a token could belong to another row.
     pub fn would_mix_rows(&self) -> bool {
+        let has_token = self.value().split([self.separator, '\n']).any(is_token);
+        if has_token && self.is_token_at_risk() {
+            return true;
+        }
         if !self.last_line_begins_a_row() {
             return false;
         }
+
+        let has_empty_token = self.value().contains(&format!("{}\n", self.separator));
         // Databases write tabs without quoting, and people rarely type them.
-        self.separator == '\t' || self.would_mix_tokens() || self.would_mix_ids()
+        self.separator == '\t' || has_empty_token && self.is_token_at_risk() || self.would_mix_ids()
     }
 
     fn value(&self) -> &str {
         &self.cells[self.joint]
     }
 
-    /// The positions of the ids, which are the required columns.
-    fn ids(&self) -> impl Iterator<Item = usize> {
-        let columns = self.columns.iter().zip(&self.layout.positions);
-        columns.filter(|(column, _)| column.is_required).filter_map(|(_, position)| *position)
+    fn last_line(&self) -> &str {
+        self.value().rsplit('\n').next().unwrap_or_default()
     }
 
+    /// Whether the last line has a cell for each column before the value.
     fn last_line_begins_a_row(&self) -> bool {
-        let line = self.value().rsplit('\n').next().unwrap_or_default();
-        let cells: Vec<_> = line.split(self.separator).collect();
-
+        let later_cells = self.last_line().split(self.separator).skip(1);
         // In prose, a space follows each comma.
-        let is_cell = |text: &&&str| self.separator == '\t' || !text.starts_with(' ');
-        if cells.iter().skip(1).filter(is_cell).count() < self.joint {
-            return false;
-        }
-        self.ids().filter(|id| *id < self.joint).all(|id| self.could_be_id(id, cells[id]))
+        later_cells.filter(|text| self.separator == '\t' || !text.starts_with(' ')).count() >= self.joint
     }
 
-    fn would_mix_tokens(&self) -> bool {
+    /// Whether the row would get the token of the last line, or the value would show a token to others.
+    fn is_token_at_risk(&self) -> bool {
         let mut columns = self.columns.iter().zip(&self.layout.positions);
         let Some((_, Some(token))) = columns.find(|(column, _)| column.names[0] == "token") else {
             return false;
         };
-
-        // Either the row gets the token of the last line, or the value shows that token to others.
-        let is_at_risk = *token >= self.joint || self.layout.positions.contains(&Some(self.joint));
-        let has_token = self.value().split([self.separator, '\n']).any(is_token);
-        let has_empty_token = self.value().contains(&format!("{}\n", self.separator));
-        is_at_risk && (has_token || has_empty_token)
+        *token >= self.joint || self.layout.positions.contains(&Some(self.joint))
     }
 
-    /// Whether the first line could have an id that the row takes from the last one.
+    /// Whether the row would take an id from the last line, and the value seems to contain ids.
     fn would_mix_ids(&self) -> bool {
-        let line = self.value().lines().next().unwrap_or_default();
-        let is_in_line = |id: usize| {
-            let mut later_cells = line.split(self.separator).skip(id - self.joint);
-            later_cells.any(|text| text.is_empty() || self.could_be_id(id, text))
-        };
-        self.ids().any(|id| id == self.joint || id > self.joint && is_in_line(id))
+        let columns = self.columns.iter().zip(&self.layout.positions);
+        let ids: Vec<_> =
+            columns.filter(|(column, _)| column.is_required).filter_map(|(_, at)| *at).collect();
+        if ids.contains(&self.joint) {
+            return true;
+        }
+        if ids.iter().all(|id| *id < self.joint) {
+            return false;
+        }
+
+        // Each id of the row, and what the other row would have in that column. Prose has spaces, or is in another script than the ids.
+        let pairs: Vec<_> = ids.iter().map(|id| (self.cell(*id), self.other_cell(*id))).collect();
+        let has_spaces = |text: &str| text.contains(char::is_whitespace);
+        let is_phrase = pairs.iter().any(|(own, other)| has_spaces(other) && !has_spaces(own));
+        let is_other_script = pairs.iter().all(|(own, other)| own.is_ascii() && !other.is_ascii());
+        !is_phrase && !is_other_script
     }
 
-    /// Whether `text` resembles the id that this row has at `position`. If that is one word in ASCII, prose does not.
-    fn could_be_id(&self, position: usize, text: &str) -> bool {
-        let is_word = |text: &str| text.trim().bytes().all(|byte| byte.is_ascii_graphic());
-        is_word(text) || !self.cells.get(position).is_some_and(|id| is_word(id))
+    fn cell(&self, position: usize) -> &str {
+        self.cells.get(position).map_or("", |text| text.trim())
+    }
+
+    /// The part of the value that would be in this column, if the lines were rows.
+    fn other_cell(&self, position: usize) -> &str {
+        let part = if position < self.joint {
+            self.last_line().split(self.separator).nth(position)
+        } else {
+            let first_line = self.value().lines().next().unwrap_or_default();
+            first_line.rsplit(self.separator).nth(self.cells.len().saturating_sub(position + 1))
+        };
+        part.unwrap_or_default().trim()
     }
 }
 
