@@ -13,12 +13,13 @@ use hongyan_core::{
         FactKey, FactValue, GroupKey, GroupSetting, Table,
         dismissal::{self, Dismissals},
     },
-    model::{Kind, Timestamp},
+    model::{Kind, Timestamp, UserKey},
     read,
     replica::{Refused, Request},
+    store::StoreError,
 };
 use serde::de::IgnoredAny;
-use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 
 /// The name of the record.
 const PENDING: &str = "pending";
@@ -177,17 +178,12 @@ impl Hub {
     }
 
     async fn complete_all(&self, changed: Changed) -> Result<(), NotRegistered> {
-        let mut ids = BTreeSet::new();
+        let mut ids = Vec::new();
         match changed {
             Changed::Records(records) => ids.extend(records.into_iter().map(|(_, id, _)| id)),
             Changed::All => {
-                let mut add = |id| {
-                    ids.insert(id);
-                };
-                self.each_record::<bool>(Table::DISMISSALS, PAGE, |record| add(record.owner)).await?;
-                // The author deletes its pending record when it is done. This node may have stored that without having done its own part.
-                self.each_record::<IgnoredAny>(Table::FINAL_DISMISSALS, PAGE, |record| add(record.owner))
-                    .await?;
+                self.each_record::<bool>(Table::DISMISSALS, PAGE, |record| ids.push(record.owner)).await?;
+                ids.extend(self.overlooked_dismissals().await?);
             }
         }
         for id in ids {
@@ -195,4 +191,37 @@ impl Hub {
         }
         Ok(())
     }
+
+    /// The groups that still have a member from before a final dismissal.
+    ///
+    /// The author deletes its pending record when it is done. This node may have stored both before it began to watch.
+    async fn overlooked_dismissals(&self) -> Result<Vec<UserKey>, StoreError> {
+        let mut dismissed = Vec::new();
+        self.each_record::<IgnoredAny>(Table::FINAL_DISMISSALS, PAGE, |record| dismissed.push(record.owner))
+            .await?;
+        dismissed.dedup();
+
+        let mut overlooked = Vec::new();
+        for page in dismissed.chunks(PAGE) {
+            let page = page.to_vec();
+            let read = self.read(move |view| {
+                let mut ids = Vec::new();
+                for id in page {
+                    if has_dismissed_member(view, &GroupKey::new(Kind::Group, id.clone()))? {
+                        ids.push(id);
+                    }
+                }
+                Ok(ids)
+            });
+            overlooked.extend(read.await?);
+        }
+        Ok(overlooked)
+    }
+}
+
+/// Whether a member has joined before the last final dismissal of the group.
+fn has_dismissed_member(view: read::View<'_>, group: &GroupKey) -> Result<bool, StoreError> {
+    let (members, _) = read::members(view, group, "", usize::MAX)?;
+    let Some(earliest) = members.into_iter().map(|(_, joined)| joined).min() else { return Ok(false) };
+    Ok(read::dismissals(view, group)?.finals.iter().any(|at| earliest < *at))
 }
