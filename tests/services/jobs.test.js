@@ -24,6 +24,7 @@ test('a job can be held and run, and keeps its last success and its last error',
   const held = await backup.hold();
   assert.deepEqual([held.held, held.running, held.error], [true, false, null]);
   assert.ok(held.last_success > 0);
+  assert.match((await node.status()).problems.join(), /the job `backup` of \S+ is held/);
 
   rmSync(directory, { recursive: true });
   const failed = await backup.run();

@@ -54,6 +54,8 @@ pub enum Kind {
     Certificate,
     /// A background task has panicked.
     Task,
+    /// Somebody has held a periodic job, so its work is not done.
+    JobHeld,
     /// A newer node has reported a kind that this version does not know.
     #[serde(other)]
     Other,
@@ -101,6 +103,7 @@ impl Kind {
                 "Remove the cause that the text names, or replace the files of the certificate."
             }
             Self::Task => "This is a bug. Report the backtrace in the log of the node.",
+            Self::JobHeld => "Release the job, or restart the node.",
             Self::Other => "Ask that node for its status, and read its log.",
         }
     }
@@ -132,6 +135,7 @@ impl Kind {
             Self::AdmitsRemoved => "docs/cluster.md#3-replace-a-node",
             Self::Certificate => "docs/operations.md#a-certificate-expires",
             Self::Task => "docs/operations.md#monitoring",
+            Self::JobHeld => "docs/operations.md#periodic-jobs",
             Self::Other => "docs/operations.md",
         }
     }
@@ -203,7 +207,7 @@ mod tests {
     use serde_json::json;
     use std::{fs, path::Path};
 
-    const CODES: [(Kind, &str); 24] = [
+    const CODES: [(Kind, &str); 25] = [
         (Kind::Overloaded, "overloaded"),
         (Kind::StoreFailed, "store_failed"),
         (Kind::StoreRefuses, "store_refuses"),
@@ -227,6 +231,7 @@ mod tests {
         (Kind::AdmitsRemoved, "admits_removed"),
         (Kind::Certificate, "certificate"),
         (Kind::Task, "task"),
+        (Kind::JobHeld, "job_held"),
         (Kind::Other, "other"),
     ];
 

@@ -84,7 +84,12 @@ impl Schedule {
             let result = self.attempt(run.is_requested()).await;
             let failure = result.as_ref().err().map(|error| format!("{error:#}"));
             self.known.lock().failure.clone_from(&failure);
-            run.finish(&result);
+
+            // A listing alone is no success, except that it ends a failure.
+            let is_listing = matches!(result, Ok(false)) && failures == 0;
+            if !is_listing {
+                run.finish(&result);
+            }
 
             if let Some(error) = failure {
                 tracing::error!(target: LOG, error, "a scheduled backup has failed. The node tries again");
@@ -96,16 +101,16 @@ impl Schedule {
         }
     }
 
-    /// Lists the backups, and writes one if that is due or requested.
-    async fn attempt(self: &Arc<Self>, is_requested: bool) -> anyhow::Result<()> {
+    /// Lists the backups, and writes one if that is due or requested. Returns whether it has written one.
+    async fn attempt(self: &Arc<Self>, is_requested: bool) -> anyhow::Result<bool> {
         self.backups.store()?;
         let series = blocking(self, |this| this.series()).await?;
         let state = (self.clone(), series.clone());
         let members = blocking(&state, |(this, series)| this.list(&series)).await?;
 
-        let is_due = self.known.lock().is_due(self.every(), now());
-        if !(is_due || is_requested) || !self.backups.has_started() {
-            return Ok(());
+        let is_due = self.known.lock().is_due(self.every(), now()) && self.backups.has_started();
+        if !is_due && !is_requested {
+            return Ok(false);
         }
 
         // Deletes only unfinished backups. Old ones are deleted after a new backup has succeeded.
@@ -120,7 +125,7 @@ impl Schedule {
             let mut members = this.list(&series)?;
             members.retain(|member| !this.known.lock().with_lost_apps.contains(&member.path));
             Series::rotate(&members, this.config.backup.keep).map_err(explain)?;
-            this.list(&series).map(drop)
+            this.list(&series).map(|_| true)
         })
         .await
     }

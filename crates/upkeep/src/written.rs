@@ -37,19 +37,23 @@ impl Written {
 
     /// Adds what the node has written since the last call.
     pub async fn save(&self, hub: &Hub) {
-        let Ok(mut items) = hub.read(|view| Ok(Vector::clone(&view.end.vector))).await else { return };
+        // The node works without the record, for example with a read-only data directory.
+        let _ = self.try_save(hub).await;
+    }
+
+    async fn try_save(&self, hub: &Hub) -> anyhow::Result<()> {
+        let mut items = hub.read(|view| Ok(Vector::clone(&view.end.vector))).await?;
         items.retain(|item| item.series.node == hub.node());
         items.merge(&self.items());
         if items == self.items() {
-            return;
+            return Ok(());
         }
-        match tokio::fs::write(&self.path, items.to_string()).await {
-            Ok(()) => *self.items.lock() = items,
-            // The node works without the record, for example with a read-only data directory.
-            Err(error) => {
-                debug!(target: LOG, %error, path = %self.path.display(), "cannot record what this node has written");
-            }
-        }
+
+        tokio::fs::write(&self.path, items.to_string()).await.inspect_err(|error| {
+            debug!(target: LOG, %error, path = %self.path.display(), "cannot record what this node has written");
+        })?;
+        *self.items.lock() = items;
+        Ok(())
     }
 
     /// Keeps the record up to date. Never returns.
@@ -57,8 +61,7 @@ impl Written {
         let job = hub.jobs().register("written_items");
         loop {
             let run = job.due(INTERVAL).await;
-            self.save(&hub).await;
-            run.succeed();
+            run.finish(&self.try_save(&hub).await);
         }
     }
 }

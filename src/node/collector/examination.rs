@@ -28,6 +28,10 @@ impl Collector {
         found.extend(Kind::Push.each(status.push.iter().flat_map(PushStatus::problems)));
         found.extend(Kind::AppsDiffer.each(self.apps.problems(&self.node, |node| seen.names.get(node))));
         found.extend(Kind::Task.each(self.services.failures.problems(&self.node)));
+        for job in self.hub.jobs().status().iter().filter(|job| job.held) {
+            let text = format!("the job `{}` of {} is held, and does not run", job.name, self.node);
+            found.push(Problem::new(Kind::JobHeld, text));
+        }
 
         for difference in seen.differences.iter().filter(|difference| difference.must_be_equal) {
             let text = format!("{}. Set the same value on all nodes", difference.text);

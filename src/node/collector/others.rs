@@ -70,6 +70,7 @@ fn is_repeated(reported: &Problem, own: &[Problem]) -> bool {
         | Kind::Push
         | Kind::Certificate
         | Kind::Task
+        | Kind::JobHeld
         | Kind::Other => false,
     }
 }

@@ -252,6 +252,8 @@ export const en = {
   'problem.settings_differ.advice': 'Set the same value in the configuration of all nodes, and restart them.',
   'problem.admits_removed': 'A node still accepts removed nodes',
   'problem.admits_removed.advice': 'Upgrade that node, or repeat the removal there.',
+  'problem.job_held': 'A periodic job is held',
+  'problem.job_held.advice': 'Release the job, or restart the node.',
   'problem.apps_differ': 'The nodes have different apps',
   'problem.apps_differ.advice': 'Give all nodes the same apps in their configuration, and the same store.key_file.',
   'problem.task': 'A background task has failed',

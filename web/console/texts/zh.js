@@ -241,6 +241,8 @@ export const zh = {
   'problem.settings_differ.advice': '请在所有节点上设置相同的值，然后重启。',
   'problem.admits_removed': '有节点仍接受已移除的节点',
   'problem.admits_removed.advice': '请升级该节点，或在该节点上重新执行移除。',
+  'problem.job_held': '有定时任务被暂停',
+  'problem.job_held.advice': '请恢复该任务，或重启节点。',
   'problem.apps_differ': '各节点的应用配置不一致',
   'problem.apps_differ.advice': '请在所有节点上使用相同的应用配置和 store.key_file。',
   'problem.task': '后台任务异常',

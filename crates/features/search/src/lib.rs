@@ -180,7 +180,7 @@ impl Search {
             match &result {
                 Ok(state) => {
                     *self.done.lock() = Some(*state);
-                    pause = CHECK;
+                    pause = if self.enabled { CHECK } else { Duration::MAX };
                 }
                 Err(error) => {
                     if job.status().error.is_none() {
