@@ -287,9 +287,11 @@ describe('fair queues', { concurrency: 2 }, () => {
 
   test('others are notified while the push service of a member of many groups hangs', async (t) => {
     // scripts/bench/push-hanging.js measures their delay.
-    const { flood, notifyOthers } = await startSlowPush(t, HANDOVERS + 8);
+    const { node, flood, notifyOthers } = await startSlowPush(t, HANDOVERS + 8);
     await flood((group) => `member-of-${group}`);
     await notifyOthers();
+    // If the hand-overs waited for the service, the others would have had their turn only after these timeouts.
+    assert.ok((await node.metric('hongyan_push_slow_handovers_total')) < HANDOVERS / 2);
   });
 });
 

@@ -13,6 +13,8 @@ hongyan_support::metrics! {
         "hongyan_push_failures_total", "Requests to push services that have failed, by service. A dead registration is no failure.";
     push_withdrawals: Family<Counter> = Family::with("outcome", &["sent", "failed", "dropped"]),
         "hongyan_push_withdrawals_total", "Withdrawals of notifications whose message was read or recalled, by what has become of them.";
+    push_slow_handovers: Counter = Counter::new(),
+        "hongyan_push_slow_handovers_total", "Batches of push notifications that have waited 5 s for their first attempt. They delay later ones.";
     push_waiting: Gauge = Gauge::new(),
         "hongyan_push_waiting", "Push notifications that wait for their service.";
     push_lag: Gauge = Gauge::new(),

@@ -129,7 +129,9 @@ impl Push {
             self.enqueue(job, untried.token()).await;
         }
         untried.close();
-        let _ = tokio::time::timeout(CONFIRM_TIME, untried.wait()).await;
+        if tokio::time::timeout(CONFIRM_TIME, untried.wait()).await.is_err() {
+            self.metrics.push_slow_handovers.inc();
+        }
         true
     }
 
