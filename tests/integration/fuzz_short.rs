@@ -6,7 +6,6 @@
 #[path = "../../fuzz/src/targets.rs"]
 mod targets;
 
-use hongyan_test_support::wait::deadline;
 use std::{
     env, fs,
     hash::{BuildHasher as _, RandomState},
@@ -136,22 +135,31 @@ fn fuzz(name: &str) {
     println!("{name}: {done} inputs in {:.1?}", start.elapsed());
 }
 
-/// Runs one input. If it panics or takes until the deadline, the input is saved, and the message says how to repeat it.
+/// A decoder that needs more CPU time for one input lets a client occupy a core.
+const MAX_CPU_TIME: Duration = Duration::from_secs(5);
+
+/// The CPU time of this thread, which does not grow while the machine is busy with other work.
+fn cpu_time() -> Duration {
+    rustix::time::clock_gettime(rustix::time::ClockId::ThreadCPUTime).try_into().unwrap()
+}
+
+/// Runs one input. If it panics or takes too much CPU time, the input is saved, and the message says how to repeat it.
 fn run(name: &str, input: &[u8]) {
-    let start = Instant::now();
+    let start = cpu_time();
     let result = catch_unwind(AssertUnwindSafe(|| target(name)(input)));
-    if result.is_ok() && start.elapsed() < deadline() {
+    let used = cpu_time() - start;
+    if result.is_ok() && used < MAX_CPU_TIME {
         return;
     }
+
     let kind = if result.is_ok() { "slow" } else { "crash" };
     let hex = hex::encode(input);
     let directory = root().join("artifacts").join(name);
     let file = directory.join(format!("{kind}-{:016x}", checksum(input)));
     let saved = fs::create_dir_all(&directory).and_then(|()| fs::write(&file, input));
     panic!(
-        "{name}: {kind} after {:?}\ninput: {hex}\nsaved: {saved:?}\n\
+        "{name}: {kind} after {used:?}\ninput: {hex}\nsaved: {saved:?}\n\
          repeat with: FUZZ_INPUT={} cargo test --test integration fuzz_short::{name}",
-        start.elapsed(),
         file.display(),
     );
 }

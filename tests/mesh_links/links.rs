@@ -132,7 +132,7 @@ fn check_frames(event: &Event, next: &mut BTreeMap<Lane, u32>, count: u32) -> bo
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn frames_arrive_in_order_on_every_lane_in_both_directions_under_load() {
-    const COUNT: u32 = 5_000;
+    const COUNT: u32 = 20_000;
     let cluster = Cluster::new(&["a", "b"]);
     let small = |options: &mut MeshOptions| {
         // Smaller than the amount of data, so the queues fill up.
@@ -157,7 +157,7 @@ async fn frames_arrive_in_order_on_every_lane_in_both_directions_under_load() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_receiver_that_does_not_read_delays_senders_and_loses_nothing() {
-    const COUNT: u32 = 10_000;
+    const COUNT: u32 = 30_000;
     const LONGER_THAN_IDLE_TIMEOUT: Duration = Duration::from_secs(5);
     let cluster = Cluster::new(&["a", "b"]);
     let small = |options: &mut MeshOptions| {

@@ -151,6 +151,7 @@ async fn a_dead_websocket_is_closed_and_a_responding_one_is_not() {
     assert_eq!(bo.frame("presence").await, json!({ "t": "presence", "user": "ann", "online": false }));
     let waited = start.elapsed();
     assert!(waited >= Duration::from_millis(3_500), "{waited:?}");
+    super::assert_ended_before_default_timeout(start);
     bo.expect_nothing().await;
     drop(dead);
 }
@@ -166,5 +167,6 @@ async fn a_silent_client_gets_the_reason_for_the_close() {
     let mut ann = node.connect("ann").await;
     assert_eq!(ann.frame("kick").await["code"], "timeout");
     assert!(start.elapsed() >= Duration::from_secs(1));
+    super::assert_ended_before_default_timeout(start);
     assert_eq!(ann.closed().await, Closed::Code(4408, "timeout".into()));
 }

@@ -278,9 +278,11 @@ async fn a_session_without_polls_ends_after_a_timeout() {
     })
     .await;
     let ann = node.device("ann", "web").polling().connect().await;
+    let start = std::time::Instant::now();
     until("the session has ended", async || {
         node.api().post("user/checkOnline", &[("userId", "ann")]).await["status"] == "0"
     })
     .await;
+    super::assert_ended_before_default_timeout(start);
     drop(ann);
 }

@@ -103,8 +103,10 @@ async fn a_session_outlasts_the_pause_of_the_rate_limit_but_not_silence() {
     // The node pauses for four seconds. A burst has 8,000 bytes.
     ann.say("bo", &"x".repeat(12_000)).await;
     assert_eq!(ann.unread().await, 0);
+    let start = std::time::Instant::now();
     until("the silent session has ended", async || {
         node.api().post("user/checkOnline", &[("userId", "ann")]).await["status"] == "0"
     })
     .await;
+    super::assert_ended_before_default_timeout(start);
 }

@@ -30,7 +30,9 @@ async fn a_client_that_does_not_read_is_disconnected() {
     slow.write_all(request.repeat(20).as_bytes()).await.unwrap();
     let connections = || node.hub.metrics().connections.get();
     until("the client is connected", async || connections() == 1).await;
+    let start = std::time::Instant::now();
     until("it is disconnected", async || connections() == 0).await;
+    super::assert_ended_before_default_timeout(start);
     drop(slow);
 }
 

@@ -78,7 +78,7 @@ pub async fn check_final_dismissals(node: &TestNode) {
         let dismissals = node.hub.read(move |view| read::dismissals(view, &group)).await.unwrap();
         assert_eq!(dismissals.finals.len(), count, "{id}: {dismissals:?}");
         for at in &dismissals.finals {
-            assert!(dismissals.last.abs_diff(at) < MINUTE, "{id}: {dismissals:?}");
+            assert!(dismissals.last.abs_diff(*at) < MINUTE, "{id}: {dismissals:?}");
         }
     }
 }
