@@ -16,6 +16,7 @@ jobs:
       matrix:
         command:
           - scripts/test.sh long
+          - scripts/test.sh debian tools && TEST_BENCHMARK=1 cargo test --workspace --test mesh_faults --test mesh_links -- --test-threads 1
           # The commit of the last release.
           - scripts/test.sh debian npm tools && scripts/test-upgrade.sh 560cfffc
     runs-on: ubuntu-24.04

@@ -162,7 +162,7 @@ npm_packages() {
 }
 
 step_npm() {
-    npm_packages sdk/js tests/browser tests/vendor tests/services
+    npm_packages sdk/js web/test tests/browser tests/vendor tests/services
     [ -n "${TEST_ONLY_MAIN:-}" ] || npm_packages scripts/compare scripts/lint
 }
 

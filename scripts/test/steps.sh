@@ -33,7 +33,7 @@ rust_tests() {
         return
     fi
     cargo nextest run --workspace --cargo-quiet --no-fail-fast "$@" || status=$?
-    explain_ignored "$@"
+    explain_ignored "$@" || echo "Cannot list the skipped tests. Is nextest up to date?"
     return "$status"
 }
 
@@ -104,6 +104,7 @@ step_vendor() {
 }
 
 step_page() {
+    npm_packages web/test
     node --test --test-reporter=spec web/test/*.test.js
 }
 

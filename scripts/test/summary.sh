@@ -31,8 +31,9 @@ repeat_failures() {
 
 # passed_tests STEP: adds up the closing lines of Node.js, nextest and cargo test, and the lines of scripts/test-packages.sh.
 passed_tests() {
+    [ -f "$logs/$1.log" ] || { echo 0 && return; }
     sed -nE 's/^ℹ pass ([0-9]+)$/\1/p; s/^ *Summary .* run: ([0-9]+) passed.*/\1/p; s/^test result: .* ([0-9]+) passed;.*/\1/p; s/^[a-z]+: passed$/1/p' \
-        "$logs/$1.log" 2>/dev/null | awk '{ sum += $1 } END { print sum + 0 }'
+        "$logs/$1.log" | awk '{ sum += $1 } END { print sum + 0 }'
 }
 
 # skipped_tests STEP: prints a line for each test, or suite of tests, that the same programs have skipped.
