@@ -149,7 +149,7 @@ test('a change at a node that has missed a rotation and a disable does not undo 
       new RegExp(`^wiki +disabled +${secret} +Renamed$`, 'm').test(await app(node, 'list', '--show-secret')),
     );
   }
-  await cluster.settled();
+  await cluster.linked();
   await app(west, 'enable', 'wiki');
   assert.deepEqual([await code(backend(west, 'wiki', leaked)), await code(backend(west, 'wiki', secret))], [1004, 200]);
 });
@@ -206,7 +206,7 @@ test('with a key file, the store has no secrets, and a node without the key is r
   const key = ['--set', `store.key_file=${file('key', randomBytes(32).toString('hex'))}`];
   await east.kill();
   await east.start(...key);
-  await cluster.settled();
+  await cluster.linked();
   const secret = secretIn(await app(east, 'create', '--key', 'bank', '--show-secret'));
   for (const node of [east, west])
     await until(async () => /^west cannot decrypt the app bank\./.test(await problems(node)));

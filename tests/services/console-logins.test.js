@@ -301,7 +301,7 @@ describe('in a cluster', () => {
     await root.call('logins.revoke', { id: missedId });
     site.configure({ 'console.login_time': 1 });
     await west.start();
-    await site.settled();
+    await site.linked();
     const brief = await visitor.at(west.admin).useLink((await newLink()).link);
     for (const node of [east, west]) {
       await kept.at(node.admin).call('session');

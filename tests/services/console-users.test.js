@@ -540,7 +540,7 @@ describe('a node that has missed a removal', () => {
     await until(passes(async () => assert.deepEqual((await user('remove', 'kim')).unreachable, ['west'])));
     await west.start();
     assert.equal(await admission(west, token), 'token_expired');
-    await site.settled();
+    await site.linked();
   });
 
   test('ends the sessions when its link returns, and its tokens stay invalid after a restore', async (t) => {

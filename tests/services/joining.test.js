@@ -22,7 +22,7 @@ describe('nodes', { concurrency: 3 }, () => {
     assert.match(await us.succeeds('audit'), /nodes.join.*us-1[^]*nodes.invite.*us-1/);
     await exits(us.run('node', 'invite', '--node', 'ap-1'), 1, /only local has the key/);
     const hint = /sudo hongyan --config \/etc\/hongyan\/hongyan.toml node join --host /;
-    await exits(eu.run('node', 'invite', '--node', 'us-1', ...eu.link), 0, hint);
+    await exits(eu.run('node', 'invite', '--node', 'unused-1', ...eu.link), 0, hint);
     for (const name of ['found', 'invite', 'remove'])
       assert.equal(
         (await fetch(`http://127.0.0.1:${eu.admin}/operations/nodes.${name}`, { method: 'POST' })).status,

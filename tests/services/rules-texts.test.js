@@ -152,13 +152,15 @@ describe('the rules for texts', { concurrency: true }, () => {
       async () => (await ann.ok({ t: 'group_create', name: 'probe', users: [] })) && receiver.requests.length > 0,
     );
     const { id } = await ann.ok(say(to('bo'), 'hi'));
+    let isAnswered = false;
     receiver.answer = async () => {
       ann.close();
       await until(async () => (await node.status()).sessions === 0);
+      isAnswered = true;
       return { pass: 1 };
     };
     ann.send({ t: 'expand', r: 900, id, expansion: { a: 'value', b: 'value', c: 'value' }, ...to('bo') });
-    await until(() => receiver.texts('before_send').includes('value'));
+    await until(() => isAnswered);
 
     // This request is checked after the next value would have been.
     receiver.answer = () => ({ pass: 1 });

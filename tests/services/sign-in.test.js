@@ -100,7 +100,7 @@ test('a sign-out ends the sessions of one token on all nodes, also after a resta
       [(await hello(node, token)).code, (await hello(node, other.token)).t],
       ['token_expired', 'welcome'],
     );
-  await cluster.settled();
+  await cluster.linked();
 });
 
 test('invitations expire, and end with a ban, a deactivation or an erasure', async () => {

@@ -163,7 +163,7 @@ test('a stream survives the restart of all nodes, one after the other', async ()
   for (const node of [west, south, east]) {
     await node.drain();
     await node.start();
-    await cluster.settled();
+    await cluster.linked();
   }
   assert.equal((await stream.append(west, 2, 'two')).code, 200);
   assert.equal((await stream.finish(east, 2)).code, 200);

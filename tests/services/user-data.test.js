@@ -122,7 +122,7 @@ test('a user is exported, then erased from three nodes, one of which was down', 
   assert.match(partial.err, /east: purged[^]*west: purged[^]*not linked/);
 
   await south.start();
-  await cluster.settled();
+  await cluster.linked();
   await (await users.connect(south, 'di')).send(text('after the old ones', 'bo'));
   await until(() => bo.texts().includes('after the old ones'));
   assert.ok(!bo.texts().includes('MARK-unreplicated.'));

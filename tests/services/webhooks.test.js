@@ -13,6 +13,7 @@ import { text } from '../../sdk/js/test/support/clients.js';
 import { settled } from '../support/admin.js';
 import { isRecent } from '../support/time.js';
 import { until } from '../support/wait.js';
+import { POSITION_MS } from './support/snapshots.js';
 import { RongClient } from './support/rong-client.js';
 import { Users, oldClient } from './support/users.js';
 import { KEY, Nodes, Receiver, SECRET, freePort, never } from './support/webhooks.js';
@@ -34,9 +35,6 @@ const outcome = (sent) =>
     () => 'sent',
     (error) => `${error.code}: ${error.message}`,
   );
-
-/** A node stores the position of a webhook this long after the previous one, at the latest. */
-const POSITION_MS = 2_500;
 
 describe('webhooks', { concurrency: 4 }, () => {
   test('all four have both signatures, which the server API refuses', async (t) => {

@@ -160,7 +160,7 @@ describe('with three nodes', { skip: !binary && lacking('TEST_HONGYAN') }, () =>
   });
 
   test('after a node was killed, its users continue on other nodes, and the remaining messages follow when it is back', async () => {
-    await cluster.settled();
+    await cluster.linked();
     const ann = await connected('jo', 'eu', { node: 'nearest' });
     const bo = await connected('kim', 'us', { node: 'home' });
     for (const word of ['a', 'b']) await ann.send(text(word, 'kim'));
@@ -176,7 +176,7 @@ describe('with three nodes', { skip: !binary && lacking('TEST_HONGYAN') }, () =>
     assert.deepEqual([bo.sorted(), ann.sorted()], [['a', 'b', 'c', 'd', 'e'], ['f', 'g']]);
     console.log(`both users received all messages ${Date.now() - killed} ms after the kill`);
     await node('eu').start();
-    await cluster.settled();
+    await cluster.linked();
     await ann.send(text('h', 'kim'));
     await until(() => bo.texts().includes('h'), 'message after the restart');
     assert.deepEqual(bo.sorted(), ['a', 'b', 'c', 'd', 'e', 'h']);

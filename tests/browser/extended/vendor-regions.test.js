@@ -120,7 +120,7 @@ it('messages from behind a cut link arrive once: a minute late, and 50 in one mi
 
 it('a drain moves them to the other node, with their rooms, and repeats nothing', async () => {
   west.isNear = true;
-  await cluster.settled();
+  await cluster.linked();
   await everybody((app) => app.call('join', 'hall', 10));
   const send = await sender(west);
   await send('in the room before', { kind: 4 });
@@ -139,7 +139,7 @@ it('a drain moves them to the other node, with their rooms, and repeats nothing'
 
 it('a crash loses nothing', async () => {
   await east.start();
-  await cluster.settled();
+  await cluster.linked();
   const [doomed, send] = [await sender(west), await sender(east)];
   for (const text of numbered('before the crash', 10)) await doomed(text);
   cluster.isCut = true;

@@ -53,13 +53,14 @@ function start(flags) {
  * Opens a page in a context of its own. As in Chromium, each page of Firefox believes that it has the focus. Playwright cannot touch
  * the screen of Firefox, so a tap is a click there.
  *
- * Installing the service worker takes a seventh of the CPU time of a short test. Chromium does so only with `serviceWorkers: 'allow'`.
+ * Installing the service worker takes a seventh of the CPU time of a short test. In the main part, Chromium does so only with
+ * `serviceWorkers: 'allow'`.
  *
  * @param {import('playwright-core').Browser} browser
  * @param {import('playwright-core').BrowserContextOptions} options
  */
 export async function newPage(browser, options) {
-  const context = await browser.newContext({ serviceWorkers: isFirefox ? 'allow' : 'block', ...options });
+  const context = await browser.newContext({ serviceWorkers: isFirefox || process.env.TEST_SERVICE_WORKERS ? 'allow' : 'block', ...options });
   if (isFirefox) await context.addInitScript('Document.prototype.hasFocus = () => true');
   const page = await context.newPage();
   const locators = Object.getPrototypeOf(page.locator('body'));

@@ -198,12 +198,12 @@ export async function perform(stage, rows) {
   const trials = rows.flatMap((row) => row.ways.map((way) => new Trial(row, way)));
   const phase = (work) => each(trials, (trial) => trial.error ?? work(trial).catch((error) => (trial.error = error)));
   await phase((trial) => trial.prepare(stage));
-  await stage.settled();
+  await stage.announced();
   await phase((trial) => trial.takeFrames());
   stage.receiver.accepted.length = 0;
   const earlierEntries = (await stage.audit()).length;
   await phase((trial) => trial.act());
-  await stage.settled();
+  await stage.announced();
   const records = {
     posts: stage.receiver.events('messages'),
     events: stage.receiver.events('contacts'),

@@ -151,7 +151,7 @@ export class Stage {
   }
 
   /** Also waits until `group_changed` is queued for all earlier changes. The node announces all waiting groups together. */
-  async settled() {
+  async announced() {
     const marker = await this.eventsDelivered();
     const { frames } = await marker.device('ann');
     await until(() => frames.some(({ t }) => t === 'group_changed'), 'the frame group_changed');

@@ -169,7 +169,7 @@ export class Site extends Regions {
   async restart(node) {
     await node.kill();
     await node.start();
-    await this.settled();
+    await this.linked();
   }
 
   async close() {

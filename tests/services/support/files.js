@@ -200,5 +200,5 @@ export async function metric(node, name) {
 export async function restart(node, settings = {}) {
   await node.kill();
   await node.start(...Object.entries(settings).flatMap(([key, value]) => ['--set', `${key}=${value}`]));
-  await node.cluster.settled();
+  await node.cluster.linked();
 }

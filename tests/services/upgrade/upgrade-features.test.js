@@ -85,7 +85,7 @@ describe('a rolling upgrade', { skip: !older && 'scripts/test-upgrade.sh runs th
         await node.drain();
         cluster.binary = binary;
         await node.start('--set', 'files.reserve=16');
-        await cluster.settled();
+        await cluster.linked();
       };
       const token = await other.token('bo');
       await other.send('ann', 'bo', 'before');

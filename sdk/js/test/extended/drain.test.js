@@ -47,7 +47,7 @@ describe('with three nodes', { skip: !binary && lacking('TEST_HONGYAN') }, () =>
       assert.equal(await node(name).drain(), 0, node(name).output);
       await tenMore();
       await node(name).start();
-      await cluster.settled();
+      await cluster.linked();
     }
     sending = false;
     await Promise.all(floods);
@@ -80,7 +80,7 @@ describe('with three nodes', { skip: !binary && lacking('TEST_HONGYAN') }, () =>
     for (const name of ['eu', 'us', 'ap']) {
       assert.equal(await node(name).drain(), 0, node(name).output);
       await node(name).start();
-      await cluster.settled();
+      await cluster.linked();
     }
     sending = false;
     await Promise.all(talks);

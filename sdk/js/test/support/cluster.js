@@ -32,11 +32,11 @@ export class Cluster {
       this.nodes.set(name, new ClusterNode(this, name, await freePort(), await freePort(), await freePort()));
     }
     await Promise.all([...this.nodes.values()].map((node) => node.start()));
-    await this.settled();
+    await this.linked();
   }
 
   /** Waits until all running nodes list each other. */
-  settled() {
+  linked() {
     const running = [...this.nodes.values()].filter((node) => node.running);
     const seen = async (node) => (await (await fetch(`${node.url}/v1/nodes`)).json()).nodes.length;
     const all = async () => (await Promise.all(running.map(seen))).every((count) => count === running.length);
