@@ -27,6 +27,6 @@ impl BackupConfig {
 
 impl Default for BackupConfig {
     fn default() -> Self {
-        Self { to: PathBuf::new(), every: Duration::from_secs(86_400), keep: 7 }
+        Self { to: PathBuf::new(), every: hongyan_core::time::DAY, keep: 7 }
     }
 }

@@ -59,7 +59,7 @@ impl Default for FilesConfig {
             app_quota: 0,
             reserve: 1_024,
             retention: Duration::ZERO,
-            upload_timeout: Duration::from_secs(86_400),
+            upload_timeout: hongyan_core::time::DAY,
             repair_delay: Duration::from_secs(300),
             public_url: String::new(),
             key_scope: KeyScope::App,

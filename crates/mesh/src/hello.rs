@@ -20,7 +20,7 @@ pub(super) const PREAMBLE: usize = 5;
 /// Maximum length of a body in bytes.
 pub(super) const MAX_HELLO: usize = 2_048;
 /// Maximum difference between the clocks of two nodes, in microseconds. The time in a new message id has the same limit.
-pub(super) const MAX_SKEW_US: u64 = 60_000_000;
+pub(super) const MAX_SKEW_US: u64 = hongyan_core::time::micros(hongyan_core::access::MAX_ID_AHEAD);
 /// Lane number of a stream for a single gossip message that is too long for a datagram.
 pub(super) const GOSSIP_STREAM: u8 = 16;
 /// Lane number of the stream that carries relayed links. Only direct links with [`RELAY`] have it.

@@ -211,27 +211,27 @@ impl Link {
         queues: Queues,
         (control_out, control_in): (SendStream, RecvStream),
     ) -> CloseReason {
-        let mut tasks = JoinSet::new();
+        let mut running = JoinSet::new();
         // The first lane, `Control`, continues the stream of the handshake.
         let mut control_out = Some(control_out);
         for (lane, queue) in Lane::ALL.into_iter().zip(queues) {
             let stream = control_out.take();
-            tasks.spawn(tasks::write(self.clone(), shared.clone(), lane, queue, stream));
+            running.spawn(tasks::write(self.clone(), shared.clone(), lane, queue, stream));
         }
 
         if self.carries() {
-            tasks.spawn(relay::stream::write(self.clone(), shared.router.attach(self)));
+            running.spawn(relay::stream::write(self.clone(), shared.router.attach(self)));
         }
-        tasks.spawn(meter::run(self.clone(), shared.clone()));
-        tasks.spawn(tasks::read(self.clone(), shared.clone(), Lane::Control, control_in));
-        tasks.spawn(tasks::accept(self.clone(), shared.clone()));
-        tasks.spawn(calls::accept(self.clone(), shared.clone()));
-        tasks.spawn(tasks::read_datagrams(self.clone(), shared.clone()));
+        running.spawn(meter::run(self.clone(), shared.clone()));
+        running.spawn(tasks::read(self.clone(), shared.clone(), Lane::Control, control_in));
+        running.spawn(tasks::accept(self.clone(), shared.clone()));
+        running.spawn(calls::accept(self.clone(), shared.clone()));
+        running.spawn(tasks::read_datagrams(self.clone(), shared.clone()));
 
         let reason = tokio::select! {
             () = self.replaced.cancelled() => CloseReason::Replaced,
             closed = self.connection.closed() => closed.into(),
-            ended = tasks.join_next() => match ended {
+            ended = running.join_next() => match ended {
                 Some(Ok(reason)) => reason,
                 // A panic ends only this link.
                 _ => CloseReason::ProtocolError("a task of the link panicked".into()),
@@ -249,7 +249,7 @@ impl Link {
         // Close before the tasks drop their streams. Otherwise, the peer could report a protocol error.
         let (code, text) = reason.close_frame();
         self.connection.close(code, text.as_bytes());
-        tasks.shutdown().await;
+        running.shutdown().await;
         reason
     }
 

@@ -1,7 +1,7 @@
 //! Recognises messages that RongCloud's SDKs cannot process.
 //!
 //! The SDKs trust the class and some fields of a content. If one message makes them throw, they lose the whole page that contains it, and
-//! some stop pulling. `messages` therefore withholds such a message. `tests/browser/vendor-odd-messages.test.js` checks this with the SDKs.
+//! some stop pulling. `messages` therefore withholds such a message. `tests/browser/extended/vendor-odd-messages.test.js` checks this with the SDKs.
 //!
 //! Invariant: every text that `JSON.parse` reads as an object is read here too, with the same fields. [`serde_json::Value`] would refuse
 //! huge numbers, deep nesting and halves of surrogate pairs, so a sender could hide a field behind one.

@@ -61,7 +61,7 @@ impl Writer {
     }
 
     /// The last acknowledged batch.
-    pub(crate) const fn record(&self) -> Acknowledged {
+    pub(crate) const fn acknowledged(&self) -> Acknowledged {
         *self.acks.record()
     }
 
@@ -71,7 +71,7 @@ impl Writer {
     }
 
     /// Records the recalls among changes that were written.
-    pub(crate) fn written(&mut self, changes: &[Change]) {
+    pub(crate) fn note_recalls(&mut self, changes: &[Change]) {
         for change in changes {
             if let Change::Recalled((message, ..)) = change {
                 self.newest_recall = self.newest_recall.max(*message);
@@ -116,11 +116,12 @@ impl Embedded {
         rows.changes(&tables.view, &changes)?;
         rows.commit(&mut writer, Purpose::Append)?;
 
-        writer.written(&changes);
+        writer.note_recalls(&changes);
         *self.state.write() = state.clone();
         Ok(appended)
     }
 
+    /// Writes a checkpoint at the end of the log, if one is due.
     pub(crate) fn append_checkpoint(&self, now: Timestamp) -> Result<()> {
         let mut writer = self.writer.lock();
         let mut state = self.state.read().clone();

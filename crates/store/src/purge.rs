@@ -81,7 +81,7 @@ impl Embedded {
     /// The number of the last batch, and how far the log was trimmed then.
     fn position(&self) -> (u64, Seq) {
         let writer = self.writer.lock();
-        (writer.record().batch.number, self.state.read().trimmed)
+        (writer.acknowledged().batch.number, self.state.read().trimmed)
     }
 
     pub(crate) fn replace_journals(&self) -> Result<()> {

@@ -145,7 +145,7 @@ impl Embedded {
             let mut rows = Rows::new(self, &writer, Timestamp::ZERO, 0, changes.len());
             rows.changes(&tables.view, &changes)?;
             rows.commit_any(&mut writer, Purpose::Delete)?;
-            writer.written(&changes);
+            writer.note_recalls(&changes);
         }
     }
 
@@ -188,7 +188,7 @@ impl Embedded {
             changes.retain(|change| !matches!(change, Change::Log(seq, item) if is_stored(*seq, item)));
             rows.changes(&tables.view, &changes)?;
             rows.commit(&mut writer, Purpose::Store)?;
-            writer.written(&changes);
+            writer.note_recalls(&changes);
         }
         Ok(())
     }

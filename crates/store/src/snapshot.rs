@@ -68,7 +68,7 @@ impl Embedded {
                 disk::create_directory(&to.join("tables"))?;
             }
         }
-        let record = writer.record();
+        let record = writer.acknowledged();
         drop(writer);
 
         let journal = journals.into_iter().fold(record.journal, u64::max);

@@ -63,7 +63,8 @@ impl Embedded {
             return Ok(());
         }
         // The engine fails if it cannot delete a journal.
-        let newest = self.writer.lock().record().journal.max(self.newest_journal.load(Ordering::Relaxed));
+        let newest =
+            self.writer.lock().acknowledged().journal.max(self.newest_journal.load(Ordering::Relaxed));
         if self.journals().is_ok_and(|journals| journals.len() < self.db.journal_count()) {
             for number in (0..=newest).rev().take(self.db.journal_count()) {
                 let _ = File::create_new(self.path.join(format!("{number}.jnl")));

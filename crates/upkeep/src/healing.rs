@@ -31,7 +31,7 @@ const LOG: &str = "hongyan::node::upkeep::healing";
 /// Takes a [`Question`]. Answers with `Result<(), String>`.
 const VOUCH: Service = Service::VouchForHealing;
 /// Longest time for a peer to read its store.
-const VERIFY_TIMEOUT: Duration = Duration::from_secs(86_400);
+const VERIFY_TIMEOUT: Duration = hongyan_core::time::DAY;
 /// How long a peer waits for items that are on their way.
 const ARRIVAL_TIME: Duration = Duration::from_secs(10);
 const INTERVAL: Duration = Duration::from_secs(2);

@@ -20,7 +20,7 @@ use tokio::sync::Mutex;
 const LOG: &str = "hongyan::node::purge";
 const SERVICE: Service = Service::Purge;
 /// Longest duration of a purge on another node.
-const TIMEOUT: Duration = Duration::from_secs(86_400);
+const TIMEOUT: Duration = hongyan_core::time::DAY;
 /// Superseded facts stay in a shared store for this long, until the other nodes have read them.
 const SHARED: Duration = Duration::from_secs(60);
 const BATCH: usize = 2_000;

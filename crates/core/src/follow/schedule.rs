@@ -25,7 +25,7 @@ const MAX_PAUSE: Duration = Duration::from_secs(10);
 /// An event is set aside after this many attempts, of which some were made while the receiver worked.
 const ATTEMPTS: u32 = 6;
 const REFUSALS: u32 = 2;
-/// A failure that takes longer, does not show that the receiver is still down.
+/// A failure that takes longer does not show that the receiver is still down.
 const QUICK: Duration = Duration::from_secs(1);
 /// After this many attempts, a later event is tried even after a slow failure.
 const SLOW_ATTEMPTS: u32 = 10;

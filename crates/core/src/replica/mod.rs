@@ -10,13 +10,16 @@
 //! 2. `sending` decides whether the user may send it.
 //! 3. `writer` numbers it, and has the driver append it to the log.
 //! 4. When [`Input::Appended`] arrives, `acknowledgements` answers the sender, and `sessions` delivers it to the devices on this node.
-//! 5. `replication` and `stream` send it to the other nodes, where it continues with step 3.
+//!    With [`Options::replicated`], the answer also waits until a peer has stored it.
+//! 5. `replication` and `stream` send it to the other nodes. There, `writer` appends it with the number that it has, and `sessions` delivers it.
 //!
 //! Invariants: nobody learns of an item before it is on disk here; the same inputs cause the same effects in the same order.
 //!
 //! | other component | task |
 //! | --- | --- |
 //! | `sent` | which ids senders have used recently |
+//! | `amending` | edits, reactions and other amendments of messages |
+//! | `streaming` | messages whose text arrives in pieces. `stream` is unrelated |
 //! | `facts` | what a stored fact does to sessions |
 //! | `group_changes` | tells members that their group has changed |
 //! | `reserve` | what a full node still accepts |

@@ -22,7 +22,7 @@ use std::{
 
 /// How long the users of a node count as online after its link broke.
 const GRACE: Duration = Duration::from_secs(5);
-/// Watchers learn after this delay, that a user is offline, because the device may reconnect. It also applies
+/// Watchers learn after this delay that a user is offline, because the device may reconnect. It also applies
 /// to the changes of a complete list, which can arrive in several frames.
 const SETTLE: Duration = Duration::from_millis(500);
 /// Maximum number of users in one frame, and of changes of chatroom members.

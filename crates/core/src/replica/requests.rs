@@ -1,4 +1,4 @@
-//! Queues the requests of users and of the server API, and serves them in order.
+//! Serves requests: those of a session in order, and those of the server API as they arrive.
 //!
 //! The requests of a session are served in order, most of them from memory. Some need a read of the store first, for example
 //! the first message to a receiver. Such a request is tried, waits for the read, and is then tried again with its result.
@@ -121,7 +121,7 @@ impl Replica {
         }
     }
 
-    /// Serves a request of the server API. It waits for a read of the store, but for nothing else.
+    /// Serves a request of the server API. If it would have to wait for anything but a read of the store, it is refused as busy.
     fn serve_api(&mut self, turn: &mut Turn, ticket: u64, user: UserKey, request: Request) {
         let caller = Caller::Api(ticket);
         match self.try_serve(turn, caller, &user, &request, None) {

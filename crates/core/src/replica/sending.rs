@@ -3,7 +3,8 @@
 //! A message that passes the checks gets its time here, and goes to `writer`. A status message, such as a typing indicator, is not
 //! stored: it goes straight to the live sessions and to the peers.
 //!
-//! Invariant: a repeated message is answered like the original, and is not stored again on a node that has it.
+//! Invariant: a repeated message is answered like the original, and is not stored again on a node that has it, unless it
+//! completes an abandoned streamed message.
 
 use super::{
     Answer, Caller, Effect, Fault, Frame, MessageState, Outgoing, Query, Refused, Replica, SessionId, Turn,

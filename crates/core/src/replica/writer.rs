@@ -74,7 +74,7 @@ pub(super) struct Writer {
     /// Covers the revocations that this node has accepted or received, and not stored.
     pub revocations: Vector,
     /// See [`Self::request_read`].
-    is_behind: bool,
+    must_read: bool,
     /// When the store last returned what is new.
     pub read_at: Timestamp,
     progress: Progress,
@@ -151,7 +151,7 @@ impl Writer {
             refused: false,
             space: Space::Free,
             revocations: Vector::new(),
-            is_behind: false,
+            must_read: false,
             read_at: now,
             progress: if state.complete { Progress::Recorded } else { Progress::Behind },
         };
@@ -317,7 +317,7 @@ impl Writer {
         let mut items = std::mem::take(&mut self.next);
         self.accept_waiting(&mut items);
         let has_caught_up = self.progress == Progress::CaughtUp;
-        let has_work = !items.is_empty() || !self.skipped.is_empty() || has_caught_up || self.is_behind;
+        let has_work = !items.is_empty() || !self.skipped.is_empty() || has_caught_up || self.must_read;
         if !has_work {
             return;
         }
@@ -329,7 +329,7 @@ impl Writer {
             complete: self.progress != Progress::Behind,
             nodes: nodes.clone(),
         };
-        self.is_behind = false;
+        self.must_read = false;
         self.writing = Some(batch.clone());
         self.offered = Some(0);
         turn.push(Effect::Append(batch));
@@ -397,12 +397,12 @@ impl Writer {
 
     /// Other nodes may have written to the store that this one shares with them. Reads it with the next batch.
     pub fn request_read(&mut self) {
-        self.is_behind = self.fault != Some(Fault::IgnoreOthers);
+        self.must_read = self.fault != Some(Fault::IgnoreOthers);
     }
 
     /// Undoes [`Self::request_read`], because the last batch has returned the items.
     pub const fn cancel_read(&mut self) {
-        self.is_behind = false;
+        self.must_read = false;
     }
 
     /// Whether the store has what a complete node had.

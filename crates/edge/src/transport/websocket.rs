@@ -1,11 +1,12 @@
 //! WebSocket transport.
 //!
-//! One task per connection reads and writes, and neither blocks the other. Each chunk of the outbox is sent as one message.
+//! One task per connection reads and writes, and neither blocks the other. The outbox joins frames into chunks. Each chunk is sent as
+//! one message, or in parts.
 //!
 //! Incoming frames go to [`requests::process`], and the resulting inputs to the queue of the hub. While that queue is full, nothing more is
 //! read, so backpressure reaches the client. Outgoing frames come from the outbox of the [`Session`].
 //!
-//! A page sees neither the beginning of a message nor the progress of its own. On a slow line, it would take that for silence. Clients
+//! A script in a browser cannot see that a message is partly received or partly sent. On a slow line, it would take that for silence. Clients
 //! can therefore ask for large messages in parts, and get an empty message each second while one of theirs is arriving.
 
 use crate::{
@@ -67,7 +68,7 @@ pub async fn run(
             // Otherwise, the message would stay in memory as long as the session.
             drop(message);
             match opened {
-                // In a task of its own, because this one is several times as large.
+                // A new task, because the current one needs several times as much memory.
                 Ok(session) => return drop(tokio::spawn(serve(socket, session, connection))),
                 Err(error) => error,
             }
@@ -137,12 +138,12 @@ fn next_part(rest: &mut Bytes) -> Vec<u8> {
     [mark, &part[..]].concat()
 }
 
-/// The task of a session that has begun. The driver is boxed, so that the task itself stays small.
+/// The task of a session that has begun. The transfer is boxed, so that the task itself stays small.
 fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connection>) -> impl Future<Output = ()> {
     let queue = PollSender::new(session.edge.hub.queue());
     let backlog = Backlog::new(Instant::now());
     let progress = Progress { traffic: connection.traffic(), blocked: false, arriving: None, report: false };
-    let mut driver = Box::new(Driver {
+    let mut transfer = Box::new(Transfer {
         socket,
         session,
         connection,
@@ -156,13 +157,13 @@ fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connection>) 
     });
 
     async move {
-        let end = poll_fn(|cx| driver.poll(cx)).await;
-        Box::pin(finish(*driver, end)).await;
+        let end = poll_fn(|cx| transfer.poll(cx)).await;
+        Box::pin(finish(*transfer, end)).await;
     }
 }
 
 /// Closes the session, and sends its last frames and the reason if there is one.
-async fn finish(Driver { mut socket, session, .. }: Driver, end: Option<End>) {
+async fn finish(Transfer { mut socket, session, .. }: Transfer, end: Option<End>) {
     let _closing = Closing::begin(&session.edge);
     open::close(&session);
     let Some(end) = end else { return };
@@ -205,12 +206,12 @@ pub async fn close(socket: &mut WebSocket, code: u16, reason: &str) {
 }
 
 /// Reads and writes frames.
-struct Driver {
+struct Transfer {
     socket: WebSocket,
     session: Arc<Session>,
     connection: Arc<Connection>,
     queue: PollSender<Job>,
-    /// Received inputs that are not in the driver's queue yet. Nothing more is read until they are.
+    /// Received inputs that are not in the hub's queue yet. Nothing more is read until they are.
     job: Option<Job>,
     /// Nothing is read until then, because the user has sent too many bytes.
     pause: Option<Pin<Box<Sleep>>>,
@@ -223,7 +224,7 @@ struct Driver {
     backlog: Backlog,
 }
 
-/// The state of the transfers when the driver last had to wait.
+/// The state of reading and writing when the task last had to wait.
 struct Progress {
     traffic: Traffic,
     /// Whether the socket took no more data.
@@ -234,7 +235,7 @@ struct Progress {
     report: bool,
 }
 
-impl Driver {
+impl Transfer {
     /// Reads and writes as much as possible. Ready when the session has ended, with the reason if it can still be sent.
     fn poll(&mut self, cx: &mut Context<'_>) -> Poll<Option<End>> {
         self.session.waker.register(cx.waker());
@@ -243,7 +244,7 @@ impl Driver {
                 return Poll::Ready(None);
             }
 
-            // Frames that precede `bye` in the same message are queued first.
+            // The current write is finished first, and frames that precede `bye` in the same message are queued.
             let is_busy = self.writing || !self.rest.is_empty() || self.job.is_some();
             if !is_busy && let Some(end) = self.session.ended() {
                 return Poll::Ready(Some(end));
@@ -265,7 +266,7 @@ impl Driver {
 
     /// Counts transfers that have advanced as signs of life. Returns whether a report has become due.
     fn note_progress(&mut self) -> bool {
-        // The idle check wakes the driver before it ends a session.
+        // The idle check wakes this task before it ends a session.
         if self.session.client.parts && self.backlog.explains_silence(Instant::now()) {
             self.session.mark_active();
             self.session.mark_reading();
@@ -300,7 +301,7 @@ impl Driver {
         if self.rest.is_empty()
             && let (Some(chunk), _) = self.session.take()
         {
-            self.count_chunk(chunk.len());
+            self.record_chunk(chunk.len());
 
             let needs_parts = parts && codec.is_text() && chunk.len() > MAX_PART_BYTES;
             if !needs_parts {
@@ -324,7 +325,7 @@ impl Driver {
     }
 
     /// Counts a chunk that is about to be sent.
-    fn count_chunk(&mut self, bytes: usize) {
+    fn record_chunk(&mut self, bytes: usize) {
         self.session.edge.hub.metrics().sent_bytes.add(bytes as u64);
         if !self.session.client.parts {
             return;

@@ -22,7 +22,7 @@ const TIMEOUT: Duration = Duration::from_secs(2);
 /// Shortest time between two calls for the same address.
 const REPEAT: Duration = Duration::from_secs(5);
 /// An address is known as long as its token is valid, unless this many others have followed it.
-const KNOWN_FOR: Duration = Duration::from_secs(86_400);
+const KNOWN_FOR: Duration = hongyan_core::time::DAY;
 const ADDRESSES: usize = 50_000;
 const KNOWN: Limits = Limits { form: 512, address: 1_024, all: 2_048 };
 const UNKNOWN: Limits = Limits { form: 8, address: 8, all: 64 };

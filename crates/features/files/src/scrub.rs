@@ -16,7 +16,7 @@ const TICK: Duration = Duration::from_millis(250);
 /// How often the position is stored. Damage is stored at once.
 const SAVE_EVERY: Duration = Duration::from_secs(60);
 /// How often damaged copies are read again. The error of a disk can pass.
-const AGAIN: Duration = Duration::from_secs(86_400);
+const AGAIN: Duration = hongyan_core::time::DAY;
 
 /// The content of [`DataDirectory::files_scrub`].
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]

@@ -54,7 +54,7 @@ pub(super) struct DeferredSize {
 impl Driver {
     /// Delivers a portion of the deferred items, and wakes all sessions that have something to write.
     pub(super) fn flush(&mut self) {
-        if self.pause.is_empty() && !self.deferred_order.is_empty() {
+        if self.portion_written.is_empty() && !self.deferred_order.is_empty() {
             let count = PORTION.min(self.deferred_order.len());
             for session in self.deferred_order.drain(..count).collect::<Vec<_>>() {
                 if self.deferred.contains_key(&session) {
@@ -63,7 +63,7 @@ impl Driver {
             }
 
             // The runtime polls up to 61 other tasks before it resumes a task that has yielded.
-            self.pause.spawn(async {
+            self.portion_written.spawn(async {
                 tokio::task::yield_now().await;
                 tokio::task::yield_now().await;
             });

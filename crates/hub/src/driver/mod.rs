@@ -85,7 +85,7 @@ pub(super) struct Driver {
     /// The order in which the sessions get them. A session can have got them earlier, with a private message.
     deferred_order: VecDeque<SessionId>,
     /// Runs until the sessions of the last portion have written to their sockets.
-    pause: JoinSet<()>,
+    portion_written: JoinSet<()>,
     calls: Calls,
     metrics: Arc<Metrics>,
     /// The driver's own queue, for the results of reads.
@@ -152,7 +152,7 @@ impl Driver {
             deferred: map(),
             deferred_size: DeferredSize::default(),
             deferred_order: VecDeque::new(),
-            pause: JoinSet::new(),
+            portion_written: JoinSet::new(),
             calls: Calls::default(),
             metrics,
             queue,
@@ -161,17 +161,17 @@ impl Driver {
 
     /// Runs turns until it is asked to stop, or the store fails.
     pub async fn run(mut self, mut jobs: mpsc::Receiver<Job>) -> DriverEnd {
-        let mut batch = Vec::with_capacity(MAX_JOBS_PER_TURN);
+        let mut received = Vec::with_capacity(MAX_JOBS_PER_TURN);
         let mut effects = Vec::new();
         let mut timer = std::pin::pin!(tokio::time::sleep(TICK));
         let mut is_queue_open = true;
         let mut is_stopping = false;
-        // The first turn does not wait, because the state machine may have something to write.
-        let mut is_link_full = true;
+        // The first turn comes soon, because the state machine may have something to write.
+        let mut max_pause = TICK_FULL;
 
         loop {
             // Setting a timer for every turn would cost more than an unnecessary turn.
-            let deadline = tokio::time::Instant::now() + self.max_pause(is_link_full);
+            let deadline = tokio::time::Instant::now() + max_pause;
             if timer.is_elapsed() || deadline < timer.deadline() {
                 timer.as_mut().reset(deadline);
             }
@@ -179,24 +179,25 @@ impl Driver {
             tokio::select! {
                 biased; // finished writes first, because they free capacity
                 () = self.appender.done() => {}
-                taken = jobs.recv_many(&mut batch, MAX_JOBS_PER_TURN), if is_queue_open => is_queue_open = taken > 0,
+                taken = jobs.recv_many(&mut received, MAX_JOBS_PER_TURN), if is_queue_open => is_queue_open = taken > 0,
                 // Lets other tasks run before the next turn.
                 () = tokio::task::yield_now(), if !self.arrived.is_empty() || self.replica.has_more() => {}
-                Some(_) = self.pause.join_next() => {}
+                Some(_) = self.portion_written.join_next() => {}
                 () = &mut timer => {}
             }
-            gather(&mut jobs, &mut batch).await;
+            gather(&mut jobs, &mut received).await;
 
             let mut turn = self.begin_turn(effects);
             if let Err(error) = self.take_store_result(&mut turn) {
                 return DriverEnd::StoreFailed(error);
             }
-            is_stopping |= self.process_jobs(&mut turn, &mut batch);
+            is_stopping |= self.process_jobs(&mut turn, &mut received);
             if is_stopping {
                 jobs.close();
             }
             effects = self.finish_turn(turn);
-            is_link_full = self.peers.flush();
+            let is_link_full = self.peers.flush();
+            max_pause = self.max_pause(is_link_full);
 
             if is_stopping && self.can_stop() {
                 return DriverEnd::Stopped;
@@ -245,15 +246,15 @@ impl Driver {
         Ok(())
     }
 
-    /// Passes the jobs of `batch` to the state machine, and then the events of links. Returns whether a job asks the driver to stop.
-    fn process_jobs(&mut self, turn: &mut Turn, batch: &mut Vec<Job>) -> bool {
+    /// Passes the jobs of `received` to the state machine, and then the events of links. Returns whether a job asks the driver to stop.
+    fn process_jobs(&mut self, turn: &mut Turn, received: &mut Vec<Job>) -> bool {
         if let Some(apps) = self.observers.contacts.take_friends_only() {
             self.replica.handle(turn, Input::FriendsOnly(apps));
         }
 
-        self.metrics.hub_batch_inputs.observe(batch.len() as u64);
+        self.metrics.hub_batch_inputs.observe(received.len() as u64);
         let mut must_stop = false;
-        for job in batch.drain(..) {
+        for job in received.drain(..) {
             must_stop |= self.job(turn, job);
         }
 
@@ -280,7 +281,7 @@ impl Driver {
         if turn.effects.capacity() > KEPT_EFFECTS { Vec::new() } else { turn.effects }
     }
 
-    /// Whether everything that was accepted is on disk and delivered.
+    /// Whether nothing is left to deliver, and everything that was accepted is on disk or was refused by the store.
     fn can_stop(&self) -> bool {
         // A batch that the store refuses can be dropped, because none of its items has been acknowledged.
         let is_refused = self.writing.is_none() && self.replica.store_error().is_some();

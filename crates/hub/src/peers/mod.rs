@@ -4,7 +4,8 @@
 //! lane is full, chunks wait here in order. Frames for a link that has ended are dropped.
 //! Chunks leave through [`Links::send`], to the mesh. Those of other nodes return as [`PeerEvent::Frames`].
 //!
-//! Invariant: the frames of a lane keep their order. Only [`Lane::Ephemeral`] loses frames while its queue is full.
+//! Invariant: the frames of a lane keep their order. Only [`Lane::Ephemeral`] loses frames while its queue is full, and a stream
+//! that is replaced loses those that still wait.
 
 use bytes::Bytes;
 use hongyan_core::{

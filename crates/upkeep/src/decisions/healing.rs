@@ -4,7 +4,7 @@ use hongyan_core::log::Vector;
 use std::time::Duration;
 
 /// Each refill uses an epoch, so a broken disk must not cause many.
-const AT_MOST_EVERY: Duration = Duration::from_secs(86_400);
+const AT_MOST_EVERY: Duration = hongyan_core::time::DAY;
 
 /// Why a node's store does not count as a full copy. The text follows the name of the node.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]

@@ -9,7 +9,7 @@ const MAX_INTERVAL: Duration = Duration::from_secs(600);
 /// Runs per retention period. A message waits for one run to get a checkpoint, and for another one after it has expired.
 const RUNS: u32 = 8;
 /// Superseded facts are kept for this long, unless messages expire sooner. Nodes that share the store have read them by then.
-const SUPERSEDED: Duration = Duration::from_secs(86_400);
+const SUPERSEDED: Duration = hongyan_core::time::DAY;
 
 /// The periods that follow from `age`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
