@@ -58,9 +58,15 @@ describe('a proxy', { concurrency: true }, () => {
   for (const [name, answer] of Object.entries(ANSWERS)) {
     test(`that answers each poll with ${name} causes few requests, and the state shows it`, async (t) => {
       let broken = true;
-      const scene = await behind(t, (request) => (broken && request.isPoll ? answer(request) : null));
-      await until(() => scene.ann.states().includes('waiting'), 'waiting');
-      assert.ok(scene.requests.length <= 8, `${scene.requests.length} requests`);
+      let hasWaited = () => false;
+      let earlier = 0;
+      const scene = await behind(t, (request) => {
+        if (!hasWaited()) earlier += 1;
+        return broken && request.isPoll ? answer(request) : null;
+      });
+      hasWaited = () => scene.ann.states().includes('waiting');
+      await until(hasWaited, 'waiting');
+      assert.ok(earlier <= 8, `${earlier} requests`);
       broken = false;
       await receives(scene, 'afterwards');
     });
