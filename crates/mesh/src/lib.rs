@@ -52,6 +52,7 @@ mod status;
 mod streams;
 mod swim;
 mod tls;
+mod transfer;
 mod transport;
 pub mod trust;
 mod verification;

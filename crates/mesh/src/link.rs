@@ -1,11 +1,9 @@
 //! A link: its queues, and the tasks that transfer frames.
 //!
-//! Each lane has a queue, a writer and a reader. [`Link::send`] queues a frame, and the tasks in `tasks` transfer it. If one of the tasks
+//! Each lane has a queue, a writer and a reader. [`Link::send`] queues a frame, and the tasks in [`transfer`] send it. If one of the tasks
 //! ends, the whole link ends.
 //!
 //! Invariant: the end of a link is reported before the start of the link that replaces it.
-
-mod tasks;
 
 use super::{
     calls::{self, Slots},
@@ -18,6 +16,7 @@ use super::{
     relay,
     shared::Shared,
     swim::SwimInput,
+    transfer,
 };
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -50,7 +49,7 @@ pub(super) struct Link {
     pub(super) lanes: [LaneQueue; Lane::ALL.len()],
     pub(super) slots: Slots,
     /// Passes copies to the reader of the chat lane.
-    copies: OnceLock<mpsc::Sender<Bytes>>,
+    pub(super) copies: OnceLock<mpsc::Sender<Bytes>>,
     /// Cancelled by the link that replaces this one.
     pub(super) replaced: CancellationToken,
     /// Cancelled after the end of the link has been reported.
@@ -97,12 +96,12 @@ impl Link {
     }
 
     /// Whether it has a stream for relayed links.
-    const fn carries(&self) -> bool {
+    pub(super) const fn carries(&self) -> bool {
         !self.is_relayed && self.peer.features & RELAY != 0
     }
 
     /// Whether a lane can have copies. A relayed link loses no packets of its own.
-    fn has_copies(&self, lane: Lane) -> bool {
+    pub(super) fn has_copies(&self, lane: Lane) -> bool {
         lane == Lane::Chat && !self.is_relayed && self.peer.features & COPIES != 0
     }
 
@@ -216,17 +215,17 @@ impl Link {
         let mut control_out = Some(control_out);
         for (lane, queue) in Lane::ALL.into_iter().zip(queues) {
             let stream = control_out.take();
-            running.spawn(tasks::write(self.clone(), shared.clone(), lane, queue, stream));
+            running.spawn(transfer::write(self.clone(), shared.clone(), lane, queue, stream));
         }
 
         if self.carries() {
             running.spawn(relay::stream::write(self.clone(), shared.router.attach(self)));
         }
         running.spawn(meter::run(self.clone(), shared.clone()));
-        running.spawn(tasks::read(self.clone(), shared.clone(), Lane::Control, control_in));
-        running.spawn(tasks::accept(self.clone(), shared.clone()));
+        running.spawn(transfer::read(self.clone(), shared.clone(), Lane::Control, control_in));
+        running.spawn(transfer::accept(self.clone(), shared.clone()));
         running.spawn(calls::accept(self.clone(), shared.clone()));
-        running.spawn(tasks::read_datagrams(self.clone(), shared.clone()));
+        running.spawn(transfer::read_datagrams(self.clone(), shared.clone()));
 
         let reason = tokio::select! {
             () = self.replaced.cancelled() => CloseReason::Replaced,

@@ -5,13 +5,13 @@
 //!
 //! Invariant: the frames of a lane arrive once and in order, until the link ends.
 
-use super::Link;
 use crate::{
     batching::Batching,
     error::CloseReason,
     event::Event,
     hello::{GOSSIP_STREAM, MAGIC, RELAY_STREAM},
     lanes::{FrameReader, Lane, encode_frames},
+    link::Link,
     redundancy, relay,
     shared::Shared,
     streams::{next_frames, read_preamble, write_failed},
