@@ -246,6 +246,10 @@ fn two_stray_quotes_give_nobody_the_token_of_another_row() {
         "userId,token,name\nann,1,\"A\nbo,0123456789abcdef,B\"\n",
         "userId,name,token\nann,\"Ann,0123456789abcdef\n李四,Bo\",2\n",
         "userId,name,token\nann,\"Ann,0123456789abcdef\nbo, Bo\",2\n",
+        "userId,name,token\nann,\"Ann,NULL\nbo,Bo\",2\n",
+        "userId,name,token,city\nann,\"Ann,,Rome\nbo,Bo\",2,Oslo\n",
+        "userId,name,token\nann,\"Ann, 0123456789abcdef\nbo, Bo\", 2\n",
+        "userId,name,token\nann,\"Ann,c2VjcmV0c2VjcmV0c2VjcmV0@a.example\nbo,Bo\",2\n",
         "name,note,userId\nAnn,\"hi, you all,ann\nBo,bye\",bo\n",
         "name,note,userId\nAnn,\"hi,ann\nBo,bye\",bo\n",
     ] {
@@ -267,6 +271,8 @@ fn two_stray_quotes_give_nobody_the_token_of_another_row() {
 fn two_stray_quotes_put_nobody_into_the_group_of_another_row() {
     for rows in [
         "club,\"hi,ann\nteam,bye\",bo",
+        "club,\"hi,Ann Lee\nteam,bye\",bo",
+        "club,\"hi,ann\nbook club,bye\",bo",
         "club,\"hi,张三\nteam,bye\",bo",
         "club,\"hi,ann\n二班,bye\",李四",
         "一班,\"hi,张三\n二班,bye\",李四",
@@ -280,7 +286,11 @@ fn two_stray_quotes_put_nobody_into_the_group_of_another_row() {
 
 #[test]
 fn prose_between_two_ids_is_imported_if_it_does_not_resemble_them() {
-    for notice in ["欢迎新人,请看群规\n禁止广告,违者踢出", "Welcome,all\nBe kind,please"] {
+    for notice in [
+        "欢迎新人,请看群规\n禁止广告,违者踢出",
+        "各位家长,\n明天放假,请知悉",
+        "Welcome,dear all\nBe kind,please",
+    ] {
         let text = format!("groupId,notice,userId\nclub,\"{notice}\",ann\n");
         let (members, _) = read(text, table(&rows::MEMBERS, options()));
         assert_eq!(members.iter().map(|member| &member.user).collect::<Vec<_>>(), ["ann"], "{notice}");
@@ -292,7 +302,8 @@ fn prose_with_line_breaks_is_imported_from_any_column() {
     let texts = [
         "Designer, Berlin\nbo.chen@example.com",
         "Sales, North\nwww.example.com/sales",
-        "Sales,North,www.example.com/sales\nCall me,bo.chen@example.com,any time",
+        "Acme, Inc.\nFriedrichstrasse\ngithub.com/bochen",
+        "Sales,North and East,www.example.com/sales\nCall me,bo.chen@example.com,any time",
         "12 Main St\nSpringfield",
         "欢迎新人,请看群规\n禁止广告,违者踢出",
         "地址;电话;邮箱\n北京,010-5550100,上午\n欢迎来访",

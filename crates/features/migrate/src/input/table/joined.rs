@@ -9,7 +9,10 @@
 //!
 //! The first line of such a value is the end of one row, and its last line is the beginning of another.
 
-use super::layout::{Column, Layout};
+use super::{
+    Cell,
+    layout::{Column, Layout},
+};
 use hongyan_hub::imported::OLD_TOKEN_LENGTH;
 
 /// A row with a value that has line breaks.
@@ -31,17 +34,33 @@ impl Multiline<'_> {
 
     /// Whether an id or a token could belong to another row.
     pub fn would_mix_rows(&self) -> bool {
-        let has_token = self.value().split([self.separator, '\n']).any(is_token);
-        if has_token && self.is_token_at_risk() {
+        if self.has_token() && self.is_token_at_risk() {
             return true;
         }
         if !self.last_line_begins_a_row() {
             return false;
         }
 
-        let has_empty_token = self.value().contains(&format!("{}\n", self.separator));
         // Databases write tabs without quoting, and people rarely type them.
-        self.separator == '\t' || has_empty_token && self.is_token_at_risk() || self.would_mix_ids()
+        self.separator == '\t' || self.has_empty_token() && self.is_token_at_risk() || self.would_mix_ids()
+    }
+
+    /// A line without a separator is no row, so it has no token.
+    fn has_token(&self) -> bool {
+        let rows = self.value().lines().filter(|line| line.contains(self.separator));
+        rows.flat_map(|row| row.split(self.separator)).any(is_token)
+    }
+
+    /// Whether the first line could be the row of a user without a token.
+    fn has_empty_token(&self) -> bool {
+        let is_empty = |position| Cell::of_csv(self.other_cell(position)).text.is_empty();
+        self.value().contains(&format!("{}\n", self.separator))
+            || self.token_position().is_some_and(|token| token > self.joint && is_empty(token))
+    }
+
+    fn token_position(&self) -> Option<usize> {
+        let mut columns = self.columns.iter().zip(&self.layout.positions);
+        *columns.find(|(column, _)| column.names[0] == "token")?.1
     }
 
     fn value(&self) -> &str {
@@ -61,11 +80,8 @@ impl Multiline<'_> {
 
     /// Whether the row would get the token of the last line, or the value would show a token to others.
     fn is_token_at_risk(&self) -> bool {
-        let mut columns = self.columns.iter().zip(&self.layout.positions);
-        let Some((_, Some(token))) = columns.find(|(column, _)| column.names[0] == "token") else {
-            return false;
-        };
-        *token >= self.joint || self.layout.positions.contains(&Some(self.joint))
+        let is_read = self.layout.positions.contains(&Some(self.joint));
+        self.token_position().is_some_and(|token| token >= self.joint || is_read)
     }
 
     /// Whether the row would take an id from the last line, and the value seems to contain ids.
@@ -80,12 +96,10 @@ impl Multiline<'_> {
             return false;
         }
 
-        // Each id of the row, and what the other row would have in that column. Prose has spaces, or is in another script than the ids.
-        let pairs: Vec<_> = ids.iter().map(|id| (self.cell(*id), self.other_cell(*id))).collect();
-        let has_spaces = |text: &str| text.contains(char::is_whitespace);
-        let is_phrase = pairs.iter().any(|(own, other)| has_spaces(other) && !has_spaces(own));
-        let is_other_script = pairs.iter().all(|(own, other)| own.is_ascii() && !other.is_ascii());
-        !is_phrase && !is_other_script
+        // Each id of the row, and what the other row would have in that column.
+        let pairs = ids.iter().map(|id| (self.cell(*id), self.other_cell(*id)));
+        let pairs: Vec<_> = pairs.filter(|(_, other)| !other.is_empty()).collect();
+        pairs.is_empty() || pairs.iter().any(|(own, other)| resembles(other, own))
     }
 
     fn cell(&self, position: usize) -> &str {
@@ -104,13 +118,23 @@ impl Multiline<'_> {
     }
 }
 
+/// Whether a text could be an id like `id`. Prose has spaces where that has none, or is in another script.
+fn resembles(text: &str, id: &str) -> bool {
+    let is_phrase = text.contains(char::is_whitespace) && !id.contains(char::is_whitespace);
+    let is_other_script = id.is_ascii() && !text.is_ascii();
+    !is_phrase && !is_other_script
+}
+
 fn is_token(text: &str) -> bool {
+    let text = text.trim();
     let is_word = text.bytes().all(|byte| byte.is_ascii_graphic());
     is_word && text.len() >= *OLD_TOKEN_LENGTH.start() && !is_address(text)
 }
 
-/// Whether a word is a web or e-mail address. RongCloud's tokens have an `@`, too, but it follows base64 and precedes a list of hosts.
+/// Whether a word is a web or e-mail address. RongCloud's tokens have an `@`, too, but it follows a long text in base64.
 fn is_address(word: &str) -> bool {
-    let is_mail = word.contains('@') && !word.contains(['=', ';', '/']);
+    let is_name = |name: &str| name.len() < *OLD_TOKEN_LENGTH.start() || name.contains('.');
+    let is_mail =
+        !word.contains(['=', ';', '/']) && word.split_once('@').is_some_and(|(name, _)| is_name(name));
     is_mail || word.contains("://") || word.starts_with("www.")
 }
