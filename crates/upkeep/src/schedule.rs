@@ -77,11 +77,15 @@ impl Schedule {
         let job = self.backups.hub().jobs().register("backup");
         let mut pause = Duration::ZERO;
         let mut failures = 0_u32;
+        // A request lasts until it has succeeded.
+        let mut is_requested = false;
         loop {
             let run = job.due(pause).await;
             pause = decisions::pause(self.every(), self.backups.has_started());
 
-            let result = self.attempt(run.is_requested()).await;
+            is_requested |= run.is_requested();
+            let result = self.attempt(is_requested).await;
+            is_requested &= result.is_err();
             let failure = result.as_ref().err().map(|error| format!("{error:#}"));
             self.known.lock().failure.clone_from(&failure);
 
