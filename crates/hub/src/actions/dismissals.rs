@@ -192,7 +192,7 @@ impl Hub {
         Ok(())
     }
 
-    /// The groups that still have a member from before a final dismissal.
+    /// The groups that still have a member or a record from before a final dismissal.
     ///
     /// The author deletes its pending record when it is done. This node may have stored both before it began to watch.
     async fn overlooked_dismissals(&self) -> Result<Vec<UserKey>, StoreError> {
@@ -207,7 +207,10 @@ impl Hub {
             let read = self.read(move |view| {
                 let mut ids = Vec::new();
                 for id in page {
-                    if has_dismissed_member(view, &GroupKey::new(Kind::Group, id.clone()))? {
+                    let group = GroupKey::new(Kind::Group, id.clone());
+                    if has_dismissed_member(view, &group)?
+                        || !groups::former_records(view, &group)?.is_empty()
+                    {
                         ids.push(id);
                     }
                 }
