@@ -15,6 +15,7 @@
  * --per-generator 8000      maximum number of sessions per generator process
  * --connecting 512          maximum number of concurrent reconnections per generator process
  * --set KEY=VALUE           a setting of the nodes
+ * --same-priority           does not let the clients run before the nodes. On a busy machine, these would get no CPU time
  * --timeline                also prints the figures of each second
  *
  * The exit code is 1 if a message was lost or repeated, or if its event or notification is missing.
@@ -41,6 +42,7 @@ const number = (/** @type {number} */ value) => /** @type {const} */ ({ type: 's
 const { values } = parseArgs({
   options: {
     sessions: number(24_000),
+    'same-priority': { type: 'boolean' },
     rate: number(1000),
     warmup: number(5),
     before: number(15),
@@ -165,7 +167,7 @@ try {
     Number(values['per-generator']),
   );
   await setUp();
-  for (const node of nodes) lowerPriority(node.process.pid);
+  if (!values['same-priority']) for (const node of nodes) lowerPriority(node.process.pid);
   const times = await fail();
   const records = await Promise.all(generators.map((one) => one.records()));
   const report = new Report({

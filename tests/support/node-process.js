@@ -11,6 +11,12 @@ export const binary = resolve(
   process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(import.meta.dirname, '../../target/debug/hongyan'),
 );
 
+/**
+ * A value for `sessions.hello_timeout`, after which a node closes an idle connection. On a busy machine, `fetch` can use one again
+ * just when the default has passed.
+ */
+export const KEEP_ALIVE = 300;
+
 /** The flags for settings such as `{ 'mesh.listen': … }`. */
 export const setFlags = (settings) => Object.entries(settings).flatMap(([key, value]) => ['--set', `${key}=${value}`]);
 

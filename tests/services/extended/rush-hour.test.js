@@ -77,7 +77,7 @@ test(
   async () => {
     const script = join(import.meta.dirname, '../../../scripts/bench/rush-hour.js');
     const options = '--sessions 60 --rate 30 --warmup 0 --before 1 --failure 2 --down 2 --after 1'.split(' ');
-    const { stdout } = await promisify(execFile)(process.execPath, [script, ...options]);
+    const { stdout } = await promisify(execFile)(process.execPath, [script, '--same-priority', ...options]);
     assert.match(stdout, /of 20 clients are live again, s +[\d.]+ \/ [\d.]+ \/ [\d.]+\n/);
     assert.match(stdout, /\n[1-9]\d+ deliveries: .* 0 \/ 0 \/ 0\n/);
   },

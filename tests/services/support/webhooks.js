@@ -6,7 +6,14 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NodeProcess, binary, issueCertificates, meshSettings, setFlags } from '../../support/node-process.js';
+import {
+  KEEP_ALIVE,
+  NodeProcess,
+  binary,
+  issueCertificates,
+  meshSettings,
+  setFlags,
+} from '../../support/node-process.js';
 import { freePort } from '../../support/ports.js';
 import { callApi, environment } from '../../../sdk/js/test/support/real-node.js';
 import { until } from '../../support/wait.js';
@@ -120,6 +127,7 @@ class HookNode extends NodeProcess {
     const { nodes, directory, settings } = this.group;
     const mesh = nodes.length > 1 && meshSettings(this, nodes, join(directory, 'certs'));
     const limits = {
+      'sessions.hello_timeout': KEEP_ALIVE,
       'limits.sends_per_second': 0,
       'limits.frames_per_second': 0,
       'limits.bytes_per_second': 0,

@@ -4,14 +4,14 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NodeProcess } from '../../../../tests/support/node-process.js';
+import { KEEP_ALIVE, NodeProcess } from '../../../../tests/support/node-process.js';
 import { freePort } from '../../../../tests/support/ports.js';
 
 const KEY = 'test';
 const SECRET = 'not-a-secret-but-a-test';
 
 /** Environment of a node, with an app for `callApi`. */
-export const environment = { ...process.env, HONGYAN_BIN: undefined, HONGYAN_APPS: `${KEY}:${SECRET}` };
+export const environment = { ...process.env, HONGYAN_BIN: undefined, HONGYAN_APPS: `${KEY}:${SECRET}`, HONGYAN_SESSIONS_HELLO_TIMEOUT: String(KEEP_ALIVE) };
 
 /** @param {string} url @param {string} name @returns {Promise<string>} a token for this user */
 export async function login(url, name) {
