@@ -53,7 +53,7 @@ use tokio_util::{sync::CancellationToken, task::TaskTracker};
 /// A node with an open store and bound addresses.
 pub struct Node {
     config: Config,
-    /// Where the configuration comes from, and how it was loaded. The caller sets it if it starts the node again after a [`Restart`].
+    /// The sources of the configuration, and their values at the start. `None` if the caller does not handle a [`Restart`].
     pub(crate) sources: Option<(config::Sources, Config)>,
     reloaded: watch::Sender<Config>,
     assets: Assets,
@@ -141,7 +141,8 @@ impl Node {
     /// Serves until `stop`, then drains and shuts down.
     ///
     /// # Errors
-    /// If the store, the state machine or a background task has failed. [`Restart`] if the node has stopped in order to heal.
+    /// If the store, the state machine or a background task has failed. [`Restart`] if the caller has to start the node again:
+    /// to replace its store, or to accept links.
     pub async fn run(mut self, stop: CancellationToken) -> anyhow::Result<()> {
         let assembly = self.assemble(&stop).await?;
         let mut running = self.start_tasks(assembly)?;
@@ -186,7 +187,7 @@ impl Node {
         self.hub.clone()
     }
 
-    /// Takes a configuration that was loaded again. The running node applies its apps and its TLS files.
+    /// The channel for a reloaded configuration. The running node applies its apps and its TLS files.
     #[must_use]
     pub(crate) fn reloaded(&self) -> watch::Sender<Config> {
         self.reloaded.clone()

@@ -208,7 +208,7 @@ fn values(schema: Schema) -> String {
             format!("{} or {last}", others.join(", "))
         }
         Schema::OneOf([]) => String::new(),
-        Schema::Map => "names, by id".into(),
+        Schema::Map => "keys and values".into(),
         Schema::Users(max) => format!("up to {} ids", grouped(max as u64)),
         Schema::Joined(max) => format!("up to {} ids, with commas between them", grouped(max as u64)),
         Schema::Texts(max) => format!("up to {} texts", grouped(max as u64)),

@@ -164,7 +164,7 @@ hongyan_support::metrics! {
     clock_errors: Counter = Counter::new(),
         "hongyan_clock_errors_total", "Timestamps of other nodes that were ignored because they were more than 5 s ahead.";
     tls_certificate_expires: Gauge = Gauge::new(),
-        "hongyan_tls_certificate_expires_timestamp_seconds", "When the certificate for clients expires, in seconds since 1970. 0 without tls.certificate.";
+        "hongyan_tls_certificate_expires_timestamp_seconds", "When the certificate for clients expires, in seconds since 1970. 0 if the node has no certificate.";
     link_up: PerPeer<Gauge> = PerPeer::default(),
         "hongyan_link_up", "1 if there is a link with the peer, otherwise 0.";
     link_relayed: PerPeer<Gauge> = PerPeer::default(),
