@@ -157,7 +157,9 @@ async function measure({ settings, plan, program = build('hongyan'), generator, 
     failures: [],
   };
   install(plan, results);
-  brokers ??= plan.some((row) => row.servers.some((server) => SERVERS[server].needs)) ? build('hongyan-broker-load') : '';
+  brokers ??= plan.some((row) => row.servers.some((server) => SERVERS[server].needs))
+    ? build('hongyan-broker-load')
+    : '';
   mkdirSync(data, { recursive: true });
   const stop = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => stop.abort());

@@ -23,6 +23,7 @@ export function linkTo(text, heading) {
 
 /** @param {string[]} titles @param {string[][]} rows */
 export function table(titles, rows) {
-  const line = (/** @type {string[]} */ cells) => `| ${cells.map((cell) => cell.replace(/\s*\n\s*/g, ' ').replaceAll('|', '\\|')).join(' | ')} |`;
+  const line = (/** @type {string[]} */ cells) =>
+    `| ${cells.map((cell) => cell.replace(/\s*\n\s*/g, ' ').replaceAll('|', '\\|')).join(' | ')} |`;
   return [titles, titles.map(() => '---'), ...rows].map(line).join('\n');
 }
