@@ -67,20 +67,25 @@ describe('a dismissal', { concurrency: true }, () => {
   });
 
   test('that a node gets just after its start removes the member whom only that node knew', async (t) => {
-    const { nodes } = await start(t, { count: 2 });
+    const { nodes } = await start(t, { count: 2, app: { api_edition: 2 } });
     const [east, west] = nodes;
-    await entrust(east, 'create', 'club', { name: 'Club', owner: 'ann', userIds: ['bo'] });
+    const group = (node, path, userId) =>
+      node.forms.call(`group/${path}`, { groupId: 'club', groupName: 'Club', userId });
+    await until(async () => (await east.status()).level >= 4);
+    await group(east, 'create', 'ann');
     await settled(...nodes);
 
-    await east.stop();
-    await entrust(west, 'join', 'club', { userIds: ['cy'] });
-    await west.stop();
+    await east.stop('SIGTERM');
+    await group(west, 'join', 'cy');
+    await west.stop('SIGTERM');
     await east.start();
-    await entrust(east, 'dismiss', 'club');
+    await group(east, 'dismiss', 'ann');
+    await group(east, 'create', 'bo');
+    await settled(east);
     await west.start();
 
     await settled(...nodes);
-    for (const node of nodes) assert.deepEqual(await members(node, 'club'), []);
+    for (const node of nodes) assert.deepEqual(await members(node, 'club'), ['bo']);
   });
 
   test('and other changes on the two sides of a cut link converge', async (t) => {
