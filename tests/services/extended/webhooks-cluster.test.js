@@ -185,6 +185,14 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     await east.stop();
     await east.start();
     await until(() => statuses('cy') === '01');
+
+    // East has to learn of north's sessions again. Each new session causes a report: east refuses the first, and the second has them all.
+    await until(async () => (await east.api('chatroom/user/exist', { chatroomId: 'live', userId: 'bo' })).isInChrm);
+    for (const marker of ['marker1', 'marker2']) {
+      await oldClient(north, marker);
+      await until(() => statuses(marker) === '0');
+      await settled(...nodes);
+    }
     await north.stop();
     await until(() => statuses('bo') === '01' && receiver.events('rooms').length === 4);
     await settled(east, west);
