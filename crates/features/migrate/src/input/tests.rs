@@ -252,6 +252,14 @@ fn two_stray_quotes_give_nobody_the_token_of_another_row() {
         "userId,name,token\nann,\"Ann,c2VjcmV0c2VjcmV0c2VjcmV0@a.example\nbo,Bo\",2\n",
         "name,note,userId\nAnn,\"hi, you all,ann\nBo,bye\",bo\n",
         "name,note,userId\nAnn,\"hi,ann\nBo,bye\",bo\n",
+        "userId,name,email,token\nann,\"Lee, Ann,ann.lee@example.com,None\nbo,Bo\",bo@example.com,2\n",
+        "userId\tname\ttoken\nann\t\"Ann\t\\N\nbo\tBo\nLee\"\t2\n",
+        "name,note,userId,age\nAnn,\"hi,张三,30\nBo,bye\",bo,31\n",
+        "token,note,userId\n1,\"hi,张三\n0123456789abcdef,bye\",bo\n",
+        "token,name,userId\n1,\"Ann,张三\n,Bo\",bo\n",
+        "userId,name,email,token\nann,\"Ann,ann.lee@example.com,null\nbo,Bo\",bo@example.com,2\n",
+        "userId,name,email,token\nann,\"Ann,ann.lee@example.com,\nbo, Bo\",bo@example.com,2\n",
+        "userId,name,token\nann,\"Ann,abcdefghij.klmno@example.com\nbo,Bo\",2\n",
     ] {
         let (users, outcomes) = read(text, table(&rows::USERS, options()));
         assert_eq!(users, []);
@@ -276,6 +284,7 @@ fn two_stray_quotes_put_nobody_into_the_group_of_another_row() {
         "club,\"hi,张三\nteam,bye\",bo",
         "club,\"hi,ann\n二班,bye\",李四",
         "一班,\"hi,张三\n二班,bye\",李四",
+        "club,\"hi,张三\nteam,hello,cy\n二班,bye\",bo",
     ] {
         let text = format!("groupId,notice,userId\n{rows}\n");
         let (members, outcomes) = read(text, table(&rows::MEMBERS, options()));
@@ -308,6 +317,12 @@ fn prose_with_line_breaks_is_imported_from_any_column() {
         "欢迎新人,请看群规\n禁止广告,违者踢出",
         "地址;电话;邮箱\n北京,010-5550100,上午\n欢迎来访",
         "Dear all,\n\nthanks, and see you\nBo",
+        "Designer, github.com/bochen\nBerlin",
+        " Designer, github.com/bochen\nBerlin",
+        "Flat 2, Friedrichstrasse\nBerlin",
+        "Sales, +86-138-0000-0000\nBeijing",
+        "Hello\nSee you soon, congratulations!",
+        "Hi all, \nsee you, congratulations!",
     ];
     for (text, separator) in texts.iter().flat_map(|text| [",", ";", "\t"].map(|separator| (text, separator)))
     {
