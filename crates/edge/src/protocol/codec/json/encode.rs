@@ -15,6 +15,7 @@ use hongyan_core::{
 /// Encodes a frame for `user`.
 pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) {
     match frame {
+        // The start of a session, and what its cursor covers.
         ServerFrame::Welcome(start) => welcome(out, user, start),
         ServerFrame::Entry(next) => entry(out, user, next),
         ServerFrame::Cursor(n, cursor) => {
@@ -27,6 +28,8 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
             Object::frame(out, "cursor").number("n", *n).cursor("delta", changes).end();
         }
         ServerFrame::Live => Object::frame(out, "live").end(),
+
+        // What is not stored.
         ServerFrame::Status(message) => {
             let mut object = Object::frame(out, "msg");
             let id = MessageId::of(&message.from, message.cid);
@@ -51,6 +54,8 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
         ServerFrame::Presence(user, online) => {
             Object::frame(out, "presence").text("user", user).bool("online", *online).end();
         }
+
+        // Chatrooms.
         ServerFrame::RoomItem(item) => item_frame(out, user, item),
         ServerFrame::RoomAttribute(room, changed) => {
             let mut object = Object::frame(out, "room");
@@ -68,6 +73,8 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
         ServerFrame::RoomMissed(room) => {
             Object::frame(out, "room").text("target", room).bool("missed", true).end();
         }
+
+        // Changes of what the client may have cached.
         ServerFrame::Setting(conversation, setting, on) => {
             let key = match setting {
                 ConversationSetting::DoNotDisturb => "dnd",
@@ -90,10 +97,14 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
             let mut object = Object::frame(out, "push_ended");
             object.text("service", ended.service.word()).text(ended.service.field(), &ended.address).end();
         }
+
+        // The end of a session.
         ServerFrame::Move(after) => Object::frame(out, "move").number("after", *after).end(),
         ServerFrame::Kick(why) => {
             Object::frame(out, "kick").text("code", why.code.word()).text("msg", &why.message).end();
         }
+
+        // Answers to the client.
         ServerFrame::Pong(r, time) => {
             let mut object = Object::frame(out, "pong");
             if let Some(r) = r {
@@ -162,6 +173,7 @@ pub(super) fn nodes(out: &mut Vec<u8>, nodes: &[Node]) {
 /// The fields of a response.
 fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
     match response {
+        // Answers of the replica.
         Response::Answer(Answer::Done | Answer::Streams(_)) => {}
         Response::Answer(Answer::Sent { id, at, duplicate }) => {
             object.id("id", *id).number("at", at.0);
@@ -182,6 +194,8 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
             fields(object, user, &Response::Answer(answer.clone()));
             object.key("content").extend_from_slice(content.json());
         }
+
+        // The user's own account.
         Response::PushKey(key) => {
             object.text("key", key);
         }
@@ -204,6 +218,8 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
         Response::IsBlocked(blocked) => {
             object.bool("blocked", *blocked);
         }
+
+        // Messages and conversations.
         Response::History(page) => {
             list(object.key("messages"), &page.messages, |out, item| item_message(out, item, user));
             next(object, page.next);
@@ -222,6 +238,8 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
         Response::Unread(unread) => {
             object.number("unread", unread.count as u64).flag("unread_partial", unread.partial);
         }
+
+        // Groups and discussions.
         Response::Groups(groups, more) => {
             list(object.key("groups"), groups, |out, (group, name)| {
                 Object::begin(out).conversation(group).text("name", name).end();
@@ -249,6 +267,8 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
         Response::Readers(users, total) => {
             object.texts("users", users).number("total", *total as u64);
         }
+
+        // Chatrooms.
         Response::RoomEntered { messages, more, total, attributes } => {
             list(object.key("messages"), messages, |out, item| item_message(out, item, user));
             object.flag("more", *more).number("total", *total as u64);
@@ -261,6 +281,8 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
             });
             list(object.key("attributes"), attributes, attribute);
         }
+
+        // Other users.
         Response::Users(users) => list(object.key("users"), users, profile),
         Response::Found(page) => {
             list(object.key("users"), &page.users, profile);

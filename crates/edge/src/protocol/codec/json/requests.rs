@@ -49,7 +49,9 @@ pub(super) fn decode(frame: &Fields<'_>, max_content: usize) -> Result<ClientFra
 
 fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequest> {
     let text = |name| frame.text(name).map(Arc::<str>::from);
+
     Ok(match t {
+        // Messages, and what happens to them.
         "send" => ClientRequest::Send(new_message(frame, max_content)?),
         "read" | "remove" => ClientRequest::Read {
             conversation: conversation(frame)?,
@@ -76,11 +78,15 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
             whole: frame.flag("whole", false)?,
             message: new_message(frame, max_content)?,
         },
+
+        // Presence and blocks.
         "watch" => ClientRequest::Watch(frame.get("users")?),
         "block" => ClientRequest::Block(text("user")?),
         "unblock" => ClientRequest::Unblock(text("user")?),
         "blocks" => ClientRequest::Blocks,
         "blocked" => ClientRequest::IsBlocked(text("user")?),
+
+        // History and the list of conversations.
         "history" => history(frame)?,
         "imported" => ClientRequest::Imported(conversation(frame)?, text("old_id")?),
         "conversations" => ClientRequest::Conversations {
@@ -89,11 +95,20 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
             preview: frame.flag("preview", false)?,
         },
         "conversation" => ClientRequest::Conversation(conversation(frame)?, frame.flag("preview", false)?),
+        "unread" => ClientRequest::Unread { muted: frame.flag("muted", true)? },
+        "setting" => ClientRequest::Setting {
+            conversation: conversation(frame)?,
+            level: frame.get::<Option<bool>>("dnd")?.map(Level::of_switch),
+            pinned: frame.get("pinned")?,
+        },
+
+        // Accounts.
         "push_key" => ClientRequest::Push(PushRequest::Key),
         "profile" => ClientRequest::Profile,
         "profile_set" => ClientRequest::SetProfile(frame.get("name")?, frame.get("portrait")?),
-        "unread" => ClientRequest::Unread { muted: frame.flag("muted", true)? },
         "users" => ClientRequest::Users(frame.get("ids")?),
+
+        // Groups and discussions.
         "groups" => {
             ClientRequest::Groups { after: group_after(&frame.text("after")?)?, limit: frame.get("limit")? }
         }
@@ -118,18 +133,17 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
             name: frame.get("name")?,
             open: frame.get("open")?,
         },
-        "setting" => ClientRequest::Setting {
-            conversation: conversation(frame)?,
-            level: frame.get::<Option<bool>>("dnd")?.map(Level::of_switch),
-            pinned: frame.get("pinned")?,
-        },
         "readers" => ClientRequest::Readers(conversation(frame)?, required(frame, "id")?),
+
+        // Searches.
         "find" => ClientRequest::Find(
             text("text")?,
             position(frame, "after")?.unwrap_or_default(),
             frame.get("limit")?,
         ),
         "search" => ClientRequest::Search(Box::new(search(frame)?)),
+
+        // Chatrooms.
         "room_join" => ClientRequest::EnterRoom {
             room: text("target")?,
             count: frame.get("count")?,
@@ -148,6 +162,7 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
             force: frame.flag("force", false)?,
             auto_delete: frame.flag("auto_delete", false)?,
         },
+
         "hello" => return Err(ClientError::new(Code::BadFrame, "hello: the session has already begun")),
         _ => ClientRequest::Contacts(Box::new(ContactRequest::decode(t, frame)?.ok_or_else(|| unknown(t))?)),
     })
