@@ -28,6 +28,8 @@ struct Progress {
     vector: String,
     /// A short name for each part of the node that has unfinished work.
     pending: Vec<String>,
+    /// The readers of the log that have yet to store their position. That does not count as unfinished work.
+    unsaved: Vec<String>,
 }
 
 #[derive(Deserialize)]
@@ -59,7 +61,8 @@ async fn progress(State(services): State<Arc<Services>>) -> Result<Json<Progress
     ];
     pending.extend(features.into_iter().filter(|(_, is_done)| !is_done).map(|(name, _)| name.to_owned()));
 
-    Ok(Json(Progress { vector: vector.to_string(), pending }))
+    let unsaved = services.hub.readers().unsaved();
+    Ok(Json(Progress { vector: vector.to_string(), pending, unsaved }))
 }
 
 async fn list_jobs(State(services): State<Arc<Services>>) -> Json<Vec<JobStatus>> {

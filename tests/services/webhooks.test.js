@@ -10,10 +10,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Webhook } from 'standardwebhooks';
 import { text } from '../../sdk/js/test/support/clients.js';
-import { settled } from '../support/admin.js';
+import { positionsSaved, settled } from '../support/admin.js';
 import { isRecent } from '../support/time.js';
 import { until } from '../support/wait.js';
-import { POSITION_MS } from './support/snapshots.js';
 import { RongClient } from './support/rong-client.js';
 import { Users, oldClient } from './support/users.js';
 import { KEY, Nodes, Receiver, SECRET, freePort, never } from './support/webhooks.js';
@@ -132,12 +131,8 @@ describe('webhooks', { concurrency: 4 }, () => {
     await settled(node);
     assert.equal(receiver.requests.length, 3);
 
-    // Passing time is the input: a position is an item, and must not make a further position due.
-    await until(async () => {
-      const { items } = await node.status();
-      await sleep(POSITION_MS);
-      return (await node.status()).items === items;
-    }, 'the node writes nothing more');
+    // A position is an item, and must not make a further position due.
+    await positionsSaved(node);
   });
 
   test('a webhook starts when it is configured, and can omit the messages of the server API', async (t) => {

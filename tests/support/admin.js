@@ -28,7 +28,8 @@ async function ask(node, method, path) {
  * @param {...Node} nodes
  */
 export async function settled(...nodes) {
-  const progress = () => Promise.all(nodes.map((node) => ask(node, 'GET', '/progress')));
+  const work = ({ vector, pending }) => ({ vector, pending });
+  const progress = () => Promise.all(nodes.map((node) => ask(node, 'GET', '/progress').then(work)));
 
   await until(async () => {
     // The nodes answer at different times. Work that one has handed to another in between appears in the second round.
@@ -38,6 +39,20 @@ export async function settled(...nodes) {
     assert.deepEqual(await progress(), idle);
     return true;
   }, 'the nodes have settled');
+}
+
+/**
+ * Waits until a node has settled, and its readers of the log have stored their positions. It then has nothing left to write.
+ *
+ * @param {Node} node
+ */
+export async function positionsSaved(node) {
+  await until(async () => {
+    const first = await ask(node, 'GET', '/progress');
+    const idle = { vector: first.vector, pending: [], unsaved: [] };
+    assert.deepEqual([first, await ask(node, 'GET', '/progress')], [idle, idle]);
+    return true;
+  }, 'the readers have stored their positions');
 }
 
 /**

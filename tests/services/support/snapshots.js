@@ -12,7 +12,7 @@ import { succeeds } from './features.js';
 import { newId } from './wire.js';
 
 /** A node stores the position of a webhook this long after the previous one, at the latest. */
-export const POSITION_MS = 2_500;
+const POSITION_MS = 2_500;
 
 /** The texts from ann to `user` that the back end finds at a node, sorted. */
 export async function stored(node, user = 'bo') {

@@ -42,8 +42,9 @@ pub async fn settled<'a, N: Admin + 'a>(nodes: impl IntoIterator<Item = &'a N>) 
             answers.push(ask(*node, "GET /progress").await);
         }
 
-        let idle = json!({ "vector": answers[0]["vector"], "pending": [] });
-        if answers.iter().all(|answer| *answer == idle) { Ok(()) } else { Err(Value::Array(answers)) }
+        let is_idle =
+            |answer: &Value| answer["vector"] == answers[0]["vector"] && answer["pending"] == json!([]);
+        if answers.iter().all(is_idle) { Ok(()) } else { Err(Value::Array(answers)) }
     })
     .await;
 }

@@ -142,6 +142,13 @@ impl Readers {
             .collect()
     }
 
+    /// The names of the readers that have handled items since they last stored their position.
+    #[must_use]
+    pub fn unsaved(&self) -> Vec<String> {
+        let readers = self.all().into_iter().filter(|reader| reader.follower.lock().unsaved().is_some());
+        readers.map(|reader| reader.name.to_string()).collect()
+    }
+
     /// Ends all readers for a shutdown, and stores their positions. Consumers that finish in time do not get an item twice.
     ///
     /// `settle` lets the consumers end the requests that are then still in progress.
