@@ -21,8 +21,7 @@ import { passes, until } from '../../support/wait.js';
 const root = join(import.meta.dirname, '..');
 const POLICY = 'connect-src http://127.0.0.1:* ws://127.0.0.1:*';
 
-/** `scripts/test.sh long` adds a second version of imlib-next. */
-const VERSIONS = `5.38.0,4.6.4,2.9.2,4.6.4/polling,2.9.2/polling${process.env.TEST_LONG ? ',5.7.3' : ''}`;
+const VERSIONS = '5.38.0,4.6.4,2.9.2,4.6.4/polling,2.9.2/polling,5.7.3';
 
 export const SDKS = (process.env.TEST_RONG_VERSIONS ?? VERSIONS).split(',').map((name) => {
   const [version, polling] = name.split('/');
