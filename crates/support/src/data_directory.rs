@@ -64,7 +64,7 @@ macro_rules! directory {
 directory! {
     /// The data directory of a node, or a backup of it.
     DataDirectory {
-        /// The apps of `hongyan app create`, with their secrets.
+        /// The app of the first start in local mode, and those of `hongyan app create`, with their secrets.
         APPS, apps: PathBuf = "apps.toml";
         /// The store, unless the node uses a database.
         STORE, store: StoreDirectory = "db";
@@ -102,9 +102,9 @@ directory! {
         NEW_CLUSTER, new_cluster: ClusterDirectory = "cluster.new";
         /// Marks an unfinished `hongyan restore`. The node does not start while it exists.
         UNFINISHED_RESTORE, unfinished_restore: PathBuf = "restore.unfinished";
-        /// The store of commit `921edc7`. `hongyan import` converts it.
+        /// The store of the prototype, which came before release 0.1. `hongyan import` converts it.
         LEGACY_STORE, legacy_store: PathBuf = "store";
-        /// The store of commit `921edc7` after its conversion. It can be deleted.
+        /// The store of the prototype after its conversion. It can be deleted.
         CONVERTED_LEGACY_STORE, converted_legacy_store: PathBuf = "store-921edc7";
         /// The checksum of each file of a backup. It is written last, and deleted when a node starts in the directory.
         BACKUP_MANIFEST, backup_manifest: PathBuf = "backup.manifest";
@@ -149,7 +149,7 @@ directory! {
         COVERED, covered: PathBuf = "covered";
         /// Marks a store that a single node has created in place of a missing one.
         REPLACES_LOST, replaces_lost: PathBuf = "replaces-lost";
-        /// Ends the names of the scheduled backups of this store, so that it never deletes those of another one.
+        /// The suffix of the names of this store's scheduled backups. The node deletes only backups with this suffix.
         BACKUP_ID, backup_id: PathBuf = "backup-id";
         /// The mount point of the disk with the scheduled backups. It reveals that the disk is no longer mounted.
         BACKUP_MOUNT, backup_mount: PathBuf = "backup-mount";
