@@ -50,10 +50,7 @@ impl Node {
 
         let sessions = edge.clone();
         let webhooks = self.services.webhooks.clone();
-        let on_change = move |apps| {
-            sessions.replace_apps(apps);
-            webhooks.apps_changed();
-        };
+        let on_change = move |apps| webhooks.change_apps(|| sessions.replace_apps(apps));
         let apps = ClusterApps::start(&self.config, &self.hub, on_change).await?;
         let app_differences = Differences::new(&apps, &self.services.calls);
 

@@ -83,6 +83,8 @@ pub struct Webhooks {
     sessions: presence::Sessions,
     /// The end of the log before the node has served anybody.
     begin: Begin,
+    /// The end of the log before the oldest change of the apps that is not applied yet.
+    changed_at: Mutex<Option<Begin>>,
     apps_changed: Notify,
     /// Set by [`Self::settle`].
     closing: watch::Sender<bool>,
@@ -105,6 +107,7 @@ impl Webhooks {
             exhausted: Mutex::default(),
             sessions: presence::Sessions::new(hub.now()),
             begin: hub.readers().begin(),
+            changed_at: Mutex::default(),
             apps_changed: Notify::new(),
             closing: watch::Sender::new(false),
         });
@@ -163,8 +166,11 @@ impl Webhooks {
         }
     }
 
-    /// The apps have changed. New webhooks start at once.
-    pub fn apps_changed(&self) {
+    /// Calls `replace`, which has to replace the apps, and must not call this function. A new webhook starts with the first message after this call.
+    pub fn change_apps(&self, replace: impl FnOnce()) {
+        let mut changed_at = self.changed_at.lock();
+        changed_at.get_or_insert_with(|| self.hub.readers().begin());
+        replace();
         self.apps_changed.notify_one();
     }
 
@@ -204,14 +210,17 @@ impl Webhooks {
         // After a panic, the queues of the previous tasks are closed.
         self.endpoints.lock().retain(|_, endpoint| !endpoint.is_taken());
         let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::new());
-        let (mut known, mut begin): (Option<Arc<Apps>>, _) = (None, self.begin.clone());
+        let mut start = Some(self.begin.clone());
         loop {
-            // A new webhook starts before the last look at the apps, so it misses no message since it was configured.
-            let (next, apps) = (self.hub.readers().begin(), self.apps.now());
-            if !known.as_ref().is_some_and(|known| Arc::ptr_eq(known, &apps)) {
+            // With the lock, the apps include each change that is taken, and no other.
+            let (changed_at, apps) = {
+                let mut changed_at = self.changed_at.lock();
+                (changed_at.take(), self.apps.now())
+            };
+            if let Some(begin) = start.take().or(changed_at) {
                 self.apply(&apps, &begin, &mut tasks, &mut running);
             }
-            (known, begin) = (Some(apps), next);
+
             while let Some(ended) = tasks.try_join_next() {
                 if let Some(panic) = ended.err().and_then(|error| error.try_into_panic().ok()) {
                     std::panic::resume_unwind(panic);
