@@ -28,7 +28,10 @@ fn peer<'a>(status: &'a Value, name: &str) -> &'a Value {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_nodes_of_a_demo_can_be_drained_and_killed() {
     let delay = 10;
-    let mut demo = Demo::start(&["--nodes", "3", "--delay", &delay.to_string(), "--restart-after", "1"]);
+    // The guide of the sample group would count as a user who is online.
+    let settings = ["--set", "groups.sample=false"];
+    let flags = ["--nodes", "3", "--delay", &delay.to_string(), "--restart-after", "1"];
+    let mut demo = Demo::start(&[&flags[..], &settings].concat());
     let nodes = demo.nodes();
     let names: Vec<_> = nodes.iter().map(|node| (node.region.as_str(), node.name.as_str())).collect();
     assert_eq!(names, [("eu", "eu-1"), ("us", "us-1"), ("ap", "ap-1")]);
@@ -77,11 +80,14 @@ async fn the_nodes_of_a_demo_can_be_drained_and_killed() {
     assert!(table.out.contains("\nOther nodes have all data of eu-1.\n"), "{table:?}");
 
     // A draining node serves its clients until they have moved.
-    let drained = tokio::task::spawn_blocking({
+    let mut drained = tokio::task::spawn_blocking({
         let admin = ap.admin.to_string();
         move || run(&["drain", "--timeout", "600", "--admin-listen", &admin])
     });
-    bo.frame("move").await;
+    tokio::select! {
+        _ = bo.frame("move") => {}
+        output = &mut drained => panic!("the command has ended before its client has moved: {output:?}"),
+    }
     bo.say("ann", "moving").await;
     assert_eq!(ann.hears().await, "moving");
     let mut bo = bo.disconnect().at(us.clients).connect().await;
