@@ -321,7 +321,10 @@ pub fn nodes_that_share_a_store_read_the_same_log(provider: &mut impl Provider) 
     // A node that is far behind reads one page at a time.
     let count = 2 * super::MAX_NEW + 1;
     let many: Vec<_> = (0..count).map(|ms| east.message("ann", Kind::Private, "bo", ms, "x")).collect();
-    store.append(&batch(&many)).unwrap();
+    // A database ends a transaction that waits too long for its node, so the batches are small.
+    for part in many.chunks(100) {
+        store.append(&batch(part)).unwrap();
+    }
     let last = batch(&[west.message("bo", Kind::Private, "ann", 3, "last")]);
     let (mut read, mut pages) = (Vec::new(), 0);
     let page = loop {

@@ -62,7 +62,12 @@ impl Older {
             ));
         }
         items.push(author.fact(FactKey::Forgotten(NodeId(round)), ms, Some(FactValue::Number(1))));
-        self.model.append(&Batch { at: Timestamp::from_millis(ms), items, ..Batch::default() }).unwrap();
+        // The database ends a transaction that waits too long for its node, so the batches are small.
+        for part in items.chunks(100) {
+            let batch = Batch { at: Timestamp::from_millis(ms), items: part.to_vec(), ..Batch::default() };
+            self.model.append(&batch).unwrap();
+        }
+
         let mut sql = "begin; lock table meta in exclusive mode; delete from ends;".to_owned();
         for table in ["log", "history", "facts", "groups", "members", "recalls", "checkpoints", "ends"] {
             let rows = format!(
