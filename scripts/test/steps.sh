@@ -75,7 +75,7 @@ step_unit() {
 }
 
 step_simulator() {
-    SIM_RUNS=${SIM_RUNS:-500} rust_tests --lib -- sim::
+    SIM_RUNS=${SIM_RUNS:-500} rust_tests --lib -- sim:: --skip extended::
 }
 
 step_services() {

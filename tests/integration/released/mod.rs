@@ -20,6 +20,7 @@ use tempfile::TempDir;
 use webhooks::Receiver;
 
 const FIRST_RELEASE: &str = "463ddd3";
+const LAST_RELEASE: &str = "560cfff";
 
 /// The directories of all recorded versions.
 fn fixtures() -> Vec<PathBuf> {
@@ -118,20 +119,51 @@ async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
     node.stop().await.unwrap();
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn released_data_directories_give_the_recorded_answers() {
-    for fixture in fixtures() {
+async fn replay_data_directories(fixtures: Vec<PathBuf>) {
+    for fixture in fixtures {
         open_and_replay(&fixture.join("files"), String::new(), Transport::Polling).await;
     }
+}
+
+async fn replay_databases(fixtures: Vec<PathBuf>) {
+    let server = Server::start();
+    for (number, fixture) in fixtures.iter().enumerate() {
+        let recording = fixture.join("database");
+        let url = restore(&server, &format!("release{number}"), &recording);
+        open_and_replay(&recording, url, Transport::WebSocket).await;
+    }
+}
+
+/// The recordings of the first and the last release, and those of all other versions.
+fn main_and_other_fixtures() -> (Vec<PathBuf>, Vec<PathBuf>) {
+    let is_main = |path: &PathBuf| path.ends_with(FIRST_RELEASE) || path.ends_with(LAST_RELEASE);
+    let (main, others): (Vec<_>, _) = fixtures().into_iter().partition(is_main);
+    assert_eq!(main.len(), 2);
+    (main, others)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn released_data_directories_give_the_recorded_answers() {
+    replay_data_directories(main_and_other_fixtures().0).await;
 }
 
 #[hongyan_test_needs::needs(postgres)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn released_databases_give_the_recorded_answers() {
-    let server = Server::start();
-    for (number, fixture) in fixtures().iter().enumerate() {
-        let recording = fixture.join("database");
-        let url = restore(&server, &format!("release{number}"), &recording);
-        open_and_replay(&recording, url, Transport::WebSocket).await;
+    replay_databases(main_and_other_fixtures().0).await;
+}
+
+mod extended {
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn the_data_directories_of_other_versions_give_the_recorded_answers() {
+        replay_data_directories(main_and_other_fixtures().1).await;
+    }
+
+    #[hongyan_test_needs::needs(postgres)]
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn the_databases_of_other_versions_give_the_recorded_answers() {
+        replay_databases(main_and_other_fixtures().1).await;
     }
 }

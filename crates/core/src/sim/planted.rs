@@ -52,22 +52,6 @@ const PLANTED: &[(&str, Fault, Run, u64)] = &[
 ];
 
 #[test]
-fn each_planted_fault_is_found_by_its_invariant() {
-    let mut missed = Vec::new();
-    for (invariant, fault, run, first) in PLANTED {
-        let is_found = |seed: &u64| {
-            run(*seed, Some(*fault)).is_err_and(|why| why.lines().any(|line| line.starts_with(invariant)))
-                && run(*seed, None).is_ok()
-        };
-        match (*first..first + super::setting("SIM_SEARCH").unwrap_or(20_000)).find(is_found) {
-            Some(seed) => println!("{invariant} {fault:?} at seed {seed}"),
-            None => missed.push((invariant, fault, (0..100).find_map(|seed| run(seed, Some(*fault)).err()))),
-        }
-    }
-    assert!(missed.is_empty(), "not found, or only by another check: {missed:?}");
-}
-
-#[test]
 fn each_invariant_has_a_planted_fault() {
     let documented = include_str!("../../../../ARCHITECTURE.md")
         .lines()
@@ -76,4 +60,26 @@ fn each_invariant_has_a_planted_fault() {
     let mut planted: Vec<_> = PLANTED.iter().map(|(invariant, ..)| *invariant).collect();
     planted.dedup();
     assert_eq!(planted, documented);
+}
+
+mod extended {
+    use super::*;
+
+    #[test]
+    fn each_planted_fault_is_found_by_its_invariant() {
+        let mut missed = Vec::new();
+        for (invariant, fault, run, first) in PLANTED {
+            let is_found = |seed: &u64| {
+                run(*seed, Some(*fault)).is_err_and(|why| why.lines().any(|line| line.starts_with(invariant)))
+                    && run(*seed, None).is_ok()
+            };
+            match (*first..first + crate::sim::setting("SIM_SEARCH").unwrap_or(20_000)).find(is_found) {
+                Some(seed) => println!("{invariant} {fault:?} at seed {seed}"),
+                None => {
+                    missed.push((invariant, fault, (0..100).find_map(|seed| run(seed, Some(*fault)).err())))
+                }
+            }
+        }
+        assert!(missed.is_empty(), "not found, or only by another check: {missed:?}");
+    }
 }

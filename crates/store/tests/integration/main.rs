@@ -2,8 +2,10 @@
 
 mod backup;
 mod conformance;
-mod damage;
 mod every_file;
+mod extended {
+    mod damage;
+}
 mod kill;
 mod postgres;
 mod postgres_cache;
