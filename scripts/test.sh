@@ -11,10 +11,10 @@ STEPS=(
     "tools:both:install:installs missing tools from conda-forge, if micromamba or conda is there"
     "program:both:program:builds the program"
 
-    "compile:main:rust:compiles the Rust tests"
+    "compile:main:compile-main:compiles the Rust tests"
     "rust:main:rust:the Rust tests with real nodes, stores and links"
-    "unit:main:rust:the unit tests of all crates"
-    "simulator:main:rust:simulated clusters"
+    "unit:main:pure:the unit tests of all crates"
+    "simulator:main:pure:simulated clusters"
     "services:main:javascript:each feature with real nodes, also on PostgreSQL"
     "browser:main:javascript:the page, the element, the console and the SDKs in Chromium"
     "sdk:main:javascript:the browser SDK"
@@ -22,7 +22,7 @@ STEPS=(
     "vendor:main:javascript:RongCloud's server SDK for Node.js"
     "page:main:javascript:the logic of the chat page"
 
-    "compile-extended:extended:compile:compiles the extended Rust tests"
+    "compile-extended:extended:compile-extended:compiles the extended Rust tests"
     "packages:extended:early:the crates, the tarball, the Debian package and the installation guide"
     "vendor-extended:extended:early:RongCloud's server SDKs for Python and PHP"
     "format:extended:linters:rustfmt and Prettier"
@@ -129,9 +129,9 @@ run_lanes() {
         run_lane program
     fi
 
-    together rust javascript
+    { { run_lane compile-main && together rust pure; } >&3 | run_lane javascript; } 3>&1
 
-    together compile early
+    together compile-extended early
     # Both of the last lanes use these packages, and must not install them at the same time.
     if among types "${names[@]}"; then scripts/test.sh --step shared-packages || true; fi
     together linters late
