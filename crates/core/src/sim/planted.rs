@@ -76,7 +76,7 @@ mod extended {
             match (*first..first + crate::sim::setting("SIM_SEARCH").unwrap_or(20_000)).find(is_found) {
                 Some(seed) => println!("{invariant} {fault:?} at seed {seed}"),
                 None => {
-                    missed.push((invariant, fault, (0..100).find_map(|seed| run(seed, Some(*fault)).err())))
+                    missed.push((invariant, fault, (0..100).find_map(|seed| run(seed, Some(*fault)).err())));
                 }
             }
         }
