@@ -28,7 +28,7 @@ struct Progress {
     vector: String,
     /// A short name for each part of the node that has unfinished work.
     pending: Vec<String>,
-    /// The readers of the log that have yet to store their position. That does not count as unfinished work.
+    /// The log readers whose position is not stored yet. An unsaved position is not listed in `pending`.
     unsaved: Vec<String>,
 }
 

@@ -131,7 +131,7 @@ describe('webhooks', { concurrency: 4 }, () => {
     await settled(node);
     assert.equal(receiver.requests.length, 3);
 
-    // A position is an item, and must not make a further position due.
+    // Storing a position appends to the log. If that moved the position again, this wait would never end.
     await positionsSaved(node);
   });
 

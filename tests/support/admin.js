@@ -42,7 +42,7 @@ export async function settled(...nodes) {
 }
 
 /**
- * Waits until a node has settled, and its readers of the log have stored their positions. It then has nothing left to write.
+ * Waits until a node has settled, and each log reader (webhooks, push) has stored its position.
  *
  * @param {Node} node
  */

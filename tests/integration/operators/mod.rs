@@ -28,7 +28,7 @@ fn peer<'a>(status: &'a Value, name: &str) -> &'a Value {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_nodes_of_a_demo_can_be_drained_and_killed() {
     let delay = 10;
-    // The guide of the sample group would count as a user who is online.
+    // Turn off the sample group: its bot connects to a node, and would change the number of online users.
     let settings = ["--set", "groups.sample=false"];
     let flags = ["--nodes", "3", "--delay", &delay.to_string(), "--restart-after", "1"];
     let mut demo = Demo::start(&[&flags[..], &settings].concat());

@@ -134,7 +134,7 @@ async fn replay_databases(fixtures: Vec<PathBuf>) {
     }
 }
 
-/// The recordings of the first and the last release, and those of all other versions.
+/// Splits the fixtures: the first and the last release for the main part of the tests, and the rest for the extended part.
 fn main_and_other_fixtures() -> (Vec<PathBuf>, Vec<PathBuf>) {
     let is_main = |path: &PathBuf| path.ends_with(FIRST_RELEASE) || path.ends_with(LAST_RELEASE);
     let (main, others): (Vec<_>, _) = fixtures().into_iter().partition(is_main);

@@ -166,7 +166,9 @@ impl Webhooks {
         }
     }
 
-    /// Calls `replace`, which has to replace the apps, and must not call this function. A new webhook starts with the first message after this call.
+    /// Changes the apps by calling `replace`. A new webhook gets the messages that are stored after this call.
+    ///
+    /// `replace` runs under a lock. Calling this function from it deadlocks.
     pub fn change_apps(&self, replace: impl FnOnce()) {
         let mut changed_at = self.changed_at.lock();
         changed_at.get_or_insert_with(|| self.hub.readers().begin());
@@ -212,7 +214,7 @@ impl Webhooks {
         let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::new());
         let mut start = Some(self.begin.clone());
         loop {
-            // With the lock, the apps include each change that is taken, and no other.
+            // Read both under the lock, so that no change of the apps falls between the two reads.
             let (changed_at, apps) = {
                 let mut changed_at = self.changed_at.lock();
                 (changed_at.take(), self.apps.now())

@@ -40,7 +40,7 @@ impl Multiline<'_> {
         self.has_empty_token() && self.is_token_at_risk() || self.would_mix_ids()
     }
 
-    /// Databases write tabs without quoting, and people rarely type them.
+    /// Whether the value contains the tabs that separate cells. Databases write them without quoting, and people rarely type them.
     fn has_tabs(&self) -> bool {
         self.separator == '\t' && self.value().contains('\t')
     }
@@ -49,7 +49,7 @@ impl Multiline<'_> {
         &self.cells[self.joint]
     }
 
-    /// The rows that the lines would be, if the quotes were stray ones.
+    /// Reads each line of the record as a separate row, ignoring the quotes.
     fn rows(&self) -> Vec<Vec<&str>> {
         let mut rows: Vec<Vec<_>> =
             self.value().split('\n').map(|line| line.split(self.separator).collect()).collect();
@@ -60,7 +60,7 @@ impl Multiline<'_> {
         rows
     }
 
-    /// The cell of one of those rows. Surplus separators are taken to be in the value's own column.
+    /// The cell at `position` in one of [`Self::rows`]. Surplus separators count as text in the column of the value.
     fn cell_of<'a>(&self, row: &[&'a str], position: usize) -> Option<&'a str> {
         let surplus = row.len().checked_sub(self.cells.len())?;
         row.get(if position > self.joint { position + surplus } else { position }).copied()
@@ -93,7 +93,7 @@ impl Multiline<'_> {
         self.token_position().is_some_and(|token| token >= self.joint || is_read)
     }
 
-    /// A line without a separator is no row, so it has no token.
+    /// Whether the value seems to contain a token. Lines without a separator cannot be rows, and are skipped.
     fn has_token(&self) -> bool {
         let lines = self.value().lines().filter(|line| line.contains(self.separator));
         self.is_any_token(lines.flat_map(|line| line.split(self.separator)))
@@ -140,7 +140,7 @@ impl Multiline<'_> {
             return true;
         }
 
-        // What the other rows would have as ids, each beside the row's own id in that column.
+        // Compare each id of the row with the parts of the value in the same column.
         let own = |id: usize| self.cells.get(id).map_or("", |text| text.trim());
         let pairs =
             ids.iter().flat_map(|id| self.other_cells(*id).into_iter().map(|other| (other.trim(), own(*id))));
