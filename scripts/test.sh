@@ -82,7 +82,7 @@ scripts/test.sh extended         the rest: linters, network namespaces, packages
 scripts/test.sh all              both parts, as in CI
 scripts/test.sh quick            ${QUICK[*]}. They need no server
 scripts/test.sh STEP...          these steps
-scripts/test.sh long [STEP...]   with more and new seeds, and longer fuzzing
+scripts/test.sh long [STEP...]   with more and new seeds, longer fuzzing, and four minutes of database failovers
 
 On a very slow machine, TEST_PATIENCE=3 lets the tests wait three times as long.
 

@@ -123,7 +123,8 @@ step_packages() {
 
 step_vendor_extended() {
     npm_packages tests/vendor
-    (npm_tests tests/vendor python-packages)
+    # Without these packages, the tests for Python are skipped.
+    (npm_tests tests/vendor python-packages) || [ -z "${CI:-}" ]
     npm_tests tests/vendor test:extended
 }
 
@@ -196,6 +197,7 @@ step_generated_extended() {
 step_manual() {
     npm_packages tests/browser
     scripts/manual.sh reference --check
+    has mdbook micromamba mamba conda || skip "mdBook is not installed"
     scripts/manual.sh build
     node --test --test-reporter=spec scripts/manual/*.test.js
 }
