@@ -28,7 +28,7 @@ struct Progress {
     vector: String,
     /// A short name for each part of the node that has unfinished work.
     pending: Vec<String>,
-    /// The log readers whose position is not stored yet. An unsaved position is not listed in `pending`.
+    /// The readers of the log that have not saved their position yet. They do not count as `pending`.
     unsaved: Vec<String>,
 }
 

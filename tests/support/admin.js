@@ -42,7 +42,7 @@ export async function settled(...nodes) {
 }
 
 /**
- * Waits until a node has settled, and each log reader (webhooks, push) has stored its position.
+ * Waits until a node has settled, and each reader of the log (webhooks, push) has saved its position.
  *
  * @param {Node} node
  */

@@ -166,9 +166,9 @@ impl Webhooks {
         }
     }
 
-    /// Changes the apps by calling `replace`. A new webhook gets the messages that are stored after this call.
+    /// Changes the apps by calling `replace`. A new webhook gets all messages that are stored from the start of this call on.
     ///
-    /// `replace` runs under a lock. Calling this function from it deadlocks.
+    /// `replace` runs under a lock, so it must not call `change_apps`.
     pub fn change_apps(&self, replace: impl FnOnce()) {
         let mut changed_at = self.changed_at.lock();
         changed_at.get_or_insert_with(|| self.hub.readers().begin());

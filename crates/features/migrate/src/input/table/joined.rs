@@ -40,7 +40,7 @@ impl Multiline<'_> {
         self.has_empty_token() && self.is_token_at_risk() || self.would_mix_ids()
     }
 
-    /// Whether the value contains the tabs that separate cells. Databases write them without quoting, and people rarely type them.
+    /// Whether the separator is a tab, and the value contains one. People rarely type tabs, so it probably separates cells.
     fn has_tabs(&self) -> bool {
         self.separator == '\t' && self.value().contains('\t')
     }
@@ -49,7 +49,7 @@ impl Multiline<'_> {
         &self.cells[self.joint]
     }
 
-    /// Reads each line of the record as a separate row, ignoring the quotes.
+    /// Splits the row at the line breaks of the value, as if its quotes were ordinary text.
     fn rows(&self) -> Vec<Vec<&str>> {
         let mut rows: Vec<Vec<_>> =
             self.value().split('\n').map(|line| line.split(self.separator).collect()).collect();
@@ -60,7 +60,9 @@ impl Multiline<'_> {
         rows
     }
 
-    /// The cell at `position` in one of [`Self::rows`]. Surplus separators count as text in the column of the value.
+    /// The cell at `position` in one of [`Self::rows`]. `None` if that row has too few cells.
+    ///
+    /// Extra separators count as part of the value with line breaks.
     fn cell_of<'a>(&self, row: &[&'a str], position: usize) -> Option<&'a str> {
         let surplus = row.len().checked_sub(self.cells.len())?;
         row.get(if position > self.joint { position + surplus } else { position }).copied()
@@ -140,7 +142,7 @@ impl Multiline<'_> {
             return true;
         }
 
-        // Compare each id of the row with the parts of the value in the same column.
+        // Pair each id of the row with the texts that the other lines would have in that column. Without a pair, nothing shows that they are prose.
         let own = |id: usize| self.cells.get(id).map_or("", |text| text.trim());
         let pairs =
             ids.iter().flat_map(|id| self.other_cells(*id).into_iter().map(|other| (other.trim(), own(*id))));
