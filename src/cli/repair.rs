@@ -37,16 +37,19 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         );
         return Ok(output::line(ACCEPTED)?);
     }
+
     let store = config.store_directory();
     if !store.exists() {
         bail!("{} does not exist. Set the data directory with --data or --config", store.display());
     }
+
     if arguments.accept_loss {
         let was_reported = hongyan_store::accept_loss(&store)?
             | hongyan_store::accept_loss(&config.data_directory().replaced_store())?;
         let result = if was_reported || had_lost_file { ACCEPTED } else { "no loss is reported" };
         return Ok(output::line(result)?);
     }
+
     if arguments.refill {
         ensure!(
             config.mesh.listen.is_some(),
@@ -57,6 +60,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
             return Ok(output::line(REFILL)?);
         }
     }
+
     if !arguments.dry_run {
         if config.data_directory().backup_manifest().exists() {
             let data = config.data.display();
@@ -68,11 +72,13 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
                 "{data} was a backup. From now on, it can only be used as a data directory."
             ))?;
         }
+
         hongyan_backup::adopt(&config.data)?;
         let reserve = (config.store.reserve as u64) << 20;
         let options = Options { reserve, ..Options::default() };
         let report = hongyan_store::repair(&store, &options).context("the repair has failed")?;
         output::line(&report.to_string())?;
+
         let owner = store.metadata()?.uid();
         if (report.resumed || !report.findings.is_empty()) && owner != rustix::process::geteuid().as_raw() {
             eprintln!(
@@ -80,6 +86,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
                 store.display()
             );
         }
+
         if arguments.refill {
             upkeep::request_refill(config)?;
             output::line(&format!("\n{REFILL}\nStart the node now."))?;
@@ -88,6 +95,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         }
         return Ok(());
     }
+
     let findings = hongyan_store::inspect(&store)?;
     for Finding { file, what, .. } in &findings {
         output::line(&format!("{}: {what}", file.display()))?;

@@ -238,10 +238,12 @@ impl Mesh {
         Box::pin(async move {
             let Self { shared, swim, inputs, certs_interval, handlers: _handlers } = self;
             info!(node = %shared.me.name, address = %shared.me.address, "mesh started");
+
             let tasks_stop = stop.child_token();
             let swim_stop = CancellationToken::new();
             let mut detector = JoinSet::new();
             detector.spawn(driver::membership(shared.clone(), swim, inputs, swim_stop.clone()));
+
             let mut tasks = JoinSet::new();
             for endpoint in [&shared.endpoint, &shared.relayed] {
                 tasks.spawn(driver::accept(shared.clone(), endpoint.clone(), tasks_stop.clone()));
@@ -250,19 +252,23 @@ impl Mesh {
             tasks.spawn(discovery::resolve_own_address(shared.clone(), tasks_stop.clone()));
             tasks.spawn(driver::dial(shared.clone(), tasks_stop.clone()));
             tasks.spawn(driver::watch_certificates(shared.clone(), certs_interval, tasks_stop.clone()));
+
             let first = tokio::select! {
                 () = stop.cancelled() => None,
                 ended = tasks.join_next() => Some(ended),
                 ended = detector.join_next() => Some(ended),
             };
+
             tasks_stop.cancel();
             let (code, reason) = CloseReason::Shutdown.close_frame();
             shared.relayed.close(code, reason.as_bytes());
             shared.endpoint.close(code, reason.as_bytes());
+
             let ended = async { while tasks.join_next().await.is_some() {} };
             let _ = tokio::time::timeout(SHUTDOWN_TIMEOUT, ended).await;
             swim_stop.cancel();
             let _ = tokio::time::timeout(SHUTDOWN_TIMEOUT, shared.endpoint.wait_idle()).await;
+
             match first {
                 None => Ok(()),
                 Some(_) if stop.is_cancelled() => Ok(()),

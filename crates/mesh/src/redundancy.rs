@@ -249,12 +249,14 @@ impl Receiver {
                 true => Some(next.await),
                 false => (count < streams::MAX_CHUNKS).then(|| next.now_or_never()).flatten(),
             };
+
             match next {
                 None => break,
                 Some(Ok(Some((offset, bytes)))) => self.merger.insert(offset, bytes),
                 Some(Ok(None)) => return Err(invalid(&"a copy is too short")),
                 Some(Err(error)) => return Err(streams::ended(connection, "chat", error).await),
             }
+
             while let Some(bytes) = self.merger.pop() {
                 reader.push(bytes, &mut frames).map_err(|error| invalid(&error))?;
             }

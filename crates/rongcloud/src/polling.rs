@@ -105,6 +105,7 @@ async fn serve(mut adapter: Adapter, mut polls: mpsc::Receiver<Poll>, mut frames
     let wait = WAIT.min(edge.config.sessions.poll_timeout).min(edge.config.sessions.idle_timeout / 2);
     let (mut waiting, mut last) = (None::<Poll>, None::<(u64, Bytes)>);
     let mut deadline = Instant::now() + NEXT_POLL;
+
     while session.ended().is_none() {
         let (accepts, can_send) = (adapter.accepts(), waiting.is_some());
         let mut is_due = false;
@@ -138,15 +139,18 @@ async fn serve(mut adapter: Adapter, mut polls: mpsc::Receiver<Poll>, mut frames
             () = closed(&mut waiting) => session.end(End::Bye, ""),
             () = sleep_until(deadline) => is_due = true,
         }
+
         adapter.acknowledge().await;
         let out = if waiting.is_some() { adapter.take() } else { Vec::new() };
         if out.is_empty() && !is_due {
             continue;
         }
+
         let Some(poll) = waiting.take() else {
             session.end(End::Code(Code::Timeout), "the client has stopped polling");
             break;
         };
+
         let body = body(edge, &out);
         edge.hub.metrics().sent_bytes.add(body.len() as u64);
         (last, deadline) =
@@ -156,6 +160,7 @@ async fn serve(mut adapter: Adapter, mut polls: mpsc::Receiver<Poll>, mut frames
         }
     }
     drop(adapter);
+
     // Otherwise, the poll fails, and the client connects again.
     let Some(farewell) = session.ended().and_then(status::farewell) else { return };
     if waiting.is_none() {

@@ -289,6 +289,7 @@ fn banner(
         [node.region.to_owned(), node.name.clone(), page, node.admin.to_string(), pid.to_string()]
     };
     let rows: Vec<_> = std::iter::once(HEADER.map(str::to_owned)).chain(nodes.iter().map(row)).collect();
+
     let delay =
         if arguments.delay == 0 { String::new() } else { format!(" with a delay of {} ms", arguments.delay) };
     let layout = Layout::new(directory);
@@ -296,6 +297,7 @@ fn banner(
     let ((first, _), (last, last_pid)) = (&nodes[0], &nodes[nodes.len() - 1]);
     let admin_listen =
         if first.admin.port() == 9_090 { String::new() } else { format!(" --admin-listen {}", first.admin) };
+
     let mut lines = vec![
         String::new(),
         format!(
@@ -319,6 +321,7 @@ fn banner(
         String::new(),
         "  Commands to try in another terminal:".to_owned(),
     ]);
+
     let examples = [
         (format!("hongyan status --watch{admin_listen}"), "show all nodes".to_owned()),
         (
@@ -332,6 +335,7 @@ fn banner(
         let padding = " ".repeat(width - command.len());
         format!("    {}{padding}  {description}", cyan(command))
     }));
+
     lines.extend([
         format!("  A node that has ended is restarted after {} s.", arguments.restart_after),
         String::new(),

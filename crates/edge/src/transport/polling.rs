@@ -115,6 +115,7 @@ impl PollSession {
             *newest
         };
         self.newer.notify_waiters();
+
         {
             let mut last = self.last.lock();
             if seq.checked_add(1) == Some(last.seq) {
@@ -127,6 +128,7 @@ impl PollSession {
             // The client has received the last response.
             last.message = Bytes::new();
         }
+
         let news = poll_fn(|cx| {
             let newest = self.turn.lock();
             if *newest != turn {
@@ -141,6 +143,7 @@ impl PollSession {
             () = self.replaced(turn) => {}
             () = tokio::time::sleep(wait) => {}
         }
+
         let mut last = self.last.lock();
         if *self.turn.lock() != turn {
             return Ok(PollResponse { seq, message: Bytes::new() });
@@ -232,6 +235,7 @@ pub async fn begin(
         open::close(&session);
         return Err(ClientError::new(Code::Internal, "the system provides no random numbers"));
     };
+
     let poll = Arc::new(PollSession {
         session,
         last: Mutex::default(),
@@ -242,6 +246,7 @@ pub async fn begin(
     });
     // If this request is cancelled from here on, the idle check ends and removes the session.
     edge.polls.0.lock().insert(sid.clone(), poll.clone());
+
     let session = &poll.session;
     let first = poll_fn(|cx| {
         session.waker.register(cx.waker());
@@ -250,6 +255,7 @@ pub async fn begin(
     if tokio::time::timeout(edge.config.sessions.hello_timeout, first).await.is_err() {
         session.end(End::Code(Code::Busy), "the node is busy");
     }
+
     if !session.is_welcomed() {
         edge.polls.0.lock().remove(&sid);
         let code = match session.ended() {
@@ -259,6 +265,7 @@ pub async fn begin(
         open::close(session);
         return Err(ClientError::new(code, code.word()));
     }
+
     let first = PollResponse { seq: 1, message: session.take().0.unwrap_or_default().into() };
     *poll.last.lock() = first.clone();
     poll.responded(&first);
@@ -290,6 +297,7 @@ pub(crate) async fn request_here(
     if edge.adapter.has_poll(request.sid()) {
         return edge.adapter.poll(request).await;
     }
+
     let poll = edge.polls.get(request.sid())?;
     let session = &poll.session;
     match request {
@@ -314,12 +322,14 @@ pub(crate) async fn request_here(
                 let why = "wait for the response before you send more frames";
                 return Err(ClientError::new(Code::Busy, why).retry_after(100));
             };
+
             let message = Bytes::from(message);
             let frames = session.client.codec.decode(&message, edge.config.limits.content)?;
             let inputs = requests::process(session, message.len(), frames);
             if !inputs.is_empty() && edge.hub.submit(inputs).await.is_err() {
                 return Err(no_session());
             }
+
             if session.ended() == Some(End::Bye) {
                 remove(edge, &sid);
             } else if let Some(time) = session.pause() {

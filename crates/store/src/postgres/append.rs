@@ -106,6 +106,7 @@ impl Postgres {
         if !batch.items.is_empty() {
             self.check_size()?;
         }
+
         let mut new = Appended { state: self.state.read().clone(), ..Appended::default() };
         let start = new.state.seq;
         let locked = match session.locked.take() {
@@ -113,17 +114,20 @@ impl Postgres {
             None => Some(self.run(tail::lock(session))?),
             locked => locked,
         };
+
         if let Some(locked) = locked {
             tail::check(&new.state, &locked.end)?;
             writer.queried = Instant::now();
             // Write before reading, so that other nodes get the lock sooner.
             let (end, written) = self.write(session, &locked, batch, start)?;
             new.commit = writer.key.encode(&written, &end);
+
             let before = locked.end.seq;
             self.read_cache(writer, &mut new, before);
             if new.state.seq < before {
                 self.read_log(session, &mut new, before, batch.at)?;
             }
+
             new.others = new.items.len();
             new.done = new.state.seq == before;
             writer.is_behind = !new.done;
@@ -138,13 +142,16 @@ impl Postgres {
                 writer.is_behind = !self.read_log(session, &mut new, Seq::MAX, batch.at)?;
                 writer.queried = Instant::now();
             }
+
             new.others = new.items.len();
             new.done = !writer.is_behind && new.state.contains(batch);
         }
+
         let others = (start + 1..).zip(&new.items[..new.others]).filter(|(_, item)| is_recent_kind(item));
         let others: Vec<_> = others.map(|(seq, item)| (seq, item.clone())).collect();
         unindexed::index(self.runtime()?, session, self.indexer, &others)?;
         writer.last = new.items.last().map(|item| item.id).or(writer.last);
+
         let mut state = self.state.write();
         // A cached commit can be older than the last deletion.
         new.state.trimmed = new.state.trimmed.max(state.trimmed);
