@@ -322,9 +322,12 @@ pub fn nodes_that_share_a_store_read_the_same_log(provider: &mut impl Provider) 
     let count = 2 * super::MAX_NEW + 1;
     let many: Vec<_> = (0..count).map(|ms| east.message("ann", Kind::Private, "bo", ms, "x")).collect();
     // A database ends a transaction that waits too long for its node, so the batches are small.
-    for part in many.chunks(100) {
-        store.append(&batch(part)).unwrap();
-    }
+    let append_all = |items: &[Arc<Item>]| {
+        for part in items.chunks(100) {
+            store.append(&batch(part)).unwrap();
+        }
+    };
+    append_all(&many);
     let last = batch(&[west.message("bo", Kind::Private, "ann", 3, "last")]);
     let (mut read, mut pages) = (Vec::new(), 0);
     let page = loop {
@@ -345,11 +348,8 @@ pub fn nodes_that_share_a_store_read_the_same_log(provider: &mut impl Provider) 
     assert_eq!(store.append(&Batch::default()).unwrap().state, page.state);
 
     // Items that it has missed may be deleted, so a node has to start again.
-    store
-        .append(&batch(
-            &many.iter().map(|_| east.message("ann", Kind::Private, "bo", 9, "y")).collect::<Vec<_>>(),
-        ))
-        .unwrap();
+    let missed: Vec<_> = many.iter().map(|_| east.message("ann", Kind::Private, "bo", 9, "y")).collect();
+    append_all(&missed);
     while store.trim(Timestamp::MAX, 1_000).unwrap() {}
     assert!(matches!(other.append(&Batch::default()), Err(StoreError::TooOld)));
     assert_eq!(provider.share(&store).unwrap().state().unwrap(), store.state().unwrap());
