@@ -142,7 +142,8 @@ impl Multiline<'_> {
             return true;
         }
 
-        // Pair each id of the row with the texts that the other lines would have in that column. Without a pair, nothing shows that they are prose.
+        // Compare each id with the cells that the other lines would have in its column.
+        // If there are no such cells, assume that the rows are joined.
         let own = |id: usize| self.cells.get(id).map_or("", |text| text.trim());
         let pairs =
             ids.iter().flat_map(|id| self.other_cells(*id).into_iter().map(|other| (other.trim(), own(*id))));
