@@ -4,6 +4,8 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 MDBOOK_VERSION=0.5.2
+# The exit status without mdBook. scripts/test.sh reports it as a skip.
+NO_MDBOOK=77
 target=${CARGO_TARGET_DIR:-target}
 
 usage() {
@@ -39,7 +41,7 @@ install_mdbook() {
         "$conda" create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "mdbook=$MDBOOK_VERSION" &&
         return
     echo "Cannot install mdBook. Install micromamba, or run: cargo install --locked mdbook --version $MDBOOK_VERSION" >&2
-    exit 1
+    exit "$NO_MDBOOK"
 }
 
 build() {

@@ -124,6 +124,7 @@ step_packages() {
 step_vendor_extended() {
     npm_packages tests/vendor
     # Without these packages, the tests for Python are skipped.
+    rm -rf tests/vendor/.python
     (npm_tests tests/vendor python-packages) || [ -z "${CI:-}" ]
     npm_tests tests/vendor test:extended
 }
@@ -197,7 +198,9 @@ step_generated_extended() {
 step_manual() {
     npm_packages tests/browser
     scripts/manual.sh reference --check
-    has mdbook micromamba mamba conda || skip "mdBook is not installed"
-    scripts/manual.sh build
+    local status=0
+    scripts/manual.sh build || status=$?
+    [ "$status" != "$SKIPPED" ] || skip "mdBook is not installed"
+    [ "$status" = 0 ] || return "$status"
     node --test --test-reporter=spec scripts/manual/*.test.js
 }
