@@ -28,7 +28,7 @@ struct Progress {
     vector: String,
     /// A short name for each part of the node that has unfinished work.
     pending: Vec<String>,
-    /// The readers of the log that have not saved their position yet. They do not count as `pending`.
+    /// The readers of the log that have handled items since they last saved their position. They do not count as `pending`.
     unsaved: Vec<String>,
 }
 

@@ -52,7 +52,7 @@ export async function positionsSaved(node) {
     const idle = { vector: first.vector, pending: [], unsaved: [] };
     assert.deepEqual([first, await ask(node, 'GET', '/progress')], [idle, idle]);
     return true;
-  }, 'the readers have stored their positions');
+  }, 'the readers have saved their positions');
 }
 
 /**
