@@ -42,7 +42,9 @@ STEPS=(
 QUICK=(format eslint types clippy unit page)
 NEED_PROGRAM=(services browser sdk generated vendor packages manual {services,browser,sdk,generated,vendor}-extended)
 # These give way to the tests with real nodes, which often wait, and so leave them much time.
-LOW_PRIORITY=(compile compile-extended unit simulator format eslint types clippy rustdoc)
+LOWEST_PRIORITY=(compile compile-extended format eslint types clippy rustdoc)
+# These give way less, because their tests have deadlines. At the lowest priority, a test can get 1 % of a core for minutes.
+LOW_PRIORITY=(unit simulator)
 # The exit status of a step that lacks a tool.
 SKIPPED=77
 
@@ -102,7 +104,8 @@ run_step() {
         return
     fi
 
-    if among "$1" "${LOW_PRIORITY[@]}"; then niceness=19; fi
+    if among "$1" "${LOW_PRIORITY[@]}"; then niceness=5; fi
+    if among "$1" "${LOWEST_PRIORITY[@]}"; then niceness=19; fi
     { time nice -n "$niceness" scripts/test.sh --step "$1" >"$logs/$1.log" 2>&1 </dev/null; } 2>"$logs/$1.time" || status=$?
     echo "$status" >"$logs/$1.status"
     echo "== $1: $(result_of "$1")" | cat "$logs/$1.log" -
