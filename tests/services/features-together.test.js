@@ -217,7 +217,7 @@ describe('features together', { concurrency: 4 }, () => {
     const file = join(directory, 'shop.toml');
     writeFileSync(
       file,
-      `[[apps]]\nkey = "shop"\nsecret = "${secret}"\nwebhooks = { messages = "${receiver.hooks('messages').messages}" }\n`,
+      `[[apps]]\nkey = "shop"\nsecret = "${secret}"\nwebhooks = { messages = "${receiver.hooks('messages').messages}", timeout = 60 }\n`,
     );
     await succeeds(east, 'app', 'update', 'shop', '--file', file);
     const shop = (west.backend = new Backend(west, `shop:${secret}`));

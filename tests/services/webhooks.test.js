@@ -197,7 +197,7 @@ describe('webhooks', { concurrency: 4 }, () => {
   });
 
   test('a request that outlasts a shutdown is the only one that is repeated', async (t) => {
-    const { receiver, node } = await setUp(t, ['messages'], { timeout: 60 });
+    const { receiver, node } = await setUp(t, ['messages']);
     receiver.answer = ({ text }) => (text === 'quick' ? 200 : never());
     await node.publish('ann', 'bo', 'hangs');
     await node.publish('ann', 'cy', 'quick');
@@ -332,7 +332,7 @@ describe('webhooks', { concurrency: 4 }, () => {
   });
 
   test('before_send passes, refuses and replaces messages, and keeps their order', async (t) => {
-    const { receiver, node, connect } = await setUp(t, ['before_send', 'messages'], { before_send_timeout: 10 });
+    const { receiver, node, connect } = await setUp(t, ['before_send', 'messages']);
     const [ann, bo] = [await connect('ann'), await connect('bo')];
     const verdicts = [
       { pass: 0, extra: 'no ads' },
@@ -350,7 +350,7 @@ describe('webhooks', { concurrency: 4 }, () => {
     const expected = numbers(200)
       .filter((n) => n % 4 > 0)
       .map((n) => (n % 4 === 1 ? '***' : n));
-    await until(() => bo.texts().length === 150 && receiver.texts().length === 150);
+    await until(() => bo.texts().length >= 150 && receiver.texts().length >= 150);
     assert.deepEqual([bo.texts(), receiver.texts()], [expected, expected]);
     assert.equal(receiver.texts('before_send').length, 200, 'each message is checked once');
     const { msgTimeStamp, messageId, ...fields } = receiver
@@ -446,7 +446,10 @@ test('the first message after a webhook was added has an event, even if the node
   const { receiver, node } = await setUp(t, []);
   const file = join(node.group.directory, 'app.toml');
   await node.publish('ann', 'bo', 'before');
-  writeFileSync(file, `[[apps]]\nkey = "${KEY}"\nwebhooks = { messages = "${receiver.hooks('messages').messages}" }\n`);
+  writeFileSync(
+    file,
+    `[[apps]]\nkey = "${KEY}"\nwebhooks = { messages = "${receiver.hooks('messages').messages}", timeout = 60 }\n`,
+  );
   receiver.answer = () => 503;
   assert.equal((await node.command('app', 'update', KEY, '--file', file)).code, 0);
   await node.publish('ann', 'bo', 'after');

@@ -62,7 +62,6 @@ async function sendAll(person, frames, together = 100) {
 async function startHolding(t, hook) {
   const { node, receiver, connect, backend } = await start(t, {
     hooks: [hook],
-    webhooks: { timeout: 60 },
     settings: { 'search.enabled': false },
   });
   const waiting = async () => (await node.status()).webhooks[0].waiting;
@@ -241,7 +240,7 @@ describe('fair queues', { concurrency: 2 }, () => {
   });
 
   test('events of contacts survive a crash and a shutdown, with their order and ids', async (t) => {
-    const { node, receiver, api, backend } = await start(t, { hooks: ['contacts'], webhooks: { timeout: 60 } });
+    const { node, receiver, api, backend } = await start(t, { hooks: ['contacts'] });
     const users = numbered('user', 4);
     await backend.register(['ann', ...users]);
     for (const groupId of ['SIGKILL', 'SIGTERM']) {

@@ -18,8 +18,8 @@ async function setUp(t, names, settings) {
     await group.remove();
     receiver.stop();
   });
-  // The receiver shares this process with the senders, so it can answer late. A node that gave up would send the event again.
-  const webhooks = { ...receiver.hooks(...names), ...(names.includes('messages') && { timeout: 60 }) };
+  // The timeout is also how long a node waits for a lost owner node, which sends the events of presence.
+  const webhooks = { ...receiver.hooks(...names), ...(!names.includes('messages') && { timeout: 5 }) };
   return { receiver, nodes: await group.start(3, webhooks, { 'sessions.drain_timeout': 20, ...(await settings?.()) }) };
 }
 
@@ -132,7 +132,7 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     const file = join(east.group.directory, 'app.toml');
     writeFileSync(
       file,
-      `[[apps]]\nkey = "${KEY}"\nwebhooks = { messages = "${receiver.hooks('messages').messages}" }\n`,
+      `[[apps]]\nkey = "${KEY}"\nwebhooks = { messages = "${receiver.hooks('messages').messages}", timeout = 60 }\n`,
     );
     const updated = await west.command('app', 'update', KEY, '--file', file);
     assert.equal(updated.code, 0, updated.text);

@@ -64,9 +64,13 @@ export class Receiver {
     this.server.closeAllConnections();
   }
 
-  /** The settings of an app that sends these webhooks here. */
+  /**
+   * The settings of an app that sends these webhooks here, with the longest timeouts. The receiver shares its process with other tests,
+   * so it can answer late. A node that gave up would send an event again, or pass a message unchecked.
+   */
   hooks(...names) {
-    return Object.fromEntries(names.map((name) => [name, `http://127.0.0.1:${this.port}/${name}`]));
+    const urls = Object.fromEntries(names.map((name) => [name, `http://127.0.0.1:${this.port}/${name}`]));
+    return { ...urls, timeout: 60, before_send_timeout: 10 };
   }
 
   events(hook) {
