@@ -15,7 +15,7 @@ STEPS=(
     "rust:main:rust:the Rust tests with real nodes, stores and links"
     "unit:main:pure:the unit tests of all crates"
     "simulator:main:pure:simulated clusters"
-    "services:main:javascript:each feature with real nodes, also on PostgreSQL"
+    "services:main:services:each feature with real nodes, also on PostgreSQL"
     "browser:main:javascript:the page, the element, the console and the SDKs in Chromium"
     "sdk:main:javascript:the browser SDK"
     "generated:main:javascript:the generated test of the whole product"
@@ -132,7 +132,9 @@ run_lanes() {
         run_lane program
     fi
 
-    { { run_lane compile-main && together rust pure; } >&3 | run_lane javascript; } 3>&1
+    # The services alone keep two cores busy. Beside other tests, their nodes would stall for seconds.
+    together compile-main services
+    { together rust pure >&3 | run_lane javascript; } 3>&1
 
     together compile-extended early
     # Both of the last lanes use these packages, and must not install them at the same time.
