@@ -41,7 +41,7 @@ STEPS=(
 )
 QUICK=(format eslint types clippy unit page)
 NEED_PROGRAM=(services browser sdk generated vendor packages manual {services,browser,sdk,generated,vendor}-extended)
-# These give way to the tests with real nodes, which often wait, and so leave them much time.
+# These use the CPU time that the tests with real nodes leave.
 LOWEST_PRIORITY=(compile compile-extended format eslint types clippy rustdoc)
 # These give way less, because their tests have deadlines. At the lowest priority, a test can get 1 % of a core for minutes.
 LOW_PRIORITY=(unit simulator)
@@ -84,7 +84,7 @@ scripts/test.sh extended         the rest: linters, network namespaces, packages
 scripts/test.sh all              both parts, as in CI
 scripts/test.sh quick            ${QUICK[*]}. They need no server
 scripts/test.sh STEP...          these steps
-scripts/test.sh long [STEP...]   with more and new seeds, longer fuzzing, and four minutes of database failovers
+scripts/test.sh long [STEP...]   with more and new seeds, longer fuzzing, and database failovers (root and Patroni)
 
 On a very slow machine, TEST_PATIENCE=3 lets the tests wait three times as long.
 

@@ -101,6 +101,7 @@ before(async () => {
   const settings = {
     'webhooks.messages': `http://127.0.0.1:${receiver.port}/HIDDEN-path?key=HIDDEN-query`,
     'webhooks.server_messages': true,
+    'webhooks.timeout': 60,
     'webhooks.headers': { Authorization: 'Bearer HIDDEN-header' },
     'oidc.issuer': `http://127.0.0.1:${receiver.port}`,
     'oidc.client_id': 'chat',

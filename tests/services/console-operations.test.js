@@ -578,8 +578,9 @@ test('the role read does not see the reason of a back end, which can quote the m
   );
   t.after(() => judge.close());
   await once(judge, 'listening');
-  await call('apps.set', { settings: { 'webhooks.before_send': `http://127.0.0.1:${judge.address().port}/` } });
-  t.after(() => call('apps.set', { settings: { 'webhooks.before_send': null } }));
+  const url = `http://127.0.0.1:${judge.address().port}/`;
+  await call('apps.set', { settings: { 'webhooks.before_send': url, 'webhooks.before_send_timeout': 10 } });
+  t.after(() => call('apps.set', { settings: { 'webhooks.before_send': null, 'webhooks.before_send_timeout': null } }));
   const cy = await device(t, east, 'cy');
   assert.equal((await cy.ask(say(to('bo'), 'HIDDEN'))).code, 'not_allowed');
   const reader = await root.admit({ name: 'reader', role: 'read' });

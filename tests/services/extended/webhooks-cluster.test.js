@@ -18,7 +18,7 @@ async function setUp(t, names, settings) {
     await group.remove();
     receiver.stop();
   });
-  // The timeout is also how long a node waits for a lost owner node, which sends the events of presence.
+  // Tests without `messages` keep the default, because a node waits that long for a lost owner node to send an event of `presence`.
   const webhooks = { ...receiver.hooks(...names), ...(!names.includes('messages') && { timeout: 5 }) };
   return { receiver, nodes: await group.start(3, webhooks, { 'sessions.drain_timeout': 20, ...(await settings?.()) }) };
 }
