@@ -5,7 +5,7 @@ use bytes::Bytes;
 use hongyan_bench::network::{Conditions, Network};
 use hongyan_config::CongestionControl;
 use hongyan_mesh::{Event, Lane, MeshOptions, SendError};
-use hongyan_test_support::{benchmark::is_benchmark, ports::free_address};
+use hongyan_test_support::ports::free_address;
 use std::time::{Duration, Instant};
 
 /// A round trip of 160 ms.
@@ -97,8 +97,7 @@ async fn a_full_link_stays_up_and_a_backlog_of_items_holds_up_no_other_traffic()
     for lane in others {
         assert!(lanes[..BACKLOG * 3 / 4].contains(&lane), "{lane} has waited for the backlog");
     }
-    // A busy machine can be slower than the line. `crates/mesh/src/congestion/tests.rs` fills one with a simulated clock.
-    assert!(!is_benchmark() || network.take_traffic().overflows > 0, "the link was not full");
+    assert!(network.take_traffic().overflows > 0, "the link was not full");
     assert_still_linked(&mut nodes).await;
 }
 
