@@ -18,7 +18,8 @@ async function setUp(t, names, settings) {
     await group.remove();
     receiver.stop();
   });
-  // Tests without `messages` keep the default, because a node waits that long for a lost owner node to send an event of `presence`.
+  // A node forwards `presence` events to the user's owner node. If that node is lost, the event waits for the whole timeout.
+  // Tests that do not count `messages` events therefore use a short one.
   const webhooks = { ...receiver.hooks(...names), ...(!names.includes('messages') && { timeout: 5 }) };
   return { receiver, nodes: await group.start(3, webhooks, { 'sessions.drain_timeout': 20, ...(await settings?.()) }) };
 }

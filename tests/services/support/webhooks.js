@@ -65,8 +65,10 @@ export class Receiver {
   }
 
   /**
-   * The settings of an app that sends these webhooks here, with the longest timeouts. The receiver shares its process with other tests,
-   * so it can answer late. A node that gave up would send an event again, or pass a message unchecked.
+   * The `webhooks` settings that send the named webhooks to this receiver.
+   *
+   * The timeouts are the longest allowed, because other tests in this process can delay the receiver's answers.
+   * After a timeout, a node repeats the event, or delivers the message without a check.
    */
   hooks(...names) {
     const urls = Object.fromEntries(names.map((name) => [name, `http://127.0.0.1:${this.port}/${name}`]));
