@@ -10,6 +10,7 @@ use hongyan_core::{
 use hongyan_hub::Hub;
 use hongyan_test_support::admin::Admin;
 use std::{
+    fs::File,
     net::SocketAddr,
     path::{Path, PathBuf},
     sync::Arc,
@@ -58,7 +59,7 @@ impl TestNode {
     }
 
     async fn run(mut config: Config, directory: Arc<TempDir>) -> Self {
-        // After a restart, the previous node can hold the store until its last connection has ended.
+        // After a restart, another process can use the port for an outgoing connection.
         let node = until("the node starts", async || Node::bind(config.clone()).await).await;
         let (address, hub, stop) = (node.address(), node.hub(), CancellationToken::new());
         let admin = node.admin_address();
@@ -87,6 +88,12 @@ impl TestNode {
     pub async fn restart_after(self, change: impl FnOnce(&Path)) -> Self {
         let (config, directory) = (self.config.clone(), self.directory.clone());
         self.stop().await.unwrap();
+
+        // The store stays open until the last connection has ended. It releases the lock of this file last.
+        let lock = File::open(config.data_directory().store().acknowledged()).unwrap();
+        until("the store is closed", async || lock.try_lock()).await;
+        drop(lock);
+
         change(&config.data);
         Self::run(config, directory).await
     }
