@@ -5,7 +5,7 @@ use bytes::Bytes;
 use hongyan_bench::network::{Conditions, Network};
 use hongyan_config::CongestionControl;
 use hongyan_mesh::{Event, Lane, MeshOptions, SendError};
-use hongyan_test_support::ports::free_address;
+use hongyan_test_support::{ports::free_address, wait::until};
 use std::time::{Duration, Instant};
 
 /// A round trip of 160 ms.
@@ -78,6 +78,8 @@ async fn a_full_link_stays_up_and_a_backlog_of_items_holds_up_no_other_traffic()
     const BACKLOG: usize = 900;
     /// Time between the frames of a load of two thirds of the bandwidth.
     const PACE: Duration = Duration::from_millis(12);
+    /// At this bandwidth in Mbit/s, three packets overflow the queue.
+    const TRICKLE: f64 = 0.1;
     let cluster = Cluster::new(&["a", "b"]);
     let narrow = Conditions { bandwidth: 10.0, ..LONG };
     let (network, mut nodes) = linked(&cluster, narrow, Default::default()).await;
@@ -93,11 +95,16 @@ async fn a_full_link_stays_up_and_a_backlog_of_items_holds_up_no_other_traffic()
     for lane in others {
         nodes[0].handle.send(nodes[1].id(), lane, Bytes::from_static(b"small")).unwrap();
     }
+
+    // A busy machine sends less than the line carries. The line therefore narrows until it has overflowed.
+    network.set_bandwidth(TRICKLE);
+    until("the link is full", async || network.take_traffic().overflows > 0).await;
+    network.set_bandwidth(narrow.bandwidth);
+
     lanes.extend(receive(&mut nodes[1], BACKLOG + others.len() - lanes.len()).await);
     for lane in others {
         assert!(lanes[..BACKLOG * 3 / 4].contains(&lane), "{lane} has waited for the backlog");
     }
-    assert!(network.take_traffic().overflows > 0, "the link was not full");
     assert_still_linked(&mut nodes).await;
 }
 

@@ -92,10 +92,8 @@ type InFlight = (Instant, Vec<u8>);
 /// The directions towards a node, by the address of the sender.
 type Inbound = HashMap<SocketAddr, (Bottleneck, mpsc::SyncSender<InFlight>)>;
 
-#[derive(Default)]
 struct State {
-    /// Replaces the delay of the conditions.
-    delay: Mutex<Option<Duration>>,
+    conditions: Mutex<Conditions>,
     is_cut: AtomicBool,
     is_stopped: AtomicBool,
     traffic: Mutex<Traffic>,
@@ -115,7 +113,14 @@ impl Network {
     pub fn start(nodes: &[SocketAddr], conditions: Conditions) -> io::Result<Self> {
         let sockets = nodes.iter().map(|_| bind()).collect::<io::Result<Vec<_>>>()?;
         let addresses = sockets.iter().map(|socket| socket.local_addr()).collect::<io::Result<_>>()?;
-        let network = Self { addresses, state: Arc::default() };
+        let state = State {
+            conditions: Mutex::new(conditions),
+            is_cut: AtomicBool::new(false),
+            is_stopped: AtomicBool::new(false),
+            traffic: Mutex::default(),
+        };
+        let network = Self { addresses, state: Arc::new(state) };
+
         let thread = || thread::Builder::new().name("network".into());
         for (&to, socket) in nodes.iter().zip(&sockets) {
             let mut inbound = Inbound::new();
@@ -144,7 +149,12 @@ impl Network {
 
     /// Changes the delay of all links, as a new route does. Their queues change with it.
     pub fn set_delay(&self, delay: Duration) {
-        *self.state.delay.lock() = Some(delay);
+        self.state.conditions.lock().delay = delay;
+    }
+
+    /// Changes the bandwidth of all links, in Mbit/s. Their queues change with it.
+    pub fn set_bandwidth(&self, bandwidth: f64) {
+        self.state.conditions.lock().bandwidth = bandwidth;
     }
 
     /// What the nodes have sent since the last call, except during outages.
@@ -174,9 +184,7 @@ fn receive(socket: &UdpSocket, mut inbound: Inbound, state: &State) {
     while !state.is_stopped.load(Relaxed) {
         let Ok((len, from)) = socket.recv_from(&mut buffer) else { continue };
         let Some((bottleneck, queue)) = inbound.get_mut(&from) else { continue };
-        if let Some(delay) = *state.delay.lock() {
-            bottleneck.conditions.delay = delay;
-        }
+        bottleneck.conditions = *state.conditions.lock();
         if !state.is_cut.load(Relaxed)
             && let Some(arrival) = bottleneck.pass(Instant::now(), len, &mut state.traffic.lock())
         {
