@@ -83,7 +83,7 @@ async fn a_full_link_stays_up_and_a_backlog_of_items_holds_up_no_other_traffic()
     let cluster = Cluster::new(&["a", "b"]);
     let narrow = Conditions { bandwidth: 10.0, ..LONG };
     let (network, mut nodes) = linked(&cluster, narrow, Default::default()).await;
-    // A link that was never full keeps its initial window, so the backlog overflows the queue.
+    // A link that was never full keeps its initial window, so the backlog can overflow the queue.
     for _ in 0..100 {
         send(&nodes[0], &nodes[1], Lane::Chat, 1);
         tokio::time::sleep(PACE).await;
@@ -96,7 +96,7 @@ async fn a_full_link_stays_up_and_a_backlog_of_items_holds_up_no_other_traffic()
         nodes[0].handle.send(nodes[1].id(), lane, Bytes::from_static(b"small")).unwrap();
     }
 
-    // A busy machine sends less than the line carries. The line therefore narrows until it has overflowed.
+    // A busy machine may send too slowly to fill the link. So the link is very narrow until its queue has overflowed.
     network.set_bandwidth(TRICKLE);
     until("the link is full", async || network.take_traffic().overflows > 0).await;
     network.set_bandwidth(narrow.bandwidth);

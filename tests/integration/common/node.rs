@@ -59,7 +59,7 @@ impl TestNode {
     }
 
     async fn run(mut config: Config, directory: Arc<TempDir>) -> Self {
-        // After a restart, another process can use the port for an outgoing connection.
+        // After a restart, the links of the old node or a connection of another process can still use a port.
         let node = until("the node starts", async || Node::bind(config.clone()).await).await;
         let (address, hub, stop) = (node.address(), node.hub(), CancellationToken::new());
         let admin = node.admin_address();
@@ -89,10 +89,11 @@ impl TestNode {
         let (config, directory) = (self.config.clone(), self.directory.clone());
         self.stop().await.unwrap();
 
-        // The store stays open until the last connection has ended. It releases the lock of this file last.
-        let lock = File::open(config.data_directory().store().acknowledged()).unwrap();
-        until("the store is closed", async || lock.try_lock()).await;
-        drop(lock);
+        // An embedded store stays open until the last connection has ended. Until then, this file is locked.
+        if config.store.url.is_empty() {
+            let path = config.data_directory().store().acknowledged();
+            until("the store is closed", async || File::open(&path).unwrap().try_lock()).await;
+        }
 
         change(&config.data);
         Self::run(config, directory).await
