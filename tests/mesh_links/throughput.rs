@@ -78,12 +78,12 @@ async fn a_full_link_stays_up_and_a_backlog_of_items_holds_up_no_other_traffic()
     const BACKLOG: usize = 900;
     /// Time between the frames of a load of two thirds of the bandwidth.
     const PACE: Duration = Duration::from_millis(12);
-    /// At this bandwidth in Mbit/s, three packets overflow the queue.
+    /// A bandwidth in Mbit/s that is so low that three packets overflow the queue.
     const TRICKLE: f64 = 0.1;
     let cluster = Cluster::new(&["a", "b"]);
     let narrow = Conditions { bandwidth: 10.0, ..LONG };
     let (network, mut nodes) = linked(&cluster, narrow, Default::default()).await;
-    // A link that was never full keeps its initial window, so the backlog can overflow the queue.
+    // A light load keeps the large initial congestion window, which lets the backlog overflow the queue.
     for _ in 0..100 {
         send(&nodes[0], &nodes[1], Lane::Chat, 1);
         tokio::time::sleep(PACE).await;
@@ -96,7 +96,7 @@ async fn a_full_link_stays_up_and_a_backlog_of_items_holds_up_no_other_traffic()
         nodes[0].handle.send(nodes[1].id(), lane, Bytes::from_static(b"small")).unwrap();
     }
 
-    // A busy machine may send too slowly to fill the link. So the link is very narrow until its queue has overflowed.
+    // Lower the bandwidth until the queue overflows, because a busy machine may send too slowly to fill the link.
     network.set_bandwidth(TRICKLE);
     until("the link is full", async || network.take_traffic().overflows > 0).await;
     network.set_bandwidth(narrow.bandwidth);

@@ -152,7 +152,7 @@ impl Network {
         self.state.conditions.lock().delay = delay;
     }
 
-    /// Changes the bandwidth of all links, in Mbit/s. Their queues change with it.
+    /// Sets the bandwidth of all links, in Mbit/s. The capacity of their queues changes in proportion.
     pub fn set_bandwidth(&self, bandwidth: f64) {
         self.state.conditions.lock().bandwidth = bandwidth;
     }

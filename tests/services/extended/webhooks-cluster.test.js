@@ -19,7 +19,7 @@ async function setUp(t, names, settings) {
     receiver.stop();
   });
   // A node forwards `presence` events to the user's owner node. If that node is lost, the event waits for the whole timeout.
-  // Tests that do not count `messages` events therefore use a short one.
+  // So the timeout is short, except in tests of `messages`, where a timeout would repeat an event that they count.
   const webhooks = { ...receiver.hooks(...names), ...(!names.includes('messages') && { timeout: 5 }) };
   return { receiver, nodes: await group.start(3, webhooks, { 'sessions.drain_timeout': 20, ...(await settings?.()) }) };
 }

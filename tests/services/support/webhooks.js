@@ -65,7 +65,7 @@ export class Receiver {
   }
 
   /**
-   * The `webhooks` settings that send the named webhooks to this receiver.
+   * Returns an app's `webhooks` settings, with this receiver as the URL of each webhook in `names`.
    *
    * The timeouts are the longest allowed, because other tests in this process can delay the receiver's answers.
    * After a timeout, a node repeats the event, or delivers the message without a check.
