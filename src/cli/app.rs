@@ -7,7 +7,7 @@ use super::{operator, output};
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
 use hongyan_admin::AppListing;
-use hongyan_config::{App, Config, apps_file};
+use hongyan_config::{App, Config, apps_file, policy::Preset};
 use hongyan_hub::apps::cluster::Change;
 use std::path::{Path, PathBuf};
 
@@ -58,6 +58,9 @@ pub(super) struct CreateArguments {
     /// Edition of the server API. 2 answers as RongCloud does, and needs version 0.4 on all nodes [default: 1]
     #[arg(long, value_name = "EDITION", value_parser = clap::value_parser!(u8).range(1..=2))]
     api_edition: Option<u8>,
+    /// Who the users are: "public" limits what strangers can do to each other, and needs version 0.5 on all nodes [default: trusted]
+    #[arg(long, value_name = "POLICY", value_parser = ["trusted", "public"])]
+    policy: Option<String>,
     /// Print the generated secret
     #[arg(long)]
     show_secret: bool,
@@ -188,25 +191,31 @@ fn create(arguments: &CreateArguments, config: &Config) -> anyhow::Result<()> {
         return Err(apps_file::AppsFileError::Exists(key.clone()).into());
     }
     let secret = arguments.secret_file.as_deref().map(read_secret).transpose()?;
-    let edition = arguments.api_edition.unwrap_or_default();
+    let is_public = arguments.policy.as_deref() == Some("public");
+    let settings = hongyan_config::App {
+        name: arguments.name.clone(),
+        api_edition: arguments.api_edition.unwrap_or_default(),
+        policy: if is_public { Preset::Public } else { Preset::Trusted },
+        ..Default::default()
+    };
     if hongyan_upkeep::has_lost_apps(config) {
         eprintln!(
             "Warning: apps.toml had other apps, and was missing or empty. Copy them from a backup if you need them."
         );
     }
-    let app = apps_file::create_with_edition(
-        &config.data,
-        arguments.key.as_deref(),
-        secret.as_deref(),
-        &arguments.name,
-        edition,
-    )?;
+    let app = apps_file::create_with(&config.data, arguments.key.as_deref(), secret.as_deref(), settings)?;
     let secret = if arguments.show_secret {
         app.secret.clone()
     } else {
         format!("in {}", apps_file::path(&config.data).display())
     };
     output::line(&format!("App key     {}\nApp secret  {secret}", app.key))?;
+    if arguments.policy.is_none() {
+        eprintln!(
+            "The app trusts its users like colleagues. If anybody can sign up, run: hongyan app set {} policy=public",
+            app.key
+        );
+    }
     if !arguments.local && (known.is_cluster || config.is_cluster()) {
         let key = app.key.clone();
         if let Err(error) = node::change(config, &key, &Change::Create(Box::new(app))) {

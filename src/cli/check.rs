@@ -26,7 +26,8 @@ pub(super) fn run(loaded: &Loaded, sources: &Sources) -> anyhow::Result<()> {
     }
     output::line(&lines.join("\n"))?;
     let caveats = [start::caveat(&loaded.config), config::open_admin_routes(&loaded.config)];
-    for warning in config::overridden(sources).into_iter().chain(caveats.into_iter().flatten()) {
+    let warnings = [config::overridden(sources), config::idle_settings(&loaded.config, &apps)].concat();
+    for warning in warnings.into_iter().chain(caveats.into_iter().flatten()) {
         eprintln!("Warning: {warning}.");
     }
     for key in hongyan_push::configured_apps(&loaded.config) {

@@ -16,7 +16,7 @@ pub(super) fn start(metrics: &Metrics) {
     for end in [End::Bye, End::Leaving] {
         metrics.sessions_ended.get(end.word());
     }
-    for code in Code::ALL {
+    for code in Code::all() {
         metrics.sessions_ended.get(code.word());
         metrics.requests_refused.get(code.word());
     }

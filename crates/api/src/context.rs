@@ -3,7 +3,12 @@
 use super::users::registrations::Registrations;
 use crate::{broadcasts::Broadcasts, message_logs::MessageLogs, users::erasure::Erasure};
 use hongyan_config::Config;
+use hongyan_core::{
+    model::{Conversation, Kind, UserKey},
+    read,
+};
 use hongyan_http_server::api::call;
+use hongyan_http_server::api::error::ApiError;
 use hongyan_hub::{Hub, apps::SharedApps, supervisor::Supervisor};
 use hongyan_interfaces::files::FileStore;
 use parking_lot::Mutex;
@@ -56,6 +61,36 @@ pub(crate) struct Context {
 impl Context {
     pub(crate) const fn new(request: call::Context, services: Arc<Services>) -> Self {
         Self { request, services }
+    }
+
+    /// The conversation that a call means by a kind and an id. See [`read::meant_kind`].
+    pub(crate) async fn conversation(&self, kind: Kind, id: &UserKey) -> Result<Conversation, ApiError> {
+        let kind = self.meant_kind("targetId", kind, std::slice::from_ref(id)).await?;
+        Ok(Conversation { kind, target: id.id().into() })
+    }
+
+    /// The kind of the conversations that a call means by the ids in `parameter`. Fails if they are not of one kind.
+    pub(crate) async fn meant_kind(
+        &self,
+        parameter: &str,
+        named: Kind,
+        ids: &[UserKey],
+    ) -> Result<Kind, ApiError> {
+        if !matches!(named, Kind::Group | Kind::Discussion) {
+            return Ok(named);
+        }
+
+        let ids = ids.to_vec();
+        let read =
+            self.hub.read(move |view| ids.iter().map(|id| read::meant_kind(view, named, id)).collect());
+        let mut kinds: BTreeSet<Kind> = read.await?;
+        if kinds.len() > 1 {
+            return Err(ApiError::parameter(
+                parameter,
+                "names both groups and discussions. Make a call for each kind",
+            ));
+        }
+        Ok(kinds.pop_first().unwrap_or(named))
     }
 }
 

@@ -66,7 +66,7 @@ pub fn of_conversations(services: &Arc<Services>) -> Vec<Subject> {
                 EndExemption, ExemptMembers;
         }
         "Chatrooms" {
-            rooms: Create, CreateWithSettings, SetClosing, Close, Rooms, Room, Members, AreMembers, IsMember,
+            rooms: Create, CreateWithSettings, SetClosing, SetSettings, Close, Rooms, Room, Members, AreMembers, IsMember,
                 Join;
             rooms::attributes: SetAttribute, SetAttributes, RemoveAttribute, RemoveAttributes, AttributesOf;
             rooms::options: KeepOpen, EndKeepOpen, KeptOpen, Keep, EndKeep, Kept;

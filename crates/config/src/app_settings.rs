@@ -12,6 +12,10 @@ pub enum Type {
     Flag,
     /// A number of seconds.
     Number,
+    /// A whole number.
+    Count,
+    /// A whole number, `unlimited` or `auto`.
+    Limit,
     /// An edition of the server API.
     Edition,
     /// A list of texts.
@@ -43,6 +47,14 @@ pub static SETTINGS: &[AppSetting] = &[
     setting("name", Type::Text),
     setting("disabled", Type::Flag),
     setting("api_edition", Type::Edition),
+    setting("policy", Type::Choice(&["trusted", "public"])),
+    setting("rules.allow", Type::List),
+    setting("rules.new_chats", Type::Limit),
+    setting("rules.recall_time", Type::Limit),
+    setting("rules.sends_per_minute", Type::Limit),
+    setting("rules.daily_writes", Type::Limit),
+    setting("rules.daily_uploads", Type::Limit),
+    setting("reports", Type::Choice(SWITCH)),
     setting("profile.name", Type::Flag),
     setting("profile.portrait", Type::Flag),
     setting("contacts.enabled", Type::Choice(SWITCH)),
@@ -58,12 +70,14 @@ pub static SETTINGS: &[AppSetting] = &[
     setting("webhooks.presence", Type::Text),
     setting("webhooks.rooms", Type::Text),
     setting("webhooks.contacts", Type::Text),
+    setting("webhooks.reports", Type::Text),
     setting("webhooks.before_send", Type::Text),
     setting("webhooks.before_send_timeout", Type::Number),
     setting("webhooks.before_send_failure", Type::Choice(&["pass", "refuse"])),
     setting("webhooks.before_send_texts", Type::Flag),
     setting("webhooks.server_messages", Type::Flag),
     setting("webhooks.timeout", Type::Number),
+    setting("webhooks.concurrency", Type::Count),
     setting("webhooks.headers", Type::Table),
     setting("webhooks.lists", Type::Choice(&["repeated", "brackets"])),
     setting("webhooks.guarded", Type::List),
@@ -87,7 +101,13 @@ impl Type {
             (Self::Flag, Value::String(text)) => {
                 unquoted(text).to_ascii_lowercase().parse().ok().map(Value::Boolean)
             }
-            (Self::Edition, Value::String(text)) => unquoted(text).parse().ok().map(Value::Integer),
+            (Self::Edition | Self::Count, Value::String(text)) => {
+                unquoted(text).parse().ok().map(Value::Integer)
+            }
+            (Self::Limit, Value::String(text)) => {
+                let word = unquoted(text).to_ascii_lowercase();
+                Some(word.parse().map_or(Value::String(word), Value::Integer))
+            }
             (Self::Number, Value::String(text)) => unquoted(text).parse().ok().map(Value::Float),
             (Self::Choice(SWITCH), Value::Boolean(is_on)) => Some(if *is_on { "on" } else { "off" }.into()),
             (Self::Choice(words), Value::String(text)) => {
@@ -111,7 +131,9 @@ impl Type {
             (Self::Text, Value::String(_))
             | (Self::Flag, Value::Boolean(_))
             | (Self::Edition, Value::Integer(0..=2))
+            | (Self::Count | Self::Limit, Value::Integer(0..=0xffff_ffff))
             | (Self::Number, Value::Integer(_) | Value::Float(_)) => true,
+            (Self::Limit, Value::String(word)) => word == "auto" || word == "unlimited",
             (Self::List, Value::Array(list)) => list.iter().all(Value::is_str),
             (Self::Table, Value::Table(table)) => table.values().all(Value::is_str),
             (Self::Choice(words), Value::String(text)) => words.contains(&text.as_str()),
@@ -125,6 +147,8 @@ impl Type {
             Self::Flag => "true or false".into(),
             Self::Edition => "1 or 2".into(),
             Self::Number => "a number of seconds".into(),
+            Self::Count => "a whole number".into(),
+            Self::Limit => "a whole number, unlimited or auto".into(),
             Self::List => "a text, or a list such as [\"a\", \"b\"]".into(),
             Self::Table => "a table such as { Authorization = \"Bearer …\" }".into(),
             Self::Choice(words) => words.join(" or "),
@@ -192,13 +216,21 @@ impl AppSetting {
 /// All values of an app, including those that are not written while they have their defaults.
 fn table(app: &App) -> Table {
     let mut all = Table::try_from(app).unwrap_or_default();
-    all.extend(Value::try_from(&app.contacts).ok().map(|contacts| ("contacts".into(), contacts)));
+    let optional = [
+        ("contacts", Value::try_from(&app.contacts)),
+        ("policy", Value::try_from(app.policy)),
+        ("rules", Value::try_from(&app.rules)),
+        ("reports", Value::try_from(app.reports)),
+    ];
+    all.extend(optional.into_iter().filter_map(|(name, value)| Some((name.into(), value.ok()?))));
     all.insert("api_edition".into(), app.api_edition.into());
     if let Some(Value::Table(webhooks)) = all.get_mut("webhooks") {
         let omitted = [
             ("contacts", "".into()),
+            ("reports", "".into()),
             ("before_send_texts", Value::Boolean(false)),
             ("timeout", Value::Integer(app.webhooks.timeout.as_secs().cast_signed())),
+            ("concurrency", app.webhooks.concurrency.into()),
             ("headers", Value::Table(Table::new())),
             ("lists", "repeated".into()),
             ("guarded", Value::Array(Vec::new())),

@@ -3,7 +3,13 @@
 pub use hongyan_support::names::is_name;
 
 use super::{Origin, Problem};
-use crate::sign_in::{Editable, Oidc};
+use crate::{
+    contacts::{Mode, Switch},
+    policy::Preset,
+    sign_in::{Editable, Oidc},
+    webhooks::OnFailure,
+};
+use hongyan_core::rights::{self, Policy};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
 
@@ -31,6 +37,15 @@ pub struct App {
     /// Its profiles, friends and hosted groups.
     #[serde(skip_serializing_if = "crate::contacts::Settings::is_default")]
     pub contacts: crate::contacts::Settings,
+    /// What it assumes of its users.
+    #[serde(skip_serializing_if = "is_unset")]
+    pub policy: crate::policy::Preset,
+    /// Where it differs from that preset.
+    #[serde(skip_serializing_if = "is_unset")]
+    pub rules: crate::policy::Rules,
+    /// Whether users can report messages. `auto`: with the preset `public`, or with the webhook `reports`.
+    #[serde(skip_serializing_if = "is_unset")]
+    pub reports: Switch,
 }
 
 fn is_unset<T: Default + PartialEq>(value: &T) -> bool {
@@ -51,6 +66,52 @@ impl App {
     /// The feature level that edition 2 of the server API needs.
     pub const EDITION_2_LEVEL: u32 = 4;
 
+    /// The feature level that its settings need, because an older node would ignore them.
+    #[must_use]
+    pub fn level(&self) -> u32 {
+        if self.client_policy() != Policy::default() || !self.webhooks.reports.is_empty() {
+            return rights::LEVEL;
+        }
+        if self.api_edition == 2 { Self::EDITION_2_LEVEL } else { 0 }
+    }
+
+    /// One sentence for each valid setting that has no effect.
+    #[must_use]
+    pub fn warnings(&self, mode: Mode) -> Vec<&'static str> {
+        let Self { webhooks, contacts, rules, .. } = self;
+        let has_no_contacts = !contacts.is_on(mode);
+        let has_no_check = webhooks.before_send.is_empty();
+        let is_public = self.policy == Preset::Public;
+        let warnings = [
+            (
+                contacts.friends_only && has_no_contacts,
+                "contacts.friends_only has no effect without contacts.enabled",
+            ),
+            (
+                contacts.directory == Switch::On && has_no_contacts,
+                "contacts.directory has no effect without contacts.enabled",
+            ),
+            (
+                contacts.directory == Switch::On && self.client_policy().forbids(rights::Rule::Lookup),
+                "contacts.directory has no effect without \"lookup\" in rules.allow",
+            ),
+            (
+                webhooks.before_send_texts && has_no_check,
+                "webhooks.before_send_texts has no effect without webhooks.before_send",
+            ),
+            (
+                webhooks.before_send_failure == OnFailure::Refuse && has_no_check,
+                "webhooks.before_send_failure has no effect without webhooks.before_send",
+            ),
+            (
+                !webhooks.reports.is_empty() && self.reports == Switch::Off,
+                "webhooks.reports has no effect while reports is off",
+            ),
+            (!rules.allow.is_empty() && !is_public, "rules.allow has no effect without policy = \"public\""),
+        ];
+        warnings.into_iter().filter_map(|(applies, warning)| applies.then_some(warning)).collect()
+    }
+
     /// All invalid fields and the reasons. The reasons never contain the secret.
     #[must_use]
     pub fn problems(&self) -> Vec<(&'static str, &'static str)> {
@@ -70,6 +131,7 @@ impl App {
         problems.extend(self.webhooks.problems());
         problems.extend(self.oidc.problems());
         problems.extend(self.contacts.problems());
+        problems.extend(self.rules.problems());
         problems
     }
 }

@@ -118,19 +118,18 @@ pub fn create(
     secret: Option<&str>,
     name: &str,
 ) -> Result<App, AppsFileError> {
-    create_with_edition(data, key, secret, name, 0)
+    create_with(data, key, secret, App { name: name.to_owned(), ..App::default() })
 }
 
-/// Like [`create`], with a value for [`App::api_edition`].
+/// Like [`create`], with the name, the edition and the policy of `settings`.
 ///
 /// # Errors
 /// As for [`create`].
-pub fn create_with_edition(
+pub fn create_with(
     data: &Path,
     key: Option<&str>,
     secret: Option<&str>,
-    name: &str,
-    api_edition: u8,
+    settings: App,
 ) -> Result<App, AppsFileError> {
     let failed = |path: &Path| {
         let path = path.to_owned();
@@ -140,8 +139,9 @@ pub fn create_with_edition(
     let app = App {
         key: or_random(key, 13).map_err(failed(data))?,
         secret: or_random(secret, 32).map_err(failed(data))?,
-        name: name.to_owned(),
-        api_edition,
+        name: settings.name,
+        api_edition: settings.api_edition,
+        policy: settings.policy,
         ..App::default()
     };
     if let Some((field, why)) = app.problems().into_iter().next() {
@@ -175,6 +175,9 @@ fn table(app: &App) -> String {
     }
     if app.api_edition != 0 {
         text.push_str(&format!("api_edition = {}\n", app.api_edition));
+    }
+    if app.policy == crate::policy::Preset::Public {
+        text.push_str("policy = \"public\"\n");
     }
     text
 }

@@ -1,7 +1,10 @@
 //! The key `contacts` of an app.
 
 use crate::Config;
-use hongyan_core::contacts::{Adding, Rules, Visibility};
+use hongyan_core::{
+    contacts::{Adding, Rules, Visibility},
+    rights::{Policy, Rule},
+};
 use serde::{Deserialize, Serialize};
 
 /// Longest custom key, in bytes.
@@ -105,9 +108,11 @@ impl Settings {
 
     /// The rules for changes. Operators and imports can make changes while the functions are off.
     #[must_use]
-    pub fn rules(&self, mode: Mode) -> Rules {
+    pub fn rules(&self, mode: Mode, policy: Policy) -> Rules {
         Rules {
-            directory: self.directory.or(mode.is_local && mode.has_user_search),
+            policy,
+            directory: self.directory.or(mode.is_local && mode.has_user_search)
+                && !policy.forbids(Rule::Lookup),
             create_groups: self.create_groups,
             friends_only: self.friends_only && self.is_on(mode),
             visibility: self.visibility,

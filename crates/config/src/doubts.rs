@@ -62,6 +62,16 @@ pub fn mistakes(config: &Config, apps: &[App]) -> Vec<String> {
     found
 }
 
+/// One warning for each setting of these apps that has no effect.
+#[must_use]
+pub fn idle_settings(config: &Config, apps: &[App]) -> Vec<String> {
+    let of_app = |app: &App| {
+        let warnings = app.warnings(crate::contacts::Mode::of(config)).into_iter();
+        warnings.map(|warning| format!("in the app {}, {warning}", app.key)).collect::<Vec<_>>()
+    };
+    apps.iter().flat_map(of_app).collect()
+}
+
 /// One sentence for each value of the configuration file that an environment variable replaces. Images and units set variables that the
 /// author of the file does not see.
 #[must_use]

@@ -17,8 +17,20 @@ use toml::{
 const PREFIX: &str = "HONGYAN_";
 /// Variables without a key of the same name. `HONGYAN_LOG` is short for `HONGYAN_LOG_FILTER`.
 const SPECIAL: [&str; 3] = ["HONGYAN_CONFIG", "HONGYAN_APPS", "HONGYAN_LOG"];
-const APP_FIELDS: [&str; 9] =
-    ["key", "secret", "name", "disabled", "webhooks", "oidc", "profile", "contacts", "api_edition"];
+const APP_FIELDS: [&str; 12] = [
+    "key",
+    "secret",
+    "name",
+    "disabled",
+    "webhooks",
+    "oidc",
+    "profile",
+    "contacts",
+    "api_edition",
+    "policy",
+    "rules",
+    "reports",
+];
 
 /// A value and its origin.
 pub(super) struct Entry {
@@ -161,6 +173,13 @@ fn set_field(app: &mut App, field: &str, value: Value) -> Result<(), String> {
         ("oidc", value) => app.oidc = from_table(value)?,
         ("profile", value) => app.profile = from_table(value)?,
         ("contacts", value) => app.contacts = from_table(value)?,
+        ("rules", value) => app.rules = from_table(value)?,
+        ("policy", value) => {
+            app.policy = value.try_into().map_err(|_| "must be \"public\" or \"trusted\"")?
+        }
+        ("reports", value) => {
+            app.reports = value.try_into().map_err(|_| "must be true, false or \"auto\"")?
+        }
 
         (unknown, _) => {
             return Err(match similar(unknown, APP_FIELDS) {

@@ -17,6 +17,9 @@ const TIMEOUTS: std::ops::RangeInclusive<Duration> = Duration::from_millis(100).
 const EVENT_TIMEOUT: Duration = Duration::from_secs(5);
 const EVENT_TIMEOUTS: std::ops::RangeInclusive<Duration> =
     Duration::from_millis(100)..=Duration::from_secs(60);
+/// The default of `concurrency`, and its largest value.
+const CONCURRENCY: u32 = hongyan_core::follow::DEFAULT_CONCURRENCY as u32;
+const MAX_CONCURRENCY: u32 = 256;
 /// Size of the names and values of `headers` together, in bytes.
 const MAX_HEADERS: usize = 4_096;
 /// The headers that a node sets itself, or that control the connection. A name with `-` at its end is a prefix.
@@ -49,12 +52,14 @@ pub enum Hook {
     BeforeSend,
     /// A profile, a friendship or a hosted group has changed.
     Contacts,
+    /// A user has reported a message.
+    Reports,
 }
 
 impl Hook {
     /// All kinds.
-    pub const ALL: [Self; 5] =
-        [Self::Messages, Self::Presence, Self::Rooms, Self::BeforeSend, Self::Contacts];
+    pub const ALL: [Self; 6] =
+        [Self::Messages, Self::Presence, Self::Rooms, Self::BeforeSend, Self::Contacts, Self::Reports];
 
     /// Its name in the configuration and in metrics.
     #[must_use]
@@ -65,6 +70,7 @@ impl Hook {
             Self::Rooms => "rooms",
             Self::BeforeSend => "before_send",
             Self::Contacts => "contacts",
+            Self::Reports => "reports",
         }
     }
 }
@@ -105,6 +111,9 @@ pub struct Settings {
     /// URL for [`Hook::Contacts`].
     #[serde(skip_serializing_if = "String::is_empty")]
     pub contacts: String,
+    /// URL for [`Hook::Reports`].
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub reports: String,
     /// URL for [`Hook::BeforeSend`].
     pub before_send: String,
     /// How long a message waits for the answer of `before_send`, in seconds. 0.1..=10.
@@ -120,6 +129,9 @@ pub struct Settings {
     /// How long a receiver may take to answer an event, in seconds. 0.1..=60.
     #[serde(with = "formats::seconds", skip_serializing_if = "is_default_timeout")]
     pub timeout: Duration,
+    /// Maximum number of requests that a node makes at a time, for each webhook but `before_send`. 1..=256.
+    #[serde(skip_serializing_if = "is_default_concurrency")]
+    pub concurrency: u32,
     /// Further headers of all requests, such as `Authorization`.
     #[serde(deserialize_with = "headers", skip_serializing_if = "BTreeMap::is_empty")]
     pub headers: BTreeMap<String, String>,
@@ -133,6 +145,10 @@ pub struct Settings {
 
 fn is_default_timeout(timeout: &Duration) -> bool {
     *timeout == EVENT_TIMEOUT
+}
+
+const fn is_default_concurrency(concurrency: &u32) -> bool {
+    *concurrency == CONCURRENCY
 }
 
 fn is_default_lists(lists: &Lists) -> bool {
@@ -152,12 +168,14 @@ impl Default for Settings {
             presence: String::new(),
             rooms: String::new(),
             contacts: String::new(),
+            reports: String::new(),
             before_send: String::new(),
             before_send_timeout: Duration::from_secs(3),
             before_send_failure: OnFailure::Pass,
             before_send_texts: false,
             server_messages: true,
             timeout: EVENT_TIMEOUT,
+            concurrency: CONCURRENCY,
             headers: BTreeMap::new(),
             lists: Lists::default(),
             guarded: BTreeSet::new(),
@@ -180,6 +198,7 @@ impl Settings {
             Hook::Presence => &self.presence,
             Hook::Rooms => &self.rooms,
             Hook::Contacts => &self.contacts,
+            Hook::Reports => &self.reports,
             Hook::BeforeSend => &self.before_send,
         };
         (!url.is_empty()).then_some(url.as_str())
@@ -194,6 +213,7 @@ impl Settings {
             "webhooks.rooms",
             "webhooks.before_send",
             "webhooks.contacts",
+            "webhooks.reports",
         ];
         let why = "must be a URL such as https://example.com/hook: at most 2048 ASCII characters, without user, password and #";
         let invalid =
@@ -204,6 +224,9 @@ impl Settings {
         }
         if !EVENT_TIMEOUTS.contains(&self.timeout) {
             problems.push(("webhooks.timeout", "must be 0.1 to 60 seconds"));
+        }
+        if !(1..=MAX_CONCURRENCY).contains(&self.concurrency) {
+            problems.push(("webhooks.concurrency", "must be 1 to 256"));
         }
         problems.extend(header_problem(&self.headers).map(|why| ("webhooks.headers", why)));
         problems

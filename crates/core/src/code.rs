@@ -1,6 +1,6 @@
 //! The codes of errors: words, close codes and HTTP statuses (`docs/protocol.md`, section 5).
 
-use crate::{refused::Refused, why::Why};
+use crate::{refused::Refused, rights::Rule, why::Why};
 use serde::{Deserialize, Serialize};
 
 /// An error code.
@@ -54,11 +54,17 @@ pub enum Code {
     Sensitive,
     /// Only friends may do this.
     NotFriends,
+    /// The scope of the token does not allow this.
+    OutOfScope,
+    /// The user has to wait before the next message to this chatroom.
+    SlowMode,
+    /// This rule of the app's policy forbids it.
+    Policy(Rule),
 }
 
 impl Code {
-    /// All codes.
-    pub const ALL: &[Self] = &[
+    /// All codes but [`Self::Policy`].
+    const SINGLE: &[Self] = &[
         Self::BadFrame,
         Self::BadToken,
         Self::TokenExpired,
@@ -83,7 +89,15 @@ impl Code {
         Self::OutOfOrder,
         Self::Sensitive,
         Self::NotFriends,
+        Self::OutOfScope,
+        Self::SlowMode,
     ];
+
+    /// All codes that clients can get.
+    pub fn all() -> impl Iterator<Item = Self> {
+        let rules = Rule::ALL.iter().filter(|rule| rule.has_code());
+        Self::SINGLE.iter().copied().chain(rules.map(|rule| Self::Policy(*rule)))
+    }
 
     /// The word in frames, logs and metrics.
     #[must_use]
@@ -121,6 +135,9 @@ impl Code {
             Refused::NoMessage => Self::NotFound,
             Refused::Outdated(_) => Self::NotSupported,
             Refused::Rule(why, _) => Self::of_rule(*why),
+            Refused::Policy(rule) => Self::Policy(*rule),
+            Refused::OutOfScope(_) => Self::OutOfScope,
+            Refused::SlowMode(_) => Self::SlowMode,
             Refused::Failed => Self::Internal,
         }
     }
@@ -179,6 +196,9 @@ impl Code {
             Self::OutOfOrder => ("out_of_order", 4400, 400),
             Self::Sensitive => ("sensitive_word", 4403, 403),
             Self::NotFriends => ("not_friends", 4403, 403),
+            Self::OutOfScope => ("out_of_scope", 4403, 403),
+            Self::SlowMode => ("slow_mode", 4429, 429),
+            Self::Policy(rule) => (rule.code(), 4403, 403),
         }
     }
 }

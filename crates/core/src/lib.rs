@@ -17,6 +17,7 @@
 //! | [`files`] | where the copies of uploaded files go, and when they are repaired and deleted |
 //! | [`follow`] | durable readers of the log, for webhooks and push |
 //! | [`replica`] | the state machine of a node |
+//! | [`rights`], [`reports`] | what a session may do; the reports of users |
 //! | [`signature`], [`token`] | signatures with an app's secret; user tokens |
 //!
 //! This crate does no I/O and uses neither a clock nor random numbers. The simulator in `sim` runs whole clusters of it and
@@ -40,6 +41,9 @@ pub mod notification;
 pub mod read;
 mod refused;
 pub mod replica;
+pub mod reports;
+pub mod rights;
+pub mod shares;
 pub mod signature;
 pub mod store;
 pub mod text;

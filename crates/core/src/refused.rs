@@ -74,6 +74,15 @@ pub enum Refused {
     /// A rule of [`contacts`](crate::contacts) refuses it, for this reason and with this sentence.
     #[error("{1}")]
     Rule(crate::why::Why, String),
+    /// A rule of the app's policy forbids it.
+    #[error("{} (see {})", .0.sentence(), .0.setting())]
+    Policy(crate::rights::Rule),
+    /// The scope of the token lacks this.
+    #[error("the scope of the token does not allow this. It needs {0}")]
+    OutOfScope(&'static str),
+    /// The chatroom is in slow mode, and the user has to wait for this time.
+    #[error("the chatroom is in slow mode. Wait {} s", .0.as_millis().div_ceil(1_000))]
+    SlowMode(Duration),
     /// The store failed.
     #[error("the server cannot read its store")]
     Failed,

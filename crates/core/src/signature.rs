@@ -26,6 +26,8 @@ pub enum Purpose {
     Oidc,
     /// A webhook request. Standard Webhooks allows no prefix. The text begins with the id of the event, and no id begins with `hongyan-`.
     Webhook,
+    /// A token that a back end has signed. JWS allows no prefix. The text has one dot, and that of a webhook at least two.
+    Jwt,
 }
 
 impl Purpose {
@@ -37,7 +39,7 @@ impl Purpose {
             Self::FileKey => "hongyan-key\0",
             Self::UploadPart => "hongyan-part\0",
             Self::Oidc => "hongyan-oidc\0",
-            Self::Webhook => "",
+            Self::Webhook | Self::Jwt => "",
         }
     }
 

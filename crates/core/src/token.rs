@@ -1,4 +1,4 @@
-//! User tokens. Back ends get them from the server API, and clients send them when they connect.
+//! User tokens. Back ends get them from the server API or sign a [JWT](jwt), and clients send them when they connect.
 //!
 //! A token is signed and not stored, so every node can check it with the app's secret. Changing the secret revokes all tokens of
 //! the app. [`TokensBefore`](crate::log::FactKey::TokensBefore) revokes those of a user that were issued before a certain time.
@@ -17,8 +17,11 @@
 //!
 //! A token has at most 178 bytes, or 238 characters.
 
+pub mod jwt;
+
 use crate::{
     model::{Timestamp, UserKey},
+    rights::Scope,
     signature::{LENGTH as SIGNATURE, Purpose},
 };
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
@@ -42,8 +45,36 @@ pub struct Claims {
     pub expires: Option<Timestamp>,
 }
 
+/// A valid token of either format.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Verified {
+    /// Its user and times.
+    pub claims: Claims,
+    /// What it is limited to. `None`: nothing.
+    pub scope: Option<Scope>,
+    /// What a JWT says about its user.
+    pub introduction: Option<Introduction>,
+}
+
+/// What a JWT says about its user, who may not be registered yet.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Introduction {
+    /// The claim `name`.
+    pub name: Option<Arc<str>>,
+    /// The claim `picture`.
+    pub portrait: Option<Arc<str>>,
+    /// The claim `iat`.
+    pub created: Timestamp,
+}
+
+impl From<Claims> for Verified {
+    fn from(claims: Claims) -> Self {
+        Self { claims, scope: None, introduction: None }
+    }
+}
+
 /// The reason why a token is refused.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum TokenError {
     /// The format or version is unknown, or the token is truncated.
@@ -52,6 +83,12 @@ pub enum TokenError {
     /// The app is unknown or disabled.
     #[error("the token belongs to an unknown app")]
     UnknownApp,
+    /// The same for a JWT.
+    #[error("the JWT is invalid: iss is not the key of an app, or the app is disabled")]
+    UnknownIssuer,
+    /// A JWT has this mistake.
+    #[error("the JWT is invalid: {0}")]
+    Jwt(Arc<str>),
     /// The token was changed, or signed with another secret.
     #[error("the token has an invalid signature")]
     BadSignature,
@@ -81,7 +118,23 @@ pub fn issue(secret: &str, claims: &Claims) -> String {
     URL_SAFE_NO_PAD.encode(bytes)
 }
 
-/// Verifies a token.
+/// Verifies a user's token of either format. `lookup` is that of [`verify`].
+///
+/// # Errors
+/// If the token is invalid or has expired.
+pub fn verify_any(
+    text: &str,
+    now: Timestamp,
+    lookup: impl Fn(&str) -> Option<Arc<str>>,
+) -> Result<Verified, TokenError> {
+    if jwt::is_meant(text) {
+        jwt::verify(text, now, lookup)
+    } else {
+        verify(text, now, lookup).map(Verified::from)
+    }
+}
+
+/// Verifies a token in the format of this module.
 ///
 /// * `lookup`: returns the secret of an app by its key. `None` for unknown and disabled apps.
 ///

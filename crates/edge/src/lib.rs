@@ -28,7 +28,10 @@ pub use address::PeerAddress;
 pub use transport::poll_routes::is_poll;
 
 use hongyan_config::{Config, contacts::Mode};
-use hongyan_core::{contacts::Rules, model::NodeId};
+use hongyan_core::{
+    contacts::Rules,
+    model::{NodeId, Timestamp},
+};
 use hongyan_hub::{
     Hub,
     apps::{Apps, SharedApps},
@@ -98,12 +101,13 @@ pub struct Edge {
     pub tracker: TaskTracker,
     registry: SessionRegistry,
     quotas: rate::Quotas,
+    budgets: session::budget::Budgets,
     /// Size of all large outboxes.
     outgoing: Arc<AtomicUsize>,
     peers: peers::Peers,
     polls: polling::PollSessions,
-    /// Held while the invitations of a user are checked and counted.
-    inviting: hongyan_support::permits::Permits<hongyan_core::model::UserId, 1>,
+    /// Held while a user's invitations or attributes are counted and added to.
+    counting: hongyan_support::permits::Permits<hongyan_core::model::UserId, 1>,
     directories: requests::contacts::directory::Directories,
     adapter: Arc<dyn Adapter>,
     started: Instant,
@@ -115,7 +119,7 @@ pub struct Edge {
 /// The apps whose clients can send private messages only to friends.
 fn friends_only(apps: &Apps, config: &Config) -> BTreeSet<Arc<str>> {
     apps.iter()
-        .filter(|app| app.contacts.rules(Mode::of(config)).friends_only)
+        .filter(|app| app.contact_rules(Mode::of(config)).friends_only)
         .map(|app| app.key.clone())
         .collect()
 }
@@ -136,10 +140,11 @@ impl Edge {
             tracker,
             registry,
             quotas: rate::Quotas::default(),
+            budgets: Default::default(),
             outgoing: Arc::default(),
             peers: peers::Peers::new(links),
             polls: polling::PollSessions::default(),
-            inviting: Default::default(),
+            counting: Default::default(),
             directories: requests::contacts::directory::Directories::default(),
             adapter,
             started: Instant::now(),
@@ -180,6 +185,11 @@ impl Edge {
         self.started.elapsed().as_secs() as u32
     }
 
+    /// A monotonic time.
+    fn steady(&self) -> Timestamp {
+        Timestamp::ZERO.plus(self.started.elapsed())
+    }
+
     /// The id of this node.
     pub fn node(&self) -> NodeId {
         self.hub.node()
@@ -197,17 +207,17 @@ impl Edge {
     }
 
     /// Replaces all apps, and ends the sessions whose tokens are no longer valid: their secret has ended, or their app was disabled or
-    /// removed.
+    /// removed. The clients of an app with a new policy connect again.
     pub fn replace_apps(&self, apps: Apps) {
-        let old = self.apps.now();
         self.apps.replace(apps);
         let new = self.apps.now();
         self.hub.set_friends_only(friends_only(&new, &self.config));
+
         for session in self.registry.all() {
-            let app = session.client.user.app();
-            let secret = session.secret.get().or_else(|| Some(&old.get(app)?.secret));
-            if !secret.is_some_and(|secret| new.accepts(app, secret)) {
+            if !new.accepts(session.client.user.app(), &session.login.secret) {
                 session.end(End::Code(Code::BadToken), "the app has a new secret or was disabled");
+            } else if !session.has_policy_of(&new) {
+                session.end(End::Code(Code::Busy), "the policy of the app has changed; connect again");
             }
         }
     }
@@ -215,7 +225,7 @@ impl Edge {
     /// The rules for the profiles, friends and hosted groups of an app. `None` if it has not turned them on.
     fn contact_rules(&self, app: &str) -> Option<Rules> {
         let (apps, mode) = (self.apps.now(), Mode::of(&self.config));
-        apps.get(app).filter(|app| app.contacts.is_on(mode)).map(|app| app.contacts.rules(mode))
+        apps.get(app).filter(|app| app.contacts.is_on(mode)).map(|app| app.contact_rules(mode))
     }
 
     /// Frees the memory of the apps' directories when nobody reads them. Never returns.

@@ -14,7 +14,7 @@ use hongyan_core::{
     model::{ConversationId, MessageId, OldId, Timestamp, UserKey},
     read::{self, records},
     store::StoreError,
-    token::{Claims, TokenError},
+    token::{TokenError, Verified},
 };
 use sha2::{Digest as _, Sha256};
 
@@ -106,7 +106,7 @@ pub fn early_recall(id: OldId, conversation: ConversationId, sender: &UserKey) -
 }
 
 impl Hub {
-    /// Verifies a user's token like [`Apps::verify`], but also accepts an imported one.
+    /// Verifies a user's token like [`Apps::verify_any`], but also accepts an imported one.
     ///
     /// # Errors
     /// If the store cannot be read. The inner error says why the token is refused.
@@ -114,11 +114,11 @@ impl Hub {
         &self,
         apps: &Apps,
         text: &str,
-    ) -> Result<Result<(Claims, Secret), TokenError>, StoreError> {
-        let verified = apps.verify(text, self.now());
+    ) -> Result<Result<(Verified, Secret), TokenError>, StoreError> {
+        let verified = apps.verify_any(text, self.now());
         let Some(old) = OldToken::instead_of(&verified, text) else { return Ok(verified) };
         let token = self.read(move |view| old.read(view)).await?;
-        Ok(token.map_or(verified, |token| apps.verify(&token, self.now())))
+        Ok(token.map_or(verified, |token| apps.verify_any(&token, self.now())))
     }
 
     /// See [`read::message_id`].

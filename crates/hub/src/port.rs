@@ -47,6 +47,8 @@ pub trait Port: Send + Sync + 'static {
     fn room_item(&self, item: &Item, encoded: &Encoded);
     /// An attribute of a chatroom has changed.
     fn room_attribute(&self, room: &str, changed: &Attribute);
+    /// The slow mode of a chatroom has a new interval.
+    fn slow_mode(&self, _room: &str, _interval: std::time::Duration) {}
     /// The user is no longer in a chatroom.
     fn room_ended(&self, room: &str, why: RoomEnd);
     /// The user has changed a setting of a conversation.

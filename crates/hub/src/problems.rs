@@ -56,6 +56,8 @@ pub enum Kind {
     Task,
     /// Somebody has held a periodic job, so its work is not done.
     JobHeld,
+    /// A node that does not know policies may serve the clients of an app that has one.
+    PolicyIgnored,
     /// A newer node has reported a kind that this version does not know.
     #[serde(other)]
     Other,
@@ -104,6 +106,7 @@ impl Kind {
             }
             Self::Task => "This is a bug. Report the backtrace in the log of the node.",
             Self::JobHeld => "Release the job, or restart the node.",
+            Self::PolicyIgnored => "Upgrade the nodes that the text names, or keep clients away from them.",
             Self::Other => "Ask that node for its status, and read its log.",
         }
     }
@@ -131,6 +134,7 @@ impl Kind {
             Self::Backup => "docs/backups.md#scheduled-backups",
             Self::Push => "docs/push.md#failures",
             Self::AppsDiffer => "docs/apps.md#configured-apps-that-differ",
+            Self::PolicyIgnored => "docs/public-site.md#in-a-cluster",
             Self::SettingsDiffer => "docs/cluster.md#settings",
             Self::AdmitsRemoved => "docs/cluster.md#3-replace-a-node",
             Self::Certificate => "docs/operations.md#a-certificate-expires",

@@ -35,7 +35,7 @@ impl Refusal {
     #[must_use]
     pub fn code(&self) -> Option<Code> {
         let (word, _) = self.reason.trim_start_matches(SERVER_API).split_once(':')?;
-        Code::ALL.iter().copied().find(|code| code.word() == word)
+        Code::all().find(|code| code.word() == word)
     }
 
     /// Whether the request was a call of the server API.

@@ -110,6 +110,9 @@ pub struct Registration {
     /// When the token of its session was issued. The registration ends with this token. Earlier versions have not stored it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub token_issued: Option<Timestamp>,
+    /// When that token expires, if it has a scope. The registration then ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expires: Option<Timestamp>,
 }
 
 impl fmt::Debug for Registration {

@@ -16,7 +16,7 @@ use hongyan_core::{
 };
 use hongyan_edge::{
     protocol::{ClientRequest, Response},
-    requests::history_page,
+    requests::{history_page, rooms::check_readable},
 };
 use std::sync::Arc;
 
@@ -72,6 +72,7 @@ pub async fn by_ids(link: &Link, call: &Call) -> Reply {
         return Err(Failure::INVALID);
     }
     let (of, now) = (conversation(kind, &target_id)?, link.session.hub.now());
+    check_readable(&link.session, &of).await.map_err(|error| Failure::of(&error, of.kind))?;
     let found = link.read(move |view, user| {
         let (mut found, mut bytes) = (FoundMessages::default(), 0);
         for wanted in query {

@@ -174,7 +174,7 @@ fn of_message(user: &UserKey, message: &Message, id: MessageId) -> Down {
     let keeps_last = message.marks.keeps_last;
     down.option_bits = if keeps_last { KEEPS_LAST } else { 0 };
     if message.flags.has(Flags::RECALLED) {
-        make_recall(&mut down, id, "", RecallMarks { keeps_last, ..RecallMarks::default() });
+        make_recall(&mut down, id, "", RecallMarks { keeps_last, ..message.marks.recall.into() });
         return down;
     }
     let content = text(&message.content);

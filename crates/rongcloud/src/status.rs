@@ -2,7 +2,7 @@
 
 use super::{dialect::Dialect, frame::Outgoing};
 use hongyan_api::tags;
-use hongyan_core::{model::Kind, replica::Refused, store::StoreError};
+use hongyan_core::{model::Kind, replica::Refused, rights::Rule, store::StoreError};
 use hongyan_edge::{
     protocol::errors::{ClientError, Code},
     session::End,
@@ -43,8 +43,10 @@ impl Failure {
             (Code::NotFound, Kind::Chatroom) => 23_410,
             (Code::Full, Kind::Chatroom) => 23_411,
             (Code::Full, _) => 34_013,
-            (Code::NotAllowed | Code::Banned, _) => 20_605,
-            (Code::RateLimited | Code::Busy, _) => 20_604,
+            (Code::Policy(Rule::CreateRooms), _) => 23_410,
+            (Code::Policy(Rule::OpenRooms), _) => Self::NOT_IN_ROOM.0,
+            (Code::NotAllowed | Code::Banned | Code::OutOfScope | Code::Policy(_), _) => 20_605,
+            (Code::RateLimited | Code::Busy | Code::SlowMode, _) => 20_604,
             (Code::TooLarge, _) => Self::TOO_LARGE.0,
             (Code::BadFrame | Code::NotFound, _) => Self::INVALID.0,
             (Code::NotSupported, _) => Self::NOT_SUPPORTED.0,

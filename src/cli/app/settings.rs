@@ -48,6 +48,10 @@ fn line(setting: &Value) -> String {
     format!("{} = {}", text(&setting["name"]), text(&value.into()))
 }
 
+fn print_warnings(shown: &Value) {
+    rows(&shown["warnings"]).iter().for_each(|warning| eprintln!("Warning: {}.", text(warning)));
+}
+
 /// An app for scripts, with its settings by name. Hidden values are `null`.
 fn summary(shown: &Value) -> Value {
     let values =
@@ -65,6 +69,7 @@ pub(super) fn show(Show { key, show_secret, form }: &Show, config: &Config) -> a
         if *show_secret { "apps.secrets" } else { "apps.show" },
         &json!({ "app": key }),
     )?;
+    print_warnings(&shown);
     form.one(&summary(&shown), || {
         let source = if shown["isStored"] == true {
             "Stored in the cluster"
@@ -92,6 +97,7 @@ pub(super) fn set(
     {
         eprintln!("The cluster stores this app, so the configuration has no effect on it.");
     }
+    print_warnings(&shown);
     let named =
         rows(&shown["settings"]).iter().filter(|setting| values.contains_key(&text(&setting["name"])));
     form.one(&summary(&shown), || named.map(line).collect::<Vec<_>>().join("\n"))

@@ -5,6 +5,7 @@ use super::{
     problems::{certificate_problem, problems},
 };
 use crate::node::status::{State, Status};
+use hongyan_core::rights::{self, Policy};
 use hongyan_hub::problems::{Kind, Problem};
 use hongyan_push::PushStatus;
 use hongyan_upkeep::incomplete;
@@ -27,6 +28,7 @@ impl Collector {
 
         found.extend(Kind::Push.each(status.push.iter().flat_map(PushStatus::problems)));
         found.extend(Kind::AppsDiffer.each(self.apps.problems(&self.node, |node| seen.names.get(node))));
+        found.extend(Kind::PolicyIgnored.each(self.ignored_policies(status)));
         found.extend(Kind::Task.each(self.services.failures.problems(&self.node)));
         for job in self.hub.jobs().status().iter().filter(|job| job.held) {
             let text = format!("the job `{}` of {} is held, and does not run", job.name, self.node);
@@ -42,6 +44,23 @@ impl Collector {
 
         found.extend(Kind::Certificate.each(self.certificate_problems(status)));
         found
+    }
+
+    /// The apps whose policy an older node does not enforce.
+    fn ignored_policies(&self, status: &Status) -> Vec<String> {
+        if status.outdated.is_empty() || status.level >= Some(rights::LEVEL) {
+            return Vec::new();
+        }
+
+        let nodes = status.outdated.join(", ");
+        let apps = self.services.apps.now();
+        let with_policy = apps.iter().filter(|app| app.policy != Policy::default());
+        let text = |key| {
+            format!(
+                "these nodes may ignore the policy of the app {key}, because they run an older version or are not linked: {nodes}"
+            )
+        };
+        with_policy.map(|app| text(&app.key)).collect()
     }
 
     /// Whether a problem only follows from damage or lost data, which is reported itself. Its usual advice would be wrong.

@@ -55,6 +55,7 @@ fn is_repeated(reported: &Problem, own: &[Problem]) -> bool {
         | Kind::NodesDiffer
         | Kind::Damaged
         | Kind::AdmitsRemoved
+        | Kind::PolicyIgnored
         | Kind::Epochs => own.iter().any(|problem| problem.text == reported.text),
         Kind::Overloaded
         | Kind::StoreFailed

@@ -51,6 +51,8 @@ fn describe(app: &App, setting: &AppSetting, role: &Role, with_secrets: bool) ->
         Type::Flag => ("flag", None),
         Type::Edition => ("edition", None),
         Type::Number => ("number", None),
+        Type::Count => ("count", None),
+        Type::Limit => ("limit", None),
         Type::List => ("list", None),
         Type::Table => ("table", None),
         Type::Choice(words) => ("choice", Some(words)),
@@ -74,6 +76,7 @@ fn shown(call: &Call, with_secrets: bool) -> Result {
     webhooks.retain(|status| status.app == app.key);
     let mut shown =
         json!({ "key": app.key, "isStored": is_stored, "settings": settings, "webhooks": webhooks });
+    shown["warnings"] = app.warnings(hongyan_config::contacts::Mode::of(&call.parts.config)).into();
     if with_secrets {
         shown["secret"] = app.secret.into();
     }
@@ -109,14 +112,16 @@ pub(super) struct Create {
     key: Option<String>,
     #[serde(default, rename = "apiEdition")]
     api_edition: u8,
+    #[serde(default)]
+    policy: hongyan_config::policy::Preset,
 }
 
-pub(super) async fn create(call: &Call, Create { name, key, api_edition }: Create) -> Result {
+pub(super) async fn create(call: &Call, Create { name, key, api_edition, policy }: Create) -> Result {
     let key = match key.filter(|key| !key.is_empty()) {
         Some(key) => key,
         None => random_secret()?[..KEY_LENGTH].to_owned(),
     };
-    let app = App { key: key.clone(), secret: random_secret()?, name, api_edition, ..App::default() };
+    let app = App { key: key.clone(), secret: random_secret()?, name, api_edition, policy, ..App::default() };
     check(&app)?;
     let created = json!({ "key": key, "secret": app.secret });
     let action = Action {

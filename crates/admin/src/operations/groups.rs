@@ -121,6 +121,16 @@ impl Call {
         }
         Err(Code::UnknownUser.because(format_args!("{id:?} is not a member of the group")))
     }
+
+    /// A user whom an action is to keep out of a group, or silent in it. The user may have left, or only be invited.
+    async fn offender(&self, group: &GroupKey, id: &str) -> Result<UserKey> {
+        let (user, conversation) = (self.id("user", id)?, group.conversation());
+        let key = user.clone();
+        if self.hub.read(move |view| view.store.member(conversation, key.id())).await?.is_empty() {
+            return self.known_user(id).await;
+        }
+        Ok(user)
+    }
 }
 
 #[derive(Deserialize)]
@@ -200,7 +210,7 @@ pub(super) async fn remove(call: &Call, Members { group, users, .. }: Members) -
     let key = call.known_group(&group).await?;
     let mut members = Vec::new();
     for user in &users {
-        members.push(call.member(&key, user).await?);
+        members.push(call.offender(&key, user).await?);
     }
     call.hub.remove_members(&call.author()?, &key, &members).await?;
     Ok(json!({}))
@@ -220,7 +230,7 @@ pub(super) async fn mute(call: &Call, Mute { group, user, seconds }: Mute) -> Re
     match (user, seconds) {
         (Some(id), _) => {
             call.hub
-                .mute_members(&group, &[call.member(&group, &id).await?], Some(call.end_after(seconds)?))
+                .mute_members(&group, &[call.offender(&group, &id).await?], Some(call.end_after(seconds)?))
                 .await?;
         }
         (None, None) => call.hub.mute_groups(vec![group], true).await?,

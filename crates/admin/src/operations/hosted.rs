@@ -48,7 +48,11 @@ impl Call {
 
     /// The operator as the author of a change.
     pub(super) fn author(&self) -> Result<Author> {
-        Ok(Author::back_end(self.key(), self.settings()?.0.contacts.rules(Mode::of(&self.parts.config))))
+        let (app, _) = self.settings()?;
+        Ok(Author::back_end(
+            self.key(),
+            app.contacts.rules(Mode::of(&self.parts.config), app.client_policy()),
+        ))
     }
 
     async fn change_group(
@@ -108,8 +112,9 @@ pub(super) struct Which {
 }
 
 pub(super) async fn dismiss(call: &Call, Which { group }: Which) -> Result {
-    let (key, _) = call.only_group(&group).await?;
-    call.hub.dismiss(&call.author()?, &key, call.settings()?.0.api_edition == 2).await?;
+    let key = call.known_group(&group).await?;
+    let is_final = key.kind == Kind::Group && call.settings()?.0.api_edition == 2;
+    call.hub.dismiss(&call.author()?, &key, is_final).await?;
     Ok(json!({}))
 }
 

@@ -37,12 +37,16 @@ const KINDS: [(Kind, &str); 6] = [
     (Kind::System, "system"),
 ];
 
+pub(super) fn kind_name(kind: Kind) -> Option<&'static str> {
+    KINDS.iter().find(|(known, _)| *known == kind).map(|(_, name)| *name)
+}
+
 /// A message without its content.
-fn describe(item: &Item) -> Option<Value> {
+pub(super) fn describe(item: &Item) -> Option<Value> {
     let message = item.message()?;
     Some(json!({
         "id": item.concerned().message.to_string(),
-        "kind": KINDS.iter().find(|(kind, _)| *kind == message.kind).map(|(_, name)| name),
+        "kind": kind_name(message.kind),
         "from": message.from.id(),
         "to": message.to,
         "class": message.class,
@@ -224,17 +228,26 @@ pub(super) async fn why(call: &Call, key: Key) -> Result {
     Ok(report)
 }
 
-/// The content that users see, and the time of its edit.
+/// The content that users see, the time of its edit, its reactions, and the texts of its notifications.
 pub(super) async fn content(call: &Call, key: Key) -> Result {
     let (item, message) = call.message(&key).await?;
     let about = *item.concerned();
     let mut amendments =
         call.hub.read(move |view| read::amendments(view, about.conversation, about.message)).await?;
     amendments.retain(|of| of.erased_by() == item.erased_by() && !message.flags.has(Flags::RECALLED));
-    let (content, edited) = Amended::of(&amendments, item.is_locked()).and_then(|of| of.edit).unzip();
-    Ok(
-        json!({ "content": content.unwrap_or(message.content).text(), "edited": edited.map(Timestamp::millis) }),
-    )
+    let Amended { edit, reactions, .. } = Amended::of(&amendments, item.is_locked()).unwrap_or_default();
+    let (content, edited) = edit.unzip();
+
+    let reactions = reactions.iter().map(|(emoji, users)| json!({ "emoji": emoji, "users": users }));
+    let mut shown = json!({
+        "content": content.as_ref().unwrap_or(&message.content).text(),
+        "edited": edited.map(Timestamp::millis),
+    });
+    message.push_texts().for_each(|(name, text)| shown[name] = text.into());
+    if reactions.len() > 0 {
+        shown["reactions"] = reactions.collect();
+    }
+    Ok(shown)
 }
 
 pub(super) async fn recall(call: &Call, key: Key) -> Result {
@@ -252,6 +265,19 @@ pub(super) async fn recall(call: &Call, key: Key) -> Result {
         // This has no effect unless the message belongs to a broadcast.
         call.server_api("message/broadcast/recall", &recall).await?;
     }
+    Ok(json!({}))
+}
+
+#[derive(Deserialize)]
+pub(super) struct Reaction {
+    #[serde(flatten)]
+    message: Key,
+    emoji: Arc<str>,
+}
+
+pub(super) async fn remove_reaction(call: &Call, Reaction { message, emoji }: Reaction) -> Result {
+    let (item, _) = call.message(&message).await?;
+    call.hub.remove_reaction(item, emoji).await?;
     Ok(json!({}))
 }
 

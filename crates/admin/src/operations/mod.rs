@@ -10,6 +10,8 @@ mod hosted;
 mod invitations;
 mod messages;
 mod nodes;
+mod reports;
+mod rooms;
 mod table;
 mod target;
 mod users;

@@ -2,7 +2,7 @@
 
 use super::{
     Administrator, Call, access, apps, arguments, calls, cluster, commands, groups, hosted, invitations,
-    messages, nodes, users, webhooks,
+    messages, nodes, reports, rooms, users, webhooks,
 };
 use crate::error::Result;
 use futures_util::{FutureExt as _, future::BoxFuture};
@@ -119,10 +119,23 @@ operations! {
     "groups.managers": Manager, App, Change, hosted::managers;
     "groups.dismiss": Manager, App, Change, hosted::dismiss;
     "groups.clear-texts": Manager, App, Change, hosted::clear_texts;
+    "rooms.list": Anybody, App, Read, rooms::list;
+    "rooms.show": Anybody, App, Read, rooms::show;
+    "rooms.messages": Anybody, App, Read, rooms::list_messages;
+    "rooms.set": Manager, App, Change, rooms::set;
+    "rooms.mute": Manager, App, Change, rooms::mute;
+    "rooms.unmute": Manager, App, Change, rooms::unmute;
+    "rooms.ban": Manager, App, Change, rooms::ban;
+    "rooms.unban": Manager, App, Change, rooms::unban;
+    "rooms.remove-attribute": Manager, App, Change, rooms::remove_attribute;
+    "rooms.close": Manager, App, Change, rooms::close;
+    "reports.list": Manager, App, Read, reports::list;
+    "reports.close": Manager, App, Change, reports::close;
     "messages.find": Anybody, App, Read, messages::find;
     "messages.why": Anybody, App, Read, messages::why;
     "messages.content": Manager, App, Read, messages::content;
     "messages.recall": Manager, App, Change, messages::recall;
+    "messages.remove-reaction": Manager, App, Change, messages::remove_reaction;
     "messages.send": Manager, App, Change, messages::send;
     "messages.broadcast": Manager, App, Change, messages::broadcast;
     "apps.show": Anybody, App, Read, apps::show;

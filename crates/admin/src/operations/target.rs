@@ -8,9 +8,26 @@ use hongyan_support::text::shorten;
 use serde_json::Value;
 
 /// The arguments of operations that are ids.
-const IDS: [&str; 15] = [
-    "node", "nodes", "user", "users", "device", "group", "from", "to", "id", "key", "webhook", "role",
-    "state", "seconds", "on",
+const IDS: [&str; 19] = [
+    "node",
+    "nodes",
+    "user",
+    "users",
+    "device",
+    "group",
+    "room",
+    "from",
+    "to",
+    "id",
+    "key",
+    "webhook",
+    "role",
+    "state",
+    "seconds",
+    "on",
+    "slowMode",
+    "needsToken",
+    "isMuted",
 ];
 /// Longest target in bytes: of a change, which has at most 1,000 ids, and of anything else.
 const MAX_CHANGE: usize = 70_000;

@@ -32,13 +32,13 @@ parameters! {
 }
 
 impl Of {
-    fn conversation(&self) -> Conversation {
-        Conversation { kind: self.kind.0, target: self.target.id().into() }
-    }
-
-    async fn levels(&self, context: &Context) -> Result<Levels, ApiError> {
-        let (user, conversation) = (self.user.clone(), self.conversation());
-        Ok(context.hub.read(move |view| Levels::read(view, &user, &conversation)).await?)
+    async fn levels(&self, context: &Context) -> Result<(Conversation, Levels), ApiError> {
+        let (user, conversation) =
+            (self.user.clone(), context.conversation(self.kind.0, &self.target).await?);
+        let read = context
+            .hub
+            .read(move |view| Ok((conversation.clone(), Levels::read(view, &user, &conversation)?)));
+        Ok(read.await?)
     }
 }
 
@@ -64,9 +64,8 @@ impl SetNotifications {
             (None | Some(Level::Unset), muted) => Level::of_switch(muted == Some(true)),
             (Some(level), _) => level,
         };
-        let of = &self.conversation;
-        let mut facts =
-            of.levels(&context).await?.change(&of.user, &of.conversation(), level, context.hub.now());
+        let (conversation, levels) = self.conversation.levels(&context).await?;
+        let mut facts = levels.change(&self.conversation.user, &conversation, level, context.hub.now());
         let switch = facts.split_off(facts.len() - 1);
         match context.hub.set(facts).await {
             // Such a cluster has no levels of kinds, from which -1 would exempt the conversation.
@@ -88,7 +87,7 @@ call! {
 
 impl Notifications {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let level = self.conversation.levels(&context).await?.own;
+        let level = self.conversation.levels(&context).await?.1.own;
         Ok(Fields::none().with("isMuted", u8::from(level.is_muted())).with("unpushLevel", i64::from(level)))
     }
 }
@@ -110,8 +109,8 @@ call! {
 
 impl Pin {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let target = self.target.id().into();
-        let key = FactKey::Conversation(ConversationSetting::Pinned, self.user, self.kind.0, target);
+        let Conversation { kind, target } = context.conversation(self.kind.0, &self.target).await?;
+        let key = FactKey::Conversation(ConversationSetting::Pinned, self.user, kind, target);
         context.set(vec![(key, self.pinned.then(|| context.since_now()).flatten())]).await
     }
 }
@@ -133,7 +132,7 @@ call! {
 
 impl SetRemark {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let group = GroupKey::new(Kind::Group, self.group);
+        let group = GroupKey::new(context.conversation(Kind::Group, &self.group).await?.kind, self.group);
         context
             .retry(|| context.hub.set_group_remark(group.clone(), &self.user, Some(self.remark.0.clone())))
             .await?;
@@ -154,7 +153,7 @@ call! {
 
 impl RemoveRemark {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let group = GroupKey::new(Kind::Group, self.group);
+        let group = GroupKey::new(context.conversation(Kind::Group, &self.group).await?.kind, self.group);
         context.retry(|| context.hub.set_group_remark(group.clone(), &self.user, None)).await?;
         Ok(Fields::none())
     }
@@ -173,7 +172,7 @@ call! {
 
 impl Remark {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let group = GroupKey::new(Kind::Group, self.group);
+        let group = GroupKey::new(context.conversation(Kind::Group, &self.group).await?.kind, self.group);
         let found = context
             .hub
             .read(move |view| read::member_setting(view, &group, MemberSetting::Remark, self.user.id()));

@@ -18,6 +18,7 @@ use hongyan_core::{
     log::{ConversationSetting, FactKey},
     model::{Conversation, UserKey},
     notification::{Level, Levels},
+    read,
     read::{View, records::Record},
     store::StoreError,
 };
@@ -148,9 +149,27 @@ call! {
     response: r#"{}"#
 }
 
+/// The conversations that a call means. See [`read::meant_kind`].
+async fn meant(
+    context: &Context,
+    mut conversations: Vec<Conversation>,
+) -> Result<Vec<Conversation>, StoreError> {
+    let app = UserKey::of_app(&context.app.key);
+    let read = context.hub.read(move |view| {
+        for conversation in &mut conversations {
+            if let Ok(id) = app.sibling(&conversation.target) {
+                conversation.kind = read::meant_kind(view, conversation.kind, &id)?;
+            }
+        }
+        Ok(conversations)
+    });
+    read.await
+}
+
 impl Add {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let conversations = self.conversations.0.into_iter().map(|of| (of, None)).collect();
+        let conversations = meant(&context, self.conversations.0).await?;
+        let conversations = conversations.into_iter().map(|of| (of, None)).collect();
         tags::add(&context.hub, &self.of.user, self.of.tag.0, conversations).await?;
         Ok(Fields::none())
     }
@@ -169,7 +188,12 @@ call! {
 
 impl Remove {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        tags::remove(&context.hub, &self.of.user, &self.of.tag.0, &self.conversations.0).await?;
+        // An earlier release may have tagged a discussion as a group.
+        let mut conversations = meant(&context, self.conversations.0.clone()).await?;
+        conversations.extend(self.conversations.0);
+        conversations.sort_unstable();
+        conversations.dedup();
+        tags::remove(&context.hub, &self.of.user, &self.of.tag.0, &conversations).await?;
         Ok(Fields::none())
     }
 }
@@ -216,13 +240,14 @@ impl Attributes {
 
 impl Attributes {
     fn settings(&self, view: View<'_>) -> Result<Value, StoreError> {
-        let conversation = Conversation { kind: self.kind.0, target: self.target.id().into() };
+        let kind = read::meant_kind(view, self.kind.0, &self.target)?;
+        let conversation = Conversation { kind, target: self.target.id().into() };
         let tags = tags::of_conversation(view, &self.user, &conversation)?;
         let tags: Vec<_> = tags.iter().map(describe).collect();
         let mut data =
             json!({"targetId": self.target.id(), "conversationType": self.kind.0.number(), "tags": tags});
         let target = conversation.target.clone();
-        let pin = FactKey::Conversation(ConversationSetting::Pinned, self.user.clone(), self.kind.0, target);
+        let pin = FactKey::Conversation(ConversationSetting::Pinned, self.user.clone(), kind, target);
         if let Some(fact) = view.store.fact(&pin)? {
             data["top"] = json!({"top": fact.value.is_some(), "topTime": fact.at.millis()});
         }

@@ -103,7 +103,7 @@ impl Context {
             let hint = "this app has not turned on profiles, friends and hosted groups. Set contacts.enabled of the app to true.";
             return Err(ApiError::new(Code::NotFound, hint));
         }
-        Ok(settings.rules(mode))
+        Ok(self.app.contact_rules(mode))
     }
 
     async fn read_contacts<T: Send + 'static>(

@@ -77,7 +77,7 @@ parameters! {
 
 impl Edit {
     async fn run(self, context: &Context, kind: Kind, to: &UserKey) -> Outcome {
-        let conversation = Conversation { kind, target: to.id().into() };
+        let conversation = context.conversation(kind, to).await?;
         let (id, target) = context.target(&self.from, &conversation, self.id).await?;
         if target.sender() != self.from.id() {
             return Err(ApiError::parameter("msgUID", "is not a message of fromUserId"));
@@ -173,7 +173,7 @@ impl Expanded {
     async fn run(self, context: &Context, keys: Keys) -> Outcome {
         let kind = self.kind.0.filter(|kind| *kind != Kind::System);
         let kind = kind.ok_or_else(|| ApiError::parameter("conversationType", "must be 1, 2, 3 or 4"))?;
-        let conversation = Conversation { kind, target: self.to.id().into() };
+        let conversation = context.conversation(kind, &self.to).await?;
         let (id, _) = context.target(&self.by, &conversation, self.id).await?;
         context.amend(self.by, conversation, id, Amend::Expansion(keys)).await
     }
@@ -236,9 +236,7 @@ impl Expansion {
         const PAGE: usize = 300;
         let app = context.app.key.clone();
         let conversation = match (self.user, self.kind.and_then(|kind| kind.0), self.to) {
-            (Some(user), Some(kind), Some(to)) => {
-                Some(Conversation { kind, target: to.id().into() }.id(&user))
-            }
+            (Some(user), Some(kind), Some(to)) => Some(context.conversation(kind, &to).await?.id(&user)),
             _ => None,
         };
         let id = context.hub.message_id(&app, conversation, &self.id.0).await?.unwrap_or_default();
@@ -276,13 +274,7 @@ impl Clear {
         let now = context.hub.new_id().time();
         let upto =
             self.upto.filter(|upto| upto.0 > 0).map_or(now, |upto| Timestamp::from_millis(upto.0).min(now));
-        context
-            .amend(
-                self.user,
-                Conversation { kind, target: self.to.id().into() },
-                MessageId::last_at(upto),
-                Amend::Clear,
-            )
-            .await
+        let conversation = context.conversation(kind, &self.to).await?;
+        context.amend(self.user, conversation, MessageId::last_at(upto), Amend::Clear).await
     }
 }

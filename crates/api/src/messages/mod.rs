@@ -83,7 +83,8 @@ call! {
 
 impl SendGroup {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let batch = direct(self.message.batch(Kind::Group, self.from, self.to.0), self.receivers)?;
+        let kind = context.meant_kind("toGroupId", Kind::Group, &self.to.0).await?;
+        let batch = direct(self.message.batch(kind, self.from, self.to.0), self.receivers)?;
         self.expansion.send(batch, &context).await
     }
 }
@@ -126,9 +127,8 @@ call! {
 
 impl SendDiscussion {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        direct(self.message.batch(Kind::Discussion, self.from, self.to.0), self.receivers)?
-            .send(&context)
-            .await
+        let kind = context.meant_kind("toDiscussionId", Kind::Discussion, &self.to.0).await?;
+        direct(self.message.batch(kind, self.from, self.to.0), self.receivers)?.send(&context).await
     }
 }
 
@@ -217,7 +217,8 @@ call! {
 
 impl SendGroupStatus {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        direct(self.message.batch(Kind::Group, self.from, self.to.0), self.receivers)?.send(&context).await
+        let kind = context.meant_kind("toGroupId", Kind::Group, &self.to.0).await?;
+        direct(self.message.batch(kind, self.from, self.to.0), self.receivers)?.send(&context).await
     }
 }
 

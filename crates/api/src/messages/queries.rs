@@ -58,6 +58,7 @@ impl Period {
         if self.token.as_ref().is_some_and(|token| token.0.is_none()) {
             return Err(ApiError::parameter("pageToken", "is not that of an earlier page"));
         }
+        let kind = context.conversation(kind, &self.target).await?.kind;
         let (messages, next) = context.hub.read(move |view| self.messages(view, kind, now)).await?;
         let page = Fields::none().with("data", messages);
         Ok(match next {

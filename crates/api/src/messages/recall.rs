@@ -47,6 +47,7 @@ call! {
 impl Recall {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let Some(kind) = self.kind.0 else { return Ok(Fields::none()) };
+        let kind = context.conversation(kind, &self.to).await?.kind;
         let conversation = match kind {
             // System messages are stored in the conversation of the receiver, whose target is the sender.
             Kind::System => Conversation { kind, target: self.from.id().into() }.id(&self.to),

@@ -83,6 +83,7 @@ impl Open {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let kind = self.kind.0.filter(|kind| *kind != Kind::Chatroom);
         let kind = kind.ok_or_else(|| ApiError::parameter("conversationType", "must be 1, 2, 3 or 6"))?;
+        let kind = context.conversation(kind, &self.to).await?.kind;
         let mut batch = self.message.batch(kind, self.from, vec![self.to]);
         if !kind.is_between_two() {
             batch = direct(batch, self.receivers)?;

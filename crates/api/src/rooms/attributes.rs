@@ -3,10 +3,11 @@
 use super::room;
 use crate::context::Context;
 use hongyan_core::{
-    attributes::{MAX_ATTRIBUTES, MAX_KEY, MAX_VALUE},
+    attributes::{LIMIT, MAX_ATTRIBUTES, MAX_KEY, MAX_VALUE},
     log::{FactKey, FactValue, GroupKey},
     model::{Kind, UserKey},
     read,
+    shares::Adder,
 };
 use hongyan_http_server::api::{
     call::{Outcome, call, parameters},
@@ -119,7 +120,7 @@ async fn announce(context: &Context, message: Option<Message>, from: UserKey, ro
 }
 
 call! {
-    /// Sets an attribute of a chatroom. Its members are told. A room can have 100 attributes.
+    /// Sets an attribute of a chatroom. Its members are told. A user can have 100 attributes in a room, and a room 170.
     SetAttribute("chatroom/entry/set") {
         /// The room.
         room: UserKey = "chatroomId",
@@ -258,8 +259,10 @@ impl Context {
         let key = room.clone();
         let known = self.hub.read(move |view| read::attributes(view, &key)).await?;
         let is_new = |(key, _): &&(Arc<str>, Arc<str>)| !known.iter().any(|attribute| attribute.key == *key);
+        let new = attributes.0.iter().filter(is_new).count();
+        let own = known.iter().filter(|attribute| *attribute.by == *by.id()).count();
         // After a partition, a room can have more than the limit. Its attributes can still be changed.
-        if attributes.0.iter().filter(is_new).count() > MAX_ATTRIBUTES.saturating_sub(known.len()) {
+        if new > 0 && !LIMIT.allows(Adder::BackEnd(own + new), known.len() + new) {
             let why = format!("would have more than {MAX_ATTRIBUTES} attributes");
             return Err(ApiError::parameter("chatroomId", why));
         }

@@ -16,6 +16,7 @@ use hongyan_core::{
     model::{Kind, UserKey},
     read::{self, Member},
     replica::{Answer, Request},
+    rights::Rule,
     store::StoreError,
     time::MINUTE,
 };
@@ -26,6 +27,7 @@ use hongyan_http_server::api::{
     reply::Fields,
     time::datetime,
 };
+use hongyan_hub::{MAX_SLOW_MODE, RoomSettings};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -34,7 +36,7 @@ pub(crate) const fn room(key: UserKey) -> GroupKey {
 }
 
 call! {
-    /// Creates chatrooms. A room that exists gets the new name. A room closes after an hour without members and messages.
+    /// Creates chatrooms. A room that exists gets the new name. A room closes after an hour without members and messages, unless the app has the policy `public`.
     Create("chatroom/create") {
         /// The ids and names of the rooms: `chatroom[ID]=NAME`, up to 100 times.
         rooms: GroupNames = "chatroom",
@@ -84,12 +86,14 @@ impl Closing {
         let minutes = self.minutes.map(|minutes| minutes.0).filter(|minutes| *minutes > 0).unwrap_or(60);
         let fixed = self.kind.is_some_and(|kind| kind.0 == 1);
         let setting = |which, value| (FactKey::Group(which, room.clone()), value);
-        context
-            .set(vec![
-                setting(GroupSetting::Closes, fixed.then(|| context.until(minutes)).flatten()),
-                setting(GroupSetting::ClosesIdle, (!fixed).then_some(FactValue::Number(minutes))),
-            ])
-            .await
+        let mut facts = vec![
+            setting(GroupSetting::Closes, fixed.then(|| context.until(minutes)).flatten()),
+            setting(GroupSetting::ClosesIdle, (!fixed).then_some(FactValue::Number(minutes))),
+        ];
+
+        let is_chosen = self.kind.is_some() || self.minutes.is_some();
+        facts.extend((is_chosen && context.keeps_rooms()).then(|| setting(GroupSetting::KeptAlive, None)));
+        context.set(facts).await
     }
 }
 
@@ -135,6 +139,32 @@ impl CreateWithSettings {
             context.set_members(MemberSetting::MuteExempt, &room, &exempt.0, context.since_now()).await?;
         }
         Ok(Fields::none())
+    }
+}
+
+call! {
+    /// Changes the slow mode of a chatroom, and who can enter it. Creates the room if it does not exist. RongCloud does not have this call.
+    SetSettings("chatroom/settings/set") {
+        /// The room.
+        room: UserKey = "chatroomId",
+        /// Seconds that a user has to wait between two messages. 0 turns the slow mode off. Default: unchanged.
+        slow_mode: Option<Number<0, MAX_SLOW_MODE>> = "slowMode",
+        /// Whether clients need a token whose scope names the room. Others leave it at once. Default: unchanged.
+        needs_token: Option<bool> = "needsToken",
+    }
+    response: r#"{}"#
+}
+
+impl SetSettings {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let room = room(self.room);
+        let settings = RoomSettings {
+            slow_mode: self.slow_mode.map(|seconds| seconds.0),
+            needs_token: self.needs_token,
+        };
+        // The settings come first, so that a closed room is never open.
+        context.retry(|| context.hub.set_room(&room, settings)).await?;
+        context.create_room(&room, None).await
     }
 }
 
@@ -227,7 +257,7 @@ call! {
         /// The room.
         room: UserKey = "chatroomId",
     }
-    response: r#"{"chatroomId":"live-1","createTime":1764000000000,"memberCount":2,"destroyType":0,"destroyTime":60,"ban":false,"isBan":0}"#
+    response: r#"{"chatroomId":"live-1","createTime":1764000000000,"memberCount":2,"destroyType":0,"destroyTime":60,"ban":false,"isBan":0,"slowMode":0,"needsToken":false}"#
 }
 
 impl Room {
@@ -247,9 +277,16 @@ impl Room {
                 (None, Some(FactValue::Number(minutes))) => (0, minutes),
                 _ => (0, 60),
             };
-            Ok::<_, StoreError>(Some((created, kind, minutes, setting(GroupSetting::Muted)?.is_some())))
+            let settings = (read::slow_mode(view, &of)?, setting(GroupSetting::NeedsToken)?.is_some());
+            Ok::<_, StoreError>(Some((
+                created,
+                kind,
+                minutes,
+                setting(GroupSetting::Muted)?.is_some(),
+                settings,
+            )))
         });
-        let Some((created, kind, minutes, muted)) = found.await? else {
+        let Some((created, kind, minutes, muted, (slow_mode, needs_token))) = found.await? else {
             return Err(ApiError::parameter("chatroomId", "is not a chatroom"));
         };
         Ok(Fields::none()
@@ -259,7 +296,9 @@ impl Room {
             .with("destroyType", kind)
             .with("destroyTime", minutes)
             .with("ban", muted)
-            .with("isBan", u8::from(muted)))
+            .with("isBan", u8::from(muted))
+            .with("slowMode", slow_mode.as_secs())
+            .with("needsToken", needs_token))
     }
 }
 
@@ -365,9 +404,19 @@ impl Context {
         let created =
             self.hub.read(move |view| read::group_setting(view, &key, GroupSetting::Created)).await?;
         let fact = |which, value| (FactKey::Group(which, room.clone()), value);
-        let created = created.is_none().then(|| fact(GroupSetting::Created, self.since_now()));
-        let name = name.map(|name| fact(GroupSetting::Name, Some(FactValue::Text(name))));
-        self.set(created.into_iter().chain(name).collect()).await
+
+        let mut facts = Vec::new();
+        if created.is_none() {
+            facts.push(fact(GroupSetting::Created, self.since_now()));
+            facts.extend(self.keeps_rooms().then(|| fact(GroupSetting::KeptAlive, self.since_now())));
+        }
+        facts.extend(name.map(|name| fact(GroupSetting::Name, Some(FactValue::Text(name)))));
+        self.set(facts).await
+    }
+
+    /// Whether a new chatroom stays open while it is idle, because clients could not open it again.
+    fn keeps_rooms(&self) -> bool {
+        self.app.policy.forbids(Rule::CreateRooms)
     }
 
     /// Whether all of these users are in a chatroom, and the field `result`, which lists each.

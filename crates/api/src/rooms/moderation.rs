@@ -40,9 +40,8 @@ call! {
 impl Mute {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
-        context
-            .set_members(MemberSetting::Muted, &room, &self.users.0, context.until(self.minutes.0))
-            .await?;
+        let until = context.end_after(self.minutes.0);
+        context.retry(|| context.hub.mute_members(&room, &self.users.0, Some(until))).await?;
         self.notice.send(&context, Change::Muted(self.minutes.0), Some(&room.key), &self.users.0).await
     }
 }
@@ -63,7 +62,7 @@ call! {
 impl Unmute {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
-        context.set_members(MemberSetting::Muted, &room, &self.users.0, None).await?;
+        context.retry(|| context.hub.mute_members(&room, &self.users.0, None)).await?;
         self.notice.send(&context, Change::Unmuted, Some(&room.key), &self.users.0).await
     }
 }
@@ -101,9 +100,8 @@ call! {
 impl Ban {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
-        context
-            .set_members(MemberSetting::Banned, &room, &self.users.0, context.until(self.minutes.0))
-            .await?;
+        let until = context.end_after(self.minutes.0);
+        context.retry(|| context.hub.ban_from_room(&room, &self.users.0, Some(until))).await?;
         self.notice.send(&context, Change::Banned(self.minutes.0), Some(&room.key), &self.users.0).await
     }
 }
@@ -124,7 +122,7 @@ call! {
 impl Unban {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
-        context.set_members(MemberSetting::Banned, &room, &self.users.0, None).await?;
+        context.retry(|| context.hub.ban_from_room(&room, &self.users.0, None)).await?;
         self.notice.send(&context, Change::Unbanned, Some(&room.key), &self.users.0).await
     }
 }

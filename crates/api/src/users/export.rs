@@ -208,10 +208,12 @@ fn exported(item: &Item) -> Option<Box<RawValue>> {
     let mut fields = match &item.body {
         Body::Message(of) => {
             content = Some(&of.content);
-            json!({
+            let mut fields = json!({
                 "type": "message", "conversationType": of.kind.number(), "fromUserId": of.from.id(), "targetId": of.to,
                 "objectName": of.class,
-            })
+            });
+            of.push_texts().for_each(|(name, text)| fields[name] = text.into());
+            fields
         }
         Body::Recall(of) => json!({"type": "recall", "userId": of.from.id(), "extra": of.extra}),
         Body::Amendment(of) => match &of.change {

@@ -92,6 +92,6 @@ fn recall_of(item: &Item) -> Option<Recall> {
         }
     };
     let id = item.concerned().message;
-    let marks = RecallMarks::default();
+    let marks = RecallMarks::from(item.recalled_as());
     Some(Recall { from, kind, to, id, extra: "".into(), only: only.clone(), at: sent, marks })
 }

@@ -65,6 +65,8 @@ pub struct Rules {
     pub create_groups: bool,
     /// Whether clients can write to and invite only friends.
     pub friends_only: bool,
+    /// The policy of the app.
+    pub policy: crate::rights::Policy,
     /// For users who have not chosen.
     pub visibility: Visibility,
     /// For users who have not chosen.

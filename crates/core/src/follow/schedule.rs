@@ -5,11 +5,15 @@
 //!
 //! A receiver that is down fails like one that cannot process a certain event. An event is therefore set aside only if the receiver has
 //! accepted another one since the first failure, or calls the event invalid. If no other lane shows this, a later event of the same lane is
-//! tried directly after a failure. During an outage, nothing is set aside.
+//! tried directly after a failure. During an outage, nothing is set aside. The next event of another payer is tried early, so that one user's
+//! refused events do not hold up a group for long.
+//!
+//! The number of requests at a time adapts to the receiver, see [`Window`].
 
 use super::{
     shares::Shares,
     turns::{Place, Turns},
+    window::Window,
 };
 use crate::model::Timestamp;
 use std::{
@@ -17,8 +21,6 @@ use std::{
     time::Duration,
 };
 
-/// Maximum number of requests at a time.
-const PARALLEL: usize = 64;
 /// Pause after the first failure of an event. It doubles up to the maximum.
 const FIRST_PAUSE: Duration = Duration::from_millis(250);
 const MAX_PAUSE: Duration = Duration::from_secs(10);
@@ -27,6 +29,10 @@ const ATTEMPTS: u32 = 6;
 const REFUSALS: u32 = 2;
 /// A failure that takes longer does not show that the receiver is still down.
 const QUICK: Duration = Duration::from_secs(1);
+/// After this many quick failures, the first event of another payer in the lane is tried.
+const EARLY_ATTEMPTS: u32 = 3;
+/// How far into a lane such an event is sought.
+const MAX_PASSED: usize = 1_000;
 /// After this many attempts, a later event is tried even after a slow failure.
 const SLOW_ATTEMPTS: u32 = 10;
 /// After this many failures in a row, requests begin at intervals.
@@ -42,6 +48,8 @@ pub enum Attempt {
     Accepted,
     /// The receiver says that the event is the cause of the failure.
     Invalid,
+    /// The receiver has not answered in time, or says that it has too many requests.
+    Overloaded,
     /// Any other failure.
     Failed,
     /// No request was made, because the message was deleted.
@@ -63,6 +71,12 @@ struct Failures {
     since: Timestamp,
     attempts: u32,
     refusals: u32,
+    /// Whether another payer's event may be tried before the pause ends.
+    lets_other_pass: bool,
+    /// Whether such an event has failed, too.
+    other_has_failed: bool,
+    /// The end of the current pause.
+    paused_until: Option<Timestamp>,
 }
 
 #[derive(Debug)]
@@ -85,6 +99,15 @@ struct Lane<T> {
     is_refused: bool,
 }
 
+impl<T> Lane<T> {
+    /// The index of the first event whose payer is not that of the failing one, if it is to be tried now.
+    fn passing(&self) -> Option<usize> {
+        self.failures.filter(|failures| failures.lets_other_pass && !failures.other_has_failed)?;
+        let (first, _) = self.events.front()?;
+        self.events.iter().take(MAX_PASSED).position(|(payer, _)| payer != first)
+    }
+}
+
 /// The events that wait for one receiver. All times are monotonic.
 #[derive(Debug)]
 pub struct Schedule<T> {
@@ -97,6 +120,7 @@ pub struct Schedule<T> {
     /// Lanes that pause after a failure.
     paused: BTreeSet<(Timestamp, u128)>,
     sending: usize,
+    window: Window,
     /// When the latest accepted request began.
     accepted: Option<Timestamp>,
     /// Failures since the last success.
@@ -113,6 +137,7 @@ impl<T> Default for Schedule<T> {
             probing: Vec::new(),
             paused: BTreeSet::new(),
             sending: 0,
+            window: Window::default(),
             accepted: None,
             failures: 0,
             last_start: Timestamp::ZERO,
@@ -144,6 +169,19 @@ impl<T> Schedule<T> {
         }
         lane.payer = payer;
         lane.events.push_back((share, event));
+
+        if let Some(index) = lane.passing()
+            && let Some(until) = lane.failures.as_mut().and_then(|failures| failures.paused_until.take())
+            && self.paused.remove(&(until, key))
+        {
+            lane.index = index;
+            self.probing.push(key);
+        }
+    }
+
+    /// Sets the maximum number of requests at a time.
+    pub fn limit(&mut self, max: usize) {
+        self.window.limit(max);
     }
 
     /// What the events occupy.
@@ -166,7 +204,7 @@ impl<T> Schedule<T> {
     /// When [`Self::start`] returns an event, unless something else happens before.
     #[must_use]
     pub fn deadline(&self) -> Option<Timestamp> {
-        if self.sending >= PARALLEL {
+        if self.sending >= self.window.size() {
             return None;
         }
         if !self.probing.is_empty() {
@@ -203,7 +241,13 @@ impl<T> Schedule<T> {
     /// The request of a lane has ended.
     pub fn end(&mut self, now: Timestamp, key: u128, attempt: Attempt) -> Option<Ended<T>> {
         let lane = self.lanes.get_mut(&key)?;
+        match attempt {
+            Attempt::Accepted => self.window.grow(self.sending),
+            Attempt::Overloaded => self.window.shrink(now, lane.started, self.sending),
+            Attempt::Invalid | Attempt::Failed | Attempt::Obsolete => {}
+        }
         self.sending -= 1;
+
         let index = std::mem::take(&mut lane.index);
         if attempt == Attempt::Obsolete {
             return self.remove(key, index, false).map(Ended::Delivered);
@@ -213,7 +257,15 @@ impl<T> Schedule<T> {
             return self.remove(key, index, false).map(Ended::Delivered);
         }
         self.failures = self.failures.saturating_add(1);
-        let failures = lane.failures.get_or_insert(Failures { since: now, attempts: 0, refusals: 0 });
+        let failures = lane.failures.get_or_insert(Failures {
+            since: now,
+            attempts: 0,
+            refusals: 0,
+            lets_other_pass: false,
+            other_has_failed: false,
+            paused_until: None,
+        });
+        failures.other_has_failed |= index > 0;
         if index == 0 {
             failures.attempts += 1;
             failures.refusals += u32::from(lane.was_working || attempt == Attempt::Invalid);
@@ -224,6 +276,9 @@ impl<T> Schedule<T> {
             {
                 return self.remove(key, 0, true).map(Ended::SetAside);
             }
+            failures.lets_other_pass =
+                is_quick && failures.attempts >= EARLY_ATTEMPTS && self.failures < OUTAGE;
+
             let needed = if is_quick && self.failures < OUTAGE { ATTEMPTS - 1 } else { SLOW_ATTEMPTS };
             if failures.attempts >= needed && failures.refusals == 0 && lane.events.len() > 1 {
                 // The receiver may refuse several events, so each attempt is followed by another one.
@@ -233,6 +288,12 @@ impl<T> Schedule<T> {
             }
         }
         let pause = (FIRST_PAUSE * (1 << failures.attempts.saturating_sub(1).min(16))).min(MAX_PAUSE);
+        failures.paused_until = Some(now.plus(pause));
+        if let Some(index) = lane.passing() {
+            lane.index = index;
+            self.probing.push(key);
+            return None;
+        }
         self.paused.insert((now.plus(pause), key));
         None
     }

@@ -7,7 +7,9 @@ use super::{
     Item,
     reactions::{self, Reactions},
 };
-use crate::model::{Content, Conversation, ConversationId, Kind, MessageId, Timestamp, UserId, UserKey};
+use crate::model::{
+    Content, Conversation, ConversationId, Kind, Message, MessageId, Origin, Timestamp, UserId, UserKey,
+};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -158,6 +160,13 @@ impl Amended {
         let key = reactions::key(emoji);
         let (shown, _) = self.reactions.iter().find(|(known, _)| reactions::key(known) == key)?;
         Some(Arc::clone(if on { reactions::spelling(shown, emoji) } else { shown }))
+    }
+
+    /// Whether clients can neither change nor recall its message: the back end has locked it, or it is a notice of the server.
+    #[must_use]
+    pub fn protects(&self, message: &Message) -> bool {
+        let is_server_notice = message.is_notice() && message.origin() == Some(Origin::Server);
+        message.marks.locked || self.locked || is_server_notice
     }
 
     /// Sets and removes keys of the expansion.

@@ -1,4 +1,4 @@
-//! Events of the webhook `contacts`. They are items, so that they wait in the log like the events of messages.
+//! Events of the webhooks `contacts` and `reports`. They are items, so that they wait in the log like the events of messages.
 
 use crate::model::{MessageId, Timestamp};
 use serde::{Deserialize, Serialize};

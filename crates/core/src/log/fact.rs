@@ -59,6 +59,10 @@ pub enum GroupSetting {
     Stopped,
     /// When the group was last dismissed. Earlier settings and messages do not belong to a new group with the same id.
     Dismissed,
+    /// The number of seconds that a user has to wait between two messages to the chatroom.
+    SlowMode,
+    /// Since this time, the chatroom is closed to tokens that do not name it.
+    NeedsToken,
 }
 
 /// A setting of a group for one user.
@@ -68,7 +72,7 @@ pub enum MemberSetting {
     Muted,
     /// Since this time, the user can send messages even if the group is muted.
     MuteExempt,
-    /// Until this time, the user cannot join the chatroom.
+    /// Until this time, the user cannot join the chatroom or hosted group.
     Banned,
     /// Since this time, the user stays a member of the chatroom while offline.
     Stays,
@@ -169,6 +173,8 @@ impl FactKey {
                 | Table::CLUSTER_IDS,
                 ..,
             ) => 4,
+            Self::Group(GroupSetting::SlowMode | GroupSetting::NeedsToken, _)
+            | Self::Record(Table::REPORTS, ..) => 5,
             Self::Record(table, ..) if table.is_of_contacts() => 3,
             Self::Record(..) => 2,
             Self::Banned(_)
@@ -274,6 +280,15 @@ impl Fact {
         match self.value {
             Some(FactValue::Time(time)) => Some(time),
             _ => None,
+        }
+    }
+
+    /// The value as a number of seconds. Zero if it is none.
+    #[must_use]
+    pub const fn seconds(&self) -> std::time::Duration {
+        match self.value {
+            Some(FactValue::Number(seconds)) => std::time::Duration::from_secs(seconds),
+            _ => std::time::Duration::ZERO,
         }
     }
 

@@ -5,8 +5,8 @@
 
 use super::{Amend, Amended, Amendment, Fact, FactKey, ItemId, MAX_RECORD_NAME, Membership, Vector};
 use crate::model::{
-    Conversation, ConversationId, Flags, Kind, Marks, Message, MessageId, Origin, PushOptions, Timestamp,
-    UserId, UserKey, check_id, is_directed_at,
+    Conversation, ConversationId, Flags, Kind, Marks, Message, MessageId, Origin, PushOptions, RecalledAs,
+    Timestamp, UserId, UserKey, check_id, is_directed_at,
 };
 use bytes::Bytes;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
@@ -99,6 +99,19 @@ pub struct RecallMarks {
     /// See [`Marks::keeps_last`]. An optional field of the item, after the other marks.
     #[serde(skip)]
     pub keeps_last: bool,
+}
+
+impl From<RecallMarks> for RecalledAs {
+    fn from(marks: RecallMarks) -> Self {
+        let mark = |is_on, mark| if is_on { mark } else { Self::default() };
+        mark(marks.admin, Self::ADMIN).and(mark(marks.delete, Self::DELETED))
+    }
+}
+
+impl From<RecalledAs> for RecallMarks {
+    fn from(kept: RecalledAs) -> Self {
+        Self { admin: kept.has(RecalledAs::ADMIN), delete: kept.has(RecalledAs::DELETED), keeps_last: false }
+    }
 }
 
 /// The users, the conversation and the message of an item. Computed once, because the ids are hashes.
@@ -378,9 +391,24 @@ impl Item {
     /// The item without the content of its message.
     #[must_use]
     pub fn erased(&self) -> Arc<Self> {
+        self.erased_as(RecalledAs::default())
+    }
+
+    /// What its message keeps of a recall.
+    #[must_use]
+    pub fn recalled_as(&self) -> RecalledAs {
+        self.message().map(|message| message.marks.recall).unwrap_or_default()
+    }
+
+    /// The item without the content of its message, and with these further marks of a recall.
+    #[must_use]
+    pub fn erased_as(&self, marks: RecalledAs) -> Arc<Self> {
         let mut body = self.body.clone();
         match &mut body {
-            Body::Message(message) => message.erase(),
+            Body::Message(message) => {
+                message.erase();
+                message.marks.recall = message.marks.recall.and(marks);
+            }
             Body::Amendment(amendment) => amendment.change = Amend::Erased,
             _ => {}
         }
@@ -422,7 +450,8 @@ fn decode(bytes: &[u8]) -> Option<Body> {
             }
             (message.marks, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
             (message.marks.streamed, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
-            message.marks.keeps_last = postcard::from_bytes(optional).unwrap_or_default();
+            (message.marks.keeps_last, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
+            message.marks.recall = postcard::from_bytes(optional).unwrap_or_default();
         }
         Body::Recall(recall) => {
             (recall.marks, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
@@ -450,12 +479,10 @@ fn encode(id: ItemId, body: &Body) -> Result<Bytes, postcard::Error> {
             if has_marks {
                 bytes = postcard::to_extend(marks, bytes)?;
             }
-            if marks.streamed || marks.keeps_last {
-                bytes = postcard::to_extend(&marks.streamed, bytes)?;
-            }
-            if marks.keeps_last {
-                bytes = postcard::to_extend(&true, bytes)?;
-            }
+            // Each of these fields has one byte.
+            let later = [marks.streamed.into(), marks.keeps_last.into(), marks.recall.0];
+            let count = later.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
+            bytes.extend(&later[..count]);
         }
         Body::Recall(Recall { marks, .. }) if *marks != RecallMarks::default() => {
             bytes = postcard::to_extend(marks, bytes)?;

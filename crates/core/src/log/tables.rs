@@ -135,6 +135,8 @@ tables! {
     FINAL_DISMISSALS = 161, Data::Shared;
     /// The ids of the clusters that `hongyan node invite` has founded with this log. The owner is the cluster, and the name is the id.
     CLUSTER_IDS = 170, Data::Shared;
+    /// [Reports](crate::reports) and the copies of their messages. The owner is the app. Values name their authors, so an erasure covers them.
+    REPORTS = 180, Data::ErasedByFeature;
 }
 
 impl Table {

@@ -83,6 +83,32 @@ pub struct Marks {
     /// RongCloud's SDKs do not show it as the last message of its conversation. An optional field of the item, after `streamed`.
     #[serde(skip)]
     pub keeps_last: bool,
+    /// How clients show a message that was recalled. An optional field of the item, after `keeps_last`.
+    #[serde(skip)]
+    pub recall: RecalledAs,
+}
+
+/// What a recalled message keeps of its recall. Of several recalls, it keeps the marks of all, so their order does not matter.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecalledAs(pub u8);
+
+impl RecalledAs {
+    /// An administrator has recalled the message.
+    pub const ADMIN: Self = Self(1);
+    /// It has disappeared without a notice.
+    pub const DELETED: Self = Self(2);
+
+    /// Whether it has this mark.
+    #[must_use]
+    pub const fn has(self, mark: Self) -> bool {
+        self.0 & mark.0 != 0
+    }
+
+    /// The marks of both.
+    #[must_use]
+    pub const fn and(self, other: Self) -> Self {
+        Self(self.0 | other.0)
+    }
 }
 
 impl Marks {
@@ -147,6 +173,28 @@ impl Content {
         }
         serde_json::from_slice::<Probe>(self.json()).is_ok_and(|probe| probe.mentioned_info.is_some())
     }
+
+    /// The number of users whom it mentions. [`usize::MAX`] if it mentions all.
+    ///
+    /// Readers differ in how they parse a content, so this counts whatever one of them could take for a mention.
+    #[must_use]
+    pub fn mentioned(&self) -> usize {
+        // Without an escape sequence, the key can be spelled in only one way.
+        let may_have = |part: &[u8]| self.json().windows(part.len()).any(|window| window == part);
+        if !may_have(b"mentionedInfo") && !may_have(b"\\u") {
+            return 0;
+        }
+
+        let content = super::json::parse(self.text().as_bytes()).unwrap_or_default();
+        let info = &content["mentionedInfo"];
+        let is_some_users = info["type"] == 2 || info["type"] == "2";
+        match info["userIdList"].as_array() {
+            _ if info.is_null() => 0,
+            Some(ids) if is_some_users => ids.len(),
+            None if is_some_users => 0,
+            _ => usize::MAX,
+        }
+    }
 }
 
 /// Whether a user can see a message that is directed at `only`.
@@ -193,6 +241,15 @@ impl Message {
     #[must_use]
     pub const fn origin(&self) -> Option<Origin> {
         if self.flags.has(Flags::FROM_SERVER) { Some(Origin::Server) } else { self.marks.origin }
+    }
+
+    /// The title and the text that its sender has chosen for notifications, as far as there are any, with their names in the server API.
+    pub fn push_texts(&self) -> impl Iterator<Item = (&'static str, &str)> {
+        let texts = self
+            .push
+            .iter()
+            .flat_map(|push| [("pushTitle", &*push.options.title), ("pushContent", &*push.text)]);
+        texts.filter(|(_, text)| !text.is_empty())
     }
 
     /// The id of its conversation.

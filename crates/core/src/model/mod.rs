@@ -19,5 +19,7 @@ pub use content::{Content, ContentError, MAX_DEPTH};
 pub use conversation::{Conversation, ConversationId, Kind};
 pub use ids::{BadId, DeviceId, MAX_ID, MessageId, UserId, UserKey, check_id};
 pub use imported::OldId;
-pub use message::{Flags, INTERRUPTED, Marks, Message, Origin, Push, PushOptions, is_directed_at};
+pub use message::{
+    Flags, INTERRUPTED, Marks, Message, Origin, Push, PushOptions, RecalledAs, is_directed_at,
+};
 pub use node::NodeId;

@@ -14,7 +14,7 @@ use super::{
 use crate::{
     access::{Access, Reader},
     log::{GroupKey, Item, Vector},
-    model::{Conversation, ConversationId, Flags, Kind, MessageId, UserKey},
+    model::{Conversation, ConversationId, Flags, Kind, MessageId, RecalledAs, UserKey},
     store::{Result, Summary},
 };
 use std::{cmp::Reverse, collections::BinaryHeap, sync::Arc};
@@ -232,7 +232,8 @@ impl<'a> Lister<'a> {
         let (view, reader) = (self.view, self.reader.within(of.access.as_ref()));
         if let Some(item) = of.last.clone() {
             let mut amendments = Amendments::of(view, of.id, reader, true)?;
-            if !amendments.hides(view, item.concerned().message, item.at())? {
+            let is_deleted = item.recalled_as().has(RecalledAs::DELETED);
+            if !is_deleted && !amendments.hides(view, item.concerned().message, item.at())? {
                 return Ok(Some(amendments.apply(view, reader, item)?.0));
             }
         } else if of.access.is_some() {

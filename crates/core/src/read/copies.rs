@@ -7,8 +7,8 @@
 use super::View;
 use crate::{
     access::Reader,
-    log::Item,
-    model::{ConversationId, Flags, Message, MessageId},
+    log::{GroupKey, Item},
+    model::{Conversation, ConversationId, Flags, Message, MessageId, Timestamp, UserKey},
     store::{HistoryRow, Result, Row},
 };
 use std::{collections::BTreeSet, sync::Arc};
@@ -75,6 +75,30 @@ pub fn message(
         Some((first, others)) => choose(view, view.item(first.seq)?, others, sees),
         None => Ok(None),
     }
+}
+
+/// A message without its amendments, if `user` can read it in the history.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn seen_message(
+    view: View<'_>,
+    user: &UserKey,
+    conversation: &Conversation,
+    id: MessageId,
+    now: Timestamp,
+) -> Result<Option<Arc<Item>>> {
+    let mut access = None;
+    if !conversation.kind.is_between_two() {
+        let Ok(group) = user.sibling(&conversation.target) else { return Ok(None) };
+        access = super::readable(view, &GroupKey::new(conversation.kind, group), user.id(), now)?;
+        if access.is_none() {
+            return Ok(None);
+        }
+    }
+
+    let reader = view.reader(user)?.within(access.as_ref());
+    message(view, conversation.id(user), id, |item| reader.sees(item))
 }
 
 /// The only members who see any copy of a message. Empty, for all members, if one copy is not directed or the list would be too long

@@ -12,7 +12,7 @@ use crate::{
     model::{Conversation, Kind, Timestamp, UserKey},
     store::Result,
 };
-use std::{collections::BTreeSet, sync::Arc};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 /// The id of a member, and when the user joined.
 pub type Member = (Arc<str>, Timestamp);
@@ -114,6 +114,8 @@ pub fn all_settings(view: View<'_>, group: &GroupKey) -> Result<Vec<FactKey>> {
         G::ClosesIdle,
         G::KeptAlive,
         G::Stopped,
+        G::SlowMode,
+        G::NeedsToken,
     ] {
         let key = FactKey::Group(which, group.clone());
         keys.extend(setting(view, key.clone())?.map(|_| key));
@@ -150,6 +152,14 @@ pub fn group_name(view: View<'_>, group: &GroupKey) -> Result<Option<Arc<str>>> 
     Ok(group_setting(view, group, GroupSetting::Name)?.and_then(|fact| fact.text().cloned()))
 }
 
+/// The time that a user has to wait between two messages to a chatroom. Zero without slow mode.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn slow_mode(view: View<'_>, room: &GroupKey) -> Result<Duration> {
+    Ok(group_setting(view, room, GroupSetting::SlowMode)?.map(|fact| fact.seconds()).unwrap_or_default())
+}
+
 /// Whether a group has a name or members.
 ///
 /// # Errors
@@ -166,6 +176,20 @@ pub fn group_or_discussion(view: View<'_>, id: UserKey) -> Result<GroupKey> {
     let (group, discussion) = (GroupKey::new(Kind::Group, id.clone()), GroupKey::new(Kind::Discussion, id));
     let is_discussion = group_name(view, &discussion)?.is_some();
     Ok(if is_discussion { discussion } else { group })
+}
+
+/// The kind of the conversation that a back end means. It may call a discussion a group, or a group a discussion.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn meant_kind(view: View<'_>, named: Kind, id: &UserKey) -> Result<Kind> {
+    let other = match named {
+        Kind::Group => Kind::Discussion,
+        Kind::Discussion => Kind::Group,
+        Kind::Private | Kind::Chatroom | Kind::CustomerService | Kind::System => return Ok(named),
+    };
+    let exists = |kind| group_exists(view, &GroupKey::new(kind, id.clone()));
+    Ok(if exists(other)? && !exists(named)? { other } else { named })
 }
 
 /// Groups of an app with this setting, in order of their ids, after the group with the id `after`.

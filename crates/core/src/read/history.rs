@@ -9,7 +9,7 @@ use super::{
 use crate::{
     access::{MAX_ID_AHEAD, Reader},
     log::Item,
-    model::{ConversationId, Flags, MessageId},
+    model::{ConversationId, Flags, MessageId, RecalledAs},
     store::{Result, Row},
 };
 use std::sync::Arc;
@@ -136,14 +136,20 @@ pub(super) fn newest(view: View<'_>, conversation: ConversationId, reader: Reade
     })
 }
 
-/// Like [`newest`], but applies amendments and skips messages that the reader has deleted. Considers only ids below `before`.
+/// Like [`newest`], but applies amendments and skips messages that were deleted for the reader or for all. Considers only ids below `before`.
 pub(super) fn newest_kept(
     view: View<'_>,
     conversation: ConversationId,
     reader: Reader<'_>,
     before: MessageId,
 ) -> Result<Newest> {
-    first_found(reader, before, |before| history(view, conversation, reader, Direction::Before(before), 1, 0))
+    first_found(reader, before, |before| {
+        let mut page = history(view, conversation, reader, Direction::Before(before), 1, 0)?;
+        if let Some(deleted) = page.messages.pop_if(|item| item.recalled_as().has(RecalledAs::DELETED)) {
+            page.next = Some(deleted.concerned().message);
+        }
+        Ok(page)
+    })
 }
 
 /// Reads pages backwards until one has a message.

@@ -1,5 +1,6 @@
 //! Reads on behalf of users. They run on any thread, in parallel with the state machine.
 
+pub mod acquaintances;
 mod amendments;
 mod catch_up;
 mod conversations;
@@ -20,6 +21,7 @@ mod limits;
 mod memberships;
 mod mentions;
 pub mod names;
+mod penalties;
 pub mod permissions;
 pub mod records;
 mod rows;
@@ -38,7 +40,7 @@ pub use conversations::{
     ListPage, ListRequest, Listed, Order, all_unread, conversation, conversation_page, conversations,
     unmuted_unread,
 };
-pub use copies::{message, receivers};
+pub use copies::{message, receivers, seen_message};
 pub use directory::{Profile, banned, blocks, cluster, profile, users};
 pub use dismissals::dismissals;
 pub(crate) use dismissals::final_dismissals;
@@ -46,17 +48,18 @@ pub use find::{FindFrom, UsersPage, find_users};
 pub use groups::{
     Attribute, Member, Readers, Settings, all_classes, all_settings, attributes, classes, dismissed,
     group_exists, group_name, group_or_discussion, group_setting, groups_with, invitations, is_muted,
-    is_muted_alone, member_setting, members, members_with, muted_in_all, penalties_since, readers, settings,
-    valid_facts,
+    is_muted_alone, meant_kind, member_setting, members, members_with, muted_in_all, penalties_since,
+    readers, settings, slow_mode, valid_facts,
 };
 pub use history::{Direction, HistoryPage, history};
 pub use imported::{imported, imported_anywhere, message_id};
 pub use memberships::{
     Joined, Memberships, Named, RECENTLY_LEFT, access, groups, groups_after, is_banned, readable, room_access,
 };
+pub use penalties::{Penalties, penalties};
 pub use search::readable_groups;
 pub use sent::{SentPage, sent_by};
-pub use shown::Shown;
+pub use shown::{Shown, expired_until};
 pub use summaries::{all_summaries, marks};
 pub use times::direction_at;
 pub use unread::{MAX_UNREAD, Unread, unread};

@@ -5,7 +5,7 @@ use super::{
     directory::{ALL, list, list_if},
 };
 use crate::{
-    log::{Fact, FactKey, Table},
+    log::{Fact, FactKey, FactValue, Table},
     model::{Timestamp, UserKey},
     store::Result,
 };
@@ -28,7 +28,10 @@ pub struct Record<T> {
 /// The value of a record's fact.
 #[must_use]
 pub fn value<T: DeserializeOwned>(fact: &Fact) -> Option<T> {
-    serde_json::from_str(fact.text()?).ok()
+    match fact.value.as_ref()? {
+        FactValue::Text(json) | FactValue::Attribute { value: json, .. } => serde_json::from_str(json).ok(),
+        FactValue::Time(_) | FactValue::Vector(_) | FactValue::Number(_) => None,
+    }
 }
 
 fn record<T: DeserializeOwned>((key, fact): (FactKey, Fact)) -> Option<Record<T>> {

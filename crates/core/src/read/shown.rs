@@ -63,13 +63,9 @@ impl<'a> Shown<'a> {
 
     /// Whether retention has deleted a message. A newer one that is missing may still arrive.
     fn has_expired(&mut self, conversation: ConversationId, id: MessageId, sent: Timestamp) -> Result<bool> {
-        let store = self.view.store;
         let expired = match self.expired {
             Some(expired) => expired,
-            None => *self.expired.insert(match store.state()?.trimmed {
-                0 => Timestamp::ZERO,
-                trimmed => store.checkpoint(trimmed)?.at,
-            }),
+            None => *self.expired.insert(expired_until(self.view)?),
         };
         Ok(sent <= expired && copies::message(self.view, conversation, id, |_| true)?.is_none())
     }
@@ -137,4 +133,15 @@ fn has_text(item: &Item) -> bool {
         | Body::Event(_)
         | Body::Unreadable => false,
     }
+}
+
+/// The time up to which retention has deleted messages.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn expired_until(view: View<'_>) -> Result<Timestamp> {
+    Ok(match view.store.state()?.trimmed {
+        0 => Timestamp::ZERO,
+        trimmed => view.store.checkpoint(trimmed)?.at,
+    })
 }

@@ -3,15 +3,19 @@
 //! Users change only messages that they see, and only where they may write. Only the sender edits. Clients can only react to locked messages
 //! and to the notices of the server. Deleting for oneself is always allowed.
 
-use super::{Answer, Caller, MessageState, Query, Refused, Replica, Turn, requests::Attempt};
+use super::{
+    Answer, Caller, MessageState, Query, Refused, Replica, Turn, requests::Attempt, sending::check_age,
+};
 use crate::{
     access::MAX_ID_AHEAD,
-    log::{Amend, Amended, Amendment, Body, GroupKey, Item},
-    model::{Conversation, Flags, Kind, Message, MessageId, Origin, UserKey},
+    log::{Amend, Amended, Amendment, Body, GroupKey, Item, Keys},
+    model::{Conversation, Flags, Kind, MessageId, Timestamp, UserId, UserKey},
     read::{self, View},
+    rights::{Policy, Rule},
+    shares::{Adder, SharedLimit},
     store::Result as StoreResult,
 };
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 /// Maximum number of amendments of one message. Its sender can always make [`MAX_OWN`].
 const MAX_ALL: usize = 5_000;
@@ -24,10 +28,14 @@ const OWN_BYTES: usize = 1 << 20;
 /// What reactions and the back end can add beyond these limits, so that one user cannot block them.
 const REACTION_BYTES: usize = 2 << 20;
 const BACK_END: Used = Used { count: 1_000, bytes: 4 << 20 };
-/// Maximum number of different emoji on one message.
-const MAX_EMOJI: usize = 100;
-/// Maximum number of keys in the expansion of one message.
-const MAX_KEYS: usize = 300;
+/// A user whose changes of a message have fewer bytes can also use half of [`REACTION_BYTES`] for other changes.
+const FEW_BYTES: usize = 16 << 10;
+/// Maximum number of reactions that one user has on one message.
+const MAX_OWN_REACTIONS: usize = 10;
+/// The different emoji on one message.
+const EMOJI: SharedLimit = SharedLimit { max: 100, few: 1, user_reserve: 20, back_end_reserve: 0 };
+/// The keys in the expansion of one message. Each counts for the user who has set it last.
+const KEYS: SharedLimit = SharedLimit { max: 300, few: 5, user_reserve: 20, back_end_reserve: 50 };
 
 pub(super) const LOCKED: Refused = Refused::NotAllowed("the application has locked this message");
 
@@ -57,6 +65,8 @@ pub struct Target {
     all: Used,
     own: Used,
     amended: Amended,
+    /// The keys of the expansion that the user has set last.
+    own_keys: BTreeSet<Arc<str>>,
     /// Whether clients can only react to it.
     is_locked: bool,
 }
@@ -85,6 +95,7 @@ pub fn target(
     let Some(message) = message else { return Ok(None) };
     let all = read::amendments(view, key, id)?;
     let amended = Amended::of(&all, message.marks.locked).unwrap_or_default();
+    let own = all.iter().filter(|item| item.concerned().user == reader.id());
     Ok(Some(Target {
         class: message.class.clone(),
         cid: message.cid,
@@ -95,20 +106,27 @@ pub fn target(
             ..personal(by, conversation, id)
         },
         all: Used::by(all.iter()),
-        own: Used::by(all.iter().filter(|item| item.concerned().user == reader.id())),
-        is_locked: is_locked(message, Some(&amended)),
+        own: Used::by(own.clone()),
+        own_keys: current_keys(own, &amended),
+        is_locked: amended.protects(message),
         amended,
     }))
 }
 
-/// Whether clients can neither change nor recall a message: the back end has locked it, or it is a notice of the server.
-pub(super) fn is_locked(message: &Message, amended: Option<&Amended>) -> bool {
-    let is_server_notice = message.is_notice() && message.origin() == Some(Origin::Server);
-    message.marks.locked || amended.is_some_and(|amended| amended.locked) || is_server_notice
+/// The keys of an expansion that still have their values from these amendments.
+fn current_keys<'a>(items: impl Iterator<Item = &'a Arc<Item>>, amended: &Amended) -> BTreeSet<Arc<str>> {
+    let mut current = BTreeSet::new();
+    for amendment in items.filter_map(|item| item.amendment()) {
+        let Amend::Expansion(keys) = &amendment.change else { continue };
+        let is_current =
+            |key: &&Arc<str>| amended.expansion.get(*key).is_some_and(|(_, at)| *at == amendment.at);
+        current.extend(keys.iter().map(|(key, _)| key).filter(is_current).cloned());
+    }
+    current
 }
 
 fn personal(by: &UserKey, conversation: &Conversation, id: MessageId) -> Amendment {
-    let never = crate::model::Timestamp::ZERO;
+    let never = Timestamp::ZERO;
     let (by, conversation) = (by.clone(), conversation.clone());
     Amendment {
         by,
@@ -141,9 +159,14 @@ impl Target {
         if locks && !self.amended.locked && is_sender {
             return Ok(());
         }
+        // Nor so that a moderator cannot remove a reaction. Each such removal follows an addition, which was limited.
+        if let (Caller::Api(_), Amend::Reaction(_, false)) = (caller, change) {
+            return Ok(());
+        }
         let (max_count, max_bytes) = match (caller, change) {
             (Caller::Api(_), _) => (MAX_ALL + BACK_END.count, MAX_BYTES + BACK_END.bytes),
             (Caller::Session(..), Amend::Reaction(..)) => (MAX_ALL, MAX_BYTES + REACTION_BYTES),
+            (Caller::Session(..), _) if own.bytes < FEW_BYTES => (MAX_ALL, MAX_BYTES + REACTION_BYTES / 2),
             (Caller::Session(..), _) => (MAX_ALL, MAX_BYTES),
         };
         if all.count >= max_count && (!is_sender || own.count >= MAX_OWN) {
@@ -159,23 +182,57 @@ impl Target {
             {
                 Err(LOCKED)
             }
-            Amend::Reaction(emoji, true)
-                if self.amended.reactions.len() >= MAX_EMOJI
-                    && self.amended.spelling(emoji, true).is_none() =>
-            {
-                full("different reactions to a message", MAX_EMOJI)
-            }
-            Amend::Expansion(keys) => {
-                let before = self.amended.expansion.len();
-                self.amended.expand(keys, self.amended.at);
-                if self.amended.expansion.len() > MAX_KEYS.max(before) {
-                    full("keys in an expansion", MAX_KEYS)
-                } else {
-                    Ok(())
-                }
-            }
+            Amend::Reaction(emoji, true) => self.allows_reaction(caller, emoji),
+            Amend::Expansion(keys) => self.allows_keys(caller, keys),
             _ => Ok(()),
         }
+    }
+
+    fn check_policy(&self, policy: &Policy, change: &Amend, now: Timestamp) -> Result<(), Refused> {
+        let Amendment { by, conversation, sender, sent, .. } = &self.template;
+        match change {
+            Amend::Edit(_) => {
+                check_age(policy, by, (conversation.kind, &conversation.target), now.since(*sent))
+            }
+            Amend::Expansion(_) if **sender != *by.id() && policy.forbids(Rule::Expansions) => {
+                Err(Refused::Policy(Rule::Expansions))
+            }
+            Amend::Expansion(_) | Amend::Reaction(..) | Amend::Hide | Amend::Clear | Amend::Erased => Ok(()),
+        }
+    }
+
+    fn allows_reaction(&self, caller: Caller, emoji: &Arc<str>) -> Result<(), Refused> {
+        let (reactions, spelling) = (&self.amended.reactions, self.amended.spelling(emoji, false));
+        let is_other_own = |(other, users): &&(Arc<str>, Vec<Arc<str>>)| {
+            Some(other) != spelling.as_ref() && users.iter().any(|user| **user == *self.template.by.id())
+        };
+        let own = reactions.iter().filter(is_other_own).count() + 1;
+
+        if own > MAX_OWN_REACTIONS && matches!(caller, Caller::Session(..)) {
+            return Err(Refused::Full { what: "reactions of one user to a message", max: MAX_OWN_REACTIONS });
+        }
+        if spelling.is_none() && !EMOJI.allows(Adder::User(own), reactions.len() + 1) {
+            return Err(Refused::Full { what: "different reactions to a message", max: EMOJI.max });
+        }
+        Ok(())
+    }
+
+    fn allows_keys(&mut self, caller: Caller, keys: &Keys) -> Result<(), Refused> {
+        let before = self.amended.expansion.len();
+        self.amended.expand(keys, self.amended.at);
+        let expansion = &self.amended.expansion;
+
+        self.own_keys.extend(keys.iter().map(|(key, _)| key.clone()));
+        let own = self.own_keys.iter().filter(|key| expansion.contains_key(*key)).count();
+        let adder = match caller {
+            Caller::Session(..) => Adder::User(own),
+            Caller::Api(_) => Adder::BackEnd(own),
+        };
+
+        if expansion.len() > before && !KEYS.allows(adder, expansion.len()) {
+            return Err(Refused::Full { what: "keys in an expansion", max: KEYS.max });
+        }
+        Ok(())
     }
 }
 
@@ -200,7 +257,12 @@ impl Replica {
             if conversation.kind == Kind::System {
                 return Err(Refused::NotAllowed("system messages cannot be changed"));
             }
-            if self.writer.is_pending(id) {
+            // The limits count what is stored, so a client must not add more while its last change is on its way there.
+            let adds = matches!(
+                (caller, &change),
+                (Caller::Session(..), Amend::Reaction(_, true) | Amend::Expansion(_))
+            );
+            if self.writer.is_pending(id) || adds && self.writer.is_amending(UserId::of(by), id) {
                 return Ok(Attempt::Retry);
             }
             let Some(mut state) = state else {
@@ -222,6 +284,7 @@ impl Replica {
             }
             let mut target = state.target.ok_or(Refused::NoMessage)?;
             target.allows(caller, &change, locks)?;
+            target.check_policy(&self.policy(caller), &change, turn.now)?;
             if let Amend::Reaction(emoji, on) = &mut change
                 && let Some(spelling) = target.amended.spelling(emoji, *on)
             {

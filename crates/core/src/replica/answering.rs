@@ -15,6 +15,7 @@ use crate::{
         Amend, Body, Event, Fact, FactKey, FactValue, GroupKey, GroupSetting, Membership, ReadMark, Recall,
     },
     model::{Clock, Kind, Message, Timestamp, UserId, UserKey},
+    rights::Action,
 };
 use std::sync::Arc;
 
@@ -125,6 +126,7 @@ impl Replica {
                 Answer::Room { total, members }
             }
             Request::InRoom(room, users) => self.who_is_in_room(room, users),
+            Request::RoomsOf(session) => Answer::Rooms(self.rooms.of_session(*session)),
         };
 
         turn.push(Effect::Reply(caller, Ok(answer)));
@@ -263,7 +265,13 @@ impl Replica {
         self.sessions.check_again(id, Kind::Chatroom, Some(room.key.id()));
 
         let mut all_entered = true;
-        for session in self.sessions.live(id) {
+        let may_enter = |session: &SessionId| {
+            self.sessions
+                .all
+                .get(session)
+                .is_some_and(|session| session.rights.may(Action::ReadRoom(room.key.id())))
+        };
+        for session in self.sessions.live(id).filter(may_enter) {
             all_entered &= self.rooms.enter(session, user.id(), room, false, at);
         }
         all_entered

@@ -52,6 +52,8 @@ pub struct Open {
     pub window: u32,
     /// Whether it gets amendments as entries.
     pub amendments: bool,
+    /// What it may do. The edge has checked all rules that need no state.
+    pub rights: Arc<crate::rights::Rights>,
 }
 
 impl Open {
@@ -86,6 +88,8 @@ pub enum Input {
     AppsApplied(crate::store::Seq),
     /// The apps whose clients can send private messages only to friends.
     FriendsOnly(std::collections::BTreeSet<Arc<str>>),
+    /// The apps with the webhook `messages`, and the time that their receivers need for an event. See [`Pace`](crate::follow::Pace).
+    EventTimes(std::collections::BTreeMap<Arc<str>, std::time::Duration>),
     /// Another node supports this feature level. Follows [`Self::LinkUp`]; without it, the level is 0.
     Level(NodeId, u32),
     /// A link to another node is up.
@@ -157,6 +161,8 @@ pub enum Effect {
     RoomAttribute(Vec<SessionId>, Arc<str>, Attribute),
     /// Tell these sessions that they are no longer in a chatroom.
     RoomEnded(Vec<SessionId>, Arc<str>, RoomEnd),
+    /// Tell these sessions the new interval of a chatroom's slow mode.
+    SlowMode(Vec<SessionId>, Arc<str>, std::time::Duration),
     /// The user has changed a setting of a conversation.
     Setting(SessionId, Conversation, ConversationSetting, bool),
     /// Tell these sessions to read something again.
@@ -360,6 +366,8 @@ pub enum Request {
     },
     /// Which of these users are in the chatroom.
     InRoom(GroupKey, Vec<Arc<str>>),
+    /// The chatrooms that a session on this node has entered.
+    RoomsOf(SessionId),
 }
 
 /// The answer to a request.
@@ -387,6 +395,8 @@ pub enum Answer {
     Streams(Vec<Piece>),
     /// Ids of the users who are online, or in the chatroom.
     Online(Vec<Arc<str>>),
+    /// Chatrooms.
+    Rooms(Vec<GroupKey>),
     /// Members of a chatroom.
     Room {
         /// Number of all members.

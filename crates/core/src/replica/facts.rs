@@ -223,7 +223,10 @@ impl Replica {
             }
             FactKey::Blocked(_, other) | FactKey::Record(Table::DEACTIVATED, _, other) => is_connected(other),
             FactKey::Attribute(room, _)
-            | FactKey::Group(GroupSetting::Created, room)
+            | FactKey::Group(
+                GroupSetting::Created | GroupSetting::SlowMode | GroupSetting::NeedsToken,
+                room,
+            )
             | FactKey::Member(MemberSetting::Banned | MemberSetting::Stays, room, _) => {
                 self.rooms.users(room.conversation()).next().is_some()
             }
@@ -266,6 +269,12 @@ impl Replica {
                 if let Some(other) = other.filter(|_| fact.value.is_some()) {
                     self.online.hide(turn, user, &other.sessions);
                 }
+            }
+            FactKey::Group(GroupSetting::NeedsToken, room) if fact.value.is_some() => {
+                let sessions = &self.sessions.all;
+                let is_named =
+                    |id: &_| sessions.get(id).is_some_and(|session| session.rights.names_room(room.key.id()));
+                self.rooms.close_to(turn, room, is_named);
             }
             _ => self.rooms.set(turn, key, fact),
         }

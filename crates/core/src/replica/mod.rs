@@ -25,7 +25,7 @@
 //! | `reserve` | what a full node still accepts |
 //! | `suspension` | when a node refuses to serve, and which nodes can work |
 //! | `presence` | who is online |
-//! | `rooms` | who is in which chatroom |
+//! | `rooms`, `room_rate`, `slow_mode` | who is in which chatroom, and whose messages it accepts |
 //! | `recent` | the newest items |
 //! | `cluster` | the feature level, and forgotten nodes |
 //! | `backlog` | what other nodes lack, for operators |
@@ -51,10 +51,12 @@ mod replication;
 mod requests;
 mod reserve;
 mod room_events;
+mod room_rate;
 mod rooms;
 mod sending;
 mod sent;
 mod sessions;
+mod slow_mode;
 mod stream;
 mod streaming;
 mod suspension;
@@ -76,6 +78,7 @@ pub use streaming::{NewPiece, Piece};
 pub(crate) use writer::has_spare_epoch;
 
 use crate::{
+    follow::Pace,
     log::{Body, Item, Recall, Vector},
     model::{Clock, DeviceId, Kind, Message, NodeId, Timestamp, UserId},
     read::Position,
@@ -93,8 +96,9 @@ use requests::Lookups;
 use rooms::Rooms;
 use sessions::Sessions;
 use std::{
-    collections::{BTreeSet, VecDeque},
+    collections::{BTreeMap, BTreeSet, VecDeque},
     sync::Arc,
+    time::Duration,
 };
 use writer::Writer;
 
@@ -204,6 +208,10 @@ pub struct Replica {
     group_changes: group_changes::GroupChanges,
     /// See [`Input::FriendsOnly`].
     friends_only: BTreeSet<Arc<str>>,
+    /// See [`Input::EventTimes`].
+    event_times: BTreeMap<Arc<str>, Duration>,
+    pace: Pace,
+    slow_mode: slow_mode::SlowMode,
     room_scan: RoomScan,
     /// Users who have left a chatroom. Some of their attributes may have to be removed.
     leavers: VecDeque<Leaver>,
@@ -231,6 +239,9 @@ impl Replica {
             writer: Writer::new(&options, state, now),
             replication: Replication::new(&options, state, now),
             friends_only: BTreeSet::new(),
+            event_times: BTreeMap::new(),
+            pace: Pace::default(),
+            slow_mode: slow_mode::SlowMode::default(),
             options,
             clock,
             recent: Recent::new(state.seq, state.vector.clone()),
@@ -284,6 +295,7 @@ impl Replica {
                 self.friends_only = apps;
                 self.sessions.check_all_again();
             }
+            Input::EventTimes(times) => self.event_times = times,
             Input::Founders(count) => self.replication.set_founders(turn, count, &mut self.writer),
             Input::LinkDown(peer) => self.link_down(turn, peer),
             Input::Frame(from, frame) => self.frame(turn, from, frame),
@@ -520,6 +532,9 @@ impl Replica {
             Body::Fact(key, fact) => self.fact_stored(turn, item.id.series.node, key, fact),
             Body::Message(Message { kind: Kind::Chatroom, .. })
             | Body::Recall(Recall { kind: Kind::Chatroom, .. }) => {
+                if item.id.series.node != self.options.node && item.message().is_some() {
+                    self.slow_mode.heard(turn.steady, item.concerned().conversation, item.concerned().user);
+                }
                 let receivers = self.rooms.stored(turn.now, item, sender);
                 self.sessions.send_room_item(turn, receivers, item);
             }

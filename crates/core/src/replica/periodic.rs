@@ -59,6 +59,8 @@ impl Replica {
         self.read_again(turn);
 
         self.sent.tick(turn.now);
+        self.pace.forget_past(turn.steady);
+        self.slow_mode.forget_past(turn.steady);
         self.group_changes.announce(turn, &self.sessions);
         self.streams.tick(turn.steady);
         self.unconfirmed.read(turn);

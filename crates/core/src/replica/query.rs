@@ -1,6 +1,6 @@
 //! Reads that the state machine needs before it can decide. They run on other threads.
 
-use super::{Caller, SessionId, Source, Target, Welcome, amending::is_locked};
+use super::{Caller, SessionId, Source, Target, Welcome};
 use crate::{
     account::{self, Denied},
     log::{Amended, Fact, FactKey, FactValue, GroupKey, GroupSetting, ItemId, Priority, Vector},
@@ -199,6 +199,8 @@ pub struct MessageState {
     pub muted: bool,
     /// Messages of the chatroom's members are discarded.
     pub stopped: bool,
+    /// The interval of the chatroom's slow mode. Zero if it has none.
+    pub slow_mode: Duration,
     /// The item with the same message, and when it was accepted.
     pub accepted: Option<(ItemId, Timestamp)>,
     /// It was recalled.
@@ -351,6 +353,7 @@ fn message(
 ) -> Result<MessageState> {
     let (mut blocked, mut muted, mut stopped) = (false, false, false);
     let mut is_stranger = false;
+    let mut slow_mode = Duration::ZERO;
     if let Ok(to) = from.sibling(to) {
         match kind {
             Kind::Private => {
@@ -365,13 +368,17 @@ fn message(
                 let group = GroupKey::new(kind, to);
                 muted = read::is_muted(view, &group, from, now)?;
                 stopped = read::group_setting(view, &group, GroupSetting::Stopped)?.is_some();
+                if kind == Kind::Chatroom {
+                    slow_mode = read::slow_mode(view, &group)?;
+                }
             }
             Kind::CustomerService => {}
         }
     }
     let conversation = ConversationId::of(kind, from.app(), from.id(), to);
     let sender = UserId::of(from);
-    let mut state = MessageState { blocked, is_stranger, muted, stopped, ..MessageState::default() };
+    let mut state =
+        MessageState { blocked, is_stranger, muted, stopped, slow_mode, ..MessageState::default() };
     if let Some(item) = read::message(view, conversation, id, |item| item.concerned().user == sender)?
         && let Some(message) = item.message()
     {
@@ -382,7 +389,7 @@ fn message(
         }
         state.only = read::receivers(view, conversation, id)?;
         let amended = Amended::of(&read::amendments(view, conversation, id)?, message.marks.locked);
-        state.is_locked = is_locked(message, amended.as_ref());
+        state.is_locked = amended.unwrap_or_default().protects(message);
         state.fragment = message.is_interrupted().then(|| Box::new(message.clone()));
     }
     Ok(state)

@@ -266,7 +266,11 @@ impl Replica {
             }
         };
 
-        let is_allowed = !state.blocked && !state.is_stranger && !state.muted && !state.stopped;
+        let is_allowed = !state.blocked
+            && !state.is_stranger
+            && !state.muted
+            && !state.stopped
+            && state.slow_mode.is_zero();
         let finished = std::mem::replace(&mut session.lookup, Lookup::Done(state));
 
         // Cache the permission, so that the next message needs no read. If the user has changed during the read, it may be outdated.

@@ -59,6 +59,8 @@ fn claim_of_fact(key: &FactKey, fact: &Fact) -> Claim {
         | FactKey::Group(GroupSetting::Muted | GroupSetting::Stopped | GroupSetting::Dismissed, _)
         | FactKey::Level(_)
         | FactKey::Forgotten(_) => Claim::Always,
+        FactKey::Group(GroupSetting::SlowMode | GroupSetting::NeedsToken, _) => Claim::Always,
+        FactKey::Record(Table::REPORTS, ..) if fact.value.is_some() => Claim::Never,
         FactKey::Record(table, ..)
             if *table != Table::PUSH_ADDRESSES && !table.is_of_contacts() && !is_personal() =>
         {

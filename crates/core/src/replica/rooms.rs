@@ -7,7 +7,10 @@
 //! Messages of rooms are stored and replicated like others, but devices do not catch up on them: a device that enters a room
 //! gets the newest ones.
 
-use super::{Effect, Presence, Problem, RoomChange, RoomEnd, RoomEvent, RoomEventKind, SessionId, Turn};
+use super::{
+    Effect, Presence, Problem, RoomChange, RoomEnd, RoomEvent, RoomEventKind, SessionId, Turn,
+    room_rate::RoomRate,
+};
 use crate::{
     access::Reader,
     hash::{Map, map},
@@ -43,11 +46,14 @@ struct Room {
     here: BTreeMap<Arc<str>, Here>,
     /// Members on other nodes, and when they joined.
     remote: BTreeMap<NodeId, BTreeMap<Arc<str>, Timestamp>>,
-    /// The current second, and the number of messages since it began.
-    rate: (u64, u32),
+    rate: RoomRate,
 }
 
 impl Room {
+    fn new(key: &GroupKey) -> Self {
+        Self { key: key.clone(), here: BTreeMap::new(), remote: BTreeMap::new(), rate: RoomRate::default() }
+    }
+
     fn sessions(&self) -> impl Iterator<Item = SessionId> + '_ {
         self.here.values().flat_map(|member| member.sessions.iter().copied())
     }
@@ -137,12 +143,7 @@ impl Rooms {
         }
         entered.rooms.push(room);
         self.report(key, Some(&user), RoomEventKind::Joined);
-        let of = self.all.entry(room).or_insert_with(|| Room {
-            key: key.clone(),
-            here: BTreeMap::new(),
-            remote: BTreeMap::new(),
-            rate: (0, 0),
-        });
+        let of = self.all.entry(room).or_insert_with(|| Room::new(key));
         let member = of.here.entry(user.clone());
         let member = member.or_insert_with(|| Here { joined: at, sessions: Vec::new(), stays });
         member.sessions.push(id);
@@ -235,6 +236,12 @@ impl Rooms {
         self.entered.get(&id).is_some_and(|entered| entered.rooms.contains(&room))
     }
 
+    /// The rooms that a session has entered.
+    pub fn of_session(&self, id: SessionId) -> Vec<GroupKey> {
+        let rooms = self.entered.get(&id).into_iter().flat_map(|entered| &entered.rooms);
+        rooms.filter_map(|room| Some(self.all.get(room)?.key.clone())).collect()
+    }
+
     /// The sessions in a room.
     pub fn sessions(&self, room: ConversationId) -> impl Iterator<Item = SessionId> + '_ {
         self.all.get(&room).into_iter().flat_map(Room::sessions)
@@ -273,25 +280,27 @@ impl Rooms {
         self.all.get(&room).is_some_and(in_room)
     }
 
-    /// Whether the room accepts another message of this class in this second. Beyond half of the limit, those of low priority are
-    /// discarded.
+    /// Whether the room accepts another message of this sender and class, and counts it if so. Those of low priority share half of
+    /// the rate.
     pub fn accepts(&mut self, now: Timestamp, room: ConversationId, from: &UserKey, class: &str) -> bool {
-        let (second, limit) = (now.seconds(), self.rate);
-        let Some(of) = self.all.get_mut(&room) else { return true };
-        if of.rate.0 != second {
-            of.rate = (second, 0);
+        let Some(Room { rate, .. }) = self.all.get_mut(&room) else { return true };
+        let (sender, limit) = (UserId::of(from), self.rate);
+        rate.advance(now, limit);
+
+        let priority = || from.sibling(class).ok().and_then(|class| self.classes.get(&class));
+        let has_room = rate.is_below(limit / 2)
+            || match priority() {
+                // Beyond the rate, it is not counted, so that it causes no debt for others.
+                Some(Priority::High) if !rate.is_below(limit) => return true,
+                Some(Priority::High) => true,
+                Some(Priority::Low) => rate.has_room(sender, limit / 2),
+                None => rate.has_room(sender, limit),
+            };
+
+        if has_room {
+            rate.add(sender);
         }
-        if of.rate.1 >= limit / 2 {
-            let priority = from.sibling(class).ok().and_then(|class| self.classes.get(&class));
-            match priority {
-                Some(Priority::High) => {}
-                Some(Priority::Low) => return false,
-                None if of.rate.1 >= limit => return false,
-                None => {}
-            }
-        }
-        of.rate.1 += 1;
-        true
+        has_room
     }
 
     /// An item of a room was stored. Returns the sessions that get it: those in the room, except for the one that has written it.
@@ -303,7 +312,8 @@ impl Rooms {
         // Otherwise, a backlog could use up the rate limit.
         let is_current = item.message().is_some_and(|message| message.at.seconds() >= second);
         if item.id.series.node != self.node && is_current {
-            of.rate = if of.rate.0 == second { (second, of.rate.1 + 1) } else { (second, 1) };
+            of.rate.advance(now, self.rate);
+            of.rate.add(item.concerned().user);
         }
         let mut sessions = match &item.body {
             Body::Message(message) => self.receivers(room, message),
@@ -342,6 +352,14 @@ impl Rooms {
         users.iter().for_each(|user| self.expel(turn, room, user, RoomEnd::Closed));
     }
 
+    /// Removes the members on this node who have a session that `may_stay` refuses.
+    pub fn close_to(&mut self, turn: &mut Turn, room: &GroupKey, may_stay: impl Fn(&SessionId) -> bool) {
+        let members = self.all.get(&room.conversation()).into_iter().flat_map(|of| &of.here);
+        let refused = members.filter(|(_, member)| !member.sessions.iter().all(&may_stay));
+        let users: Vec<_> = refused.map(|(user, _)| user.clone()).collect();
+        users.iter().for_each(|user| self.expel(turn, room, user, RoomEnd::Closed));
+    }
+
     /// Replaces the message classes that have a priority.
     pub fn set_classes(&mut self, classes: Vec<(UserKey, Priority)>) {
         self.classes.clear();
@@ -368,6 +386,10 @@ impl Rooms {
                     }
                     turn.push(Effect::RoomAttribute(sessions, room.named().target, attribute));
                 }
+            }
+            FactKey::Group(GroupSetting::SlowMode, room) => {
+                let sessions = self.sessions(room.conversation()).collect();
+                turn.push(Effect::SlowMode(sessions, room.named().target, fact.seconds()));
             }
             FactKey::Group(GroupSetting::Created, room) if fact.value.is_none() => {
                 self.close_room(turn, room, Timestamp::MAX);
@@ -463,12 +485,7 @@ impl Rooms {
                 continue;
             }
             let room = key.conversation();
-            let of = self.all.entry(room).or_insert_with(|| Room {
-                key: key.clone(),
-                here: BTreeMap::new(),
-                remote: BTreeMap::new(),
-                rate: (0, 0),
-            });
+            let of = self.all.entry(room).or_insert_with(|| Room::new(key));
             let members = of.remote.entry(news.node).or_default();
             match joined {
                 Some(joined) => {

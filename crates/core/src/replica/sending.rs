@@ -17,8 +17,12 @@ use crate::{
         Content, ConversationId, Flags, INTERRUPTED, Kind, Marks, Message, MessageId, Origin, UserId,
         UserKey, check_id,
     },
+    rights::{Policy, Rule},
 };
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
+
+/// The class of typing indicators.
+const TYPING: &str = "RC:TypSts";
 
 impl Outgoing {
     /// A notice of the server to a group, which is not counted as unread.
@@ -56,6 +60,17 @@ impl MessageState {
             && !outgoing.content.json().starts_with(INTERRUPTED.as_bytes())
             && !(self.is_locked && matches!(caller, Caller::Session(..)))
     }
+}
+
+/// Checks that `by` can still recall or edit a message of this age. Notes to oneself have no time limit.
+pub(super) fn check_age(
+    policy: &Policy,
+    by: &UserKey,
+    (kind, to): (Kind, &str),
+    age: Duration,
+) -> Result<(), Refused> {
+    let is_note = kind == Kind::Private && to == by.id();
+    if is_note || policy.allows_change_after(age) { Ok(()) } else { Err(Refused::Policy(Rule::RecallTime)) }
 }
 
 impl Replica {
@@ -158,6 +173,18 @@ impl Replica {
         }
         self.streams.check_not_discarded(id)?;
 
+        // The id decides where a message appears in the history. Clients answer this refusal with a new one.
+        let is_backdated = outgoing.again && !ends_stream && turn.now.since(id.time()) > MAX_ID_AHEAD;
+        if is_backdated && self.policy(caller).forbids(Rule::Backdating) {
+            return Err(Refused::BadTime { now: turn.now });
+        }
+
+        // Before the read, which a message that waits would otherwise repeat.
+        let pace = self.pace_of(caller, user, outgoing);
+        if pace.is_some_and(|(lane, user, event)| self.pace.must_wait(turn.steady, lane, user, event)) {
+            return Ok(Attempt::Retry);
+        }
+
         // Only the first message to a receiver needs a read. After that, the permission is cached with the ids of the conversation.
         let cached_ids =
             self.sessions.caller(caller).and_then(|user| user.allowed(outgoing.kind, &outgoing.to));
@@ -171,6 +198,13 @@ impl Replica {
         }
 
         let ids = cached_ids.unwrap_or_else(|| Concerned::messages(user, outgoing.kind, &outgoing.to));
+        let slow_mode = state.as_ref().and_then(|state| self.slow_mode_for(caller, outgoing, state));
+        let wait =
+            slow_mode.map(|interval| self.slow_mode.wait(turn.steady, ids.conversation, ids.user, interval));
+        if let Some(wait) = wait.filter(|wait| !wait.is_zero()) {
+            return Err(Refused::SlowMode(wait));
+        }
+
         let mut message = self.message(turn, user, outgoing);
         message.marks.streamed |= ends_stream;
 
@@ -186,14 +220,51 @@ impl Replica {
         }
 
         let answer = Answer::Sent { id, at: message.at, duplicate: false };
-        if is_status {
+        let attempt = if is_status {
             self.broadcast_status(turn, message);
             turn.push(Effect::Reply(caller, Ok(answer)));
-            return Ok(Attempt::Answered);
-        }
+            Attempt::Answered
+        } else {
+            self.accept(turn, caller, Draft::message(message, Concerned { message: id, ..ids }), answer)
+        };
 
-        let draft = Draft::message(message, Concerned { message: id, ..ids });
-        Ok(self.accept(turn, caller, draft, answer))
+        if matches!(attempt, Attempt::Answered) {
+            if let Some((lane, user, event)) = pace {
+                self.pace.add(turn.steady, lane, user, event);
+            }
+            if let Some(interval) = slow_mode {
+                self.slow_mode.accepted(turn.steady, ids.conversation, ids.user, interval);
+            }
+        }
+        Ok(attempt)
+    }
+
+    /// The policy for the requests of a caller. None applies to the server API.
+    pub(super) fn policy(&self, caller: Caller) -> Policy {
+        self.sessions.rights(caller).map(|rights| *rights.policy()).unwrap_or_default()
+    }
+
+    /// The interval of the slow mode, if it applies to this message.
+    fn slow_mode_for(&self, caller: Caller, outgoing: &Outgoing, state: &MessageState) -> Option<Duration> {
+        let is_typing = outgoing.flags.has(Flags::STATUS) && &*outgoing.class == TYPING;
+        let is_slowed =
+            || self.sessions.rights(caller).is_some_and(|rights| rights.is_slowed_in(&outgoing.to));
+        Some(state.slow_mode).filter(|interval| !interval.is_zero() && !is_typing && is_slowed())
+    }
+
+    /// The lane, the user and the time of the webhook event of a message, if a client sends it to a group or chatroom.
+    fn pace_of(
+        &self,
+        caller: Caller,
+        user: &UserKey,
+        outgoing: &Outgoing,
+    ) -> Option<(u128, UserId, Duration)> {
+        let event = *self.event_times.get(user.app())?;
+        let is_paced = matches!(caller, Caller::Session(..))
+            && !outgoing.kind.is_between_two()
+            && !outgoing.flags.has(Flags::STATUS);
+        let ids = is_paced.then(|| Concerned::messages(user, outgoing.kind, &outgoing.to))?;
+        Some((ids.conversation.0, ids.user, event))
     }
 
     /// Sends a status message to all peers, and to its receivers on this node.
@@ -284,6 +355,18 @@ impl Replica {
         if matches!(caller, Caller::Session(..)) {
             if state.is_locked {
                 return Err(LOCKED);
+            }
+
+            let policy = self.policy(caller);
+            match state.accepted {
+                Some((_, at)) => check_age(&policy, &from, (kind, &to), turn.now.since(at))?,
+                // Otherwise, an invented recall would reach anybody, and a node that lacks the message would skip its age.
+                None if policy.recall_time.is_some()
+                    && self.streams.receivers(conversation, id).is_none() =>
+                {
+                    return Err(Refused::NoMessage);
+                }
+                None => {}
             }
 
             let is_silent = match (self.refusal(caller, &from, kind, &to, Some(&state)), state.accepted) {

@@ -22,6 +22,7 @@ use crate::{
     log::{Item, Vector},
     model::{ConversationId, DeviceId, Kind, Message, NodeId, Timestamp, UserId},
     read::{CatchUp, Entry, Page},
+    rights::Rights,
     store::{Result, Seq},
 };
 use std::{
@@ -82,6 +83,7 @@ pub(super) struct Session {
     pub last_message: Option<u64>,
     /// The users whose presence the client follows.
     pub watching: Vec<UserId>,
+    pub rights: Arc<Rights>,
 }
 
 /// What is known about the first request of a session.
@@ -159,6 +161,7 @@ impl Sessions {
             lookup: Lookup::None,
             last_message: None,
             watching: Vec::new(),
+            rights: open.rights,
         };
         self.all.insert(open.session, session);
 
@@ -166,6 +169,12 @@ impl Sessions {
         // The catch-up of a held session is replaced, so it should cost nothing.
         let cursor = if window == Open::HELD { Some(self.vector.clone()) } else { cursor };
         turn.push(Effect::Read(Query::Open { session, user, issued, cursor, now: turn.now }));
+    }
+
+    /// The rights of the calling session. `None` for the server API.
+    pub fn rights(&self, caller: Caller) -> Option<&Rights> {
+        let Caller::Session(id, _) = caller else { return None };
+        Some(&self.all.get(&id)?.rights)
     }
 
     /// The user of the calling session.

@@ -128,6 +128,7 @@ impl Node {
 
     fn open_for(&self, name: &str, session: SessionId) -> Input {
         Input::Open(Open {
+            rights: Default::default(),
             amendments: true,
             session,
             user: user(name),

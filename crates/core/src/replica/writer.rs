@@ -17,7 +17,7 @@ use super::{Effect, Fault, Options, Source, Turn, suspension::is_revocation};
 use crate::{
     hash::{Map, map},
     log::{Body, Draft, Item, ItemId, Series, Vector},
-    model::{MessageId, NodeId, Timestamp},
+    model::{MessageId, NodeId, Timestamp, UserId},
     store::{Appended, Batch, Space, State},
 };
 use std::{
@@ -202,6 +202,15 @@ impl Writer {
     /// Whether a message or its recall is on its way to the disk.
     pub fn is_pending(&self, message: MessageId) -> bool {
         self.pending.contains_key(&message)
+    }
+
+    /// Whether a user's amendment of a message is on its way to the disk.
+    pub fn is_amending(&self, user: UserId, message: MessageId) -> bool {
+        let mut items = self.writing.iter().flat_map(|batch| &batch.items).chain(&self.next);
+        items.any(|item| {
+            let about = item.concerned();
+            about.message == message && about.user == user && item.amendment().is_some()
+        })
     }
 
     /// Bytes of this node's items that are not on disk yet.

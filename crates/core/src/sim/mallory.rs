@@ -22,6 +22,7 @@ impl World {
         let request = |request| Input::Request(caller, user.clone(), request);
         let input = match self.rng.below(12) {
             0..3 => Input::Open(Open {
+                rights: Default::default(),
                 session,
                 user: user.clone(),
                 device: ["a", "b"][self.rng.below(2)].into(),

@@ -248,6 +248,7 @@ impl Node {
             | Effect::Piece(..)
             | Effect::Charge(..)
             | Effect::Delivered(..)
+            | Effect::SlowMode(..)
             | Effect::Presence(..) => {}
         }
     }

@@ -30,6 +30,7 @@ impl World {
         let device = &mut self.devices[at];
         device.session = Some((self.nodes[node].id, session));
         let open = Open {
+            rights: Default::default(),
             session,
             user: device.user.clone(),
             device: device.name.clone(),

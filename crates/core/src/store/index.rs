@@ -136,7 +136,7 @@ impl Indexer {
                 recalled = true;
             }
 
-            let item = if recalled { item.erased() } else { item.clone() };
+            let item = if recalled { planner.blank(item)? } else { item.clone() };
             planner.add_item(self, state.seq, &state.checkpoint, &item, recalled)?;
             items.push(item);
 
@@ -163,7 +163,7 @@ impl Indexer {
             planner.changes.push(Change::Note(Note::unreadable(*seq), None));
 
             let recalled = planner.is_recalled(item)?;
-            let item = if recalled { item.erased() } else { item.clone() };
+            let item = if recalled { planner.blank(item)? } else { item.clone() };
             planner.add_item(self, *seq, checkpoint, &item, recalled)?;
             if !recalled {
                 // The last change writes the item.

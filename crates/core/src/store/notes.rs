@@ -96,6 +96,14 @@ impl Note {
         Self(vec![8])..=Self(vec![9])
     }
 
+    /// The value is what a message [keeps of its recalls](crate::model::RecalledAs), for copies that arrive later. Most recalls have no such note.
+    #[must_use]
+    pub fn recalled_as(key: RecallKey) -> Self {
+        let mut note = Self::awaited_recall(key);
+        note.0[0] = 14;
+        note
+    }
+
     /// The positions of the two cursors of the [comparison](crate::agreement) with a peer.
     #[must_use]
     pub fn compared(peer: NodeId) -> [Self; 2] {

@@ -195,6 +195,7 @@ async fn chat(hub: &Hub, guide: &UserKey) -> anyhow::Result<()> {
     let (sender, mut events) = mpsc::channel(QUEUE);
     let session = hub.next_session();
     let open = Open {
+        rights: Arc::default(),
         amendments: false,
         session,
         user: guide.clone(),

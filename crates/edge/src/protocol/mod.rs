@@ -23,7 +23,7 @@ use hongyan_interfaces::{
     push::{Ended, Registration, Removal},
     search::{Found, SearchRequest},
 };
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// The first frame of a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -168,7 +168,12 @@ pub enum ClientRequest {
         muted: bool,
     },
     /// Names and portraits.
-    Users(Vec<Arc<str>>),
+    Users {
+        /// The users.
+        ids: Vec<Arc<str>>,
+        /// Whether the user is about to write to them. Under a policy, the names of strangers then count as new chats.
+        new_chat: bool,
+    },
     /// The groups of which the user is a member.
     Groups {
         /// Return groups after this one.
@@ -270,6 +275,34 @@ pub enum ClientRequest {
         /// Whether it is removed when the user leaves the room.
         auto_delete: bool,
     },
+    /// Act as the moderator of a chatroom or hosted group.
+    Moderate(Conversation, Moderation),
+    /// Report a message.
+    Report {
+        /// Its conversation.
+        conversation: Conversation,
+        /// Its id.
+        id: MessageId,
+        /// Why. Can be empty.
+        reason: Arc<str>,
+    },
+}
+
+/// What a moderator does. A penalty has a number of seconds: without one it has no end, and 0 lifts it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Moderation {
+    /// Delete a message for all.
+    Delete(MessageId),
+    /// Remove a reaction from a message, for all users.
+    RemoveReaction(MessageId, Arc<str>),
+    /// Mute a user.
+    Mute(Arc<str>, Option<u64>),
+    /// Ban a user.
+    Ban(Arc<str>, Option<u64>),
+    /// List the muted and banned users after the one with this id.
+    Penalties(Arc<str>),
+    /// Set the seconds between two messages of a user.
+    SlowMode(u64),
 }
 
 /// A request about push notifications.
@@ -341,6 +374,8 @@ pub enum ServerFrame<'a> {
     RoomItem(&'a Item),
     /// An attribute of this chatroom has changed.
     RoomAttribute(&'a str, &'a Attribute),
+    /// The slow mode of this chatroom has a new interval.
+    SlowMode(&'a str, Duration),
     /// The user is no longer in this chatroom.
     RoomEnded(&'a str, RoomEnd),
     /// Messages of this chatroom are dropped, because the client reads too slowly.
@@ -392,6 +427,10 @@ pub struct Welcome<'a> {
     pub nodes: &'a [Node],
     /// The rules for profiles, friends and hosted groups. `None` if the app does not have them.
     pub contacts: Option<&'a hongyan_core::contacts::Rules>,
+    /// What the session may do.
+    pub rights: &'a hongyan_core::rights::Rights,
+    /// When it ends, because its token expires.
+    pub ends: Option<Timestamp>,
 }
 
 /// The response to a request.
@@ -458,6 +497,8 @@ pub enum Response {
         total: usize,
         /// The attributes.
         attributes: Vec<Attribute>,
+        /// The interval of the slow mode. Zero if there is none.
+        slow_mode: Duration,
     },
     /// To [`ClientRequest::RoomInfo`].
     RoomInfo {

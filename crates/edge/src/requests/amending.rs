@@ -1,6 +1,6 @@
 //! Checks the amendments and the pieces of streamed messages that clients send.
 
-use super::{checks, texts};
+use super::{checks, strangers, texts};
 use crate::{
     protocol::{
         Response,
@@ -71,6 +71,7 @@ pub(crate) async fn edit(
     };
     // The state machine refuses the edits of others.
     if target.sender() == user.id() {
+        strangers::check_mentions(&session, kind, &edited.to, &edited.content).await?;
         texts::content(&session, &edited.class, &mut edited.content)?;
         let checked =
             session.edge.features.webhooks.before_send(&user, session.client.address, &mut edited).await;
@@ -112,6 +113,10 @@ pub(crate) async fn filtered_piece(
     r: u64,
     mut piece: Box<NewPiece>,
 ) -> Result<Option<Response>, ClientError> {
+    if let Some(message) = &piece.message {
+        checks::apply_rules(&session, message).await?;
+    }
+
     let mut text = piece.text.clone();
     if !piece.whole && piece.seq > 1 {
         let known = streams::find(&session.hub, &session.client.user, piece.id)

@@ -1,14 +1,15 @@
-//! Holds the messages of a session while the webhook `before_send` checks them.
+//! Holds the messages of a session while they are checked: by the rules of a policy that need the store, and by the webhook `before_send`.
 //!
 //! Several messages are checked at a time, but the state machine gets the session's requests in their order: each waits for its predecessor.
 
+use super::strangers;
 use crate::{
     protocol::errors::{ClientError, Code},
     session::Session,
 };
 use hongyan_core::{
     log::Item,
-    model::{ConversationId, Flags, MessageId},
+    model::{ConversationId, Flags, Kind, MessageId},
     read,
     replica::{Caller, Input, Outgoing, Request},
 };
@@ -23,22 +24,55 @@ const RETRY_AFTER: u64 = 200;
 
 /// Takes the messages that have to be checked, and the requests behind them. Returns the inputs that need not wait.
 pub(crate) fn hold(session: &Arc<Session>, inputs: Vec<Input>) -> Vec<Input> {
-    let is_message = |input: &Input| matches!(input, Input::Request(_, _, Request::Send(_)));
     let is_waiting = || session.held.get().is_some_and(|held| held.count.load(Ordering::Acquire) > 0);
-    let is_checked = inputs.iter().any(is_message)
-        && session.edge.features.webhooks.checks_messages(session.client.user.app());
-    if !is_checked && !is_waiting() {
+    let has_message = inputs.iter().any(|input| message_of(input).is_some());
+    let asks_back_end =
+        has_message && session.edge.features.webhooks.checks_messages(session.client.user.app());
+    let is_checked = |input: &Input| {
+        message_of(input).is_some_and(|message| asks_back_end || needs_store(session, message))
+    };
+    if !inputs.iter().any(is_checked) && !is_waiting() {
         return inputs;
     }
+
     let mut free = Vec::new();
     for input in inputs {
-        let waits = (is_checked && is_message(&input)) || is_waiting();
+        let waits = is_checked(&input) || is_waiting();
         match input {
             Input::Request(Caller::Session(_, r), _, request) if waits => start(session, r, request),
             input => free.push(input),
         }
     }
     free
+}
+
+/// The message that an input sends or begins to stream.
+fn message_of(input: &Input) -> Option<&Outgoing> {
+    match input {
+        Input::Request(_, _, Request::Send(message)) => Some(message),
+        Input::Request(_, _, Request::Piece(piece)) => piece.message.as_ref(),
+        _ => None,
+    }
+}
+
+/// Whether a message has to pass [`apply_rules`].
+fn needs_store(session: &Session, message: &Outgoing) -> bool {
+    message.kind == Kind::Private && strangers::may_be_new(session, &message.to)
+        || strangers::mentions_all(session, message.kind, &message.content)
+        || session.is_unregistered() && !message.flags.has(Flags::STATUS)
+}
+
+/// Applies the rules about other people to a message, and registers a sender who is new.
+pub(super) async fn apply_rules(session: &Session, message: &Outgoing) -> Result<(), ClientError> {
+    if message.kind == Kind::Private {
+        strangers::contact(session, session.client.user.sibling(&message.to).ok().as_slice()).await?;
+    }
+    strangers::check_mentions(session, message.kind, &message.to, &message.content).await?;
+
+    if session.is_unregistered() && !message.flags.has(Flags::STATUS) {
+        session.register_user(true).await.map_err(|why| ClientError::from(&why))?;
+    }
+    Ok(())
 }
 
 fn start(session: &Arc<Session>, r: u64, mut request: Request) {
@@ -55,7 +89,14 @@ fn start(session: &Arc<Session>, r: u64, mut request: Request) {
         if let Request::Send(message) = &mut request {
             // The semaphore is never closed.
             let _permit = held.checks.acquire().await;
-            checked = check(&of, r, message).await;
+            checked = apply_rules(&of, message).await;
+            if checked.is_ok() && of.edge.features.webhooks.checks_messages(of.client.user.app()) {
+                checked = check(&of, r, message).await.map_err(|why| refusal(&why));
+            }
+        } else if let Request::Piece(piece) = &request
+            && let Some(message) = &piece.message
+        {
+            checked = apply_rules(&of, message).await;
         }
         let mut skipped = match previous {
             Some(previous) => previous.await.unwrap_or_default(),
@@ -66,7 +107,8 @@ fn start(session: &Arc<Session>, r: u64, mut request: Request) {
                 message.follows = earlier;
             }
             // A message that is refused only for the moment must not be overtaken.
-            skipped = matches!(checked, Err(Rejected::Refused(_))).then_some((r, message.follows));
+            skipped =
+                checked.as_ref().is_err_and(|error| error.code != Code::Busy).then_some((r, message.follows));
         }
         match checked {
             Ok(()) if of.ended().is_some() => {}
@@ -75,7 +117,7 @@ fn start(session: &Arc<Session>, r: u64, mut request: Request) {
                 // An error means that the node is shutting down. The client repeats the request.
                 let _ = of.hub.submit(vec![input]).await;
             }
-            Err(why) => of.refuse(r, &refusal(&why)),
+            Err(error) => of.refuse(r, &error),
         }
         held.count.fetch_sub(1, Ordering::AcqRel);
         // An error means that the session is gone.

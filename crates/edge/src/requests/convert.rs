@@ -6,7 +6,7 @@ use super::{
         MAX_MEMBERS, MAX_PUSH, MAX_SEARCH, group_name, listed, managed, outgoing, page_size,
         page_size_or_zero, supported, users,
     },
-    groups, profile, push, reads,
+    groups, moderation, profile, push, reads,
     rooms::{self, SetAttribute},
     search,
     tasks::{Converted, read, start},
@@ -117,8 +117,8 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Converted 
         ClientRequest::SetProfile(name, portrait) => {
             read(session, r, profile::set(session.clone(), name, portrait))
         }
-        ClientRequest::Users(ids) => {
-            read(session, r, reads::users(session.clone(), users(session, "ids", &ids, MAX_USERS)?))
+        ClientRequest::Users { ids, new_chat } => {
+            read(session, r, reads::users(session.clone(), users(session, "ids", &ids, MAX_USERS)?, new_chat))
         }
         ClientRequest::Find(text, from, limit) => {
             if text.trim().is_empty() || text.len() > MAX_SEARCH {
@@ -174,6 +174,14 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Converted 
         ClientRequest::SetAttribute { room, key, value, force, auto_delete } => {
             let change = SetAttribute { key, value, force, auto_delete };
             read(session, r, rooms::set(session.clone(), room, change))
+        }
+
+        // Moderation.
+        ClientRequest::Moderate(conversation, action) => {
+            read(session, r, moderation::moderate(session.clone(), conversation, action))
+        }
+        ClientRequest::Report { conversation, id, reason } => {
+            read(session, r, moderation::report(session.clone(), supported(conversation)?, id, reason))
         }
     }
 }

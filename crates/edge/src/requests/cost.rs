@@ -3,7 +3,7 @@
 use super::contacts;
 use crate::{
     protocol::{
-        ClientFrame, ClientRequest as Request, Decoded, PushRequest,
+        ClientFrame, ClientRequest as Request, Decoded, Moderation, PushRequest,
         errors::{ClientError, Code},
     },
     session::{Session, rate::Cost},
@@ -35,11 +35,15 @@ pub(super) fn cost(frame: &Decoded) -> Cost {
         | Request::SetProfile(..)
         | Request::Block(_)
         | Request::Unblock(_) => ITEM_OVERHEAD_BYTES,
+        Request::Moderate(_, Moderation::Penalties(_)) => return Cost::default(),
+        Request::Moderate(..) | Request::Report { .. } => ITEM_OVERHEAD_BYTES * 3,
         Request::Push(PushRequest::Register(new)) => ITEM_OVERHEAD_BYTES * 4 + new.address.len(),
         Request::Push(PushRequest::Unregister(_)) => ITEM_OVERHEAD_BYTES,
         Request::Contacts(request) => return contacts::cost(request),
         Request::Read { .. } => return Cost { written: ITEM_OVERHEAD_BYTES, ..Cost::default() },
-        Request::Users(ids) | Request::Watch(ids) => return Cost { lookups: ids.len(), ..Cost::default() },
+        Request::Users { ids, .. } | Request::Watch(ids) => {
+            return Cost { lookups: ids.len(), ..Cost::default() };
+        }
         Request::Piece { .. } => return Cost { is_open_ended: true, ..Cost::default() },
         Request::Find(..) => return Cost { lookups: MAX_NAME_MATCHES, ..Cost::default() },
         // The time of a read is charged when it has run.
@@ -67,8 +71,7 @@ pub(super) fn cost(frame: &Decoded) -> Cost {
 /// Refuses the writes of a user whose webhook events would otherwise fill the queue for everybody.
 ///
 /// The user can still protect themselves and read, because that causes no such events.
-pub(super) fn check_backlog(session: &Session, frame: &Decoded, cost: Cost) -> Result<(), ClientError> {
-    let Ok(ClientFrame::Request(_, request)) = frame else { return Ok(()) };
+pub(super) fn check_backlog(session: &Session, request: &Request, cost: Cost) -> Result<(), ClientError> {
     let is_exempt = matches!(
         request,
         Request::Block(_)
@@ -78,6 +81,8 @@ pub(super) fn check_backlog(session: &Session, frame: &Decoded, cost: Cost) -> R
             | Request::Setting { .. }
             | Request::Push(_)
             | Request::EnterRoom { .. }
+            | Request::Moderate(..)
+            | Request::Report { .. }
     );
 
     if cost.send && !is_exempt && session.edge.features.webhooks.has_backlog(&session.client.user) {

@@ -1,6 +1,6 @@
 //! Requests about groups, discussions, and settings of conversations.
 
-use super::{reads::not_member, texts};
+use super::{reads::not_member, strangers, texts};
 use crate::{
     protocol::{
         Response,
@@ -131,13 +131,14 @@ async fn invite(
     if members + users.len() > max {
         return Err((&Refused::Full { what: "members in a group (groups.max_members)", max }).into());
     }
+    strangers::contact(session, &users).await?;
     let (discussion, by, now) = (discussion.clone(), session.client.user.clone(), hub.now());
     // Members see the ids in the notice, and anybody can invent one.
     let invited = users.clone();
     let unregistered = hub.read(move |view| discussion::unregistered(view, &invited)).await?;
     let conversation = Conversation { kind: Kind::Discussion, target: discussion.key.key.id().into() };
     texts::check_ids(session, &conversation, unregistered.iter().map(UserKey::id).collect()).await?;
-    let _alone = session.edge.inviting.acquire(UserId::of(&by)).await;
+    let _alone = session.edge.counting.acquire(UserId::of(&by)).await;
     let friends_only = session.edge.contact_rules(by.app()).is_some_and(|rules| rules.friends_only);
     let requests = hub
         .read(move |view| Ok(discussion::invitations(view, &discussion.key, &by, &users, friends_only, now)))

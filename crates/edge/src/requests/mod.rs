@@ -1,6 +1,6 @@
 //! Processes the frames of clients.
 //!
-//! A frame is first charged to its user's rate limit (`cost`). A request is then checked and converted (`convert`). A message, like some
+//! A frame is first charged to its user's rate limit (`cost`). A request needs its `rights`, and is then checked and converted (`convert`). A message, like some
 //! other requests, becomes an input of the state machine, which the transport passes to the hub. A request that needs the store is answered
 //! by a task (`tasks`).
 //!
@@ -13,11 +13,14 @@ mod convert;
 mod cost;
 mod fields;
 mod groups;
+mod moderation;
 pub(crate) mod profile;
 mod push;
 pub(crate) mod reads;
+mod rights;
 pub mod rooms;
 mod search;
+mod strangers;
 mod tasks;
 pub mod texts;
 
@@ -32,12 +35,16 @@ use super::{
     session::{End, Session, rate::Cost},
 };
 use cost::{ITEM_OVERHEAD_BYTES, check_backlog, cost};
-use hongyan_core::replica::{Answer, Caller, Input};
+use hongyan_core::{
+    replica::{Answer, Caller, Input},
+    rights::Spending,
+};
 use std::sync::Arc;
 
 /// Processes the frames of a transport message of `bytes` bytes. Returns the inputs for the state machine, in order.
 pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Vec<Input> {
     session.mark_active();
+    session.end_if_expired();
     if !session.is_welcomed() {
         // Before `welcome`, it is not known whether the user is banned.
         session.end(End::Code(Code::BadFrame), "wait for welcome before you send anything else");
@@ -81,7 +88,14 @@ fn charge(session: &Session, frame: &mut Decoded) -> Option<Result<(), ClientErr
         return None;
     }
 
-    Some(allowed.and_then(|()| check_backlog(session, frame, cost)))
+    drop(rate);
+
+    let Ok(ClientFrame::Request(_, request)) = frame else { return Some(allowed) };
+    Some(
+        allowed
+            .and_then(|()| check_backlog(session, request, cost))
+            .and_then(|()| rights::check(session, request, cost)),
+    )
 }
 
 /// Answers a frame, or returns its input for the state machine. `allowed` is the result of [`charge`].
@@ -145,7 +159,11 @@ pub fn process_control(session: &Session, bytes: usize) {
 /// If the user has exceeded the rate limit.
 pub fn admit(session: &Session, records: usize) -> Result<(), ClientError> {
     let cost = Cost { send: records > 0, written: ITEM_OVERHEAD_BYTES * records, ..Cost::default() };
-    session.quota.frames.lock().frame(cost).map_err(rate_limited)
+    session.quota.frames.lock().frame(cost).map_err(rate_limited)?;
+    if records > 0 && session.has_budget() {
+        session.spend(&Spending { bytes: cost.written as u64, ..Spending::default() })?;
+    }
+    Ok(())
 }
 
 fn rate_limited(wait: u64) -> ClientError {

@@ -7,7 +7,7 @@ use crate::{
     },
     session::Session,
 };
-use hongyan_core::replica::Answer;
+use hongyan_core::{replica::Answer, rights};
 use hongyan_interfaces::push::{Invalid, Registration};
 use std::sync::Arc;
 
@@ -17,8 +17,18 @@ pub(crate) async fn answer(session: Arc<Session>, request: PushRequest) -> Resul
         PushRequest::Key => return Ok(Response::PushKey(push.public_key().await?)),
         PushRequest::Register(given) => {
             session.check_token().await?;
-            let given =
-                Registration { device: device.clone(), token_issued: Some(session.issued()), ..*given };
+            let expires = session.login.ends;
+            if expires.is_some() {
+                // An older node would go on notifying.
+                session.hub.require_level(rights::LEVEL).await.map_err(|why| ClientError::from(&why))?;
+            }
+
+            let given = Registration {
+                device: device.clone(),
+                token_issued: Some(session.issued()),
+                expires,
+                ..*given
+            };
             let valid = push.validate(user.app(), given).await;
             let valid = valid.map_err(|invalid| match invalid {
                 Invalid::Field(name, why) => ClientError::field(name, why),

@@ -1,5 +1,6 @@
 //! Requests that are answered from the store.
 
+use super::{rooms, strangers};
 use crate::{
     protocol::{
         Response,
@@ -10,7 +11,7 @@ use crate::{
 use hongyan_core::{
     log::{FactKey, GroupKey},
     model::{Conversation, MessageId, Timestamp, UserKey},
-    read::{self, Direction, HistoryPage, ListRequest, View},
+    read::{self, Direction, HistoryPage, ListRequest, View, acquaintances::Tie},
     replica::{Answer, Caller, Input, Request},
     store::StoreError,
 };
@@ -55,7 +56,7 @@ async fn blocked_users(session: &Session, other: Option<&str>) -> Result<Vec<Arc
     Ok(session.hub.read(move |view| read::blocks(view, &user)).await?)
 }
 
-/// Subscribes to the presence of users, except for those who have blocked the session's user. The state machine responds.
+/// Subscribes to the presence of users, except for those who have blocked the session's user or whom it may not look up. The state machine responds.
 ///
 /// * `turn`: number of the request among those of this type.
 pub(crate) async fn watch(
@@ -64,6 +65,7 @@ pub(crate) async fn watch(
     turn: u32,
     users: Vec<UserKey>,
 ) -> Result<Option<Response>> {
+    let users = strangers::known(&session, users, Tie::Presence).await?;
     let user = session.client.user.clone();
     let visible = session.hub.read(move |view| {
         let mut visible = Vec::with_capacity(users.len());
@@ -92,6 +94,7 @@ pub(crate) async fn history(
     direction: Direction,
     limit: usize,
 ) -> Result {
+    rooms::check_readable(&session, &conversation).await?;
     let user = session.client.user.clone();
     let bytes = PAGE_BYTES.min(session.edge.config.limits.outbox);
     let now = session.hub.now();
@@ -139,6 +142,7 @@ pub(crate) async fn history_at(
 }
 
 pub(crate) async fn imported(session: Arc<Session>, conversation: Conversation, old_id: Arc<str>) -> Result {
+    rooms::check_readable(&session, &conversation).await?;
     let (user, now) = (session.client.user.clone(), session.hub.now());
     let page = session.hub.read(move |view| {
         let id =
@@ -182,6 +186,7 @@ pub(crate) async fn conversations(
 }
 
 pub(crate) async fn conversation(session: Arc<Session>, which: Conversation, preview: bool) -> Result {
+    rooms::check_readable(&session, &which).await?;
     let user = session.client.user.clone();
     let listed = session.hub.read(move |view| {
         let mut listed = read::conversation(view, &user, &which)?;
@@ -197,7 +202,15 @@ pub(crate) async fn unread(session: Arc<Session>, with_muted: bool) -> Result {
     Ok(Response::Unread(session.hub.read(move |view| count(view, &user)).await?))
 }
 
-pub(crate) async fn users(session: Arc<Session>, users: Vec<UserKey>) -> Result {
+/// The names of those users whom the session may look up. With `new_chat`, strangers count as new chats instead of being left out.
+pub(crate) async fn users(session: Arc<Session>, wanted: Vec<UserKey>, new_chat: bool) -> Result {
+    let mut users = strangers::known(&session, wanted.clone(), Tie::Name).await?;
+    if new_chat {
+        let others = wanted.iter().filter(|user| !users.contains(user)).cloned().collect();
+        users.extend(strangers::introduce(&session, others).await?);
+    }
+    let users: Vec<_> = wanted.into_iter().filter(|user| users.contains(user)).collect();
+
     let profiles = session.hub.read(move |view| {
         let mut profiles = Vec::with_capacity(users.len());
         for user in users {

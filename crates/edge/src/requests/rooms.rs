@@ -10,13 +10,16 @@ use crate::{
     session::Session,
 };
 use hongyan_core::{
+    attributes,
     log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
-    model::{Kind, MessageId, Timestamp},
+    model::{Conversation, Kind, MessageId, Timestamp, UserId},
     read::{self, Direction, View},
     replica::{Answer, Refused, Request},
+    rights::{Action, Rule},
+    shares::Adder,
     store::StoreError,
 };
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// Soft limit for the size of the messages that a new member gets, in bytes.
 const MESSAGE_BYTES: usize = 256 << 10;
@@ -38,6 +41,8 @@ struct Door {
     exists: bool,
     banned: bool,
     stays: bool,
+    needs_token: bool,
+    slow_mode: Duration,
 }
 
 impl Door {
@@ -46,7 +51,64 @@ impl Door {
             exists: read::group_setting(view, room, GroupSetting::Created)?.is_some(),
             banned: read::is_banned(view, room, user, now)?,
             stays: read::member_setting(view, room, MemberSetting::Stays, user)?.is_some(),
+            needs_token: read::group_setting(view, room, GroupSetting::NeedsToken)?.is_some(),
+            slow_mode: read::slow_mode(view, room)?,
         })
+    }
+
+    /// Fails if the session may not enter the room. With `creates`, it need not exist.
+    fn check(&self, session: &Session, room: &str, creates: bool) -> Result<()> {
+        let rights = session.rights();
+        if self.needs_token && !rights.names_room(room) {
+            return Err((&NEEDS_TOKEN).into());
+        }
+        if !self.exists {
+            // A visitor who only looks stores nothing.
+            if !creates || !rights.may(Action::Write(Kind::Chatroom, room)) {
+                return Err(ClientError::new(Code::NotFound, "there is no such chatroom"));
+            }
+            rights.check(Action::Only(Rule::CreateRooms)).map_err(|why| ClientError::from(&why))?;
+        }
+        if self.banned {
+            return Err(ClientError::new(Code::Banned, "the user is banned from this chatroom"));
+        }
+        Ok(())
+    }
+}
+
+const NEEDS_TOKEN: Refused =
+    Refused::OutOfScope("the id of this chatroom in rooms, because the room is closed to other tokens");
+
+/// The chatrooms that a session has entered.
+pub(super) async fn entered(session: &Session) -> Result<Vec<GroupKey>> {
+    match call(session, Request::RoomsOf(session.id)).await? {
+        Answer::Rooms(rooms) => Ok(rooms),
+        _ => Err(ClientError::new(Code::Internal, "wrong answer")),
+    }
+}
+
+/// Fails if a conversation is a chatroom that the session may read only after it has entered. Every read of a chatroom passes here.
+///
+/// # Errors
+/// If the room is closed, the policy requires entering, or the store cannot be read.
+pub async fn check_readable(session: &Session, conversation: &Conversation) -> Result<()> {
+    if conversation.kind != Kind::Chatroom {
+        return Ok(());
+    }
+
+    let room = key(session, &conversation.target)?;
+    let of = room.clone();
+    let needs_token =
+        session.hub.read(move |view| read::group_setting(view, &of, GroupSetting::NeedsToken)).await?;
+
+    let rights = session.rights();
+    let refusal = match needs_token {
+        Some(_) if !rights.names_room(&conversation.target) => Some(NEEDS_TOKEN),
+        _ => rights.check(Action::Only(Rule::OpenRooms)).err(),
+    };
+    match refusal {
+        Some(why) if !entered(session).await?.contains(&room) => Err((&why).into()),
+        _ => Ok(()),
     }
 }
 
@@ -57,26 +119,18 @@ pub(crate) async fn enter(session: Arc<Session>, room: Arc<str>, count: usize, c
         hub.read(move |view| Door::read(view, &key, user.id(), now)).await
     };
     let first = door().await?;
-    if !first.exists && !create {
-        return Err(ClientError::new(Code::NotFound, "there is no such chatroom"));
-    }
-    let banned = || ClientError::new(Code::Banned, "the user is banned from this chatroom");
-    if first.banned {
-        return Err(banned());
-    }
+    first.check(&session, &room, create)?;
+    session.edge.features.webhooks.wait_for_turn(user, &key).await;
     if !first.exists {
         hub.open_room(user, &key).await?;
     }
     let enter = Request::EnterRoom { session: session.id, room: key.clone(), stays: first.stays };
     call(&session, enter).await?;
-    // Read again: whoever is banned before the session has entered the room is not removed from it.
+    // Read again: a ban or a closing before the session has entered the room does not remove it.
     let door = door().await?;
-    if door.banned || !door.exists {
+    if let Err(error) = door.check(&session, &room, false) {
         call(&session, Request::LeaveRoom(session.id, key)).await?;
-        return Err(match door.banned {
-            true => banned(),
-            false => ClientError::new(Code::NotFound, "there is no such chatroom"),
-        });
+        return Err(error);
     }
     let Answer::Room { total, .. } =
         call(&session, Request::RoomMembers { room: key.clone(), limit: 0, newest: false }).await?
@@ -97,7 +151,7 @@ pub(crate) async fn enter(session: Arc<Session>, room: Arc<str>, count: usize, c
     });
     let (read::HistoryPage { messages, next }, attributes) = found.await?;
     let more = next.is_some() && messages.len() < count;
-    Ok(Response::RoomEntered { messages, more, total, attributes })
+    Ok(Response::RoomEntered { messages, more, total, attributes, slow_mode: door.slow_mode })
 }
 
 pub(crate) async fn leave(session: Arc<Session>, room: Arc<str>) -> Result {
@@ -117,6 +171,11 @@ async fn check_member(session: &Session, key: &GroupKey) -> Result<()> {
 pub(crate) async fn info(session: Arc<Session>, room: Arc<str>, limit: usize, newest: bool) -> Result {
     let key = key(&session, &room)?;
     check_member(&session, &key).await?;
+    check_readable(&session, &key.named()).await?;
+
+    let rights = session.rights();
+    let lists_members = rights.may(Action::Only(Rule::OpenRooms)) || rights.may(Action::ModerateRoom(&room));
+    let limit = if lists_members { limit } else { 0 };
     let Answer::Room { total, members } =
         call(&session, Request::RoomMembers { room: key.clone(), limit, newest }).await?
     else {
@@ -138,6 +197,7 @@ pub(crate) async fn set(session: Arc<Session>, room: Arc<str>, change: SetAttrib
     let (hub, by) = (&session.hub, session.client.user.id());
     let room = key(&session, &room)?;
     check_member(&session, &room).await?;
+    check_readable(&session, &room.named()).await?;
     let SetAttribute { key, value, force, auto_delete } = change;
     if key.is_empty() || key.len() > MAX_KEY || key.chars().any(char::is_control) {
         let why = format_args!("must be 1 to {MAX_KEY} bytes without control characters");
@@ -146,12 +206,14 @@ pub(crate) async fn set(session: Arc<Session>, room: Arc<str>, change: SetAttrib
     if value.as_ref().is_some_and(|value| value.chars().count() > MAX_VALUE) {
         return Err(ClientError::new(Code::TooLarge, format!("the value exceeds {MAX_VALUE} characters")));
     }
+    let _alone = session.edge.counting.acquire(UserId::of(&session.client.user)).await;
     let of = room.clone();
     let known = hub.read(move |view| read::attributes(view, &of)).await?;
     let old = known.iter().find(|attribute| attribute.key == key);
+    let own = known.iter().filter(|attribute| *attribute.by == *by).count();
     match (old, &value) {
         (None, None) => return Err(ClientError::new(Code::NotFound, "the chatroom has no such attribute")),
-        (None, Some(_)) if known.len() >= MAX_ATTRIBUTES => {
+        (None, Some(_)) if !attributes::LIMIT.allows(Adder::User(own + 1), known.len() + 1) => {
             return Err((&Refused::Full { what: "attributes", max: MAX_ATTRIBUTES }).into());
         }
         (Some(old), _) if !force && *old.by != *by => {

@@ -44,6 +44,9 @@ pub(crate) async fn answer(
         return Err(ClientError::new(Code::NotSupported, "search is switched off (search.enabled)"));
     }
     check(&*search, &request)?;
+    if let Some(conversation) = &request.conversation {
+        super::rooms::check_readable(&session, conversation).await?;
+    }
     let (user, bytes) = (session.client.user.clone(), PAGE_BYTES.min(session.edge.config.limits.outbox));
     let found = session.hub.read(move |view| search.find(view, &user, &request, bytes));
     found.await?.map(Response::Searched).ok_or_else(not_member)

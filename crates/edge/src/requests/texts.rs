@@ -66,7 +66,10 @@ fn texts(request: &mut ClientRequest) -> (Option<Conversation>, Vec<Text<'_>>) {
         | Of::Conversations { .. }
         | Of::Conversation(..)
         | Of::Unread { .. }
-        | Of::Users(_)
+        | Of::Users { .. }
+        // Only operators and the back end read the reason of a report.
+        | Of::Report { .. }
+        | Of::Moderate(..)
         | Of::Groups { .. }
         | Of::Members { .. }
         | Of::RemoveMembers(..)

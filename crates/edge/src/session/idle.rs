@@ -12,6 +12,8 @@ use std::{
 
 /// How often all sessions are checked.
 const INTERVAL: Duration = Duration::from_secs(2);
+/// How often the budgets are checked. There is one for each user who has written within a day.
+const BUDGETS_INTERVAL: Duration = Duration::from_secs(60);
 /// Seconds that a client has to receive the close reason. Then the connection is dropped.
 const CLOSE_WITHIN: u32 = 5;
 
@@ -79,10 +81,12 @@ pub(crate) async fn run(edge: Arc<Edge>) {
         if is_close { sessions.idle_timeout / 2 } else { sessions.ping_interval }.as_secs().max(1) as u32;
     let mut interval = tokio::time::interval(INTERVAL.min(sessions.idle_timeout / 4));
     interval.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    let mut budgets_checked = Instant::now();
     loop {
         interval.tick().await;
         edge.polls.keep_downloading();
         for session in edge.registry.all() {
+            session.end_if_expired();
             // Polling clients read only when they poll, so unread frames do not mean that they have disconnected.
             let is_socket = session.client.transport == Transport::WebSocket;
             if session.idle().0 >= ping && session.ended().is_none() && session.pause().is_some() {
@@ -104,6 +108,10 @@ pub(crate) async fn run(edge: Arc<Edge>) {
         }
         edge.polls.close_ended();
         edge.quotas.forget_unused();
+        if budgets_checked.elapsed() >= BUDGETS_INTERVAL {
+            budgets_checked = Instant::now();
+            edge.budgets.forget_unused(edge.steady());
+        }
         edge.adapter.tick(&edge);
     }
 }

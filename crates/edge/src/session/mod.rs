@@ -5,6 +5,7 @@
 //!
 //! Invariants: the lock is never held during I/O; a session that has ended gets no further frames.
 
+pub(crate) mod budget;
 pub(crate) mod drain;
 pub(crate) mod idle;
 pub(crate) mod kept;
@@ -13,6 +14,7 @@ mod outbox;
 mod output;
 mod port;
 pub(crate) mod rate;
+mod registration;
 pub(crate) mod registry;
 mod seen;
 
@@ -29,9 +31,11 @@ use hongyan_core::{
     log::Vector,
     model::{Content, DeviceId, MessageId, Timestamp, UserId, UserKey},
     replica::SessionId,
+    rights::{Policy, Rights},
+    token::Introduction,
 };
 use hongyan_hub::{Hub, apps::Secret};
-use kept::{Held, KeptOrder};
+use kept::{Held, KeptOrder, People};
 use outbox::Outbox;
 use parking_lot::Mutex;
 use rate::Quota;
@@ -128,6 +132,20 @@ pub struct Client {
     pub group_changes: bool,
 }
 
+/// What the token of a session says, and what follows from it.
+pub(crate) struct Login {
+    /// The secret that has signed the token.
+    pub secret: Secret,
+    /// When the token was issued.
+    pub issued: Timestamp,
+    /// When the session ends. Only that of a token with a scope ends with its token.
+    pub ends: Option<Timestamp>,
+    /// The policy that the app had when the session began.
+    pub policy: Policy,
+    pub rights: Arc<Rights>,
+    pub introduction: Option<Box<Introduction>>,
+}
+
 /// The part of a session that the driver, the transport and the tasks of requests change.
 struct State {
     outbox: Outbox,
@@ -163,10 +181,11 @@ pub struct Session {
     pub client: Client,
     /// Its node.
     pub edge: Arc<Edge>,
-    /// The secret that has signed its token.
-    pub(super) secret: OnceLock<Secret>,
-    /// When its token was issued.
-    pub(super) token_issued: OnceLock<Timestamp>,
+    pub(crate) login: Login,
+    /// Whether the user of a JWT is known to be registered.
+    is_registered: AtomicBool,
+    /// What the session knows about other users, under a policy.
+    pub(super) people: Mutex<People>,
     state: Mutex<State>,
     /// Gets the frames instead of the outbox.
     tap: Option<Arc<dyn Tap>>,
@@ -199,13 +218,13 @@ pub struct Session {
 }
 
 impl Session {
-    /// A session that has not begun yet.
-    pub fn new(edge: &Arc<Edge>, client: Client) -> Arc<Self> {
-        Self::with_tap(edge, client, None)
-    }
-
     /// A session that has not begun yet. With a `tap`, an adapter for another protocol gets its frames.
-    pub(super) fn with_tap(edge: &Arc<Edge>, client: Client, tap: Option<Arc<dyn Tap>>) -> Arc<Self> {
+    pub(super) fn new(
+        edge: &Arc<Edge>,
+        client: Client,
+        login: Login,
+        tap: Option<Arc<dyn Tap>>,
+    ) -> Arc<Self> {
         let quota = edge.quotas.of(&client.user, &edge.config.limits);
         let hub = edge.hub.with_quota(quota.reads.clone()).until_erasure_of(UserId::of(&client.user));
 
@@ -214,8 +233,9 @@ impl Session {
             client,
             edge: edge.clone(),
             tap,
-            secret: OnceLock::new(),
-            token_issued: OnceLock::new(),
+            login,
+            is_registered: AtomicBool::new(false),
+            people: Mutex::default(),
             state: Mutex::new(State {
                 outbox: Outbox::new(edge.outgoing.clone()),
                 welcomed: false,
@@ -239,6 +259,11 @@ impl Session {
             aborted: AtomicBool::new(false),
             probe: AtomicBool::new(false),
         })
+    }
+
+    /// What it may do.
+    pub fn rights(&self) -> &Rights {
+        &self.login.rights
     }
 
     /// Something was received from the client.

@@ -1,6 +1,6 @@
 //! Opens and closes sessions.
 
-use super::{Client, End, Session, Transport};
+use super::{Client, End, Login, Session, Transport};
 use crate::{
     Edge, Tap,
     protocol::{
@@ -13,8 +13,10 @@ use hongyan_core::{
     account::{self, Denied},
     model::Timestamp,
     replica::{Input, Open},
-    token::TokenError,
+    rights::{Action, Rights, Rule},
+    token::{TokenError, Verified},
 };
+use hongyan_hub::apps::Apps;
 use std::{net::IpAddr, sync::Arc};
 
 pub(crate) const SIGNED_OUT: &str = "the token was signed out";
@@ -56,7 +58,22 @@ pub async fn open_with(
     };
 
     let apps = edge.apps.now();
-    let (claims, secret) = edge.hub.verify_token(&apps, &hello.token).await?.map_err(refused_token)?;
+    let (token, secret) = edge.hub.verify_token(&apps, &hello.token).await?.map_err(refused_token)?;
+    let Verified { claims, scope, introduction } = token;
+    // An adapter has requests of its own, which no scope describes.
+    if scope.is_some() && tap.is_some() {
+        return Err(ClientError::new(Code::BadToken, "RongCloud's SDKs cannot use a token with a scope"));
+    }
+
+    let policy = apps.get(claims.user.app()).map(|app| app.policy).unwrap_or_default();
+    let login = Login {
+        secret,
+        issued: claims.issued,
+        ends: claims.expires.filter(|_| scope.is_some()),
+        policy,
+        rights: Arc::new(Rights::new(policy, scope)),
+        introduction: introduction.map(Box::new),
+    };
 
     let client = Client {
         user: claims.user.clone(),
@@ -65,7 +82,8 @@ pub async fn open_with(
         codec,
         address,
         window,
-        delivered: hello.delivered,
+        // A receipt would tell the sender that a stranger is online.
+        delivered: hello.delivered && login.rights.may(Action::Only(Rule::Lookup)),
         cursor_deltas: hello.cursor_deltas,
         parts: hello.parts,
         amendments: hello.amendments,
@@ -73,21 +91,23 @@ pub async fn open_with(
         group_changes: hello.group_changes,
     };
     let window = if tap.is_some() { Open::HELD } else { window };
-    let session = Session::with_tap(edge, client, tap);
-    let secret = session.secret.get_or_init(|| secret).clone();
-    session.token_issued.get_or_init(|| claims.issued);
+    let session = Session::new(edge, client, login, tap);
     register(&session)?;
 
     // If the client disconnects while `open` waits for the full queue, this future is dropped, and the guard closes the session.
     let guard = CloseOnDrop(Some(session.clone()));
-    if !edge.apps.now().accepts(claims.user.app(), &secret) {
-        // The token has become invalid before `Edge::replace_apps` could find the session.
+    let apps = edge.apps.now();
+    if !apps.accepts(claims.user.app(), &session.login.secret) || !session.has_policy_of(&apps) {
+        // The app has changed before `Edge::replace_apps` could find the session.
         return Err(ClientError::new(Code::Busy, "the apps have changed; connect again"));
     }
     // Again, after the session is in the registry, where a later sign-out finds it.
     if session.is_signed_out() {
         return Err(ClientError::new(Code::TokenExpired, SIGNED_OUT));
     }
+
+    // A node that cannot write still serves the user. The first message tries again.
+    let _ = session.register_user(false).await;
 
     let open = Open {
         session: session.id,
@@ -97,6 +117,7 @@ pub async fn open_with(
         cursor: hello.cursor,
         window,
         amendments: hello.amendments,
+        rights: session.login.rights.clone(),
     };
     let opened = edge.hub.open(open, session.clone()).await;
     guard.disarm();
@@ -158,8 +179,20 @@ fn register(session: &Arc<Session>) -> Result<(), ClientError> {
 
 impl Session {
     /// When its token was issued.
-    pub fn issued(&self) -> Timestamp {
-        self.token_issued.get().copied().unwrap_or_default()
+    pub const fn issued(&self) -> Timestamp {
+        self.login.issued
+    }
+
+    /// Whether its app still has the policy with which it began.
+    pub(crate) fn has_policy_of(&self, apps: &Apps) -> bool {
+        apps.get(self.client.user.app()).is_some_and(|app| app.policy == self.login.policy)
+    }
+
+    /// Ends it if its token has a scope and has expired.
+    pub(crate) fn end_if_expired(&self) {
+        if let Some(at) = self.login.ends.filter(|at| *at <= self.hub.now()) {
+            self.end(End::Code(Code::TokenExpired), &TokenError::Expired { at }.to_string());
+        }
     }
 
     /// Fails if its token would no longer be admitted. A session outlives the revocation of its token, but must not gain access that lasts longer.
@@ -178,8 +211,7 @@ impl Session {
     }
 
     pub(crate) fn is_signed_out(&self) -> bool {
-        let sign_in = &self.edge.features.sign_in;
-        self.token_issued.get().is_some_and(|issued| sign_in.is_signed_out(&self.client.user, *issued))
+        self.edge.features.sign_in.is_signed_out(&self.client.user, self.issued())
     }
 }
 

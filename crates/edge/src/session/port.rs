@@ -13,9 +13,10 @@ use hongyan_core::{
     model::{Conversation, Message, MessageId},
     read::{Attribute, Entry, GroupLimits},
     replica::{Answer, Kick, Piece, Refused, RoomEnd, Welcome},
+    token::Introduction,
 };
 use hongyan_hub::{Encoded, Port, ReadQuota};
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 impl Port for Session {
     fn read_quota(&self) -> Option<&Arc<ReadQuota>> {
@@ -54,10 +55,16 @@ impl Port for Session {
             self.edge.features.webhooks.session_began(self.id, &self.client.user, self.client.address);
         }
 
+        // A visitor who has not written yet is not stored.
+        let or_introduced = |stored: &Arc<str>, field: fn(&Introduction) -> &Option<Arc<str>>| {
+            let introduced =
+                self.login.introduction.as_deref().and_then(|introduction| field(introduction).clone());
+            introduced.filter(|_| stored.is_empty()).unwrap_or_else(|| stored.clone())
+        };
         let welcome = protocol::Welcome {
             session: &format!("{}-{}", config.node, self.id.0),
-            name: &welcome.name,
-            portrait: &welcome.portrait,
+            name: &or_introduced(&welcome.name, |introduction| &introduction.name),
+            portrait: &or_introduced(&welcome.portrait, |introduction| &introduction.portrait),
             node: &config.node,
             time: self.edge.hub.now(),
             why: welcome.why,
@@ -67,6 +74,8 @@ impl Port for Session {
             window: self.client.window,
             nodes: &nodes,
             contacts: contacts.as_ref(),
+            rights: self.rights(),
+            ends: self.login.ends,
         };
         self.push(&mut state, &ServerFrame::Welcome(welcome));
         drop(state);
@@ -146,6 +155,10 @@ impl Port for Session {
 
     fn room_attribute(&self, room: &str, changed: &Attribute) {
         self.queue(&ServerFrame::RoomAttribute(room, changed));
+    }
+
+    fn slow_mode(&self, room: &str, interval: Duration) {
+        self.queue(&ServerFrame::SlowMode(room, interval));
     }
 
     fn room_ended(&self, room: &str, why: RoomEnd) {

@@ -7,6 +7,7 @@ use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use hongyan_core::{
     account::{self, Denied},
     model::{Timestamp, UserKey},
+    rights::Rights,
     signature::Purpose,
     time::DAY,
     token::{self, Claims, TokenError},
@@ -33,17 +34,32 @@ impl Files {
         issued: Timestamp,
         address: IpAddr,
     ) -> Result<UploadToken> {
+        self.upload_token_until(user, issued, None, address).await
+    }
+
+    /// The same for a user whose token has a scope, and therefore `ends` everything that was derived from it.
+    pub(super) async fn upload_token_until(
+        &self,
+        user: &UserKey,
+        issued: Timestamp,
+        ends: Option<Timestamp>,
+        address: IpAddr,
+    ) -> Result<UploadToken> {
         self.check_size(1)?;
         self.expect_form(address).await;
-        let expires = self.hub.now().plus(TOKEN_LIFETIME);
+        let expires = self.hub.now().plus(TOKEN_LIFETIME).min(ends.unwrap_or(Timestamp::MAX));
         let claims = Claims { user: user.clone(), issued, expires: Some(expires) };
         Ok(UploadToken { token: token::issue(&upload_secret(&self.secrets(user)?[0]), &claims), expires })
     }
 
-    /// The claims of a user token.
-    pub(super) async fn claims(&self, token: &str) -> Result<Claims> {
-        let claims = self.hub.verify_token(&self.apps.now(), token).await?;
-        self.admitted(claims.map(|(claims, _)| claims)).await
+    /// The claims of a user token, and its rights.
+    pub(super) async fn claims(&self, token: &str) -> Result<(Claims, Rights)> {
+        let verified = self.hub.verify_token(&self.apps.now(), token).await?;
+        let scope = verified.as_ref().ok().and_then(|(token, _)| token.scope.clone());
+        let claims = self.admitted(verified.map(|(token, _)| token.claims)).await?;
+
+        let rights = Rights::new(self.policy(&claims.user), scope);
+        Ok((claims, rights))
     }
 
     /// The user of an upload token.

@@ -70,8 +70,9 @@ impl Files {
     pub(super) fn extend_claim(&self, claim: &mut Claim, size: u64) -> Result<()> {
         self.check_size(size)?;
         if size > claim.bytes {
+            let policy = self.policy(&claim.owner);
             let index = self.index.lock();
-            index.check(&self.config, &claim.owner, size - claim.bytes)?;
+            index.check(&self.limits(&policy), &claim.owner, size - claim.bytes)?;
             claim.set(size);
         }
         Ok(())

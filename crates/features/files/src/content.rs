@@ -54,6 +54,27 @@ pub fn is_inline(media_type: &str) -> bool {
     }
 }
 
+/// Whether a file of this type is a picture, a sound, a video or a PDF. None of these is a program.
+#[must_use]
+pub fn is_media(media_type: &str) -> bool {
+    is_inline(media_type) || matches!(media_type, "image/heic" | "image/heif" | "image/tiff")
+}
+
+/// The extensions of such files.
+const MEDIA_EXTENSIONS: &str = "3gp aac amr apng avi avif bmp flac gif heic heif jfif jpeg jpg m4a m4v mkv mov mp3 mp4 mpeg mpg oga ogg ogv \
+    opus pdf png tif tiff wav weba webm webp";
+
+/// The name of such a file with an extension that runs nothing.
+#[must_use]
+pub fn media_name(name: String, media_type: &str) -> String {
+    let known =
+        |extension: &str| MEDIA_EXTENSIONS.split(' ').find(|known| known.eq_ignore_ascii_case(extension));
+    if name.rsplit_once('.').is_none_or(|(_, extension)| known(extension).is_some()) {
+        return name;
+    }
+    format!("{name}.{}", media_type.rsplit('/').next().and_then(known).unwrap_or("bin"))
+}
+
 /// Detects the type of a file of `size` bytes from its first and last bytes.
 #[must_use]
 pub fn detect(head: &[u8], tail: &[u8], size: u64) -> String {

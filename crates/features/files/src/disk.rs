@@ -3,7 +3,7 @@
 //! | path | content |
 //! | --- | --- |
 //! | `ab/ab…` | a complete file, named by its id |
-//! | `uploads/ID/data` | an unfinished upload, with its final size |
+//! | `uploads/ID/data` | an unfinished upload: a sparse file with its final size |
 //! | `uploads/ID/7` | part 7 is durable. It has the checksums of its blocks as a JSON list, or is empty |
 //! | `spool/…` | temporary files, deleted at a start |
 
@@ -24,7 +24,6 @@ use hongyan_support::{
     permits::Permits,
 };
 use parking_lot::{Mutex, RwLock};
-use rustix::{fs::FallocateFlags, io::Errno};
 use std::{
     collections::BTreeSet,
     fs::{self, File, Metadata, OpenOptions},
@@ -40,6 +39,8 @@ use tokio::sync::Semaphore;
 /// Writes and syncs at a time. More would delay the commits of messages.
 const WRITES: usize = 2;
 const DATA: &str = "data";
+/// The unit of `st_blocks`, in bytes.
+const STAT_BLOCK: u64 = 512;
 /// An upload of up to this size is read again at its end. The client would not wait that long for a larger one.
 const MAX_REREAD: u64 = 256 * MIB;
 
@@ -51,8 +52,6 @@ pub(super) struct Disk {
     writes: Semaphore,
     /// The writes of each payer that run, or wait for `writes`.
     shares: Permits<Payer, WRITES>,
-    /// Held from checking the free space until it is allocated.
-    allocation: Mutex<()>,
     /// Shared by writes of parts, exclusive while a part ends, and while a file appears or is discarded.
     sealing: RwLock<()>,
     readings: Mutex<Readings>,
@@ -69,7 +68,6 @@ impl Disk {
             reserve: config.files.reserve * MIB,
             writes: Semaphore::new(WRITES),
             shares: Permits::default(),
-            allocation: Mutex::new(()),
             sealing: RwLock::new(()),
             readings: Mutex::default(),
             started: Instant::now(),
@@ -145,18 +143,22 @@ impl Disk {
         self.read(move |disk| disk.ensure_room(bytes)).await
     }
 
-    /// Allocates the space of an upload.
+    /// Creates the file of an upload. It takes space only as its bytes arrive.
     pub async fn begin(self: &Arc<Self>, id: FileId, stored: &Stored) -> Result<()> {
         let size = stored.size;
         self.write_for(&Payer::user(&stored.owner), move |disk| {
-            let _allocation = disk.allocation.lock();
-            disk.ensure_room(size)?;
             create_directory(&disk.upload(id))?;
-            let file = File::create(disk.upload(id).join(DATA))?;
-            match rustix::fs::fallocate(&file, FallocateFlags::empty(), 0, size) {
-                Err(Errno::OPNOTSUPP | Errno::NOSYS) => Ok(file.set_len(size)?),
-                allocated => Ok(allocated.map_err(io::Error::from)?),
-            }
+            Ok(File::create(disk.upload(id).join(DATA))?.set_len(size)?)
+        })
+        .await
+    }
+
+    /// Fails if there is no room for `bytes` more after these uploads have got their missing bytes.
+    pub async fn check_room_after(self: &Arc<Self>, uploads: Vec<FileId>, bytes: u64) -> Result<()> {
+        self.read(move |disk| {
+            let files = uploads.iter().filter_map(|id| fs::metadata(disk.upload(*id).join(DATA)).ok());
+            let missing: u64 = files.map(|file| file.len().saturating_sub(file.blocks() * STAT_BLOCK)).sum();
+            disk.ensure_room(bytes.saturating_add(missing))
         })
         .await
     }
@@ -170,10 +172,6 @@ impl Disk {
         source: &mut Source<'_>,
     ) -> Result<()> {
         let (start, len) = stored.part(number);
-        // Some file systems do not allocate in advance.
-        if self.read(Self::free).await? < self.store_reserve + self.reserve / 2 {
-            return Err(FileError::disk_full());
-        }
         let (payer, mut received) = (Payer::user(&stored.owner), 0);
         while let Some(bytes) = source::batch(source).await? {
             let offset = start + received;
@@ -184,6 +182,7 @@ impl Disk {
             self.write_for(&payer, move |disk| {
                 let _open = disk.sealing.read();
                 if !disk.upload(id).join(number.to_string()).exists() {
+                    disk.ensure_room(bytes.len() as u64)?;
                     disk.open_upload(id)?.write_all_at(&bytes, offset)?;
                 }
                 Ok(())

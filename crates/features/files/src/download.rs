@@ -75,10 +75,13 @@ impl Files {
             return Err(FileError::new(Code::NotAllowed, "the app is unknown or disabled"));
         }
 
+        self.check_owner(&stored).await?;
+
         let name = match parameter(request, "name") {
             Some(name) => content::name(&name)?,
             None => stored.name.clone(),
         };
+        let name = self.harmless_name(&stored, name);
         let is_inline = content::is_inline(&stored.media_type) && parameter(request, "download").is_none();
 
         let validators = Validators::of(id, &stored);

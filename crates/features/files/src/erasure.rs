@@ -1,15 +1,21 @@
-//! Deletes the files of erased users that the erasing node did not know, for example those of a node that was away.
+//! Deletes the files of erased users that the erasing node did not know, for example those of a node that was away. Also ends the
+//! unfinished uploads of removed users.
 
-use super::{Files, Result, source};
+use super::{Files, Result, record::State, source};
 use hongyan_core::{
     log::Table,
     model::{Timestamp, UserId, UserKey},
+    read::records::Record,
 };
 use hongyan_hub::Hub;
-use std::time::Duration;
+use serde::de::IgnoredAny;
+use std::{collections::BTreeSet, time::Duration};
 
 /// One search serves all erasures of this time.
 const DELAY: Duration = Duration::from_secs(3);
+
+/// Records of removed users per read.
+const REMOVALS_PAGE: usize = 5_000;
 
 /// When a user was last erased, in milliseconds since 1970.
 fn erased_at(hub: &Hub, user: &UserKey) -> Option<u64> {
@@ -49,5 +55,29 @@ impl Files {
             watch.next().await;
             watch.done("delete the files of erased users", self.remove_erased().await);
         }
+    }
+
+    /// Ends the uploads of removed users, after the start and after each removal. Never returns.
+    pub(super) async fn follow_removals(&self) {
+        let mut watch = self.hub.watch(&[Table::REMOVED_USERS], Duration::ZERO);
+        loop {
+            watch.next().await;
+            watch.done("end the uploads of removed users", self.end_uploads_of_removed().await);
+        }
+    }
+
+    async fn end_uploads_of_removed(&self) -> Result<()> {
+        self.wait_for_index().await?;
+        let mut removed = BTreeSet::new();
+        let add = |record: Record<IgnoredAny>| removed.extend(record.owner.sibling(&record.name));
+        self.hub.each_record(Table::REMOVED_USERS, REMOVALS_PAGE, add).await?;
+
+        self.blocks.retain(|owner, _| !removed.contains(owner));
+        for user in removed {
+            let unfinished =
+                self.index.lock().of(&user, None, usize::MAX, |state, _, _| state == State::Uploading);
+            self.remove_all(unfinished).await?;
+        }
+        Ok(())
     }
 }

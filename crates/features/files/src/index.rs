@@ -7,7 +7,7 @@ use super::{
     record::{Place, State, Stored},
 };
 use hongyan_config::FilesConfig;
-use hongyan_core::model::UserKey;
+use hongyan_core::{model::UserKey, replica::Refused, rights::Rule, time::DAY};
 use std::{
     collections::{BTreeSet, HashMap},
     ops::Bound,
@@ -19,8 +19,22 @@ const MAX_FILES: usize = 100_000;
 /// A user can begin one upload in this many milliseconds, and [`BURST`] at once.
 const INTERVAL: u64 = 100;
 const BURST: u64 = 1_000;
+/// The same under a daily limit. Each upload leaves records, even if its file is deleted at once.
+const DAILY_INTERVAL: u64 = 60_000;
+const DAILY_BURST: u64 = 100;
+/// A smaller file counts as this many bytes towards a daily limit.
+const MIN_DAILY: u64 = 16 << 10;
 /// How long a request waits for the index after a start.
 const LOAD_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// What limits an upload.
+pub(super) struct Limits<'a> {
+    pub config: &'a FilesConfig,
+    /// The size of the user's files from the last 24 hours, in bytes.
+    pub daily: Option<u64>,
+    /// Milliseconds since 1970.
+    pub now: u64,
+}
 
 #[derive(Clone)]
 pub(super) struct Entry {
@@ -88,7 +102,8 @@ impl Index {
     }
 
     /// Fails if `owner` may not add a file of this size.
-    pub fn check(&self, config: &FilesConfig, owner: &UserKey, size: u64) -> Result<()> {
+    pub fn check(&self, limits: &Limits<'_>, owner: &UserKey, size: u64) -> Result<()> {
+        let config = limits.config;
         let exceeds = |who: &str, used: u64, limit: u64, key: &str| {
             if limit == 0 || used.saturating_add(size) <= limit * MIB {
                 return Ok(());
@@ -97,6 +112,9 @@ impl Index {
             Err(FileError::new(Code::Quota, why))
         };
         let (claimed, claimed_in_app) = self.claims.of(owner);
+        if limits.daily.is_some_and(|daily| self.recent(owner, limits.now) + claimed + size > daily) {
+            return Err(Refused::Policy(Rule::DailyUploads).into());
+        }
         if !is_back_end(owner) {
             let (bytes, count) = self.owners.get(owner).map_or((0, 0), |of| (of.bytes, of.files.len()));
             exceeds("user", bytes + claimed, config.user_quota, "files.user_quota")?;
@@ -109,18 +127,28 @@ impl Index {
         exceeds("app", bytes + claimed_in_app, config.app_quota, "files.app_quota")
     }
 
+    /// The size of the files that an owner has begun or completed in the last 24 hours.
+    fn recent(&self, owner: &UserKey, now: u64) -> u64 {
+        let since = now.saturating_sub(DAY.as_millis() as u64);
+        let entries =
+            self.owners.get(owner).into_iter().flat_map(|of| &of.files).filter_map(|id| self.get(*id));
+        entries.filter(|entry| entry.at > since).map(|entry| entry.bytes.max(MIN_DAILY)).sum()
+    }
+
     /// Counts a new upload, if the limits allow it.
-    pub fn admit(&mut self, config: &FilesConfig, id: FileId, stored: &Stored) -> Result<()> {
+    pub fn admit(&mut self, limits: &Limits<'_>, id: FileId, stored: &Stored) -> Result<()> {
         if self.entries.contains_key(&id) {
             return Err(FileError::new(Code::Exists, "a file with this key exists"));
         }
-        self.check(config, &stored.owner, stored.size)?;
+        self.check(limits, &stored.owner, stored.size)?;
         if !is_back_end(&stored.owner) {
+            let (interval, burst) =
+                if limits.daily.is_some() { (DAILY_INTERVAL, DAILY_BURST) } else { (INTERVAL, BURST) };
             let until = self.rates.entry(stored.owner.clone()).or_default();
-            if *until >= stored.at + BURST * INTERVAL {
+            if *until >= stored.at + burst * interval {
                 return Err(FileError::new(Code::RateLimited, "the user begins too many uploads"));
             }
-            *until = stored.at.max(*until) + INTERVAL;
+            *until = stored.at.max(*until) + interval;
         }
         self.set(id, Some(stored));
         Ok(())

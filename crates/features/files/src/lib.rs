@@ -9,7 +9,7 @@
 //! | `index`, `claims` | usage per user and app |
 //! | `shares` | concurrent work per user |
 //! | `disk`, `spool`, `bucket`, `xml` | the bytes |
-//! | `uploads`, `access` | uploads in parts, and who may make them |
+//! | `uploads`, `access`, `policy` | uploads in parts, and who may make them |
 //! | `routes`, `download`, `content` | HTTP for clients |
 //! | `vendor`, `keys`, `blocks`, `form`, `anonymous` | uploads in one request: RongCloud's upload script and the server API |
 //! | `peers`, `reader` | files on other nodes; reads that check their bytes |
@@ -40,6 +40,7 @@ mod interface;
 mod keys;
 mod metrics;
 mod peers;
+mod policy;
 mod reader;
 mod record;
 mod removal;
@@ -100,6 +101,7 @@ pub struct Files {
     blocks: blocks::Blocks,
     /// Bytes of forms whose token has not arrived yet.
     anonymous: anonymous::Budget,
+    guests: policy::Guests,
 }
 
 impl Files {
@@ -134,6 +136,7 @@ impl Files {
             scrub,
             blocks: blocks::Blocks::default(),
             anonymous: anonymous::Budget::default(),
+            guests: policy::Guests::default(),
         });
         files.answer_peers();
         files.answer_expectations();
@@ -146,6 +149,7 @@ impl Files {
         tokio::join!(
             self.follow_records(),
             self.follow_erasures(),
+            self.follow_removals(),
             self.expire_regularly(),
             self.keep_copies(),
             self.reread_damaged(),

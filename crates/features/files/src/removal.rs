@@ -176,6 +176,7 @@ impl Files {
             let run = job.due(lifetimes.interval()).await;
             self.blocks.retain(|_, age| age < self.config.upload_timeout);
             self.index.lock().forget_rates(self.now());
+            self.guests.forget_unused(self.disk.now());
             if self.wait_for_index().await.is_err() {
                 continue;
             }

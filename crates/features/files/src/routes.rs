@@ -13,7 +13,11 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use futures_util::StreamExt as _;
-use hongyan_core::{model::UserKey, token::Claims};
+use hongyan_core::{
+    model::UserKey,
+    rights::{Action, Rights},
+    token::Claims,
+};
 use hongyan_http_server::public::{AllowsOrigin, Caller};
 use hongyan_interfaces::files::PREFIX;
 use serde::Deserialize;
@@ -112,7 +116,7 @@ impl Files {
         request: &Parts,
         body: &mut Source<'static>,
     ) -> Result<Value> {
-        let user = async { self.caller(request).await.map(|claims| claims.user) };
+        let user = async { self.uploading_caller(request).await.map(|(claims, _)| claims.user) };
         match (method, path) {
             ("POST", ["uploads"]) => {
                 user.await?;
@@ -124,8 +128,14 @@ impl Files {
                         )
                     })?;
                 // The user may have been banned or erased while the body arrived.
-                let user = self.caller(request).await?.user;
-                let (id, stored) = self.begin(user, &name, size).await?;
+                let (Claims { user, .. }, rights) = self.uploading_caller(request).await?;
+                if rights.is_guest() {
+                    self.check_limits(&user, size, rights.policy())?;
+                    let address = Caller::of(&request.extensions).address;
+                    self.guests.add(user.app(), address, rights.policy(), size, self.disk.now())?;
+                }
+
+                let (id, stored) = self.begin(user, &name, size, rights.policy()).await?;
                 let missing: Vec<u16> = (1..=stored.parts()).collect();
                 self.progress(id, &stored, &missing)
             }
@@ -142,10 +152,18 @@ impl Files {
                 self.delete(id.parse()?, |owner| *owner == user).await?;
                 Ok(json!({}))
             }
-            ("GET", ["files"]) => self.list(&user.await?, request).await,
+            ("GET", ["files"]) => self.list(&self.caller(request).await?.0.user, request).await,
             ("POST", ["uploads", "token"]) => {
-                let Claims { user, issued, .. } = self.caller(request).await?;
-                let token = self.upload_token(&user, issued, Caller::of(&request.extensions).address).await?;
+                let (Claims { user, issued, expires }, rights) = self.uploading_caller(request).await?;
+                if rights.is_guest() {
+                    let why = "guests get no upload token, because it would not count for their address";
+                    return Err(FileError::new(Code::OutOfScope, why));
+                }
+
+                let ends = expires.filter(|_| rights.scope().is_some());
+                let token = self
+                    .upload_token_until(&user, issued, ends, Caller::of(&request.extensions).address)
+                    .await?;
                 Ok(json!({ "token": token.token, "expires": token.expires.millis() }))
             }
             ("GET", ["uploads"]) => {
@@ -157,7 +175,14 @@ impl Files {
         }
     }
 
-    async fn caller(&self, request: &Parts) -> Result<Claims> {
+    /// The caller of a route that needs the right to upload.
+    async fn uploading_caller(&self, request: &Parts) -> Result<(Claims, Rights)> {
+        let (claims, rights) = self.caller(request).await?;
+        rights.check(Action::Upload)?;
+        Ok((claims, rights))
+    }
+
+    async fn caller(&self, request: &Parts) -> Result<(Claims, Rights)> {
         let missing =
             || FileError::new(Code::BadToken, "the header `Authorization: Bearer TOKEN` is missing");
         self.claims(credentials(&request.headers, "Bearer").ok_or_else(missing)?).await

@@ -32,6 +32,8 @@ impl Payer {
 pub(super) struct Shares {
     /// Pages of a list of files.
     pub lists: Permits<UserKey, 1>,
+    /// Uploads to disk that begin.
+    pub announcements: Permits<UserKey, 1>,
     /// Uploads to disk that are checked and completed.
     pub completions: Permits<UserKey, 4>,
     /// Calls and transfers to other nodes.

@@ -6,6 +6,7 @@ use super::{
     Code, FileError, FileId, FileInfo, Files, MIB, Result,
     claims::Claim,
     content::{self, SAMPLE},
+    index::Limits,
     keys::OwnKey,
     record::{Place, State, Stored},
     shares::Payer,
@@ -13,7 +14,7 @@ use super::{
     spool::Spool,
 };
 use hongyan_core::files::{Digest, Record};
-use hongyan_core::model::UserKey;
+use hongyan_core::{model::UserKey, rights::Policy};
 use scopeguard::ScopeGuard;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -44,9 +45,14 @@ impl Files {
     }
 
     /// Fails if `owner` may not add a file of this size.
-    fn check_limits(&self, owner: &UserKey, size: u64) -> Result<()> {
+    pub(super) fn check_limits(&self, owner: &UserKey, size: u64, policy: &Policy) -> Result<()> {
         self.check_size(size)?;
-        self.index.lock().check(&self.config, owner, size)
+        self.index.lock().check(&self.limits(policy), owner, size)
+    }
+
+    /// The limits for an upload that begins now.
+    pub(super) fn limits(&self, policy: &Policy) -> Limits<'_> {
+        Limits { config: &self.config, daily: policy.daily_uploads, now: self.now() }
     }
 
     /// Like [`Self::live`], but in a cluster, it waits a moment for a record that is `wanted`.
@@ -78,7 +84,7 @@ impl Files {
     async fn create(
         &self,
         id: FileId,
-        owner: UserKey,
+        (owner, policy): (UserKey, &Policy),
         key: Option<OwnKey>,
         name: &str,
         size: u64,
@@ -102,7 +108,7 @@ impl Files {
         {
             let mut index = self.index.lock();
             drop(claim);
-            index.admit(&self.config, id, &stored)?;
+            index.admit(&self.limits(policy), id, &stored)?;
         }
         let created = self.write_new(id, &mut stored).await;
         if created.is_err() {
@@ -135,14 +141,26 @@ impl Files {
     }
 
     /// Begins an upload in parts.
-    pub(super) async fn begin(&self, owner: UserKey, name: &str, size: u64) -> Result<(FileId, Stored)> {
+    pub(super) async fn begin(
+        &self,
+        owner: UserKey,
+        name: &str,
+        size: u64,
+        policy: &Policy,
+    ) -> Result<(FileId, Stored)> {
         let id = FileId::random();
         if self.bucket.is_some() {
-            return Ok((id, self.create(id, owner, None, name, size, None).await?));
+            return Ok((id, self.create(id, (owner, policy), None, name, size, None).await?));
         }
-        self.check_limits(&owner, size)?;
-        self.disk.check_room(size).await?;
-        let stored = self.create(id, owner, None, name, size, None).await?;
+        self.check_limits(&owner, size, policy)?;
+
+        // What a user has announced counts only against that user, so that announcements cannot keep others from uploading.
+        let _alone = self.shares.announcements.acquire(owner.clone()).await;
+        let unfinished =
+            self.index.lock().of(&owner, None, usize::MAX, |state, _, _| state == State::Uploading);
+        self.disk.check_room_after(unfinished, size).await?;
+
+        let stored = self.create(id, (owner, policy), None, name, size, None).await?;
         self.or_remove(id, self.disk.begin(id, &stored).await).await?;
         Ok((id, stored))
     }
@@ -238,6 +256,10 @@ impl Files {
                 }
             };
             stored.media_type = self.detect(id, &stored).await?;
+            if let Err(error) = self.check_type(&stored) {
+                drop(lock);
+                return self.or_remove(id, Err(error)).await;
+            }
             // Another node may have deleted the upload in the meantime.
             self.live(id).await?;
             (stored.state, stored.at) = (State::Complete, self.now());
@@ -293,7 +315,8 @@ impl Files {
         name: &str,
         mut spool: Spool,
     ) -> Result<FileInfo> {
-        let stored = self.create(id, owner, key, name, spool.size(), spool.claim.take()).await?;
+        let policy = self.policy(&owner);
+        let stored = self.create(id, (owner, &policy), key, name, spool.size(), spool.claim.take()).await?;
         let finished = self.put_whole(id, &stored, spool).await;
         Ok(self.or_remove(id, finished).await?.info(id))
     }

@@ -12,6 +12,7 @@ use hongyan_core::{
     log::{Body, GroupKey, Item},
     model::{NodeId, UserId, UserKey},
     read,
+    rights::Rule,
     store::StoreError,
     time::DAY,
 };
@@ -108,12 +109,24 @@ impl Push {
             let is_wanted = about.other.is_none_or(|to| to != about.user && self.registered.may_have(to));
             if matches!(item.body, Body::Recall(_)) {
                 backlog.remove(key, about.message);
-            } else if is_wanted && let Some(digest) = Digest::of(item) {
+            } else if is_wanted && let Some(digest) = self.digest(item) {
                 backlog.add(key, about.user, digest, &ticket);
             }
         }
         ticket.release();
         items
+    }
+
+    /// What notifications say about an item, under the policy of its app.
+    fn digest(&self, item: &Item) -> Option<Digest> {
+        let digest = Digest::of(item)?;
+        let apps = self.apps.now();
+        let app = apps.get(digest.message.from.app());
+        if app.is_some_and(|app| app.policy.forbids(Rule::PushTexts)) {
+            digest.without_client_texts(item)
+        } else {
+            Some(digest)
+        }
     }
 
     /// Hands conversations over, and waits for the confirmations.

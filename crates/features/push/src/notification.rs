@@ -119,6 +119,24 @@ impl Digest {
         })
     }
 
+    /// The digest with only those words of a client that its receiver also finds in the chat. `None` if there is nothing to find.
+    #[must_use]
+    pub fn without_client_texts(self, item: &Item) -> Option<Self> {
+        let flags = item.message()?.flags;
+        if flags.has(Flags::FROM_SERVER) {
+            return Some(self);
+        }
+
+        let empty = String::new;
+        flags.has(Flags::STORED).then(|| Self {
+            title: empty(),
+            chosen: empty(),
+            name: empty(),
+            for_mentioned: empty(),
+            ..self
+        })
+    }
+
     /// How the message mentions a user.
     #[must_use]
     pub fn mention(&self, user: &str) -> Mention {

@@ -44,7 +44,7 @@ pub enum Outcome {
     Read,
     /// The message was recalled, or its sender was erased.
     Recalled,
-    /// The conversation or its kind is muted.
+    /// The conversation or its kind is muted, or the user has blocked the sender.
     Muted,
     /// The user has quiet hours.
     Quiet,

@@ -45,6 +45,23 @@ struct Decisions {
     made: Vec<(UserKey, MessageId, Decision)>,
 }
 
+/// Leaves out what users whom `user` has blocked have written in groups. Their private messages are refused.
+fn unblocked<'a>(
+    view: View<'_>,
+    user: &UserKey,
+    digests: Vec<&'a Digest>,
+) -> Result<Vec<&'a Digest>, StoreError> {
+    let mut kept = Vec::with_capacity(digests.len());
+    for digest in digests {
+        let message = &digest.message;
+        let is_exempt = message.kind.is_between_two() || message.flags.has(Flags::FROM_SERVER);
+        if is_exempt || !read::permissions::has_blocked(view, user, message.from.id())? {
+            kept.push(digest);
+        }
+    }
+    Ok(kept)
+}
+
 /// The first of `digests` that the user has neither read nor deleted. `marks` covers what the user has read.
 fn newest_unread<'a>(
     view: View<'_>,
@@ -218,6 +235,11 @@ impl Push {
             return Ok(Err(Outcome::NotReceiver));
         }
 
+        let digests = &mut unblocked(view, user, digests)?;
+        if digests.is_empty() {
+            return Ok(Err(Outcome::Muted));
+        }
+
         // The author may not know an erasure that this node has.
         digests.retain(|digest| !self.is_erased(UserId::of(&digest.message.from), digest.message.at));
         if digests.is_empty() {
@@ -226,7 +248,7 @@ impl Push {
 
         let id = conversation.id(user);
         let marks = read::marks(view, user, id)?;
-        let Some(digest) = newest_unread(view, reader, id, &marks, &digests)? else {
+        let Some(digest) = newest_unread(view, reader, id, &marks, digests)? else {
             return Ok(Err(Outcome::Read));
         };
 

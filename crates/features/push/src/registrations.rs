@@ -58,7 +58,11 @@ fn all(view: View<'_>, user: &UserKey) -> Result<ActiveAndStale, StoreError> {
     let (account, id) = (Account::read(view, user)?, UserId::of(user).short());
     for (record, holder) in found.into_iter().zip(view.store.facts_of(&keys)?) {
         let is_holder = holder.as_ref().and_then(records::value::<u64>) == Some(id);
-        if is_holder && !account.is_revoked(view, record.value.token_issued.unwrap_or(record.at))? {
+        let has_expired = record.value.expires.is_some_and(|at| at <= hongyan_hub::now());
+        if is_holder
+            && !has_expired
+            && !account.is_revoked(view, record.value.token_issued.unwrap_or(record.at))?
+        {
             active.push(record);
         } else {
             stale.push(record);

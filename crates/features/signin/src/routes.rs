@@ -14,6 +14,7 @@ use axum::{
     response::Response,
     routing::post,
 };
+use hongyan_core::token::Verified;
 use hongyan_http_server::public::Caller;
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::{Value, json};
@@ -155,7 +156,7 @@ async fn finish(State(this): Shared, caller: Caller, headers: HeaderMap, body: B
 async fn sign_out(State(this): Shared, body: Bytes) -> Reply {
     let Token { token } = this.parse(&body, "token")?;
     let verified = this.hub.verify_token(&this.apps.now(), &token).await?;
-    if let Ok((claims, _)) = verified {
+    if let Ok((Verified { claims, .. }, _)) = verified {
         this.sign_out(&claims.user, claims.issued).await?;
     }
     Ok(Json(json!({})))

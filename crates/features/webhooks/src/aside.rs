@@ -33,7 +33,7 @@ use tokio::time::{Instant, sleep};
 
 /// Events are counted up to this number.
 const MAX_COUNTED: usize = 10_000;
-/// The pauses after which the event of a message is tried again without an operator. Events of the other webhooks would be outdated.
+/// The pauses after which the event of a message or report is tried again without an operator. Events of the other webhooks would be outdated.
 const RETRIES: [Duration; 3] =
     [Duration::from_secs(60), Duration::from_secs(600), Duration::from_secs(3_600)];
 /// Maximum number of events per webhook that wait for such an attempt.
@@ -47,6 +47,9 @@ pub(super) struct SetAside {
     /// The conversation of a message.
     #[serde(default)]
     conversation: Option<ConversationId>,
+    /// The name of a report.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    report: Option<Arc<str>>,
     /// The body of any other event.
     #[serde(default)]
     pub body: Option<Arc<str>>,
@@ -123,18 +126,20 @@ impl Webhooks {
             reason,
             "an event was set aside. See: hongyan webhooks"
         );
-        let (conversation, body) = match &event.source {
-            Source::Message(item) => (Some(item.concerned().conversation), None),
-            Source::Json(body) => (None, Some(body.clone())),
-        };
-        let record = SetAside { webhook, reason, conversation, body };
+        let mut record = SetAside { webhook, reason, conversation: None, report: None, body: None };
+        match &event.source {
+            Source::Message(item) => record.conversation = Some(item.concerned().conversation),
+            Source::Report(name) => record.report = Some(name.clone()),
+            Source::Json(body) => record.body = Some(body.clone()),
+        }
+
         let name = loop {
             match self.store_event(endpoint, event.id, &record).await {
                 Ok(name) => break name,
                 Err(_) => sleep(5 * SECOND).await,
             }
         };
-        if webhook == Hook::Messages {
+        if matches!(webhook, Hook::Messages | Hook::Reports) {
             endpoint.retry_later(name, 0);
         }
     }
@@ -299,11 +304,12 @@ fn load(
 ) -> Result<Option<(Hook, Option<Payload>)>, StoreError> {
     let record = records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, owner, name)?;
     let (Some(record), Ok(id)) = (record, event_id(name)) else { return Ok(None) };
-    let payload = match record.conversation {
-        Some(conversation) => {
+    let payload = match (record.conversation, record.report) {
+        (Some(conversation), _) => {
             read::message(view, conversation, id, |_| true)?.map(|item| events::stored(&item, lists))
         }
-        None => record.body.map(|body| events::of_json(id, &body)),
+        (None, Some(report)) => events::of_report(view, owner.app(), id, &report)?,
+        (None, None) => record.body.map(|body| events::of_json(id, &body)),
     };
     Ok(Some((record.webhook, payload)))
 }

@@ -4,9 +4,9 @@ use super::{
     Webhooks,
     ahead::{self, Ahead},
     endpoint::Endpoint,
-    events::Event,
+    events::{self, Event, Source},
     reader_name,
-    request::Failure,
+    request::{Failure, Payload},
     waiting::{Memory, Waiting},
 };
 use futures_util::{StreamExt as _, stream::FuturesUnordered};
@@ -14,6 +14,7 @@ use hongyan_config::webhooks::Hook;
 use hongyan_core::{
     log::{Body, Item, Vector},
     model::{Flags, Timestamp, UserId},
+    reports,
     store::Seq,
 };
 use hongyan_hub::follow::{self, Attempt, Batch, Begin, Ended, Schedule};
@@ -167,6 +168,9 @@ impl Webhooks {
                 break;
             }
 
+            if let Some(app) = self.apps.now().get(&endpoint.app) {
+                backlog.schedule.limit(app.webhooks.concurrency as usize);
+            }
             let is_held = is_closing || self.must_hold(endpoint);
             while !is_held && let Some((lane, waiting)) = backlog.schedule.start(follow::steady(started)) {
                 sending.push(self.attempt(endpoint, lane, waiting.event()));
@@ -219,7 +223,8 @@ impl Webhooks {
 
     /// Whether this node must not send for now, because it may lack a revocation or an erasure.
     fn must_hold(&self, endpoint: &Endpoint) -> bool {
-        self.hub.is_suspended() || endpoint.hook == Hook::Messages && self.hub.may_lack_erasures()
+        self.hub.is_suspended()
+            || matches!(endpoint.hook, Hook::Messages | Hook::Reports) && self.hub.may_lack_erasures()
     }
 
     /// Reads an event again. `None` if its item was deleted.
@@ -229,6 +234,23 @@ impl Webhooks {
                 Ok(mut items) => return items.pop().flatten().and_then(Event::of_item),
                 Err(_) => sleep(HELD).await,
             }
+        }
+    }
+
+    /// What is sent for an event. `None` if it is a report that has ended.
+    async fn payload(&self, endpoint: &Endpoint, event: &Event) -> Option<Payload> {
+        match &event.source {
+            Source::Message(item) => {
+                Some(events::of_stored(item, &self.hub.erasing(), self.lists(&endpoint.app)))
+            }
+            Source::Json(body) => Some(events::of_json(event.id, body)),
+            Source::Report(name) => loop {
+                let (app, id, name) = (endpoint.app.clone(), event.id, name.clone());
+                match self.hub.read(move |view| events::of_report(view, &app, id, &name)).await {
+                    Ok(payload) => break payload,
+                    Err(_) => sleep(HELD).await,
+                }
+            },
         }
     }
 
@@ -245,7 +267,11 @@ impl Webhooks {
         };
         let Some(event) = event else { return (lane, Attempt::Obsolete, None) };
 
-        let payload = event.payload(&self.hub.erasing(), self.lists(&endpoint.app));
+        let Some(payload) = self.payload(endpoint, &event).await else {
+            return (lane, Attempt::Obsolete, None);
+        };
+
+        let started = Instant::now();
         let mut result = None;
         // Requests to a failing receiver would only occupy the links.
         if endpoint.hook == Hook::Presence && endpoint.failing().is_none() {
@@ -257,9 +283,18 @@ impl Webhooks {
         };
 
         endpoint.record(failure.as_ref());
+        let time = started.elapsed();
+        if failure.is_none() {
+            endpoint.record_time(time);
+        }
+
+        let timeout = self.apps.now().get(&endpoint.app).map(|app| app.webhooks.timeout);
         let attempt = match &failure {
             None => Attempt::Accepted,
             Some(Failure { is_invalid: true, .. }) => Attempt::Invalid,
+            Some(failure) if failure.is_overload || timeout.is_some_and(|timeout| time >= timeout) => {
+                Attempt::Overloaded
+            }
             Some(_) => Attempt::Failed,
         };
         (lane, attempt, failure.map(|failure| (event, failure.text)))
@@ -277,7 +312,9 @@ fn has_event(item: &Item, endpoint: &Endpoint, with_server: bool) -> bool {
         (Body::Message(message), Hook::Messages) => {
             *message.from.app() == *endpoint.app && (with_server || !message.flags.has(Flags::FROM_SERVER))
         }
-        (Body::Event(event), Hook::Contacts) => event.app == endpoint.app,
+        (Body::Event(event), Hook::Contacts | Hook::Reports) => {
+            event.app == endpoint.app && (*event.name == *reports::EVENT) == (endpoint.hook == Hook::Reports)
+        }
         _ => false,
     }
 }

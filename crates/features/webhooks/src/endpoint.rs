@@ -2,6 +2,11 @@
 
 use super::{events::Event, request::Failure};
 use hongyan_config::webhooks::Hook;
+use hongyan_core::{
+    follow::{FIRST_EVENT_TIME, Pace},
+    model::UserId,
+};
+use hongyan_hub::follow;
 use hongyan_support::throttle::Throttle;
 use parking_lot::Mutex;
 use std::{
@@ -30,6 +35,8 @@ struct Failing {
 #[derive(Default)]
 struct Health {
     failing: Option<Failing>,
+    /// A moving average of the time of successful requests.
+    event_time: Option<Duration>,
     warnings: Throttle,
 }
 
@@ -51,6 +58,9 @@ pub(super) struct Endpoint {
     /// Events that wait, or checks in progress.
     pub waiting: AtomicUsize,
     health: Mutex<Health>,
+    /// For `rooms` and `contacts`. The state machine has that of `messages`.
+    pace: Mutex<Pace>,
+    started: Instant,
     /// When events that were set aside are tried again, and how often this has happened.
     pub retries: Mutex<BTreeMap<(Instant, String), usize>>,
     /// Held from choosing the name of an event that is set aside until its record is written.
@@ -68,6 +78,8 @@ impl Endpoint {
             inbox,
             waiting,
             health: Mutex::default(),
+            pace: Mutex::default(),
+            started: Instant::now(),
             payers: Mutex::default(),
             has_more: AtomicBool::new(false),
             is_settled: AtomicBool::new(false),
@@ -119,6 +131,33 @@ impl Endpoint {
         let health = self.health.lock();
         let failing = health.failing.as_ref().filter(|failing| failing.last.elapsed() < FAILING)?;
         Some((failing.last - failing.first, failing.error.clone()))
+    }
+
+    /// The time that the receiver usually needs for an event.
+    pub fn event_time(&self) -> Duration {
+        self.health.lock().event_time.unwrap_or(FIRST_EVENT_TIME)
+    }
+
+    /// Records the time of a successful request.
+    pub fn record_time(&self, time: Duration) {
+        let average = &mut self.health.lock().event_time;
+        *average = Some(average.map_or(time, |average| (average * 7 + time) / 8));
+    }
+
+    /// Counts an event that `user` is about to cause in `lane`. Returns `false` if the user has to wait instead.
+    pub fn take_turn(&self, lane: u128, user: UserId) -> bool {
+        let (now, event) = (follow::steady(self.started), self.event_time());
+        let mut pace = self.pace.lock();
+        let must_wait = pace.must_wait(now, lane, user, event);
+        if !must_wait {
+            pace.add(now, lane, user, event);
+        }
+        !must_wait
+    }
+
+    /// Frees the memory of the turns that are over.
+    pub fn forget_turns(&self) {
+        self.pace.lock().forget_past(follow::steady(self.started));
     }
 
     /// Records the result of a request.

@@ -6,8 +6,10 @@ use hongyan_config::webhooks::{Lists, Settings};
 use hongyan_core::{
     log::{self, Body, Item},
     model::{Content, ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey},
+    read::View,
     replica::{Outgoing, RoomEvent, RoomEventKind},
-    store::Erasing,
+    reports,
+    store::{Erasing, StoreError},
 };
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
@@ -38,6 +40,8 @@ pub(super) enum Source {
     Message(Arc<Item>),
     /// A JSON body.
     Json(Arc<str>),
+    /// The name of a report. It is read when it is sent, so that the queue keeps no text beyond an erasure.
+    Report(Arc<str>),
 }
 
 impl Event {
@@ -76,11 +80,21 @@ impl Event {
     pub fn of_item(item: Arc<Item>) -> Option<Self> {
         let about = *item.concerned();
         if let Body::Event(event) = &item.body {
-            return Some(Self::of_contacts(event));
+            let is_report = *event.name == *reports::EVENT;
+            return if is_report { Self::of_report(event) } else { Some(Self::of_contacts(event)) };
         }
         // What the back end sends in a user's name has a payer of its own.
         let payer = about.user.0 ^ u128::from(item.message()?.flags.has(Flags::FROM_SERVER));
         Some(Self { id: about.message, lane: about.conversation.0, payer, source: Source::Message(item) })
+    }
+
+    /// Reports do not wait for each other.
+    fn of_report(event: &log::Event) -> Option<Self> {
+        let source = Source::Report(event.group.clone()?);
+        Some(
+            Self { id: event.id, lane: event.id.0, payer: event.id.0, source }
+                .paid_by(&event.app, event.by.as_deref()),
+        )
     }
 
     pub fn of_contacts(event: &log::Event) -> Self {
@@ -101,25 +115,43 @@ impl Event {
     pub fn bytes(&self) -> usize {
         match &self.source {
             Source::Message(item) => item.bytes().len(),
-            Source::Json(body) => body.len(),
+            Source::Json(text) | Source::Report(text) => text.len(),
         }
+    }
+}
+
+/// The event of a message that has waited. If its user was erased meanwhile, it counts as recalled.
+pub(super) fn of_stored(item: &Item, erasures: &Erasing, lists: Lists) -> Payload {
+    if !item.is_erased(|user| erasures.erased_at(user)) {
+        return stored(item, lists);
     }
 
-    /// A message whose user was erased while its event has waited counts as recalled.
-    pub fn payload(&self, erasures: &Erasing, lists: Lists) -> Payload {
-        match &self.source {
-            Source::Message(item) if item.is_erased(|user| erasures.erased_at(user)) => {
-                let recalled = |of: &Message| Message {
-                    content: Content::empty(),
-                    flags: of.flags.with(Flags::RECALLED, true),
-                    ..of.clone()
-                };
-                of_message(self.id, item.message().map(recalled).as_ref(), lists)
-            }
-            Source::Message(item) => stored(item, lists),
-            Source::Json(body) => of_json(self.id, body),
-        }
-    }
+    let recalled = |of: &Message| Message {
+        content: Content::empty(),
+        push: None,
+        flags: of.flags.with(Flags::RECALLED, true),
+        ..of.clone()
+    };
+    of_message(item.concerned().message, item.message().map(recalled).as_ref(), lists)
+}
+
+/// The event of the report with this name, unless that has ended.
+pub(super) fn of_report(
+    view: View<'_>,
+    app: &str,
+    id: MessageId,
+    name: &str,
+) -> Result<Option<Payload>, StoreError> {
+    let Some((report, evidence)) = reports::find(view, app, name)? else { return Ok(None) };
+    let entry = json!({
+        "event": reports::EVENT,
+        "caseId": reports::case_of(name),
+        "reporterId": report.by,
+        "reason": report.reason,
+        "time": report.at.millis(),
+        "message": evidence.json(),
+    });
+    Ok(Some(of_json(id, &format!("[{entry}]"))))
 }
 
 pub(super) fn of_json(id: MessageId, body: &str) -> Payload {
@@ -176,6 +208,7 @@ fn message_form(id: MessageId, message: &Message, lists: Lists) -> String {
         .append_pair("sensitiveType", "0")
         .append_pair("source", if message.flags.has(Flags::FROM_SERVER) { "Server" } else { CLIENT })
         .append_pair("busChannel", "")
+        .extend_pairs(message.push_texts())
         .extend_pairs(receivers(&message.only, lists));
     if message.flags.has(Flags::RECALLED) {
         form.append_pair("recalled", "true");

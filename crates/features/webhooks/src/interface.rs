@@ -4,12 +4,16 @@ use super::Webhooks;
 use async_trait::async_trait;
 use hongyan_config::webhooks::Hook;
 use hongyan_core::{
-    model::{Conversation, UserId, UserKey},
+    log::GroupKey,
+    model::{Conversation, Kind, UserId, UserKey},
     replica::{Outgoing, SessionId},
 };
 use hongyan_hub::follow::Shares;
 use hongyan_interfaces::webhooks::{BackEnds, Rejected};
-use std::{net::IpAddr, sync::Arc};
+use std::{net::IpAddr, sync::Arc, time::Duration};
+
+/// How often a user who waits for a turn tries again.
+const TURN_CHECK: Duration = Duration::from_millis(100);
 
 #[async_trait]
 impl BackEnds for Webhooks {
@@ -24,6 +28,19 @@ impl BackEnds for Webhooks {
     fn has_backlog(&self, user: &UserKey) -> bool {
         let exhausted = self.exhausted.lock();
         !exhausted.is_empty() && exhausted.contains(&Shares::key(UserId::of(user).0))
+    }
+
+    async fn wait_for_turn(&self, user: &UserKey, group: &GroupKey) {
+        let hook = if group.kind == Kind::Chatroom { Hook::Rooms } else { Hook::Contacts };
+        if !self.is_paced || !self.has(user.app(), hook) {
+            return;
+        }
+
+        let endpoint = self.endpoint(user.app(), hook);
+        let (lane, user) = (group.conversation().0, UserId::of(user));
+        while !endpoint.take_turn(lane, user) {
+            tokio::time::sleep(TURN_CHECK).await;
+        }
     }
 
     async fn before_send(

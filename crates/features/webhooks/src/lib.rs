@@ -10,7 +10,7 @@
 //! | `before_send`, `answer` | the check of a message |
 //! | `status`, `trial` | what operators see, and their test requests |
 //!
-//! The log is the queue of `messages` and `contacts`. The events of `presence` and `rooms` wait in memory.
+//! The log is the queue of `messages`, `contacts` and `reports`. The events of `presence` and `rooms` wait in memory.
 
 mod ahead;
 mod answer;
@@ -35,6 +35,7 @@ pub use status::{EndpointStatus, Listing};
 use endpoint::Endpoint;
 use events::Event;
 use hongyan_config::Config;
+use hongyan_core::replica::Input;
 use hongyan_http_client::{Client, Options};
 use hongyan_hub::{
     Hub,
@@ -75,6 +76,8 @@ pub struct Webhooks {
     guarded_client: Client,
     /// `limits.content`.
     max_content: usize,
+    /// Whether users who would delay the events of others are slowed down. Not if `limits.sends_per_second` is off.
+    is_paced: bool,
     endpoints: Mutex<BTreeMap<Key, Arc<Endpoint>>>,
     /// The number of events that are set aside, in the whole cluster.
     set_aside: Mutex<BTreeMap<Key, usize>>,
@@ -102,6 +105,7 @@ impl Webhooks {
             client: Client::new(Options { use_proxy: true, ..Options::default() }),
             guarded_client: Client::new(guard(config)),
             max_content: config.limits.content,
+            is_paced: config.limits.sends_per_second > 0,
             endpoints: Mutex::default(),
             set_aside: Mutex::default(),
             exhausted: Mutex::default(),
@@ -213,6 +217,7 @@ impl Webhooks {
         self.endpoints.lock().retain(|_, endpoint| !endpoint.is_taken());
         let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::new());
         let mut start = Some(self.begin.clone());
+        let mut event_times = BTreeMap::new();
         loop {
             // Read both under the lock, so that no change of the apps falls between the two reads.
             let (changed_at, apps) = {
@@ -229,10 +234,25 @@ impl Webhooks {
                 }
             }
             self.update_gauges();
+            self.update_paces(&mut event_times);
             let exhausted =
                 self.all().into_iter().flat_map(|endpoint| endpoint.exhausted.lock().clone()).collect();
             *self.exhausted.lock() = exhausted;
             let _ = timeout(INTERVAL, self.apps_changed.notified()).await;
+        }
+    }
+
+    /// Tells the state machine how fast the receivers of `messages` are, unless it knows. `known` is what it was told last.
+    fn update_paces(&self, known: &mut BTreeMap<Arc<str>, Duration>) {
+        let endpoints = self.all();
+        endpoints.iter().for_each(|endpoint| endpoint.forget_turns());
+
+        let of_messages =
+            endpoints.iter().filter(|endpoint| self.is_paced && endpoint.hook == Hook::Messages);
+        let times: BTreeMap<_, _> =
+            of_messages.map(|endpoint| (endpoint.app.clone(), endpoint.event_time())).collect();
+        if times != *known && self.hub.submit_now(vec![Input::EventTimes(times.clone())]) {
+            *known = times;
         }
     }
 
@@ -293,6 +313,7 @@ fn reader_name(app: &str, hook: Hook) -> Option<String> {
     match hook {
         Hook::Messages => Some(format!("webhook/{app}")),
         Hook::Contacts => Some(format!("contacts/{app}")),
+        Hook::Reports => Some(format!("reports/{app}")),
         Hook::Presence | Hook::Rooms | Hook::BeforeSend => None,
     }
 }

@@ -32,19 +32,28 @@ pub(super) struct Payload {
 pub(super) struct Failure {
     /// Whether the receiver names the event as the cause.
     pub is_invalid: bool,
+    /// Whether the receiver says that it has too many requests. Other nodes do not send this.
+    #[serde(skip)]
+    pub is_overload: bool,
     /// For operators. Contains neither the URL nor the response.
     pub text: String,
 }
 
 impl Failure {
     pub fn new(text: impl std::fmt::Display) -> Self {
-        Self { is_invalid: false, text: text.to_string() }
+        Self { is_invalid: false, is_overload: false, text: text.to_string() }
     }
 
     /// Succeeds for a status of 200 to 299.
     pub fn check(status: StatusCode) -> Result<(), Self> {
         let is_invalid = matches!(status.as_u16(), 400 | 413 | 422);
-        if status.is_success() { Ok(()) } else { Err(Self { is_invalid, text: format!("HTTP {status}") }) }
+        // A proxy answers 502 to 504 when the workers behind it are busy.
+        let is_overload = matches!(status.as_u16(), 429 | 502..=504);
+        if status.is_success() {
+            Ok(())
+        } else {
+            Err(Self { is_invalid, is_overload, text: format!("HTTP {status}") })
+        }
     }
 }
 
@@ -72,7 +81,7 @@ pub(super) fn build(
     );
     let content_type = match hook {
         Hook::Messages | Hook::BeforeSend => "application/x-www-form-urlencoded",
-        Hook::Presence | Hook::Rooms | Hook::Contacts => "application/json",
+        Hook::Presence | Hook::Rooms | Hook::Contacts | Hook::Reports => "application/json",
     };
     let mut request = Request::post(url);
     for (name, value) in &app.webhooks.headers {

@@ -9,6 +9,9 @@ mod dismissals;
 mod groups;
 mod joins;
 mod members;
+mod moderation;
+mod reports;
 mod users;
 
 pub(crate) use joins::Joins;
+pub use moderation::{MAX_SLOW_MODE, RoomSettings};

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::Hub;
 use anyhow::{Context as _, bail, ensure};
-use hongyan_config::{self as config, Config};
+use hongyan_config::{self as config, Config, contacts::Mode};
 use hongyan_core::{
     log::Table,
     model::{Timestamp, UserKey},
@@ -18,7 +18,11 @@ use hongyan_core::{
 };
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 use tracing::{error, info, warn};
 
 /// Earlier secrets of an app that can be valid at a time.
@@ -65,12 +69,15 @@ pub(super) struct State {
     pub stored: BTreeMap<String, Option<Stored>>,
     /// The names of the [`versions`] of each app.
     versions: BTreeMap<String, Vec<Arc<str>>>,
+    /// The warnings about apps that have been logged, with the keys of these apps.
+    warned: BTreeSet<(String, &'static str)>,
 }
 
 /// Combines the configured apps with those of the cluster.
 pub struct ClusterApps {
     hub: Hub,
     cipher: Cipher,
+    mode: Mode,
     pub(super) state: Mutex<State>,
     replace: Box<dyn Fn(Apps) + Send + Sync>,
     /// Held from a read of the store until its result is in effect, or until the change that depends on it is stored.
@@ -131,6 +138,7 @@ impl ClusterApps {
         let apps = Arc::new(Self {
             hub: hub.clone(),
             cipher: Cipher::load(config)?,
+            mode: Mode::of(config),
             state: Mutex::new(State { configured: config.all_apps()?, ..State::default() }),
             replace: Box::new(replace),
             updating: tokio::sync::Mutex::default(),
@@ -151,12 +159,22 @@ impl ClusterApps {
             }
         }
         state.configured = configured;
-        self.apply(&state);
+        self.apply(&mut state);
     }
 
-    fn apply(&self, state: &State) {
+    fn apply(&self, state: &mut State) {
         let now = self.hub.now();
         let configured = state.configured.iter().filter(|app| !state.stored.contains_key(&app.key));
+
+        let all = configured.clone().chain(state.stored.values().flatten().map(|stored| &stored.app));
+        let warnings =
+            all.flat_map(|app| app.warnings(self.mode).into_iter().map(|warning| (app.key.clone(), warning)));
+        let warnings: BTreeSet<_> = warnings.collect();
+        for (app, warning) in warnings.difference(&state.warned) {
+            warn!(app, warning, "a setting of an app has no effect");
+        }
+        state.warned = warnings;
+
         let stored = state.stored.values().flatten().map(|stored| stored.at(now));
         match Apps::new(configured.map(App::from).chain(stored)) {
             Ok(apps) => (self.replace)(apps),
@@ -188,7 +206,7 @@ impl ClusterApps {
         }
         let mut state = self.state.lock();
         (state.stored, state.versions) = (stored, names);
-        self.apply(&state);
+        self.apply(&mut state);
         Ok(())
     }
 
@@ -258,9 +276,8 @@ impl ClusterApps {
         {
             bail!("app {field} {why}");
         }
-        if changed.as_ref().is_some_and(|stored| stored.app.api_edition == 2) {
-            self.hub.require_level(config::App::EDITION_2_LEVEL).await.map_err(crate::NotRegistered::from)?;
-        }
+        let level = changed.as_ref().map_or(0, |stored| stored.app.level());
+        self.hub.require_level(level).await.map_err(crate::NotRegistered::from)?;
         let sealed = changed.map(|stored| self.cipher.seal(&stored)).transpose()?;
         let mut records = vec![(UserKey::of_cluster(), key.into(), sealed.as_ref())];
         let (owner, version) = (UserKey::of_app(key), self.hub.new_id().to_string());

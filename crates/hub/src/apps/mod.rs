@@ -12,7 +12,8 @@ use hongyan_config::{
 };
 use hongyan_core::{
     model::{BadId, Timestamp, check_id},
-    token::{self, Claims, TokenError},
+    rights::Policy,
+    token::{self, Claims, TokenError, Verified},
 };
 use parking_lot::RwLock;
 use std::{collections::HashMap, fmt, sync::Arc};
@@ -62,6 +63,8 @@ pub struct App {
     pub profile: Editable,
     /// Its profiles, friends and hosted groups.
     pub contacts: config::contacts::Settings,
+    /// The rules for its clients.
+    pub policy: Policy,
 }
 
 impl From<&config::App> for App {
@@ -73,6 +76,7 @@ impl From<&config::App> for App {
             oidc: app.oidc.clone(),
             profile: app.profile,
             contacts: app.contacts.clone(),
+            policy: app.client_policy(),
             ..Self::new(&app.key, &app.secret)
         }
     }
@@ -92,7 +96,14 @@ impl App {
             oidc: Oidc::default(),
             profile: Editable::default(),
             contacts: config::contacts::Settings::default(),
+            policy: Policy::default(),
         }
+    }
+
+    /// The rules for its profiles, friends and hosted groups.
+    #[must_use]
+    pub fn contact_rules(&self, mode: config::contacts::Mode) -> hongyan_core::contacts::Rules {
+        self.contacts.rules(mode, self.policy)
     }
 
     /// All valid secrets, beginning with the current one.
@@ -172,7 +183,7 @@ impl Apps {
         self.get(key).is_some_and(|app| !app.disabled && app.secrets().any(|valid| valid == secret))
     }
 
-    /// Verifies a user's token with all valid secrets of its app. Returns the one that has signed it.
+    /// Verifies a token of `user/getToken` with all valid secrets of its app. Returns the one that has signed it.
     ///
     /// # Errors
     /// If the token is invalid or has expired.
@@ -190,20 +201,40 @@ impl Apps {
         now: Timestamp,
         derive: impl Fn(&Arc<str>) -> Arc<str>,
     ) -> Result<(Claims, Secret), TokenError> {
+        self.with_each_secret(|secret| {
+            token::verify(text, now, |key| secret(key).map(|secret| derive(&secret)))
+        })
+    }
+
+    /// The same for a user's token of any format.
+    ///
+    /// # Errors
+    /// If the token is invalid or has expired.
+    pub fn verify_any(&self, text: &str, now: Timestamp) -> Result<(Verified, Secret), TokenError> {
+        self.with_each_secret(|secret| token::verify_any(text, now, secret))
+    }
+
+    /// Calls `verify` with a function that returns the first secret of an app, then the second, and so on, until the signature is right.
+    fn with_each_secret<T>(
+        &self,
+        verify: impl Fn(&dyn Fn(&str) -> Option<Arc<str>>) -> Result<T, TokenError>,
+    ) -> Result<(T, Secret), TokenError> {
         let mut number = 0;
         loop {
-            let secret =
-                |key: &str| self.get(key).filter(|app| !app.disabled)?.secrets().nth(number).cloned();
-            match token::verify(text, now, |key| secret(key).map(|secret| derive(&secret.0))) {
-                Ok(claims) => {
-                    let secret = secret(claims.user.app()).ok_or(TokenError::UnknownApp)?;
-                    return Ok((claims, secret));
-                }
-                Err(TokenError::BadSignature) => {}
-                Err(TokenError::UnknownApp) if number > 0 => return Err(TokenError::BadSignature),
-                Err(error) => return Err(error),
+            let used = std::cell::Cell::new(None);
+            let secret = |key: &str| {
+                let secret = self.get(key).filter(|app| !app.disabled)?.secrets().nth(number)?;
+                used.set(Some(secret));
+                Some(secret.0.clone())
+            };
+
+            match (verify(&secret), used.get()) {
+                (Ok(verified), Some(secret)) => return Ok((verified, secret.clone())),
+                (Err(TokenError::BadSignature), _) => number += 1,
+                (_, None) if number > 0 => return Err(TokenError::BadSignature),
+                (Ok(_), None) => return Err(TokenError::UnknownApp),
+                (Err(error), _) => return Err(error),
             }
-            number += 1;
         }
     }
 

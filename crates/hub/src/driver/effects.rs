@@ -71,6 +71,9 @@ impl Driver {
             Effect::RoomAttribute(sessions, room, changed) => {
                 self.tell_all(sessions, 0, move |port| port.room_attribute(&room, &changed));
             }
+            Effect::SlowMode(sessions, room, interval) => {
+                self.tell_all(sessions, 0, move |port| port.slow_mode(&room, interval));
+            }
             Effect::RoomEnded(sessions, room, why) => {
                 self.tell_all(sessions, 0, move |port| port.room_ended(&room, why));
             }

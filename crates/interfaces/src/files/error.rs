@@ -1,6 +1,6 @@
 //! Why an upload or download was refused.
 
-use hongyan_core::{replica::Refused, store::StoreError};
+use hongyan_core::{replica::Refused, rights::Rule, store::StoreError};
 use hongyan_http_server::api::error::{ApiError, Code as ApiCode};
 use hongyan_hub::peer_calls::CallError;
 use serde::{Deserialize, Serialize};
@@ -51,6 +51,10 @@ pub enum Code {
     Busy,
     /// The requested range begins after the end of the file.
     BadRange,
+    /// The scope of the token does not allow this.
+    OutOfScope,
+    /// This rule of the app's policy forbids it.
+    Policy(Rule),
 }
 
 impl Code {
@@ -79,6 +83,8 @@ impl Code {
             Self::NodeUnreachable => (503, "node_unreachable"),
             Self::Busy => (503, "busy"),
             Self::BadRange => (416, "bad_range"),
+            Self::OutOfScope => (403, "out_of_scope"),
+            Self::Policy(rule) => (403, rule.code()),
         }
     }
 }
@@ -153,7 +159,12 @@ impl From<io::Error> for FileError {
 
 impl From<Refused> for FileError {
     fn from(refused: Refused) -> Self {
-        let code = if matches!(refused, Refused::Busy(_)) { Code::Busy } else { Code::Unavailable };
+        let code = match refused {
+            Refused::Busy(_) => Code::Busy,
+            Refused::OutOfScope(_) => Code::OutOfScope,
+            Refused::Policy(rule) => Code::Policy(rule),
+            _ => Code::Unavailable,
+        };
         Self::new(code, refused.to_string())
     }
 }

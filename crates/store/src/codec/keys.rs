@@ -164,7 +164,7 @@ pub(crate) fn read_fact_key(key: &[u8]) -> Decoded<FactKey> {
 }
 
 /// All settings, at the positions of their numbers.
-pub(super) const GROUP_SETTINGS: [GroupSetting; 11] = [
+pub(super) const GROUP_SETTINGS: [GroupSetting; 13] = [
     GroupSetting::Name,
     GroupSetting::Muted,
     GroupSetting::InvitationsClosed,
@@ -176,6 +176,8 @@ pub(super) const GROUP_SETTINGS: [GroupSetting; 11] = [
     GroupSetting::KeptAlive,
     GroupSetting::Stopped,
     GroupSetting::Dismissed,
+    GroupSetting::SlowMode,
+    GroupSetting::NeedsToken,
 ];
 pub(super) const MEMBER_SETTINGS: [MemberSetting; 5] = [
     MemberSetting::Muted,

@@ -12,6 +12,7 @@ use crate::{
     model::{Timestamp, UserKey},
     read::{View, records},
     replica::{Refused, Request},
+    rights::Rule,
     store::Result as StoreResult,
     time::DAY,
 };
@@ -109,10 +110,11 @@ impl Plan<'_> {
         if !group.is_found_by(self.view, user, code, self.now)? {
             return Err(Group::unknown());
         }
-        if crate::read::is_muted_alone(self.view, key, user, self.now)? {
-            return Err(Refused::Muted { group: key.key.id().into() });
-        }
+        self.check_may_join(&group, user)?;
         match group.permissions.join {
+            Joining::Open if self.rules.policy.is_public && self.was_removed(&group, user)? => {
+                Err(Why::NotAllowed.because("the user was removed from the group, and needs an invitation"))
+            }
             Joining::Open => self.admit(&group, std::slice::from_ref(user), false).map(|()| State::Accepted),
             Joining::Closed => Err(Why::Closed.because("users can join this group only by invitation")),
             Joining::Owner | Joining::Managers => {
@@ -123,6 +125,29 @@ impl Plan<'_> {
                 Ok(State::Approval)
             }
         }
+    }
+
+    /// Whether a user whom another one invites has to accept.
+    pub(in crate::contacts) const fn needs_consent(&self, group: &Group) -> bool {
+        group.permissions.consent || self.rules.policy.forbids(Rule::Discussions)
+    }
+
+    /// Whether a user was removed from a group, and has not been a member since.
+    fn was_removed(&self, group: &Group, user: &UserKey) -> StoreResult<bool> {
+        let Some(bar) = self.view.store.fact(&bar_key(&group.key, user))? else { return Ok(false) };
+        let changes = self.view.store.member(group.key.conversation(), user.id())?;
+        Ok(bar.at > group.generation && changes.iter().all(|(at, joined)| !joined || at < bar.at))
+    }
+
+    /// Fails if a user cannot become a member by a request of their own: with a link, or by accepting an invitation.
+    pub(in crate::contacts) fn check_may_join(&self, group: &Group, user: &UserKey) -> Result<(), Refused> {
+        if crate::read::is_muted_alone(self.view, &group.key, user, self.now)? {
+            return Err(Refused::Muted { group: group.key.key.id().into() });
+        }
+        if crate::read::is_banned(self.view, &group.key, user.id(), self.now)? {
+            return Err(Why::NotAllowed.because("the user is banned from the group"));
+        }
+        Ok(())
     }
 
     /// Fails if all approvers have blocked a user, because none of them would see the request.
@@ -156,12 +181,15 @@ impl Plan<'_> {
                     self.confirm_member(group, user)?;
                     states.push((user.clone(), State::Accepted));
                 }
-                None => new.push(user.clone()),
+                None => {
+                    self.lift_ban(group, role, user)?;
+                    new.push(user.clone());
+                }
             }
         }
         let state = match self.by {
             Some(_) if group.needs_approval(role) => State::Approval,
-            Some(_) if group.permissions.consent => State::Consent,
+            Some(_) if self.needs_consent(group) => State::Consent,
             _ => State::Accepted,
         };
         if let Some(by) = self.by {
@@ -250,12 +278,17 @@ impl Plan<'_> {
 
     /// Keeps members who are removed from returning with a link that they may have.
     pub(super) fn bar_from_links(&mut self, group: &Group, users: &[UserKey]) -> Result<(), Refused> {
-        let Some(newest) = group.links(self.now).first().map(|link| link.expires) else { return Ok(()) };
-        if self.is_full() {
+        let newest = group.links(self.now).first().map(|link| link.expires);
+        match (self.is_full(), newest) {
             // A full store accepts only removals.
-            return self.set_in(group, LINK, None);
+            (true, Some(_)) => self.set_in(group, LINK, None),
+            (true, None) => Ok(()),
+            // Without a link, the record still tells a removal from a leave.
+            (false, _) => {
+                let barred = newest.unwrap_or(self.now);
+                users.iter().try_for_each(|user| self.put(bar_key(&group.key, user), &barred))
+            }
         }
-        users.iter().try_for_each(|user| self.put(bar_key(&group.key, user), &newest))
     }
 
     pub(super) fn bar_if_ever_member(&mut self, group: &Group, user: &UserKey) -> Result<(), Refused> {

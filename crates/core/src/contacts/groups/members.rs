@@ -179,7 +179,7 @@ impl Plan<'_> {
     }
 
     /// Ends the memberships, invitations and links of these users.
-    fn shut_out(&mut self, group: &Group, users: &[UserKey], keep: Keep) -> Result<(), Refused> {
+    pub(super) fn shut_out(&mut self, group: &Group, users: &[UserKey], keep: Keep) -> Result<(), Refused> {
         let mut members = Vec::new();
         for user in BTreeSet::from_iter(users) {
             self.withdraw_invitations(group, user)?;

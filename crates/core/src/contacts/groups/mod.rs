@@ -11,6 +11,7 @@ mod importing;
 mod joining;
 mod lists;
 mod members;
+mod moderation;
 mod permissions;
 mod pins;
 mod roles;

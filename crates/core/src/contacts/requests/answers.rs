@@ -72,6 +72,7 @@ impl Plan<'_> {
         match (group, accepts) {
             (None, true) => self.add_friend(from, user)?,
             (Some(group), true) => {
+                self.check_may_join(group, user)?;
                 self.admit(group, std::slice::from_ref(user), false)?;
                 self.decide(request, State::Accepted);
             }
@@ -92,7 +93,7 @@ impl Plan<'_> {
         let state = if !accepts {
             self.event("group.refused", subject.group_id(), ids([&subject.user]));
             State::Refused
-        } else if subject.from != subject.user && group.permissions.consent {
+        } else if subject.from != subject.user && self.needs_consent(group) {
             self.list_for_user(subject, request.stored.made)?;
             State::Consent
         } else {

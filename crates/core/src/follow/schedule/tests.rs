@@ -33,7 +33,7 @@ impl Run {
                 self.sending.insert((self.now.plus(time), lane), attempt);
                 self.requests += 1;
             }
-            assert!(self.sending.len() <= PARALLEL);
+            assert!(self.sending.len() <= crate::follow::DEFAULT_CONCURRENCY);
             let answered = self.sending.first_key_value().map(|((at, _), _)| *at);
             self.now = answered.into_iter().chain(self.schedule.deadline()).fold(end, Timestamp::min);
             if self.now == end {
@@ -134,4 +134,64 @@ fn a_payer_with_many_lanes_delays_another_one_by_one_request() {
         .map(|_| schedule.start(Timestamp::ZERO).map(|(lane, event)| (lane, *event)).unwrap())
         .collect();
     assert_eq!(started, [(0, "ann"), (20_000, "bo"), (1, "ann"), (9_000, "ann")]);
+}
+
+/// A receiver with `workers` workers that need half a second for a request, even after the node has given up on it.
+fn workers(workers: usize, timeout: Duration) -> impl Fn((u128, u32), Timestamp) -> (Attempt, Duration) {
+    let free = std::cell::RefCell::new(vec![Timestamp::ZERO; workers]);
+    move |_, now| {
+        let mut free = free.borrow_mut();
+        let worker = free.iter_mut().min().unwrap();
+        *worker = now.max(*worker).plus(SECOND / 2);
+        let time = worker.since(now);
+        if time > timeout { (Attempt::Overloaded, timeout) } else { (Attempt::Accepted, time) }
+    }
+}
+
+#[test]
+fn a_receiver_with_few_workers_survives_a_burst() {
+    for (count, events, timeout) in [(5, 200, 5), (5, 2_000, 5), (1, 200, 5), (5, 200, 1)] {
+        let mut run = Run::new(events, 1);
+        let work = events as u64 / 2 / count as u64;
+        run.run(work * 3 / 2 + 40, workers(count, SECOND * timeout));
+
+        let case = format!("{count} workers, {events} events, {timeout} s");
+        assert_eq!(run.delivered.len(), events as usize, "{case}");
+        assert!(run.requests < events as usize * 3 / 2 + 64, "{case}: {} requests", run.requests);
+    }
+}
+
+#[test]
+fn the_concurrency_returns_after_an_overload() {
+    let mut run = Run::new(10_000, 1);
+    run.run(60, |_, _| (Attempt::Overloaded, 5 * SECOND));
+    assert_eq!(run.sending.len(), 2);
+    run.run(15, |_, _| (Attempt::Accepted, SECOND / 10));
+    assert_eq!(run.sending.len(), 64);
+}
+
+#[test]
+fn the_setting_limits_the_concurrency() {
+    for max in [1, 5] {
+        let mut run = Run::new(100, 1);
+        run.schedule.limit(max);
+        run.run(10, |_, _| (Attempt::Overloaded, 3 * SECOND));
+        run.run(10, |_, _| (Attempt::Accepted, 3 * SECOND / 4));
+        assert_eq!(run.sending.len(), max);
+    }
+}
+
+#[test]
+fn the_refused_events_of_one_payer_hold_up_another_one_for_under_a_second() {
+    let (eve, bo) = (1, 2);
+    for head_start in [0, 1, 5, 100] {
+        let mut run = Run::default();
+        (0..3).for_each(|n| run.schedule.push(0, eve, (0, n)));
+        let answer = |(_, n), _| unless(n < 3);
+        run.run(head_start, answer);
+
+        (3..6).for_each(|n| run.schedule.push(0, bo, (0, n)));
+        run.run(1, answer);
+        assert_eq!(run.of_lane(0), [3, 4, 5], "after {head_start} s");
+    }
 }

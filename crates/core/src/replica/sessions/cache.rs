@@ -125,7 +125,7 @@ impl Sessions {
                 self.check_again(UserId::of(user), *kind, None);
                 self.check_again(UserId::of(user), Kind::Discussion, None);
             }
-            FactKey::Group(GroupSetting::Muted | GroupSetting::Stopped, group) => {
+            FactKey::Group(GroupSetting::Muted | GroupSetting::Stopped | GroupSetting::SlowMode, group) => {
                 for user in self.connected(group, rooms) {
                     self.check_again(user, group.kind, Some(group.key.id()));
                 }

@@ -8,14 +8,17 @@ use crate::{
     store::{Store as _, conformance::Author},
 };
 
-/// Replicates 100 room messages from another node, each `age` milliseconds old. Then sends a local message and returns the response.
-fn answer_after_remote_messages(age: u64) -> Answer {
+/// Replicates 100 room messages of `senders` users from another node, each `age` milliseconds old. Then sends a local message and returns
+/// the response.
+fn answer_after_remote_messages(senders: usize, age: u64) -> Answer {
     let (mut east, mut west, session) = (Node::new(false), Author::new(2), SessionId(1));
     east.link(WEST, Vector::new());
     east.feed(east.open(session));
     east.enter(&GroupKey::new(Kind::Chatroom, user("bo")));
     let time = east.now.millis() - age;
-    let items = (0..100).map(|n| west.message("cy", Kind::Chatroom, "bo", time, &n.to_string())).collect();
+    let message =
+        |n: usize| west.message(&format!("cy{}", n % senders), Kind::Chatroom, "bo", time, &n.to_string());
+    let items = (0..100).map(message).collect();
     let log = Frame::Log { source: Source::Own, stream: 1, items, skipped: Vector::new() };
     east.feed(Input::Frame(WEST, log));
     assert_eq!(east.effects.iter().filter(|effect| matches!(effect, Effect::RoomItem(..))).count(), 100);
@@ -31,13 +34,18 @@ fn answer_after_remote_messages(age: u64) -> Answer {
 
 #[test]
 fn current_messages_of_other_nodes_count_towards_the_rate() {
-    assert!(matches!(answer_after_remote_messages(0), Answer::Discarded { .. }));
+    assert!(matches!(answer_after_remote_messages(100, 0), Answer::Discarded { .. }));
+}
+
+#[test]
+fn one_sender_on_another_node_does_not_use_up_the_rate() {
+    assert!(matches!(answer_after_remote_messages(1, 0), Answer::Sent { .. }));
 }
 
 #[test]
 fn a_backlog_from_another_node_does_not_count_towards_the_rate() {
     for age in [1, 1_000, 60_000] {
-        assert!(matches!(answer_after_remote_messages(age), Answer::Sent { .. }), "{age} ms");
+        assert!(matches!(answer_after_remote_messages(100, age), Answer::Sent { .. }), "{age} ms");
     }
 }
 

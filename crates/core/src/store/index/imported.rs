@@ -6,7 +6,7 @@
 use super::{Change, Planner};
 use crate::{
     log::Concerned,
-    model::{Flags, Message, MessageId, OldId},
+    model::{Flags, Message, MessageId, OldId, RecalledAs},
     store::{Note, Result, Row, Seq, What},
 };
 use std::collections::BTreeSet;
@@ -24,7 +24,7 @@ pub(super) fn deletion(seq: Seq, about: &Concerned) -> impl Iterator<Item = Chan
 impl Planner<'_> {
     pub(super) fn imported(&mut self, message: &Message, about: &Concerned, row: Row) -> Result<()> {
         if message.flags.has(Flags::RECALLED) {
-            self.recall(about)?;
+            self.recall(about, message.marks.recall)?;
         }
         let row = Row { flags: message.flags, ..row };
         let in_history = Row { conversation: about.conversation.imported(), ..row.clone() };
@@ -38,7 +38,12 @@ impl Planner<'_> {
     }
 
     /// Erases all copies of the imported message that a recall can concern, and those that arrive later.
-    pub(super) fn recall_imported(&mut self, about: &Concerned, old_id: OldId) -> Result<()> {
+    pub(super) fn recall_imported(
+        &mut self,
+        about: &Concerned,
+        old_id: OldId,
+        marks: RecalledAs,
+    ) -> Result<()> {
         let home = about.conversation.imported();
         let known = self.tables.note(&Note::imported(old_id, about.conversation))?;
         let known = known.map_or(Ok(None), |seq| self.tables.item(seq))?.map(|item| item.concerned().message);
@@ -57,7 +62,7 @@ impl Planner<'_> {
         rows.retain(|row| row.message.old_id() == Some(old_id));
         rows.sort_by_key(|row| row.seq);
         for row in rows {
-            let Some(copy) = self.erase(row)? else { continue };
+            let Some(copy) = self.erase(row, marks)? else { continue };
             if copy.concerned().recall_key() != about.recall_key() {
                 self.erase_amendments(copy.concerned())?;
                 self.note_recall(copy.concerned().recall_key());

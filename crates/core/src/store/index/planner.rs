@@ -7,7 +7,7 @@ use crate::{
     fault::Fault,
     hash::{Map, Set, map, set},
     log::{Body, Concerned, Fact, FactKey, FactValue, GroupKey, Item, ReadMark, Recall, RecallKey},
-    model::{ConversationId, Flags, Message, MessageId, UserId},
+    model::{ConversationId, Flags, Message, MessageId, RecalledAs, UserId},
     store::{Checkpoint, Note, Result, Row, Seq, What},
 };
 use std::sync::Arc;
@@ -25,19 +25,38 @@ pub(super) struct Planner<'a> {
     facts: Map<FactKey, Fact>,
     /// The messages that this batch has recalled.
     recalled: Set<RecallKey>,
+    /// The marks that this batch has given to recalled messages.
+    marks: Map<RecallKey, RecalledAs>,
 }
 
 impl<'a> Planner<'a> {
     pub fn new<'i>(tables: &'a dyn Lookup, mut items: impl ExactSizeIterator<Item = &'i Arc<Item>>) -> Self {
         let changes = Vec::with_capacity(items.len() * CHANGES_PER_ITEM);
         let has_recall = items.any(|item| matches!(item.body, Body::Recall(_)) || item.is_blank());
-        Self { tables, changes, messages: has_recall.then(map), facts: map(), recalled: set() }
+        Self { tables, changes, messages: has_recall.then(map), facts: map(), recalled: set(), marks: map() }
     }
 
     /// Whether an item is a message or an amendment that arrives after the recall.
     pub fn is_recalled(&self, item: &Item) -> Result<bool> {
         let Some(key) = item.sought_recall() else { return Ok(false) };
         Ok(self.recalled.contains(&key) || self.tables.is_recalled(&key)?)
+    }
+
+    /// An item that arrives after its recall, as it is stored.
+    pub fn blank(&self, item: &Item) -> Result<Arc<Item>> {
+        match item.message() {
+            Some(_) => Ok(item.erased_as(self.recalled_as(item.concerned().recall_key())?)),
+            None => Ok(item.erased()),
+        }
+    }
+
+    /// The marks of the recalls of a message so far.
+    fn recalled_as(&self, key: RecallKey) -> Result<RecalledAs> {
+        if let Some(marks) = self.marks.get(&key) {
+            return Ok(*marks);
+        }
+        let noted = self.tables.note(&Note::recalled_as(key))?;
+        Ok(RecalledAs(noted.unwrap_or_default() as u8))
     }
 
     /// Adds the changes for an item. The last one writes the item itself.
@@ -117,7 +136,7 @@ impl<'a> Planner<'a> {
         second: MessageId,
         mut row: Row,
     ) -> Result<()> {
-        self.recall(about)?;
+        self.recall(about, recall.marks.into())?;
         self.changes.push(Change::Note(Note::awaited_recall(about.recall_key()), None));
 
         row.what = What::Recall;
@@ -199,14 +218,21 @@ impl<'a> Planner<'a> {
     }
 
     /// Records that a message is recalled, and erases what is stored of it.
-    pub fn recall(&mut self, about: &Concerned) -> Result<()> {
+    pub fn recall(&mut self, about: &Concerned, marks: RecalledAs) -> Result<()> {
+        if marks != RecalledAs::default() {
+            let key = about.recall_key();
+            let all = self.recalled_as(key)?.and(marks);
+            self.marks.insert(key, all);
+            self.changes.push(Change::Note(Note::recalled_as(key), Some(all.0.into())));
+        }
+
         for row in self.rows(about.conversation, about.message)? {
             if row.sender == about.user.short() {
-                self.erase(row)?;
+                self.erase(row, marks)?;
             }
         }
         if let Some(old_id) = about.message.old_id() {
-            self.recall_imported(about, old_id)?;
+            self.recall_imported(about, old_id, marks)?;
         }
         self.erase_amendments(about)?;
 
@@ -218,7 +244,7 @@ impl<'a> Planner<'a> {
     pub fn await_recall(&mut self, seq: Seq, item: &Item) -> Result<()> {
         let Some(key @ (_, _, sender)) = item.erased_by() else { return Ok(()) };
         self.changes.push(Change::Note(Note::awaited_recall(key), Some(seq)));
-        self.recall(&Concerned { user: sender, ..*item.concerned() })
+        self.recall(&Concerned { user: sender, ..*item.concerned() }, item.recalled_as())
     }
 
     pub fn note_recall(&mut self, key: RecallKey) {
@@ -227,10 +253,10 @@ impl<'a> Planner<'a> {
     }
 
     /// Erases the content of a message. Returns its item, unless that was deleted.
-    pub fn erase(&mut self, row: Row) -> Result<Option<Arc<Item>>> {
+    pub fn erase(&mut self, row: Row, marks: RecalledAs) -> Result<Option<Arc<Item>>> {
         let Some(item) = self.stored(row.seq)? else { return Ok(None) };
 
-        self.changes.push(Change::Log(row.seq, item.erased()));
+        self.changes.push(Change::Log(row.seq, item.erased_as(marks)));
         let flags = row.flags.with(Flags::RECALLED, true);
         self.changes.push(Change::History(row.message, Row { flags, ..row }));
         Ok(Some(item))

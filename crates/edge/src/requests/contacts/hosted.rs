@@ -7,7 +7,7 @@ use crate::{
         contacts::GroupEdit,
         errors::{ClientError, Code},
     },
-    requests::{profile, reads::PAGE_BYTES},
+    requests::{profile, reads::PAGE_BYTES, strangers},
     session::Session,
 };
 use hongyan_core::{
@@ -134,6 +134,7 @@ impl Asker {
         let cid = id.map(|id| message_id("id", id)).transpose()?;
         let id = cid.map_or_else(|| self.session.hub.new_id(), |cid| MessageId::of(self.me(), cid));
         let (key, users) = (self.group(&format!("g{id}"))?, self.users(users)?);
+        strangers::contact(&self.session, &users).await?;
         let (edit, picture) = self.checked(&key, GroupEdit { name: Some(name), ..edit }).await?;
         let created = self
             .change(vec![key.key.clone()], move |plan, me| match plan.create_group(&key, me, &users, &edit) {
@@ -206,17 +207,15 @@ impl Asker {
     }
 
     pub(super) async fn join(&self, target: &str, link: Arc<str>, text: Arc<str>) -> Result {
-        let key = self.group(target)?;
-        Ok(
-            json!({ "state": self.change(vec![key.key.clone()], move |plan, me| plan.join(&key, me, &link, &text)).await? }),
-        )
+        let state = self.change_in(target, move |plan, group, me| plan.join(group, me, &link, &text)).await?;
+        Ok(json!({ "state": state }))
     }
 
     pub(super) async fn invite(&self, target: &str, users: &[Arc<str>]) -> Result {
-        let (key, users) = (self.group(target)?, self.users(users)?);
-        Ok(
-            json!({ "states": states(self.change(vec![key.key.clone()], move |plan, _| plan.invite(&key, &users)).await?) }),
-        )
+        let users = self.users(users)?;
+        strangers::contact(&self.session, &users).await?;
+        let invited = self.change_in(target, move |plan, group, _| plan.invite(group, &users)).await?;
+        Ok(json!({ "states": states(invited) }))
     }
 
     pub(super) async fn leave(&self, target: &str) -> Result {

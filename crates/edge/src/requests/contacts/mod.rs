@@ -111,9 +111,19 @@ impl Asker {
         target: &str,
         change: impl FnOnce(&mut Plan<'_>, &GroupKey, &UserKey) -> Result<T, Refused> + Send + 'static,
     ) -> Result {
-        let group = self.group(target)?;
-        self.change(vec![group.key.clone()], move |plan, me| change(plan, &group, me)).await?;
+        self.change_in(target, change).await?;
         Ok(json!({}))
+    }
+
+    /// Changes the group with the id `target`, when it is the user's turn.
+    pub(super) async fn change_in<T: Send + 'static>(
+        &self,
+        target: &str,
+        change: impl FnOnce(&mut Plan<'_>, &GroupKey, &UserKey) -> Result<T, Refused> + Send + 'static,
+    ) -> Result<T> {
+        let group = self.group(target)?;
+        self.session.edge.features.webhooks.wait_for_turn(self.me(), &group).await;
+        self.change(vec![group.key.clone()], move |plan, me| change(plan, &group, me)).await
     }
 }
 

@@ -11,7 +11,7 @@ use crate::{
         contacts::{CardEdit, FriendEdit},
         errors::{ClientError, Code},
     },
-    requests::fields::MAX_SEARCH,
+    requests::{fields::MAX_SEARCH, strangers},
 };
 use hongyan_core::{
     account::Account,
@@ -23,8 +23,9 @@ use hongyan_core::{
     },
     log::{FactKey, Table},
     model::UserKey,
-    read::{self, View, friends, records},
+    read::{self, View, acquaintances::Tie, friends, records},
     replica::Refused,
+    rights::Rule,
 };
 use serde_json::{Value, json};
 use std::{collections::HashMap, sync::Arc};
@@ -109,12 +110,29 @@ impl Asker {
             (None, Some(_)) => None,
             _ => return Err(ClientError::new(Code::BadFrame, "card needs either user or handle")),
         };
-        self.read(move |view, me, rules| {
+        if let Some(user) = &user
+            && strangers::known(&self.session, vec![user.clone()], Tie::Name).await?.is_empty()
+        {
+            return Err((&Refused::Policy(Rule::Lookup)).into());
+        }
+
+        let read = self.read(move |view, me, rules| {
             let found =
                 handle.map(|handle| profiles::by_handle(view, me.app(), handle.trim())).transpose()?;
-            card(view, rules, me, &user.or_else(|| found.flatten()).ok_or_else(no_user)?)
-        })
-        .await
+            let user = user.or_else(|| found.flatten()).ok_or_else(no_user)?;
+            Ok((card(view, rules, me, &user)?, user))
+        });
+        let (card, user) = read.await?;
+        self.introduce([&user]);
+        Ok(card)
+    }
+
+    /// Lets the session look up users whom a response names.
+    pub(super) fn introduce<'a>(&self, users: impl IntoIterator<Item = &'a UserKey>) {
+        if self.session.rights().policy().forbids(Rule::Lookup) {
+            let mut people = self.session.people.lock();
+            users.into_iter().for_each(|user| people.introduce(user));
+        }
     }
 
     pub(super) async fn edit_card(&self, edit: CardEdit) -> Result {
@@ -190,6 +208,7 @@ impl Asker {
 
     pub(super) async fn add_friend(&self, user: &str, text: Arc<str>) -> Result {
         let user = self.user("user", user)?;
+        strangers::contact(&self.session, std::slice::from_ref(&user)).await?;
         let state = self
             .change(vec![user.clone()], move |plan, me| match plan.ask_friend(me, &user, &text) {
                 Err(Refused::Rule(Why::AlreadyFriends, _)) => Ok(State::Accepted),

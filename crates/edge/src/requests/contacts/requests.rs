@@ -34,6 +34,7 @@ impl Asker {
     pub(super) async fn requests(&self, sent: bool, wanted: Wanted) -> Result {
         let (list, now) = (if sent { requests::sent } else { requests::received }, self.session.hub.now());
         let Page { rows, next } = self.read(move |view, me, _| Ok(list(view, me, &wanted, now)?)).await?;
+        self.introduce(rows.iter().flat_map(|row| [&row.request.subject.from, &row.request.subject.user]));
         Ok(listing("requests", Page { rows: rows.iter().map(describe).collect(), next }))
     }
 

@@ -59,7 +59,7 @@ fn app_rules(rules: &Rules) -> contacts::Rules {
     rules
         .apps
         .get(&rules.settings.app)
-        .map(|app| app.contacts.rules(rules.options.contacts))
+        .map(|app| app.contact_rules(rules.options.contacts))
         .unwrap_or_default()
 }
 

@@ -66,6 +66,7 @@ impl Push {
             language: given.language,
             device: given.device,
             token_issued: given.token_issued,
+            expires: given.expires,
             ..Registration::default()
         };
 

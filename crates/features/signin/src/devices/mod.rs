@@ -125,14 +125,17 @@ impl SignIn {
     /// Checks a token like a session does.
     pub(crate) async fn caller(&self, token: &str) -> Result<Caller, Failure> {
         let verified = self.hub.verify_token(&self.apps.now(), token).await?;
-        let (claims, secret) = verified.map_err(|why| Failure::new(Reason::TokenInvalid, why.to_string()))?;
+        let (token, secret) = verified.map_err(|why| Failure::new(Reason::TokenInvalid, why.to_string()))?;
+        let claims = token.claims;
         let valid_from = self.account(&claims.user).await?.valid_from;
         if !self.admits(&claims.user, claims.issued).await? {
             return Err(Failure::new(Reason::TokenInvalid, "the token was revoked"));
         }
         let id = login::id(&claims.user, claims.issued);
         let login = self.hub.record::<Login>(Table::LOGINS, &claims.user, &id).await?;
-        Ok(Caller { claims, secret, valid_from, via: login.map(|login| login.via) })
+        // A JWT is from a back end, so it manages no devices.
+        let via = login.filter(|_| token.introduction.is_none()).map(|login| login.via);
+        Ok(Caller { claims, secret, valid_from, via })
     }
 
     /// Whether a session would accept the user's token with this time of issue.

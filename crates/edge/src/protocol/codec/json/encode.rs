@@ -6,10 +6,11 @@ use super::{
 };
 use crate::protocol::{Node, Response, ServerFrame, Welcome, errors::ClientError};
 use hongyan_core::{
-    log::{Body, ConversationSetting, Hint, Item},
-    model::{Conversation, Flags, Kind, Message, MessageId, Origin, Push, PushOptions, UserKey},
+    log::{Body, ConversationSetting, Hint, Item, RecallMarks},
+    model::{Conversation, Flags, Kind, Message, MessageId, Origin, Push, PushOptions, Timestamp, UserKey},
     read::{Attribute, Entry, Gap, Listed, NotResumed, Profile},
     replica::{Answer, RoomEnd},
+    rights::{Rights, Rule},
 };
 
 /// Encodes a frame for `user`.
@@ -69,6 +70,9 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
                 RoomEnd::Banned => "banned",
             };
             Object::frame(out, "room").text("target", room).text("end", why).end();
+        }
+        ServerFrame::SlowMode(room, interval) => {
+            Object::frame(out, "room").text("target", room).number("slow_mode", interval.as_secs()).end();
         }
         ServerFrame::RoomMissed(room) => {
             Object::frame(out, "room").text("target", room).bool("missed", true).end();
@@ -155,7 +159,32 @@ fn welcome(out: &mut Vec<u8>, user: &UserKey, start: &Welcome<'_>) {
             .bool("friends_only", rules.friends_only)
             .end();
     }
+    if *start.rights != Rights::default() {
+        rights(object.key("rights"), start.rights, start.ends);
+    }
     nodes(object.key("nodes"), start.nodes);
+    object.end();
+}
+
+/// What a session may do.
+fn rights(out: &mut Vec<u8>, rights: &Rights, ends: Option<Timestamp>) {
+    let policy = rights.policy();
+    let forbidden: Vec<_> = Rule::switches().filter(|rule| policy.forbids(*rule)).map(Rule::word).collect();
+
+    let mut object = Object::begin(out);
+    object
+        .bool("public", policy.is_public)
+        .bool("reports", policy.has_reports)
+        .texts("forbidden", &forbidden);
+    if let Some(time) = policy.recall_time {
+        object.number("recall_time", time.as_secs());
+    }
+    if let Some(scope) = rights.scope() {
+        object.key("scope").extend_from_slice(serde_json::json!(scope).to_string().as_bytes());
+    }
+    if let Some(ends) = ends {
+        object.number("expires", ends.millis());
+    }
     object.end();
 }
 
@@ -174,7 +203,7 @@ pub(super) fn nodes(out: &mut Vec<u8>, nodes: &[Node]) {
 fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
     match response {
         // Answers of the replica.
-        Response::Answer(Answer::Done | Answer::Streams(_)) => {}
+        Response::Answer(Answer::Done | Answer::Streams(_) | Answer::Rooms(_)) => {}
         Response::Answer(Answer::Sent { id, at, duplicate }) => {
             object.id("id", *id).number("at", at.0);
             if *duplicate {
@@ -269,7 +298,10 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
         }
 
         // Chatrooms.
-        Response::RoomEntered { messages, more, total, attributes } => {
+        Response::RoomEntered { messages, more, total, attributes, slow_mode } => {
+            if !slow_mode.is_zero() {
+                object.number("slow_mode", slow_mode.as_secs());
+            }
             list(object.key("messages"), messages, |out, item| item_message(out, item, user));
             object.flag("more", *more).number("total", *total as u64);
             list(object.key("attributes"), attributes, attribute);
@@ -350,6 +382,8 @@ fn stored<'a>(out: &'a mut Vec<u8>, item: &Item, viewer: &UserKey) -> Option<Obj
     amendments::fields(&mut object, item.amended());
     origin(&mut object, item.origin());
     object.flag("locked", item.is_locked()).flag("streamed", of.is_streamed());
+    let recall = RecallMarks::from(of.marks.recall);
+    object.flag("admin", recall.admin).flag("delete", recall.delete);
     Some(object)
 }
 

@@ -2,7 +2,7 @@
 
 use super::former::Place;
 use crate::protocol::{
-    ClientFrame, ClientRequest, NewMessage, PushRequest,
+    ClientFrame, ClientRequest, Moderation, NewMessage, PushRequest,
     contacts::ContactRequest,
     errors::{ClientError, Code},
     fields::{Fields, missing},
@@ -106,7 +106,7 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
         "push_key" => ClientRequest::Push(PushRequest::Key),
         "profile" => ClientRequest::Profile,
         "profile_set" => ClientRequest::SetProfile(frame.get("name")?, frame.get("portrait")?),
-        "users" => ClientRequest::Users(frame.get("ids")?),
+        "users" => ClientRequest::Users { ids: frame.get("ids")?, new_chat: frame.flag("new_chat", false)? },
 
         // Groups and discussions.
         "groups" => {
@@ -161,6 +161,21 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
             value: frame.get("value")?,
             force: frame.flag("force", false)?,
             auto_delete: frame.flag("auto_delete", false)?,
+        },
+
+        // Moderation.
+        "delete" => moderate(frame, Moderation::Delete(required(frame, "id")?))?,
+        "reaction_remove" => {
+            moderate(frame, Moderation::RemoveReaction(required(frame, "id")?, frame.get("emoji")?))?
+        }
+        "mute" => moderate(frame, Moderation::Mute(text("user")?, frame.get("seconds")?))?,
+        "ban" => moderate(frame, Moderation::Ban(text("user")?, frame.get("seconds")?))?,
+        "penalties" => moderate(frame, Moderation::Penalties(text("after")?))?,
+        "slow_mode" => moderate(frame, Moderation::SlowMode(frame.get("seconds")?))?,
+        "report" => ClientRequest::Report {
+            conversation: conversation(frame)?,
+            id: required(frame, "id")?,
+            reason: text("reason")?,
         },
 
         "hello" => return Err(ClientError::new(Code::BadFrame, "hello: the session has already begun")),
@@ -237,6 +252,7 @@ fn registration(frame: &Fields<'_>) -> Result<Registration> {
         language: text("language")?,
         device: Arc::default(),
         token_issued: None,
+        expires: None,
     })
 }
 
@@ -286,6 +302,10 @@ fn content(frame: &Fields<'_>, max_content: usize) -> Result<Content> {
 
 fn amend(frame: &Fields<'_>, change: Amend) -> Result<ClientRequest> {
     Ok(ClientRequest::Amend(conversation(frame)?, optional(frame, "id")?, change))
+}
+
+fn moderate(frame: &Fields<'_>, action: Moderation) -> Result<ClientRequest> {
+    Ok(ClientRequest::Moderate(conversation(frame)?, action))
 }
 
 fn conversation(frame: &Fields<'_>) -> Result<Conversation> {

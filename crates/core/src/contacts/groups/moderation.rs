@@ -1,0 +1,94 @@
+//! The owner and the managers of a group as its moderators. The caller has checked that the app's policy provides for this.
+
+use super::{Group, Keep, Role, Who};
+use crate::{
+    contacts::{Plan, Why},
+    log::{Fact, FactKey, FactValue, GroupKey, MemberSetting},
+    model::{Timestamp, UserKey},
+    read::{self, View, records},
+    replica::Refused,
+};
+
+impl Group {
+    /// Checks that `by` is a moderator. With a `subject`, `by` also needs a higher role than that user.
+    ///
+    /// # Errors
+    /// If that is not so, or the store cannot be read.
+    pub fn require_moderator(
+        &self,
+        view: View<'_>,
+        by: &UserKey,
+        subject: Option<&str>,
+    ) -> Result<(), Refused> {
+        let role = self.require_member(view, by.id())?;
+        if !Who::Managers.admits(role) {
+            return Err(Why::NotAllowed.because("only the owner and the managers moderate a group"));
+        }
+
+        let other = subject.map(|id| self.role(view, id)).transpose()?.flatten();
+        if other >= Some(role) {
+            return Err(Why::NotAllowed.because("a moderator can act only against users with a lower role"));
+        }
+        Ok(())
+    }
+}
+
+/// The key of the record that a moderator has set a penalty. Its value is the end of that penalty.
+fn author_key(group: &GroupKey, which: MemberSetting, user: &UserKey) -> FactKey {
+    let word = if which == MemberSetting::Muted { "muted" } else { "banned" };
+    super::marker(group, &super::named(word, user.id()))
+}
+
+impl Plan<'_> {
+    /// Lets a moderator mute or ban a user until a time. `None` lifts the penalty. A ban also removes the user.
+    ///
+    /// # Errors
+    /// If the author of the change may not do this, or the store cannot be read.
+    pub fn penalise(
+        &mut self,
+        key: &GroupKey,
+        which: MemberSetting,
+        user: &UserKey,
+        until: Option<Timestamp>,
+    ) -> Result<(), Refused> {
+        let group = self.open_group(key)?;
+        if let Some(by) = self.by {
+            group.require_moderator(self.view, by, Some(user.id()))?;
+        }
+        if self.view.store.member(key.conversation(), user.id())?.is_empty() {
+            return Err(Why::NotMember.because(format!("{} has never been a member", user.id())));
+        }
+
+        // Anybody can own a group, so a moderator must not end what the back end or an operator has imposed.
+        let running = read::member_setting(self.view, key, which, user.id())?.as_ref().and_then(Fact::time);
+        let by_moderator =
+            self.view.store.fact(&author_key(key, which, user))?.as_ref().and_then(records::value);
+        if running > Some(self.now) && running != by_moderator {
+            return Err(
+                Why::NotAllowed.because("the application has imposed this, and only it can change it")
+            );
+        }
+
+        if let Some(until) = until {
+            self.put(author_key(key, which, user), &until)?;
+        }
+        let penalty = FactKey::Member(which, key.clone(), user.id().into());
+        self.set_after(penalty, until.map(FactValue::Time), group.generation)?;
+
+        if which == MemberSetting::Banned && until.is_some() {
+            self.shut_out(&group, std::slice::from_ref(user), Keep::MUTE)?;
+        }
+        Ok(())
+    }
+
+    /// Checks that a banned user may be invited by somebody with this role. The invitation of a moderator or the back end lifts the ban.
+    pub(super) fn lift_ban(&mut self, group: &Group, role: Role, user: &UserKey) -> Result<(), Refused> {
+        if !read::is_banned(self.view, &group.key, user.id(), self.now)? {
+            return Ok(());
+        }
+        if self.by.is_some() && !Who::Managers.admits(role) {
+            return Err(Why::NotAllowed.because(format!("{} is banned from the group", user.id())));
+        }
+        self.remove(FactKey::Member(MemberSetting::Banned, group.key.clone(), user.id().into()))
+    }
+}

@@ -1,0 +1,73 @@
+//! Who is muted in a group or chatroom, or banned from it.
+
+use super::{View, members_with, profile};
+use crate::{
+    log::{GroupKey, MemberSetting},
+    model::Timestamp,
+    store::Result,
+};
+use serde_json::{Value, json};
+use std::{collections::BTreeMap, sync::Arc};
+
+/// The last second of the year 9999 stands for a penalty without an end, in milliseconds.
+const NEVER: u64 = 253_402_300_799_000;
+
+/// The running penalties of a user.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Penalties {
+    /// The id of the user.
+    pub user: Arc<str>,
+    /// The user's name.
+    pub name: Arc<str>,
+    /// The end of the mute.
+    pub muted: Option<Timestamp>,
+    /// The end of the ban.
+    pub banned: Option<Timestamp>,
+}
+
+impl Penalties {
+    /// Its fields for moderators and the console.
+    #[must_use]
+    pub fn json(&self) -> Value {
+        let end = |until: Option<Timestamp>| until.map(|until| until.millis().min(NEVER));
+        json!({ "id": self.user, "name": self.name, "muted": end(self.muted), "banned": end(self.banned) })
+    }
+}
+
+/// Up to `limit` users with a penalty, by id and after the id `after`, and whether there are more.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn penalties(
+    view: View<'_>,
+    group: &GroupKey,
+    after: &str,
+    limit: usize,
+    now: Timestamp,
+) -> Result<(Vec<Penalties>, bool)> {
+    let mut all = BTreeMap::<Arc<str>, Penalties>::new();
+    for which in [MemberSetting::Muted, MemberSetting::Banned] {
+        let running = members_with(view, group, which)?
+            .into_iter()
+            .filter(|(id, fact)| **id > *after && fact.time() > Some(now));
+        for (id, fact) in running {
+            let of_user = all.entry(id).or_default();
+            let end = if which == MemberSetting::Muted { &mut of_user.muted } else { &mut of_user.banned };
+            *end = fact.time();
+        }
+    }
+
+    let has_more = all.len() > limit;
+    let mut page = Vec::new();
+    for (user, penalties) in all.into_iter().take(limit) {
+        let name = group
+            .key
+            .sibling(&user)
+            .ok()
+            .map(|key| profile(view, &key))
+            .transpose()?
+            .map(|profile| profile.name);
+        page.push(Penalties { user, name: name.unwrap_or_default(), ..penalties });
+    }
+    Ok((page, has_more))
+}

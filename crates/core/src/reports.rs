@@ -1,0 +1,288 @@
+//! Reports of messages by users.
+//!
+//! A client can lie, so a report keeps the node's own copy of the message. All reports of a message share that copy, and form a *case*.
+//! The copy survives a recall. It ends when the case is closed or expires, when its author is erased, and when retention deletes the message.
+//!
+//! | name of the record in [`Table::REPORTS`] | value | an erasure of this user removes it |
+//! | --- | --- | --- |
+//! | the id of the case | [`Evidence`] | the author |
+//! | that id, `/`, and the hash of the reporter | [`Report`] | the reporter |
+
+use crate::{
+    log::{Amend, FactKey, FactValue, Item, Table},
+    model::{ConversationId, Flags, Kind, MessageId, Timestamp, UserId, UserKey},
+    read::{self, View, records},
+    refused::Refused,
+    store::Result,
+    time::DAY,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+
+/// The name of the webhook event. Its `group` is the name of the report's record.
+pub const EVENT: &str = "message.reported";
+/// A case ends this long after its latest report.
+pub const LIFETIME: Duration = DAY.saturating_mul(30);
+/// Reports that a user can make at a node in 24 hours.
+pub const MAX_PER_DAY: u64 = 50;
+/// Longest reason, in characters.
+pub const MAX_REASON: usize = 500;
+/// A copy has the newest edits up to this size, in bytes, and at least one.
+const EDIT_BYTES: usize = 128 << 10;
+/// Follows the id of a case in the names of its reports.
+const SEPARATOR: char = '/';
+/// Sorts after the names of all reports of a case.
+const AFTER_REPORTS: char = '0';
+
+/// The copy of a message.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Evidence {
+    /// The id of the message.
+    pub id: MessageId,
+    /// The kind of its conversation.
+    pub kind: Kind,
+    /// Its sender.
+    pub from: Arc<str>,
+    /// Its receiver.
+    pub to: Arc<str>,
+    /// Its class.
+    pub class: Arc<str>,
+    /// When a node accepted it.
+    pub at: Timestamp,
+    /// The content with which it was sent.
+    pub content: String,
+    /// The texts that its sender has chosen for notifications, by their names in the server API.
+    pub push: BTreeMap<String, String>,
+    /// Its later contents with their times, oldest first.
+    pub edits: Vec<(Timestamp, String)>,
+    /// The number of older edits that do not fit.
+    pub omitted_edits: usize,
+}
+
+/// One user's report.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Report {
+    /// The id of the reporter.
+    pub by: Arc<str>,
+    /// What the reporter has written. Can be empty.
+    pub reason: Arc<str>,
+    /// When it was made.
+    pub at: Timestamp,
+}
+
+/// A message and its reports.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Case {
+    /// Its id. Ids sort from the newest message to the oldest.
+    pub id: Arc<str>,
+    /// The message.
+    pub evidence: Evidence,
+    /// The reports, oldest first.
+    pub reports: Vec<Report>,
+}
+
+/// What a new report stores.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Filed {
+    /// The name of its record.
+    pub name: Arc<str>,
+    /// The id of the message's sender.
+    pub author: Arc<str>,
+    /// The facts, in the order in which they are written.
+    pub facts: Vec<(FactKey, Option<FactValue>)>,
+    /// Their size in bytes.
+    pub bytes: usize,
+}
+
+fn key(app: &str, name: &str) -> FactKey {
+    FactKey::Record(Table::REPORTS, UserKey::of_app(app), name.into())
+}
+
+impl Evidence {
+    fn of(view: View<'_>, item: &Item) -> Result<Option<Self>> {
+        let Some(message) = item.message().filter(|message| !message.flags.has(Flags::RECALLED)) else {
+            return Ok(None);
+        };
+        let about = item.concerned();
+
+        let mut edits = Vec::new();
+        for amendment in read::amendments(view, about.conversation, about.message)? {
+            if let Some(of) = amendment.amendment().filter(|_| amendment.erased_by() == item.erased_by())
+                && let Amend::Edit(content) = &of.change
+            {
+                edits.push((of.at, content.text().to_string()));
+            }
+        }
+        edits.sort_unstable();
+
+        let mut bytes = 0;
+        let mut kept = 0;
+        for (_, content) in edits.iter().rev() {
+            bytes += content.len();
+            if kept > 0 && bytes > EDIT_BYTES {
+                break;
+            }
+            kept += 1;
+        }
+        let omitted_edits = edits.len() - kept;
+
+        Ok(Some(Self {
+            id: about.message,
+            kind: message.kind,
+            from: message.from.id().into(),
+            to: message.to.clone(),
+            class: message.class.clone(),
+            at: message.at,
+            content: message.content.text().to_string(),
+            push: message.push_texts().map(|(name, text)| (name.into(), text.into())).collect(),
+            edits: edits.split_off(omitted_edits),
+            omitted_edits,
+        }))
+    }
+
+    /// Whether an erasure or retention has removed the message. A node that merely lacks it so far does not count.
+    fn has_ended(&self, view: View<'_>, app: &str) -> Result<bool> {
+        if view.store.erasure(UserId::in_app(app, &self.from))? >= Some(self.at) {
+            return Ok(true);
+        }
+        let conversation = ConversationId::of(self.kind, app, &self.from, &self.to);
+        Ok(self.at <= read::expired_until(view)?
+            && read::message(view, conversation, self.id, |_| true)?.is_none())
+    }
+
+    /// Its fields for back ends and the console, with the names of the server API.
+    #[must_use]
+    pub fn json(&self) -> Value {
+        let edits = self.edits.iter().map(|(at, content)| json!({ "time": at.millis(), "content": content }));
+        let mut fields = json!({
+            "messageUID": self.id.to_string(),
+            "conversationType": self.kind.number(),
+            "fromUserId": self.from,
+            "targetId": self.to,
+            "objectName": self.class,
+            "sentTime": self.at.millis(),
+            "content": self.content,
+            "edits": edits.collect::<Vec<_>>(),
+            "omittedEdits": self.omitted_edits,
+        });
+        self.push.iter().for_each(|(name, text)| fields[name] = text.as_str().into());
+        fields
+    }
+}
+
+/// Decides what a report of `item` stores. The caller has made sure that `by` sees the message.
+///
+/// # Errors
+/// If the message is the user's own or was recalled, or the store cannot be read.
+pub fn file(
+    view: View<'_>,
+    by: &UserKey,
+    item: &Item,
+    reason: Arc<str>,
+    now: Timestamp,
+) -> Result<Filed, Refused> {
+    let about = item.concerned();
+    if about.user == UserId::of(by) {
+        return Err(Refused::NotAllowed("users cannot report their own messages"));
+    }
+
+    let evidence = Evidence::of(view, item)?.ok_or(Refused::NoMessage)?;
+    let case = format!("{:032x}{:016x}", !about.message.0, about.conversation.0 >> 64);
+    let name: Arc<str> = format!("{case}{SEPARATOR}{:016x}", UserId::of(by).short()).into();
+    let report = Report { by: by.id().into(), reason, at: now };
+
+    let mut records = Vec::new();
+    if records::get(view, Table::REPORTS, &UserKey::of_app(by.app()), &case)?.as_ref() != Some(&evidence) {
+        records.push((&*case, serde_json::to_string(&evidence), &evidence.from));
+    }
+    records.push((&name, serde_json::to_string(&report), &report.by));
+
+    let mut filed = Filed { name: name.clone(), author: evidence.from.clone(), facts: Vec::new(), bytes: 0 };
+    for (name, json, person) in records {
+        let json = json.map_err(|_| Refused::Failed)?;
+        filed.bytes += json.len();
+        let value = FactValue::Attribute { value: json.into(), by: person.clone(), auto_delete: false };
+        filed.facts.push((key(by.app(), name), Some(value)));
+    }
+    Ok(filed)
+}
+
+/// The case with this id, unless it has ended.
+fn case(view: View<'_>, app: &str, id: &str, now: Timestamp) -> Result<Option<Case>> {
+    let owner = UserKey::of_app(app);
+    let Some(evidence) = records::get::<Evidence>(view, Table::REPORTS, &owner, id)? else { return Ok(None) };
+
+    let facts = records::facts(view, Table::REPORTS, &owner, &format!("{id}{SEPARATOR}"))?;
+    let mut reports: Vec<Report> = facts.iter().filter_map(|(_, fact)| records::value(fact)).collect();
+    reports.sort_by_key(|report| report.at);
+
+    let is_current = reports.last().is_some_and(|latest| now.since(latest.at) < LIFETIME);
+    Ok((is_current && !evidence.has_ended(view, app)?).then(|| Case { id: id.into(), evidence, reports }))
+}
+
+/// The report with this name and its message, unless they have ended.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn find(view: View<'_>, app: &str, name: &str) -> Result<Option<(Report, Evidence)>> {
+    let owner = UserKey::of_app(app);
+    let report = records::get::<Report>(view, Table::REPORTS, &owner, name)?;
+    let evidence = records::get::<Evidence>(view, Table::REPORTS, &owner, case_of(name))?;
+    match report.zip(evidence) {
+        Some((report, evidence)) if !evidence.has_ended(view, app)? => Ok(Some((report, evidence))),
+        _ => Ok(None),
+    }
+}
+
+/// The id of the case to which a record belongs.
+#[must_use]
+pub fn case_of(name: &str) -> &str {
+    name.split(SEPARATOR).next().unwrap_or(name)
+}
+
+/// A case that has records.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Next {
+    /// Its app.
+    pub app: UserKey,
+    /// Its id.
+    pub id: Arc<str>,
+    /// When the first of its records was written.
+    pub written: Timestamp,
+    /// `None` if it has ended.
+    pub case: Option<Case>,
+}
+
+/// The case that follows the one with the app and id `after`. With `app`, only the cases of that app count.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn next(
+    view: View<'_>,
+    app: Option<&str>,
+    after: Option<(&UserKey, &str)>,
+    now: Timestamp,
+) -> Result<Option<Next>> {
+    let after = after.map(|(owner, id)| (owner, format!("{id}{AFTER_REPORTS}")));
+    let after = after.as_ref().map(|(owner, name)| (*owner, name.as_str()));
+    let found = records::page::<serde::de::IgnoredAny>(view, Table::REPORTS, app, after, 1)?.pop();
+    let Some(record) = found else { return Ok(None) };
+
+    let id: Arc<str> = case_of(&record.name).into();
+    let case = case(view, record.owner.app(), &id, now)?;
+    Ok(Some(Next { app: record.owner, id, written: record.at, case }))
+}
+
+/// The keys of all records of a case.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn keys(view: View<'_>, app: &str, id: &str) -> Result<Vec<FactKey>> {
+    let reports = records::facts(view, Table::REPORTS, &UserKey::of_app(app), &format!("{id}{SEPARATOR}"))?;
+    let mut keys: Vec<_> = reports.iter().map(|(name, _)| key(app, name)).collect();
+    if view.store.fact(&key(app, id))?.is_some_and(|fact| fact.value.is_some()) {
+        keys.push(key(app, id));
+    }
+    Ok(keys)
+}

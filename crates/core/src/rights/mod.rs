@@ -1,0 +1,153 @@
+//! What a session may do. Two things limit it: the [`Policy`] of its app, and the [`Scope`] of its token.
+//!
+//! [`Rights::check`] answers for an [`Action`]. The edge maps every request to its actions, and routes that verify tokens themselves name
+//! theirs. A session may do what both policy and scope allow. A scope adds only three things: moderation, closed chatrooms, and a bot's rates.
+//!
+//! Neither binds the back end. Neither hides the user's own mailbox, because a filtered delivery would move the device's cursor past messages.
+
+mod budget;
+mod policy;
+mod scope;
+
+pub use budget::{Budget, Daily, Exhausted, Spending};
+pub use policy::{Policy, Rule};
+pub(crate) use scope::text_or_integer;
+pub use scope::{Partners, RoomRight, Scope};
+
+use crate::{model::Kind, refused::Refused};
+
+/// The feature level that policies, reports, slow mode and closed chatrooms need.
+pub const LEVEL: u32 = 5;
+
+/// Something that a client wants to do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Action<'a> {
+    /// Send, change or recall a message in the conversation of this kind and target.
+    Write(Kind, &'a str),
+    /// Store something about a conversation for oneself, such as a read mark.
+    Mark(Kind, &'a str),
+    /// Block a user, or report a message.
+    Protect,
+    /// Follow who is online.
+    Watch,
+    /// Enter or read this chatroom.
+    ReadRoom(&'a str),
+    /// Moderate this chatroom.
+    ModerateRoom(&'a str),
+    /// Act as a member of groups, other than by writing.
+    Groups,
+    /// Find users, make friends, and create or join groups.
+    Contacts,
+    /// Change one's own name, picture or profile.
+    Profile,
+    /// Upload or delete files.
+    Upload,
+    /// Register for push notifications.
+    Push,
+    /// What a rule of the policy forbids.
+    Only(Rule),
+}
+
+/// The rights of a session. The default has no limits.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Rights {
+    policy: Policy,
+    scope: Option<Scope>,
+}
+
+impl Rights {
+    /// The rights of a token with this scope in an app with this policy.
+    #[must_use]
+    pub fn new(mut policy: Policy, scope: Option<Scope>) -> Self {
+        if let Some(scope) = &scope {
+            if scope.bot {
+                policy = policy.for_bots();
+            }
+            if !scope.contacts {
+                policy.forbid(Rule::Lookup);
+            }
+        }
+        Self { policy, scope }
+    }
+
+    /// The policy, as it applies to this session.
+    #[must_use]
+    pub const fn policy(&self) -> &Policy {
+        &self.policy
+    }
+
+    /// The scope of the token, if it has one.
+    #[must_use]
+    pub const fn scope(&self) -> Option<&Scope> {
+        self.scope.as_ref()
+    }
+
+    /// Whether anybody can get a new id like this one, so that limits per user are not enough.
+    #[must_use]
+    pub fn is_guest(&self) -> bool {
+        self.scope().is_some_and(|scope| scope.guest)
+    }
+
+    /// Whether the token names this chatroom, which a closed one requires.
+    #[must_use]
+    pub fn names_room(&self, room: &str) -> bool {
+        self.scope().is_some_and(|scope| scope.rooms.contains_key(room))
+    }
+
+    /// Whether the slow mode of this chatroom applies.
+    #[must_use]
+    pub fn is_slowed_in(&self, room: &str) -> bool {
+        !self.may(Action::ModerateRoom(room)) && !self.scope().is_some_and(|scope| scope.bot)
+    }
+
+    /// Whether [`Self::check`] succeeds.
+    #[must_use]
+    pub fn may(&self, action: Action<'_>) -> bool {
+        self.check(action).is_ok()
+    }
+
+    /// Decides whether the session may do something.
+    ///
+    /// # Errors
+    /// The rule of the policy that forbids it, or what the scope lacks.
+    pub fn check(&self, action: Action<'_>) -> Result<(), Refused> {
+        match (action, &self.scope) {
+            (Action::Only(rule), _) if self.policy.forbids(rule) => Err(Refused::Policy(rule)),
+            (Action::ModerateRoom(_), None) => Err(Refused::OutOfScope(MODERATE)),
+            (_, None) => Ok(()),
+            (_, Some(scope)) => match needs(scope, action) {
+                (true, _) => Ok(()),
+                (false, key) => Err(Refused::OutOfScope(key)),
+            },
+        }
+    }
+}
+
+const MODERATE: &str = "\"moderate\" for this chatroom in rooms";
+
+/// Whether a scope covers an action, and what it needs for that.
+fn needs(scope: &Scope, action: Action<'_>) -> (bool, &'static str) {
+    let has_chats = scope.groups || scope.private != Partners::Nobody;
+    let has_room = |room, right| scope.room(room) >= Some(right);
+    match action {
+        Action::Write(kind, target) | Action::Mark(kind, target) => match kind {
+            Kind::Private => (scope.private.includes(target), "this user in private"),
+            Kind::Group | Kind::Discussion => (scope.groups, "groups"),
+            Kind::Chatroom => (has_room(target, RoomRight::Write), "\"write\" for this chatroom in rooms"),
+            Kind::System | Kind::CustomerService => (has_chats, "private or groups"),
+        },
+        Action::Protect => {
+            let writes_in_room = scope.rooms.values().any(|right| *right >= RoomRight::Write);
+            (has_chats || scope.contacts || writes_in_room, "a right to write")
+        }
+        Action::Watch => (has_chats || scope.contacts, "private, groups or contacts"),
+        Action::ReadRoom(room) => (has_room(room, RoomRight::Read), "this chatroom in rooms"),
+        Action::ModerateRoom(room) => (has_room(room, RoomRight::Moderate), MODERATE),
+        Action::Groups => (scope.groups, "groups"),
+        Action::Contacts => (scope.contacts, "contacts"),
+        Action::Profile => (scope.profile, "profile"),
+        Action::Upload => (scope.uploads, "uploads"),
+        Action::Push => (scope.push, "push"),
+        Action::Only(_) => (true, ""),
+    }
+}

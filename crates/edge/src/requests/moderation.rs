@@ -1,0 +1,207 @@
+//! What moderators do in their chatroom or hosted group, and the reports of users. The actions are those of back ends and operators.
+
+use super::{contacts::Asker, reads::PAGE_BYTES, rooms};
+use crate::{
+    protocol::{
+        Moderation, Response,
+        errors::{ClientError, Code},
+    },
+    session::Session,
+};
+use hongyan_core::{
+    contacts::groups::Group,
+    log::{Amended, GroupKey, Item, MemberSetting, RecallMarks},
+    model::{Conversation, Kind, Message, MessageId, Timestamp},
+    read,
+    replica::{Answer, Refused, Request},
+    reports,
+    rights::Spending,
+};
+use hongyan_hub::RoomSettings;
+use serde_json::json;
+use std::{sync::Arc, time::Duration};
+
+type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
+
+const DONE: Result = Ok(Response::Answer(Answer::Done));
+/// Users in a page of mutes and bans. Each needs at most about 500 bytes.
+const PENALTIES_PAGE: usize = PAGE_BYTES / 512;
+
+/// Where a session acts as a moderator.
+struct Place {
+    session: Arc<Session>,
+    key: GroupKey,
+    /// For a hosted group.
+    asker: Option<Asker>,
+}
+
+/// Carries out the request of a moderator. `rights` has checked the scope of a chatroom's moderator.
+pub(super) async fn moderate(
+    session: Arc<Session>,
+    conversation: Conversation,
+    action: Moderation,
+) -> Result {
+    let place = Place::of(session, &conversation)?;
+    // A session outlives the revocation of its token, but a former moderator must not.
+    place.session.check_token().await?;
+
+    match action {
+        Moderation::Delete(id) => place.delete(id).await,
+        Moderation::RemoveReaction(id, emoji) => place.remove_reaction(id, emoji).await,
+        Moderation::Mute(user, seconds) => place.penalise(MemberSetting::Muted, &user, seconds).await,
+        Moderation::Ban(user, seconds) => place.penalise(MemberSetting::Banned, &user, seconds).await,
+        Moderation::Penalties(after) => place.penalties(after).await,
+        Moderation::SlowMode(seconds) => place.slow_mode(seconds).await,
+    }
+}
+
+impl Place {
+    fn of(session: Arc<Session>, conversation: &Conversation) -> Result<Self> {
+        let id = session
+            .client
+            .user
+            .sibling(&conversation.target)
+            .map_err(|bad| ClientError::field("target", bad))?;
+        let asker = match conversation.kind {
+            Kind::Chatroom => None,
+            Kind::Group if session.rights().policy().is_public => {
+                Some(Asker::new(&session).ok_or_else(super::contacts::off)?)
+            }
+            _ => {
+                let why =
+                    "only chatrooms have moderators, and hosted groups if the app has policy = \"public\"";
+                return Err(ClientError::new(Code::NotAllowed, why));
+            }
+        };
+        Ok(Self { session, key: GroupKey::new(conversation.kind, id), asker })
+    }
+
+    /// Checks that the user may act, and may do so against `subject`.
+    async fn authorise(&self, subject: Option<Arc<str>>) -> Result<()> {
+        let user = self.session.client.user.clone();
+        if subject.as_deref() == Some(user.id()) {
+            return Err(ClientError::new(Code::NotAllowed, "moderators cannot act against themselves"));
+        }
+
+        let (key, now) = (self.key.clone(), self.session.hub.now());
+        let read = self.session.hub.read(move |view| {
+            if key.kind == Kind::Group {
+                let group = Group::require(view, &key);
+                return Ok(group.and_then(|group| group.require_moderator(view, &user, subject.as_deref())));
+            }
+            // Another moderator or the back end may have banned this one.
+            let may_enter = read::readable(view, &key, user.id(), now)?.is_some();
+            Ok(if may_enter { Ok(()) } else { Err(Refused::NotMember { group: key.key.id().into() }) })
+        });
+        read.await?.map_err(|why| (&why).into())
+    }
+
+    async fn delete(&self, id: MessageId) -> Result {
+        self.authorise(None).await?;
+        let item = seen(&self.session, &self.key.named(), id).await?;
+        let Some(message @ Message { from, kind, to, .. }) = item.message() else { return DONE };
+        self.authorise(Some(from.id().into())).await?;
+
+        let about = *item.concerned();
+        let amendments =
+            self.session.hub.read(move |view| read::amendments(view, about.conversation, about.message));
+        if Amended::of(&amendments.await?, false).unwrap_or_default().protects(message) {
+            return Err(ClientError::new(Code::NotAllowed, "the application has locked this message"));
+        }
+
+        let marks = RecallMarks { admin: true, ..RecallMarks::default() };
+        let recall = Request::Recall { kind: *kind, to: to.clone(), id, extra: "".into(), marks };
+        self.session.hub.call(from.clone(), recall).await.map_err(|why| ClientError::from(&why))?;
+        DONE
+    }
+
+    async fn remove_reaction(&self, id: MessageId, emoji: Arc<str>) -> Result {
+        self.authorise(None).await?;
+        let item = seen(&self.session, &self.key.named(), id).await?;
+        self.session.hub.remove_reaction(item, emoji).await?;
+        DONE
+    }
+
+    /// Without `seconds`, the penalty has no end. 0 lifts it.
+    async fn penalise(&self, which: MemberSetting, id: &Arc<str>, seconds: Option<u64>) -> Result {
+        let hub = &self.session.hub;
+        let user = self.key.key.sibling(id).map_err(|bad| ClientError::field("user", bad))?;
+        let until = match seconds {
+            Some(0) => None,
+            Some(seconds) => Some(hub.now().plus(Duration::from_secs(seconds)).min(Timestamp::MAX)),
+            None => Some(Timestamp::MAX),
+        };
+        self.authorise(Some(id.clone())).await?;
+
+        match &self.asker {
+            Some(asker) => {
+                let change = move |plan: &mut hongyan_core::contacts::Plan<'_>, group: &GroupKey, _: &_| {
+                    plan.penalise(group, which, &user, until)
+                };
+                asker.change_in(self.key.key.id(), change).await?;
+            }
+            None if which == MemberSetting::Muted => hub.mute_members(&self.key, &[user], until).await?,
+            None => hub.ban_from_room(&self.key, &[user], until).await?,
+        }
+        DONE
+    }
+
+    async fn penalties(&self, after: Arc<str>) -> Result {
+        self.authorise(None).await?;
+        let (key, now) = (self.key.clone(), self.session.hub.now());
+        let read = self.session.hub.read(move |view| {
+            let (page, more) = read::penalties(view, &key, &after, PENALTIES_PAGE, now)?;
+            let users: Vec<_> = page.iter().map(read::Penalties::json).collect();
+            let mut fields = json!({ "users": users, "more": more });
+            if let Some(last) = page.last().filter(|_| more) {
+                fields["next"] = json!(last.user);
+            }
+            Ok(fields)
+        });
+        Ok(Response::Fields(read.await?))
+    }
+
+    async fn slow_mode(&self, seconds: u64) -> Result {
+        self.authorise(None).await?;
+        let settings = RoomSettings { slow_mode: Some(seconds), needs_token: None };
+        self.session.hub.set_room(&self.key, settings).await?;
+        DONE
+    }
+}
+
+/// A message that the session's user can read.
+async fn seen(session: &Session, conversation: &Conversation, id: MessageId) -> Result<Arc<Item>> {
+    let (user, conversation, now) = (session.client.user.clone(), conversation.clone(), session.hub.now());
+    let found = session.hub.read(move |view| read::seen_message(view, &user, &conversation, id, now));
+    found.await?.ok_or_else(|| (&Refused::NoMessage).into())
+}
+
+/// Reports a message to the operators and the back end of the app.
+pub(super) async fn report(
+    session: Arc<Session>,
+    conversation: Conversation,
+    id: MessageId,
+    reason: Arc<str>,
+) -> Result {
+    if !session.rights().policy().has_reports {
+        return Err(ClientError::new(Code::NotSupported, "this app has not turned on reports (reports)"));
+    }
+    if reason.chars().count() > reports::MAX_REASON {
+        return Err(ClientError::field("reason", format_args!("exceeds {} characters", reports::MAX_REASON)));
+    }
+
+    rooms::check_readable(&session, &conversation).await?;
+    let item = seen(&session, &conversation, id).await?;
+    let (user, now) = (session.client.user.clone(), session.hub.now());
+    let filed = session.hub.read(move |view| Ok(reports::file(view, &user, &item, reason, now))).await?;
+    let filed = filed.map_err(|why| ClientError::from(&why))?;
+
+    session.count_report()?;
+    session.spend(&Spending { bytes: filed.bytes as u64, is_protective: true, ..Spending::default() })?;
+
+    let user = &session.client.user;
+    let has_webhook =
+        session.edge.apps.now().get(user.app()).is_some_and(|app| !app.webhooks.reports.is_empty());
+    session.hub.store_report(user, filed, has_webhook).await?;
+    DONE
+}

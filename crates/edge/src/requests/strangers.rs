@@ -1,0 +1,119 @@
+//! The rules of a policy about other people, which need a read of the store: whom a user may look up, contact and mention.
+
+use super::rooms;
+use crate::{protocol::errors::ClientError, session::Session};
+use hongyan_core::{
+    contacts::groups::Group,
+    log::GroupKey,
+    model::{Content, Kind, UserId, UserKey},
+    read::{
+        acquaintances::{self, Tie},
+        permissions,
+    },
+    replica::Refused,
+    rights::{Action, Rule, Spending},
+};
+
+type Result<T = (), E = ClientError> = std::result::Result<T, E>;
+
+/// A message that names more users than this counts as one that mentions all.
+const MAX_MENTIONED: usize = 20;
+
+/// Those of `users` of whom the session may learn as much as `wanted`.
+pub(super) async fn known(session: &Session, users: Vec<UserKey>, wanted: Tie) -> Result<Vec<UserKey>> {
+    if session.rights().may(Action::Only(Rule::Lookup)) {
+        return Ok(users);
+    }
+
+    let is_introduced = |user: &UserKey| wanted == Tie::Name && session.people.lock().is_introduced(user);
+    let (mut known, others): (Vec<_>, Vec<_>) = users.into_iter().partition(is_introduced);
+    let entered = if wanted == Tie::Name { rooms::entered(session).await? } else { Vec::new() };
+
+    let user = session.client.user.clone();
+    let read =
+        session.hub.read(move |view| Ok((acquaintances::ties(view, &user, &entered, &others)?, others)));
+    let (ties, others) = read.await?;
+    known.extend(others.into_iter().zip(ties).filter(|(_, tie)| *tie >= wanted).map(|(user, _)| user));
+    Ok(known)
+}
+
+/// Counts strangers as new chats, so that the session may learn their names. Returns those who accept the user's messages.
+pub(super) async fn introduce(session: &Session, strangers: Vec<UserKey>) -> Result<Vec<UserKey>> {
+    contact(session, &strangers).await?;
+
+    let (user, now) = (session.client.user.clone(), session.hub.now());
+    let read = session.hub.read(move |view| {
+        let mut reachable = Vec::new();
+        for other in strangers {
+            let (is_refused, _) = permissions::private(view, &user, &other, now)?;
+            reachable.extend((!is_refused).then_some(other));
+        }
+        Ok(reachable)
+    });
+    let reachable = read.await?;
+
+    let mut people = session.people.lock();
+    reachable.iter().for_each(|user| people.introduce(user));
+    Ok(reachable)
+}
+
+/// Whether contacting this user has to pass [`contact`].
+pub(super) fn may_be_new(session: &Session, id: &str) -> bool {
+    let is_limited = session.rights().policy().new_chats.is_some() || session.rights().is_guest();
+    is_limited && !session.people.lock().is_partner(id)
+}
+
+/// Counts those of `users` with whom the user is not in touch yet as new chats, unless they are too many.
+pub(super) async fn contact(session: &Session, users: &[UserKey]) -> Result {
+    let new: Vec<_> = users.iter().filter(|user| may_be_new(session, user.id())).cloned().collect();
+    if new.is_empty() {
+        return Ok(());
+    }
+
+    let user = session.client.user.clone();
+    let read = session.hub.read(move |view| {
+        let mut strangers = Vec::new();
+        for other in new {
+            if !acquaintances::are_in_touch(view, &user, &other)? {
+                strangers.push(UserId::of(&other));
+            }
+        }
+        Ok(strangers)
+    });
+    let mut strangers = read.await?;
+    strangers.sort_unstable();
+    strangers.dedup();
+    session.spend(&Spending { strangers: &strangers, ..Spending::default() })?;
+
+    let mut people = session.people.lock();
+    users.iter().for_each(|user| people.add_partner(user.id()));
+    Ok(())
+}
+
+/// Whether a content for this conversation has to pass [`check_mentions`].
+pub(super) fn mentions_all(session: &Session, kind: Kind, content: &Content) -> bool {
+    session.rights().policy().forbids(Rule::MentionAll)
+        && !kind.is_between_two()
+        && content.mentioned() > MAX_MENTIONED
+}
+
+/// Lets only moderators mention all members.
+pub(super) async fn check_mentions(session: &Session, kind: Kind, target: &str, content: &Content) -> Result {
+    if !mentions_all(session, kind, content) {
+        return Ok(());
+    }
+
+    let user = session.client.user.clone();
+    let is_moderator = match (kind, user.sibling(target)) {
+        (Kind::Chatroom, _) => session.rights().may(Action::ModerateRoom(target)),
+        (Kind::Group, Ok(key)) => {
+            let read = session.hub.read(move |view| {
+                let group = Group::read(view, &GroupKey::new(kind, key))?;
+                Ok(group.is_some_and(|group| group.require_moderator(view, &user, None).is_ok()))
+            });
+            read.await?
+        }
+        _ => false,
+    };
+    if is_moderator { Ok(()) } else { Err((&Refused::Policy(Rule::MentionAll)).into()) }
+}

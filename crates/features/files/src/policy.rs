@@ -1,0 +1,75 @@
+//! What the policy of an app and the scope of a token mean for files. [`hongyan_core::rights`] has the rules.
+
+use super::{Code, FileError, Files, Result, content, record::Stored};
+use hongyan_core::{
+    account::Account,
+    model::{Timestamp, UserKey},
+    replica::Refused,
+    rights::{Daily, Policy, Rule},
+};
+use hongyan_http_server::connections::network;
+use parking_lot::Mutex;
+use std::{collections::HashMap, net::IpAddr};
+
+/// A smaller upload of a guest counts as this many bytes, because each also has records.
+const MIN_COUNTED: u64 = 64 << 10;
+
+/// What the guests of each app and address have uploaded at this node.
+#[derive(Default)]
+pub(super) struct Guests(Mutex<HashMap<(String, IpAddr), Daily>>);
+
+impl Guests {
+    /// Counts an upload, unless the guests at this address would exceed their limit. `now` is monotonic.
+    pub fn add(&self, app: &str, address: IpAddr, policy: &Policy, size: u64, now: Timestamp) -> Result<()> {
+        let size = size.max(MIN_COUNTED);
+        let mut all = self.0.lock();
+        let used = all.entry((app.into(), network(address))).or_default();
+        if Some(used.sum(now).saturating_add(size)) > policy.for_address().daily_uploads {
+            let why = Refused::Policy(Rule::DailyUploads);
+            let message = format!("{why}. The guests at one address share this limit");
+            return Err(FileError::new(Code::Policy(Rule::DailyUploads), message));
+        }
+        used.add(now, size);
+        Ok(())
+    }
+
+    pub fn forget_unused(&self, now: Timestamp) {
+        self.0.lock().retain(|_, used| used.sum(now) > 0);
+    }
+}
+
+impl Files {
+    /// The policy for the files of `owner`. None applies to a back end.
+    pub(super) fn policy(&self, owner: &UserKey) -> Policy {
+        let apps = self.apps.now();
+        apps.get(owner.app()).filter(|_| !owner.id().is_empty()).map(|app| app.policy).unwrap_or_default()
+    }
+
+    /// Fails if the owner of a file may not publish one of its type.
+    pub(super) fn check_type(&self, stored: &Stored) -> Result<()> {
+        if self.policy(&stored.owner).forbids(Rule::AnyFile) && !content::is_media(&stored.media_type) {
+            return Err(Refused::Policy(Rule::AnyFile).into());
+        }
+        Ok(())
+    }
+
+    /// The name under which a file is downloaded. A picture can contain a script, which runs if it is saved as `photo.bat`.
+    pub(super) fn harmless_name(&self, stored: &Stored, name: String) -> String {
+        let is_limited =
+            self.policy(&stored.owner).forbids(Rule::AnyFile) && content::is_media(&stored.media_type);
+        if is_limited { content::media_name(name, &stored.media_type) } else { name }
+    }
+
+    /// In a public app, the links of a user's files end while the user is removed.
+    pub(super) async fn check_owner(&self, stored: &Stored) -> Result<()> {
+        if !self.policy(&stored.owner).is_public {
+            return Ok(());
+        }
+
+        let owner = stored.owner.clone();
+        if self.hub.read(move |view| Account::read(view, &owner)).await?.is_removed {
+            return Err(FileError::new(Code::Gone, "the user who has uploaded this file was removed"));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,70 @@
+//! Stores reports, and removes their cases. [`hongyan_core::reports`] decides what they contain.
+
+use crate::{Hub, NotRegistered};
+use hongyan_core::{
+    contacts::Event,
+    model::UserKey,
+    reports::{self, Filed},
+    rights,
+    time::MINUTE,
+};
+use std::{sync::Arc, time::Duration};
+
+/// How often the records of cases that have ended are removed. Readers leave them out at once.
+const EXPIRY_INTERVAL: Duration = MINUTE.saturating_mul(10);
+/// A younger case is left alone, because its first report may still be on its way.
+const SETTLING: Duration = MINUTE;
+
+impl Hub {
+    /// Stores the report of the user `by`. `has_webhook`: whether the app's back end is told.
+    pub async fn store_report(
+        &self,
+        by: &UserKey,
+        filed: Filed,
+        has_webhook: bool,
+    ) -> Result<(), NotRegistered> {
+        self.require_level(rights::LEVEL).await?;
+        let mut requests = self.requests_to_set(filed.facts).await?;
+        if has_webhook {
+            let event = Event { name: reports::EVENT, group: Some(filed.name), users: vec![filed.author] };
+            requests.push(event.request(by.app(), Some(by), self.new_id()));
+        }
+        Ok(self.write(requests).await?)
+    }
+
+    /// Removes a case with the copy of its message. Returns whether there was one.
+    pub async fn close_case(&self, app: &str, id: &str) -> Result<bool, NotRegistered> {
+        let (app, id) = (app.to_owned(), id.to_owned());
+        let keys = self.read(move |view| reports::keys(view, &app, &id)).await?;
+        if keys.is_empty() {
+            return Ok(false);
+        }
+        self.set(keys.into_iter().map(|key| (key, None)).collect()).await.map(|()| true)
+    }
+
+    /// Removes the cases that have ended. Never returns.
+    pub async fn expire_reports(self) {
+        let job = self.jobs().register("report_expiry");
+        loop {
+            let run = job.due(EXPIRY_INTERVAL).await;
+            crate::follow::ready(&self).await;
+            run.finish(&self.close_ended_cases().await);
+        }
+    }
+
+    async fn close_ended_cases(&self) -> Result<(), NotRegistered> {
+        let now = self.now();
+        let mut after: Option<(UserKey, Arc<str>)> = None;
+        loop {
+            let read = self.read(move |view| {
+                reports::next(view, None, after.as_ref().map(|(app, id)| (app, &**id)), now)
+            });
+            let Some(next) = read.await? else { return Ok(()) };
+
+            if next.case.is_none() && now.since(next.written) > SETTLING {
+                self.close_case(next.app.app(), &next.id).await?;
+            }
+            after = Some((next.app, next.id));
+        }
+    }
+}
