@@ -12,6 +12,9 @@ import { inviteView } from './view/invite.js';
 import { messageView } from './view/message.js';
 import { messagesView } from './view/messages.js';
 import { overviewView } from './view/overview.js';
+import { reportsView } from './view/reports.js';
+import { roomView } from './view/room.js';
+import { roomsView } from './view/rooms.js';
 import { startView } from './view/start.js';
 import { userView } from './view/user.js';
 import { usersView } from './view/users.js';
@@ -36,8 +39,11 @@ export const routes = new Map(
     invite: { draw: inviteView, needs: 'users.invite', isOfApp: true, parent: 'users' },
     groups: { draw: groupsView, needs: 'groups.list', isOfApp: true, icon: 'people' },
     group: { draw: groupView, needs: 'groups.show', isOfApp: true, parent: 'groups' },
+    rooms: { draw: roomsView, needs: 'rooms.list', isOfApp: true, icon: 'room' },
+    room: { draw: roomView, needs: 'rooms.show', isOfApp: true, parent: 'rooms' },
     messages: { draw: messagesView, needs: 'messages.find', isOfApp: true, icon: 'send' },
     message: { draw: messageView, needs: 'messages.why', isOfApp: true, parent: 'messages' },
+    reports: { draw: reportsView, needs: 'reports.list', isOfApp: true, icon: 'alert' },
     app: { draw: appView, needs: 'apps.show', isOfApp: true, icon: 'settings' },
     words: { draw: wordsView, needs: 'words.list', isOfApp: true, parent: 'app' },
     webhooks: { draw: webhooksView, needs: 'apps.show', isOfApp: true, parent: 'app' },

@@ -72,7 +72,7 @@
  */
 
 /**
- * @typedef {{id: string, kind: string, from: string, to: string, class: string, at: number, isRecalled: boolean, isImported: boolean}} Message
+ * @typedef {{id: string, kind: string, from: string, to: string, class: string, at: number, isRecalled: boolean, isImported?: boolean}} Message
  * @typedef {{user: User, state: string, sessions: Connection[], notifications: (Connection & {at: number})[], push: string[]}} Receiver
  * @typedef {object} Why
  * @property {Message} message
@@ -80,6 +80,28 @@
  * @property {{name: string, has?: boolean, storedBy?: number, error?: string, reason?: 'not_linked' | 'no_answer'}[]} nodes
  * @property {{state: string, reason?: string}} webhook
  * @property {Receiver} [receiver]
+ */
+
+/**
+ * @typedef {{id: string, name: string, muted: number | null, banned: number | null}} Penalties when the mute and the ban of a user end
+ * @typedef {{id: string, name: string, created: number, total: number, slowMode: number, needsToken: boolean, isMuted: boolean}} Room
+ * @typedef {object} RoomDetails
+ * @property {Room} room
+ * @property {{id: string, name: string, joined: number}[]} members the newest ones
+ * @property {{key: string, value: string | null, by: string}[]} attributes the role `read` gets no values
+ * @property {Penalties[]} users a page of those who are muted or banned
+ * @property {unknown} [next]
+ */
+
+/**
+ * @typedef {{pushTitle?: string, pushContent?: string}} PushTexts
+ * @typedef {{emoji: string, users: string[]}} Reaction
+ * @typedef {object} Case a message and its reports
+ * @property {string} id
+ * @property {Message & {name: string, toName?: string}} message with the names of its sender and its receiver
+ * @property {PushTexts & {content: string, edits: {time: number, content: string}[], omittedEdits: number}} copy
+ * @property {{by: string, name: string, reason: string, at: number}[]} reports the newest ones
+ * @property {number} total the number of all its reports
  */
 
 /**
@@ -119,11 +141,15 @@
  *   'users.export': {items: object[], next?: unknown},
  *   'push.test': {results: {service: string, device: string, accepted: boolean, gone: boolean, answer: string}[]},
  *   'groups.list': {groups: Group[], next?: unknown},
- *   'groups.show': {group: Group, isMuted: boolean, hosted: Hosted | null, members: Member[], next?: unknown},
+ *   'groups.show': {group: Group, isMuted: boolean, hosted: Hosted | null, members: Member[], outsiders?: Penalties[], next?: unknown},
+ *   'rooms.list': {rooms: Room[], next?: unknown},
+ *   'rooms.show': RoomDetails,
+ *   'rooms.messages': {messages: Message[], next?: unknown},
+ *   'reports.list': {cases: Case[], next?: unknown},
  *   'messages.find': {messages: Message[], next?: unknown, isPartial: boolean, refusals: Refusal[], unreachable: string[]},
  *   'messages.why': Why,
- *   'messages.content': {content: string, edited?: number},
- *   'apps.show': {key: string, isStored: boolean, settings: Setting[], webhooks: Webhook[]},
+ *   'messages.content': PushTexts & {content: string, edited?: number, reactions?: Reaction[]},
+ *   'apps.show': {key: string, isStored: boolean, settings: Setting[], webhooks: Webhook[], warnings?: string[]},
  *   'apps.secrets': {secret: string, settings: Setting[]},
  *   'apps.create': {key: string, secret: string},
  *   'apps.rotate': {secret: string},

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { periodOf, segmentsOf, timeTicks, valueTicks } from '../console/model/chart.js';
 import { linksOf, linkTone, nodesOf, problemsOf } from '../console/model/cluster.js';
+import { textIn } from '../console/model/content.js';
 import { parseRoute, periodIn, routeAddress } from '../console/model/route.js';
 import { changedSettings, settingText } from '../console/model/settings.js';
 import { verdictOf } from '../console/model/verdict.js';
@@ -171,6 +172,26 @@ test('an edition is sent as a number, and 0 means that it is not set', () => {
   assert.deepEqual(changed(null, '2'), { edition: 2 });
   assert.deepEqual(changed(2, ''), { edition: null });
   for (const unset of [0, null]) assert.deepEqual(changed(unset, ''), {});
+});
+
+test('a limit is sent as a number or a word, and an empty field resets it', () => {
+  const changed = (type, value, text) =>
+    changedSettings([{ name: 'key', type, value, default: value, isEditable: true }], { key: text });
+  assert.deepEqual(changed('limit', 'auto', '0'), { key: 0 });
+  assert.deepEqual(changed('limit', 30, 'unlimited'), { key: 'unlimited' });
+  assert.deepEqual(changed('limit', 30, '1.5'), { key: '1.5' });
+  assert.deepEqual(changed('limit', 30, ''), { key: null });
+  assert.deepEqual(changed('limit', 30, '30'), {});
+  assert.deepEqual(changed('count', 32, '5'), { key: 5 });
+  assert.deepEqual(changed('count', 32, ''), { key: null });
+});
+
+test('only a text message has a text, and its other fields are not overlooked', () => {
+  assert.deepEqual(textIn('RC:TxtMsg', '{"content":"<b>hi</b>"}'), { text: '<b>hi</b>', hasMore: false });
+  assert.deepEqual(textIn('RC:TxtMsg', '{"content":"hi","extra":"rude"}'), { text: 'hi', hasMore: true });
+  assert.equal(textIn('RC:ImgMsg', '{"content":"/9j/4AAQ"}'), undefined);
+  for (const json of ['rude', 'null', '"rude"', '{"content":{"rude":1}}', '{"content":" ","extra":"rude"}'])
+    assert.equal(textIn('RC:TxtMsg', json), undefined, json);
 });
 
 test('a route keeps any id, and a period includes its last minute', () => {

@@ -32,7 +32,10 @@ function settingValue(setting, text) {
       return text !== '';
     case 'edition':
     case 'number':
+    case 'count':
       return text === '' ? null : Number(text);
+    case 'limit':
+      return /^\d+$/u.test(text) ? Number(text) : text || null;
     case 'list':
       return linesOf(text);
     case 'table':

@@ -80,12 +80,12 @@ export async function pagedTable(load, layout) {
   return paged.element;
 }
 
-/** A table of rows that the page has. @template Row @param {Row[]} rows @param {Layout<Row>} layout */
-export function localTable(rows, layout) {
+/** A table of rows that the page has. @template Row @param {Row[]} rows @param {Layout<Row>} layout @param {number} [size] of a page */
+export function localTable(rows, layout, size = LOCAL_PAGE) {
   /** @param {unknown} after */
   function load(after) {
     const start = Number(after ?? 0);
-    const end = start + LOCAL_PAGE;
+    const end = start + size;
     return { rows: rows.slice(start, end), next: end < rows.length ? end : null };
   }
   const paged = new PagedTable(layout, load);

@@ -1,5 +1,5 @@
 /**
- * What several views show of users and groups.
+ * What several views show of users, groups and chatrooms.
  */
 
 import { fill, h } from '../../view/dom.js';
@@ -20,6 +20,9 @@ export const userLink = (view, id, name) => h('a', { href: view.href('user', { i
 
 /** @param {View} view @param {string} id @param {string} [name] */
 export const groupLink = (view, id, name) => h('a', { href: view.href('group', { id }) }, bdi(name || id));
+
+/** @param {View} view @param {string} id @param {string} [name] */
+export const roomLink = (view, id, name) => h('a', { href: view.href('room', { id }) }, bdi(name || id));
 
 /** @param {import('../types.js').User} user */
 export function userState(user) {
@@ -57,6 +60,12 @@ export const unreachableNote = (nodes) => nodes.length > 0 && note('warn', t('un
 /** For a ban or a mute. The value `seconds` is empty if it has no end. */
 export const periodChoice = () =>
   choice(t('period'), 'seconds', [...durations(HOUR, DAY, 7 * DAY, 30 * DAY), ['', t('period.endless')]]);
+
+/** The value of `periodChoice` in a request. @param {import('../types.js').Values} values */
+export const secondsIn = ({ seconds }) => Number(seconds) || undefined;
+
+/** For a ban or a mute of somebody who is not listed. The values are `user` and `seconds`. @param {View} view */
+export const penaltyFields = (view) => [userField(view, t('column.user'), 'user', { required: true }), periodChoice()];
 
 /**
  * A field for a user's id. It suggests users whose id or name matches.

@@ -1,10 +1,12 @@
 /** The English texts of the console. web/i18n.js explains their parameters. */
 
 import { enContacts } from './en-contacts.js';
+import { enModeration } from './en-moderation.js';
 
 /** @type {Record<string, string>} */
 export const en = {
   ...enContacts,
+  ...enModeration,
   'console': 'Hongyan console',
   'language': '中文',
   'language.code': 'zh-CN',
@@ -114,7 +116,7 @@ export const en = {
   'error.invalid': 'Something in your input is not valid.',
   'error.unknown_app': 'There is no such app.',
   'error.unknown_user': 'There is no such user.',
-  'error.unknown_group': 'There is no such group.',
+  'error.unknown_group': 'There is no such group or chatroom.',
   'error.unknown_message': 'There is no such message.',
   'error.not_found': 'This does not exist, or no longer exists.',
   'error.conflict': 'This is not possible in the current state.',
@@ -262,6 +264,8 @@ export const en = {
   'problem.certificate': 'A certificate is missing or expires',
   'problem.certificate.advice':
     'If the node renews it by itself, remove the cause that is named. Otherwise, replace its files.',
+  'problem.policy_ignored': 'An older node ignores the policy of an app',
+  'problem.policy_ignored.advice': 'Upgrade the nodes that the details name, or keep clients away from them.',
   'problem.other': 'A node reports a problem',
   'problem.other.advice': 'Run “hongyan status” on the node, and read its log.',
 
@@ -553,6 +557,7 @@ export const en = {
   'settings.hidden': 'Hidden. Type to replace it',
   'settings.title': 'Change the settings of {name}?',
   'settings.changed': 'This changes on all nodes: {names}.',
+  'settings.warnings': 'Some settings have no effect:',
   'settings.saved': 'The settings are saved.',
   'settings.unchanged': 'You have changed nothing.',
   'section.general': 'General',
@@ -581,12 +586,15 @@ export const en = {
   'setting.webhooks.before_send_texts': 'Also check names, reactions and other texts',
   'setting.webhooks.server_messages': 'Include messages of the server API',
   'setting.webhooks.timeout': 'Seconds to wait for a receiver',
+  'setting.webhooks.concurrency': 'Maximum requests at a time',
+  'setting.webhooks.concurrency.help':
+    'For each node and webhook, 1 to 256. A node sends fewer if the receiver is slow.',
   'setting.webhooks.headers': 'Further headers',
   'setting.webhooks.headers.help': 'One “Name: value” on each line.',
   'setting.webhooks.lists': 'Form of lists',
   'setting.webhooks.guarded': 'Webhooks that may reach only public addresses',
   'setting.webhooks.guarded.help':
-    'One on each line: messages, presence, rooms, contacts or before_send. They need HTTPS. A URL that the role “One app” sets is added by itself.',
+    'One on each line: messages, presence, rooms, contacts, reports or before_send. They need HTTPS. A URL that the role “One app” sets is added by itself.',
   'setting.oidc.issuer': 'Issuer',
   'setting.oidc.client_id': 'Client ID',
   'setting.oidc.client_secret': 'Client secret',

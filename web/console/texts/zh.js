@@ -1,10 +1,12 @@
 /** The Chinese texts of the console. web/i18n.js explains their parameters. */
 
 import { zhContacts } from './zh-contacts.js';
+import { zhModeration } from './zh-moderation.js';
 
 /** @type {Record<string, string>} */
 export const zh = {
   ...zhContacts,
+  ...zhModeration,
   'console': '鸿雁管理后台',
   'language': 'English',
   'language.code': 'en',
@@ -114,7 +116,7 @@ export const zh = {
   'error.invalid': '填写的内容有误。',
   'error.unknown_app': '应用不存在。',
   'error.unknown_user': '用户不存在。',
-  'error.unknown_group': '群组不存在。',
+  'error.unknown_group': '群组或聊天室不存在。',
   'error.unknown_message': '消息不存在。',
   'error.not_found': '内容不存在或已被删除。',
   'error.conflict': '当前状态下无法完成此操作。',
@@ -249,6 +251,8 @@ export const zh = {
   'problem.task.advice': '这是程序缺陷，任务会自动重启。请将节点日志中的堆栈信息反馈给我们。',
   'problem.certificate': '证书缺失、即将过期或已过期',
   'problem.certificate.advice': '自动续期的证书，请按提示排除故障；其他证书请更换文件。',
+  'problem.policy_ignored': '旧版本节点不会执行应用的安全策略',
+  'problem.policy_ignored.advice': '请升级详情中列出的节点，或不要让客户端连接这些节点。',
   'problem.other': '节点上报异常',
   'problem.other.advice': '在该节点上运行 hongyan status，并查看日志。',
 
@@ -528,6 +532,7 @@ export const zh = {
   'settings.hidden': '已隐藏，输入新值可替换',
   'settings.title': '修改“{name}”的设置？',
   'settings.changed': '以下修改将在所有节点生效：{names}。',
+  'settings.warnings': '以下设置目前不起作用：',
   'settings.saved': '设置已保存',
   'settings.unchanged': '没有需要保存的修改',
   'section.general': '基本信息',
@@ -556,12 +561,14 @@ export const zh = {
   'setting.webhooks.before_send_texts': '同时审核名称、表情回应等文本',
   'setting.webhooks.server_messages': '包含服务端 API 发送的消息',
   'setting.webhooks.timeout': '回调超时（秒）',
+  'setting.webhooks.concurrency': '最大并发请求数',
+  'setting.webhooks.concurrency.help': '按节点和回调分别计算，范围为 1 至 256。接收端变慢时会自动降低并发。',
   'setting.webhooks.headers': '自定义请求头',
   'setting.webhooks.headers.help': '每行一个，格式为 Name: value。',
   'setting.webhooks.lists': '列表参数格式',
   'setting.webhooks.guarded': '仅允许访问公网的回调',
   'setting.webhooks.guarded.help':
-    '每行一个：messages、presence、rooms、contacts 或 before_send。这些回调必须使用 HTTPS。应用管理员填写的地址会自动加入。',
+    '每行一个：messages、presence、rooms、contacts、reports 或 before_send。这些回调必须使用 HTTPS。应用管理员填写的地址会自动加入。',
   'setting.oidc.issuer': 'Issuer 地址',
   'setting.oidc.client_id': 'Client ID',
   'setting.oidc.client_secret': 'Client Secret',

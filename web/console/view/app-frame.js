@@ -54,13 +54,23 @@ export function editionChoice(name, props) {
   return choice(t('setting.api_edition'), name, editions, props);
 }
 
+function policyChoice() {
+  const policies = [
+    ['public', t('choice.public')],
+    ['trusted', t('choice.trusted')],
+  ];
+  return choice(t('setting.policy'), 'policy', policies, { value: 'public', help: t('setting.policy.help') });
+}
+
 /** @param {View} view */
 export function createAppButton(view) {
   /** @param {import('../types.js').Values} values */
-  async function submit({ name, key, edition }) {
+  async function submit({ name, key, policy, edition }) {
     const created = await call('apps.create', {
       name,
       key: key || undefined,
+      // A node of version 0.4 refuses this field.
+      policy: policy === 'trusted' ? undefined : policy,
       apiEdition: Number(edition) || undefined,
     });
     tellSecret(name, created.key, created.secret);
@@ -70,6 +80,7 @@ export function createAppButton(view) {
     const fields = [
       field(t('setting.name'), 'name', { required: true }),
       field(t('app.key'), 'key', { help: t('app.key.help') }),
+      policyChoice(),
       editionChoice('edition', { value: '2', help: t('setting.api_edition.help') }),
     ];
     ask(t('apps.create'), t('start.app.text'), { fields, label: t('create'), submit });

@@ -15,7 +15,7 @@ import { appFrame, editionChoice, tellSecret } from './app-frame.js';
 
 /** @param {View} view */
 export async function appView(view) {
-  const { key, isStored, settings } = await view.call('apps.show');
+  const { key, isStored, settings, warnings = [] } = await view.call('apps.show');
   const editor = h('div', {}, settingsForm(view, settings));
 
   async function showSecret() {
@@ -43,6 +43,7 @@ export async function appView(view) {
   return appFrame(
     view,
     !isStored && view.may('apps.set') && note('plain', t('app.unstored')),
+    warnings.length > 0 && warningsNote(warnings),
     card(
       t('app.credentials'),
       facts([
@@ -56,14 +57,24 @@ export async function appView(view) {
   );
 }
 
+/** @param {string[]} warnings in the words of the node */
+function warningsNote(warnings) {
+  const details = warnings.map((warning) => h('p', { class: 'detail', lang: 'en' }, warning));
+  return note('warn', t('settings.warnings'), details);
+}
+
 /** @param {Setting} setting */
-const sectionOf = ({ name }) => (name.includes('.') ? name.split('.')[0] : 'general');
+function sectionOf({ name }) {
+  if (name === 'policy' || name === 'reports') return 'rules';
+  return name.includes('.') ? name.split('.')[0] : 'general';
+}
 
 /** @param {View} view @param {Setting[]} settings */
 function settingsForm(view, settings) {
   const sections = [...new Set(settings.map(sectionOf))].map((section) => {
     const fields = settings.filter((setting) => sectionOf(setting) === section).map(settingField);
-    return card(term('section', section), h('div', { class: 'columns' }, fields));
+    const explanation = hasText(`section.${section}.help`) && hint(t(`section.${section}.help`));
+    return card(term('section', section), explanation, h('div', { class: 'columns' }, fields));
   });
   if (!view.may('apps.set')) return h('div', { class: 'stack' }, sections);
   const element = form({
@@ -96,6 +107,8 @@ function settingField(setting) {
       return editionChoice(name, { ...props, value });
     case 'number':
       return field(label, name, { ...props, value, type: 'number', step: 'any' });
+    case 'count':
+      return field(label, name, { ...props, value, type: 'number', min: 0 });
     case 'list':
     case 'table':
       return textArea(label, name, { ...props, value, rows: 2 });

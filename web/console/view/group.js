@@ -2,12 +2,13 @@
  * One group: its members, their roles and mutes.
  */
 
-import { ending, t, term } from '../language.js';
+import { t, term } from '../language.js';
 import { linesOf } from '../model/lists.js';
 import { operation } from '../parts/dialog.js';
-import { actions, backLink, badge, bdi, card, code, facts, heading, time } from '../parts/layout.js';
-import { pagedTable } from '../parts/pages.js';
-import { fullName, periodChoice, userLink } from '../parts/people.js';
+import { actions, backLink, badge, bdi, card, code, facts, heading, hint, time } from '../parts/layout.js';
+import { localTable, pagedTable } from '../parts/pages.js';
+import { groupMuteButton, penaltyBadges } from '../parts/penalties.js';
+import { fullName, penaltyFields, secondsIn, userField, userLink } from '../parts/people.js';
 import { membersField } from './groups.js';
 import { groupButtons, hostedFacts, permissionsCard, roleButtons, roleCells, textsCard } from './hosted.js';
 
@@ -54,29 +55,64 @@ export async function groupView(view) {
     hosted && textsCard(view, group, hosted),
     hosted && permissionsCard(hosted),
     card(t('members'), members),
+    outsidersCard(view, group, Boolean(hosted), first.outsiders ?? []),
   ];
+}
+
+/**
+ * Those who are not members, such as somebody who has written and left.
+ *
+ * @param {View} view
+ * @param {import('../types.js').Group} group
+ * @param {boolean} isHosted only a hosted group has links and invitations that wait
+ * @param {import('../types.js').Penalties[]} outsiders
+ */
+function outsidersCard(view, group, isHosted, outsiders) {
+  const target = fullName(group);
+  const mute = operation(view, 'groups.mute', {
+    key: 'groups.mute-user',
+    target,
+    fields: () => penaltyFields(view),
+    request: (values) => ({ group: group.id, user: values.user, seconds: secondsIn(values) }),
+  });
+  const remove = operation(view, 'groups.remove', {
+    key: 'groups.keep-out',
+    target,
+    fields: () => userField(view, t('column.user'), 'user', { required: true }),
+    request: ({ user }) => ({ group: group.id, users: [user] }),
+    isDanger: true,
+  });
+  const list = localTable(outsiders, {
+    columns: [t('column.person'), t('column.user'), t('column.state'), ''],
+    cells: (user) => [
+      userLink(view, user.id, user.name),
+      code(user.id),
+      penaltyBadges(user),
+      groupMuteButton(view, group.id, user, Boolean(user.muted)),
+    ],
+    empty: t('outsiders.empty'),
+  });
+  return card(t('outsiders'), hint(t('outsiders.text')), actions(mute, isHosted && remove), list);
 }
 
 /** @param {View} view @param {string} group @param {import('../types.js').Member} member @param {boolean} isHosted */
 function memberCells(view, group, member, isHosted) {
   const { id: user, mutedUntil } = member;
   const isMuted = (mutedUntil ?? 0) > Date.now();
-  const common = { target: fullName(member), isInRow: true };
-  const mute = isMuted
-    ? operation(view, 'groups.unmute', { ...common, request: () => ({ group, user }) })
-    : operation(view, 'groups.mute', {
-        ...common,
-        fields: periodChoice,
-        request: ({ seconds }) => ({ group, user, seconds: Number(seconds) || undefined }),
-      });
-  const removal = { ...common, isDanger: true, request: () => ({ group, users: [user] }) };
+  const mute = groupMuteButton(view, group, member, isMuted);
+  const removal = {
+    target: fullName(member),
+    isInRow: true,
+    isDanger: true,
+    request: () => ({ group, users: [user] }),
+  };
   const remove =
     member.role === 'owner'
       ? operation(view, 'groups.remove', { key: 'groups.remove-owner', ...removal })
       : operation(view, 'groups.remove', removal);
   const state = [
     member.isRemoved && badge('plain', t('user.removed')),
-    isMuted && badge('warn', t('member.muted', { until: ending(mutedUntil ?? 0) })),
+    ...penaltyBadges({ muted: isMuted ? mutedUntil : null }),
   ];
   const buttons = actions(roleButtons(view, group, member), mute, remove);
   return [

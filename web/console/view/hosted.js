@@ -2,8 +2,8 @@
  * What the view of a group shows of its owner, managers, texts and permissions.
  */
 
-import { h } from '../../view/dom.js';
 import { t, term } from '../language.js';
+import { written } from '../parts/content.js';
 import { operation, toast } from '../parts/dialog.js';
 import { actions, badge, bdi, card, code, facts, hint, time } from '../parts/layout.js';
 import { fullName, userField, userLink } from '../parts/people.js';
@@ -30,15 +30,17 @@ export function hostedFacts(view, { owner, managers, created }, members) {
   ];
 }
 
-/** The buttons that concern the whole group. A discussion has none. @param {View} view @param {Group} group @param {Hosted | null} hosted */
+/** The buttons that concern the whole group. @param {View} view @param {Group} group @param {Hosted | null} hosted */
 export function groupButtons(view, group, hosted) {
-  if (group.kind !== 'group') return null;
   const target = fullName(group);
   const fields = () => userField(view, t('groups.member'), 'user', { required: true });
   function done() {
     toast(t('done'));
     view.go('groups');
   }
+  const dismissal = { target, request: () => ({ group: group.id }), done, isDanger: true };
+  if (group.kind === 'discussion')
+    return actions(operation(view, 'groups.dismiss', { key: 'groups.dismiss-discussion', ...dismissal }));
   return actions(
     !hosted &&
       operation(view, 'groups.transfer', {
@@ -47,18 +49,17 @@ export function groupButtons(view, group, hosted) {
         fields,
         request: ({ user }) => ({ group: group.id, user }),
       }),
-    operation(view, 'groups.dismiss', { target, request: () => ({ group: group.id }), done, isDanger: true }),
+    operation(view, 'groups.dismiss', dismissal),
   );
 }
 
 /** The picture is not loaded, because its host would learn the administrator's address. @param {View} view @param {Group} group @param {Hosted} hosted */
 export function textsCard(view, group, { announcement, introduction, portrait }) {
-  const paragraph = (/** @type {string} */ text) => text && h('p', { class: 'written' }, bdi(text));
   const hasTexts = Boolean(announcement || introduction || portrait);
   const isHidden = view.session.login.role === 'read';
   const texts = facts([
-    [t('hosted.announcement'), paragraph(announcement)],
-    [t('hosted.introduction'), paragraph(introduction)],
+    [t('hosted.announcement'), written(announcement)],
+    [t('hosted.introduction'), written(introduction)],
     [t('hosted.portrait'), portrait && code(portrait)],
   ]);
   const clear = operation(view, 'groups.clear-texts', {

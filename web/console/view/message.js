@@ -3,9 +3,10 @@
  */
 
 import { fill, h } from '../../view/dom.js';
-import { hasText, listOf, t, term } from '../language.js';
+import { hasText, listOf, number, t, term } from '../language.js';
 import { verdictOf } from '../model/verdict.js';
-import { operation } from '../parts/dialog.js';
+import { pushTexts } from '../parts/content.js';
+import { operation, toast } from '../parts/dialog.js';
 import { button, searchForm } from '../parts/form.js';
 import {
   actions,
@@ -20,10 +21,11 @@ import {
   note,
   phrase,
   sign,
+  table,
   time,
 } from '../parts/layout.js';
 import { fullName, userField, userLink } from '../parts/people.js';
-import { isToUser, keyOf, kindOf, receiverLink } from './messages.js';
+import { isToUser, keyOf, kindOf, recallButton, receiverLink } from './messages.js';
 
 /** @typedef {import('../types.js').View} View */
 /** @typedef {import('../types.js').Why} Why */
@@ -31,21 +33,20 @@ import { isToUser, keyOf, kindOf, receiverLink } from './messages.js';
 
 /** @type {Record<string, import('../types.js').Tone>} */
 const WEBHOOK_TONES = { delivered: 'good', waiting: 'warn', set_aside: 'bad' };
+/** Users who are named beside a reaction. */
+const LISTED_USERS = 10;
 
 /** @param {View} view */
 export async function messageView(view) {
   const key = keyOf(view.params);
   const why = await view.call('messages.why', { ...key, user: view.params.user });
   const { message } = why;
-  const recall =
-    !message.isRecalled &&
-    operation(view, 'messages.recall', { target: message.id, request: () => key, isDanger: true });
   const member =
     !isToUser(message) &&
     searchForm(view, userField(view, t('message.member'), 'user', { value: view.params.user }), key);
   return [
     backLink(view.href('messages', { from: message.from, to: message.to }), t('nav.messages')),
-    heading(t('message'), button(t('refresh'), view.refresh, { name: 'refresh' }), recall),
+    heading(t('message'), button(t('refresh'), view.refresh, { name: 'refresh' }), recallButton(view, message)),
     conclusion(view, why),
     card(
       '',
@@ -59,7 +60,7 @@ export async function messageView(view) {
       member,
     ),
     card(t('timeline'), h('ol', { class: 'timeline' }, [...nodeSteps(why), ...receiverSteps(why)].map(stepItem))),
-    view.may('messages.content') && contentCard(view, key),
+    view.may('messages.content') && (await contentCard(view, key)),
   ];
 }
 
@@ -129,12 +130,43 @@ function stepItem({ tone, text, at, detail }) {
   return h('li', {}, h('span', { class: `timeline-mark ${tone}` }, sign(tone)), body);
 }
 
-/** @param {View} view @param {object} key */
-function contentCard(view, key) {
+/** The content is loaded on request, or at once if the route has the parameter `content`. @param {View} view @param {object} key */
+async function contentCard(view, key) {
   const content = h('div', { class: 'slot', 'aria-live': 'polite' });
   async function show() {
-    const { content: json, edited } = await view.call('messages.content', key);
-    fill(content, jsonBlock(json), edited ? h('p', {}, t('message.edited'), t('space'), time(edited)) : null);
+    const shown = await view.call('messages.content', key);
+    fill(
+      content,
+      jsonBlock(shown.content),
+      shown.edited ? h('p', {}, t('message.edited'), t('space'), time(shown.edited)) : null,
+      pushTexts(shown),
+      shown.reactions && reactionTable(view, key, shown.reactions),
+    );
   }
+  if (view.params.content) await show();
   return card(t('message.content'), hint(t('audited')), actions(button(t('message.show'), show)), content);
 }
+
+/** @param {View} view @param {object} key of the message @param {import('../types.js').Reaction[]} reactions */
+function reactionTable(view, key, reactions) {
+  function done() {
+    toast(t('done'));
+    view.go('message', { ...view.params, content: 'on' });
+  }
+  const rows = reactions.map(({ emoji, users }) => [
+    bdi(emoji),
+    number(users.length),
+    [...userLinks(view, users.slice(0, LISTED_USERS)), users.length > LISTED_USERS && ' …'],
+    operation(view, 'messages.remove-reaction', {
+      target: emoji,
+      request: () => ({ ...key, emoji }),
+      done,
+      isDanger: true,
+      isInRow: true,
+    }),
+  ]);
+  return table([t('content.reaction'), t('column.count'), t('nav.users'), ''], rows);
+}
+
+/** @param {View} view @param {string[]} ids */
+const userLinks = (view, ids) => ids.flatMap((id) => [t('comma'), userLink(view, id)]).slice(1);

@@ -8,9 +8,9 @@ import { linesOf } from '../model/lists.js';
 import { periodIn } from '../model/route.js';
 import { operation } from '../parts/dialog.js';
 import { field, periodFields, searchForm, textArea } from '../parts/form.js';
-import { badge, bdi, card, code, heading, hint, note, time } from '../parts/layout.js';
+import { badge, card, code, heading, hint, note, time } from '../parts/layout.js';
 import { pagedTable } from '../parts/pages.js';
-import { groupLink, refusalTable, unreachableNote, userField, userLink } from '../parts/people.js';
+import { groupLink, refusalTable, roomLink, unreachableNote, userField, userLink } from '../parts/people.js';
 
 /** @typedef {import('../types.js').View} View */
 /** @typedef {import('../types.js').Message} Message */
@@ -70,10 +70,17 @@ export const keyOf = ({ id, kind, from, to }) => ({ id, kind, from, to });
 /** @param {Message} message */
 export const isToUser = ({ kind }) => kind === 'private' || kind === 'system' || kind === 'customer_service';
 
-/** @param {View} view @param {Message} message */
-export function receiverLink(view, message) {
-  if (isToUser(message)) return userLink(view, message.to);
-  return message.kind === 'chatroom' ? bdi(message.to) : groupLink(view, message.to);
+/** @param {View} view @param {Message} message @param {string} [name] of the receiver */
+export function receiverLink(view, message, name) {
+  if (isToUser(message)) return userLink(view, message.to, name);
+  return message.kind === 'chatroom' ? roomLink(view, message.to, name) : groupLink(view, message.to, name);
+}
+
+/** @param {View} view @param {Message} message @param {boolean} [isInRow] */
+export function recallButton(view, message, isInRow) {
+  if (message.isRecalled) return null;
+  const request = () => keyOf(message);
+  return operation(view, 'messages.recall', { target: message.id, request, isDanger: true, isInRow });
 }
 
 /** @param {Message} message */

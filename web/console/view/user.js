@@ -24,7 +24,7 @@ import {
   time,
 } from '../parts/layout.js';
 import { allRows, localTable } from '../parts/pages.js';
-import { fullName, groupColumns, periodChoice, refusalTable, userState } from '../parts/people.js';
+import { fullName, groupColumns, periodChoice, refusalTable, secondsIn, userState } from '../parts/people.js';
 import { download } from '../parts/transfer.js';
 import { friendsCard, profileCard } from './contacts.js';
 import { inviteOne } from './invite.js';
@@ -87,22 +87,25 @@ function report(warning) {
   };
 }
 
+/** Options of `operation` for a ban from the app. @param {{id: string, name: string}} user */
+export const banOptions = (user) => ({
+  target: fullName(user),
+  fields: periodChoice,
+  request: (/** @type {import('../types.js').Values} */ values) => ({ user: user.id, seconds: secondsIn(values) }),
+  done: report('user.pending.exclude'),
+  isDanger: true,
+});
+
 /** @param {View} view @param {User} user */
 function accessButtons(view, user) {
   const common = { target: fullName(user), request: () => ({ user: user.id }) };
   const admit = { ...common, done: report('user.pending.admit') };
   const exclude = { ...common, done: report('user.pending.exclude'), isDanger: true };
   if (user.isRemoved) return actions(operation(view, 'users.restore', admit));
-  const banRequest = (/** @type {import('../types.js').Values} */ { seconds }) => ({
-    user: user.id,
-    seconds: Number(seconds) || undefined,
-  });
   return actions(
     view.may('push.test') && button(t('push.test'), () => testPush(view, user)),
     operation(view, 'users.sign-out', exclude),
-    isBanned(user, Date.now())
-      ? operation(view, 'users.unban', admit)
-      : operation(view, 'users.ban', { ...exclude, fields: periodChoice, request: banRequest }),
+    isBanned(user, Date.now()) ? operation(view, 'users.unban', admit) : operation(view, 'users.ban', banOptions(user)),
     operation(view, 'users.remove', exclude),
   );
 }

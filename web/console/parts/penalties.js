@@ -1,0 +1,53 @@
+/**
+ * Mutes and bans in groups and chatrooms: their badges, and the buttons for rows of tables.
+ */
+
+import { ending, t } from '../language.js';
+import { operation } from './dialog.js';
+import { badge } from './layout.js';
+import { fullName, periodChoice, secondsIn } from './people.js';
+
+/** @typedef {import('../types.js').View} View */
+/** @typedef {{id: string, name: string}} Person */
+
+/** @param {{muted?: number | null, banned?: number | null}} ends */
+export const penaltyBadges = ({ muted, banned }) => [
+  muted ? badge('warn', t('member.muted', { until: ending(muted) })) : null,
+  muted && banned ? ' ' : null,
+  banned ? badge('bad', t('user.banned', { until: ending(banned) })) : null,
+];
+
+/** Options of `operation` for a penalty that begins. @param {object} place names the group or room @param {Person} user */
+const imposing = (place, user) => ({
+  target: fullName(user),
+  fields: periodChoice,
+  request: (/** @type {import('../types.js').Values} */ values) => ({
+    ...place,
+    user: user.id,
+    seconds: secondsIn(values),
+  }),
+  isInRow: true,
+});
+
+/** Options of `operation` for a penalty that ends. @param {object} place names the group or room @param {Person} user */
+const lifting = (place, user) => ({
+  target: fullName(user),
+  request: () => ({ ...place, user: user.id }),
+  isInRow: true,
+});
+
+/** @param {View} view @param {string} group @param {Person} user @param {boolean} [isMuted] */
+export const groupMuteButton = (view, group, user, isMuted) =>
+  isMuted
+    ? operation(view, 'groups.unmute', lifting({ group }, user))
+    : operation(view, 'groups.mute', imposing({ group }, user));
+
+/** Mute and ban, or their opposites. @param {View} view @param {string} room @param {Person & Partial<import('../types.js').Penalties>} user */
+export const roomPenaltyButtons = (view, room, user) => [
+  user.muted
+    ? operation(view, 'rooms.unmute', lifting({ room }, user))
+    : operation(view, 'rooms.mute', imposing({ room }, user)),
+  user.banned
+    ? operation(view, 'rooms.unban', lifting({ room }, user))
+    : operation(view, 'rooms.ban', { ...imposing({ room }, user), isDanger: true }),
+];
