@@ -3,11 +3,13 @@
 //! `cargo fuzz` runs them for a long time, guided by coverage. `tests/integration/fuzz_short.rs` runs them for a few seconds
 //! with the other tests. See `fuzz/README.md`.
 
+use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use bytes::Bytes;
 use hongyan_config::{self as config, Setting, Sources};
 use hongyan_core::{
     log::Vector,
     model::{Content, MessageId, Timestamp, UserKey, check_id},
+    signature::Purpose,
     token::{self, Claims, TokenError},
 };
 use hongyan_edge::{
@@ -39,6 +41,7 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("frames", frames),
     ("body", api_body),
     ("token", user_token),
+    ("jwt", jwt),
     ("ids", ids),
     ("cursors", cursors),
     ("content", content),
@@ -151,6 +154,26 @@ pub fn user_token(data: &[u8]) {
         && forged != text
     {
         assert!(token::verify(forged, Timestamp(0), secret).is_err(), "a changed token is accepted");
+    }
+}
+
+/// JSON Web Tokens: any text as a token, and any bytes as the claims of a token with a valid signature.
+pub fn jwt(data: &[u8]) {
+    const SECRET: &str = "a secret of the app that is long enough";
+    let now = Timestamp::from_millis(1_800_000_000_000);
+    let verify = |text: &str| token::verify_any(text, now, |app| (app == "app").then(|| SECRET.into()));
+    if let Ok(text) = std::str::from_utf8(data) {
+        assert!(verify(text).is_err(), "a token is accepted without its signature");
+    }
+
+    let signed = [br#"{"alg":"HS256"}"#, data].map(|part| URL_SAFE_NO_PAD.encode(part)).join(".");
+    let signature = URL_SAFE_NO_PAD.encode(Purpose::Jwt.sign(SECRET, &signed));
+    match verify(&format!("{signed}.{signature}")) {
+        Ok(token::Verified { claims, .. }) => {
+            assert!(claims.issued < now, "a revocation would not cover the token");
+            assert!(claims.expires > Some(now), "the token does not expire, or has expired");
+        }
+        Err(why) => assert!(why.to_string().len() < 1_000, "the error quotes a long text"),
     }
 }
 
