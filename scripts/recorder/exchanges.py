@@ -2,6 +2,7 @@
 
 from .clients import BEGINNING, DISCUSSION, GROUP, PRIVATE, ROOM, SYSTEM, Backend, Device, text
 from .level_4 import EDITION_APP, LAST_EVENT
+from .level_5 import PUBLIC_APP
 from .processes import until
 from .story import administer
 
@@ -156,6 +157,21 @@ def level_4_reads(to, kept):
     assert refused["status"] == 400, refused
 
 
+def level_5_reads(to, kept):
+    for user in "xia", "yan", "zed":
+        to.connect(user, BEGINNING)
+        to.ask(user, "history", kind=GROUP, target="fans")
+        for room in "slow", "closed", "unknown":
+            to.ask(user, "room_join", target=room)
+            to.ask(user, "room_leave", target=room)
+    to.ask("xia", "penalties", kind=GROUP, target="fans")
+    to.ask("xia", "penalties", kind=ROOM, target="slow")
+    to.ask("zed", "hosted_join", target="fans")
+    backend = Backend(to.node, PUBLIC_APP, kept.public_secret)
+    for room in "slow", "closed":
+        to.exchange_as(backend, "chatroom/get", {"chatroomId": room})
+
+
 def api_reads(to):
     calls = [(path, {"userId": user}) for user in ("ann", "bo", "小明", "nobody") for path in (
         "user/info", "user/checkOnline", "user/blacklist/query", "user/group/query")]
@@ -252,6 +268,8 @@ def record(node, kept, receiver):
         level_3_reads(to)
     if kept.level >= 4:
         level_4_reads(to, kept)
+    if kept.level >= 5:
+        level_5_reads(to, kept)
     for session in ("lee", "max", "max again"):
         if session in kept.tokens:
             to.connect(session, BEGINNING)
