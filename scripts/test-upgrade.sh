@@ -16,6 +16,8 @@ fi
 # The release 441222e is the last one below feature level 4.
 if git merge-base --is-ancestor e1cd786 "$1" && git merge-base --is-ancestor "$1" 441222e; then export TEST_BELOW_LEVEL_4=$TEST_UPGRADE_FROM; fi
 if git merge-base --is-ancestor 441222e "$1"; then export TEST_SINCE_LEVEL_3=$TEST_UPGRADE_FROM; fi
+# The release 560cfffc is the only one with feature level 4.
+if git merge-base --is-ancestor 560cfffc "$1" && git merge-base --is-ancestor "$1" 560cfffc; then export TEST_WITHOUT_POLICIES=$TEST_UPGRADE_FROM; fi
 cargo test --workspace --test mesh_faults -- --ignored --nocapture --test-threads 1 upgrade::
 # That run has built the program.
 (cd tests/services && npm ci --silent && node --test upgrade/*.test.js)

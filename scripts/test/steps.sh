@@ -121,11 +121,15 @@ step_packages() {
     PACKAGE_BINARY=$TEST_HONGYAN PACKAGE_MAX_MB=1000 scripts/test-packages.sh tarball debian guide
 }
 
+# python_packages DIRECTORY. Without them, the tests for Python are skipped.
+python_packages() {
+    rm -rf "$1/.python"
+    (npm_tests "$1" python-packages) || [ -z "${CI:-}" ]
+}
+
 step_vendor_extended() {
     npm_packages tests/vendor
-    # Without these packages, the tests for Python are skipped.
-    rm -rf tests/vendor/.python
-    (npm_tests tests/vendor python-packages) || [ -z "${CI:-}" ]
+    python_packages tests/vendor
     npm_tests tests/vendor test:extended
 }
 
@@ -177,6 +181,7 @@ step_rust_extended() {
 
 step_services_extended() {
     npm_packages tests/services scripts/compare
+    python_packages tests/services
     TEST_WEED=${TEST_WEED:-$(type -P weed || true)} npm_tests tests/services test:extended
 }
 
