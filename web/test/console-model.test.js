@@ -186,10 +186,14 @@ test('a limit is sent as a number or a word, and an empty field resets it', () =
   assert.deepEqual(changed('count', 32, ''), { key: null });
 });
 
-test('only a text message has a text, and its other fields are not overlooked', () => {
+test('a content is shown as its text or the address of its file, and other fields are not overlooked', () => {
   assert.deepEqual(textIn('RC:TxtMsg', '{"content":"<b>hi</b>"}'), { text: '<b>hi</b>', hasMore: false });
   assert.deepEqual(textIn('RC:TxtMsg', '{"content":"hi","extra":"rude"}'), { text: 'hi', hasMore: true });
-  assert.equal(textIn('RC:ImgMsg', '{"content":"/9j/4AAQ"}'), undefined);
+  assert.deepEqual(textIn('RC:ImgMsg', '{"content":"/9j/4AAQ","imageUri":"/a.jpg"}'), {
+    text: '/a.jpg',
+    hasMore: true,
+  });
+  assert.equal(textIn('shop:order', '{"content":"hi"}'), undefined);
   for (const json of ['rude', 'null', '"rude"', '{"content":{"rude":1}}', '{"content":" ","extra":"rude"}'])
     assert.equal(textIn('RC:TxtMsg', json), undefined, json);
 });

@@ -5,7 +5,7 @@
 import { h } from '../../view/dom.js';
 import { t } from '../language.js';
 import { textIn } from '../model/content.js';
-import { bdi, facts, jsonBlock } from './layout.js';
+import { bdi, code, facts, jsonBlock } from './layout.js';
 
 /** @typedef {import('../types.js').Child} Child */
 
@@ -21,8 +21,9 @@ export const excerpt = (...children) => h('div', { class: 'excerpt', tabindex: 0
 /** The text of a message, or its JSON if it has none. @param {string} messageClass @param {string} json */
 export function contentBlock(messageClass, json) {
   const found = textIn(messageClass, json);
-  if (!found) return jsonBlock(json);
-  return h('div', {}, written(found.text), found.hasMore && folded(t('content.fields'), jsonBlock(json)));
+  const label = messageClass !== 'RC:TxtMsg' && h('p', { class: 'detail' }, code(messageClass));
+  if (!found) return h('div', {}, label, jsonBlock(json));
+  return h('div', {}, label, written(found.text), found.hasMore && folded(t('content.fields'), jsonBlock(json)));
 }
 
 /** The texts that the sender has chosen for notifications. @param {import('../types.js').PushTexts} texts */

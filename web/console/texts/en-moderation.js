@@ -12,7 +12,8 @@ export const enModeration = {
   'room.needs-token': 'Needs a token',
   'room.needs-token.help':
     'Only users whose token names this chatroom can enter and read it. All others leave it at once.',
-  'room.messages.text': 'The newest come first. The audit log records who looks at a content.',
+  'room.messages.text': 'The newest come first. The audit log records who reads a message.',
+  'room.messages.show': 'Show all contents',
   'room.messages.empty': 'This chatroom has no messages.',
   'room.members': 'In the chatroom now',
   'room.members.empty': 'Nobody is in this chatroom.',
@@ -67,7 +68,7 @@ export const enModeration = {
   'reports.by': 'Reported by',
   'reports.edited': 'Edited:',
   'reports.omitted': '{n} earlier {n|edit is|edits are} not in the copy.',
-  'reports.all': 'All {n} reports',
+  'reports.more': '{n} more',
   'reports.newest': 'Only the newest {n} are listed.',
   'reports.remove': 'Remove from the group',
   'reports.remove.title': 'Remove {name} from the group?',
@@ -106,11 +107,11 @@ export const enModeration = {
   'section.rules': 'Policy and limits',
   'section.rules.help':
     'Each limit applies to one user. It is a whole number, “unlimited” or “auto”. With “auto”, only a public app has the limit.',
-  'choice.public': 'Public: anybody can sign up',
-  'choice.trusted': 'Trusted: a team or a company',
+  'choice.public': 'Public: users are strangers',
+  'choice.trusted': 'Trusted: users are colleagues',
   'setting.policy': 'Policy',
   'setting.policy.help':
-    '“Public” treats users as strangers, and limits what they can do to each other. “Trusted” treats them as colleagues, and has no such limits.',
+    '“Public” is for a site where anybody can sign up, and limits what users can do to each other. “Trusted” is for a team or a company, and has no such limits.',
   'setting.rules.allow': 'What users of a public app may do anyway',
   'setting.rules.allow.help':
     'One on each line: create_rooms, room_attributes, open_rooms, lookup, discussions, directed, mention_all, push_texts, expansions, streams, backdating or any_file.',

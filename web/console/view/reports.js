@@ -45,7 +45,7 @@ function origin(view, { message }) {
     'div',
     {},
     userLink(view, message.from, message.name),
-    h('p', { class: 'detail' }, kindOf(message), ' ', receiverLink(view, message, message.toName)),
+    h('p', { class: 'detail' }, kindOf(message), ' · ', receiverLink(view, message, message.toName)),
     h('p', { class: 'detail' }, time(message.at)),
   );
 }
@@ -70,7 +70,7 @@ function reportsCell(view, { reports, total }) {
   );
   const older = items.splice(UNFOLDED);
   const cut = total > reports.length && hint(t('reports.newest', { n: reports.length }));
-  return h('div', {}, items, older.length > 0 && folded(t('reports.all', { n: total }), older, cut));
+  return h('div', {}, items, older.length > 0 && folded(t('reports.more', { n: total - UNFOLDED }), older, cut));
 }
 
 /** The penalties that the conversation of the message has. @param {View} view @param {Case['message']} message */

@@ -2,26 +2,24 @@
  * One chatroom: its settings, messages, members, mutes, bans and attributes.
  */
 
-import { fill, h } from '../../view/dom.js';
 import { number, t } from '../language.js';
-import { contentBlock, excerpt, pushTexts, written } from '../parts/content.js';
+import { written } from '../parts/content.js';
 import { operation, toast } from '../parts/dialog.js';
 import { button, checkbox, field } from '../parts/form.js';
-import { actions, backLink, badge, bdi, card, code, facts, heading, hint, time } from '../parts/layout.js';
+import { actions, backLink, bdi, card, code, facts, heading, hint, time } from '../parts/layout.js';
 import { localTable, pagedTable } from '../parts/pages.js';
 import { penaltyBadges, roomPenaltyButtons } from '../parts/penalties.js';
 import { fullName, penaltyFields, secondsIn, userLink } from '../parts/people.js';
-import { keyOf, recallButton } from './messages.js';
+import { messagesCard } from './room-messages.js';
 import { roomState } from './rooms.js';
 
 /** @typedef {import('../types.js').View} View */
 /** @typedef {import('../types.js').Values} Values */
 /** @typedef {import('../types.js').Room} Room */
 /** @typedef {import('../types.js').RoomDetails} RoomDetails */
-/** @typedef {import('../types.js').Message} Message */
 
 const MAX_SLOW_MODE = 3600;
-/** Rows in a page of messages or members. Further cards follow them. */
+/** Rows in a page of members. Further cards follow it. */
 const PAGE = 10;
 
 /** @param {View} view */
@@ -41,7 +39,7 @@ export async function roomView(view) {
       ]),
       roomButtons(view, room),
     ),
-    await messagesCard(view, details),
+    await messagesCard(view, room.id, (id) => personIn(details, id)),
     membersCard(view, details),
     await penaltiesCard(view, details),
     attributesCard(view, details),
@@ -94,48 +92,6 @@ function settingsButton(view, room) {
 function personIn({ members, users }, id) {
   const hasId = (/** @type {{id: string}} */ one) => one.id === id;
   return users.find(hasId) ?? members.find(hasId) ?? { id, name: '' };
-}
-
-/** @param {View} view @param {RoomDetails} details */
-async function messagesCard(view, details) {
-  const room = details.room.id;
-  /** @param {unknown} after */
-  async function load(after) {
-    const { messages, next } = await view.call('rooms.messages', { room, after, limit: PAGE });
-    return { rows: messages, next };
-  }
-  /** @param {Message} message */
-  function cells(message) {
-    const sender = personIn(details, message.from);
-    const trace = h('a', { class: 'link', href: view.href('message', keyOf(message)) }, t('messages.trace'));
-    return [
-      time(message.at),
-      userLink(view, sender.id, sender.name),
-      contentCell(view, message),
-      actions(trace, recallButton(view, message, true), roomPenaltyButtons(view, room, sender)),
-    ];
-  }
-  const list = await pagedTable(load, {
-    columns: [t('column.time'), t('column.sender'), t('message.content'), ''],
-    cells,
-    empty: t('room.messages.empty'),
-  });
-  return card(t('nav.messages'), view.may('messages.content') && hint(t('room.messages.text')), list);
-}
-
-/** Loads the content on request. @param {View} view @param {Message} message */
-function contentCell(view, message) {
-  if (message.isRecalled) return badge('warn', t('message.recalled'));
-  if (!view.may('messages.content')) return code(message.class);
-
-  async function show() {
-    const shown = await view.call('messages.content', keyOf(message));
-    const content = excerpt(contentBlock(message.class, shown.content), pushTexts(shown));
-    fill(cell, content);
-    content.focus({ preventScroll: true });
-  }
-  const cell = h('div', {}, button(t('message.show'), show, { class: 'link' }), ' ', code(message.class));
-  return cell;
 }
 
 /** @param {View} view @param {RoomDetails} details */
