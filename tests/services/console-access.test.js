@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 import { passes, until } from '../support/wait.js';
 import { Backend } from './support/backend.js';
 import { Caller, Site, adminToken, administrator, send } from './support/console.js';
-import { PushService, absent } from './support/push.js';
+import { Device, PushService, absent } from './support/push.js';
 import { Receiver } from './support/webhooks.js';
 
 const ANYBODY = ['all', 'read', 'app'];
@@ -37,9 +37,22 @@ const OPERATIONS = [
   ['groups.clear-texts', MANAGERS, ({ app, group }) => ({ app, group })],
   ['groups.remove', MANAGERS, ({ app, group, user }) => ({ app, group, users: [user] })],
   ['groups.dismiss', MANAGERS, ({ app, group }) => ({ app, group })],
+  ['rooms.list', ANYBODY, ({ app }) => ({ app })],
+  ['rooms.show', ANYBODY, ({ app, room }) => ({ app, room })],
+  ['rooms.messages', ANYBODY, ({ app, room }) => ({ app, room })],
+  ['rooms.set', MANAGERS, ({ app, room }) => ({ app, room, slowMode: 5 })],
+  ['rooms.mute', MANAGERS, ({ app, room, user }) => ({ app, room, user })],
+  ['rooms.unmute', MANAGERS, ({ app, room, other }) => ({ app, room, user: other })],
+  ['rooms.ban', MANAGERS, ({ app, room, user }) => ({ app, room, user })],
+  ['rooms.unban', MANAGERS, ({ app, room, other }) => ({ app, room, user: other })],
+  ['rooms.remove-attribute', MANAGERS, ({ app, room }) => ({ app, room, key: 'topic' })],
+  ['rooms.close', MANAGERS, ({ app, room }) => ({ app, room })],
+  ['reports.list', MANAGERS, ({ app }) => ({ app })],
+  ['reports.close', MANAGERS, ({ app, caseId }) => ({ app, id: caseId })],
   ['messages.find', ANYBODY, ({ app, message }) => ({ app, id: message.id })],
   ['messages.why', ANYBODY, ({ app, message }) => ({ app, ...message })],
   ['messages.content', MANAGERS, ({ app, message }) => ({ app, ...message })],
+  ['messages.remove-reaction', MANAGERS, ({ app, message }) => ({ app, ...message, emoji: '👍' })],
   ['events.list', ANYBODY, ({ app }) => ({ app })],
   ['events.retry', MANAGERS, ({ app, events }) => ({ app, id: events[0] })],
   ['events.discard', MANAGERS, ({ app, events }) => ({ app, id: events[1] })],
@@ -108,6 +121,7 @@ before(async () => {
     'oidc.client_secret': 'HIDDEN-client-secret',
     'oidc.allow': ['*'],
     'contacts.enabled': 'on',
+    reports: 'on',
   };
   await root.call('apps.set', { app: 'test', settings });
   await until(passes(async () => assert.equal((await root.call('apps.show', { app: 'test' })).webhooks.length, 1)));
@@ -130,9 +144,12 @@ async function newScene(number) {
   const { secret } = await root.call('apps.secrets', { app });
   const backend = new Backend(east, `${app}:${secret}`);
   const register = (userId) => backend.call('user/getToken', { userId, name: `OURS ${userId}` });
-  const [{ token }] = await Promise.all([user, other, removed].map(register));
+  const [{ token }, { token: otherToken }] = await Promise.all([user, other, removed].map(register));
   const subscription = await absent(east, service, user, {}, { token });
   const sent = [await backend.send(user, other, 'HIDDEN-content'), await backend.send(user, removed, 'HIDDEN-content')];
+  const message = { id: sent[0].messageUID, kind: 'private', from: user, to: other };
+  const caseId = await reactAndReport(app, message, otherToken);
+  const room = await newRoom(backend, `room${number}`, other);
   const groupProfile = { announcement: 'HIDDEN-announcement', introduction: 'HIDDEN-introduction' };
   await backend.call('entrust/group/create', { groupId: group, name: 'OURS group', owner: user, groupProfile });
   await backend.call('user/profile/set', { userId: user, userProfile: { location: 'HIDDEN-location' } });
@@ -148,7 +165,6 @@ async function newScene(number) {
     const found = sent.map(({ messageUID }) => listed.find(({ id }) => id.includes(messageUID))?.id);
     return found.every(Boolean) && found;
   });
-  const message = { id: sent[0].messageUID, kind: 'private', from: user, to: other };
   return {
     app,
     number,
@@ -156,6 +172,8 @@ async function newScene(number) {
     other,
     removed,
     group,
+    room,
+    caseId,
     word,
     secret,
     token,
@@ -166,8 +184,28 @@ async function newScene(number) {
   };
 }
 
+/** The receiver of a message reacts to it and reports it. Returns the id of the case. */
+async function reactAndReport(app, message, token) {
+  const device = await Device.connect(east, message.to, { token });
+  const which = { kind: 1, target: message.from, id: message.id };
+  await device.ok({ t: 'react', ...which, emoji: '👍', on: true });
+  await device.ok({ t: 'report', ...which, reason: 'HIDDEN-reason' });
+  device.close();
+  const cases = await root.rows('reports.list', { app }, 'cases');
+  return cases.find((one) => one.message.id === message.id).id;
+}
+
+/** A chatroom with an attribute, in which a user is muted and banned. */
+async function newRoom(backend, chatroomId, userId) {
+  await backend.call('chatroom/create', new URLSearchParams({ [`chatroom[${chatroomId}]`]: 'OURS room' }));
+  await backend.call('chatroom/entry/set', { chatroomId, userId, key: 'topic', value: 'HIDDEN-value' });
+  await backend.call('chatroom/user/gag/add', { chatroomId, userId, minute: 60 });
+  await backend.call('chatroom/user/block/add', { chatroomId, userId, minute: 60 });
+  return chatroomId;
+}
+
 /** All that the operations can change in a scene. */
-async function stateOf({ app, user, other, group, message, subscription }) {
+async function stateOf({ app, user, other, group, room, message, subscription }) {
   const { tokensFrom, erased, push } = await root.call('users.show', { app, user });
   const { secret, settings } = await root.call('apps.secrets', { app });
   return {
@@ -177,6 +215,8 @@ async function stateOf({ app, user, other, group, message, subscription }) {
     links: (await root.call('logins.list')).logins.filter(({ isLink }) => isLink),
     users: await root.rows('users.list', { app }, 'users'),
     group: await root.call('groups.show', { app, group }),
+    room: await root.call('rooms.show', { app, room }),
+    reports: await root.rows('reports.list', { app }, 'cases'),
     content: await root.call('messages.content', { app, ...message }),
     notices: (await root.call('messages.find', { app, from: other, to: user })).messages,
     words: await root.call('words.list', { app }),
@@ -277,6 +317,10 @@ test('the role app can neither name another app nor reach its objects', () =>
     assertLacks(texts, 'OURS', 'HIDDEN', scene.secret, '"test"', `${receiver.port}/`);
     assert.deepEqual(JSON.parse(texts['messages.find']).messages, []);
     assert.deepEqual(JSON.parse(texts['events.list']).events, []);
+    assert.deepEqual(JSON.parse(texts['rooms.list']).rooms, []);
+    assert.deepEqual(JSON.parse(texts['reports.list']).cases, []);
+    assert.equal(JSON.parse(texts['rooms.close']).code, 'unknown_group');
+    assert.equal(JSON.parse(texts['reports.close']).code, 'not_found');
     const codes = ['users.show', 'groups.show', 'messages.content', 'events.discard'].map(
       (name) => JSON.parse(texts[name]).code,
     );
@@ -369,6 +413,8 @@ test('the role all can call everything', async () => {
     const texts = await expectStatuses(await newLogin(base, 'all'), scenes.pop(), () => 200);
     assert.match(texts['messages.content'], /HIDDEN-content/);
     assert.match(texts['groups.show'], /HIDDEN-announcement/);
+    assert.match(texts['rooms.show'], /HIDDEN-value/);
+    assert.match(texts['reports.list'], /HIDDEN-reason/);
     assert.match(texts['users.show'], /HIDDEN-location/);
     const { secret } = JSON.parse(texts['apps.secrets']);
     await new Backend(east, `test:${secret}`).token('di');

@@ -164,18 +164,18 @@ test('clearing the texts keeps the name and the permissions, and the audit log h
   );
 });
 
-test('discussions and unknown groups are neither transferred nor dismissed', async (t) => {
+test('discussions and unknown groups get no owner or managers, and an unknown group is not dismissed', async (t) => {
   const ann = await device(t, east, 'ann');
   const { target } = await ann.ok({ t: 'group_create', name: 'Trip', users: ['bo'] });
   for (const [name, fields] of [
     ['groups.transfer', { user: 'bo' }],
     ['groups.managers', { users: ['bo'], on: true }],
     ['groups.clear-texts'],
-    ['groups.dismiss'],
   ]) {
     await rejected(name, { group: target, ...fields });
     await root.refused(name, { app, group: 'unknown', ...fields }, 'unknown_group');
   }
+  await root.refused('groups.dismiss', { app, group: 'unknown' }, 'unknown_group');
   assert.deepEqual(await roles(target), { ann: null, bo: null });
 });
 

@@ -335,7 +335,7 @@ test('mutes of a member and of a whole group or discussion', async (t) => {
     assert.equal((await call('groups.show', { group })).isMuted, true);
     await call('groups.unmute', { group });
     await expectAnswers('ok', 'ok');
-    await fails('groups.mute', { group, user: 'cy' }, 'unknown_user');
+    await fails('groups.mute', { group, user: 'nobody' }, 'unknown_user');
     await fails('groups.mute', { group, seconds: 60 }, 'invalid');
   }
 });
@@ -391,7 +391,7 @@ test('sensitive words block and replace', async (t) => {
 });
 
 test('each webhook can be tested, with the headers and the signature of a real request', async () => {
-  const hooks = ['messages', 'presence', 'rooms', 'contacts', 'before_send'];
+  const hooks = ['messages', 'presence', 'rooms', 'contacts', 'reports', 'before_send'];
   const { key } = await root.call('apps.create', { name: 'Hooks' });
   const errorOf = async (webhook) => (await root.call('webhooks.test', { app: key, webhook })).error;
   for (const webhook of hooks) assert.equal(typeof (await errorOf(webhook)), 'string', `${webhook} has no URL`);

@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { environment } from '../../../sdk/js/test/support/real-node.js';
+import { RealNode, environment } from '../../../sdk/js/test/support/real-node.js';
 import { Regions } from '../../browser/support/regions.js';
 import { until } from '../../support/wait.js';
 import { Backend, SETTINGS, binary } from './backend.js';
@@ -176,6 +176,16 @@ export class Site extends Regions {
     await Promise.all([...this.nodes.values()].map((node) => node.backend?.close()));
     await this.stop();
   }
+}
+
+/** One node without a cluster, with `backend` and `commands`. It settles much sooner than a `Site`. */
+export async function singleNode() {
+  const node = new RealNode(binary, SETTINGS);
+  await node.start();
+  node.backend = new Backend(node);
+  node.commands = new Commands({ settings: SETTINGS }, node);
+  await until(async () => (await statusOf(node)).level >= 3);
+  return node;
 }
 
 /** A login with the role `all` at the admin address. */
