@@ -27,6 +27,7 @@ const ARGUMENTS = {
   user: [isText, 'the id of a user'],
   handle: [isText, 'the handle of a user'],
   request: [isText, 'the `id` of a request'],
+  seconds: [(value) => value === undefined || (Number.isSafeInteger(value) && value >= 0), 'a whole number of seconds, such as 600'],
   accept: [(value) => typeof value === 'boolean', 'true or false'],
   remark: [(value) => typeof value === 'string', 'a string'],
   changes: [(value) => typeof value === 'object' && value !== null && !Array.isArray(value), 'an object with the fields that change'],

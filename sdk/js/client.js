@@ -8,6 +8,7 @@ import { Files } from './files.js';
 import { Emitter } from './events.js';
 import { Hosted } from './hosted.js';
 import { DISCUSSION, toConversation, toMessage } from './message.js';
+import { Moderation } from './moderation.js';
 import { allGroups, allUsers, conversationPage, historyPage, matchingUsers, searchPage, userPage } from './paging.js';
 import { StreamWriter } from './streams.js';
 import { ulid, ulidTime } from './ulid.js';
@@ -65,6 +66,8 @@ export class Client extends Emitter {
     this.contacts = new Contacts(this.#request, () => this.#driver.session.contacts);
     /** Groups with an owner. @readonly */
     this.hosted = new Hosted(this.#request, this.#driver);
+    /** What the moderators of a chatroom or a hosted group do. @readonly */
+    this.moderation = new Moderation(this.#request);
     this.addEventListener('node', () => this.dispatchEvent(new CustomEvent('relay', { detail: this.relay })));
     link.attach(this, () => this.#push.connected());
   }
@@ -82,6 +85,11 @@ export class Client extends Emitter {
   /** Id of the connected user; null before the first `welcome`. */
   get user() {
     return this.#driver.session.user;
+  }
+
+  /** What the current or last session may do. Null before the first one, and if nothing limits it. */
+  get rights() {
+    return this.#driver.session.rights;
   }
 
   /** The device name. */
@@ -112,7 +120,7 @@ export class Client extends Emitter {
   /**
    * Connects and reconnects until `disconnect` is called or the server ends the session.
    *
-   * @param {string} token from the server API
+   * @param {string} token from the server API, or a JWT of the back end
    * @returns {Promise<Welcome>} rejects if the token is refused, but not after network errors, which are retried
    */
   connect(token) {
@@ -261,6 +269,17 @@ export class Client extends Emitter {
   /** Deletes a message on all devices of this user. Others keep it. @param {MessageRef} message @returns {Promise<void>} */
   async deleteForMe(message) {
     await this.#amend('hide', message);
+  }
+
+  /**
+   * Reports another user's message to the operators and the back end. Needs `rights.reports`.
+   *
+   * @param {MessageRef} message
+   * @param {{reason?: string}} [options] `reason`: at most 500 characters
+   * @returns {Promise<void>}
+   */
+  async report(message, { reason } = {}) {
+    await this.#amend('report', message, { reason });
   }
 
   /**
@@ -444,9 +463,13 @@ export class Client extends Emitter {
     return (await this.#request({ t: 'blocked', user })).blocked;
   }
 
-  /** @param {string[]} ids @returns {Promise<Map<string, {id: string, name: string, portrait: string, reused?: number}>>} */
-  async users(ids) {
-    return new Map((await allUsers(this.#request, ids)).map((user) => [user.id, user]));
+  /**
+   * @param {string[]} ids
+   * @param {{newChat?: boolean}} [options] `newChat`: also strangers, whom the rule `lookup` hides. Each counts as a new chat
+   * @returns {Promise<Map<string, {id: string, name: string, portrait: string, reused?: number}>>}
+   */
+  async users(ids, options) {
+    return new Map((await allUsers(this.#request, ids, options?.newChat)).map((user) => [user.id, user]));
   }
 
   /** @returns {Promise<Profile>} the user's own name and picture */
@@ -590,13 +613,19 @@ export class Client extends Emitter {
    * @param {string} target
    * @param {{count?: number, create?: boolean}} [options] `count`: of the newest messages, 0 to 50, default 10; `create`: create an
    *   unknown room, default true
-   * @returns {Promise<{messages: Message[], total: number, attributes: Attribute[], more?: boolean}>} `messages`: oldest first; `total`: number of
-   *   members; `more`: large messages have made the list shorter than `count`
+   * @returns {Promise<{messages: Message[], total: number, attributes: Attribute[], more?: boolean, slow_mode?: number}>} `messages`: oldest
+   *   first; `total`: number of members; `more`: large messages have made the list shorter than `count`; `slow_mode`: seconds, if it is on
    */
   async joinRoom(target, { count, create } = {}) {
     check({ target });
     // After a reconnect, the session needs to know which messages were the newest at this time.
-    const { messages, total, attributes, more } = await this.#request({
+    const {
+      messages,
+      total,
+      attributes,
+      more,
+      slow_mode: slowMode,
+    } = await this.#request({
       t: 'room_join',
       target,
       count: count === 0 ? 1 : count,
@@ -607,6 +636,7 @@ export class Client extends Emitter {
       total,
       attributes,
       ...(more && { more }),
+      ...(slowMode && { slow_mode: slowMode }),
     };
   }
 

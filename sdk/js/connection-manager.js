@@ -38,6 +38,8 @@ const MAX_MOVE_AFTER = 3_600_000;
  * @property {() => void} disconnected the connection of the session is closed
  * @property {() => boolean} busy returns whether sends or requests are in flight
  * @property {() => number} unanswered returns their size in bytes
+ * @property {(now: number, error: HongyanError) => number | null} expired the server has answered `token_expired`. Returns the pause before a new token, or null
+ * @property {() => boolean} needsToken returns whether the next attempt needs a new token
  * @property {(error: HongyanError) => void} ended the session has ended and the client does not reconnect
  */
 
@@ -71,6 +73,7 @@ export class ConnectionManager {
 
   // Deadlines, ms. Infinity: none.
   #retryAt = Infinity;
+  #tokenDeadline = Infinity; // for the answer to the effect `getToken`
   #moveAt = Infinity;
   #upgradeAt = Infinity;
   #targetDeadline = Infinity; // the session moves to `#target` even if it is not idle
@@ -100,7 +103,7 @@ export class ConnectionManager {
 
   deadline() {
     const { phase } = this;
-    let time = Math.min(this.#retryAt, this.#reportConnectingAt, this.#keepalive.deadline(), this.#moveAt, this.#upgradeAt, this.#race.deadline());
+    let time = Math.min(this.#retryAt, this.#tokenDeadline, this.#reportConnectingAt, this.#keepalive.deadline(), this.#moveAt, this.#upgradeAt, this.#race.deadline());
     if (this.#canChangeNode) time = Math.min(time, this.#target ? this.#targetAt : this.#selector.measureAt);
     return phase === 'idle' || phase === 'closed' ? Infinity : time;
   }
@@ -136,6 +139,10 @@ export class ConnectionManager {
     this.#closeAll(now);
     this.phase = 'connecting';
     this.#refusal = null;
+    if (this.#listener.needsToken()) {
+      this.#tokenDeadline = now + this.#times.tokenTimeout;
+      return this.#listener.effect({ do: 'getToken' });
+    }
     const candidates = this.#selector.candidates();
     this.#race.start(now, first ? [first, ...candidates.filter(({ url }) => url !== first.url)] : candidates, this.#reconnect);
   }
@@ -163,13 +170,35 @@ export class ConnectionManager {
     // The newer session can come from an earlier `hello` of this client instead of another tab.
     const own = error.code === 'replaced' && this.#race.explainsReplaced(now, conn);
     if (conn === this.conn) {
-      return final && !own ? this.#listener.ended(error) : this.lost(now, error);
+      return final && !own ? this.#end(now, error) : this.lost(now, error);
     }
     const retryAfter = error.retryAfter ?? 0;
     if (!final || own || this.phase === 'open') return this.#attemptFailed(now, conn, error, retryAfter);
-    if (!OTHER_SERVICE_CODES.has(error.code) || this.#race.node(conn)?.url === this.#selector.home.url) return this.#listener.ended(error);
+    if (!OTHER_SERVICE_CODES.has(error.code) || this.#race.node(conn)?.url === this.#selector.home.url) return this.#end(now, error);
     this.#refusal = error; // reported unless the configured node accepts the session
     this.#attemptFailed(now, conn, error, retryAfter);
+  }
+
+  /** Ends the session, unless a new token can help. @param {number} now @param {HongyanError} error */
+  #end(now, error) {
+    const pause = error.code === 'token_expired' ? this.#listener.expired(now, error) : null;
+    if (pause === null) return this.#listener.ended(error);
+    if (pause === 0) return this.#retry(now);
+    this.#closeAll(now);
+    this.#wait(now + pause, now, error);
+  }
+
+  /** Whether the effect `getToken` waits for its answer. */
+  get awaitsToken() {
+    return this.#tokenDeadline !== Infinity;
+  }
+
+  /** The application has not returned a token. It is asked again later. @param {number} now @param {string} why */
+  tokenFailed(now, why) {
+    this.#closeAll(now);
+    const error = new HongyanError('token_failed', `getToken has failed: ${why}`);
+    if (!this.#reconnect) return this.#listener.ended(error);
+    this.#wait(now + this.#times.renewalDelay + this.#transports.nextDelay(), now, error);
   }
 
   /** A connection has failed before its `welcome`. @param {number} now @param {number} conn @param {HongyanError} error @param {number | null} retryAfter see `Race.failed` */
@@ -259,7 +288,7 @@ export class ConnectionManager {
   #closeAll(now, bye = false) {
     this.#race.stop(now);
     this.#closeCurrent(bye);
-    this.#retryAt = Infinity;
+    this.#retryAt = this.#tokenDeadline = Infinity;
   }
 
   /** Closes the connection of the session, if there is one. */
@@ -322,6 +351,7 @@ export class ConnectionManager {
   /** @param {number} now */
   tick(now) {
     if (now >= this.#retryAt) return this.#retry(now);
+    if (now >= this.#tokenDeadline) return this.tokenFailed(now, 'it has not returned in time');
     if (now >= this.#reportConnectingAt) {
       this.#reportConnectingAt = Infinity;
       this.#report('connecting');

@@ -21,7 +21,7 @@ export { toTransportMessages };
  * @typedef {import('./session.js').Input} Input
  * @typedef {import('./session.js').Effect} Effect
  *
- * @typedef {{user: string, name: string, portrait: string, resumed: boolean, why?: string, contacts?: import('./contacts.js').ContactSettings}} Welcome
+ * @typedef {{user: string, name: string, portrait: string, resumed: boolean, why?: string, contacts?: import('./contacts.js').ContactSettings, rights?: import('./events.js').Rights}} Welcome
  * @typedef {{token: string, promise: Promise<Welcome>, resolve: (info: Welcome) => void, reject: (error: Error) => void}} ConnectCall a call of `connect`
  *
  * @typedef {{name: string, transport: import('./transports.js').Transport, out: any[]}} Connection `out`: frames to be sent in the next microtask
@@ -33,6 +33,7 @@ export { toTransportMessages };
  * @property {string} sdk
  * @property {string} [device]
  * @property {import('./storage.js').StorageLike} [storage]
+ * @property {import('./link.js').Options['getToken']} [getToken]
  * @property {any} [WebSocket]
  * @property {typeof fetch} [fetch]
  * @property {import('./link.js').Options['lifecycle']} [lifecycle]
@@ -82,6 +83,8 @@ export class Driver {
   /** @type {Map<number, {resolve: (ok: any) => void, reject: (error: Error) => void}>} */
   #requests = new Map();
   #nextKey = 1;
+  /** Number of the newest call of `getToken`. */
+  #tokenCalls = 0;
 
   /** @type {string | null} not stored yet; null: nothing to store */
   #cursor = null;
@@ -105,7 +108,7 @@ export class Driver {
     return this.#tab.device;
   }
 
-  /** The token of the newest `connect`; undefined after `disconnect`. */
+  /** The token of the newest `connect`, or the one that has replaced it; undefined after `disconnect`. */
   get token() {
     return this.#newestConnect?.token;
   }
@@ -248,6 +251,8 @@ export class Driver {
       case 'resolveConnect': return this.#currentConnect?.resolve(effect.info);
       case 'rejectConnect': return this.#currentConnect?.reject(effect.error);
       case 'restore': return this.#restore(effect.user);
+      case 'getToken': return void this.#getToken();
+      case 'useToken': return this.#useToken(effect.token);
       case 'measure': return void this.#measure(effect);
       case 'storeNodes': return this.#tab.store.setNodes(shiftTimes(effect.record, this.#drift()));
       case 'storeCursor':
@@ -318,6 +323,20 @@ export class Driver {
   }
 
   // ── Events and promises of the page ─────────────────────────────────────────
+
+  async #getToken() {
+    const call = (this.#tokenCalls += 1);
+    const answer = await Promise.resolve().then(() => this.#options.getToken?.()).then(
+      (token) => (!token || typeof token === 'string' ? { token } : { failure: 'it has to return the token as a string' }),
+      (error) => ({ failure: String(error?.message ?? error) }),
+    );
+    if (call === this.#tokenCalls) this.#run({ type: 'token', ...answer });
+  }
+
+  /** @param {string} token replaces that of the current `connect` */
+  #useToken(token) {
+    /** @type {ConnectCall} */ (this.#currentConnect).token = token;
+  }
 
   /** @param {Effect} effect */
   #stateChanged({ state, retryIn, error }) {

@@ -6,6 +6,25 @@
 /** @typedef {{name: string, region: string, url: string, rtt: number | null}} NodeInfo `rtt`: ms; null until it is measured */
 
 /**
+ * What a token is limited to. docs/protocol.md explains the keys.
+ *
+ * @typedef {{private: boolean | string[], rooms: Record<string, 'read' | 'write' | 'moderate'>}
+ *   & Record<'groups' | 'contacts' | 'profile' | 'uploads' | 'push' | 'bot' | 'guest', boolean>} Scope
+ */
+
+/**
+ * What the policy of the app and the scope of the token allow.
+ *
+ * @typedef {object} Rights
+ * @property {boolean} public the app has `policy = "public"`
+ * @property {boolean} reports users can report messages
+ * @property {string[]} forbidden the rules of the policy that apply
+ * @property {number} [recall_time] seconds in which a message can be recalled or edited
+ * @property {Scope} [scope]
+ * @property {number} [expires] when the session ends, ms
+ */
+
+/**
  * The `detail` of each event, by its name.
  *
  * @typedef {object} Events
@@ -21,9 +40,11 @@
  * @property {Message} stream
  * @property {{user: string, online: boolean}} presence
  * @property {{kind: number, target: string, dnd?: boolean, pinned?: boolean}} setting
- * @property {{target: string, attributes?: {key: string, value?: string, by?: string, at?: number}[], end?: string, missed?: boolean}} room
+ * @property {{target: string, attributes?: {key: string, value?: string, by?: string, at?: number}[], end?: string, missed?: boolean, slow_mode?: number}} room
  * @property {{what: 'contacts' | 'requests'} | {what: 'group', target: string}} changed
  * @property {{kind: number, target: string}} group_changed
+ * @property {{rights: Rights | null}} rights
+ * @property {Record<string, never>} renewed
  * @property {Record<string, never>} live
  * @property {Record<string, never>} progress
  * @property {NodeInfo} node

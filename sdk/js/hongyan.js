@@ -33,6 +33,9 @@ export { smallestUlid, ulidTime } from './ulid.js';
 /** @typedef {import('./hosted.js').GroupPreview} GroupPreview */
 /** @typedef {import('./hosted.js').HostedGroup} HostedGroup */
 /** @typedef {import('./hosted.js').Member} Member */
+/** @typedef {import('./moderation.js').Penalties} Penalties */
+/** @typedef {import('./events.js').Rights} Rights */
+/** @typedef {import('./events.js').Scope} Scope */
 /** @typedef {import('./link.js').Options} Options */
 
 export class Hongyan extends Client {

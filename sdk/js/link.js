@@ -12,6 +12,7 @@ export const VERSION = '0.5.0';
 /**
  * @typedef {object} Options
  * @property {string} [url] `http(s)://host[:port][/path]` of a node; default: the node that served this module
+ * @property {() => string | null | Promise<string | null>} [getToken] returns a new token when the server answers `token_expired`; null: there is none
  * @property {'nearest' | 'home'} [node] `nearest` (default): move to the nearest node of the service; `home`: stay at `url`
  * @property {'nearest' | 'home'} [relay] the former name of `node`
  * @property {string[]} [transports] `ws` and `poll`, tried in this order
@@ -55,6 +56,7 @@ export class Link extends Emitter {
     this.driver = new Driver({ ...options, url, node, transports, sdk: `hongyan-js/${VERSION}` }, (name, detail) =>
       this.#emit(name, detail),
     );
+    this.addEventListener('renewed', () => this.#client?.welcomed());
     if (options.url === undefined || options.url === null) {
       this.addEventListener('state', async ({ detail }) => {
         const error =
@@ -82,7 +84,7 @@ export class Link extends Emitter {
    * Emits all events at a client, too. If the link has begun without it, the client learns its state after the current task's code.
    *
    * @param {EventTarget} target
-   * @param {() => void} welcomed is called after each successful `connect`
+   * @param {() => void} welcomed is called after each successful `connect`, and with each new token
    */
   attach(target, welcomed) {
     this.#client = { target, welcomed };

@@ -29,6 +29,8 @@ export const CHATROOM = 4;
  * @property {string[]} [to_users] the receivers, if they are not all members of the group
  * @property {{text?: string, data?: string}} [push]
  * @property {boolean} [recalled]
+ * @property {boolean} [admin] an administrator or a moderator has recalled it
+ * @property {boolean} [delete] it was recalled without a notice: show nothing in its place
  * @property {number} [edited] when `content` was last edited, microseconds
  * @property {{emoji: string, users: string[]}[]} [reactions] in the order of the first reaction with each emoji
  * @property {Record<string, string>} [expansion] keys that applications have attached

@@ -44,7 +44,7 @@ const MAX_TIMED_OUT = 256;
  * @property {any} frame the `send` frame without `r`, `again` and `follows`. It gets its `id` when it is first sent
  * @property {number} r request number; 0: not in flight
  * @property {boolean} again a server may have received it with this id
- * @property {boolean} hasNewId the server has refused the time in its first id
+ * @property {boolean} hasNewId the server has refused the time in its id on this connection
  * @property {number} deadline milliseconds; 0: none
  * @property {boolean} delayed it had to wait for a connection or a busy server, so the page could not limit its rate
  * @property {boolean} early the server has not named its user yet, who can be another one than that of the earlier sends
@@ -163,18 +163,18 @@ export class Outbox {
    * @param {object} session
    * @param {string} session.cursor for requests that were made before there was one
    * @param {string | null} session.user likewise
-   * @param {(target: string) => boolean} session.isJoining returns whether messages to this chatroom have to wait
+   * @param {(frame: any) => boolean} session.isHeld returns whether a frame has to wait for a `room_join`
    * @param {() => string} newId
    * @returns {{frames: any[], refused: Result[]}} `refused`: sends and requests that exceed the limits
    */
-  take(now, limits, { cursor, user, isJoining }, newId) {
+  take(now, limits, { cursor, user, isHeld }, newId) {
     /** @type {any[]} */
     const frames = [];
     /** @type {Result[]} */
     const refused = [];
     for (const request of this.#requests.values()) {
       if (this.#requestsInFlight >= MAX_REQUESTS_IN_FLIGHT) break;
-      if (request.r !== 0) continue;
+      if (request.r !== 0 || isHeld(request.frame)) continue;
       if (request.frame.upto === null) request.frame = { ...request.frame, upto: cursor };
       if (request.frame.users === null) request.frame = { ...request.frame, users: [user] };
       const bytes = sizeOf(request.frame);
@@ -195,7 +195,7 @@ export class Outbox {
     if (this.#sendsInFlight < Math.min(MAX_IN_FLIGHT, this.#sends.size)) {
       for (const send of this.#sends.values()) {
         if (this.#sendsInFlight >= MAX_IN_FLIGHT || this.bytesInFlight >= MAX_BYTES_IN_FLIGHT) break;
-        if (send.r !== 0 || (send.frame.kind === CHATROOM && isJoining(send.frame.target))) continue;
+        if (send.r !== 0 || isHeld(send.frame)) continue;
         const bytes = sizeOf(send.frame);
         const error = checkSize(send.frame, bytes, limits);
         if (error) {
@@ -248,8 +248,7 @@ export class Outbox {
     this.#lastSent = 0;
     if (error.code === 'out_of_order') return this.#repeat(send);
     if (error.code === 'bad_time' && !send.hasNewId) {
-      const { id, ...rest } = send.frame;
-      Object.assign(send, { frame: rest, again: false, hasNewId: true });
+      send.hasNewId = true;
       return this.#repeat(send);
     }
     // Nothing was stored, and the send keeps its place. `rate_limited` is reported to the page, which
@@ -292,6 +291,7 @@ export class Outbox {
     for (const send of [...this.#sends.values()]) {
       send.r = 0;
       send.delayed = true;
+      send.hasNewId = false; // the server may have stored it with this id
       if (!isStatus(send.frame)) continue;
       this.#sends.delete(send.key);
       dropped.push({ send, error: new HongyanError('network', 'the connection was lost; status messages are not sent again') });
@@ -355,6 +355,11 @@ export class Outbox {
 
   /** Queues a refused send again, in its original position. @param {Send} send */
   #repeat(send) {
+    // No server has its id, which could be too old again by the next attempt.
+    if (send.hasNewId) {
+      const { id, ...rest } = send.frame;
+      Object.assign(send, { frame: rest, again: false });
+    }
     send.r = 0;
     this.#sendsInFlight -= 1;
     return null;

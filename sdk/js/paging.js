@@ -61,12 +61,13 @@ export async function allGroups(request) {
   return groups;
 }
 
-/** @param {Request} request @param {string[]} ids @returns {Promise<any[]>} those who are registered */
-export async function allUsers(request, ids) {
-  if (!Array.isArray(ids)) return (await request({ t: 'users', ids })).users;
-  const { users } = await request({ t: 'users', ids: ids.slice(0, USERS_PAGE) });
+/** @param {Request} request @param {string[]} ids @param {boolean} [newChat] @returns {Promise<any[]>} those who are registered */
+export async function allUsers(request, ids, newChat) {
+  const frame = { t: 'users', ...(newChat && { new_chat: true }) };
+  if (!Array.isArray(ids)) return (await request({ ...frame, ids })).users;
+  const { users } = await request({ ...frame, ids: ids.slice(0, USERS_PAGE) });
   for (let at = USERS_PAGE; at < ids.length; at += USERS_PAGE)
-    users.push(...(await further(request, { t: 'users', ids: ids.slice(at, at + USERS_PAGE) })).users);
+    users.push(...(await further(request, { ...frame, ids: ids.slice(at, at + USERS_PAGE) })).users);
   return users;
 }
 

@@ -4,8 +4,8 @@
  * A chatroom is joined by a session: the next session receives nothing from it until it has joined, too. After
  * each `welcome`, the client therefore joins its rooms again (`rejoin`). The response contains the newest
  * messages of the room, and the page receives those that it has missed. Messages that arrive before the
- * response wait for it, so that the page receives all of them in order. Messages of the page wait as well, because
- * the server refuses them before it has answered `room_join`.
+ * response wait for it, so that the page receives all of them in order. Messages and requests of the page wait as well, because
+ * the server can refuse them before it has answered `room_join`.
  *
  * Pure: time is an argument; events, messages and requests go to the listener.
  */
@@ -34,6 +34,7 @@ const RETRY_DELAY = 1000;
  * @property {ReceivedIds} receivedIds
  * @property {string} since id of the oldest message in the first response. Older ones were sent before the page joined
  * @property {Map<string, any>} attributes by key
+ * @property {number} slowMode seconds
  * @property {number} retryAt ms; Infinity: never
  */
 
@@ -51,7 +52,7 @@ export class Rooms {
   joining(target) {
     const room = this.#rooms.get(target);
     if (room) room.waiting ??= [];
-    else this.#rooms.set(target, { joined: false, waiting: [], receivedIds: new ReceivedIds(), since: '', attributes: new Map(), retryAt: Infinity });
+    else this.#rooms.set(target, { joined: false, waiting: [], receivedIds: new ReceivedIds(), since: '', attributes: new Map(), slowMode: 0, retryAt: Infinity });
   }
 
   /** The page has left a room. @param {string} target */
@@ -59,9 +60,11 @@ export class Rooms {
     this.#rooms.delete(target);
   }
 
-  /** Whether the server has not answered a `room_join` yet. @param {string} target */
-  isJoining(target) {
-    return (this.#rooms.get(target)?.waiting ?? null) !== null;
+  /** Whether a frame of the page has to wait for the answer to a `room_join`. @param {any} frame */
+  holds({ t, kind, target }) {
+    // Under a policy, only those in a room get the names of its senders.
+    if (t === 'users') return [...this.#rooms.values()].some(({ waiting }) => waiting);
+    return (kind === CHATROOM || t === 'room_info' || t === 'room_set') && Boolean(this.#rooms.get(target)?.waiting);
   }
 
   /** The session has ended. */
@@ -87,29 +90,52 @@ export class Rooms {
    * @param {string} target
    * @param {any} ok
    */
-  joined(target, { messages, attributes }) {
+  joined(target, { messages, attributes, slow_mode: slowMode = 0 }) {
     const room = this.#rooms.get(target);
     if (!room) return; // the page has left it in the meantime
     if (!room.joined) room.since = messages[0]?.id ?? '';
     room.joined = true;
     for (const { id } of messages) room.receivedIds.addMessage({ kind: CHATROOM, target, id });
+    for (const { id, recalled } of messages) if (recalled) this.recalled({ target, id });
     room.attributes = byKey(attributes);
+    room.slowMode = slowMode;
     this.#deliver(room, []);
   }
 
   /** The server has accepted a `room_join` of `rejoin`. @param {string} target @param {any} ok */
-  rejoined(target, { messages, attributes, more }) {
+  rejoined(target, { messages, attributes, more, slow_mode: slowMode = 0 }) {
     const room = this.#rooms.get(target);
     if (!room) return;
     const [oldest] = messages;
     const isNew = oldest?.id > room.since && !room.receivedIds.hasMessage({ kind: CHATROOM, target, id: oldest.id });
     if (isNew && (more || messages.length >= REJOIN_COUNT)) this.#listener.event('room', { target, missed: true });
+    for (const m of messages) if (m.recalled) this.#missedRecall(room, m);
     this.#deliver(room, messages.filter((/** @type {any} */ m) => m.id > room.since));
+    if (slowMode !== room.slowMode) this.#slowMode(target, slowMode);
     const before = room.attributes;
     room.attributes = byKey(attributes);
     const changes = attributes.filter((/** @type {any} */ { key, value, at }) => before.get(key)?.value !== value || before.get(key).at !== at);
     for (const key of before.keys()) if (!room.attributes.has(key)) changes.push({ key });
     if (changes.length > 0) this.#listener.event('room', { target, attributes: changes });
+  }
+
+  /** The page knows that a message is recalled. @param {{target: string, id: string}} recall @returns {boolean} whether that is new */
+  recalled({ target, id }) {
+    return this.#rooms.get(target)?.receivedIds.addMessage({ kind: CHATROOM, target, id: `recall ${id}` }) ?? false;
+  }
+
+  /** Emits the recall of a message that the page has, unless it knows of it. @param {Room} room @param {any} m */
+  #missedRecall(room, { id, to: target, from: by, admin, delete: isDeleted }) {
+    const message = { kind: CHATROOM, target, id };
+    if (!this.recalled(message) || !room.receivedIds.hasMessage(message)) return;
+    this.#listener.event('recall', { ...message, by, ...(admin && { admin }), ...(isDeleted && { delete: true }) });
+  }
+
+  /** @param {string} target @param {number} seconds */
+  #slowMode(target, seconds) {
+    const room = this.#rooms.get(target);
+    if (room) room.slowMode = seconds;
+    this.#listener.event('room', { target, slow_mode: seconds });
   }
 
   /** The server has refused a `room_join` of the page. @param {string} target */
@@ -128,10 +154,11 @@ export class Rooms {
   }
 
   /** Processes a message of a chatroom or a `room` frame. @param {any} frame */
-  receive({ t, m, target, attributes, end, missed }) {
+  receive({ t, m, target, attributes, end, missed, slow_mode: slowMode }) {
     if (t === 'msg') return this.#message(m);
     if (end !== undefined) return this.#end(target, end);
     if (missed) return this.#listener.event('room', { target, missed });
+    if (slowMode !== undefined) return this.#slowMode(target, slowMode);
     const known = this.#rooms.get(target)?.attributes;
     for (const attribute of attributes ?? []) {
       if (attribute.value === undefined) known?.delete(attribute.key);

@@ -7,7 +7,7 @@
  *
  * Components: connection-manager.js keeps the session connected, inbox.js processes what the server
  * sends, rooms.js joins chatrooms again, outbox.js keeps unanswered sends and requests, read-marks.js shortens
- * `read` requests, clock.js creates message ids.
+ * `read` requests, clock.js creates message ids, renewal.js decides about new tokens.
  *
  * Only the server knows the user of a token. After the first `welcome` for a token, the driver therefore
  * loads what storage has for this user (effect `restore`). The session waits for the result (input
@@ -25,6 +25,7 @@ import { Inbox } from './inbox.js';
 import { CHATROOM, sentMessage } from './message.js';
 import { Outbox, isStatus } from './outbox.js';
 import { ReadMarks } from './read-marks.js';
+import { Renewal } from './renewal.js';
 import { Rooms } from './rooms.js';
 import { TIMING } from './timing.js';
 
@@ -42,6 +43,7 @@ const READING_REQUESTS = new Set(['read', 'remove']);
  * - `resolveConnect`, `rejectConnect`, `settleSend`, `settleRequest`: settle the promises of the page;
  * - `storeCursor`, `storeUnsent`, `storeNodes`: write to storage;
  * - `restore`: load the stored state of the user, then pass the input `restored`;
+ * - `getToken`: ask the application for a token, then pass the input `token`. `useToken`: the session has taken it;
  * - `measure`: measure the nodes, then pass the input `measured`.
  *
  * @typedef {{do: string, [field: string]: any}} Effect
@@ -59,6 +61,9 @@ export class Session {
   /** From the last `welcome`; null: the app has no contacts. @type {import('./contacts.js').ContactSettings | null} */
   contacts = null;
 
+  /** From the last `welcome`; null: nothing limits the session. @type {import('./events.js').Rights | null} */
+  rights = null;
+
   outbox = new Outbox();
 
   clock = new Clock();
@@ -67,6 +72,7 @@ export class Session {
   #connection;
   #inbox;
   #rooms;
+  #renewal;
   #readMarks = new ReadMarks();
   /** @type {{key: number, live: boolean}[]} see `isCovered` */
   #awaitingCursor = [];
@@ -78,6 +84,7 @@ export class Session {
   #device = '';
   /** @type {string | null} the cursor for `hello` while `#restored` is false */
   #cursor = null;
+  #reportedRights = limitsOf(null); // in the last `rights` event
   #restored = false; // the driver has loaded the stored state for the user of this token
   #connectSettled = false; // the promise of `connect` is settled
   /** @type {any} */
@@ -91,12 +98,13 @@ export class Session {
   /**
    * @param {{url: string, transports: string[], node?: 'nearest' | 'home', secure?: boolean, window?: number,
    *   delivered?: boolean, sendTimeout?: number, reconnect?: boolean, sdk?: string, random?: () => number,
-   *   times?: Partial<typeof TIMING>}} options
+   *   times?: Partial<typeof TIMING>, getToken?: unknown}} options
    */
   constructor(options) {
     const { node = 'nearest', secure = false, reconnect = true, random = Math.random, window = 256 } = options;
     this.#options = { delivered: true, sendTimeout: 0, ...options, node, secure, reconnect, random, window };
     const times = { ...TIMING, ...options.times };
+    this.#renewal = new Renewal(Boolean(options.getToken), times.renewalDelay);
     this.#connection = new ConnectionManager(this.#options, times, {
       effect: (effect) => this.#effect(effect),
       sendHello: (conn) => this.#sendHello(conn),
@@ -104,6 +112,8 @@ export class Session {
       disconnected: () => this.#disconnected(),
       busy: () => this.outbox.busy,
       unanswered: () => this.outbox.bytesInFlight,
+      expired: (now, error) => this.#renewal.expired(now, this.#token, error),
+      needsToken: () => this.#renewal.cause !== null,
       ended: (error) => this.#ended(error),
     });
     /** @type {import('./inbox.js').Listener} */
@@ -173,6 +183,7 @@ export class Session {
       case 'adopt': return this.#adopt(now, input.sends);
       case 'drop': return this.#drop(input);
       case 'rename': return this.#rename(now, input.device);
+      case 'token': return this.#newToken(now, input);
       case 'send': return this.#send(now, input.key, input.frame);
       case 'request': return this.#request(now, input.key, input.frame);
       case 'awaitCursor':
@@ -199,7 +210,19 @@ export class Session {
     this.#cursor = cursor ?? null;
     this.#connectSettled = false;
     this.#inbox.catchingUp = true;
+    this.#renewal.reset();
     this.#connection.connect(now, nodes ?? null);
+  }
+
+  /** `getToken` has returned or failed. With a token, the session goes on as after a lost connection. @param {number} now @param {Input} input */
+  #newToken(now, { token, failure }) {
+    if (!this.#connection.awaitsToken) return;
+    if (failure !== undefined) return this.#connection.tokenFailed(now, failure);
+    if (!token) return this.#ended(/** @type {HongyanError} */ (this.#renewal.cause));
+    this.#token = token;
+    this.#renewal.received();
+    this.#effect({ do: 'useToken', token });
+    this.#connection.reopen(now);
   }
 
   /** Another tab has used the device name. The session begins again, with this name and its stored state. @param {number} now @param {string} device */
@@ -234,6 +257,11 @@ export class Session {
     this.clock.set((helloAt + now) / 2, frame.time); // the server has read its clock about halfway through the round trip
     this.limits = { ...this.limits, ...frame.limits };
     const changed = this.user !== null && this.user !== frame.user;
+    // The rooms, requests and messages of this session must not pass to another user.
+    if (changed && this.#restored && this.#renewal.isUntried) {
+      this.#restored = false;
+      return this.#ended(new HongyanError('token_expired', 'getToken has returned the token of another user'));
+    }
     if (changed) this.#inbox.reset();
     // The sends remain in the storage of the previous user. They are sent when this user connects again.
     for (const send of this.outbox.userNamed(changed)) {
@@ -241,6 +269,7 @@ export class Session {
     }
     this.user = frame.user;
     this.contacts = frame.contacts ?? null;
+    this.rights = frame.rights ?? null;
     this.#welcome = frame;
     if (this.#restored) this.#begin(now);
     else this.#effect({ do: 'restore', user: frame.user });
@@ -260,14 +289,21 @@ export class Session {
 
   /** @param {number} now */
   #begin(now) {
-    const { user, name, portrait, resumed, why, contacts } = this.#welcome;
+    const { user, name, portrait, resumed, why, contacts, rights } = this.#welcome;
+    const wasConnected = this.#connectSettled;
     this.#ready = true;
     this.#earlyFrames = [];
     this.#connectSettled = true;
-    this.#effect({ do: 'resolveConnect', info: { user, name, portrait, resumed, why, ...(contacts && { contacts }) } });
+    this.#effect({ do: 'resolveConnect', info: { user, name, portrait, resumed, why, ...(contacts && { contacts }), ...(rights && { rights }) } });
+    if (limitsOf(this.rights) !== this.#reportedRights) this.#event('rights', { rights: this.rights });
+    this.#reportedRights = limitsOf(this.rights);
     if (this.#state !== 'connected') this.#effect({ do: 'state', state: 'connected' }); // otherwise the session has only moved
     this.#connection.begun(now, this.#welcome);
     this.#inbox.begin(this.#welcome);
+    if (this.#renewal.isUntried) {
+      this.#renewal.succeeded(now);
+      if (wasConnected) this.#event('renewed', {});
+    }
     if (this.#hidden) this.#connection.transmit(now, [{ t: 'visibility', visible: false }]);
     this.#effect({ do: 'storeUnsent' });
     const { watched: users } = this.#inbox;
@@ -367,6 +403,7 @@ export class Session {
       case 'pong': return this.clock.atLeast(now, frame.time);
       default:
         this.clock.observe(now, frame.m?.id);
+        if (frame.t === 'recall' && frame.kind === CHATROOM) this.#rooms.recalled(frame);
         if (frame.t === 'room' || frame.m?.kind === CHATROOM) this.#rooms.receive(frame);
         else this.#inbox.receive(frame);
     }
@@ -462,7 +499,7 @@ export class Session {
   #transmitQueued(now) {
     // The server sends the first cursor of a new device immediately, and `read` needs a cursor.
     if (!this.#ready || this.#inbox.cursor === null) return;
-    const session = { cursor: this.#inbox.cursor, user: this.user, isJoining: (/** @type {string} */ target) => this.#rooms.isJoining(target) };
+    const session = { cursor: this.#inbox.cursor, user: this.user, isHeld: (/** @type {any} */ frame) => this.#rooms.holds(frame) };
     const { frames, refused } = this.outbox.take(now, this.limits, session, () => this.clock.nextId(now, this.#options.random));
     for (const result of refused) this.#settle(result);
     if (frames.length === 0) return;
@@ -502,6 +539,11 @@ export class Session {
     this.#effect({ do: 'settleSend', key: send.key, frame: send.frame, message, error });
     if (!isStatus(send.frame)) this.#effect({ do: 'storeUnsent' });
   }
+}
+
+/** Rights as a text, without the time that each token changes. @param {import('./events.js').Rights | null} rights */
+function limitsOf(rights) {
+  return JSON.stringify({ ...rights, expires: 0 });
 }
 
 function notConnected() {

@@ -17,6 +17,10 @@ export const TIMING = {
   stableAfter: 10_000,
   /** A session on a fallback transport returns to a better one that has worked before, after this delay. */
   upgradeDelay: 60_000,
+  /** Until `getToken` has returned. */
+  tokenTimeout: 20_000,
+  /** Pause after the server has refused a new JWT. Doubles with each: see renewal.js. */
+  renewalDelay: 1000,
 
   /** How long the server may delay the response to a poll. */
   pollWait: 25_000,

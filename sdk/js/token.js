@@ -1,20 +1,51 @@
 /**
- * Reads whose token it is, in the format of crates/core/src/token.rs. Only a node can verify that, so it just keeps the state of users apart.
+ * Reads whose token it is, in the formats of crates/core/src/token.rs. Only a node can verify that, so it just keeps the state of users apart.
  */
 
 /** Bytes before the length of the app's key, and of the signature. */
 const HEADER = 17;
 const SIGNATURE = 32;
+const AUDIENCE = 'hongyan';
 
-/** The app and the user, as bytes; '' if the token has another format. @param {string} token */
+/** @param {string} text base64url @returns {string} one character per byte */
+const decode = (text) => atob(text.replace(/-/g, '+').replace(/_/g, '/'));
+
+/** @param {string} bytes UTF-8 */
+const toText = (bytes) => decodeURIComponent(bytes.replace(/[%\x80-\xff]/g, (c) => `%${c.charCodeAt(0).toString(16)}`));
+
+/** @param {string} text @returns {string} UTF-8 */
+const toBytes = (text) =>
+  encodeURIComponent(text).replace(/%(..)/g, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
+
+/** The app and the user, as bytes, the same for both formats; '' if the token has another format. @param {string} token */
 export function ownerOf(token) {
   try {
-    const bytes = atob(token.replace(/-/g, '+').replace(/_/g, '/'));
+    if (token.includes('.')) return ownerOfJwt(token);
+
+    const bytes = decode(token);
     // The version, and the first byte of a time. An imported token consists of random bytes.
     return bytes.startsWith('\x01\0') ? bytes.slice(HEADER, -SIGNATURE) : '';
   } catch {
     return '';
   }
+}
+
+/** @param {string} token */
+function ownerOfJwt(token) {
+  // Ids can be numbers, which `JSON.parse` would round.
+  const json = toText(decode(token.split('.')[1])).replace(/("(?:iss|sub)"\s*:\s*)(-?\d+)/g, '$1"$2"');
+  const { iss, sub, aud } = JSON.parse(json);
+
+  // An imported token can be a JWT of another service, whose claims mean nothing here.
+  if (![aud].flat().includes(AUDIENCE) || typeof iss !== 'string' || typeof sub !== 'string') return '';
+
+  const app = toBytes(iss);
+  return String.fromCharCode(app.length) + app + toBytes(sub);
+}
+
+/** Whether it is a JWT that a back end has signed for Hongyan. @param {string} token */
+export function isJwt(token) {
+  return token.includes('.') && ownerOf(token) !== '';
 }
 
 /** The key of the app, or ''. @param {string} token */

@@ -52,6 +52,10 @@ const CODES = new Map([
   ['not_friends', ErrorCode.REJECTED_BY_BLACKLIST],
   ['sensitive_word', ErrorCode.SENSITIVE_SHIELD],
   ['rate_limited', ErrorCode.SEND_FREQUENCY_TOO_FAST],
+  ['slow_mode', ErrorCode.SEND_FREQUENCY_TOO_FAST],
+  ['policy_create_rooms', ErrorCode.RC_CHATROOM_NOT_EXIST],
+  ['policy_open_rooms', ErrorCode.NOT_IN_CHATROOM],
+  ['policy_recall_time', ErrorCode.RECALL_MESSAGE],
   ['busy', ErrorCode.RC_MSG_SEND_FAIL],
   ['not_allowed', ErrorCode.RC_MSG_UNAUTHORIZED],
   ['not_supported', ErrorCode.NOT_SUPPORT],
@@ -91,7 +95,8 @@ const TYPE_CODES = {
  * @returns {number}
  */
 export function errorNumber(error, kind = 0, codes = {}) {
-  const code = error?.code;
+  const isForbidden = /^(?:policy_|out_of_scope$)/.test(error?.code) && !CODES.has(error.code);
+  const code = isForbidden ? 'not_allowed' : error?.code;
   const number = codes[code] ?? TYPE_CODES[kind]?.[code] ?? CODES.get(code) ?? ErrorCode.UNKNOWN;
   if (error?.message && code !== 'closed') console.warn(`RongIMLib: error ${number}: ${error.message}`);
   return number;

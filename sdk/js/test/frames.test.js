@@ -74,5 +74,9 @@ test('a message has the same fields in the server, the manual and the types of t
 });
 
 test('the manual has exactly the error codes of the server', () => {
-  assert.deepEqual(firstColumn(/^\| error code/), all(read('crates/core/src/code.rs'), /=> \("(\w+)"/g));
+  const policy = read('crates/core/src/rights/policy.rs');
+  const withoutCode = all(/fn has_code.*?\n {4}\}/s.exec(policy)[0], /Self::(\w+)/g);
+  const rules = [...policy.matchAll(/^ {4}(\w+) = "(\w+)", "/gm)].filter(([, name]) => !withoutCode.includes(name));
+  const codes = [...all(read('crates/core/src/code.rs'), /=> \("(\w+)"/g), ...rules.map((rule) => `policy_${rule[2]}`)];
+  assert.deepEqual(firstColumn(/^\| error code/), codes.sort());
 });

@@ -1,0 +1,73 @@
+/**
+ * Decides whether and when the session asks the application for a new token, after the server has answered `token_expired`.
+ *
+ * A new token usually works at once. But for about 6 s after a revocation, the server also refuses the user's new JWTs, because `iat` has
+ * only seconds and the back end's clock can be ahead. A JWT is therefore replaced several times, with pauses.
+ *
+ * Pure: time is an argument.
+ */
+
+import { isJwt } from './token.js';
+
+/** @typedef {import('./errors.js').HongyanError} HongyanError */
+
+/** New JWTs that the server can refuse in a row. The last one is tried after 15 times `renewalDelay`. */
+const MAX_JWTS = 5;
+
+export class Renewal {
+  /** Why the session needs a new token before it connects again; null: it needs none. @type {HongyanError | null} */
+  cause = null;
+
+  /** New tokens since the last session. */
+  #tokens = 0;
+  /** When the last session with a new token has begun, ms. */
+  #renewedAt = -Infinity;
+  #isPossible;
+  #delay;
+
+  /** @param {boolean} isPossible whether the application has a callback @param {number} delay `renewalDelay`, ms */
+  constructor(isPossible, delay) {
+    this.#isPossible = isPossible;
+    this.#delay = delay;
+  }
+
+  /** The page has called `connect`. */
+  reset() {
+    this.cause = null;
+    this.#tokens = 0;
+  }
+
+  /**
+   * The server has answered a token with `token_expired`.
+   *
+   * @param {number} now
+   * @param {string} token
+   * @param {HongyanError} error
+   * @returns {number | null} the pause before the next token, ms. null: the session ends
+   */
+  expired(now, token, error) {
+    if (!this.#isPossible || this.#tokens >= (isJwt(token) ? MAX_JWTS : 1)) return null;
+    this.cause = error;
+
+    // A token can also expire as soon as its session has begun.
+    if (this.#tokens === 0) return Math.max(0, this.#renewedAt + this.#delay - now);
+    return this.#delay * 2 ** (this.#tokens - 1);
+  }
+
+  /** The application has returned a token. */
+  received() {
+    this.cause = null;
+    this.#tokens += 1;
+  }
+
+  /** Whether the token is a new one that has had no session yet. */
+  get isUntried() {
+    return this.#tokens > 0;
+  }
+
+  /** A session has begun with the new token. @param {number} now */
+  succeeded(now) {
+    this.#tokens = 0;
+    this.#renewedAt = now;
+  }
+}
