@@ -5,6 +5,7 @@
 
 import { hasMembers, keyOf, KIND, parseKey } from './model/conversation.js';
 import { EVERYBODY, matching } from './model/mentions.js';
+import { conversationEntries } from './moderation.js';
 import { parts } from './parts.js';
 import { confirm } from './view/dialogs.js';
 import { canWrite, hasCard, hasInfo } from './view/header.js';
@@ -47,7 +48,7 @@ export class Actions {
   /** What the menu of the settings has about contacts. @returns {import('./view/menu.js').Action[]} */
   ownCard() {
     const run = () => this.#contactsDialog((views, contacts) => views.editCard(contacts));
-    return this.page.hasContacts ? [{ label: this.ui.t('card.own'), icon: 'eye', run }] : [];
+    return this.page.hasContacts && this.store.rights.grants('profile') ? [{ label: this.ui.t('card.own'), icon: 'eye', run }] : [];
   }
 
   // ---- starting conversations ----
@@ -67,7 +68,7 @@ export class Actions {
         return users.filter((p) => p.id !== people.me.id).sort((a, b) => Number(b.online) - Number(a.online) || a.name.localeCompare(b.name));
       },
       find: (text) => this.search.find(text),
-      hint: () => this.ui.t(everybody ? 'new.nobody' : this.search.idsOnly ? 'new.search.id' : 'new.search'),
+      hint: () => this.ui.t(everybody ? 'new.nobody' : this.search.idsOnly || this.store.rights.forbids('lookup') ? 'new.search.id' : 'new.search'),
       idsOnly: () => this.search.idsOnly,
       incomplete: () => this.search.incomplete,
       friends: async () => (this.page.sdk.contacts.settings?.friends_only ? this.page.contacts?.friends.ids() : undefined),
@@ -79,12 +80,13 @@ export class Actions {
     const { store } = this;
     const notes = { key: keyOf(KIND.private, store.people.me.id) };
     const keys = () => [...store.list().filter((c) => canWrite(store, c)), ...store.people.groups(), notes].map((c) => c.key);
+    const choices = (/** @type {string[]} */ all) => this.#choices(all.filter((key) => store.rights.mayWrite(parseKey(key))));
     return {
       ...this.#source,
-      suggest: async () => this.#choices(keys()),
+      suggest: async () => choices(keys()),
       find: async (/** @type {string} */ text) => {
         const users = this.ui.has('new-chat') ? await this.search.find(text).catch(() => []) : []; // the known conversations need no connection
-        return this.#choices([...matching(this.#choices(keys()), text).map((c) => c.id), ...users.map((p) => keyOf(KIND.private, p.id))]);
+        return choices([...matching(this.#choices(keys()), text).map((c) => c.id), ...users.map((p) => keyOf(KIND.private, p.id))]);
       },
     };
   }
@@ -109,20 +111,24 @@ export class Actions {
   }
 
   create() {
-    const { ui, page, store: { people } } = this;
+    const { ui, page, store: { people, rights } } = this;
+    const mayWrite = (/** @type {string} */ target) => rights.mayWrite({ kind: KIND.private, target });
+    const mayJoin = page.hasContacts && rights.mayJoinGroups;
+    const isHosted = mayJoin && page.sdk.contacts.settings?.create_groups;
     this.withDialogs((dialogs) => dialogs.newChat(ui, this.#source, {
       write: (user) => this.write(user),
-      notes: () => this.write(people.me.id),
-      group: () => {
-        if (page.hasContacts && page.sdk.contacts.settings?.create_groups) return this.#contactsDialog((views, contacts) => views.newGroup(contacts));
+      mayWrite,
+      notes: mayWrite(people.me.id) ? () => this.write(people.me.id) : undefined,
+      group: !isHosted && !rights.mayDiscuss ? undefined : () => {
+        if (isHosted) return this.#contactsDialog((views, contacts) => views.newGroup(contacts));
         return dialogs.newGroup(ui, this.#source, people, async (name, users) => {
           const key = await this.groups.create(name, users);
           return () => page.open(key, 'field');
         });
       },
       groups: () => dialogs.myGroups(ui, this.#myGroups(), (key) => this.start(key)),
-      link: page.hasContacts ? () => this.#contactsDialog((views, contacts) => views.pasteLink(contacts)) : undefined,
-      room: () => dialogs.joinRoom(ui, async (name) => {
+      link: mayJoin ? () => this.#contactsDialog((views, contacts) => views.pasteLink(contacts)) : undefined,
+      room: !rights.mayEnterRooms ? undefined : () => dialogs.joinRoom(ui, !rights.forbids('create_rooms'), async (name) => {
         const key = await this.rooms.join(name);
         return () => page.open(key, 'field');
       }),
@@ -150,13 +156,14 @@ export class Actions {
 
   /** Members of the open group whom a message can mention. */
   mentionable() {
-    const { people, open, conversations } = this.store;
+    const { people, open, conversations, rights } = this.store;
     const c = conversations.get(open);
     if (!c || !hasMembers(c)) return [];
     const writers = this.store.thread(open).items.map((i) => i.from).reverse();
     const ids = new Set([...writers, ...(people.group(open)?.users ?? [])]);
     ids.delete(people.me.id);
     const members = [...ids].map((id) => ({ ...people.own(id), name: people.publicName(id, open), alias: people.remark(id) }));
+    if (!rights.mayMentionAll(people.group(open)?.hosted)) return members;
     return [{ id: EVERYBODY, name: this.ui.t('mention.all'), portrait: '', symbol: /** @type {const} */ ('people') }, ...members];
   }
 
@@ -225,14 +232,17 @@ export class Actions {
     if (this.search.hasMessages && ui.has('search')) actions.push({ label: t('search.title'), icon: 'search', run: () => this.page.searchMessages({ key }) });
     actions.push({ label: t('gallery.title'), icon: 'image', run: () => this.#gallery(c) });
     if (only) actions.push(...(this.page.settings?.alertActions() ?? []));
+    actions.push(...conversationEntries(this.page, c));
     if (c.kind === KIND.room) return only ? actions : [...actions, { label: t('room.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) }];
-    if (!only) actions.push({ label: t(c.pinned ? 'setting.unpin' : 'setting.pin'), icon: 'pushpin', run: () => this.ui.attempt(chat.setSettings(key, { pinned: !c.pinned })) });
-    actions.push({ label: t(c.dnd ? 'setting.unmute' : 'setting.mute'), icon: c.dnd ? 'bell' : 'mute', run: () => this.ui.attempt(chat.setSettings(key, { dnd: !c.dnd })) });
-    if (c.kind === KIND.private && !store.people.isNotes(c)) {
+    const mayMark = store.rights.mayWrite(c);
+    if (!only && mayMark) actions.push({ label: t(c.pinned ? 'setting.unpin' : 'setting.pin'), icon: 'pushpin', run: () => this.ui.attempt(chat.setSettings(key, { pinned: !c.pinned })) });
+    if (mayMark) actions.push({ label: t(c.dnd ? 'setting.unmute' : 'setting.mute'), icon: c.dnd ? 'bell' : 'mute', run: () => this.ui.attempt(chat.setSettings(key, { dnd: !c.dnd })) });
+    if (c.kind === KIND.private && !store.people.isNotes(c) && store.rights.mayBlock) {
       const blocked = store.people.blocked.has(c.target);
       const label = blocked ? t('thread.unblock') : t('thread.block', { name: store.people.name(c.target) });
       actions.push({ label, icon: 'block', danger: !blocked, run: () => this.block(c.target, !blocked) });
     }
+    if (!mayMark) return actions;
     if (!only) actions.push({ label: t('list.remove'), icon: 'trash', danger: true, run: () => this.hide(key) });
     if (c.kind === KIND.discussion && !store.people.isFormer(c)) actions.push({ label: t('group.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) });
     if (store.people.group(key)?.isHosted) actions.push({ label: t('group.leave'), icon: 'logout', danger: true, run: () => this.#leaveHosted(key) });
@@ -284,6 +294,7 @@ export class Actions {
     const c = this.store.conversations.get(key);
     if (!c) return;
     if (c.kind === KIND.room) return this.#leave(c);
+    if (!this.store.rights.mayWrite(c)) return;
     const wasOpen = this.store.open === key;
     this.page.memory.setDraft(key, '');
     await this.ui.attempt(this.chat.removeConversation(key).then(() => this.ui.toast(this.ui.t('list.removed'))));

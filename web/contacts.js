@@ -94,9 +94,15 @@ export class Contacts {
     const href = (e.target instanceof Element && e.target.closest('a')?.href) || '';
     const link = findJoinLink(href);
     const pages = [this.joinPage, ...this.ui.links.ownNodes().map((url) => `${url}/`)];
-    if (!link || !this.page.hasContacts || this.page.only || !pages.includes(href.split('#')[0])) return;
+    const mayJoin = this.page.hasContacts && this.store.rights.mayJoinGroups;
+    if (!link || !mayJoin || this.page.only || !pages.includes(href.split('#')[0])) return;
     e.preventDefault();
     this.join(link);
+  }
+
+  /** Whether the user can list all users. */
+  get hasDirectory() {
+    return this.sdk.contacts.settings?.directory === true && !this.store.rights.forbids('lookup');
   }
 
   /** The page to which links to groups lead. */

@@ -2,11 +2,13 @@
  * What users can do with a message. Opens the dialogs and calls the services.
  */
 
+import { code } from './errors.js';
 import { describe } from './model/content.js';
 import { hasMembers, keyOf } from './model/conversation.js';
 import { objectOf } from './model/fields.js';
 import { findMentions, mentionedUsers } from './model/mentions.js';
 import { audienceOf, forwarded, referenceTo, textOf } from './model/replies.js';
+import { messageEntries } from './moderation.js';
 import { parts } from './parts.js';
 import { sameEmoji } from '../sdk/js/amendments.js';
 import { confirm } from './view/dialogs.js';
@@ -71,6 +73,9 @@ export function messageActions(page) {
       const c = store.conversations.get(store.open);
       return c !== undefined && canWrite(store, c);
     },
+    canChange: (item) => store.rights.mayChange(item, Date.now() + page.sdk.clockOffset),
+    rights: () => store.rights,
+    moderation: (item) => messageEntries(page, item),
     canForward: () => !page.only && ui.has('forward'),
     hasCards: () => page.hasContacts,
     card: (item) => actions.card(item.from, keyOf(item.kind, item.target)),
@@ -102,7 +107,7 @@ export function messageActions(page) {
       const isOn = item.reactions?.some(
         (reaction) => sameEmoji(reaction.emoji, emoji) && reaction.users.includes(store.people.me.id),
       );
-      ui.attempt(client.react(item, emoji, !isOn));
+      client.react(item, emoji, !isOn).catch((e) => toast(code(e) === 'full' ? t('reactions.full') : explain(e)));
     },
     async remove(item) {
       if (await confirm(ui, t('message.delete.confirm'), t('message.delete'))) ui.attempt(client.deleteForMe(item));

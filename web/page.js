@@ -7,6 +7,7 @@ import { Actions } from './actions.js';
 import { distinctId } from './format.js';
 import { messageActions } from './message-actions.js';
 import { keyOf, KIND, parseKey } from './model/conversation.js';
+import { Rights } from './model/rights.js';
 import { Store } from './model/store.js';
 import { parts } from './parts.js';
 import { withdrawQuotes } from './quotes.js';
@@ -34,6 +35,7 @@ import { ListView } from './view/list.js';
 import { openMenu } from './view/menu.js';
 import { player } from './view/player.js';
 import { SettingsView } from './view/settings.js';
+import { SlowMode } from './view/slow-mode.js';
 import { ThreadView } from './view/thread.js';
 
 /**
@@ -116,7 +118,23 @@ export class Page {
       if (target) this.#wanted = store.conversation(kind, target).key;
       this.#openWanted();
     });
+    client.addEventListener('rights', () => {
+      this.#takeRights();
+      this.renderAll();
+    });
+    this.#takeRights();
     ui.links.client = client;
+  }
+
+  #takeRights() {
+    this.store.rights = new Rights(this.sdk.rights);
+    this.ui.withheld = this.store.rights.withheld;
+  }
+
+  /** Whether the app has contacts, and the session has a use for them or for hosted groups. */
+  get #needsContacts() {
+    const { rights } = this.store;
+    return this.sdk.contacts.settings !== null && (rights.grants('contacts') || rights.grants('groups'));
   }
 
   /** Key of the only conversation that is shown; '': the list is shown, too. */
@@ -143,7 +161,7 @@ export class Page {
   #followSettings() {
     const settings = JSON.stringify(this.sdk.contacts.settings);
     if (this.#stopped) return;
-    if (this.sdk.contacts.settings) this.#loadContacts().catch(() => {});
+    if (this.#needsContacts) this.#loadContacts().catch(() => {});
     else this.store.people.forgetHosted();
     if (this.#contactSettings && settings !== this.#contactSettings) this.renderAll();
     this.#contactSettings = settings;
@@ -158,7 +176,7 @@ export class Page {
     if (this.memory.restoreSnapshot(this.host.user)) this.#show(shown);
     this.chat.welcome(await this.host.connected);
     const loaded = this.#load();
-    if (this.sdk.contacts.settings) parts.contacts().catch(() => {}); // while the list is being loaded
+    if (this.#needsContacts) parts.contacts().catch(() => {}); // while the list is being loaded
     if (this.only && !this.list) this.#show(shown);
     this.names.loadGroups();
     this.profile.load();
@@ -277,6 +295,7 @@ export class Page {
     });
     store.isFollowing = () => this.thread?.stuck ?? true;
     this.settings = new SettingsView(ui, this.alerts, this.profile, this.host.showDevices, () => actions.ownCard());
+    const slowMode = (this.slowMode = new SlowMode(ui, store));
     this.composer = new Composer(ui, {
       send: (type, content, options) => this.send(type, content, options),
       attach: (key, files, fields, options) => {
@@ -288,6 +307,7 @@ export class Page {
         this.uploads.sendRecording(key, recording, fields, options);
       },
       typing: (what) => chat.sendTyping(what),
+      obstacle: () => (slowMode.wait ? slowMode.text : ''),
       draft: (key, draft, mentions) => this.memory.setDraft(key, draft, mentions),
       mentions: (key, draft) => this.memory.mentions(key, draft),
       members: () => actions.mentionable(),
@@ -399,6 +419,7 @@ export class Page {
       drawHeader(ui, store, { info: () => actions.info(store.open), card, unblock: (user) => actions.block(user, false) });
       const c = store.conversations.get(store.open);
       this.composer?.open(c?.key ?? '', c ? store.people.peer(c).name : '', c?.draft ?? '');
+      this.slowMode?.draw();
       this.thread?.render();
     }
     if (ui.isPage) this.#drawLandmarks();
@@ -438,7 +459,7 @@ export class Page {
     people.notes = ui.t('notes');
     ui.applyTexts();
     this.root.classList.toggle('single', this.only !== '');
-    for (const el of this.root.querySelectorAll('[data-feature]')) el.toggleAttribute('hidden', ui.disabled.has(el.getAttribute('data-feature') ?? ''));
+    for (const el of this.root.querySelectorAll('[data-feature]')) el.toggleAttribute('hidden', !ui.has(/** @type {any} */ (el.getAttribute('data-feature'))));
     setText(ui.byId('nothing-text', HTMLElement), this.only ? '' : ui.t(ui.has('new-chat') ? 'thread.none.text' : 'thread.none.select'));
     this.list.reset();
     this.thread?.reset();

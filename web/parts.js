@@ -16,5 +16,6 @@ export const parts = {
   recorder: () => import('./view/recorder.js'),
   contacts: () => import('./contacts.js'),
   book: () => import('./view/contacts/index.js'),
+  moderation: () => import('./view/moderation.js'),
   devices: () => import('./view/devices.js'),
 };

@@ -337,7 +337,8 @@ export class HongyanChat extends Base {
     try {
       const session = new Session(this.getAttribute('url') || undefined, {
         getToken: () => this.#getToken,
-        connected: (who, wasEnded) => this.#connected(run, who, wasEnded),
+        connected: (who) => this.#connected(run, who),
+        revoked: () => run.chat?.page.chat.reload(), // the user may have been erased
         replaced: (other) => {
           this.#end();
           this.#begin(other, true);
@@ -372,9 +373,8 @@ export class HongyanChat extends Base {
     this.#changed('idle', null);
   }
 
-  /** @param {Run} run @param {NonNullable<Run['who']>} who @param {boolean} wasEnded */
-  #connected(run, who, wasEnded) {
-    if (wasEnded) run.chat?.page.chat.reload(); // the user may have been erased
+  /** @param {Run} run @param {NonNullable<Run['who']>} who */
+  #connected(run, who) {
     if (run.who) return this.#enterRooms(run);
     run.who = who;
     if (this.#isFloating && !this.#isExpanded)

@@ -83,7 +83,8 @@ export class Interface {
   /** Warns the developer of an id such as "undefined". It is no error, because a user can be registered later. @param {string} key */
   async #checkReceiver(key) {
     const { kind, target } = parseKey(key);
-    if (kind !== KIND.private || key === this.#checked) return;
+    // Under the rule `lookup`, the server does not say who is registered.
+    if (kind !== KIND.private || key === this.#checked || this.page.store.rights.forbids('lookup')) return;
     this.#checked = key;
     const found = await this.page.client.users([target]).catch(() => null);
     if (found && !found.has(target))

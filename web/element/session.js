@@ -1,9 +1,11 @@
 /**
  * The session of an element: gets and renews its token, and finds out why there is no connection.
+ *
+ * A JWT can be short-lived, so the SDK replaces it within the session (`#replaceJwt`). After any other refusal, a new session begins.
  */
 
 import { Link } from '../../sdk/js/link.js';
-import { ownerOf } from '../../sdk/js/token.js';
+import { isJwt, ownerOf } from '../../sdk/js/token.js';
 import { code, needsNewToken } from '../errors.js';
 
 /**
@@ -11,7 +13,8 @@ import { code, needsNewToken } from '../errors.js';
  *
  * @typedef {object} Owner
  * @property {() => (() => string | Promise<string>) | null} getToken returns the application's callback
- * @property {(who: {user: string, name: string, portrait: string}, wasEnded: boolean) => void} connected `wasEnded`: the node has ended the last session
+ * @property {(who: {user: string, name: string, portrait: string}) => void} connected
+ * @property {() => void} revoked there is a session again, after the node has ended the last one before its time
  * @property {(token: string) => void} replaced the callback has returned the token of another user
  * @property {(state: import('./types.js').State, failure: Failure | null) => void} changed
  */
@@ -23,6 +26,11 @@ const FIRST_PAUSE = 2000;
 const MAX_PAUSE = 60_000;
 /** Time for the application's callback, and for the question whether the origin is allowed, ms. */
 const TIMEOUT = 20_000;
+/** How far the SDK's estimate of the node's clock can be behind, ms. */
+const CLOCK_ERROR = 1000;
+
+/** @param {unknown} e @returns {Failure} */
+const failureOf = (e) => ({ code: code(e), message: e instanceof Error ? e.message : '' });
 
 export class Session {
   /** The last token that was tried. */
@@ -39,14 +47,16 @@ export class Session {
   /** @param {string | undefined} url @param {Owner} owner */
   constructor(url, owner) {
     this.owner = owner;
-    this.link = new Link({ url });
+    this.link = new Link({ url, getToken: () => this.#replaceJwt() });
+    this.link.addEventListener('renewed', () => this.#resumed());
     this.link.addEventListener('kick', ({ detail }) => {
       this.#wasEnded = true;
-      if (needsNewToken(detail) && owner.getToken()) this.connect('');
+      if (this.#canReplace(detail)) this.connect('');
       else this.#fail(detail);
     });
-    this.link.addEventListener('state', ({ detail: { state } }) => {
-      if (state === 'waiting') return this.#missed();
+    this.link.addEventListener('state', ({ detail: { state, error } }) => {
+      if (state === 'waiting' && error?.code === 'token_failed') return owner.changed('waiting', failureOf(error));
+      if (state === 'waiting') return error?.code === 'token_expired' ? owner.changed('waiting', null) : this.#missed();
       if (state !== 'connected') return;
       this.#misses = 0;
       owner.changed('connected', null);
@@ -79,12 +89,12 @@ export class Session {
       const who = await this.link.connect(tried);
       if (turn !== this.#turn) return false;
       this.#pause = FIRST_PAUSE;
-      this.owner.connected(who, this.#wasEnded);
-      this.#wasEnded = false;
+      this.#resumed();
+      this.owner.connected(who);
       return true;
     } catch (e) {
       if (turn !== this.#turn) return false;
-      if (token && !isFresh && needsNewToken(e) && this.owner.getToken()) return this.connect('');
+      if (token && !isFresh && this.#canReplace(e)) return this.connect('');
       this.#fail(e);
       return false;
     }
@@ -92,7 +102,47 @@ export class Session {
 
   /** Connects with a new token, if the application has a callback. */
   async renew() {
-    return Boolean(this.owner.getToken()) && this.connect('');
+    if (!this.owner.getToken()) return false;
+    if (!this.#hasExpired) return this.connect('');
+
+    // The node is about to end the session, and the SDK then replaces the token.
+    const done = new AbortController();
+    const renewal = new Promise((resolve) => {
+      const changed = (/** @type {CustomEvent} */ { detail: { state } }) =>
+        (state === 'connected' || state === 'closed') && resolve(state === 'connected');
+      this.link.addEventListener('state', changed, { signal: done.signal });
+    });
+    return this.link.driver.state !== 'closed' && renewal.finally(() => done.abort());
+  }
+
+  /** Whether the token has a scope, and its time is over. */
+  get #hasExpired() {
+    const { session, clockOffset } = this.link.driver;
+    return (session.rights?.expires ?? Infinity) <= Date.now() + clockOffset + CLOCK_ERROR;
+  }
+
+  /** Whether a new session with a new token can help after this error. @param {unknown} e */
+  #canReplace(e) {
+    const hasTried = code(e) === 'token_expired' && isJwt(this.token);
+    return needsNewToken(e) && !hasTried && Boolean(this.owner.getToken());
+  }
+
+  /** The node has answered `token_expired`. @returns {Promise<string | null>} null: the SDK ends the session */
+  async #replaceJwt() {
+    if (!isJwt(this.token) || !this.owner.getToken()) return null;
+    const turn = this.#turn;
+    this.#wasEnded ||= !this.#hasExpired;
+
+    const token = await this.#ask();
+    if (turn !== this.#turn) return null;
+    if (this.link.driver.session.user === null || this.accepts(token)) return (this.token = token);
+    this.owner.replaced(token);
+    return null;
+  }
+
+  #resumed() {
+    if (this.#wasEnded) this.owner.revoked();
+    this.#wasEnded = false;
   }
 
   /** Messages that are not sent yet wait for the user's next session in this browser. */
@@ -102,12 +152,17 @@ export class Session {
     this.link.driver.disconnect(true);
   }
 
+  async #ask() {
+    const token = await this.owner.getToken()?.();
+    if (typeof token !== 'string' || !token.trim()) throw new Error('it has to return the token as a string');
+    return token.trim();
+  }
+
+  /** @returns {Promise<string>} */
   async #newToken() {
     try {
       const late = new Promise((_, reject) => setTimeout(reject, TIMEOUT, new Error('it has not returned in time')));
-      const token = await Promise.race([this.owner.getToken()?.(), late]);
-      if (typeof token !== 'string' || !token.trim()) throw new Error('it has to return the token as a string');
-      return token.trim();
+      return await Promise.race([this.#ask(), late]);
     } catch (e) {
       throw Object.assign(new Error(`getToken has failed: ${e instanceof Error ? e.message : e}`), {
         code: 'token_failed',
@@ -118,7 +173,7 @@ export class Session {
   /** @param {unknown} e */
   #fail(e) {
     this.end();
-    this.owner.changed('failed', { code: code(e), message: e instanceof Error ? e.message : '' });
+    this.owner.changed('failed', failureOf(e));
     if (!PASSING.has(code(e))) return;
     this.#timer = setTimeout(() => this.connect(code(e) === 'banned' ? this.token : ''), this.#pause);
     this.#pause = Math.min(2 * this.#pause, MAX_PAUSE);

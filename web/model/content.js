@@ -130,7 +130,7 @@ function mapAddress(lat, lng) {
 
 /** Whether threads show the message. @param {Message} m */
 export function isShown(m) {
-  return m.stored !== false && !m.status && m.type !== 'RC:RcNtf';
+  return m.stored !== false && !m.status && m.type !== 'RC:RcNtf' && !m.delete;
 }
 
 /** Whether the message is a notice in the middle of the thread, without a sender. @param {Message} m */
@@ -175,7 +175,7 @@ function lineOf(m, d, t, names) {
     case 'bundle': return t('preview.bundle');
     case 'notice':
     case 'change': return oneLine(noticeText(d, t, names));
-    case 'recalled': return m.admin ? t('recalled.admin') : m.mine ? t('recalled.mine') : t('recalled.other', { name: names.name(m.from) });
+    case 'recalled': return m.delete ? '' : m.admin ? t('recalled.admin') : m.mine ? t('recalled.mine') : t('recalled.other', { name: names.name(m.from) });
     default: return t('unsupported');
   }
 }

@@ -36,6 +36,11 @@ export function progress(c, m) {
   return 'sent';
 }
 
+/** How long the slow mode of a chatroom keeps the user from writing, ms. @param {import('./types.js').Conversation | undefined} c @param {number} now ms */
+export function slowWait(c, now) {
+  return c?.wroteAt ? Math.max(0, c.wroteAt + (c.slowMode ?? 0) * 1000 - now) : 0;
+}
+
 /** An unread count. The server stops counting at 1,000. @param {number} n */
 export function countText(n) {
   return n >= 1000 ? '999+' : String(n);

@@ -13,6 +13,9 @@ import { hasMembers, keyOf, KIND, parseKey } from './conversation.js';
 /** The id of a group that a client has created. It means nothing to a user. */
 const GENERATED_ID = /^g[0-7][0-9A-HJKMNP-TV-Z]{25}$/u;
 
+/** A name in one line; '' if nothing of it can be seen. The back end can give a group any name. */
+const visible = (name = '') => (/[^\s\p{Default_Ignorable_Code_Point}]/u.test(name) ? name.replace(/\s+/gu, ' ').trim() : '');
+
 /** The fields of a group that is not hosted. */
 export const NOT_HOSTED = { isHosted: false, hosted: null, pinned: [], unseenPins: [], portrait: '', remark: '' };
 
@@ -265,7 +268,7 @@ export class People {
     const group = this.#groups.get(keyOf(kind, target));
     const former = group?.member === false && group.lastName !== undefined && (group.lastName || this.former);
     const hasOpaqueId = kind === KIND.discussion || (kind === KIND.group && GENERATED_ID.test(target));
-    const name = group?.remark || group?.name || former || (hasOpaqueId && this.unnamed) || target;
+    const name = visible(group?.remark) || visible(group?.name) || visible(former || '') || (hasOpaqueId && this.unnamed) || target;
     return { id: target, name, portrait: group?.portrait ?? '', symbol: kind === KIND.room ? 'room' : 'people' };
   }
 }

@@ -2,7 +2,7 @@
  * The contents of replies and of forwarded messages. Pure.
  */
 
-import { describe, wordsOf } from './content.js';
+import { describe, quoted, wordsOf } from './content.js';
 import { abridged, objectOf } from './fields.js';
 
 /** @typedef {import('./types.js').Message} Message */
@@ -56,6 +56,20 @@ export function referenceTo(m) {
     objName: type,
     referMsg: { ...abridged(fields, QUOTED_FIELDS), content: words },
   };
+}
+
+/**
+ * What the quote of a reply shows. Its sender has written it, so the original takes its place if the page has that.
+ *
+ * @param {import('./rows.js').Bubble} row
+ * @param {boolean} isPublic among strangers, a quote does not keep what a moderator has deleted
+ * @returns {{message: Message, from: string, isUnverified: boolean} | undefined} undefined: it is no reply
+ */
+export function shownQuote({ item, what: { quote }, original }, isPublic) {
+  if (!quote) return undefined;
+  if (original && (!original.recalled || (original.admin && isPublic)))
+    return { message: original, from: original.from, isUnverified: false };
+  return { message: quoted(item, quote), from: quote.from, isUnverified: !item.mine && quote.from !== '' };
 }
 
 /** Class and content of a reply without its quote. @param {{type: string, content: any}} reply */

@@ -10,13 +10,13 @@ import { hasMembers, progress } from './conversation.js';
 
 /**
  * `first` and `last`: place in a block of messages from one user. `newest`: the newest message of the user in a group,
- * below which its readers are displayed.
+ * below which its readers are displayed. `original`: the message that a reply quotes, if the thread has it.
  *
  * @typedef {{key: string, as: 'day', time: number}
  *   | {key: string, as: 'divider'}
  *   | {key: string, as: 'line', item: Item, what: import('./content.js').Description}
  *   | {key: string, as: 'bubble', item: Item, what: import('./content.js').Description,
- *      first: boolean, last: boolean, newest: boolean, progress: '' | import('./conversation.js').Progress}} Row
+ *      first: boolean, last: boolean, newest: boolean, original?: Item, progress: '' | import('./conversation.js').Progress}} Row
  *
  * @typedef {Extract<Row, {as: 'bubble'}>} Bubble
  */
@@ -37,6 +37,7 @@ export function rowsOf(thread, conversation) {
   /** @type {Bubble | null} */
   let newest = null;
   let day = NaN;
+  const byId = new Map(thread.items.map((item) => [item.id, item]));
   for (const item of thread.items) {
     if (Number.isNaN(day) || daysAgo(item.time, day) !== 0) {
       previous = null;
@@ -61,6 +62,7 @@ export function rowsOf(thread, conversation) {
       key, as: 'bubble', item, what, first: !joins, last: true, newest: false,
       progress: item.mine ? progress(conversation, item) : '',
     };
+    if (what.quote?.id) previous.original = byId.get(what.quote.id);
     if (item.mine && item.state === 'sent' && hasMembers(item)) newest = previous;
     rows.push(previous);
   }

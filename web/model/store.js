@@ -12,6 +12,7 @@ import { isShown } from './content.js';
 import { emptyConversation, keyOf, KIND } from './conversation.js';
 import { mentions } from './mentions.js';
 import { People } from './people.js';
+import { Rights } from './rights.js';
 import { dividerOf, dropOldest, emptyThread, newestId, nextSeq, putMessage, sortThread } from './thread.js';
 
 /** @typedef {import('./types.js').Message} Message */
@@ -30,6 +31,8 @@ const READ = { unread: 0, partial: false, firstUnread: '', mention: '' };
 
 export class Store extends EventTarget {
   people = new People(() => this.#changed('people'));
+  /** Those of the current or last session. */
+  rights = new Rights();
   conversations = /** @type {Map<string, Conversation>} */ (new Map());
   threads = /** @type {Map<string, Thread>} */ (new Map());
   /** Conversation key → what the other user is preparing. */
@@ -109,6 +112,7 @@ export class Store extends EventTarget {
     const t = this.thread(key);
     t.items = t.items.filter((i) => i.state !== 'sent');
     Object.assign(t, { loaded: false, more: false, loading: '', divider: '', detached: undefined });
+    delete t.oldestHidden;
     this.#changed('thread', key);
   }
 
@@ -150,6 +154,12 @@ export class Store extends EventTarget {
     c.dnd = dnd ?? c.dnd;
     c.pinned = pinned ?? c.pinned;
     this.#bothChanged(key);
+  }
+
+  /** @param {string} key of a chatroom @param {Pick<Conversation, 'slowMode' | 'wroteAt'>} changes */
+  setSlowMode(key, changes) {
+    Object.assign(this.conversations.get(key) ?? {}, changes);
+    this.#changed('thread', key);
   }
 
   /** @param {string} key @param {string} draft */
@@ -205,7 +215,10 @@ export class Store extends EventTarget {
    */
   addHistory(key, messages, more, newest = false) {
     const t = this.thread(key);
-    t.items = t.items.filter((i) => !i.cached);
+    const deleted = new Set(messages.filter((m) => m.delete).map((m) => m.id));
+    t.items = t.items.filter((i) => !i.cached && !deleted.has(i.id));
+    const [first] = messages;
+    if (first && !isShown(first) && !(t.oldestHidden && t.oldestHidden < first.id)) t.oldestHidden = first.id;
     for (const m of messages) if (isShown(m)) putMessage(t, m);
     sortThread(t);
     t.more = more;
@@ -358,7 +371,7 @@ export class Store extends EventTarget {
     const items = this.threads.get(key)?.items ?? [];
     const newest = items.at(-1);
     const failed = items.some((i) => i.state === 'failed');
-    return { message: newest && (newest.state !== 'sent' || newest.id === last?.id) ? newest : last, failed };
+    return { message: newest && (newest.state !== 'sent' || newest.id === last?.id || last?.delete) ? newest : last, failed };
   }
 
   // ---- changes of messages ----

@@ -57,6 +57,13 @@ export function dropOldest(thread, kept) {
   if (excess <= 0) return;
   thread.items = thread.items.filter((item, at) => at >= excess || item.state !== 'sent');
   thread.more = true;
+  delete thread.oldestHidden;
+}
+
+/** The id before which the history continues. A whole page can consist of messages that are not shown. @param {Thread} thread */
+export function oldestId({ items, oldestHidden }) {
+  const shown = items.find((i) => i.state === 'sent')?.id;
+  return shown && !(oldestHidden && oldestHidden < shown) ? shown : oldestHidden;
 }
 
 /** The newest id. @param {Thread} thread */

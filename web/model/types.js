@@ -25,6 +25,7 @@
  * @property {boolean} [locked] the back end allows no edits
  * @property {boolean} [recalled]
  * @property {boolean} [admin] an administrator has recalled it
+ * @property {boolean} [delete] it was recalled without a notice
  * @property {number} [edited] when the content was last edited, microseconds
  * @property {{emoji: string, users: string[]}[]} [reactions]
  * @property {boolean} [streamed] its text was streamed
@@ -70,6 +71,8 @@
  * @property {string} peerDelivered id of the newest message that a device of the other user has received
  * @property {string} draft
  * @property {number} touched ms; orders conversations without messages
+ * @property {number} [slowMode] seconds between two messages of a user; only chatrooms
+ * @property {number} [wroteAt] ms; when the user's wait in the slow mode has begun
  */
 
 /**
@@ -78,6 +81,7 @@
  * @property {Item[]} items oldest first
  * @property {boolean} loaded the newest page is loaded
  * @property {boolean} more the server has older messages
+ * @property {string} [oldestHidden] id of a message that is not shown, with which a page of the history has begun
  * @property {string} [detached] if the thread shows an older part of the history: the id after which messages are not loaded
  * @property {'' | 'busy' | 'failed'} loading
  * @property {string} divider id of the first new message, or ''
@@ -119,6 +123,7 @@
  *   state: string,
  *   user: string | null,
  *   node: {url: string} | null,
+ *   rights: import('../../sdk/js/events.js').Rights | null,
  *   pushEnabled: boolean,
  *   enablePush(options: {serviceWorker: string, language: string}): Promise<boolean>,
  *   disablePush(): Promise<unknown>,
@@ -145,7 +150,7 @@
  *   blocks(): Promise<string[]>,
  *   profile(): Promise<{name: string, portrait: string, editable: string[]}>,
  *   setProfile(changes: {name?: string, portrait?: string}): Promise<{name: string, portrait: string, editable: string[]}>,
- *   users(ids: string[]): Promise<Map<string, Person & {reused?: number}>>,
+ *   users(ids: string[], options?: {newChat?: boolean}): Promise<Map<string, Person & {reused?: number}>>,
  *   searchUsers(text: string, options?: {limit?: number, after?: string}): Promise<{users: Person[], more: boolean, next?: string}>,
  *   watch(users: string[]): Promise<Set<string>>,
  *   groups(): Promise<{kind: number, target: string, name: string}[]>,
@@ -157,7 +162,7 @@
  *   members(kind: number, target: string, options?: {after?: string, limit?: number}):
  *     Promise<{users: string[], more: boolean, total?: number, total_capped?: boolean, name?: string, admin?: string, open?: boolean, reused?: number}>,
  *   readers(kind: number, target: string, id: string): Promise<Readers>,
- *   joinRoom(target: string, options?: {count?: number, create?: boolean}): Promise<{messages: Message[], total: number, more?: boolean}>,
+ *   joinRoom(target: string, options?: {count?: number, create?: boolean}): Promise<{messages: Message[], total: number, more?: boolean, slow_mode?: number}>,
  *   leaveRoom(target: string): Promise<unknown>,
  *   roomInfo(target: string, options?: {limit?: number, newest?: boolean}): Promise<{total: number, members: {user: string}[]}>,
  * }} Client

@@ -72,7 +72,8 @@ export class Alerts {
   }
 
   get #canPush() {
-    return this.notifying.worker !== '' && 'PushManager' in window && 'serviceWorker' in navigator;
+    const isAllowed = this.client.rights?.scope?.push !== false;
+    return isAllowed && this.notifying.worker !== '' && 'PushManager' in window && 'serviceWorker' in navigator;
   }
 
   /** Whether the user wants notifications, and the browser allows them. */

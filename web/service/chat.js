@@ -5,8 +5,9 @@
 import { sendOptions } from '../../sdk/js/message.js';
 import { code } from '../errors.js';
 import { isId } from '../format.js';
+import { isShown } from '../model/content.js';
 import { hasMembers, keyOf, KIND, parseKey } from '../model/conversation.js';
-import { hasAllUnread } from '../model/thread.js';
+import { hasAllUnread, oldestId } from '../model/thread.js';
 
 /** @typedef {import('../../sdk/js/message.js').SendOptions} SendOptions */
 /** @typedef {import('../model/types.js').Item} Item */
@@ -271,7 +272,7 @@ export class Chat extends EventTarget {
     const c = this.store.conversations.get(key);
     if (!t || !c || t.loading === 'busy') return;
     if (!t.loaded) return this.#loadNewest(key);
-    const before = t.items.find((i) => i.state === 'sent')?.id;
+    const before = oldestId(t);
     if (!t.more || !before) return;
     const turn = this.#loads.get(key);
     this.store.setLoading(key, 'busy');
@@ -309,7 +310,7 @@ export class Chat extends EventTarget {
     const older = await client.history(kind, target, { before: id, limit: PAGE });
     const newer = await client.history(kind, target, { after: older.messages.at(-1)?.id ?? FIRST_ID, limit: 2 * PAGE });
     if (turn !== this.#reaches || key !== store.open) return 'left';
-    if (!newer.messages.some((m) => m.id === id)) return 'gone';
+    if (!newer.messages.some((m) => m.id === id && isShown(m))) return 'gone';
     this.#loads.set(key, (this.#loads.get(key) ?? 0) + 1);
     store.forgetThread(key);
     t.detached = this.#detached(c, newer);
@@ -360,6 +361,7 @@ export class Chat extends EventTarget {
     const t = this.store.threads.get(key);
     if (!c?.last || !c.unread || !t?.loaded || t.detached) return;
     this.store.markRead(key);
+    if (!this.store.rights.mayWrite(c)) return;
     this.#unreported.set(key, c.last.id);
     this.#reportRead(key);
   }
@@ -437,21 +439,30 @@ export class Chat extends EventTarget {
       if (sent.dropped) this.store.setSending(key, local, 'failed', 'dropped');
       else {
         this.store.setSent(key, local, sent);
+        this.#slowDown(key);
         this.dispatchEvent(new Event('sent'));
       }
     } catch (e) {
       this.store.setSending(key, local, 'failed', code(e));
+      if (code(e) === 'slow_mode') this.#slowDown(key, /** @type {{retryAfter?: number}} */ (e).retryAfter);
     } finally {
       this.#uploading -= size;
       clearTimeout(slow);
     }
   }
 
+  /** Begins the user's wait, if the conversation is a chatroom in slow mode. @param {string} key @param {number} [rest] ms; default: all of it */
+  #slowDown(key, rest) {
+    const c = this.store.conversations.get(key);
+    if (!c?.slowMode || !this.store.rights.isSlowedIn(c.target)) return;
+    this.store.setSlowMode(key, { wroteAt: Date.now() + (rest === undefined ? 0 : rest - c.slowMode * 1000) });
+  }
+
   /** Sends a typing indicator, at most one every few seconds. @param {string} [what] class of the message that the user prepares */
   sendTyping(what = 'RC:TxtMsg') {
     const c = this.store.conversations.get(this.store.open);
     if (c?.kind !== KIND.private || this.client.state !== 'connected' || this.#typingPause) return;
-    if (this.store.people.blocked.has(c.target) || this.store.people.isNotes(c)) return;
+    if (this.store.people.blocked.has(c.target) || this.store.people.isNotes(c) || !this.store.rights.mayWrite(c)) return;
     this.#typingPause = setTimeout(() => (this.#typingPause = undefined), TYPING_EVERY);
     this.client.send({ kind: c.kind, target: c.target, type: 'RC:TypSts', content: { typingContentType: what, data: '' }, status: true })
       .catch(() => {}); // not repeated

@@ -23,7 +23,7 @@ const BACKGROUND = 1500;
 /** Users per request. */
 const BATCH = 100;
 /** The group is not hosted, or the user is not a member. */
-const UNAVAILABLE = new Set(['not_found', 'not_member', 'not_allowed', 'not_supported']);
+const UNAVAILABLE = new Set(['not_found', 'not_member', 'not_allowed', 'not_supported', 'out_of_scope']);
 /** Pause after any other error, ms. */
 const RETRY = 3000;
 
@@ -237,14 +237,17 @@ export class HostedGroups {
 
   /** @param {string} key */
   async #loadSettings(key) {
-    const { people } = this.store;
+    const { people, rights } = this.store;
     this.#changed.delete(key);
+    if (!rights.grants('groups')) return null;
+
     const found = await this.api
       .get(parseKey(key).target)
       .catch((e) => (UNAVAILABLE.has(code(e)) ? null : Promise.reject(e)));
     const old = people.group(key);
     if (found?.member) {
       const { name, portrait, remark, total } = found;
+      if (!rights.mayJoinGroups) found.can = { ...found.can, invite: false, approve: false };
       people.setGroup(key, {
         isHosted: true,
         hosted: found,

@@ -4,7 +4,7 @@
 
 import { isId } from '../format.js';
 import { describe, reactors, usersIn } from '../model/content.js';
-import { hasMembers, KIND } from '../model/conversation.js';
+import { hasMembers, keyOf, KIND } from '../model/conversation.js';
 
 /** Maximum number of users per request. */
 const BATCH = 100;
@@ -37,8 +37,12 @@ export class Names extends EventTarget {
   #reused = new Map();
   /** Ids for which the application was asked. @type {Set<string>} */
   #supplied = new Set();
+  /** The application's answers that are awaited. @type {Set<Promise<void>>} */
+  #supplying = new Set();
   /** The users who were requested only for their messages in chatrooms. @type {Set<string>} */
   #passersBy = new Set();
+  /** The user for whose name `#introduce` was last called, or ''. */
+  #introduced = '';
   #queued = false;
   /** @type {Promise<void> | undefined} */
   #loadingGroups;
@@ -85,7 +89,29 @@ export class Names extends EventTarget {
     if (!this.#loadingGroups) this.#nameFormerGroups();
     this.load(users);
     this.#loadPassersBy(inRooms);
+    this.#introduce();
     this.renew();
+  }
+
+  /** Whether the server may leave out this user's name, although the user exists: the two have not written to each other. @param {string} id */
+  #isStranger(id) {
+    const { conversations, rights, people } = this.store;
+    return rights.forbids('lookup') && id !== people.me.id && conversations.get(keyOf(KIND.private, id))?.last === null;
+  }
+
+  /** Requests the name of a stranger whose chat is open. That counts as one of the day's new chats, so the application is asked first. */
+  async #introduce() {
+    const { conversations, open, people, rights } = this.store;
+    const c = conversations.get(open);
+    const id = c?.kind === KIND.private && this.#isStranger(c.target) && rights.mayWrite(c) ? c.target : '';
+    if (id === this.#introduced) return;
+    this.#introduced = id;
+    if (!isId(id)) return;
+    await this.supplyFor([id]);
+    if (people.own(id).name !== id) return;
+    // If this is refused, the first message shows why.
+    const found = await this.client.users([id], { newChat: true }).catch(() => null);
+    if (found) people.add(found.values());
   }
 
   /** A chatroom can have any number of senders, so those whose messages are gone are forgotten. @param {Set<string>} shown */
@@ -181,7 +207,7 @@ export class Names extends EventTarget {
     if (!this.supply) return;
     const batches = [];
     for (let i = 0; i < users.length; i += BATCH) batches.push(this.#supply(users.slice(i, i + BATCH)));
-    await Promise.race([Promise.all(batches), new Promise((resolve) => setTimeout(resolve, SUPPLY_WAIT))]);
+    await Promise.race([Promise.all([...batches, ...this.#supplying]), new Promise((resolve) => setTimeout(resolve, SUPPLY_WAIT))]);
   }
 
   /** Asks the application once for each user. Until it answers, the names of the node are shown. @param {string[]} users */
@@ -202,12 +228,13 @@ export class Names extends EventTarget {
   async #loadBatch(users) {
     for (const id of users) this.#requested.add(id);
     for (const id of users) this.#asked.set(id, Date.now());
-    this.#supply(users);
+    const supplying = this.#supply(users).finally(() => this.#supplying.delete(supplying));
+    this.#supplying.add(supplying);
     try {
       const found = await this.client.users(users);
       const { people } = this.store;
       people.add(found.values());
-      const gone = users.filter((id) => !found.has(id) && people.remove(id));
+      const gone = users.filter((id) => !found.has(id) && !this.#isStranger(id) && people.remove(id));
       const replaced = [...found.values()].filter(({ id, reused = 0 }) => reused !== (this.#reused.get(id) ?? reused));
       for (const { id, reused = 0 } of found.values()) this.#reused.set(id, reused);
       if (gone.length || replaced.length) this.dispatchEvent(new Event('erased'));

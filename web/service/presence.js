@@ -11,6 +11,8 @@ const DELAY = 50;
 
 export class Presence {
   #subscribed = '';
+  /** The subscribed users who have written. Under the rule `lookup`, the server reveals nothing before that. @type {Set<string>} */
+  #writers = new Set();
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
 
@@ -46,8 +48,10 @@ export class Presence {
     const open = chats.findIndex((c) => c.key === this.store.open);
     if (open >= MAX_USERS) chats[MAX_USERS - 1] = chats[open];
     const users = chats.slice(0, MAX_USERS).map((c) => c.target);
-    const key = [...users].sort().join('\n');
-    if (key === this.#subscribed || this.client.state !== 'connected') return;
+    const hasWritten = (/** @type {import('../model/types.js').Conversation} */ c) => c.last?.mine === false || this.#writers.has(c.target);
+    if (this.store.rights.forbids('lookup')) this.#writers = new Set(chats.slice(0, MAX_USERS).filter(hasWritten).map((c) => c.target));
+    const key = [...users, ...this.#writers].sort().join('\n');
+    if (key === this.#subscribed || !this.store.rights.mayWatch || this.client.state !== 'connected') return;
     this.#subscribed = key;
     try {
       this.store.people.setOnline(await this.client.watch(users));

@@ -20,7 +20,8 @@ export class Profile extends EventTarget {
 
   /** @param {'name' | 'portrait'} field */
   may(field) {
-    return this.#editable.includes(field);
+    const { rights } = this.store;
+    return this.#editable.includes(field) && rights.grants('profile') && (field === 'name' || rights.grants('uploads'));
   }
 
   /** Another device can have changed the profile. Nodes of an older version refuse the request. */

@@ -110,7 +110,7 @@ export class Search {
 
   /** @param {string} query @param {number} turn @returns {Promise<{found: import('../model/types.js').Person[], more: boolean}>} */
   async #ask(query, turn) {
-    if (!this.idsOnly) {
+    if (!this.idsOnly && !this.store.rights.forbids('lookup')) {
       try {
         const found = [];
         for (let pages = 1, after; ; pages++) {

@@ -15,7 +15,7 @@ import { Store } from '../model/store.js';
 import { Changes } from '../service/changes.js';
 import { Names } from '../service/names.js';
 import { signature, stateOf } from '../view/message.js';
-import { annsStore, error, FakeClient, message, settle, ui } from './support/client.js';
+import { annsStore, error, FakeClient, message, settle, ui, rowActions } from './support/client.js';
 import { assertLinear } from './support/growth.js';
 
 const t = (key, params) => translate('en', key, params);
@@ -35,7 +35,7 @@ function strictClient() {
 function draw(store) {
   const { people } = store;
   for (const row of rowsOf(store.thread('1:bo'), store.conversations.get('1:bo'))) {
-    assert.equal(typeof (signature(ui, row, people) + stateOf(row, people)), 'string');
+    assert.equal(typeof (signature(ui, row, people, rowActions) + stateOf(row, people)), 'string');
     if (!row.item) continue;
     assert.doesNotMatch(preview(row.item, t, people), /^change\.|\[object |undefined|NaN/);
     assert.ok(usersIn(row.item).length < 110);

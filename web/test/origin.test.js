@@ -7,7 +7,7 @@ import * as content from '../model/content.js';
 import { rowsOf } from '../model/rows.js';
 import { Chat } from '../service/chat.js';
 import { actionsOf, signature } from '../view/message.js';
-import { annsStore, FakeClient, groupMessage, message, settle, ui } from './support/client.js';
+import { annsStore, FakeClient, groupMessage, message, settle, ui, rowActions } from './support/client.js';
 
 const t = (key, params) => translate('en', key, params);
 const names = { me: { id: 'ann' }, name: (id) => ({ bo: 'Bo', boss: 'The Boss' })[id] ?? id };
@@ -78,9 +78,7 @@ test("neither an edit nor a quote makes a user's text a notice of the server", (
 test('a locked message has neither edit nor recall in its menu', () => {
   const labels = (fields) => {
     const [, row] = rowsOf({ items: [{ ...message(1, { mine: true, ...fields }), state: 'sent' }] });
-    return actionsOf(ui, row, { canWrite: () => true, canForward: () => true, pinning: () => '' }).map(
-      ({ label }) => label,
-    );
+    return actionsOf(ui, row, rowActions).map(({ label }) => label);
   };
   assert.ok(labels({ content: { content: 'a', price: 19.99, order: 2 ** 52 + 1 } }).includes('Edit'));
   assert.deepEqual(
@@ -103,7 +101,7 @@ test('a sent message is drawn again if the server has delivered another content,
   const chat = new Chat(client, store, () => 'away');
   const { key } = store.conversation(1, 'bo');
   const { send } = client.answers;
-  const drawn = () => signature(ui, rowsOf(store.thread(key)).at(-1), store.people);
+  const drawn = () => signature(ui, rowsOf(store.thread(key)).at(-1), store.people, rowActions);
   for (const [type, sent, delivered, shown] of [
     ['RC:TxtMsg', { content: 'darn it' }, { content: '**** it' }, '**** it'],
     ['RC:FileMsg', { name: 'darn.txt' }, { name: '****.txt' }, '[File] ****.txt'],

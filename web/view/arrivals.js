@@ -14,7 +14,8 @@ const READ_WAIT = 800;
 export function announceArrivals(page) {
   page.chat.addEventListener('arrived', (e) => {
     const { message, key } = /** @type {CustomEvent} */ (e).detail;
-    if (!page.only || key === page.only)
+    // A block stops only private messages. Those in groups arrive silently.
+    if ((!page.only || key === page.only) && !page.store.people.blocked.has(message.from))
       setTimeout(() => announce(page, message, key), page.store.people.knows(message.from) ? 0 : NAME_WAIT);
   });
 }
@@ -44,7 +45,8 @@ function notify(page, c) {
     store: { people },
   } = page;
   const m = c.last;
-  if (!m || m.mine || m.recalled || !c.unread || document.hasFocus() || ui.signal.aborted) return;
+  if (!m || m.mine || m.recalled || people.blocked.has(m.from) || !c.unread || document.hasFocus() || ui.signal.aborted)
+    return;
   const text = markedPreview(ui, m, people);
   const body = m.from === c.target ? text : ui.t('list.from', { name: people.name(m.from, c.key), text });
   page.alerts.notify(c, people.peer(c).name, body, () => {

@@ -18,10 +18,17 @@ const PICTURE_LIMIT = 100_000_000;
 /** Photos for which a browser may not know a media type. */
 const PHOTO_NAME = /\.(?:hei[cf]|hif|avif|jxl|jpe?g|tiff?|dng|cr[23]|nef|arw|raf|orf|rw2)$/iu;
 const VIDEO_NAME = /\.(?:mov|qt|mp4|m4v|3gpp?|3g2|mkv|avi|m2ts|wmv|mpe?g|hevc|insv|lrv)$/iu;
+const SOUND_OR_PDF_NAME = /\.(?:aac|amr|flac|m4a|mp3|og[ag]|opus|wav|weba|pdf)$/iu;
 /** An icon has several sizes and no metadata, so it is sent as it is. */
 const ICON = /^image\/(?:x-icon|vnd\.microsoft\.icon)$/u;
 /** Time for the first frame of a video, ms. */
 const VIDEO_TIMEOUT = 10_000;
+
+/** Whether a file seems to be a picture, a sound, a video or a PDF. The server decides by its content. @param {{name: string, type: string}} file */
+export function isMedia({ name, type }) {
+  const hasType = /^(?:image\/(?!svg)|audio\/|video\/|application\/pdf$)/u.test(type);
+  return hasType || [PHOTO_NAME, VIDEO_NAME, SOUND_OR_PDF_NAME].some((pattern) => pattern.test(name));
+}
 
 /** @param {File} file @returns {Promise<Attachment>} */
 export async function prepare(file) {

@@ -3,8 +3,8 @@
  */
 
 import { bytes, duration, isJumbo } from '../format.js';
-import { quoted } from '../model/content.js';
 import { keyOf } from '../model/conversation.js';
+import { shownQuote } from '../model/replies.js';
 import { attachment, attachmentParts } from './attachment-card.js';
 import { h, icon } from './dom.js';
 import { formatted } from './formatted.js';
@@ -21,6 +21,7 @@ import { voice } from './voice.js';
  * @typedef {object} BubbleActions
  * @property {(item: import('../model/types.js').Item) => void} view opens a photo or a video in the viewer
  * @property {(id: string) => void} jump scrolls to a message
+ * @property {() => import('../model/rights.js').Rights} rights
  */
 
 /**
@@ -31,7 +32,7 @@ import { voice } from './voice.js';
  * @returns {{body: import('./dom.js').Simple[], kind: string}} `kind` becomes a CSS class of the bubble
  */
 export function bubbleBody(ui, row, people, actions) {
-  const { item, what: { quote, caption, forwardedFrom } } = row;
+  const { item, what: { caption, forwardedFrom } } = row;
   try {
     const own = ui.renderers?.draw(item);
     const { kind, body } = own ? { kind: 'own', body: own } : bodyOf(ui, row, people, actions);
@@ -40,7 +41,7 @@ export function bubbleBody(ui, row, people, actions) {
       body: [
         Boolean(item.to_users?.length) && h('p', { class: 'forwarded directed' }, h('span', {}, ui.t('message.directed'))),
         forwardedFrom && h('p', { class: 'forwarded' }, icon('forward'), h('span', {}, ui.t('forward.from', { name: people.name(forwardedFrom) }))),
-        quote && quoteOf(ui, quote, people, item, actions),
+        quoteOf(ui, row, people, actions),
         body,
         caption && formatted(ui, caption, { mentioned: [] }, people),
       ],
@@ -90,11 +91,25 @@ function text(ui, { text: value, rest, quote, forwardedFrom, mentioned, markdown
   return { kind: 'text', body };
 }
 
-/** @param {Ui} ui @param {import('../model/content.js').Quote} quote @param {People} people @param {import('../model/types.js').Item} item @param {BubbleActions} actions */
-function quoteOf(ui, quote, people, item, { jump }) {
-  const inner = [quote.from && h('cite', {}, people.name(quote.from, keyOf(item.kind, item.target))), h('span', {}, previewIn(ui, quoted(item, quote), people))];
-  return quote.id
-    ? h('button', { type: 'button', class: 'quote', dir: 'auto', title: ui.t('quote.jump'), onclick: () => jump(quote.id) }, inner)
+/** The texts of the quote of a reply. @param {Ui} ui @param {import('../model/rows.js').Bubble} row @param {People} people @param {BubbleActions} actions */
+export function quoteTexts(ui, row, people, actions) {
+  const shown = shownQuote(row, actions.rights().isPublic);
+  return shown && {
+    name: shown.from && people.name(shown.from, keyOf(row.item.kind, row.item.target)),
+    mark: shown.isUnverified ? ui.t('quote.unverified') : '',
+    words: previewIn(ui, shown.message, people),
+  };
+}
+
+/** @param {Ui} ui @param {import('../model/rows.js').Bubble} row @param {People} people @param {BubbleActions} actions */
+function quoteOf(ui, row, people, actions) {
+  const texts = quoteTexts(ui, row, people, actions);
+  if (!texts) return null;
+  const mark = texts.mark && [' ', h('small', { title: ui.t('quote.unverified.why') }, texts.mark)];
+  const inner = [texts.name && h('cite', {}, texts.name, mark), h('span', {}, texts.words)];
+  const id = row.what.quote?.id;
+  return id
+    ? h('button', { type: 'button', class: 'quote', dir: 'auto', title: ui.t('quote.jump'), onclick: () => actions.jump(id) }, inner)
     : h('blockquote', { class: 'quote', dir: 'auto' }, inner);
 }
 

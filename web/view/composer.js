@@ -36,6 +36,7 @@ import { askFiles } from './send-files.js';
  * @property {(key: string, files: import('../service/uploads.js').Attachment[], fields: object, options?: SendOptions) => void} attach `fields` are for the first file
  * @property {(key: string, recording: import('../service/uploads.js').Recording, fields: object, options?: SendOptions) => void} record
  * @property {(what: string) => void} typing
+ * @property {() => string} obstacle why the user has to wait before the next message, or ''
  * @property {(key: string, draft: string, mentions: Mention[]) => void} draft
  * @property {(key: string, draft: string) => Mention[]} mentions those of a stored draft
  * @property {() => import('./mention-list.js').Person[]} members whom the message can mention
@@ -45,6 +46,9 @@ import { askFiles } from './send-files.js';
  * @property {(key: string) => Subject | null} reply what the draft of a conversation replies to
  * @property {(key: string, reply: Subject | null) => void} keepReply
  */
+
+/** The files that users can upload under the rule `any_file`. */
+const MEDIA = 'image/*,video/*,audio/*,application/pdf';
 
 /** The button that starts a recording takes the place of the one that sends it, so it ignores clicks for this time, ms. */
 const DOUBLE_CLICK = 500;
@@ -88,7 +92,7 @@ export class Composer {
     });
     this.input.addEventListener('paste', (e) => this.#files(e, e.clipboardData));
     for (const [id, accept] of [['photo', 'image/*,video/*'], ['attach', '']]) {
-      byId(id, HTMLButtonElement).addEventListener('click', () => Object.assign(this.file, { accept }).click());
+      byId(id, HTMLButtonElement).addEventListener('click', () => Object.assign(this.file, { accept: accept || (ui.has('any-file') ? '' : MEDIA) }).click());
     }
     this.file.addEventListener('change', () => {
       const files = [...(this.file.files ?? [])];
@@ -200,6 +204,7 @@ export class Composer {
     const { t, toast } = this.ui;
     const text = this.input.value.trim();
     if (!text) return;
+    if (this.actions.obstacle()) return this.ui.announce(this.actions.obstacle());
     const content = { ...this.#subject?.fields, content: text, ...mentionFields([...this.mentions.users, ...(this.#subject?.alerts ?? [])]) };
     const size = new TextEncoder().encode(JSON.stringify(content)).length;
     if (size > CONTENT_LIMIT) {

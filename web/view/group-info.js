@@ -45,7 +45,8 @@ export class GroupInfo {
     this.conversation = conversation;
     this.actions = actions;
     this.isRoom = conversation.kind === KIND.room;
-    this.isDiscussion = conversation.kind === KIND.discussion;
+    /** Whether it is a discussion that the user can change. */
+    this.isDiscussion = conversation.kind === KIND.discussion && store.rights.mayWrite(conversation);
     this.dialog = dialog(ui, 'info-dialog', t(this.isRoom ? 'room.info' : 'group.info'), this.#error, this.#body);
     const draw = () => (store.conversations.has(conversation.key) && !store.people.isFormer(conversation) ? this.#update() : this.dialog.close());
     const update = () => ui.clicks.after(draw);
@@ -128,7 +129,7 @@ export class GroupInfo {
   /** @param {Group} group */
   #settings({ admin, open }) {
     const { t } = this.ui;
-    if (this.isRoom || !this.ui.has('options')) return null;
+    if (this.isRoom || !this.ui.has('options') || !this.store.rights.mayWrite(this.conversation)) return null;
     /** @param {string} name @param {string} label @param {boolean} on @param {(on: boolean) => Promise<unknown>} set */
     const toggle = (name, label, on, set) => h('label', { class: 'switch' }, h('span', {}, label), h('input', {
       type: 'checkbox', role: 'switch', checked: on, 'data-focus': name,
@@ -144,11 +145,13 @@ export class GroupInfo {
   /** @param {Group} group */
   #members({ users, total, more, admin, open }) {
     const { t } = this.ui;
+    const { rights } = this.store;
+    if (this.isRoom && rights.forbids('open_rooms') && !rights.moderates(this.conversation)) return null;
     const isAdmin = admin === this.store.people.me.id;
     const sorted = [...users].sort((a, b) => Number(b === admin) - Number(a === admin));
     return h('section', {},
       h('h3', {}, t('group.members')),
-      this.isDiscussion && (isAdmin || open) && h('button', { type: 'button', class: 'start', 'data-focus': 'add', onclick: this.actions.add }, icon('invite'), t('group.add')),
+      this.isDiscussion && rights.mayDiscuss && (isAdmin || open) && h('button', { type: 'button', class: 'start', 'data-focus': 'add', onclick: this.actions.add }, icon('invite'), t('group.add')),
       this.isRoom && users.length > 0 && users.length < total && h('p', { class: 'hint' }, t('room.newest', { n: users.length })),
       h('ul', { class: 'people' }, ...sorted.map((id) => this.#member(id, admin))),
       more && h('button', { type: 'button', class: 'link', 'data-focus': 'more', onclick: () => this.#attempt(this.actions.load({ next: true })) }, t('more')));
@@ -173,7 +176,7 @@ export class GroupInfo {
     return h('li', { class: 'member' },
       onclick ? h('button', { type: 'button', class: 'person', 'data-focus': `user ${id}`, onclick }, content)
         : h('span', { class: 'person' }, content),
-      admin === people.me.id && iconButton('close', t('group.remove', { name: person.name }), async () => {
+      this.isDiscussion && admin === people.me.id && iconButton('close', t('group.remove', { name: person.name }), async () => {
         if (await confirm(this.ui, t('group.remove.confirm', { name: person.name }), t('group.remove.yes'))) this.#attempt(this.actions.remove(id));
       }));
   }

@@ -44,7 +44,7 @@ export function drawHeader(ui, store, actions) {
 }
 
 /** @param {Store} store @param {Conversation} c */
-export const canWrite = (store, c) => c.kind !== KIND.system && !store.people.isFormer(c);
+export const canWrite = (store, c) => c.kind !== KIND.system && !store.people.isFormer(c) && store.rights.mayWrite(c);
 
 /** Whether there is a dialog with members. @param {Store} store @param {Conversation} c */
 export const hasInfo = (store, c) => c.kind === KIND.room || (hasMembers(c) && !store.people.isFormer(c));
@@ -53,12 +53,14 @@ export const hasInfo = (store, c) => c.kind === KIND.room || (hasMembers(c) && !
 export const hasCard = (store, c) => c.kind === KIND.private && !store.people.isNotes(c);
 
 /** @param {Ui} ui @param {Store} store @param {Conversation} c */
-function statusText(ui, { people, typing }, c) {
+function statusText(ui, { people, typing, rights }, c) {
   const { t } = ui;
   const what = typing.get(c.key);
   if (people.isNotes(c)) return t('notes.status');
   if (what) return t(what === 'voice' ? 'typing.voice' : 'typing');
-  if (c.kind === KIND.private) return people.away ? '' : t(people.isOnline(c.target) ? 'online' : 'offline');
+  // The server reports strangers as offline.
+  const isUnknown = people.away || rights.forbids('lookup');
+  if (c.kind === KIND.private) return people.isOnline(c.target) ? t('online') : isUnknown ? '' : t('offline');
   if (c.kind === KIND.system) return t('system');
   const group = people.isFormer(c) ? undefined : people.group(c.key);
   return group?.total ? totalText(ui, c.kind, group) : t('group');
@@ -71,18 +73,19 @@ export function totalText(ui, kind, { total, capped }) {
 }
 
 /** Explains why the user cannot write, or that he has blocked the other user. @param {Ui} ui @param {Store} store @param {Conversation} c @param {HeaderActions} actions */
-function drawNotice(ui, { people }, c, actions) {
+function drawNotice(ui, { people, rights }, c, actions) {
   const { t, texts, byId } = ui;
   const notice = byId('notice', HTMLElement);
   const { name } = people.peer(c);
   const blocked = c.kind === KIND.private && people.blocked.has(c.target);
   const text = blocked ? t('thread.blocked', { name })
     : c.kind === KIND.system ? t('thread.readonly')
-      : people.isFormer(c) ? t(c.last ? 'group.former' : 'error.not_member') : '';
+      : people.isFormer(c) ? t(c.last ? 'group.former' : 'error.not_member')
+        : rights.mayWrite(c) ? '' : t('thread.watching');
   notice.hidden = !text;
   const sign = `${c.key} ${text} ${texts.lang}`;
   if (notice.dataset.sign === sign) return;
   notice.dataset.sign = sign;
-  fill(notice, h('span', {}, text), blocked && [' ',
+  fill(notice, h('span', {}, text), blocked && rights.mayBlock && [' ',
     h('button', { type: 'button', class: 'link', onclick: () => actions.unblock(c.target) }, t('thread.unblock'))]);
 }

@@ -148,6 +148,7 @@ function composer() {
     'form',
     { id: 'composer', class: 'composer', autocomplete: 'off' },
     h('div', { id: 'emoji-place', class: 'emoji-place' }),
+    h('p', { id: 'slow', class: 'slow', role: 'timer', hidden: true }),
     h(
       'div',
       { id: 'subject', class: 'subject', hidden: true },

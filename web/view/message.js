@@ -3,15 +3,14 @@
  */
 
 import { bytes, clock, dayLabel, fullTime, hue } from '../format.js';
-import { preview, quoted, reactors, usersIn } from '../model/content.js';
+import { preview, reactors, usersIn } from '../model/content.js';
 import { hasMembers, keyOf, KIND } from '../model/conversation.js';
 import { hasLongFraction, hasRoundedNumber } from '../model/fields.js';
 import { textOf } from '../model/replies.js';
-import { bubbleBody } from './bubble.js';
+import { bubbleBody, quoteTexts } from './bubble.js';
 import { copyText } from './clipboard.js';
 import { fill, h, icon, setText } from './dom.js';
 import { pressed } from './menu.js';
-import { previewIn } from './preview.js';
 import { drawReactions, OFFERED } from './reactions.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
@@ -25,6 +24,8 @@ import { drawReactions, OFFERED } from './reactions.js';
  *
  * @typedef {object} OwnActions
  * @property {() => boolean} canWrite whether the user can write in the open conversation
+ * @property {(item: Item) => boolean} canChange whether the user can still edit or recall an own message
+ * @property {(item: Item) => import('./menu.js').Action[]} moderation reports a message, and what moderators do with it
  * @property {(item: Item) => void} reply
  * @property {(item: Item) => void} forward
  * @property {(item: Item) => void} edit
@@ -50,15 +51,16 @@ import { drawReactions, OFFERED } from './reactions.js';
  * @param {Ui} ui
  * @param {Row} row
  * @param {People} people
+ * @param {MessageActions} actions
  */
-export function signature(ui, row, people) {
+export function signature(ui, row, people, actions) {
   const { t, links } = ui;
   if (row.as === 'day') return dayText(ui, row.time);
   if (row.as === 'divider') return 'divider';
-  if (row.as === 'line') return `${row.what.as} ${preview(row.item, t, people)} ${Boolean(row.item.again)}`;
+  if (row.as === 'line') return `${row.what.as} ${preview(row.item, t, people)} ${Boolean(row.item.again)} ${actionsOf(ui, row, actions).length}`;
   // The server can deliver another content than the page has sent. Base64 is compared by its length.
   const { what, item } = row;
-  const quote = 'quote' in what && what.quote && previewIn(ui, quoted(item, what.quote), people);
+  const quote = quoteTexts(ui, row, people, actions);
   const content = JSON.stringify({ ...what, quote, data: 'data' in what && what.data.length });
   const version = `${item.edited} ${content} ${Boolean(item.upload)} ${item.unfinished} ${item.to_users?.length} ${ui.renderers?.version(item)}`;
   const link = 'url' in what && links.fileUrl(what.url); // changes with the node
@@ -79,8 +81,10 @@ export function createRow(ui, row, people, actions) {
   if (row.as === 'divider') return h('li', { class: 'divider' }, h('span', {}, t('thread.new')));
   if (row.as === 'line') {
     const text = row.item.again?.content;
+    // Any client can send a notice, so others can report and delete it.
     return h('li', { class: 'line', tabindex: -1 }, h('span', {}, preview(row.item, t, people)),
-      typeof text === 'string' && h('button', { type: 'button', class: 'link', onclick: () => actions.again(text) }, t('message.again')));
+      typeof text === 'string' && h('button', { type: 'button', class: 'link', onclick: () => actions.again(text) }, t('message.again')),
+      actionsOf(ui, row, actions).length > 0 && moreButton(ui));
   }
   const { item } = row;
   const person = people.person(item.from, keyOf(item.kind, item.target));
@@ -94,13 +98,18 @@ export function createRow(ui, row, people, actions) {
         h('span', { class: 'sr-only' }, `${item.mine ? t('you') : person.name}: `),
         withName && h('span', { class: `message-name hue-${hue(item.from)}`, 'aria-hidden': 'true' }, person.name),
         body, h('span', { class: 'meta' })),
-      h('button', {
-        type: 'button', class: 'icon-button message-more', tabindex: -1,
-        'aria-label': t('message.actions'), title: t('message.actions'), 'aria-haspopup': 'menu',
-      }, icon('more')),
+      moreButton(ui),
       h('div', { class: 'message-note' })));
   updateBubble(ui, li, row, people, actions);
   return li;
+}
+
+/** @param {Ui} ui */
+function moreButton({ t }) {
+  return h('button', {
+    type: 'button', class: 'icon-button message-more', tabindex: -1,
+    'aria-label': t('message.actions'), title: t('message.actions'), 'aria-haspopup': 'menu',
+  }, icon('more'));
 }
 
 /** The keyboard reaches the card through the menu. @param {Ui} ui @param {import('../model/types.js').Person} person @param {(() => void) | false} onclick */
@@ -137,7 +146,8 @@ export function updateBubble(ui, li, row, people, actions) {
     pressed(place, () => actions.reactors(item));
     note.before((reactions = place));
   }
-  if (reactions) drawReactions(ui, reactions, item, people, (emoji) => actions.react(item, emoji));
+  const showAll = () => actions.reactors(item);
+  if (reactions) drawReactions(ui, reactions, item, people, { toggle: (emoji) => (actions.canWrite() ? actions.react(item, emoji) : showAll()), showAll });
   if (progress === 'failed') {
     fill(note, h('span', { role: 'alert' }, errorText(item.error ?? 'unknown')), ' ',
       needsFriend(item, actions) && [h('button', { type: 'button', class: 'link', onclick: () => actions.befriend(item) }, t('friend.ask')), ' '],
@@ -173,15 +183,18 @@ function readersText(ui, { users, total }) {
 /** @param {Ui} ui @param {Row} row @param {MessageActions} actions @returns {import('./menu.js').Action[]} */
 export function actionsOf(ui, row, actions) {
   const { t } = ui;
+  if (row.as === 'line' && row.item.state === 'sent') return actions.moderation(row.item);
   if (row.as !== 'bubble') return [];
   const { item, what } = row;
+  const rights = actions.rights();
   /** @type {import('./menu.js').Action[]} */
   const list = [];
   const add = (/** @type {string} */ key, /** @type {import('./menu.js').Action['icon']} */ symbol, /** @type {(item: Item) => void} */ run, danger = false) =>
     list.push({ label: t(key), icon: symbol, danger, run: () => run(item) });
   const isComplete = item.state === 'sent' && !item.unfinished;
   const isKnown = what.as !== 'unknown' || ui.renderers?.draws(item);
-  if (isComplete && isKnown && !item.isAudienceUnknown && actions.canWrite() && ui.has('reply')) add('message.reply', 'reply', actions.reply);
+  const hasAudience = !item.isAudienceUnknown && !(item.to_users?.length && rights.forbids('directed'));
+  if (isComplete && isKnown && hasAudience && actions.canWrite() && ui.has('reply')) add('message.reply', 'reply', actions.reply);
   if (what.as === 'text') add('message.copy', 'copy', () => copyText(ui, textOf(item) ?? ''));
   if (row.progress === 'failed') {
     if (needsFriend(item, actions)) add('friend.ask', 'invite', actions.befriend);
@@ -192,15 +205,17 @@ export function actionsOf(ui, row, actions) {
   const canAmend = item.kind !== KIND.room && actions.canWrite();
   const canRepeat = !item.isAudienceUnknown && !hasRoundedNumber(item.content);
   if (what.as !== 'unknown' && canRepeat && actions.canForward()) add('message.forward', 'forward', actions.forward);
-  const canEdit = canAmend && !item.locked && canRepeat && !hasLongFraction(item.content);
-  if (item.mine && what.as === 'text' && canEdit && ui.has('edit')) add('message.edit', 'compose', actions.edit);
+  const canChange = item.mine && !item.locked && actions.canChange(item);
+  const canEdit = canAmend && canChange && canRepeat && !hasLongFraction(item.content);
+  if (what.as === 'text' && canEdit && ui.has('edit')) add('message.edit', 'compose', actions.edit);
   const pinning = actions.pinning(item);
   if (pinning) add(`message.${pinning}`, 'pushpin', actions.pin);
   if (!item.mine && (hasMembers(item) || item.kind === KIND.room) && actions.hasCards()) add('card', 'person', actions.card);
   if (item.mine && hasMembers(item)) add('readers.show', 'eye', actions.readers);
   if (item.reactions?.length && ui.has('reactions')) add('reactions.show', 'smile', actions.reactors);
-  if (item.mine && !item.locked && ui.has('recall')) add('message.recall', 'undo', actions.recall, true);
-  if (item.kind !== KIND.room && ui.has('delete')) add('message.remove', 'trash', actions.remove, true);
+  if (canChange && ui.has('recall')) add('message.recall', 'undo', actions.recall, true);
+  if (item.kind !== KIND.room && rights.mayWrite(item) && ui.has('delete')) add('message.remove', 'trash', actions.remove, true);
+  list.push(...actions.moderation(item));
   if (canAmend && ui.has('reactions')) list.push(...OFFERED.map((emoji) => ({ label: emoji, run: () => actions.react(item, emoji) })));
   return list;
 }

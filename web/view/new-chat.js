@@ -2,6 +2,7 @@
  * Dialogs that start a conversation: with a user, a group, or a chatroom. And those that select members or receivers.
  */
 
+import { code } from '../errors.js';
 import { fitsId } from '../format.js';
 import { joinNames } from '../model/notices.js';
 import { dialog } from './dialogs.js';
@@ -23,8 +24,8 @@ const NAME_LENGTH = 60;
 /**
  * @param {Ui} ui
  * @param {PeopleSource} source
- * @param {{write(id: string): void, notes(): void, group(): void, groups(): void, room(): void, link?(): void}} actions `write` opens the chat
- *   with a user; `link` joins a hosted group
+ * @param {{write(id: string): void, mayWrite(id: string): boolean, notes?(): void, group?(): void, groups(): void, room?(): void, link?(): void}} actions
+ *   `write` opens the chat with a user; `link` joins a hosted group
  */
 export function newChat(ui, source, actions) {
   const { t } = ui;
@@ -36,15 +37,15 @@ export function newChat(ui, source, actions) {
   const picker = new PeoplePicker(ui, {
     source,
     choose: (person) => then(() => actions.write(person.id))(),
-    unknown: (id) => fitsId(id) && h('button', { type: 'button', class: 'link', onclick: then(() => actions.write(id)) }, t('new.anyway')),
+    unknown: (id) => fitsId(id) && actions.mayWrite(id) && h('button', { type: 'button', class: 'link', onclick: then(() => actions.write(id)) }, t('new.anyway')),
   });
   const el = dialog(ui, 'picker-dialog', t('new.title'), picker.element,
     h('div', { class: 'starts' },
-      h('button', { type: 'button', class: 'start', onclick: then(actions.group) }, icon('people'), t('new.group')),
+      actions.group && h('button', { type: 'button', class: 'start', onclick: then(actions.group) }, icon('people'), t('new.group')),
       h('button', { type: 'button', class: 'start', onclick: then(actions.groups) }, icon('list'), t('new.groups')),
       actions.link && h('button', { type: 'button', class: 'start', onclick: then(actions.link) }, icon('link'), t('link.join')),
-      h('button', { type: 'button', class: 'start', onclick: then(actions.room) }, icon('room'), t('new.room')),
-      h('button', { type: 'button', class: 'start', onclick: then(actions.notes) }, icon('bookmark'), t('notes'))));
+      actions.room && h('button', { type: 'button', class: 'start', onclick: then(actions.room) }, icon('room'), t('new.room')),
+      actions.notes && h('button', { type: 'button', class: 'start', onclick: then(actions.notes) }, icon('bookmark'), t('notes'))));
   picker.status.before(/** @type {Element} */ (el.element.querySelector('.starts')));
   picker.input.focus();
 }
@@ -166,9 +167,10 @@ function choosePeople(ui, { source, title, before, exclude, button, done }) {
 
 /**
  * @param {Ui} ui
+ * @param {boolean} creates whether a room that does not exist is created
  * @param {(name: string) => Promise<Then>} join
  */
-export function joinRoom(ui, join) {
+export function joinRoom(ui, creates, join) {
   const { t } = ui;
   const error = h('p', { class: 'error', role: 'alert', id: 'room-error' });
   const input = h('input', { type: 'text', required: true, autocomplete: 'off', 'aria-describedby': 'room-error room-hint' });
@@ -185,12 +187,12 @@ export function joinRoom(ui, join) {
       el.close();
       then?.();
     } catch (e2) {
-      fill(error, ui.explain(e2));
+      fill(error, code(e2) === 'banned' ? t('room.refused') : ui.explain(e2));
       submit.disabled = false;
     }
   } },
   h('label', { class: 'field' }, h('span', {}, t('room.name')), input),
-  h('p', { class: 'hint', id: 'room-hint' }, t('room.hint')), error,
+  h('p', { class: 'hint', id: 'room-hint' }, t(creates ? 'room.hint' : 'room.hint.existing')), error,
   h('div', { class: 'dialog-actions' }, submit));
   const el = dialog(ui, 'room-dialog', t('room.title'), form);
   input.focus();

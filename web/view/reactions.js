@@ -3,6 +3,7 @@
  */
 
 import { NAMED_REACTORS } from '../model/content.js';
+import { beginning } from '../model/fields.js';
 import { joinNames } from '../model/notices.js';
 import { fill, h } from './dom.js';
 
@@ -10,17 +11,31 @@ import { fill, h } from './dom.js';
 
 export const OFFERED = ['👍', '❤️', '😂', '😮', '😢', '🙏'];
 
+/** Reactions that a message shows. Its dialog has all. */
+const MAX_SHOWN = 12;
+/** A reaction can be any text. The longest emoji has 15 characters. */
+const MAX_LABEL = 16;
+
+/** @param {string} emoji */
+export const reactionLabel = (emoji) => (emoji.length > MAX_LABEL ? `${beginning(emoji, MAX_LABEL)}…` : emoji);
+
+/** The reactions with the most users, in their order. @param {{emoji: string, users: string[]}[]} reactions */
+export function shownReactions(reactions) {
+  const most = reactions.toSorted((a, b) => b.users.length - a.users.length).slice(0, MAX_SHOWN);
+  return reactions.filter((reaction) => most.includes(reaction));
+}
+
 /**
  * @param {Ui} ui
  * @param {Element} place
  * @param {import('../model/types.js').Item} item
  * @param {import('../model/people.js').People} people
- * @param {(emoji: string) => void} toggle
+ * @param {{toggle(emoji: string): void, showAll(): void}} actions
  */
-export function drawReactions(ui, place, { reactions = [] }, people, toggle) {
+export function drawReactions(ui, place, { reactions = [] }, people, { toggle, showAll }) {
   const { t } = ui;
   const focused = place.contains(ui.focused) && ui.focused?.getAttribute('data-emoji');
-  const buttons = reactions.map(({ emoji, users }) =>
+  const buttons = shownReactions(reactions).map(({ emoji, users }) =>
     h(
       'button',
       {
@@ -34,10 +49,13 @@ export function drawReactions(ui, place, { reactions = [] }, people, toggle) {
         ),
         onclick: () => toggle(emoji),
       },
-      `${emoji} ${users.length}`,
+      h('bdi', {}, reactionLabel(emoji)),
+      ` ${users.length}`,
     ),
   );
-  fill(place, buttons);
+  const rest = reactions.length - buttons.length;
+  const props = { type: 'button', class: 'reaction', title: t('reactions.show'), onclick: showAll };
+  fill(place, buttons, rest > 0 && h('button', props, `+${rest}`));
   if (focused)
     (buttons.find((button) => button.dataset.emoji === focused) ?? place.closest('li'))?.focus({ preventScroll: true });
 }

@@ -100,9 +100,10 @@ export function askFiles(ui, files) {
 
   /** @param {File} file @returns {Promise<Attachment | string>} or why it cannot be sent */
   const read = async (file) => {
-    const one = await parts
-      .attachments()
-      .then(({ prepare }) => prepare(file).catch(() => t('files.unreadable')), ui.explain); // a folder cannot be read
+    const one = await parts.attachments().then(({ isMedia, prepare }) => {
+      if (!ui.has('any-file') && !isMedia(file)) return errorText('policy_any_file');
+      return prepare(file).catch(() => t('files.unreadable')); // a folder cannot be read
+    }, ui.explain);
     return typeof one === 'string' || one.blob.size ? one : errorText('empty_file');
   };
 

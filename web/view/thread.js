@@ -185,7 +185,7 @@ export class ThreadView {
   /** @param {Row} row */
   #draw(row) {
     const { people } = this.store;
-    const sign = signature(this.ui, row, people);
+    const sign = signature(this.ui, row, people, this.actions);
     const state = stateOf(row, people);
     const old = this.#drawn.get(row.key);
     if (old?.sign === sign) {
@@ -219,7 +219,7 @@ export class ThreadView {
   /** @param {HTMLLIElement} li @param {string} key */
   #addMenu(li, key) {
     const more = li.querySelector('.message-more');
-    const bubble = li.querySelector('.bubble');
+    const bubble = li.querySelector('.bubble') ?? (more && li);
     more?.addEventListener('click', () => this.#menu(key, more));
     if (bubble instanceof HTMLElement) pressed(bubble, (at) => this.#menu(key, at));
   }

@@ -13,7 +13,7 @@ import { Links } from './links.js';
 
 /**
  * @typedef {'light' | 'dark' | 'auto'} Theme
- * @typedef {import('../element/types.js').Feature} Feature
+ * @typedef {import('../element/types.js').Feature | 'any-file'} Feature `any-file`: other files than pictures, sound, video and PDF
  * @typedef {{id: string, name: string, portrait: string, symbol?: keyof typeof import('./icons.js').drawings}} Face
  */
 
@@ -31,6 +31,8 @@ export class Ui extends EventTarget {
   closeMenu = null;
   /** The functions that the application has switched off. @type {Set<string>} */
   disabled = new Set();
+  /** The functions that the session's rights do not allow. @type {string[]} */
+  withheld = [];
   /** Draws the message classes of the application. @type {import('../element/renderers.js').Renderers | null} */
   renderers = null;
   narrow = false;
@@ -99,7 +101,7 @@ export class Ui extends EventTarget {
 
   /** @param {Feature} feature */
   has(feature) {
-    return !this.disabled.has(feature);
+    return !this.disabled.has(feature) && !this.withheld.includes(feature);
   }
 
   /** The element of this chat that has the focus. */

@@ -3,6 +3,7 @@
  */
 
 import { Texts } from '../../language.js';
+import { Rights } from '../../model/rights.js';
 import { Store } from '../../model/store.js';
 import { Links } from '../../view/links.js';
 
@@ -10,6 +11,11 @@ const texts = new Texts('en');
 
 /** As much of a `Ui` as needs no document. */
 export const ui = { texts, t: texts.t, links: new Links(), has: () => true };
+
+/** What the rows of a thread ask, for a session without limits. */
+export const rowActions = {
+  rights: () => new Rights(), moderation: () => [], canWrite: () => true, canChange: () => true, canForward: () => true, pinning: () => '',
+};
 
 export class FakeClient extends EventTarget {
   state = 'connected';

@@ -105,7 +105,7 @@ export class Book {
   /** Renders everything again if the language or the functions have changed. @returns {boolean} whether they have */
   reset() {
     const { ui, sdk } = this.contacts;
-    const sign = JSON.stringify([ui.texts.lang, [...ui.disabled], sdk.contacts.settings]);
+    const sign = JSON.stringify([ui.texts.lang, [...ui.disabled], sdk.contacts.settings, sdk.rights?.forbidden]);
     if (sign === this.#drawn || this.pane.hidden) return false;
     this.#drawn = sign;
     this.#entries.hidden = false;
@@ -121,7 +121,6 @@ export class Book {
     const { contacts } = this;
     const {
       ui,
-      sdk,
       page,
       friends: { waiting },
     } = contacts;
@@ -137,7 +136,7 @@ export class Book {
       ),
       entry('invite', t('friend.find'), () => findPeople(contacts)),
       entry('people', t('new.groups'), () => page.actions.listGroups()),
-      sdk.contacts.settings?.directory && entry('list', t('book.directory'), () => showDirectory(contacts)),
+      contacts.hasDirectory && entry('list', t('book.directory'), () => showDirectory(contacts)),
     );
   }
 }

@@ -217,6 +217,7 @@ class CardView {
     if (this.isMe)
       return (
         card &&
+        contacts.store.rights.grants('profile') &&
         h(
           'div',
           { class: 'card-buttons' },
@@ -224,8 +225,10 @@ class CardView {
         )
       );
     const needsFriend = contacts.sdk.contacts.settings?.friends_only === true && !card?.friend;
-    const canWrite = !contacts.page.only && ui.has('new-chat') && !needsFriend;
-    const isStranger = card !== null && !card.friend;
+    const { rights } = contacts.store;
+    const mayWrite = rights.mayWrite({ kind: KIND.private, target: user });
+    const canWrite = !contacts.page.only && ui.has('new-chat') && !needsFriend && mayWrite;
+    const isStranger = card !== null && !card.friend && rights.grants('contacts');
     const obstacle = this.#isAsked ? t('friend.waiting') : card?.adding === 'nobody' && t('friend.closed');
     return h(
       'div',
@@ -298,7 +301,7 @@ class CardView {
     };
     return rows(
       ui.has('options') && dangerRow(t(isBlocked ? 'thread.unblock' : 'card.block'), block),
-      this.#card?.friend && dangerRow(t('friend.remove'), remove),
+      this.#card?.friend && page.store.rights.grants('contacts') && dangerRow(t('friend.remove'), remove),
     );
   }
 }

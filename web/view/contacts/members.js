@@ -32,7 +32,7 @@ async function invitable(contacts) {
     sdk,
     store,
   } = contacts;
-  const { directory, friends_only: friendsOnly } = sdk.contacts.settings ?? {};
+  const friendsOnly = sdk.contacts.settings?.friends_only;
   /** @param {'list' | 'directory'} name @returns {import('./picker.js').Source['load']} */
   const paged = (name) => (text, after) =>
     sdk.contacts[name]({ text, after }).then(({ users, next }) => ({ items: users, next }));
@@ -43,7 +43,7 @@ async function invitable(contacts) {
       .list()
       .filter((c) => c.kind === KIND.private)
       .map((c) => store.people.own(c.target));
-  const others = directory
+  const others = contacts.hasDirectory
     ? { label: t('book.directory'), load: paged('directory'), empty: t('list.nothing'), byName: true }
     : {
         label: t('book.others'),

@@ -1,0 +1,132 @@
+/**
+ * What the session may do, so that the chat neither offers nor requests what the server would refuse. Pure.
+ *
+ * The server enforces the same rules (docs/protocol.md, "Rights"). A node that sends no rights has none.
+ */
+
+import { hasMembers, KIND } from './conversation.js';
+
+/** @typedef {{kind: number, target: string}} Place a conversation, or a message in it */
+/** @typedef {import('../../sdk/js/hosted.js').HostedGroup} HostedGroup */
+
+/** Each includes the earlier ones. */
+const ROOM_RIGHTS = ['read', 'write', 'moderate'];
+
+/** @param {HostedGroup} group @param {string} user @returns {number} 0 for an ordinary member */
+const rankOf = ({ owner, managers }, user) => (user === owner ? 2 : Number(managers.includes(user)));
+
+export class Rights {
+  #granted;
+  #scope;
+
+  /** @param {import('../../sdk/js/events.js').Rights | null} [granted] those of the session */
+  constructor(granted) {
+    this.#granted = granted;
+    this.#scope = granted?.scope;
+  }
+
+  /** Whether the users are strangers. */
+  get isPublic() {
+    return this.#granted?.public === true;
+  }
+
+  /** @param {'create_rooms' | 'open_rooms' | 'lookup' | 'discussions' | 'directed' | 'mention_all' | 'any_file'} rule */
+  forbids(rule) {
+    return this.#granted?.forbidden.includes(rule) === true;
+  }
+
+  /** @param {'groups' | 'contacts' | 'profile' | 'uploads'} key of the scope */
+  grants(key) {
+    return this.#scope?.[key] ?? true;
+  }
+
+  /** Whether the user can write to a conversation, and store settings and read marks for it. @param {Place} place */
+  mayWrite({ kind, target }) {
+    const scope = this.#scope;
+    if (!scope) return true;
+    if (kind === KIND.private) return Array.isArray(scope.private) ? scope.private.includes(target) : scope.private;
+    if (kind === KIND.room) return this.#hasInRoom(target, 'write');
+    return hasMembers({ kind }) ? scope.groups : this.#hasChats;
+  }
+
+  /** Whether a message can still be edited or recalled. @param {import('./types.js').Message} m @param {number} now the server's time, ms */
+  mayChange(m, now) {
+    const seconds = this.#granted?.recall_time ?? Infinity;
+    const isNote = m.kind === KIND.private && m.to === m.from;
+    return this.mayWrite(m) && (isNote || Math.max(0, now - m.time) < seconds * 1000);
+  }
+
+  get mayWatch() {
+    return this.#hasChats || this.grants('contacts');
+  }
+
+  get mayBlock() {
+    return this.mayWatch || Object.values(this.#scope?.rooms ?? {}).some((right) => right !== 'read');
+  }
+
+  get mayReport() {
+    return this.#granted?.reports === true && this.mayBlock;
+  }
+
+  get mayEnterRooms() {
+    return !this.#scope || Object.keys(this.#scope.rooms).length > 0;
+  }
+
+  /** Whether the user can create hosted groups, join them, and invite to them. */
+  get mayJoinGroups() {
+    return this.grants('contacts') && this.grants('groups');
+  }
+
+  /** Whether the user can create discussions, and add members to them. */
+  get mayDiscuss() {
+    return this.mayJoinGroups && !this.forbids('discussions');
+  }
+
+  /** @param {HostedGroup | null | undefined} group */
+  mayMentionAll(group) {
+    return !this.forbids('mention_all') || (group?.role ?? 'member') !== 'member';
+  }
+
+  /**
+   * Whether the user is a moderator of a conversation.
+   *
+   * @param {Place} place
+   * @param {HostedGroup | null} [group] its settings, if it is a hosted group
+   * @param {string} [other] another user, against whom the moderator also has to be able to act
+   */
+  moderates({ kind, target }, group, other = '') {
+    if (kind === KIND.room) return this.#hasInRoom(target, 'moderate');
+    if (!group || !this.isPublic || !this.grants('groups')) return false;
+    return { owner: 2, manager: 1, member: 0 }[group.role] > (other ? rankOf(group, other) : 0);
+  }
+
+  /** Whether the slow mode of a chatroom applies to the user. @param {string} room */
+  isSlowedIn(room) {
+    return !this.#hasInRoom(room, 'moderate') && !this.#scope?.bot;
+  }
+
+  /** The functions of the chat that the session cannot use anywhere. @returns {import('../view/ui.js').Feature[]} */
+  get withheld() {
+    const mayBegin = this.grants('contacts') || this.#scope?.private === true || this.mayEnterRooms;
+    /** @type {[import('../view/ui.js').Feature, boolean][]} */
+    const features = [
+      ['new-chat', mayBegin],
+      ['contacts', this.grants('contacts')],
+      ['forward', this.mayBlock],
+      ['files', this.grants('uploads')],
+      ['any-file', !this.forbids('any_file')],
+    ];
+    return features.filter(([, isAllowed]) => !isAllowed).map(([feature]) => feature);
+  }
+
+  get #hasChats() {
+    return this.grants('groups') || Boolean(this.#scope?.private);
+  }
+
+  /** @param {string} room @param {string} right */
+  #hasInRoom(room, right) {
+    const rooms = this.#scope?.rooms ?? {};
+    const own = Object.hasOwn(rooms, room) ? rooms[room] : rooms['*'];
+    return ROOM_RIGHTS.indexOf(own) >= ROOM_RIGHTS.indexOf(right);
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * The entries of the menus with which users report a message, and moderators act. Their dialogs are loaded on first use.
+ */
+
+import { isNotice } from './model/content.js';
+import { keyOf, KIND } from './model/conversation.js';
+import { parts } from './parts.js';
+
+/** @typedef {import('./page.js').Page} Page */
+/** @typedef {import('./view/menu.js').Action} Action */
+/** @typedef {Awaited<ReturnType<typeof parts.moderation>>} Dialogs */
+
+/**
+ * @param {Page} page
+ * @param {string} key of the label
+ * @param {Action['icon']} icon
+ * @param {(dialogs: Dialogs) => unknown} open
+ * @returns {Action}
+ */
+function entry(page, key, icon, open) {
+  const run = () =>
+    page.whenLoaded(parts.moderation(), (dialogs) => {
+      dialogs.install(page.ui);
+      return open(dialogs);
+    });
+  return { label: page.ui.t(key), icon, run };
+}
+
+/** For the menu of a message that the server has stored. @param {Page} page @param {import('./model/types.js').Item} item @returns {Action[]} */
+export function messageEntries(page, item) {
+  const { rights, people } = page.store;
+  const group = people.group(keyOf(item.kind, item.target))?.hosted;
+  const isServers = item.kind === KIND.system || (item.origin === 'server' && isNotice(item));
+  if (item.recalled || isServers) return [];
+
+  const mayPenalise = !item.mine && rights.moderates(item, group, item.from);
+  const hasReactions = Boolean(item.reactions?.length) && rights.moderates(item, group);
+  const entries = [
+    !item.mine && rights.mayReport && entry(page, 'report', 'flag', (dialogs) => dialogs.report(page, item)),
+    hasReactions && entry(page, 'moderate.reactions', 'smile', (dialogs) => dialogs.removeReactions(page, item)),
+    mayPenalise && entry(page, 'moderate.mute', 'silent', (dialogs) => dialogs.penalise(page, item, 'mute')),
+    mayPenalise && entry(page, 'moderate.ban', 'block', (dialogs) => dialogs.penalise(page, item, 'ban')),
+    mayPenalise &&
+      !item.locked && {
+        ...entry(page, 'moderate.delete', 'trash', (dialogs) => dialogs.remove(page, item)),
+        danger: true,
+      },
+  ];
+  return entries.filter((one) => one !== false);
+}
+
+/** For the menu of a conversation. @param {Page} page @param {import('./model/types.js').Conversation} c @returns {Action[]} */
+export function conversationEntries(page, c) {
+  const { rights, people } = page.store;
+  if (!rights.moderates(c, people.group(c.key)?.hosted)) return [];
+
+  const penalties = entry(page, 'penalties', 'block', (dialogs) => dialogs.showPenalties(page, c));
+  if (c.kind !== KIND.room) return [penalties];
+  return [entry(page, 'slow.set', 'clock', (dialogs) => dialogs.setSlowMode(page, c)), penalties];
+}

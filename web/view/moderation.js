@@ -1,0 +1,220 @@
+/**
+ * The dialogs of moderators, and the one that reports a message. They are loaded together on first use, with their texts.
+ */
+
+import { distinctId } from '../format.js';
+import { keyOf } from '../model/conversation.js';
+import { en } from '../texts/moderation-en.js';
+import { zh } from '../texts/moderation-zh.js';
+import { explain, field, formDialog, refill, select } from './contacts/controls.js';
+import { confirm, dialog } from './dialogs.js';
+import { h, setText } from './dom.js';
+import { previewIn } from './preview.js';
+import { reactionLabel } from './reactions.js';
+
+/** @typedef {import('../page.js').Page} Page */
+/** @typedef {import('./ui.js').Ui} Ui */
+/** @typedef {import('../model/types.js').Item} Item */
+/** @typedef {import('../model/types.js').Conversation} Conversation */
+/** @typedef {import('../../sdk/js/moderation.js').Penalties} Penalties */
+
+/** The durations of a penalty, and the waits of the slow mode, that the dialogs offer. Seconds. */
+const DURATIONS = [600, 3600, 86_400, 604_800];
+const WAITS = [5, 10, 30, 60, 300, 900, 3600];
+/** @type {[string, number][]} */
+const UNITS = [
+  ['days', 86_400],
+  ['hours', 3600],
+  ['minutes', 60],
+  ['seconds', 1],
+];
+/** A penalty that ends after this time has no end, ms. */
+const NEVER = Date.UTC(2200);
+/** Characters. */
+const MAX_REASON = 500;
+
+const REASONS = {
+  bad_frame: 'error.bad_frame',
+  not_found: 'search.gone',
+  not_allowed: 'moderate.refused',
+  full: 'report.full',
+};
+
+/** Adds the texts to a chat. @param {Ui} ui */
+export const install = (ui) => ui.texts.add({ en, zh });
+
+/** @param {Ui} ui @param {number} seconds more than 0 */
+function spanText(ui, seconds) {
+  const [unit, length] = UNITS.find(([, one]) => seconds % one === 0) ?? UNITS[0];
+  return ui.t(`span.${unit}`, { n: seconds / length });
+}
+
+/** @param {Page} page @param {Item} item */
+const senderOf = ({ store }, item) => store.people.name(item.from, keyOf(item.kind, item.target));
+
+/** The message that a dialog is about. @param {Page} page @param {Item} item */
+function subject(page, item) {
+  const words = previewIn(page.ui, item, page.store.people);
+  return h('blockquote', { class: 'quote', dir: 'auto' }, h('cite', {}, senderOf(page, item)), h('span', {}, words));
+}
+
+/** A switch that is off. @param {string} label */
+function option(label) {
+  const input = h('input', { type: 'checkbox', role: 'switch' });
+  return { input, element: h('label', { class: 'switch' }, h('span', {}, label), input) };
+}
+
+/** @param {Page} page @param {Item} item */
+export function report(page, item) {
+  const { ui, sdk, chat, store } = page;
+  const { t } = ui;
+  const reason = h('textarea', { rows: 3, maxlength: MAX_REASON, dir: 'auto', placeholder: t('group.name.hint') });
+  const block = option(t('report.block', { name: senderOf(page, item) }));
+
+  formDialog(ui, {
+    title: t('report.title'),
+    fields: [
+      subject(page, item),
+      field(t('report.reason'), reason),
+      h('p', { class: 'hint' }, t('report.hint')),
+      // A block concerns private messages and notifications, which a token for chatrooms does not have.
+      store.rights.mayWatch && !store.people.blocked.has(item.from) && block.element,
+    ],
+    button: t('report.send'),
+    reasons: REASONS,
+    async submit() {
+      await sdk.report(item, { reason: reason.value.trim() });
+      if (block.input.checked) await chat.setBlocked(item.from, true);
+      ui.toast(t('report.done'));
+    },
+  });
+}
+
+/** Deletes a message for everybody. @param {Page} page @param {Item} item */
+export async function remove(page, item) {
+  const { ui, sdk } = page;
+  if (await confirm(ui, ui.t('moderate.delete.confirm', { name: senderOf(page, item) }), ui.t('moderate.delete')))
+    await sdk.moderation.delete(item).catch((e) => ui.toast(explain(ui, e, REASONS)));
+}
+
+/** Mutes or bans the sender of a message. @param {Page} page @param {Item} item @param {'mute' | 'ban'} penalty */
+export function penalise(page, item, penalty) {
+  const { ui, sdk } = page;
+  const { t } = ui;
+  const name = senderOf(page, item);
+  /** @type {[string, string][]} */
+  const durations = DURATIONS.map((seconds) => [String(seconds), spanText(ui, seconds)]);
+  const duration = select(durations[0][0], [...durations, ['', t('penalty.endless')]]);
+  const deletion = option(t('penalty.delete'));
+
+  formDialog(ui, {
+    title: t(`${penalty}.title`, { name }),
+    fields: [
+      subject(page, item),
+      field(t('penalty.duration'), duration),
+      h('p', { class: 'hint' }, t(`${penalty}.hint`)),
+      !item.locked && deletion.element,
+    ],
+    button: t(`${penalty}.send`),
+    reasons: REASONS,
+    async submit() {
+      await sdk.moderation[penalty](item, item.from, Number(duration.value) || undefined);
+      if (deletion.input.checked) await sdk.moderation.delete(item);
+      ui.toast(t(`${penalty}.done`, { name }));
+    },
+  });
+}
+
+/** @param {Page} page @param {Item} item */
+export function removeReactions({ ui, sdk }, item) {
+  const choices = (item.reactions ?? []).map(({ emoji, users }) => ({
+    emoji,
+    ...option(`${reactionLabel(emoji)} ${users.length}`),
+  }));
+
+  formDialog(ui, {
+    title: ui.t('reactions.remove.title'),
+    fields: [h('p', { class: 'hint' }, ui.t('reactions.remove.hint')), choices.map(({ element }) => element)],
+    button: ui.t('reactions.remove'),
+    reasons: REASONS,
+    async submit() {
+      for (const { emoji, input } of choices) if (input.checked) await sdk.moderation.removeReaction(item, emoji);
+    },
+  });
+}
+
+/** @param {Page} page @param {Conversation} c a chatroom */
+export function setSlowMode({ ui, sdk }, { target, slowMode = 0 }) {
+  const { t } = ui;
+  // The back end can have set another wait.
+  const waits = [...new Set([0, slowMode, ...WAITS])].sort((a, b) => a - b);
+  const wait = select(
+    String(slowMode),
+    waits.map((seconds) => [String(seconds), seconds ? spanText(ui, seconds) : t('slow.off')]),
+  );
+
+  formDialog(ui, {
+    title: t('slow.title'),
+    fields: [field(t('slow.label'), wait), h('p', { class: 'hint' }, t('slow.hint'))],
+    button: t('save'),
+    reasons: REASONS,
+    submit: () => sdk.moderation.setSlowMode(target, Number(wait.value)),
+  });
+}
+
+/** Lists the mutes and bans of a conversation, and lifts them. @param {Page} page @param {Conversation} c */
+export function showPenalties({ ui, sdk, store }, c) {
+  const { t } = ui;
+  const body = h('div');
+  const error = h('p', { class: 'error', role: 'alert' });
+  /** @type {Penalties[]} */
+  const users = [];
+  /** @type {string | undefined} */
+  let next;
+
+  /** @param {() => Promise<unknown>} action */
+  async function attempt(action) {
+    setText(error, '');
+    await action().then(draw, (e) => setText(error, explain(ui, e, REASONS)));
+  }
+
+  async function load() {
+    const after = next;
+    const page = await sdk.moderation.penalties(c, { after });
+    if (after !== next) return; // the second click of a double click
+    users.push(...page.users);
+    next = page.next;
+  }
+
+  /** @param {Penalties} user @param {'mute' | 'ban'} penalty @param {'muted' | 'banned'} end its field */
+  function row(user, penalty, end) {
+    const until = user[end];
+    if (!until) return null;
+
+    const person = store.people.withSupplied({ ...store.people.own(user.id), name: user.name || user.id });
+    const time = new Date(until).toLocaleString(ui.texts.locale, { dateStyle: 'medium', timeStyle: 'short' });
+    const lift = () => attempt(() => sdk.moderation[penalty](c, user.id, 0).then(() => (user[end] = null)));
+    return h(
+      'li',
+      { class: 'person' },
+      ui.avatar(person),
+      h(
+        'span',
+        { class: 'person-text' },
+        h('span', { class: 'person-name' }, person.name, ' ', h('span', { class: 'person-id' }, distinctId(person))),
+        h('span', { class: 'hint' }, until < NEVER ? t(`${penalty}.until`, { time }) : t(`${penalty}.endless`)),
+      ),
+      h('button', { type: 'button', class: 'button', onclick: lift }, t(`${penalty}.lift`)),
+    );
+  }
+
+  function draw() {
+    const rows = users.flatMap((user) => [row(user, 'mute', 'muted'), row(user, 'ban', 'banned')]).filter(Boolean);
+    const more = h('button', { type: 'button', class: 'link', onclick: () => attempt(load) }, t('more'));
+    const end = next ? more : !rows.length && h('p', { class: 'hint' }, t('penalties.none'));
+    refill(ui, body, h('ul', { class: 'people' }, rows), end);
+  }
+
+  dialog(ui, 'info-dialog', t('penalties'), error, body);
+  attempt(load);
+}
