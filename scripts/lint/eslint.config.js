@@ -10,7 +10,7 @@ const exempt = readFileSync(new URL('exempt.txt', import.meta.url), 'utf8')
   .split('\n');
 
 export default [
-  { ignores: ['target/', 'fuzz/target/', 'data/', 'tests/*/.python/', '**/dist/', 'sdk/js/*.cjs', ...exempt] },
+  { ignores: ['target/', 'fuzz/target/', 'data/', '**/.python/', '**/dist/', 'sdk/js/*.cjs', ...exempt] },
   js.configs.recommended,
   { languageOptions: { globals: globals.browser }, linterOptions: { reportUnusedDisableDirectives: 'error' } },
   {

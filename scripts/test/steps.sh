@@ -121,15 +121,15 @@ step_packages() {
     PACKAGE_BINARY=$TEST_HONGYAN PACKAGE_MAX_MB=1000 scripts/test-packages.sh tarball debian guide
 }
 
-# python_packages DIRECTORY. Without them, the tests for Python are skipped.
+# python_packages DIRECTORY TARGET: installs them below the directory. Without them, the tests for Python are skipped.
 python_packages() {
-    rm -rf "$1/.python"
+    rm -rf "${1:?}/$2"
     (npm_tests "$1" python-packages) || [ -z "${CI:-}" ]
 }
 
 step_vendor_extended() {
     npm_packages tests/vendor
-    python_packages tests/vendor
+    python_packages tests/vendor .python
     npm_tests tests/vendor test:extended
 }
 
@@ -181,7 +181,7 @@ step_rust_extended() {
 
 step_services_extended() {
     npm_packages tests/services scripts/compare
-    python_packages tests/services
+    python_packages tests/services support/signers/.python
     TEST_WEED=${TEST_WEED:-$(type -P weed || true)} npm_tests tests/services test:extended
 }
 

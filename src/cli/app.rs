@@ -58,7 +58,7 @@ pub(super) struct CreateArguments {
     /// Edition of the server API. 2 answers as RongCloud does, and needs version 0.4 on all nodes [default: 1]
     #[arg(long, value_name = "EDITION", value_parser = clap::value_parser!(u8).range(1..=2))]
     api_edition: Option<u8>,
-    /// Who the users are: "public" limits what strangers can do to each other, and needs version 0.5 on all nodes [default: trusted]
+    /// Who the users are: "public" limits what strangers can do to each other, and needs version 0.5 or newer on all nodes [default: trusted]
     #[arg(long, value_name = "POLICY", value_parser = ["trusted", "public"])]
     policy: Option<String>,
     /// Print the generated secret

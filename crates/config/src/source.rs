@@ -173,7 +173,9 @@ fn set_field(app: &mut App, field: &str, value: Value) -> Result<(), String> {
         ("oidc", value) => app.oidc = from_table(value)?,
         ("profile", value) => app.profile = from_table(value)?,
         ("contacts", value) => app.contacts = from_table(value)?,
-        ("rules", value) => app.rules = from_table(value)?,
+        ("rules", value) => {
+            app.rules = value.try_into().map_err(|error: toml::de::Error| error.message().to_owned())?;
+        }
         ("policy", value) => {
             app.policy = value.try_into().map_err(|_| "must be \"public\" or \"trusted\"")?
         }

@@ -99,6 +99,10 @@ fn key(app: &str, name: &str) -> FactKey {
     FactKey::Record(Table::REPORTS, UserKey::of_app(app), name.into())
 }
 
+fn report_name(case: &str, by: &UserKey) -> String {
+    format!("{case}{SEPARATOR}{:016x}", UserId::of(by).short())
+}
+
 impl Evidence {
     fn of(view: View<'_>, item: &Item) -> Result<Option<Self>> {
         let Some(message) = item.message().filter(|message| !message.flags.has(Flags::RECALLED)) else {
@@ -189,7 +193,7 @@ pub fn file(
 
     let evidence = Evidence::of(view, item)?.ok_or(Refused::NoMessage)?;
     let case = format!("{:032x}{:016x}", !about.message.0, about.conversation.0 >> 64);
-    let name: Arc<str> = format!("{case}{SEPARATOR}{:016x}", UserId::of(by).short()).into();
+    let name: Arc<str> = report_name(&case, by).into();
     let report = Report { by: by.id().into(), reason, at: now };
 
     let mut records = Vec::new();
@@ -232,6 +236,21 @@ pub fn find(view: View<'_>, app: &str, name: &str) -> Result<Option<(Report, Evi
     match report.zip(evidence) {
         Some((report, evidence)) if !evidence.has_ended(view, app)? => Ok(Some((report, evidence))),
         _ => Ok(None),
+    }
+}
+
+/// The reports that a user has made and that are still stored, each with its message.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn made_by(view: View<'_>, user: &UserKey) -> Result<Vec<(Report, Evidence)>> {
+    let mut made = Vec::new();
+    let mut after: Option<Next> = None;
+    loop {
+        let position = after.as_ref().map(|last| (&last.app, &*last.id));
+        let Some(next) = next(view, Some(user.app()), position, Timestamp::ZERO)? else { return Ok(made) };
+        made.extend(find(view, user.app(), &report_name(&next.id, user))?);
+        after = Some(next);
     }
 }
 

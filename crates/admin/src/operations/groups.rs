@@ -1,12 +1,12 @@
 //! Groups and discussions: lists, members and mutes.
 
-use super::{Call, check_length, end_millis, page_size};
+use super::{Call, check_length, page_size};
 use crate::error::{Code, Error, Result};
 use hongyan_core::{
     account::Account,
     contacts::groups::{Group, MemberDetails},
     log::{GroupKey, GroupSetting, MemberSetting},
-    model::{Conversation, Kind, UserKey},
+    model::{Conversation, Kind, Timestamp, UserKey},
     read::{self, Named, View},
     store::Result as StoreResult,
     text::fold,
@@ -141,11 +141,26 @@ pub(super) struct Show {
     limit: Option<usize>,
 }
 
+/// The most outsiders that are shown of a group.
+const MAX_OUTSIDERS: usize = 1_000;
+
+/// The users who are muted in a group or banned from it, and are not its members.
+fn outsiders(view: View<'_>, group: &GroupKey, now: Timestamp) -> StoreResult<Vec<read::Penalties>> {
+    let mut outsiders = Vec::new();
+    for of in read::penalties(view, group, "", usize::MAX, now)?.0 {
+        if !view.store.member(group.conversation(), &of.user)?.is_member() {
+            outsiders.push(of);
+        }
+    }
+    Ok(outsiders)
+}
+
 pub(super) async fn show(call: &Call, Show { group, after, limit }: Show) -> Result {
     let (group, limit, now) = (call.known_group(&group).await?, page_size(limit)?, call.hub.now());
     let role = call.by.role.clone();
     let read = call.hub.read(move |view| {
         let hosted = if group.kind == Kind::Group { Group::read(view, &group)? } else { None };
+        let outsiders = if after.is_none() { outsiders(view, &group, now)? } else { Vec::new() };
         let (page, has_more) = read::members(view, &group, &after.unwrap_or_default(), limit)?;
         let mut members = Vec::new();
         for (id, joined) in &page {
@@ -158,7 +173,7 @@ pub(super) async fn show(call: &Call, Show { group, after, limit }: Show) -> Res
                 "role": hosted.as_ref().map(|hosted| hosted.role_of_member(id)),
                 "nickname": MemberDetails::read(view, &group, &user)?.nickname,
                 "joined": joined.millis(),
-                "mutedUntil": mute.filter(|until| *until > now).map(end_millis),
+                "mutedUntil": mute.filter(|until| *until > now).map(Timestamp::end_millis),
                 "isRemoved": Account::read(view, &user)?.is_removed,
             }));
         }
@@ -167,6 +182,8 @@ pub(super) async fn show(call: &Call, Show { group, after, limit }: Show) -> Res
             "hosted": hosted.map(|hosted| super::hosted::describe(&hosted, &role)),
             "isMuted": read::group_setting(view, &group, GroupSetting::Muted)?.is_some(),
             "members": members,
+            "outsiders": outsiders.iter().take(MAX_OUTSIDERS).map(read::Penalties::json).collect::<Vec<_>>(),
+            "outsiderTotal": outsiders.len(),
             "next": page.last().filter(|_| has_more).map(|(id, _)| id),
         }))
     });

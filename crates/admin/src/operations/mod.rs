@@ -96,11 +96,6 @@ fn period(since: Option<u64>, until: Option<u64>) -> (Timestamp, Timestamp) {
     (since.map_or(Timestamp::ZERO, time), time(until.unwrap_or(u64::MAX)).plus(Duration::from_micros(999)))
 }
 
-/// The end of a ban or mute in milliseconds. One without an end has the last second of the year 9999.
-fn end_millis(until: Timestamp) -> u64 {
-    if until >= Timestamp::MAX { 253_402_300_799_000 } else { until.millis() }
-}
-
 impl Deref for Call {
     type Target = Console;
 

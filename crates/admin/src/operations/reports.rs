@@ -3,6 +3,7 @@
 use super::{Call, messages::kind_name, page_size};
 use crate::error::{Code, Result};
 use hongyan_core::{
+    log::GroupKey,
     model::{ConversationId, Flags, UserKey},
     read::{self, View},
     reports::{self, Case},
@@ -25,6 +26,13 @@ fn describe(view: View<'_>, app: &UserKey, Case { id, evidence, reports }: &Case
     let conversation = ConversationId::of(evidence.kind, app.app(), &evidence.from, &evidence.to);
     let stored = read::message(view, conversation, evidence.id, |_| true)?;
 
+    let to_name = match app.sibling(&evidence.to) {
+        Ok(group) if !evidence.kind.is_between_two() => {
+            read::group_name(view, &GroupKey::new(evidence.kind, group))?.unwrap_or_default()
+        }
+        _ => name(&evidence.to)?,
+    };
+
     let mut shown = Vec::new();
     for report in reports.iter().rev().take(MAX_SHOWN) {
         let by_name: StoreResult<_> = name(&report.by);
@@ -41,6 +49,7 @@ fn describe(view: View<'_>, app: &UserKey, Case { id, evidence, reports }: &Case
             "from": evidence.from,
             "name": name(&evidence.from)?,
             "to": evidence.to,
+            "toName": to_name,
             "class": evidence.class,
             "at": evidence.at.millis(),
             "isRecalled": stored.as_ref().and_then(|item| item.message()).is_some_and(|of| of.flags.has(Flags::RECALLED)),

@@ -1,22 +1,25 @@
 //! Chatrooms: lists, settings, mutes and bans.
 
 use super::{Call, messages, page_size};
-use crate::error::{Code, Result};
+use crate::error::{Code, Error, Result};
 use hongyan_config::console::Role;
 use hongyan_core::{
     log::{FactKey, GroupKey, GroupSetting},
-    model::{Kind, MessageId},
+    model::{Kind, MessageId, Timestamp},
     read::{self, View},
     replica::{Answer, Request},
     store::Result as StoreResult,
     text::fold,
 };
-use hongyan_hub::RoomSettings;
+use hongyan_hub::{MAX_SLOW_MODE, RoomSettings};
 use serde::Deserialize;
 use serde_json::{Value, json};
+use std::sync::Arc;
 
 /// Rooms that a search examines for one page.
 const MAX_ROWS: usize = 10_000;
+/// The newest members that are shown of a room. `total` counts all.
+const MAX_MEMBERS: usize = 500;
 
 fn describe(view: View<'_>, room: &GroupKey) -> StoreResult<Value> {
     let setting = |which| read::group_setting(view, room, which);
@@ -44,11 +47,11 @@ impl Call {
         }
     }
 
-    /// The number of users in a chatroom.
-    async fn audience(&self, room: &GroupKey) -> Result<usize> {
-        let request = Request::RoomMembers { room: room.clone(), limit: 0, newest: false };
+    /// The number of users in a chatroom, and the `limit` newest ones with the times at which they entered.
+    async fn audience(&self, room: &GroupKey, limit: usize) -> Result<(usize, Vec<(Arc<str>, Timestamp)>)> {
+        let request = Request::RoomMembers { room: room.clone(), limit, newest: true };
         match self.hub.call(room.key.clone(), request).await? {
-            Answer::Room { total, .. } => Ok(total),
+            Answer::Room { total, members } => Ok((total, members)),
             _ => Err(Code::Failed.because("the members cannot be counted")),
         }
     }
@@ -95,7 +98,7 @@ pub(super) async fn list(call: &Call, List { text, after, limit }: List) -> Resu
     let (found, next) = read.await?;
     let mut rooms = Vec::new();
     for (room, mut described) in found {
-        described["total"] = call.audience(&room).await?.into();
+        described["total"] = call.audience(&room, 0).await?.0.into();
         rooms.push(described);
     }
     Ok(json!({ "rooms": rooms, "next": next }))
@@ -109,19 +112,27 @@ pub(super) struct Page {
     limit: Option<usize>,
 }
 
-/// A room with its attributes, and a page of its muted and banned users. A role that does not see messages does not see the values.
+/// A room with its newest members and its attributes, and a page of its muted and banned users. A role that does not see messages does not see the values.
 pub(super) async fn show(call: &Call, Page { room, after, limit }: Page) -> Result {
     let (room, limit, now) = (call.known_room(&room).await?, page_size(limit)?, call.hub.now());
-    let (total, sees_texts) = (call.audience(&room).await?, call.by.role != Role::Read);
+    let (total, newest) = call.audience(&room, if after.is_none() { MAX_MEMBERS } else { 0 }).await?;
+    let sees_texts = call.by.role != Role::Read;
     let read = call.hub.read(move |view| {
         let mut described = describe(view, &room)?;
         described["total"] = total.into();
+
+        let mut members = Vec::new();
+        for (id, joined) in &newest {
+            let Ok(user) = room.key.sibling(id) else { continue };
+            members.push(json!({ "id": id, "name": read::profile(view, &user)?.name, "joined": joined.millis() }));
+        }
 
         let attribute = |of: read::Attribute| json!({ "key": of.key, "value": of.value.filter(|_| sees_texts), "by": of.by });
         let attributes: Vec<_> = read::attributes(view, &room)?.into_iter().map(attribute).collect();
         let (page, has_more) = read::penalties(view, &room, &after.unwrap_or_default(), limit, now)?;
         Ok(json!({
             "room": described,
+            "members": members,
             "attributes": attributes,
             "users": page.iter().map(read::Penalties::json).collect::<Vec<_>>(),
             "next": page.last().filter(|_| has_more).map(|last| &last.user),
@@ -134,7 +145,7 @@ pub(super) async fn show(call: &Call, Page { room, after, limit }: Page) -> Resu
 pub(super) async fn list_messages(call: &Call, Page { room, after, limit }: Page) -> Result {
     let (room, limit) = (call.known_room(&room).await?, page_size(limit)?);
     let before = after.as_deref().map(str::parse::<MessageId>).transpose();
-    let before = before.map_err(|why| crate::error::Error::field("after", why))?.unwrap_or(MessageId::MAX);
+    let before = before.map_err(|why| Error::field("after", why))?.unwrap_or(MessageId::MAX);
 
     let read = call.hub.read(move |view| {
         let access = read::room_access(view, &room)?;
@@ -168,6 +179,10 @@ pub(super) struct Set {
 
 pub(super) async fn set(call: &Call, Set { room, slow_mode, needs_token, is_muted }: Set) -> Result {
     let room = call.known_room(&room).await?;
+    if slow_mode > Some(MAX_SLOW_MODE) {
+        return Err(Error::field("slowMode", format_args!("exceeds {MAX_SLOW_MODE} seconds")));
+    }
+
     let settings = RoomSettings { slow_mode, needs_token };
     if settings != RoomSettings::default() {
         call.hub.set_room(&room, settings).await?;

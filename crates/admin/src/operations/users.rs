@@ -1,6 +1,6 @@
 //! Users: lists, and the ways to end their access.
 
-use super::{Call, end_millis, groups, page_size};
+use super::{Call, groups, page_size};
 use crate::{
     error::{Code, Error, Result},
     why::Presence,
@@ -44,7 +44,7 @@ pub(super) fn describe(view: View<'_>, user: &UserKey, now: Timestamp) -> StoreR
         "name": profile.name,
         "portrait": profile.portrait,
         "registered": profile.registered.map(Timestamp::millis),
-        "bannedUntil": account.banned_until.filter(|until| *until > now).map(end_millis),
+        "bannedUntil": account.banned_until.filter(|until| *until > now).map(Timestamp::end_millis),
         "isRemoved": account.is_removed,
         "isDeactivated": account.is_deactivated,
     }))

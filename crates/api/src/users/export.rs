@@ -134,6 +134,8 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
     }
     let texts = hongyan_core::contacts::groups::texts_by(view, user)?.into_iter();
     let texts = texts.map(|(group, name, text)| json!({"groupId": group, "name": name, "text": text.text, "time": text.at.millis()}));
+    let reports = hongyan_core::reports::made_by(view, user)?.into_iter();
+    let reports = reports.map(|(report, of)| json!({"messageUID": of.id.to_string(), "reason": report.reason, "time": report.at.millis()}));
     Ok(json!({
         "type": "account",
         "userId": user.id(),
@@ -143,6 +145,7 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
         "groups": groups,
         "groupTexts": texts.collect::<Vec<_>>(),
         "blocked": read::blocks(view, user)?,
+        "reports": reports.collect::<Vec<_>>(),
         "pinned": settings.pinned.iter().map(named).collect::<Vec<_>>(),
         "doNotDisturb": settings.do_not_disturb.iter().map(named).collect::<Vec<_>>(),
         "settings": others,

@@ -7,7 +7,6 @@
 //! Invariants: a position covers an item only after the item was handled, or if it is older than the reader. The items of a series are handed
 //! out in order. Storing a position is no progress, so an idle reader writes nothing.
 
-mod pace;
 mod positions;
 mod scan;
 mod schedule;
@@ -16,7 +15,6 @@ mod takeover;
 mod turns;
 mod window;
 
-pub use pace::{FIRST_EVENT_TIME, Pace};
 pub use positions::{Positions, Progress, Unsaved, Waiting, position_key, progress, waiting};
 pub use scan::{Page, Scan};
 pub use schedule::{Attempt, Ended, Schedule};

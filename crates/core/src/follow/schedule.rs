@@ -170,11 +170,11 @@ impl<T> Schedule<T> {
         lane.payer = payer;
         lane.events.push_back((share, event));
 
-        if let Some(index) = lane.passing()
+        // The receiver may have recovered during the pause. So the first event is tried again before another one passes it.
+        if lane.passing().is_some()
             && let Some(until) = lane.failures.as_mut().and_then(|failures| failures.paused_until.take())
             && self.paused.remove(&(until, key))
         {
-            lane.index = index;
             self.probing.push(key);
         }
     }
@@ -265,7 +265,8 @@ impl<T> Schedule<T> {
             other_has_failed: false,
             paused_until: None,
         });
-        failures.other_has_failed |= index > 0;
+        let payer = |index: usize| lane.events.get(index).map(|(payer, _)| payer);
+        failures.other_has_failed |= payer(index) != payer(0);
         if index == 0 {
             failures.attempts += 1;
             failures.refusals += u32::from(lane.was_working || attempt == Attempt::Invalid);

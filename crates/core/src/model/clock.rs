@@ -26,6 +26,12 @@ impl Timestamp {
         self.0 / 1_000
     }
 
+    /// The end of a ban or mute in milliseconds since 1970. One without an end has the last second of the year 9999.
+    #[must_use]
+    pub const fn end_millis(self) -> u64 {
+        if self.0 >= Self::MAX.0 { 253_402_300_799_000 } else { self.millis() }
+    }
+
     /// Seconds since 1970, rounded down.
     #[must_use]
     pub const fn seconds(self) -> u64 {

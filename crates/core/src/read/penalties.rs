@@ -9,9 +9,6 @@ use crate::{
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, sync::Arc};
 
-/// The last second of the year 9999 stands for a penalty without an end, in milliseconds.
-const NEVER: u64 = 253_402_300_799_000;
-
 /// The running penalties of a user.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Penalties {
@@ -29,7 +26,7 @@ impl Penalties {
     /// Its fields for moderators and the console.
     #[must_use]
     pub fn json(&self) -> Value {
-        let end = |until: Option<Timestamp>| until.map(|until| until.millis().min(NEVER));
+        let end = |until: Option<Timestamp>| until.map(Timestamp::end_millis);
         json!({ "id": self.user, "name": self.name, "muted": end(self.muted), "banned": end(self.banned) })
     }
 }

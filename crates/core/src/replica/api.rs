@@ -88,7 +88,7 @@ pub enum Input {
     AppsApplied(crate::store::Seq),
     /// The apps whose clients can send private messages only to friends.
     FriendsOnly(std::collections::BTreeSet<Arc<str>>),
-    /// The apps with the webhook `messages`, and the time that their receivers need for an event. See [`Pace`](crate::follow::Pace).
+    /// The apps with the webhook `messages`, and the time that their receivers need for an event. See [`Pace`](super::Pace).
     EventTimes(std::collections::BTreeMap<Arc<str>, std::time::Duration>),
     /// Another node supports this feature level. Follows [`Self::LinkUp`]; without it, the level is 0.
     Level(NodeId, u32),

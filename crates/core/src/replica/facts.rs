@@ -67,6 +67,10 @@ pub(super) fn read(view: View<'_>, keys: &mut Vec<FactKey>) -> Result<Vec<Option
 impl Replica {
     /// A fact of the node `author` was stored.
     pub(super) fn fact_stored(&mut self, turn: &mut Turn, author: NodeId, key: &FactKey, fact: &Fact) {
+        if let FactKey::Group(GroupSetting::SlowMode, room) = key {
+            self.slow_mode.set(room.conversation(), fact.seconds());
+        }
+
         let is_latest = author == self.options.node && fact.at > self.unconfirmed.latest;
         self.unconfirmed.latest = self.unconfirmed.latest.max(fact.at);
         match key {

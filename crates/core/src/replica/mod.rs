@@ -39,6 +39,7 @@ mod api;
 mod backlog;
 mod checks;
 mod cluster;
+mod event_pace;
 mod facts;
 #[cfg(test)]
 mod frame_tests;
@@ -70,6 +71,7 @@ pub use amending::{Target, target};
 pub use api::*;
 pub use backlog::Backlog;
 pub use cluster::{IMPORT_LEVEL, LEVEL};
+pub use event_pace::{FIRST_EVENT_TIME, Pace};
 pub(crate) use presence::select;
 pub use query::{Admission, Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage};
 pub use room_events::{RoomEvent, RoomEventKind};
@@ -78,7 +80,6 @@ pub use streaming::{NewPiece, Piece};
 pub(crate) use writer::has_spare_epoch;
 
 use crate::{
-    follow::Pace,
     log::{Body, Item, Recall, Vector},
     model::{Clock, DeviceId, Kind, Message, NodeId, Timestamp, UserId},
     read::Position,

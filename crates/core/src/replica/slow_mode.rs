@@ -12,7 +12,7 @@ struct Room {
     last: BTreeMap<UserId, Timestamp>,
 }
 
-/// The rooms in slow mode in which somebody waits. All times are monotonic.
+/// The rooms whose slow mode this node has seen since its start. All times are monotonic.
 #[derive(Debug, Default)]
 pub(super) struct SlowMode(BTreeMap<ConversationId, Room>);
 
@@ -23,14 +23,22 @@ impl SlowMode {
         last.map_or(Duration::ZERO, |last| last.plus(interval).since(now))
     }
 
-    /// This node has accepted a message.
-    pub fn accepted(&mut self, now: Timestamp, room: ConversationId, user: UserId, interval: Duration) {
-        let room = self.0.entry(room).or_default();
-        room.interval = interval;
-        room.last.insert(user, now);
+    /// The interval of a room has changed. Zero ends its slow mode.
+    pub fn set(&mut self, room: ConversationId, interval: Duration) {
+        if interval.is_zero() {
+            self.0.remove(&room);
+        } else {
+            self.0.entry(room).or_default().interval = interval;
+        }
     }
 
-    /// Another node has accepted a message.
+    /// This node has accepted a message.
+    pub fn accepted(&mut self, now: Timestamp, room: ConversationId, user: UserId, interval: Duration) {
+        self.set(room, interval);
+        self.heard(now, room, user);
+    }
+
+    /// Some node has accepted a message.
     pub fn heard(&mut self, now: Timestamp, room: ConversationId, user: UserId) {
         if let Some(room) = self.0.get_mut(&room) {
             room.last.insert(user, now);
@@ -39,9 +47,8 @@ impl SlowMode {
 
     /// Forgets the users whose wait is over.
     pub fn forget_past(&mut self, now: Timestamp) {
-        self.0.retain(|_, Room { interval, last }| {
+        for Room { interval, last } in self.0.values_mut() {
             last.retain(|_, at| now.since(*at) < *interval);
-            !last.is_empty()
-        });
+        }
     }
 }

@@ -112,6 +112,9 @@ impl Rights {
     /// The rule of the policy that forbids it, or what the scope lacks.
     pub fn check(&self, action: Action<'_>) -> Result<(), Refused> {
         match (action, &self.scope) {
+            (Action::Only(Rule::Lookup), Some(scope)) if !scope.contacts => {
+                Err(Refused::OutOfScope("contacts"))
+            }
             (Action::Only(rule), _) if self.policy.forbids(rule) => Err(Refused::Policy(rule)),
             (Action::ModerateRoom(_), None) => Err(Refused::OutOfScope(MODERATE)),
             (_, None) => Ok(()),

@@ -44,6 +44,9 @@ pub(super) async fn moderate(
     let place = Place::of(session, &conversation)?;
     // A session outlives the revocation of its token, but a former moderator must not.
     place.session.check_token().await?;
+    if rooms::is_closed_to(&place.session, &place.key).await? {
+        return Err((&rooms::NEEDS_TOKEN).into());
+    }
 
     match action {
         Moderation::Delete(id) => place.delete(id).await,

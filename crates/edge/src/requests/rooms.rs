@@ -76,7 +76,7 @@ impl Door {
     }
 }
 
-const NEEDS_TOKEN: Refused =
+pub(super) const NEEDS_TOKEN: Refused =
     Refused::OutOfScope("the id of this chatroom in rooms, because the room is closed to other tokens");
 
 /// The chatrooms that a session has entered.
@@ -85,6 +85,13 @@ pub(super) async fn entered(session: &Session) -> Result<Vec<GroupKey>> {
         Answer::Rooms(rooms) => Ok(rooms),
         _ => Err(ClientError::new(Code::Internal, "wrong answer")),
     }
+}
+
+/// Whether a chatroom needs a token that names it, and that of the session does not.
+pub(super) async fn is_closed_to(session: &Session, room: &GroupKey) -> Result<bool> {
+    let of = room.clone();
+    let setting = session.hub.read(move |view| read::group_setting(view, &of, GroupSetting::NeedsToken));
+    Ok(setting.await?.is_some() && !session.rights().names_room(room.key.id()))
 }
 
 /// Fails if a conversation is a chatroom that the session may read only after it has entered. Every read of a chatroom passes here.
@@ -97,14 +104,9 @@ pub async fn check_readable(session: &Session, conversation: &Conversation) -> R
     }
 
     let room = key(session, &conversation.target)?;
-    let of = room.clone();
-    let needs_token =
-        session.hub.read(move |view| read::group_setting(view, &of, GroupSetting::NeedsToken)).await?;
-
-    let rights = session.rights();
-    let refusal = match needs_token {
-        Some(_) if !rights.names_room(&conversation.target) => Some(NEEDS_TOKEN),
-        _ => rights.check(Action::Only(Rule::OpenRooms)).err(),
+    let refusal = match is_closed_to(session, &room).await? {
+        true => Some(NEEDS_TOKEN),
+        false => session.rights().check(Action::Only(Rule::OpenRooms)).err(),
     };
     match refusal {
         Some(why) if !entered(session).await?.contains(&room) => Err((&why).into()),

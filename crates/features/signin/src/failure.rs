@@ -13,7 +13,7 @@ use serde_json::json;
 
 /// Why a request has failed. It is sent between nodes, so add new variants at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "`docs/sign-in.md` explains each code")]
+#[expect(missing_docs, reason = "`docs/sign-in-reference.md` explains each code")]
 pub enum Reason {
     BadRequest,
     InvitationInvalid,

@@ -3,8 +3,8 @@
 use super::{events::Event, request::Failure};
 use hongyan_config::webhooks::Hook;
 use hongyan_core::{
-    follow::{FIRST_EVENT_TIME, Pace},
     model::UserId,
+    replica::{FIRST_EVENT_TIME, Pace},
 };
 use hongyan_hub::follow;
 use hongyan_support::throttle::Throttle;

@@ -83,6 +83,15 @@ fn events_keep_their_order_through_an_outage() {
 }
 
 #[test]
+fn an_event_of_another_payer_that_follows_an_outage_keeps_its_place() {
+    let mut run = Run::new(1, 2);
+    run.run(5, |_, _| unless(true));
+    run.schedule.push(0, 7, (0, 2));
+    run.run(15, |_, _| unless(false));
+    assert_eq!(run.of_lane(0), [0, 1, 2]);
+}
+
+#[test]
 fn a_receiver_that_is_down_gets_few_requests() {
     let mut run = Run::new(4_000, 1);
     run.run(60, |_, _| unless(true));

@@ -25,7 +25,7 @@ use hongyan_core::{
     model::UserKey,
     read::{self, View, acquaintances::Tie, friends, records},
     replica::Refused,
-    rights::Rule,
+    rights::{Action, Rule},
 };
 use serde_json::{Value, json};
 use std::{collections::HashMap, sync::Arc};
@@ -111,9 +111,10 @@ impl Asker {
             _ => return Err(ClientError::new(Code::BadFrame, "card needs either user or handle")),
         };
         if let Some(user) = &user
+            && let Err(why) = self.session.rights().check(Action::Only(Rule::Lookup))
             && strangers::known(&self.session, vec![user.clone()], Tie::Name).await?.is_empty()
         {
-            return Err((&Refused::Policy(Rule::Lookup)).into());
+            return Err((&why).into());
         }
 
         let read = self.read(move |view, me, rules| {
