@@ -10,7 +10,7 @@ import { zh } from './texts/zh.js';
 /** The chat page has the same key. */
 const LANGUAGE = 'hongyan.language';
 /** A later time stands for "without an end". */
-const FOR_EVER = Date.UTC(9000, 0);
+const FOR_EVER = Date.UTC(2200, 0);
 export const HOUR = 3600;
 export const DAY = 24 * HOUR;
 /** @type {[string, number][]} */
