@@ -361,7 +361,7 @@ impl Replica {
             match state.accepted {
                 Some((_, at)) => check_age(&policy, &from, (kind, &to), turn.now.since(at))?,
                 // Otherwise, an invented recall would reach anybody, and a node that lacks the message would skip its age.
-                None if policy.recall_time.is_some()
+                None if self.sessions.rights(caller).is_some_and(|rights| !rights.may_recall_unknown())
                     && self.streams.receivers(conversation, id).is_none() =>
                 {
                     return Err(Refused::NoMessage);

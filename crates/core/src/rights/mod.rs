@@ -100,6 +100,13 @@ impl Rights {
         !self.may(Action::ModerateRoom(room)) && !self.scope().is_some_and(|scope| scope.bot)
     }
 
+    /// Whether the session may recall a message that the node does not have. No limit could be checked for it.
+    #[must_use]
+    pub const fn may_recall_unknown(&self) -> bool {
+        let Policy { is_public, recall_time, new_chats, .. } = self.policy;
+        !is_public && recall_time.is_none() && new_chats.is_none() && self.scope.is_none()
+    }
+
     /// Whether [`Self::check`] succeeds.
     #[must_use]
     pub fn may(&self, action: Action<'_>) -> bool {

@@ -159,6 +159,8 @@ impl Policy {
     #[must_use]
     pub(super) const fn for_bots(mut self) -> Self {
         self.allow(Rule::Streams);
+        // A bot can derive its ids from those of the questions, so that a repetition has no effect.
+        self.allow(Rule::Backdating);
         Self { new_chats: None, sends_per_minute: None, daily_writes: None, daily_uploads: None, ..self }
     }
 
