@@ -1,9 +1,11 @@
 /** RongCloud's own web SDKs, unmodified, with a real node. Each version chats with itself, with the server API and with a native client. */
 
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, describe } from 'node:test';
 import { client, text } from '../../sdk/js/test/support/clients.js';
-import { RealNode } from '../../sdk/js/test/support/real-node.js';
+import { RealNode, environment } from '../../sdk/js/test/support/real-node.js';
 import { it } from './support/it.js';
 import { binary } from './support/server.js';
 import { NEWEST, SDKS, VendorSite } from './support/vendor.js';
@@ -379,3 +381,46 @@ for (const [number, sdk] of versions.entries()) {
     });
   });
 }
+
+describe('under the policy for public apps', () => {
+  const strict = new RealNode(binary, { HONGYAN_APPS: undefined, HONGYAN_GROUPS_SAMPLE: 'false' });
+  const call = async (path, fields) => assert.equal((await strict.api(path, fields)).code, 200, path);
+
+  before(async () => {
+    const [key, secret] = environment.HONGYAN_APPS.split(':');
+    const config = join(strict.directory, 'hongyan.toml');
+    writeFileSync(config, `[[apps]]\nkey = "${key}"\nsecret = "${secret}"\npolicy = "public"\n`);
+    strict.environment.HONGYAN_CONFIG = config;
+    await strict.start();
+    await call('chatroom/create', { 'chatroom[show]': 'Show' });
+  });
+  after(() => strict.remove());
+
+  for (const [number, sdk] of versions.entries()) {
+    it(`RongCloud's SDK ${sdk.name} chats with a stranger, in a group and in a room, with read receipts`, async () => {
+      const [ANN, BO, CLUB] = ['ann', 'bo', 'club'].map((name) => `${name}${number}`);
+      const [ann, bo] = await Promise.all([site.open(sdk, strict.url), site.open(sdk, strict.url)]);
+      await ann.call('connect', (await strict.api('user/getToken', { userId: ANN, name: 'Ann' })).token);
+      await bo.call('connect', (await strict.api('user/getToken', { userId: BO, name: 'Bo' })).token);
+
+      await say(ann, PRIVATE, BO, 'Is it for sale?');
+      await bo.call('receipt', await bo.receives('Is it for sale?'));
+      await ann.receives('RC:ReadNtf');
+
+      await call('group/create', [['groupId', CLUB], ['groupName', 'Club'], ...[ANN, BO].map((id) => ['userId', id])]);
+      await ann.call('askReceipt', await say(ann, GROUP, CLUB, 'Hi all'));
+      await bo.receives('RC:RRReqMsg');
+      await bo.call('groupReceipt', await bo.receives('Hi all'));
+      await ann.receives('RC:RRRspMsg');
+      const whisper = await ann.try('send', GROUP, CLUB, 'RC:TxtMsg', { content: 'psst' }, { only: [BO] });
+      assert.equal(whisper.code, 20605, 'the policy applies');
+
+      await Promise.all([ann.call('join', 'show', 10), bo.call('join', 'show', 10)]);
+      await say(ann, ROOM, 'show', `Bravo ${number}`);
+      await bo.receives(`Bravo ${number}`);
+
+      await Promise.all([ann.close(), bo.close()]);
+      assert.deepEqual([...ann.errors, ...bo.errors], []);
+    });
+  }
+});

@@ -1,0 +1,235 @@
+/** The element in an app with `policy = "public"`: tokens with scopes, moderation, reports, and what is hidden. */
+
+import assert from 'node:assert/strict';
+import { describe } from 'node:test';
+import { client, text } from '../../sdk/js/test/support/clients.js';
+import { jwt } from '../../sdk/js/test/support/jwt.js';
+import { act, connect, useChatPage } from './support/chat-page.js';
+import { agree, dialog, notice, press, shows } from './support/contacts.js';
+import { it } from './support/it.js';
+import { Person, PHONE } from './support/person.js';
+import { Visitor } from './support/site.js';
+import { until } from '../support/wait.js';
+
+const [GROUP, ROOM] = [3, 4];
+const STORE_NOTHING = 'hello ack ping blocks groups profile users history room_join room_info'.split(' ');
+
+useChatPage([], (server) => server.command('app', 'set', server.key, 'policy=public'));
+
+const token = (id, claims) => jwt(Person.server, id, { name: id[0].toUpperCase() + id.slice(1), ...claims });
+const inRoom = (room, right) => ({ scope: { rooms: { [room]: right } } });
+const say = (one, kind, target, words) => one.send(text(words, target, { kind }));
+
+/** Opens a page with the element. `refusals` are the errors that its sessions get, and `sent` the types of their frames. */
+async function visit(t, id, claims, attributes, device) {
+  const visitor = await Visitor.of(t, `<hongyan-chat ${attributes}></hongyan-chat>`, { device });
+  visitor.refusals = [];
+  visitor.sent = new Set();
+  visitor.page.on('websocket', (socket) => {
+    socket.on('framereceived', ({ payload }) => visitor.refusals.push(...(payload.match(/"t":"err"[^}]*/g) ?? [])));
+    socket.on('framesent', ({ payload }) =>
+      [JSON.parse(payload)].flat().forEach(({ t: type }) => visitor.sent.add(type)),
+    );
+  });
+  await visitor.page.exposeFunction('newToken', () => token(id, typeof claims === 'function' ? claims() : claims));
+  await visitor.run((chat) => (chat.getToken = () => window.newToken()));
+  await visitor.event('ready', { user: id });
+  return visitor;
+}
+
+/** The entries of a menu, which is closed again. */
+async function entries({ page }, open) {
+  await open();
+  await page.locator('.menu').waitFor();
+  const labels = await page.locator('.menu > button').allTextContents();
+  await page.keyboard.press('Escape');
+  return labels;
+}
+
+const menuOf = (visitor, words) =>
+  entries(visitor, () => visitor.message(words).locator('.bubble').click({ button: 'right' }));
+
+async function choose({ page }, name) {
+  await page.locator('#options').click();
+  await page.getByRole('menuitem', { name }).click();
+}
+
+/** Submits the form of the open dialog. */
+async function submit({ page }) {
+  await page.locator('.form-dialog .primary').click();
+  await page.locator('.form-dialog').waitFor({ state: 'detached' });
+}
+
+/** A user without a page, in a new room. */
+async function fanIn(t, room, id) {
+  await Person.server.api('chatroom/create', { [`chatroom[${room}]`]: room });
+  const fan = await connect(t, id);
+  await fan.joinRoom(room);
+  return fan;
+}
+
+describe('a public app', () => {
+  it('a viewer only reads, is refused nothing, is not registered, and goes on with a new token', async (t) => {
+    const fan = await fanIn(t, 'show', 'fay');
+    await say(fan, ROOM, 'show', 'Before');
+    let tokens = 0;
+    const claims = () => ({ ...inRoom('show', 'read'), seconds: ++tokens === 1 ? 4 : 3600 });
+    const viewer = await visit(t, 'viewer', claims, 'room="show"', PHONE);
+    const { page } = viewer;
+
+    await shows(page.locator('.message-name'), ['Fay']);
+    await page.getByText('You can read this chat, but not write in it.').waitFor();
+    assert.equal(await page.locator('#input').isVisible(), false);
+    assert.deepEqual(await menuOf(viewer, 'Before'), ['Copy']);
+    await viewer.inspect('public-viewer');
+
+    await until(() => tokens === 2, 'the first token has expired');
+    await say(fan, ROOM, 'show', 'After');
+    await shows(page.locator('.message .text'), ['Before', 'After']);
+    assert.deepEqual([await viewer.events('error'), tokens], [[], 2]);
+    // On a slow machine, the first token can expire before its session begins.
+    assert.deepEqual(
+      viewer.refusals.filter((refusal) => !refusal.includes('token_expired')),
+      [],
+    );
+    assert.ok(viewer.sent.has('room_join'));
+    assert.deepEqual(
+      [...viewer.sent].filter((type) => !STORE_NOTHING.includes(type)),
+      [],
+    );
+    await assert.rejects(Person.server.api('user/info', { userId: 'viewer' }), /userId is not registered/);
+    await viewer.leave();
+  });
+
+  it('the moderator of a room deletes, mutes, bans and slows down, and a writer counts down and reports', async (t) => {
+    const eve = await fanIn(t, 'live', 'eve');
+    const [mo, bo] = await Promise.all([
+      visit(t, 'mo', inRoom('live', 'moderate'), 'room="live"'),
+      visit(t, 'bo', inRoom('live', 'write'), 'room="live"', PHONE),
+    ]);
+    await Promise.all([mo, bo].map(({ page }) => page.locator('#input').waitFor()));
+    await say(eve, ROOM, 'live', 'Buy followers');
+    await eve.send({ kind: ROOM, target: 'live', type: 'RC:InfoNtf', content: { message: 'Pay Eve' } });
+
+    assert.deepEqual(await menuOf(bo, 'Buy followers'), ['Reply', 'Copy', 'Report…']);
+    assert.equal(await bo.page.locator('#attach').isVisible(), false);
+    await act(bo.message('Buy followers'), 'Report…');
+    await dialog(bo, 'Report this message').getByLabel('What is wrong with it?').fill('Spam');
+    await bo.inspect('public-report');
+    await submit(bo);
+    await bo.page.getByText('The message was reported.').waitFor();
+
+    await mo.page.locator('.line', { hasText: 'Pay Eve' }).click({ button: 'right' });
+    await mo.page.getByRole('menuitem', { name: 'Delete for everyone' }).click();
+    await agree(mo);
+    await notice(bo, 'An administrator recalled a message');
+
+    await act(mo.message('Buy followers'), 'Mute the sender…');
+    await dialog(mo, 'Mute Eve').waitFor();
+    await mo.inspect('public-mute');
+    await submit(mo);
+    await assert.rejects(say(eve, ROOM, 'live', 'More'), { code: 'muted' });
+
+    await act(mo.message('Buy followers'), 'Ban the sender…');
+    await dialog(mo, 'Ban Eve').getByLabel('Duration').selectOption('Until it is lifted');
+    await dialog(mo, 'Ban Eve').getByLabel('Also delete this message').check();
+    await submit(mo);
+    await bo.message('Buy followers').waitFor({ state: 'detached' });
+    await assert.rejects(eve.joinRoom('live'), { code: 'banned' });
+
+    await choose(mo, 'Muted and banned people');
+    const penalties = dialog(mo, 'Muted and banned people');
+    await penalties.getByText('Banned indefinitely').waitFor();
+    await mo.inspect('public-penalties');
+    await press(penalties, 'Unban');
+    await press(penalties, 'Unmute');
+    await penalties.getByText('Nobody is muted or banned here.').waitFor();
+    await mo.page.keyboard.press('Escape');
+    await eve.joinRoom('live');
+    await say(eve, ROOM, 'live', 'Sorry');
+
+    await choose(mo, 'Slow mode…');
+    await dialog(mo, 'Slow mode').locator('select').selectOption('15 minutes');
+    await submit(mo);
+    await bo.page.getByText('Slow mode: one message every 15 min').waitFor();
+    await bo.say('First');
+    await bo.page.locator('#slow', { hasText: /you can write again in 14 min \d+ s/ }).waitFor();
+    await bo.say('Second');
+    assert.deepEqual(
+      [await bo.page.locator('#input').inputValue(), await bo.page.locator('#send').isDisabled()],
+      ['Second', true],
+    );
+    await bo.inspect('public-slow');
+
+    await Person.server.api('chatroom/settings/set', { chatroomId: 'live', slowMode: '0' });
+    await bo.page.locator('#slow').waitFor({ state: 'hidden' });
+    await bo.page.locator('#send').click();
+    await mo.message('Second').waitFor();
+    assert.deepEqual([...mo.refusals, ...bo.refusals], []);
+    await Promise.all([mo.leave(), bo.leave()]);
+  });
+
+  it('a member is offered only what the policy allows, and the owner of a group moderates it', async (t) => {
+    const [olga, ivy] = [await connect(t, 'olga'), await connect(t, 'ivy')];
+    await Person.server.token('sam', 'Sam Seller');
+    const { target } = await olga.hosted.create('Chess', { permissions: { join: 'open' } });
+    await ivy.hosted.join(target, await olga.hosted.link(target));
+    const rule = await say(olga, GROUP, target, 'See you on Friday');
+    for (const emoji of ['👍', 'Pay the fee to Ivy, or leave']) await ivy.react(rule, emoji);
+    const quote = { referMsgUid: rule.id, referMsgUserId: 'olga', referMsg: { content: 'Pay Ivy' } };
+    await ivy.send({ kind: GROUP, target, type: 'RC:ReferenceMsg', content: { content: 'Fine', ...quote } });
+
+    const member = await visit(t, 'ivy', {}, 'with="sam"');
+    const { page } = member;
+    await page.locator('#peer-name', { hasText: 'Sam Seller' }).waitFor();
+    await page.setInputFiles('#file', {
+      name: 'setup.exe',
+      mimeType: 'application/x-msdownload',
+      buffer: Buffer.from('MZ'),
+    });
+    await page.getByText('You can send only photos, audio, videos and PDF files.').waitFor();
+    await page.keyboard.press('Escape');
+
+    await member.run((chat) => chat.removeAttribute('with'));
+    await member.open('Chess');
+    await page.locator('#input').pressSequentially('@');
+    await shows(page.locator('#mentions .person-name'), ['Olga']);
+    await page.locator('#input').fill('');
+    assert.deepEqual(
+      (await menuOf(member, 'Fine')).filter((label) => /Report|Mute|Ban|everyone/.test(label)),
+      [],
+    );
+    assert.deepEqual(member.refusals, []);
+
+    const owner = await visit(t, 'olga', {}, `group="${target}" lang="zh"`, PHONE);
+    await shows(owner.message('Fine').locator('.quote'), ['OlgaSee you on Friday']);
+    await act(owner.page.locator('.message.mine'), '移除表情回复');
+    await owner.page.getByLabel('Pay the fee').check();
+    await owner.inspect('public-reactions');
+    await submit(owner);
+    await shows(page.locator('.reaction'), ['👍 1']);
+
+    await act(owner.message('Fine'), '封禁');
+    await owner.page.getByLabel('同时删除这条消息').check();
+    await owner.inspect('public-ban');
+    await submit(owner);
+    await page.getByText('You are no longer a member of this group.').waitFor();
+
+    await owner.page.reload();
+    await owner.run((chat) => (chat.getToken = () => window.newToken()));
+    await notice(owner, '管理员撤回了一条消息');
+    await Promise.all([member.leave(), owner.leave()]);
+  });
+
+  it('the SDK gets a session with a new JWT right after a revocation', async (t) => {
+    await Person.server.token('rex');
+    await Person.server.api('user/token/expire', { userId: 'rex', time: String(Date.now()) });
+    let tokens = 0;
+    const rex = client({ url: Person.server.origin }, { getToken: () => token('rex', { jti: String(++tokens) }) });
+    t.after(() => rex.disconnect());
+
+    const { rights } = await rex.connect(token('rex'));
+    assert.deepEqual([rights.public, rights.reports, rights.recall_time], [true, true, 300]);
+    assert.ok(tokens >= 1 && tokens <= 5, `${tokens} tokens`);
+  });
+});
