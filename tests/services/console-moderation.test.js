@@ -286,7 +286,7 @@ for (const [way, remove] of Object.entries(REMOVALS)) {
   });
 }
 
-test('somebody who is muted after leaving is listed, and silent after a return', async (t) => {
+test('somebody who is muted after leaving is listed, cannot return by the link, and is silent if added', async (t) => {
   const [ann, eve] = await devices(t, 'ann', 'eve');
   const { group, rejoin } = await leftGroup(ann, eve);
   const outsiders = async () =>
@@ -294,7 +294,8 @@ test('somebody who is muted after leaving is listed, and silent after a return',
   await call('groups.mute', { group, user: 'eve', seconds: 3600 });
   assert.deepEqual(await outsiders(), [['eve', 1]]);
 
-  await eve.ok(rejoin);
+  await refused(eve, rejoin, 'muted');
+  await call('groups.add', { group, users: ['eve'] });
   await refused(eve, say(to(group, GROUP), 'more spam'), 'muted');
   assert.deepEqual(await outsiders(), []);
   await fails('groups.remove', { group, users: ['nobody'] }, 'unknown_user');

@@ -91,7 +91,8 @@ export const enModeration = {
   'messages.remove-reaction.text': 'It is removed for all users who have added it.',
 
   'outsiders': 'Former members',
-  'outsiders.text': 'Somebody who has left can still be muted. The mute applies if they return.',
+  'outsiders.text':
+    'Somebody who has left can still be muted. They then cannot join by themselves, and cannot write if they are added.',
   'outsiders.empty': 'No former member is muted or banned.',
   'groups.mute-user': 'Mute a user',
   'groups.mute-user.title': 'Mute a user in {name}',

@@ -86,7 +86,7 @@ export const zhModeration = {
   'messages.remove-reaction.text': '所有人添加的这个表情回应都会被删除。',
 
   'outsiders': '已退群的用户',
-  'outsiders.text': '已退群的用户也可以禁言，再次入群后仍然有效。',
+  'outsiders.text': '已退群的用户也可以禁言。禁言期间无法自行入群，被他人拉入后也不能发言。',
   'outsiders.empty': '没有被禁言或封禁的已退群用户。',
   'groups.mute-user': '添加禁言',
   'groups.mute-user.title': '在“{name}”中禁言用户',
