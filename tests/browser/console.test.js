@@ -2,6 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe } from 'node:test';
+import { open } from '../services/support/frames.js';
+import { ulid } from '../../sdk/js/ulid.js';
 import { launch } from './support/browser.js';
 import { Admin, Demo } from './support/console.js';
 import { it } from './support/it.js';
@@ -151,6 +153,50 @@ describe('the console', () => {
     await admin.page.getByRole('heading', { name: 'Groups' }).waitFor();
     await admin.open('Audit log');
     await admin.sees('Clear the texts of a group');
+  });
+
+  it('a report leads to a recall, a mute and the settings of the chatroom', async (t) => {
+    await admin.open('Apps');
+    await admin.page.getByLabel('Users can report messages').selectOption('On');
+    await admin.press('Save');
+    await admin.confirm('Change the settings of', 'Save');
+    async function enter(user, name) {
+      const session = await open(demo.server.origin, { token: await demo.server.token(user, name) });
+      t.after(session.close);
+      await session.ask({ t: 'room_join', target: 'lobby' });
+      return (frame) => session.ask({ kind: 4, target: 'lobby', ...frame });
+    }
+    const [troll, reporter] = [await enter('troll', 'Troll'), await enter('p32', 'Person 32')];
+    const say = (content) =>
+      troll({ t: 'send', id: ulid(Date.now(), Math.random), type: 'RC:TxtMsg', content: { content } });
+    await say('Good evening');
+    const { id } = await say('<b>Cheap</b> pills');
+    assert.equal((await reporter({ t: 'report', id, reason: '<i>Spam</i>' })).t, 'ok');
+
+    await admin.open('Reports');
+    await admin.sees('<i>Spam</i>');
+    await admin.press(`Recall: ${id}`);
+    await admin.confirm('Recall the message', 'Recall');
+    await admin.sees('Recalled');
+    await admin.sees('<b>Cheap</b> pills');
+    await admin.inspect('console-reports');
+    await admin.press('Mute: Troll (troll)');
+    await admin.confirm('Mute Troll (troll)?', 'Mute');
+    assert.equal((await say('More pills')).code, 'muted');
+
+    await admin.press('lobby');
+    await admin.sees('Muted until');
+    await admin.press('Change the settings');
+    await admin.page.getByLabel('Slow mode, in seconds').fill('30');
+    await admin.confirm('Settings of lobby', 'Change the settings');
+    await admin.sees('Slow mode: 30 s');
+    await admin.press('Show all contents');
+    await admin.sees('Good evening');
+    await admin.inspect('console-room');
+    await admin.open('Reports');
+    await admin.press('Close the report: Troll (troll)');
+    await admin.confirm('Close the report about Troll (troll)?', 'Close the report');
+    await admin.sees('There are no open reports.');
   });
 
   it('the page of a user shows the profile and the friends', async () => {
