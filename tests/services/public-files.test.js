@@ -1,0 +1,108 @@
+/** What a stranger can upload and publish, with and without `policy = "public"`. */
+
+import assert from 'node:assert/strict';
+import { PUBLIC, Site } from './support/apps.js';
+import { MIB, PNG, apiUpload, download, request } from './support/files.js';
+import { testRule } from './support/policy.js';
+import { vendorUpload } from './support/rights/topics.js';
+import { decode } from './support/rong-client.js';
+
+const site = new Site();
+const PROGRAM = Buffer.from('MZ this is a program');
+
+const picture = (size) => Buffer.concat([PNG], size);
+const outcome = async (response) => (await response).code ?? 'ok';
+
+async function uploadAsVendor(app, user, key, bytes) {
+  const { body } = await (await app.vendor(user)).query('qnTkn', '', {});
+  return vendorUpload(app.node, `${decode(body)[2][0]}`, key, bytes);
+}
+
+const uploadAsBackEnd = (app, query, bytes) => apiUpload(app.node, query, bytes, `${app.key}:${app.secret}`);
+
+testRule(
+  site,
+  'users publish only pictures, sound, video and PDF',
+  {
+    rule: 'any_file',
+    results: {
+      'a program': ['ok', 'policy_any_file'],
+      'a program that is named as a picture': ['ok', 'policy_any_file'],
+      "a program in RongCloud's protocol": ['ok', 'policy_any_file'],
+      'a picture that is named as a script is saved as': ['run.bat', 'run.bat.png'],
+      'a link that names it as a program saves it as': ['setup.exe', 'setup.exe.png'],
+      'files of the user': [4, 1],
+      'a program of the back end': [200, 200],
+    },
+  },
+  async (app) => {
+    const token = await app.token('eve');
+    const { url } = await app.upload(token, 'run.bat', PNG);
+    const savedAs = async (link) =>
+      /filename="(.*?)"/.exec((await download(link)).headers.get('content-disposition'))[1];
+
+    return {
+      'a program': await outcome(app.upload(token, 'setup.exe', PROGRAM)),
+      'a program that is named as a picture': await outcome(app.upload(token, 'photo.png', PROGRAM)),
+      "a program in RongCloud's protocol": await outcome(uploadAsVendor(app, 'eve', 'setup', PROGRAM)),
+      'a picture that is named as a script is saved as': await savedAs(url),
+      'a link that names it as a program saves it as': await savedAs(`${url}?name=setup.exe`),
+      'files of the user': (await request(app.node, token, 'GET', '/v1/files')).files.length,
+      'a program of the back end': (await uploadAsBackEnd(app, { name: 'setup.exe' }, PROGRAM)).code,
+    };
+  },
+);
+
+testRule(
+  site,
+  'a user uploads only so much in a day',
+  {
+    rule: 'daily_uploads',
+    strict: { 'rules.daily_uploads': 1 },
+    results: {
+      'a second file': ['ok', 'policy_daily_uploads'],
+      "a second file in RongCloud's protocol": ['ok', 'policy_daily_uploads'],
+      'a small file': ['ok', 'ok'],
+      "another user's file": ['ok', 'ok'],
+      'a large file of the back end': [200, 200],
+    },
+  },
+  async (app) => {
+    const [eve, bo] = await app.register('eve', 'bo');
+    const bytes = picture(600_000);
+    assert.equal(await outcome(app.upload(eve, 'a.png', bytes)), 'ok');
+
+    return {
+      'a second file': await outcome(app.upload(eve, 'b.png', bytes)),
+      "a second file in RongCloud's protocol": await outcome(uploadAsVendor(app, 'eve', 'c', bytes)),
+      'a small file': await outcome(app.upload(eve, 'd.png', PNG)),
+      "another user's file": await outcome(app.upload(bo, 'a.png', bytes)),
+      'a large file of the back end': (await uploadAsBackEnd(app, {}, picture(MIB + 1))).code,
+    };
+  },
+);
+
+site.test('daily_uploads: the default is 128 MiB, announcements count, and a bot has no limit', PUBLIC, async (app) => {
+  const announce = (token, size) => outcome(request(app.node, token, 'POST', '/v1/uploads', { name: 'a.png', size }));
+  const eve = await app.token('eve');
+
+  assert.equal(await announce(eve, 129 * MIB), 'policy_daily_uploads');
+  assert.equal(await announce(eve, 127 * MIB), 'ok');
+  assert.equal(await announce(eve, 2 * MIB), 'policy_daily_uploads');
+  assert.equal(await announce(await app.sign('bot', { scope: { uploads: true, bot: true } }), 129 * MIB), 'ok');
+});
+
+site.test("under the policy, a user's links end while the user is removed", [{}, PUBLIC], async (trusted, strict) => {
+  const statuses = async (app) => {
+    const { url } = await app.upload(await app.token('eve'), 'a.png', PNG);
+    const seen = [(await download(url)).status];
+    for (const operation of ['users.remove', 'users.restore']) {
+      await app.operate(operation, { user: 'eve' });
+      seen.push((await download(url)).status);
+    }
+    return seen;
+  };
+
+  assert.deepEqual(await statuses(trusted), [200, 200, 200]);
+  assert.deepEqual(await statuses(strict), [200, 410, 200]);
+});
