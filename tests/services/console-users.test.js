@@ -349,7 +349,7 @@ describe('groups', () => {
     ]);
     assert.deepEqual(ids(await commands.rows('group', 'list', '--user', 'staff007')), ['sales']);
     await commands.fails(
-      /"cy" is not a member/,
+      /unknown user "Cy"/,
       'group',
       'remove',
       '--group',
@@ -357,7 +357,7 @@ describe('groups', () => {
       '--user',
       'staff000',
       '--user',
-      'cy',
+      'Cy',
     );
     assert.match(
       await commands.run('group', 'show', '--group', 'sales'),
