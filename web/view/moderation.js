@@ -29,7 +29,7 @@ const UNITS = [
   ['seconds', 1],
 ];
 /** A penalty that ends after this time has no end, ms. */
-const NEVER = Date.UTC(2200);
+const NEVER = Date.UTC(9999);
 /** Characters. */
 const MAX_REASON = 500;
 
