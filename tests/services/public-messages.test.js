@@ -309,6 +309,7 @@ testRule(
     rule: 'backdating',
     results: {
       'an id of six days ago': ['ok', 'bad_time'],
+      'the same from a bot': ['ok', 'ok'],
       'a retry of a stored message is a duplicate': [true, true],
       "bo's messages": [['old', 'new'], ['new']],
     },
@@ -317,11 +318,12 @@ testRule(
     const [eve, bo] = await app.users('eve', 'bo');
     const stored = say(to('bo'), 'new');
     await eve.ok(stored);
+    const bot = await app.scoped('bot', { private: true, bot: true });
+    const backdate = (user) => user.outcome(say(to('bo'), 'old', { id: newId(Date.now() - 6 * DAY), again: true }));
 
     return {
-      'an id of six days ago': await eve.outcome(
-        say(to('bo'), 'old', { id: newId(Date.now() - 6 * DAY), again: true }),
-      ),
+      'an id of six days ago': await backdate(eve),
+      'the same from a bot': await backdate(bot),
       'a retry of a stored message is a duplicate': (await eve.ok({ ...stored, again: true })).dup,
       "bo's messages": (await bo.messages(to('eve'))).map(({ content }) => content.content),
     };

@@ -7,7 +7,7 @@
  * | field | |
  * | --- | --- |
  * | `answer` | the error code for a session with the rights |
- * | `policy` | what it gets under `policy = "public"` instead |
+ * | `policy` | what that session gets instead under `policy = "public"` |
  */
 
 import { group, room } from '../apps.js';
@@ -16,7 +16,7 @@ import { newId, say, to } from '../wire.js';
 /** No right: the user's own mailbox and lists, which no scope hides. */
 const NOTHING = '';
 const ANY_CHAT = 'private:bo | groups | contacts';
-/** Whoever can be written to, or sees the messages of others while writing, can block and report. */
+/** Any right to write also allows blocks and reports. */
 const PROTECTION = `${ANY_CHAT} | write`;
 
 const [BO, DI, CLUB, SHOW] = [to('bo'), to('di'), group('club'), room('show')];

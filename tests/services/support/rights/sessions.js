@@ -9,6 +9,7 @@ const FULL = ['private', 'private:bo', 'groups', 'read', 'write', 'contacts', 'p
 
 /**
  * `has` names the rights of a session, in the words of the tables. `read`, `write` and `moderate` are about the room `show`.
+ * `private:bo` is the right to write to bo, and `private` to anybody.
  * A session with `signsIn` has the token of an invitation, and all others a JWT.
  */
 export const SESSIONS = [
