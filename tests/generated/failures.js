@@ -40,7 +40,9 @@ async function awaitLoss(step, node) {
 async function purge(step, node) {
   if (step.model.erased.length === 0 || step.random.chance(0.5)) await erase(step);
   await step.settle();
-  const isGone = (text) => !text.isLate && [CONDITIONS.erasure, CONDITIONS.recall].some(({ holds }) => !holds(text));
+  // The copy of a reported message outlasts its recall.
+  const isRecalled = (text) => !CONDITIONS.recall.holds(text) && !text.message.copy;
+  const isGone = (text) => !text.isLate && (!CONDITIONS.erasure.holds(text) || isRecalled(text));
   const gone = [...step.model.texts.values()].filter(isGone);
   const { code, text } = await node.command('purge');
   if (code !== 0) return step.violation('a purge of healthy nodes fails', text);

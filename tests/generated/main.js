@@ -4,6 +4,7 @@ import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { binary } from '../services/support/machine.js';
+import { POLICIES } from './model/policy.js';
 import { summarise } from './report.js';
 import { DEFAULTS, runSeed } from './run.js';
 
@@ -14,6 +15,7 @@ const USAGE = `Usage: scripts/test-generated.sh [OPTION…]
   --phases N      phases of each seed. Default: ${DEFAULTS.phases}
   --operations N  operations of a phase before its failure. Default: ${DEFAULTS.operations}
   --failure NAME  use only this failure of failures.js. It can be repeated
+  --policy NAME   of the app: ${Object.keys(POLICIES).join(', ')}. Default: the seed chooses
   --postgres      the nodes share a PostgreSQL database
   --program PATH  default: TEST_HONGYAN, or target/debug/hongyan
   --quick         leave out the slow operations and failures
@@ -31,6 +33,7 @@ const { values } = parseArgs({
     phases: text,
     operations: text,
     failure: { type: 'string', multiple: true, default: DEFAULTS.failures },
+    policy: text,
     program: text,
     postgres: flag,
     quick: flag,
@@ -42,12 +45,17 @@ const { values } = parseArgs({
   },
 });
 
-function number(name, otherwise) {
-  const value = Number(values[name] ?? otherwise);
-  if (value >= 0) return value;
-  console.error(`--${name} must be a number\n\n${USAGE}`);
+function refuse(why) {
+  console.error(`${why}\n\n${USAGE}`);
   process.exit(2);
 }
+
+function number(name, otherwise) {
+  const value = Number(values[name] ?? otherwise);
+  return value >= 0 ? value : refuse(`--${name} must be a number`);
+}
+
+if (values.policy && !Object.hasOwn(POLICIES, values.policy)) refuse(`there is no policy ${values.policy}`);
 
 if (values.help) {
   console.log(USAGE);
@@ -64,6 +72,7 @@ const options = {
   phases: number('phases', DEFAULTS.phases),
   operations: number('operations', DEFAULTS.operations),
   failures: values.failure,
+  policy: values.policy,
   postgres: values.postgres,
   quick: values.quick,
   plant: values.plant,
@@ -82,7 +91,7 @@ try {
     const report = await runSeed(seed, options);
     reports.push(report);
     console.log(
-      `seed ${seed}: ${report.violations.length} violations, at most ${report.peakMib} MiB per node (${seconds()} s so far)`,
+      `seed ${seed} (${report.policy.name}): ${report.violations.length} violations, at most ${report.peakMib} MiB per node (${seconds()} s so far)`,
     );
     if (values.verbose) console.log(Object.fromEntries([...report.counts].sort()));
     seed += 1;

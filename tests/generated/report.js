@@ -21,6 +21,9 @@ export class Report {
   violations = [];
   /** For each operation, how often a node has accepted it. For each reader, how many expectations it has compared. */
   counts = new Map();
+  /** The policy of the app, and the names of the operations that fit it. */
+  policy;
+  operations = [];
   /** The failures so far. They matter for every violation. */
   failures = [];
   /** The largest resident memory of a node. */
@@ -58,10 +61,11 @@ export class Report {
 
   /** The command that runs this seed again. */
   get command() {
-    const { phases, operations, failures, retention } = this.options;
+    const { phases, operations, failures, retention, policy } = this.options;
     const flags = [
       `--seed ${this.seed} --phases ${phases} --operations ${operations}`,
       ...['postgres', 'quick', 'plant'].filter((name) => this.options[name]).map((name) => `--${name}`),
+      ...(policy ? [`--policy ${policy}`] : []),
       ...(retention ? [] : ['--no-retention']),
       ...(failures.length < FAILURES.length ? failures.map((name) => `--failure '${name}'`) : []),
     ];
@@ -70,7 +74,9 @@ export class Report {
 
   describe({ kind, subject, detail, steps }) {
     const lines = [`seed ${this.seed}: ${kind}`, `  ${[subject, detail].filter(Boolean).join(': ')}`];
-    return [...lines, ...steps.map((step) => `    ${step}`), `  ${this.command}`].join('\n');
+    return [...lines, ...steps.map((step) => `    ${step}`), `  policy: ${this.policy}`, `  ${this.command}`].join(
+      '\n',
+    );
   }
 }
 

@@ -4,6 +4,7 @@ import { Cluster } from './cluster/cluster.js';
 import { expire, plantDifference } from './comparison.js';
 import { FAILURES } from './failures.js';
 import { Model } from './model/model.js';
+import { Policy } from './model/policy.js';
 import { OPERATIONS, keepWriting, populate } from './operations/index.js';
 import { Random } from './random.js';
 import { read } from './readers/index.js';
@@ -17,6 +18,8 @@ export const DEFAULTS = {
   operationsInFailure: 40,
   /** The names of the failures that the seed chooses from. */
   failures: FAILURES.map(({ name }) => name),
+  /** A key of `POLICIES`. Without it, the seed chooses. */
+  policy: undefined,
   postgres: false,
   /** Whether the rows that are marked `isSlow` are left out. */
   quick: false,
@@ -33,6 +36,8 @@ export const DEFAULTS = {
 const CONCURRENT = 0.12;
 /** Each seed multiplies the weight of each operation by one of these, so that rare operations meet in some seeds. */
 const EMPHASES = [0.25, 1, 1, 1, 4];
+/** The policies that a seed chooses from. */
+const SEED_POLICIES = ['trusted', 'trusted', 'public', 'loosened'];
 /** A factor of the weight of an operation that has not had its turn, so that a short run reaches most of them. */
 const UNTRIED = 10;
 /** Operations below this weight are rare because they are expensive. They do not get that factor. */
@@ -42,28 +47,31 @@ class Run {
   #steps = 0;
   /** The failures that are still to come. */
   #failures = [];
-  /** The names of the operations that have had their turn, or are rare. */
-  #tried = new Set(OPERATIONS.filter(({ weight }) => weight < RARE).map(({ name }) => name));
+  /** The names of the operations that have had their turn, are rare, or have one in every phase. */
+  #tried = new Set(OPERATIONS.filter((row) => row.weight < RARE || row.inEveryPhase).map(({ name }) => name));
 
   constructor(seed, options) {
+    const policy = options.policy ?? new Random(seed, 'policy').pick(SEED_POLICIES);
     this.shared = {
       seed,
       options,
-      model: new Model(),
+      model: new Model(new Policy(policy, new Random(seed, 'rules'))),
       cluster: new Cluster(options),
       report: new Report(seed, options),
     };
     Object.assign(this, this.shared);
     this.random = new Random(seed);
-    this.operations = OPERATIONS.map((row) => ({
+    this.operations = OPERATIONS.filter((row) => row.fits?.(this.model.policy) ?? true).map((row) => ({
       ...row,
       weight: row.weight * new Random(seed, row.name).pick(EMPHASES),
     }));
+    this.report.operations = this.operations.map(({ name }) => name);
+    this.report.policy = this.model.policy;
   }
 
   async play() {
     const hooks = { messages: this.random.chance(0.7), beforeSend: this.random.chance(0.6) };
-    await this.cluster.start(hooks);
+    await this.cluster.start(hooks, this.model.policy);
     await this.#step('start', (step) => step.settle());
     await this.#step('populate', (step) => populate(step, hooks));
     const began = Date.now();
@@ -77,6 +85,7 @@ class Run {
 
   async #phase() {
     await this.#operate(this.options.operations);
+    for (const operation of this.operations.filter(({ inEveryPhase }) => inEveryPhase)) await this.#carryOut(operation);
     const failure = this.#nextFailure();
     const victim = this.random.pick(this.cluster.nodes);
     const meanwhile = async () => {
@@ -93,14 +102,15 @@ class Run {
   }
 
   async #operate(count) {
-    for (let done = 0; done < count; done += 1) {
-      const operation = this.#nextOperation();
-      this.#tried.add(operation.name);
-      await this.#step(operation.name, (step) => {
-        const work = async () => operation.run(step);
-        return step.random.chance(operation.concurrent ?? CONCURRENT) ? keepWriting(step, work) : work();
-      });
-    }
+    for (let done = 0; done < count; done += 1) await this.#carryOut(this.#nextOperation());
+  }
+
+  #carryOut(operation) {
+    this.#tried.add(operation.name);
+    return this.#step(operation.name, (step) => {
+      const work = async () => operation.run(step);
+      return step.random.chance(operation.concurrent ?? CONCURRENT) ? keepWriting(step, work) : work();
+    });
   }
 
   #possible(rows) {

@@ -2,7 +2,7 @@
 
 import { ifLate, until } from '../support/wait.js';
 import { Device } from './clients/device.js';
-import { TRANSPORTS } from './clients/session.js';
+import { Session, TRANSPORTS } from './clients/session.js';
 import { NO, YES, and } from './model/logic.js';
 import { Random } from './random.js';
 
@@ -63,6 +63,27 @@ export class Step {
   async connect(device) {
     if (this.model.fact('banned', device.account).value === YES) return;
     await device.connect(this.clientNode(), this.random.pick(Object.keys(TRANSPORTS)), this.model);
+  }
+
+  /** Whether `node` certainly admits the subject with a valid token. */
+  isAdmitted(node) {
+    return ['banned', 'removed'].every((name) => this.model.fact(name, this.subject).at(node) === NO);
+  }
+
+  /** Runs `work` with a new session of the subject, if there is a `token` and the node admits the subject. */
+  async withSession(token, work) {
+    if (!token) return;
+    const node = this.clientNode();
+    const isAdmitted = this.isAdmitted(node);
+    const hello = { token, device: `visit-${this.number}`, cursor: this.subject.cursor };
+    const session = await Session.open(node, this.random.pick(Object.keys(TRANSPORTS)), hello);
+    try {
+      if (session.isOpen) await work(session);
+      else if (isAdmitted && session.end !== 'busy')
+        this.violation('a node refuses a valid token', `${node}: ${session.end}`);
+    } finally {
+      session.close();
+    }
   }
 
   note(text) {

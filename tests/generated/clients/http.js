@@ -5,7 +5,7 @@ import { request } from 'node:http';
 import { ifLate, until } from '../../support/wait.js';
 import { Outcome } from './outcome.js';
 
-export const APP = { key: 'test', secret: 'not-a-secret-but-a-test' };
+export const APP = { key: 'test', secret: 'not-a-secret-but-a-test-of-three-nodes' };
 export const SIGNED = {
   'App-Key': APP.key,
   Nonce: '7',

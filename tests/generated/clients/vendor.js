@@ -14,6 +14,8 @@ const REFUSALS = new Map([
   [21501, 'sensitive_word'],
   [22406, 'not_member'],
   [22408, 'muted'],
+  [23406, 'not_in_room'],
+  [23410, 'no_room'],
   [30016, 'too_large'],
 ]);
 

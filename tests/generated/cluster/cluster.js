@@ -8,12 +8,12 @@ import { postgres } from '../../services/support/postgres.js';
 import { ifLate, until } from '../../support/wait.js';
 import { call } from '../clients/http.js';
 import { Links } from './links.js';
-import { Node } from './node.js';
+import { Node, appTable } from './node.js';
 import { Receivers } from './receivers.js';
 
 const NAMES = ['east', 'west', 'north'];
 /** The feature level that the operations need. */
-const LEVEL = 4;
+const LEVEL = 5;
 
 export class Cluster {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-generated-'));
@@ -31,7 +31,7 @@ export class Cluster {
   }
 
   /** Starts the processes. `hooks` says which webhooks the app has. */
-  async start(hooks) {
+  async start(hooks, policy) {
     const certs = join(this.directory, 'certs');
     const certify = (...words) =>
       execFileSync(this.options.program, ['certs', ...words, '--dir', certs], { env: {}, stdio: 'pipe' });
@@ -51,7 +51,7 @@ export class Cluster {
         'push.gateway_url': this.receivers.url,
         'store.url': this.database ?? '',
       };
-      node.configure(settings, this.receivers.webhooks(hooks));
+      node.configure(settings, appTable(this.receivers.webhooks(hooks), policy));
       node.start();
     }
   }

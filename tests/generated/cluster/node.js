@@ -21,6 +21,7 @@ const SETTINGS = {
   'sessions.drain_timeout': 2,
   'groups.room_rate': 100_000,
   'groups.client_join': true,
+  'groups.user_search': true,
   'groups.sample': false,
   'api.timezone': 0,
   'push.delay': 0.2,
@@ -43,8 +44,8 @@ export const CONTACTS = {
 const toml = (settings) => Object.entries(settings).map(([key, value]) => `${key} = ${JSON.stringify(value)}`);
 
 /** The table of the app in a configuration file. */
-export function appTable(webhooks, friendsOnly = false) {
-  const app = toml({ key: APP.key, secret: APP.secret });
+export function appTable(webhooks, policy, friendsOnly = false) {
+  const app = toml({ key: APP.key, secret: APP.secret, ...policy.settings });
   const tables = { webhooks, profile: { name: true }, contacts: { ...CONTACTS, friends_only: friendsOnly } };
   return [
     '[[apps]]',
@@ -60,7 +61,7 @@ export class Node extends NodeProcess {
   /** How often its process has started. */
   starts = 0;
   #settings = {};
-  #webhooks;
+  #app;
 
   static async create(name, directory, { program, failures }) {
     const ports = {
@@ -84,10 +85,10 @@ export class Node extends NodeProcess {
     return this.disk.path;
   }
 
-  /** Adds settings for the next start. */
-  configure(settings, webhooks = this.#webhooks) {
+  /** Adds settings for the next start. `app` is the result of `appTable`. */
+  configure(settings, app = this.#app) {
     Object.assign(this.#settings, settings);
-    this.#webhooks = webhooks;
+    this.#app = app;
     const own = {
       node: this.name,
       data: this.disk.path,
@@ -96,13 +97,9 @@ export class Node extends NodeProcess {
       'mesh.listen': `127.0.0.1:${this.ports.mesh}`,
       'mesh.advertise': `127.0.0.1:${this.ports.advertised}`,
     };
-    writeFileSync(
-      this.configuration,
-      [...toml({ ...own, ...SETTINGS, ...this.#settings }), appTable(webhooks)].join('\n'),
-      {
-        mode: 0o600,
-      },
-    );
+    writeFileSync(this.configuration, [...toml({ ...own, ...SETTINGS, ...this.#settings }), app].join('\n'), {
+      mode: 0o600,
+    });
   }
 
   start() {

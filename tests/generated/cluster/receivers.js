@@ -9,6 +9,8 @@ export class Receivers {
   events = new Map();
   /** The entries that the webhook `contacts` has received. */
   contacts = [];
+  /** The entries that the webhook `reports` has received. */
+  reports = [];
   /** The marks that each push key has received. */
   notifications = new Map();
 
@@ -19,6 +21,10 @@ export class Receivers {
     },
     '/contacts': (body) => {
       this.contacts.push(...JSON.parse(body));
+      return {};
+    },
+    '/reports': (body) => {
+      this.reports.push(...JSON.parse(body));
       return {};
     },
     '/before_send': (body) => ({ pass: new URLSearchParams(body).get('content')?.includes(WORDS.vetoed) ? 0 : 1 }),
@@ -52,6 +58,7 @@ export class Receivers {
   webhooks({ messages, beforeSend }) {
     return {
       contacts: `${this.url}/contacts`,
+      reports: `${this.url}/reports`,
       ...(messages && { messages: `${this.url}/messages` }),
       ...(beforeSend && {
         before_send: `${this.url}/before_send`,

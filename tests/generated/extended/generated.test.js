@@ -15,15 +15,15 @@ for (const first of process.env.TEST_LONG ? [3, 13, 23] : [3]) {
     assertMostOperationsAccepted(context, await play(context, first, failures, { retention: true }));
   });
 
-  test(`seed ${first + 1}: all nodes report a planted difference`, async (context) => {
-    await play(context, first + 1, ['shut down and restart'], { plant: true });
+  test(`seed ${first + 1}: in a public app, all nodes report a planted difference`, async (context) => {
+    await play(context, first + 1, ['shut down and restart'], { plant: true, policy: 'public' });
   });
 
   test(
     `seed ${first + 2}: all readers agree with the model while a disk is full`,
     { skip: needs('linux', 'mounts') },
     async (context) => {
-      await play(context, first + 2, ['fill the disk']);
+      await play(context, first + 2, ['fill the disk'], { policy: 'loosened' });
     },
   );
 

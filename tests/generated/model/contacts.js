@@ -113,6 +113,6 @@ export function erasingContacts(model, account) {
   const friendships = others.map((other) => model.friendship(account, other));
   return [
     ...clearing([...own, ...received, ...friendships]),
-    ...forgetting([...ofOthers, ...model.facts('barred', account)]),
+    ...forgetting([...ofOthers, ...model.facts('barred', account), ...model.facts('has joined', account)]),
   ];
 }

@@ -76,6 +76,11 @@ export class Roles {
     return is(this.#value('permission', this.group, name), ...values);
   }
 
+  /** Whether a user whom another one invites has to accept. */
+  get needsConsent() {
+    return or(this.has('consent', true), truth(this.model.policy.has('discussions')));
+  }
+
   /** Whether the account has the permission `remove`, `invite` or `edit`. */
   may(account, name) {
     const asManager = and(this.has(name, 'managers', 'members'), this.ownerOrManager(account));
@@ -172,10 +177,12 @@ function fulfilling(model, account, group, joins) {
   ]);
 }
 
+/** The fact that `account` was removed from a group, and has not joined it since. In a public app, the group is then not open to that user. */
+export const removalFrom = (model, account, group) => model.fact('barred', account, group, 'removed');
+
 /** The changes when `node` removes `account`, apart from leaving: the link no longer works for a member, and ends for all at a full disk. */
 export function barring(model, node, account, group, { evenIfFormer = false } = {}) {
-  // The model knows only that the membership has changed at some time.
-  const isFormer = evenIfFormer && model.membership(account, group).step ? MAYBE : NO;
+  const isFormer = evenIfFormer ? model.fact('has joined', account, group).at(node) : NO;
   const was = or(new Roles(model, group, node).member(account), isFormer);
   if (was === NO) return [];
   const link = model.fact('link', group);
@@ -185,7 +192,8 @@ export function barring(model, node, account, group, { evenIfFormer = false } = 
   ]);
   // A node notices a full disk a little later than the test.
   const ending = node.state === 'full' ? forgetting([link]) : [];
-  return [...bars.filter(([fact, value]) => value > fact.value), ...ending];
+  const removal = [removalFrom(model, account, group), node.state === 'full' ? MAYBE : was];
+  return [...[...bars, removal].filter(([fact, value]) => value > fact.value), ...ending];
 }
 
 /** Whether the account has an invitation that waits for consent. */
@@ -194,11 +202,28 @@ export function isAsked(model, node, account, group) {
 }
 
 /** The changes when `node` removes a non-member: the invitations that wait for consent are withdrawn. */
-export function uninviting(model, node, account, group) {
+function uninviting(model, node, account, group) {
   const isOutside = not(new Roles(model, group, node).member(account));
   const invitations = openRequestsFor(model, account, group).filter(({ key: [, from] }) => `${from}` !== account.id);
   const ends = (open) => and(isOutside, is(open.at(node), 'consent'));
   return invitations.filter((open) => ends(open) !== NO).map((open) => [open, ends(open) === YES ? NO : MAYBE]);
+}
+
+/** What a removal from a hosted group changes beyond leaving, also for a user who is no member. */
+export function removing(model, node, account, group) {
+  return [...barring(model, node, account, group, { evenIfFormer: true }), ...uninviting(model, node, account, group)];
+}
+
+/** The changes of a hosted group's memory of `account`, who `joins`. Not every way into the group lifts a ban. */
+function returning(model, account, group, joins) {
+  if (!group.hostedBy || joins === NO) return [];
+  const hasJoined = model.fact('has joined', account, group);
+  const removal = removalFrom(model, account, group);
+  return [
+    [hasJoined, or(hasJoined.value, joins)],
+    [removal, and(removal.value, not(joins))],
+    ...forgetting([model.fact('banned from', account, group)]),
+  ];
 }
 
 /** The changes that make `account` a member, if `joins` is not `NO`. */
@@ -214,6 +239,7 @@ export function joining(model, account, conversation, joins = YES) {
     [membership, or(membership.value, joins)],
     ...endingRoles(model, account, conversation, isNew),
     ...fulfilling(model, account, conversation, joins),
+    ...returning(model, account, conversation, joins),
   ];
 }
 

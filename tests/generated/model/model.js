@@ -13,7 +13,7 @@ export class Account {
   erased = NO;
   /** The step that has erased it. */
   erasure;
-  /** Each has `value`, `account` and the fact `revoked`. */
+  /** Each has `value`, `account`, the time at which it was `issued`, and the fact `revoked`. */
   tokens = [];
   devices = [];
   /** Its requests `clear`. Each has `conversation`, `id`, `done` and `step`. */
@@ -31,6 +31,11 @@ export class Account {
   /** The tokens that are certainly valid. */
   get validTokens() {
     return this.tokens.filter((token) => token.revoked.value === NO);
+  }
+
+  /** Where one of its connected devices is. A new session that begins there has little to catch up on. */
+  get cursor() {
+    return this.devices.findLast((device) => device.isOnline)?.session.cursor;
   }
 
   toString() {
@@ -79,6 +84,12 @@ export class Message {
   body;
   edits = [];
   recalled = NO;
+  /** Whether a recall has said that it is from an administrator, and that the message disappears without a notice. */
+  recallMarks = { admin: NO, delete: NO };
+  /** If it may have been reported, and the case is not closed: the texts that the copy has to contain. */
+  copy;
+  /** The accounts that had blocked its sender when it was sent, and the steps of these blocks. */
+  blocks = new Map();
   /** For each account, whether it has deleted the message for itself. */
   hidden = new Map();
   /** Whether the back end has forbidden edits and expansions by clients. */
@@ -125,6 +136,8 @@ export class Text {
   isCensored = false;
   /** Whether a purge has followed its erasure or recall. */
   isPurged = false;
+  /** If it is the reason of a report: the reported message. */
+  reported;
 
   /**
    * @param {object} fields
@@ -159,6 +172,8 @@ export class Model {
   users = ['ann', 'bo', 'cy', 'di', 'ed'].map((id) => ({ id }));
   /** The sender of system messages. It has no devices, and is never erased. */
   shop = new Account({ id: 'shop' });
+  /** A user who has a name, and nothing to do with the others. */
+  stranger = new Account({ id: 'stranger' });
   /** @type {Conversation[]} */
   conversations = [];
   /** By marker. @type {Map<string, Text>} */
@@ -184,13 +199,18 @@ export class Model {
   hasBeforeSend = false;
   #facts = new Map();
 
+  /** @param {import('./policy.js').Policy} policy */
+  constructor(policy) {
+    this.policy = policy;
+  }
+
   get accounts() {
     return this.users.map((user) => user.account);
   }
 
   /** The devices of all accounts, including erased ones. */
   get devices() {
-    return [...this.erased, ...this.accounts].flatMap((account) => account.devices);
+    return [...this.erased, ...this.accounts].flatMap((account) => account?.devices ?? []);
   }
 
   /** The fact with this key, such as `('blocks', 'ann', 'bo')`. It begins as `NO`. */

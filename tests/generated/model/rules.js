@@ -56,11 +56,13 @@ export function contactRules(model, node, from, to) {
 /** The rules for a message, or for a change of one. */
 export function writingRules(model, node, from, conversation) {
   if (conversation.kind === KIND.private) return contactRules(model, node, from, conversation.address(from).target);
-  if (!conversation.hasMembers) return [];
   const member = model.membership(from, conversation);
+  const banned = model.fact('banned from', from, conversation);
   const muted = model.fact('muted in', from, conversation);
   return [
-    rule('a non-member has written', not(member.at(node)), member),
+    conversation.hasMembers
+      ? rule('a non-member has written', not(member.at(node)), member)
+      : rule('a banned user has written', banned.at(node), banned),
     rule('a muted user has written', muted.at(node), muted),
   ];
 }

@@ -3,6 +3,7 @@
 import { nextMillisecond } from '../../support/time.js';
 import { ifLate, until } from '../../support/wait.js';
 import { call, http, outcomeOf } from '../clients/http.js';
+import { signToken } from '../clients/jwt.js';
 import { operate } from '../clients/operator.js';
 import { Outcome } from '../clients/outcome.js';
 import { erasingContacts } from '../model/contacts.js';
@@ -14,7 +15,7 @@ import { withDevice } from './messages.js';
 import { write } from './writing.js';
 
 /** The facts about a user that an erasure resets. Bans, removals, mutes and the blocks of others stay. */
-const PERSONAL = ['blocks', 'has a white list', 'lists', 'level', 'member', 'registered'];
+const PERSONAL = ['blocks', 'has a white list', 'lists', 'level', 'member', 'registered', 'report'];
 
 /** Registers the account, and gives it one more token, unless it may be removed. */
 export async function issueToken(step, account) {
@@ -27,7 +28,11 @@ export async function issueToken(step, account) {
     step.did(`${node} issues a token for ${account}`, await request()),
   );
   if (!outcome.isOk) return step.violation('a healthy node issues no token', `${outcome}`);
-  account.tokens.push({ value: outcome.body.token, account, step, revoked: model.fact('revoked', outcome.body.token) });
+  await addToken(step, account, outcome.body.token);
+}
+
+async function addToken(step, account, value) {
+  account.tokens.push({ value, account, step, issued: Date.now(), revoked: step.model.fact('revoked', value) });
   await nextMillisecond();
 }
 
@@ -118,6 +123,16 @@ export const ACCOUNTS = [
     },
   }),
   { name: 'issue a token', weight: 0.5, run: (step) => issueToken(step, step.subject) },
+  {
+    name: 'sign a JWT',
+    weight: 1.5,
+    async run(step) {
+      const token = await signToken(step.subject);
+      if (!token) return;
+      step.did(`the back end signs a token for ${step.subject}`, Outcome.ok());
+      await addToken(step, step.subject, token.value);
+    },
+  },
   {
     name: 'sign out',
     weight: 0.6,

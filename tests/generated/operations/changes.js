@@ -1,8 +1,9 @@
 /** Changes of messages: edits, reactions, expansions, recalls, and deletions for oneself. */
 
 import { call } from '../clients/http.js';
-import { MAYBE, NO, YES, and, or, truth } from '../model/logic.js';
+import { MAYBE, NO, YES, and, not, or, truth } from '../model/logic.js';
 import { KIND, audienceOfBoth } from '../model/model.js';
+import { without } from '../model/policy.js';
 import { writingRules } from '../model/rules.js';
 import { LIMITS, anyFiller, anyWord, withBytes, withCharacters } from './inputs.js';
 import { withDevice } from './messages.js';
@@ -57,7 +58,11 @@ function amendAsClient(step, device, message, fields, frame) {
   );
 }
 
-function noteRecall(step, message, done) {
+/** `marks` has the keys of `Message.recallMarks`. A node that knows an earlier recall ignores them. */
+export function noteRecall(step, message, done, marks = {}) {
+  const isFirst = or(not(message.recalled), MAYBE);
+  for (const name of Object.keys(marks).filter((one) => marks[one]))
+    message.recallMarks[name] = or(message.recallMarks[name], and(done, isFirst));
   message.recalled = or(message.recalled, done);
   message.steps.push(step);
 }
@@ -71,6 +76,7 @@ function named(message) {
 export const CHANGES = [
   withDevice({
     name: 'edit',
+    fits: without('recall_time'),
     weight: 3,
     async run(step, device) {
       const message = await ownMessage(step, ({ body }) => body.isSearchable);
@@ -137,6 +143,7 @@ export const CHANGES = [
   }),
   withDevice({
     name: 'recall',
+    fits: without('recall_time'),
     weight: 2.5,
     async run(step, device) {
       const { model, random, subject } = step;
@@ -165,15 +172,29 @@ export const CHANGES = [
   }),
   {
     name: 'recall through the server API',
-    weight: 1,
+    weight: 1.5,
     async run(step) {
       const message = await ownMessage(step);
       if (!message) return;
       const node = step.node();
-      const outcome = await call(node, 'message/recall', { ...named(message), messageUID: message.id, sentTime: 0 });
-      step.did(`${node} recalls ${message.body.marker}`, outcome);
+      const marks = { admin: step.random.chance(0.5), delete: step.random.chance(0.5) };
+      const fields = {
+        ...named(message),
+        messageUID: message.id,
+        sentTime: 0,
+        isAdmin: Number(marks.admin),
+        isDelete: Number(marks.delete),
+      };
+      // A back end may call a discussion a group.
+      if (message.conversation.hasMembers && message.isShared && step.random.chance(0.5))
+        fields.conversationType = KIND.group;
+      const outcome = await call(node, 'message/recall', fields);
+      step.did(
+        `${node} recalls ${message.body.marker} as kind ${fields.conversationType} with ${JSON.stringify(marks)}`,
+        outcome,
+      );
       // A node ignores the recall of a message that it lacks.
-      noteRecall(step, message, and(outcome.done, message.isShared || message.node === node ? YES : MAYBE));
+      noteRecall(step, message, and(outcome.done, message.isShared || message.node === node ? YES : MAYBE), marks);
     },
   },
   {

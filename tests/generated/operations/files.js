@@ -7,11 +7,13 @@ import { MAYBE, NO, YES } from '../model/logic.js';
 
 const QUOTA = QUOTA_MIB << 20;
 const SIZES = [32, 2000, 2000, 70_000, 70_000, QUOTA / 2, QUOTA, 4 * QUOTA];
+/** The beginning of a file that every policy allows. */
+const PDF = '%PDF-1.4';
 
 const upToken = async (node, token) => (await asUser(node, token, 'POST', '/v1/uploads/token')).body?.token;
 
 /** Each takes `step`, `node`, `token`, `name` and `bytes`. Its outcome has the file's `url`. */
-const ENTRIES = {
+export const ENTRIES = {
   async 'in parts'({ node, token, name, bytes }) {
     const begun = await asUser(node, token, 'POST', '/v1/uploads', { name, size: bytes.length });
     if (!begun.isOk) return begun;
@@ -57,7 +59,8 @@ async function upload(step, entry) {
   const text = model.write(step, { role: 'file', author: subject });
   text.audience.set(subject, MAYBE);
   const bytes = Buffer.alloc(random.pick(SIZES), random.hex(61));
-  bytes.write(`${text.marker} `, 8);
+  if (model.policy.has('any_file')) bytes.write(PDF);
+  bytes.write(`${text.marker} `, PDF.length);
   const outcome = await ENTRIES[entry]({ step, node, token, name: `${text.marker}.bin`, bytes });
   step.did(`${subject} at ${node} uploads ${text.marker} with ${bytes.length} bytes`, outcome);
   if (!outcome.isOk) return;

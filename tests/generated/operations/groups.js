@@ -2,9 +2,10 @@
 
 import { call } from '../clients/http.js';
 import { operate } from '../clients/operator.js';
-import { joining, leaving } from '../model/hosted.js';
+import { joining, leaving, removing } from '../model/hosted.js';
 import { NO, YES, not } from '../model/logic.js';
 import { Conversation, KIND } from '../model/model.js';
+import { without } from '../model/policy.js';
 import { contactRules, strongest } from '../model/rules.js';
 import { LIMITS, ROOMS, anyFiller, anyWord, withBytes, withCharacters } from './inputs.js';
 import { withDevice } from './messages.js';
@@ -17,6 +18,24 @@ export function joinGroup(step, node, group, accounts) {
     call(node, 'group/join', { groupId: group.target, groupName: group.target, userId: accounts.map(String) });
   const changes = accounts.flatMap((account) => joining(step.model, account, group));
   return step.change(node, changes, async () => step.did(`${node} adds ${accounts} to ${group}`, await request()));
+}
+
+/** Calls `groups.add` or `groups.remove` for the subject. The removal of a user who has left keeps that user out, too. */
+export async function changeAsOperator(step, node, group, name) {
+  const { model, subject } = step;
+  const hasJoined = model.fact('has joined', subject, group).at(node);
+  const changes =
+    name === 'groups.add'
+      ? joining(model, subject, group)
+      : [...leaving(model, subject, group), ...(group.hostedBy ? removing(model, node, subject, group) : [])];
+  const request = () => operate(node, name, { group: group.target, users: [subject.id] });
+
+  group.steps.push(step);
+  const outcome = await step.change(node, changes, async () =>
+    step.did(`${node} calls ${name} for ${subject} and ${group}`, await request()),
+  );
+  if (name === 'groups.remove' && hasJoined === YES && outcome.code === 'unknown_user')
+    step.violation('an operator cannot remove a user who has been a member', `${outcome}`, ...group.steps);
 }
 
 /** For each of some accounts, whether the rules let the subject invite it. */
@@ -71,24 +90,16 @@ export const MEMBERS = [
     weight: 1.5,
     run(step) {
       const { model, random, subject } = step;
-      const node = step.node();
       const group = random.pick(
         model.conversations.filter((one) => one.hasMembers && model.fact('dismissed', one).value === NO),
       );
-      const membership = model.membership(subject, group);
-      const removes = membership.value !== NO && random.chance(0.5);
-      const name = removes ? 'groups.remove' : 'groups.add';
-      const request = async () =>
-        step.did(
-          `${node} calls ${name} for ${subject} and ${group}`,
-          await operate(node, name, { group: group.target, users: [subject.id] }),
-        );
-      group.steps.push(step);
-      return step.change(node, (removes ? leaving : joining)(model, subject, group), request);
+      const removes = random.chance(model.membership(subject, group).value === NO ? 0.25 : 0.5);
+      return changeAsOperator(step, step.node(), group, removes ? 'groups.remove' : 'groups.add');
     },
   },
   withDevice({
     name: 'create a discussion',
+    fits: without('discussions'),
     weight: 1.5,
     async run(step, device) {
       const { model, subject } = step;
@@ -114,6 +125,7 @@ export const MEMBERS = [
   }),
   withDevice({
     name: 'invite to a discussion',
+    fits: without('discussions'),
     weight: 1,
     async run(step, device) {
       const discussion = anyDiscussion(step);
@@ -126,6 +138,7 @@ export const MEMBERS = [
   }),
   withDevice({
     name: 'remove from a discussion',
+    fits: without('discussions'),
     weight: 0.7,
     async run(step, device) {
       const discussion = anyDiscussion(step);
@@ -138,6 +151,7 @@ export const MEMBERS = [
   }),
   withDevice({
     name: 'rename a discussion',
+    fits: without('discussions'),
     weight: 0.8,
     async run(step, device) {
       const discussion = anyDiscussion(step);
@@ -151,6 +165,7 @@ export const MEMBERS = [
   }),
   withDevice({
     name: 'set an attribute of a chatroom',
+    fits: without('room_attributes'),
     weight: 1.5,
     async run(step, device) {
       const { model, random, subject } = step;

@@ -1,4 +1,4 @@
-/** The life of hosted groups, and their members and roles. `requests.js` has applications and invitations. */
+/** The life of hosted groups, and their members and roles. `joining.js` has applications and invitations. */
 
 import { forgetting } from '../model/fields.js';
 import {
@@ -10,7 +10,7 @@ import {
   isAsked,
   joining,
   leaving,
-  uninviting,
+  removing,
 } from '../model/hosted.js';
 import { MAYBE, NO, YES, and, not, or, truth } from '../model/logic.js';
 import { Conversation, KIND } from '../model/model.js';
@@ -18,7 +18,7 @@ import { absence, doubt, removalRules, rule } from '../model/rules.js';
 import { States, act, anyValue, forCallers, inHostedGroup, otherWho, setting } from './acting.js';
 import { anyPermissions, changeLink, numbered } from './hosted-settings.js';
 import { newId } from './inputs.js';
-import { invitationRules, inviting, isInvitable } from './requests.js';
+import { invitationRules, inviting, isInvitable } from './joining.js';
 
 /** More groups would make the readers slow, and the operations would seldom meet. */
 const MAX_GROUPS = 3;
@@ -34,12 +34,6 @@ const ownerOnly = (roles, account) => rule('is not from the owner', not(roles.ow
 const expelling = (model, account, group) => [
   ...leaving(model, account, group),
   ...forgetting([model.fact('muted in', account, group)]),
-];
-
-/** What a removal changes beyond leaving. */
-const removing = (model, node, account, group) => [
-  ...barring(model, node, account, group, { evenIfFormer: true }),
-  ...uninviting(model, node, account, group),
 ];
 
 /** A client learns the id of its group from the answer. So the group enters the model only then, and `act` gets no changes. */
@@ -89,7 +83,7 @@ export async function createHosted(step, caller, owner) {
   group.ids.clear();
   model.conversations.push(group);
   input.field = input.text.field = groupField(model, group, 'name');
-  const state = device && permissions.consent ? 'consent' : 'accepted';
+  const state = device && (permissions.consent || model.policy.has('discussions')) ? 'consent' : 'accepted';
   const invitations = accounts.map((account) => ({
     account,
     states: new States({ [state]: YES }, (body) => (device ? body.states[account.id] : state)),
@@ -321,7 +315,7 @@ export const HOSTED_MEMBERS = [
     weights: [0.4, 0.2],
     inFailure: 2,
     choose: asOwner,
-    run(step, caller, group) {
+    async run(step, caller, group) {
       const { model, subject } = step;
       const roles = new Roles(model, group, caller.node);
       // A former member gets `ok`, as for a repeated request.
@@ -336,7 +330,7 @@ export const HOSTED_MEMBERS = [
           [model.fact('dismissed from', account, group), and(membership.value, roles.exists)],
         ];
       };
-      return act(step, caller, {
+      await act(step, caller, {
         frame: { t: 'hosted_dismiss', target: group.target },
         api: ['entrust/group/dismiss', { groupId: group.target }],
         group,
@@ -349,6 +343,8 @@ export const HOSTED_MEMBERS = [
           ]),
         events: [['group.dismissed', [], () => isDue]],
       });
+      // Without a group, a third of the operations would have nothing to do.
+      if (existing(model).length === 0) await createHosted(step, { node: step.node() }, step.other());
     },
   }),
 ];

@@ -88,7 +88,14 @@ export const IMPORTS = [
       const outcome = await step.change(node, [[model.fact('registered', account), YES]], request);
       if (!outcome.isOk) return step.violation('a healthy node imports no token', `${outcome}`);
       await step.share(node);
-      account.tokens.unshift({ value: row.token, row, account, step, revoked: model.fact('revoked', row.token) });
+      account.tokens.unshift({
+        value: row.token,
+        row,
+        account,
+        step,
+        issued: 0,
+        revoked: model.fact('revoked', row.token),
+      });
     },
   },
   {

@@ -6,14 +6,18 @@
  * @property {number} weight how often it is chosen
  * @property {number} [inFailure] a factor of the weight during a failure
  * @property {number} [concurrent] the probability that its subject writes messages meanwhile
+ * @property {boolean} [inEveryPhase] whether it also runs once before each failure
  * @property {boolean} [isSlow] whether quick runs leave it out
+ * @property {(policy: import('../model/policy.js').Policy) => boolean} [fits] whether a seed with this policy has it
  * @property {(run: {model: object, cluster: object}) => boolean} [needs] whether it is possible now
  * @property {(step: import('../step.js').Step) => Promise<unknown>} run sends requests, and notes their outcomes in the model
  */
 
+import { call } from '../clients/http.js';
 import { truth } from '../model/logic.js';
 import { WORDS } from '../model/markers.js';
 import { Account, KIND } from '../model/model.js';
+import { ABUSE } from './abuse.js';
 import { ACCOUNTS, issueToken } from './accounts.js';
 import { CHANGES } from './changes.js';
 import { CONTACTS, befriend } from './contacts.js';
@@ -22,7 +26,10 @@ import { GROUPS, MEMBERS, joinGroup } from './groups.js';
 import { HOSTED_MEMBERS, createHosted } from './hosted-members.js';
 import { HOSTED_SETTINGS } from './hosted-settings.js';
 import { IMPORTS } from './imports.js';
+import { CLOSED_ROOM, ROOMS } from './inputs.js';
+import { JOINING } from './joining.js';
 import { MESSAGES } from './messages.js';
+import { MODERATION } from './moderation.js';
 import { REQUESTS } from './requests.js';
 import { RULES, setWord } from './rules.js';
 import { STREAMS } from './streams.js';
@@ -41,17 +48,42 @@ export const OPERATIONS = [
   ...IMPORTS,
   ...CONTACTS,
   ...REQUESTS,
+  ...JOINING,
   ...HOSTED_MEMBERS,
   ...HOSTED_SETTINGS,
+  ...MODERATION,
+  ...ABUSE,
 ];
 
-/** Registers the users, and creates groups, friendships and sensitive words. `hooks` says which webhooks the app has. */
+/** Registers the stranger, and creates the chatrooms. */
+async function prepareAbuse(step) {
+  const { model } = step;
+  const node = step.node();
+  const name = model.write(step, {
+    role: 'name of a stranger',
+    author: model.stranger,
+    isPublic: !model.policy.has('lookup'),
+  });
+  const calls = [
+    ['user/getToken', { userId: model.stranger.id, name: name.phrase }],
+    ['chatroom/settings/set', { chatroomId: CLOSED_ROOM, needsToken: 1 }],
+    ...ROOMS.map((room) => ['chatroom/create', { [`chatroom[${room}]`]: room }]),
+  ];
+  for (const [path, fields] of calls) {
+    const outcome = await step.whileBusy(() => call(node, path, fields));
+    if (!outcome.isOk) step.violation(`a healthy node refuses ${path}`, `${outcome}`);
+  }
+  await step.share(node);
+}
+
+/** Registers the users, and creates groups, chatrooms, friendships and sensitive words. `hooks` says which webhooks the app has. */
 export async function populate(step, hooks) {
   const { model, random } = step;
   model.hasBeforeSend = hooks.beforeSend;
   model.fact('webhook').value = truth(hooks.messages);
   for (const word of [WORDS.blocking, WORDS.replaced]) if (random.chance(0.7)) await setWord(step, word, true);
   for (const user of model.users) await issueToken(step, new Account(user));
+  await prepareAbuse(step);
   for (const name of GROUPS) {
     const outsider = random.pick(model.accounts);
     await joinGroup(

@@ -8,6 +8,9 @@ import { KIND } from '../model/model.js';
 /** From docs/limits.md. */
 export const LIMITS = { content: 131_072, keys: 300, value: 4096, name: 256, extra: 4096, nesting: 100 };
 export const ROOMS = ['live'];
+/** A chatroom that only tokens can enter whose scope names it, and one that nobody may create. */
+export const CLOSED_ROOM = 'backstage';
+export const UNKNOWN_ROOM = 'unknown';
 
 /** Characters that take 1, 3, 4, 2 and 6 bytes in JSON. */
 const FILLERS = ['x', '北', '😀', '"', '\u0001'];

@@ -38,7 +38,7 @@ function noteRepeat(step, text, node) {
 }
 
 /** Sends a message in the native protocol. `fields` are added to the frame. */
-export async function send(step, device, conversation, { form = 'plain', word, only, ...fields } = {}) {
+export async function send(step, device, conversation, { form = 'plain', word, only, hasPushText, ...fields } = {}) {
   const { model, random } = step;
   const { account, node, session } = device;
   const cid = fields.id ?? newId(random);
@@ -54,12 +54,14 @@ export async function send(step, device, conversation, { form = 'plain', word, o
     word: isText ? word : undefined,
   });
   if (earlier) noteRepeat(step, text, node);
+  const pushText = hasPushText && model.write(step, { role: 'push text', author: account, message });
   const frame = {
     t: 'send',
     id: cid,
     ...conversation.address(account),
     ...make(text.phrase, random),
     to: only?.map(String),
+    ...(pushText && { push: { [random.pick(['title', 'text'])]: pushText.phrase } }),
     ...fields,
   };
   message.noteContent(frame.content);
@@ -72,6 +74,7 @@ export async function send(step, device, conversation, { form = 'plain', word, o
     isOrdinary: form === 'plain' && !fields.id && conversation.kind !== KIND.room,
   };
   const outcome = await store(step, text, context, async () => step.did(description, await session.ask(frame)));
+  if (pushText) Object.assign(pushText, { accepted: text.accepted, refusal: text.refusal, audience: text.audience });
   if (outcome.body?.dup && !earlier)
     step.violation('a new message is taken for a duplicate', description, ...message.steps);
   if (outcome.body?.dup && text.accepted !== NO)
@@ -100,9 +103,11 @@ export async function publish(step, node, from, conversation, { form = 'plain', 
   const { type, content } = FORMS[form].make(text.phrase, step.random);
   message.noteContent(content);
   const { kind, target } = conversation.address(from);
+  const toGroup = ['message/group/publish', { toGroupId: target, toUserId: only?.map(String), isIncludeSender: 1 }];
   const [path, receivers] = {
     [KIND.private]: ['message/private/publish', { toUserId: target, isIncludeSender: 1 }],
-    [KIND.group]: ['message/group/publish', { toGroupId: target, toUserId: only?.map(String), isIncludeSender: 1 }],
+    [KIND.group]: toGroup,
+    [KIND.discussion]: toGroup,
     [KIND.system]: ['message/system/publish', { toUserId: only?.map(String) }],
   }[kind];
   const fields = {
@@ -275,7 +280,8 @@ export const MESSAGES = [
     name: 'publish',
     weight: 6,
     run(step) {
-      const conversation = anyConversation(step, [KIND.private, KIND.group]);
+      // A node that lacks a discussion takes its id for that of a group.
+      const conversation = anyConversation(step, step.cluster.isHealthy ? undefined : [KIND.private, KIND.group]);
       const options = {
         form: anyForm(step.random),
         only: anyReceivers(step, conversation),

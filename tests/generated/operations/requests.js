@@ -1,75 +1,56 @@
-/** Friend requests, applications, invitations and their answers and withdrawals. The model says in which states each can end. */
+/** Friend requests, and the answers to all requests and their withdrawals. The model says in which states each can end. */
 
 import { befriending, choiceOf, openRequest, requestField } from '../model/contacts.js';
 import { clearing } from '../model/fields.js';
 import { Roles, joining } from '../model/hosted.js';
 import { MAYBE, NO, YES, and, is, not, or, truth } from '../model/logic.js';
-import { absence, contactRules, doubt, rule, strongest } from '../model/rules.js';
-import { States, act, anyValue, forCallers, inHostedGroup, otherWho } from './acting.js';
+import { absence, doubt, rule, strongest } from '../model/rules.js';
+import { States, act, anyValue, forCallers, otherWho } from './acting.js';
+import { muteInGroup } from './rules.js';
 
 /** The `processCode` of a friend request that waits. */
 const PENDING = 25461;
 /** The requests that were not accepted, of one kind and from one user, to the same user or group. */
 const MAX_UNACCEPTED = 10;
-const OPEN = ['approval', 'consent'];
+export const OPEN = ['approval', 'consent'];
 const CLOSED = ['accepted', 'refused', 'declined'];
 
 /** A seed seldom comes near the limit, so the model only knows when it cannot be reached. */
-const limitRule = (model, ...key) =>
+export const limitRule = (model, ...key) =>
   doubt(truth(model.attempts.filter((one) => one === key.join('/')).length >= MAX_UNACCEPTED));
 
 /** The change that opens a request. It counts for the limit with this key. */
-function opening(model, open, state, ...key) {
+export function opening(model, open, state, ...key) {
   model.attempts.push(key.join('/'));
   return [[open, state]];
 }
 
 /** The change of a request's text. Only the first one is certain: a later request replaces a closed one, but not an open one. */
-function asking({ field, text }, waits) {
+export function asking({ field, text }, waits) {
   const isFirst = field.fact.value === NO;
   return [field.fact, text.marker, (outcome) => (isFirst && waits(outcome) === YES ? YES : MAYBE)];
 }
 
-/** The account's mute in private conversations, and that in the group. */
-export const mutesOf = (model, account, group) => [
-  model.fact('muted', account),
-  model.fact('muted in', account, group),
-];
-
-/** The rules for the subject's invitation of `accounts`. An invitation of a member changes nothing. */
-export function invitationRules(step, node, group, accounts) {
-  const { model, subject } = step;
-  const ofAccount = (account) => {
-    const isNew = group ? not(model.membership(account, group).at(node)) : YES;
-    return contactRules(model, node, subject, account).map((one) => ({
-      ...one,
-      applies: and(one.applies, or(isNew, MAYBE)),
-    }));
-  };
-  const limits = accounts.map((account) => limitRule(model, 'invitation', subject, account));
-  return [...accounts.flatMap(ofAccount), ...limits, absence(model, node, accounts)];
-}
-
-/** Whether the rules may let `from` invite the account. */
-export function isInvitable(model, node, from, account) {
-  return not(
-    strongest([...contactRules(model, node, from, account), rule('', model.fact('removed', account).value)]).applies,
-  );
-}
-
-/** The changes when `from` invites `account`, and the invitation ends in one of `states`. */
-export function inviting(model, states, from, account, group) {
-  const open = openRequest(model, from, account, group);
+/** The rules for a user who joins a hosted group with a request of their own. `isJoining`: whether the request is one. */
+export function joiningRules(model, node, account, group, isJoining) {
+  const [muted, banned] = ['muted in', 'banned from'].map((name) => model.fact(name, account, group));
   return [
-    ...states.upon('accepted', () => joining(model, account, group)),
-    ...OPEN.flatMap((state) => states.upon(state, () => opening(model, open, state, 'invitation', from, account))),
+    rule('is from a user who is muted in the group', and(isJoining, muted.at(node)), muted),
+    rule('is from a user who is banned from the group', and(isJoining, banned.at(node)), banned),
   ];
 }
 
+/** A later join can hide a wrong one from the readers, so this checks the answer to a request that one of `rules` forbids. */
+export function expectKeptOut(step, group, rules, { outcome }) {
+  const { applies, reason, steps } = strongest(rules);
+  if (applies === YES && outcome.isOk)
+    step.violation(`${step.name}: a request is accepted that ${reason}`, `${group}`, ...group.steps, ...steps);
+}
+
 /** Whether an approved invitation makes the account a member at once. An application can count as consent. */
-function joinsAtOnce(model, roles, account) {
+export function joinsAtOnce(model, roles, account) {
   const hasApplied = is(openRequest(model, account, account, roles.group).at(roles.node), 'approval');
-  return or(roles.has('consent', false), and(MAYBE, hasApplied));
+  return or(not(roles.needsConsent), and(MAYBE, hasApplied));
 }
 
 /** Lists the requests of the subject, and notes them in the model. */
@@ -100,7 +81,7 @@ function answerStates(model, entry, { roles, user, approves, consents }, accept)
   const accepted = or(consents, and(approves, joinsAtOnce(model, roles, user)), isDone);
   return new States({
     accepted,
-    consent: and(approves, or(roles.has('consent', true), truth(entry.state === 'consent'))),
+    consent: and(approves, or(roles.needsConsent, truth(entry.state === 'consent'))),
   });
 }
 
@@ -139,6 +120,8 @@ async function answer(step, caller, entry, accept) {
   if (entry.target && !group) return;
   const states = answerStates(model, entry, parties, accept);
   const isNew = not((group ? model.membership(user, group) : model.friendship(from, user)).at(node));
+  const isJoining = and(consents, or(MAYBE, and(isNew, truth(entry.state === 'consent'))));
+  const barriers = group && accept ? joiningRules(model, node, user, group, isJoining) : [];
   const mayInvite = entry.kind === 'invitation' ? roles.may(from, 'invite') : YES;
   const result = await act(step, caller, {
     frame: { t: 'request_answer', request: entry.id, accept },
@@ -150,6 +133,7 @@ async function answer(step, caller, entry, accept) {
       ...[model.fact('blocks', from, user), model.fact('blocks', user, from)].map((fact) =>
         rule('a block has ended', fact.at(node), fact),
       ),
+      ...barriers,
       doubt(truth(!entry.answerable)),
       absence(model, node, [from, user]),
     ],
@@ -165,6 +149,7 @@ async function answer(step, caller, entry, accept) {
     ],
   });
   states.check(step, result, group?.steps);
+  expectKeptOut(step, group, barriers, result);
   noteDecision(step, entry, result);
 }
 
@@ -190,13 +175,6 @@ function withSentRequest(step) {
   const fact = anyOpenRequest(step);
   if (fact) step.subject = step.model.account(`${fact.key[1]}`);
   return true;
-}
-
-/** Whether all who approve applications have blocked the account. */
-function isUnheard(model, roles, account) {
-  const blocks = (other) => model.fact('blocks', other, account).at(roles.node);
-  const byOne = or(...model.accounts.map((other) => and(roles.approves(other), blocks(other))));
-  return and(byOne, ...model.accounts.map((other) => or(not(roles.approves(other)), blocks(other))));
 }
 
 /** A `choose` after which the subject usually has a request to answer. */
@@ -276,144 +254,6 @@ export const REQUESTS = [
     },
   }),
   ...forCallers({
-    name: 'apply to a group',
-    weights: [4, 0],
-    inFailure: 1.5,
-    choose: inHostedGroup((roles, account) => not(roles.member(account))),
-    async run(step, caller, group) {
-      const { model, random, subject } = step;
-      const { node } = caller;
-      const roles = new Roles(model, group, node);
-      const input = anyValue(step, caller, requestField(model, subject, subject, group), subject, { canClear: false });
-      const link = random.chance(0.85) ? random.recent(group.links) : undefined;
-      const isLinked = link
-        ? and(
-            is(model.fact('link', group).at(node), link.code),
-            not(model.fact('barred', subject, group, link.code).at(node)),
-          )
-        : NO;
-      const member = roles.member(subject);
-      const isInvited = and(
-        MAYBE,
-        or(
-          ...model.accounts.map((from) => is(openRequest(model, from, subject, group).at(node), 'approval', 'consent')),
-        ),
-      );
-      const isApproved = and(
-        MAYBE,
-        or(...model.accounts.map((from) => is(openRequest(model, from, subject, group).at(node), 'consent'))),
-      );
-      const states = new States({
-        accepted: or(member, roles.has('join', 'open'), isApproved),
-        approval: and(not(member), roles.has('join', 'owner', 'managers')),
-      });
-      const [muted, mutedHere] = mutesOf(model, subject, group);
-      const result = await act(step, caller, {
-        frame: { t: 'hosted_join', target: group.target, link: link?.code, text: input.value },
-        group,
-        input,
-        rules: [
-          rule('lacks the link', and(truth(group.hostedBy === 'client'), not(or(isLinked, isInvited)))),
-          rule('is to a closed group', and(roles.has('join', 'closed'), not(isApproved))),
-          rule('is to an empty group', not(or(...model.accounts.map((account) => roles.member(account))))),
-          rule('is from a user who is muted in the group', and(mutedHere.at(node), not(member)), mutedHere),
-          rule('a muted user has written', and(muted.at(node), states.possible.approval), muted),
-          rule(
-            'is to approvers who have all blocked the user',
-            and(isUnheard(model, roles, subject), states.possible.approval),
-          ),
-          limitRule(model, 'join', subject, group),
-          doubt(link ? or(not(isLinked), link.by.erased, not(roles.may(link.by, 'invite'))) : NO),
-        ],
-        changes: () => [
-          asking(input, states.reach('approval')),
-          ...states.upon('approval', () =>
-            opening(model, openRequest(model, subject, subject, group), 'approval', 'join', subject, group),
-          ),
-          ...states.upon('accepted', () => joining(model, subject, group)),
-        ],
-        events: [['group.joined', [subject], (outcome) => and(not(member), states.reach('accepted')(outcome))]],
-      });
-      states.check(step, result, group.steps);
-    },
-  }),
-  ...forCallers({
-    name: 'add oneself to a hosted group',
-    weights: [0.7, 0],
-    choose: inHostedGroup((roles, account) => not(roles.member(account))),
-    run(step, caller, group) {
-      const { model, subject } = step;
-      const roles = new Roles(model, group, caller.node);
-      const hasMembers = or(...model.accounts.map((account) => roles.member(account)));
-      // The id of a dismissed group is free, and this request would create an ordinary group.
-      if (roles.exists !== YES) return undefined;
-      return act(step, caller, {
-        frame: { t: 'group_add', ...group.address(), users: [subject.id] },
-        group,
-        rules: [
-          rule(
-            'lacks an approval or the link',
-            not(and(hasMembers, roles.has('join', 'open'), truth(group.hostedBy === 'back end'))),
-          ),
-          rule('is from a user who is muted in the group', model.fact('muted in', subject, group).at(caller.node)),
-        ],
-        changes: () => joining(model, subject, group),
-      });
-    },
-  }),
-  ...forCallers({
-    name: 'invite to a group',
-    weights: [4, 0],
-    choose: inHostedGroup((roles, account) =>
-      and(roles.may(account, 'invite'), or(...roles.model.accounts.map((other) => not(roles.member(other))))),
-    ),
-    async run(step, caller, group) {
-      const { model, random, subject } = step;
-      const { node } = caller;
-      const roles = new Roles(model, group, node);
-      const outsider = () =>
-        otherWho(step, (other) =>
-          and(not(model.membership(other, group).value), isInvitable(model, node, subject, other)),
-        );
-      const accounts = [...new Set(random.chance(0.25) ? [outsider(), outsider()] : [outsider()])];
-      const isApproved = or(roles.has('join', 'open'), roles.ownerOrManager(subject));
-      const statesOf = (account) => {
-        const member = roles.member(account);
-        const remains = (state) => and(MAYBE, is(openRequest(model, subject, account, group).at(node), state));
-        return new States(
-          {
-            accepted: or(member, and(isApproved, joinsAtOnce(model, roles, account))),
-            consent: and(not(member), or(and(isApproved, roles.has('consent', true)), remains('consent'))),
-            approval: and(not(member), or(not(isApproved), remains('approval'))),
-          },
-          (body) => body.states[account.id],
-        );
-      };
-      const invitations = accounts.map((account) => ({
-        account,
-        states: statesOf(account),
-        isNew: not(roles.member(account)),
-      }));
-      const mutedHere = model.fact('muted in', subject, group);
-      const result = await act(step, caller, {
-        frame: { t: 'hosted_invite', target: group.target, users: accounts.map(String) },
-        group,
-        rules: [
-          rule('lacks the permission', not(roles.may(subject, 'invite'))),
-          rule('is from a muted user', mutedHere.at(node)),
-          ...invitationRules(step, node, group, accounts),
-        ],
-        changes: () => invitations.flatMap(({ account, states }) => inviting(model, states, subject, account, group)),
-        events: invitations.map(({ account, states, isNew }) => [
-          'group.joined',
-          [account],
-          (outcome) => and(isNew, states.reach('accepted')(outcome)),
-        ]),
-      });
-      for (const { states } of invitations) states.check(step, result, group.steps);
-    },
-  }),
-  ...forCallers({
     name: 'answer a request',
     weights: [6, 0],
     inFailure: 1.5,
@@ -430,6 +270,9 @@ export const REQUESTS = [
       const entry = (random.chance(0.85) && random.pick(answerable)) || random.pick(random.chance(0.6) ? own : foreign);
       if (!entry) return;
       const accept = random.chance(0.7);
+      const group = model.hosted.find(({ target }) => target === entry.target);
+      if (group && entry.state === 'consent' && accept && random.chance(0.25))
+        await muteInGroup(step, group, true, caller.node);
       await (!accept && entry.from === step.subject.id
         ? withdraw(step, caller, entry, own.includes(entry))
         : answer(step, caller, entry, accept));

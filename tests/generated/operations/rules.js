@@ -3,6 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { APP, call } from '../clients/http.js';
+import { operate } from '../clients/operator.js';
 import { Outcome } from '../clients/outcome.js';
 import { appTable } from '../cluster/node.js';
 import { blocking } from '../model/contacts.js';
@@ -30,6 +31,23 @@ const turnsOn = (step, fact, probability) => fact.value === NO && step.random.ch
 function blockedOrOther(step) {
   const blocked = step.model.facts('blocks', step.subject).find((fact) => fact.value !== NO);
   return `${blocked?.key[2] ?? step.other()}`;
+}
+
+/** Mutes the subject, who need not be a member, or ends the mute. The back end or an operator does it. */
+export async function muteInGroup(step, group, isOn, node) {
+  const { model, random, subject } = step;
+  const changes = ['muted in', 'muted by the app in'].map((name) => [model.fact(name, subject, group), truth(isOn)]);
+  const fields = { userId: subject.id, groupId: group.target };
+  if (!isOn) return set(step, changes, 'group/user/gag/rollback', fields, node);
+  if (random.chance(0.5)) return set(step, changes, 'group/user/gag/add', { ...fields, minute: MINUTES }, node);
+
+  const isKnown = model.fact('registered', subject).at(node) === YES;
+  const request = () => operate(node, 'groups.mute', { group: group.target, user: subject.id });
+  const outcome = await step.change(node, changes, async () =>
+    step.did(`${node} calls groups.mute for ${subject} and ${group}`, await request()),
+  );
+  if (isKnown && outcome.code === 'unknown_user') step.violation('an operator cannot mute a user', `${outcome}`);
+  return outcome;
 }
 
 export function setWord(step, word, isOn) {
@@ -114,14 +132,10 @@ export const RULES = [
     name: 'mute in a group',
     weight: 1,
     run(step) {
-      const { model, random } = step;
+      const { model, random, subject } = step;
       const hosted = model.hosted.filter((group) => model.fact('dismissed', group).value === NO);
       const group = random.pick([...GROUPS.map((name) => model.group(KIND.group, name)), ...hosted]);
-      const fact = step.model.fact('muted in', step.subject, group);
-      const fields = { userId: step.subject.id, groupId: group.target };
-      if (turnsOn(step, fact, 0.3))
-        return set(step, [[fact, YES]], 'group/user/gag/add', { ...fields, minute: MINUTES });
-      return set(step, [[fact, NO]], 'group/user/gag/rollback', fields);
+      return muteInGroup(step, group, turnsOn(step, model.fact('muted in', subject, group), 0.3), step.node());
     },
   },
   {
@@ -194,7 +208,11 @@ export const RULES = [
       const file = join(cluster.directory, 'app.toml');
       writeFileSync(
         file,
-        appTable(cluster.receivers.webhooks({ messages: isOn, beforeSend: model.hasBeforeSend }), needsFriends),
+        appTable(
+          cluster.receivers.webhooks({ messages: isOn, beforeSend: model.hasBeforeSend }),
+          model.policy,
+          needsFriends,
+        ),
         { mode: 0o600 },
       );
       await step.change(

@@ -3,6 +3,7 @@
 import { call } from '../clients/http.js';
 import { MAYBE, NO } from '../model/logic.js';
 import { KIND } from '../model/model.js';
+import { without } from '../model/policy.js';
 import { writingRules } from '../model/rules.js';
 import { anyConversation, anyWord, newId } from './inputs.js';
 import { withDevice } from './messages.js';
@@ -116,6 +117,7 @@ async function anyStream(step) {
 export const STREAMS = [
   withDevice({
     name: 'begin a stream',
+    fits: without('streams'),
     weight: 1.2,
     async run(step, device) {
       const stream = begin(step, anyConversation(step), device.node, { device });

@@ -52,10 +52,17 @@ export async function store(step, text, { node, only, byClient, isOrdinary }, re
   const { model } = step;
   const { message, author } = text;
   const full = () => ({ reason: 'a full node has accepted', applies: truth(node.state === 'full'), steps: [] });
-  const rules = () => [full(), ...(byClient ? writingRules(model, node, author, message.conversation) : [])];
+  const clientRules = () => [
+    model.policy.rule('directed', only),
+    ...writingRules(model, node, author, message.conversation),
+  ];
+  const rules = () => [full(), ...(byClient ? clientRules() : [])];
   const audience = () => model.audience(message.conversation, only && [...only, author]);
   const webhook = model.fact('webhook');
   const hadWebhook = webhook.at(node);
+  const blocks = model.accounts
+    .map((account) => [account, model.fact('blocks', account, author)])
+    .filter(([, fact]) => byClient && fact.at() === YES);
   const { outcome, isAllowed } = await write(step, text, { node, rules, audience }, request);
   if (isOrdinary && isAllowed && outcome.done === NO && !outcome.isBusy)
     step.violation('a message is refused without a reason', `${outcome}`);
@@ -68,6 +75,7 @@ export async function store(step, text, { node, only, byClient, isOrdinary }, re
       node,
       byClient,
       hasEvent,
+      blocks: new Map(blocks.map(([account, fact]) => [account, fact.step])),
       isDirected: Boolean(only),
       isPending: outcome.done === MAYBE,
     });

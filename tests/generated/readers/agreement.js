@@ -32,11 +32,10 @@ async function backEndView(check, node) {
 /** What only clients read at a node, by name. */
 async function clientView(check, node, account) {
   const { model } = check;
-  const cursor = account.devices.findLast((device) => device.isOnline)?.session.cursor;
   const session = await Session.open(node, 'websocket', {
     token: account.validTokens.at(-1),
     device: `reader-${model.readings++}`,
-    cursor,
+    cursor: account.cursor,
   });
   const frames = [
     { t: 'card', user: account.id },

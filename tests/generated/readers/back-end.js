@@ -11,7 +11,12 @@ import { OBEYS, isCertainlyVisible, stepsOf } from '../model/visibility.js';
 import { Unreadable } from './check.js';
 import { PAGE_SIZES, conversationsOf } from './clients.js';
 
-const QUERIES = { [KIND.private]: 'v3/message/private/query', [KIND.group]: 'v3/message/group/query' };
+/** A back end may call a discussion a group. */
+const QUERIES = {
+  [KIND.private]: 'v3/message/private/query',
+  [KIND.group]: 'v3/message/group/query',
+  [KIND.discussion]: 'v3/message/group/query',
+};
 const HOUR_MS = 3_600_000;
 /** Messages that `why` explains in a phase. Each takes a process. */
 const EXPLAINED = 3;
@@ -107,7 +112,7 @@ export const BACK_END = [
         check.compare(
           undefined,
           marks.filter(isOwn),
-          (text) => (text.role === 'message' || text.field) && text.author === account,
+          (text) => (['message', 'push text'].includes(text.role) || text.field) && text.author === account,
           `${account} at ${check.node}`,
         );
         check.compare(

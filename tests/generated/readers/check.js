@@ -73,7 +73,7 @@ export class Check {
   }
 
   /** Runs `work` with a new session of each account. By default, it resumes where a device of the account is. */
-  forEachSession(work, cursorOf = (account) => account.devices.findLast((device) => device.isOnline)?.session.cursor) {
+  forEachSession(work, cursorOf = (account) => account.cursor) {
     return this.forEachAccount(async (account) => {
       const hello = {
         token: account.validTokens.at(-1),

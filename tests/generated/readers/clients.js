@@ -2,7 +2,7 @@
 
 import { decode } from '../../services/support/rong-client.js';
 import { Vendor } from '../clients/vendor.js';
-import { MAYBE, YES } from '../model/logic.js';
+import { MAYBE, NO, YES } from '../model/logic.js';
 import { PREFIX, marksIn } from '../model/markers.js';
 import { KIND } from '../model/model.js';
 import { OBEYS, isCertainlyVisible, stepsOf } from '../model/visibility.js';
@@ -45,6 +45,44 @@ function checkOrigin(check, { type, content, origin }) {
   }));
 }
 
+/** The message of the model that a reader has `found`, unless its recall may be missing or erased. */
+function messageWithMarks(check, conversation, found) {
+  const messages = check.model.messages.filter((one) => one.conversation === conversation && one.id === found.id);
+  return !check.inFailure && messages.length === 1 && messages[0].from.erased === NO ? messages[0] : undefined;
+}
+
+const about =
+  (check, { id, steps }) =>
+  () => ({ subject: id, detail: `at ${check.node}`, steps });
+
+/** A message of a history keeps the marks of its recall. */
+function checkRecallMarks(check, conversation, found) {
+  const message = messageWithMarks(check, conversation, found);
+  for (const [name, expected] of Object.entries(message?.recallMarks ?? {})) {
+    const kinds = [`shows a mark (${name}) that no recall has set`, `lacks the mark (${name}) of a recall`];
+    check.expectTruth(Boolean(found[name]), expected, kinds, about(check, message));
+  }
+}
+
+/** A message that has disappeared without a notice is not the last one of its conversation. */
+function checkLast(check, conversation, found) {
+  const message = messageWithMarks(check, conversation, found);
+  if (message) check.expect(message.recallMarks.delete !== YES, 'ends with a deleted message', about(check, message));
+}
+
+/** Enters a chatroom and reads its history. A user who is banned from it gets nothing. */
+async function readRoom(check, session, account, room) {
+  const { value, step } = check.model.fact('banned from', account, room);
+  const outcome = await session.ask({ t: 'room_join', target: room.target, count: 50 });
+  const isBanned = outcome.code === 'banned';
+  const finding = () => ({ subject: `${account} in ${room}`, detail: `at ${check.node}`, steps: [step] });
+  check.expectTruth(isBanned, value, ['refuses a user who is not banned', 'admits a banned user'], finding);
+  if (isBanned) return;
+
+  const marks = [...marksOf(check.need(outcome, 'room_join')), ...(await readHistory(check, session, account, room))];
+  check.compare(account, marks, (text) => text.role === 'message' && text.conversation === room);
+}
+
 async function readHistory(check, session, account, conversation) {
   const isForward = check.random.chance(0.3);
   const frame = {
@@ -59,7 +97,10 @@ async function readHistory(check, session, account, conversation) {
     subject: `${conversation}`,
     detail: `read by ${account} at ${check.node}`,
   }));
-  for (const message of pages.flatMap((page) => page.messages)) checkOrigin(check, message);
+  for (const message of pages.flatMap((page) => page.messages)) {
+    checkOrigin(check, message);
+    checkRecallMarks(check, conversation, message);
+  }
   const marks = marksOf(pages);
   for (const text of marks.map((mark) => check.model.textOf(mark)).filter((one) => one?.message)) {
     const finding = () => ({
@@ -107,14 +148,8 @@ export const CLIENTS = [
     obeys: OBEYS.state,
     read: (check) =>
       check.forEachSession(async (account, session) => {
-        const marks = [];
-        for (const room of conversationsOf(check.model, account, [KIND.room])) {
-          marks.push(
-            ...marksOf(check.need(await session.ask({ t: 'room_join', target: room.target, count: 50 }), 'room_join')),
-          );
-          marks.push(...(await readHistory(check, session, account, room)));
-        }
-        check.compare(account, marks, (text) => text.role === 'message' && text.conversation.kind === KIND.room);
+        for (const room of conversationsOf(check.model, account, [KIND.room]))
+          await readRoom(check, session, account, room);
       }),
   },
   {
@@ -137,6 +172,8 @@ export const CLIENTS = [
           KIND.system,
         ])) {
           const { kind, target } = conversation.address(account);
+          const entry = listed.find((one) => one.kind === kind && one.target === target);
+          if (entry?.last) checkLast(check, conversation, entry.last);
           const isOwed = !conversation.hasMembers || model.membership(account, conversation).value === YES;
           const message = model.messages.findLast(
             (one) => one.conversation === conversation && one.body && isCertainlyVisible(one.body, account),
@@ -147,11 +184,7 @@ export const CLIENTS = [
             detail: `at ${check.node}`,
             steps: stepsOf(model, message.body, account),
           });
-          check.expect(
-            listed.some((one) => one.kind === kind && one.target === target),
-            'lacks a conversation',
-            finding,
-          );
+          check.expect(entry, 'lacks a conversation', finding);
         }
       }),
   },
@@ -162,7 +195,10 @@ export const CLIENTS = [
       check.forEachSession(async (account, session) => {
         const { model } = check;
         const { groups } = check.need(await session.ask({ t: 'groups' }), 'groups');
-        const { users } = check.need(await session.ask({ t: 'users', ids: model.users.map(({ id }) => id) }), 'users');
+        const { users } = check.need(
+          await session.ask({ t: 'users', ids: [...model.accounts, model.stranger].map(String) }),
+          'users',
+        );
         check.compare(account, marksOf([groups, users]));
         for (const conversation of conversationsOf(model, account, [KIND.discussion, KIND.group])) {
           const { value, step } = model.membership(account, conversation);

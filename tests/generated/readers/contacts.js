@@ -29,6 +29,12 @@ export async function queryAll(check, node, path, fields, name, size = check.ran
 /** Friends still get the card of a removed user, but without the profile. */
 const hasCard = (model, viewer, account) => or(isPresent(model, account), model.friendship(viewer, account).value);
 
+/** Whether the rule `lookup` certainly lets `viewer` see the account. Messages and former groups can be further reasons. */
+function isAcquainted(model, viewer, account) {
+  const hasBoth = (group) => [viewer, account].every((one) => model.membership(one, group).value === YES);
+  return viewer === account || model.friendship(viewer, account).value === YES || model.conversations.some(hasBoth);
+}
+
 function expectFriendship(check, account, other, found, isListed = YES) {
   const { value, step } = check.model.friendship(account, other);
   const finding = () => ({
@@ -62,6 +68,10 @@ async function readCard(check, viewer, session, account) {
     detail: `at ${check.node}`,
     steps: [...facts, model.friendship(viewer, account)].map(({ step }) => step),
   });
+  if (outcome.code === 'policy_lookup') {
+    check.expect(model.policy.has('lookup') && !isAcquainted(model, viewer, account), 'hides an acquaintance', finding);
+    return;
+  }
   check.expectTruth(
     outcome.code !== 'not_found',
     hasCard(model, viewer, account),
@@ -148,14 +158,15 @@ export const CONTACTS = [
       check.forEachSession(async (viewer, session) => {
         const { model } = check;
         const friends = await listOf(check, session, { t: 'contacts' }, 'users');
-        const everybody = await listOf(check, session, { t: 'directory' }, 'users');
+        const hasDirectory = !model.policy.has('lookup');
+        const everybody = hasDirectory ? await listOf(check, session, { t: 'directory' }, 'users') : [];
         for (const account of model.accounts) {
           const [friend, entry] = [friends, everybody].map((list) => list.find(({ id }) => id === account.id));
           expectFriendship(check, viewer, account, Boolean(friend), isPresent(model, account));
           if (entry) expectFriendship(check, viewer, account, entry.friend);
           for (const person of [friend, entry].filter(Boolean))
             check.compareFields(viewer, person, ['friend', viewer, account, 'remark']);
-          const isOwed = isPresent(model, account) === YES && account !== viewer;
+          const isOwed = hasDirectory && isPresent(model, account) === YES && account !== viewer;
           if (isOwed)
             check.expect(entry, 'lacks a user', () => ({
               subject: account.id,

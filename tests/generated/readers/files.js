@@ -52,6 +52,14 @@ export const FILES = [
         check.cluster.running.map(async (node) => {
           for (const file of check.inFailure ? [] : filesThat(check, YES)) {
             const { status, bytes } = await http(node, 'GET', file.path);
+            const isWithheld = check.model.policy.isPublic ? check.model.fact('removed', file.owner).value : NO;
+            check.expectTruth(
+              status === 410,
+              isWithheld,
+              ['a file is gone', 'the file of a removed user can be downloaded'],
+              about(file, `${status} at ${node}`),
+            );
+            if (status === 410) continue;
             check.expect(status === 200, 'a file cannot be downloaded', about(file, `${status} at ${node}`));
             if (status === 200)
               check.expect(

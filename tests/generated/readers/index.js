@@ -17,6 +17,7 @@ import { CLIENTS } from './clients.js';
 import { CONTACTS } from './contacts.js';
 import { FILES } from './files.js';
 import { HOSTED } from './hosted.js';
+import { MODERATION } from './moderation.js';
 import { NODES } from './nodes.js';
 import { RECEIVERS } from './receivers.js';
 import { SESSIONS } from './sessions.js';
@@ -29,6 +30,7 @@ export const READERS = [
   ...HOSTED,
   ...AGREEMENT,
   ...BACK_END,
+  ...MODERATION,
   ...FILES,
   ...RECEIVERS,
   ...NODES,

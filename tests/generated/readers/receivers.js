@@ -18,6 +18,18 @@ function isEvent(entry, { event, operatorId, groupId, userIds, since }) {
   return isAlike && entry.time >= since && userIds.every((id) => entry.userIds.includes(id));
 }
 
+/** Checks a text that a notification has shown to the user of a registration. */
+function checkNotified(check, { key, device }, text) {
+  const { model } = check;
+  const block = text.message?.blocks.get(device.account);
+  const finding = () => ({ subject: text.marker, detail: key, steps: [block, ...text.steps], isPermanent: true });
+  const isIgnored = text.role === 'push text' && model.policy.has('push_texts');
+  check.expect(!isIgnored, 'shows a text that a client has chosen', finding);
+  // A block that has ended since may have ended before the notification was due.
+  const isBlocked = block && block === model.fact('blocks', device.account, text.author).step;
+  check.expect(!isBlocked, 'shows a message of a blocked user', finding);
+}
+
 export const RECEIVERS = [
   {
     name: 'webhook',
@@ -27,7 +39,7 @@ export const RECEIVERS = [
       check.compare(
         undefined,
         marks,
-        (text) => text.role === 'message' && text.message.hasEvent === YES,
+        (text) => ['message', 'push text'].includes(text.role) && text.message.hasEvent === YES,
         'the receiver',
       );
     },
@@ -88,8 +100,12 @@ export const RECEIVERS = [
     read(check, latest) {
       const { model, cluster } = check;
       const marksOf = ({ key }) => cluster.receivers.notifications.get(key) ?? [];
-      for (const registration of model.registrations)
-        check.compare(registration.device.account, marksOf(registration), undefined, registration.key);
+      for (const registration of model.registrations) {
+        const marks = marksOf(registration);
+        check.compare(registration.device.account, marks, undefined, registration.key);
+        for (const text of marks.map((mark) => model.textOf(mark)).filter(Boolean))
+          checkNotified(check, registration, text);
+      }
       for (const probe of model.probes) {
         const { registration, text, expected } = probe;
         const { token } = registration.device;
