@@ -120,7 +120,8 @@ async function answer(step, caller, entry, accept) {
   if (entry.target && !group) return;
   const states = answerStates(model, entry, parties, accept);
   const isNew = not((group ? model.membership(user, group) : model.friendship(from, user)).at(node));
-  const isJoining = and(consents, or(MAYBE, and(isNew, truth(entry.state === 'consent'))));
+  // The node has just listed the entry, so it knows that the user is asked.
+  const isJoining = consents !== NO && entry.state === 'consent' ? YES : and(consents, MAYBE);
   const barriers = group && accept ? joiningRules(model, node, user, group, isJoining) : [];
   const mayInvite = entry.kind === 'invitation' ? roles.may(from, 'invite') : YES;
   const result = await act(step, caller, {
@@ -271,8 +272,8 @@ export const REQUESTS = [
       if (!entry) return;
       const accept = random.chance(0.7);
       const group = model.hosted.find(({ target }) => target === entry.target);
-      if (group && entry.state === 'consent' && accept && random.chance(0.25))
-        await muteInGroup(step, group, true, caller.node);
+      const isInvited = group && entry.state === 'consent' && entry.user === step.subject.id;
+      if (isInvited && accept && random.chance(0.25)) await muteInGroup(step, group, true, caller.node);
       await (!accept && entry.from === step.subject.id
         ? withdraw(step, caller, entry, own.includes(entry))
         : answer(step, caller, entry, accept));
