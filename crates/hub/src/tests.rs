@@ -169,7 +169,7 @@ async fn a_private_message_does_not_wait_for_all_members_of_a_large_group() {
     assert_eq!(hub.call(member.clone(), joins).await, Ok(Answer::Done));
     for (number, user) in std::iter::repeat_n(&member, MEMBERS).chain([&bo]).enumerate() {
         let open = Open {
-            rights: Default::default(),
+            rights: Arc::default(),
             amendments: false,
             session: hub.next_session(),
             user: user.clone(),

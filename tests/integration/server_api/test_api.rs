@@ -168,7 +168,7 @@ impl TestApi {
         let session = self.hub.next_session();
         let (events, mut received) = mpsc::unbounded_channel();
         let open = Open {
-            rights: Default::default(),
+            rights: Arc::default(),
             amendments: false,
             session,
             user: user(id),

@@ -5,6 +5,7 @@ use crate::{
     log::{Amend, Item, ItemId, Series, Vector},
     model::{Content, Conversation, Flags, INTERRUPTED, Kind, MessageId, NodeId, UserKey},
     replica::{Caller, Input, Open, Outgoing, Request, SessionId},
+    rights::{Policy, Rights},
 };
 use std::sync::Arc;
 
@@ -22,7 +23,10 @@ impl World {
         let request = |request| Input::Request(caller, user.clone(), request);
         let input = match self.rng.below(12) {
             0..3 => Input::Open(Open {
-                rights: Default::default(),
+                rights: Arc::new(Rights::new(
+                    if r.is_multiple_of(3) { Policy::public() } else { Policy::default() },
+                    None,
+                )),
                 session,
                 user: user.clone(),
                 device: ["a", "b"][self.rng.below(2)].into(),

@@ -4,7 +4,7 @@ use super::amendments;
 use crate::{
     hash::{Map, Set, map, set},
     log::{Body, Changes, Fact, FactKey, GroupSetting, Item, RecallKey, Table, Vector, dismissal},
-    model::{Conversation, Flags, Kind, MessageId, Timestamp, UserKey},
+    model::{Conversation, Flags, Kind, MessageId, RecalledAs, Timestamp, UserKey},
     store::Stored,
 };
 use std::{collections::BTreeMap, sync::Arc};
@@ -17,6 +17,8 @@ pub struct Log {
     pub items: Vec<Stored>,
     pub amendments: Vec<Stored>,
     pub recalled: Set<RecallKey>,
+    /// The marks of all recalls of each message.
+    pub marks: Map<RecallKey, RecalledAs>,
     pub reads: Map<(UserKey, Conversation), Vector>,
     pub members: BTreeMap<(UserKey, Arc<str>), Changes>,
     dismissed: BTreeMap<Arc<str>, Fact>,
@@ -29,11 +31,19 @@ impl Log {
             amendments: items.iter().filter(|(_, item)| item.amendment().is_some()).cloned().collect(),
             items,
             recalled: set(),
+            marks: map(),
             reads: map(),
             members: BTreeMap::new(),
             dismissed: BTreeMap::new(),
         };
         for (_, item) in &log.items {
+            let marks =
+                if let Body::Recall(recall) = &item.body { recall.marks.into() } else { item.recalled_as() };
+            if marks != RecalledAs::default() {
+                let all = log.marks.entry(item.concerned().recall_key()).or_default();
+                *all = all.and(marks);
+            }
+
             match &item.body {
                 Body::Recall(_) => drop(log.recalled.insert(item.concerned().recall_key())),
                 Body::Message(_) | Body::Amendment(_) if item.is_blank() => {

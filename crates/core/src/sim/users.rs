@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     log::GroupKey,
-    model::{Content, Conversation, Flags, Kind, MessageId, UserKey},
+    model::{Content, Conversation, Flags, Kind, MessageId, RecalledAs, UserKey},
     replica::{Caller, Input, Open, Outgoing, Request, SessionId},
 };
 use std::{collections::VecDeque, sync::Arc};
@@ -30,7 +30,7 @@ impl World {
         let device = &mut self.devices[at];
         device.session = Some((self.nodes[node].id, session));
         let open = Open {
-            rights: Default::default(),
+            rights: Arc::default(),
             session,
             user: device.user.clone(),
             device: device.name.clone(),
@@ -178,7 +178,7 @@ impl World {
             to: message.to.clone(),
             id,
             extra: "".into(),
-            marks: Default::default(),
+            marks: RecalledAs((self.now.0 % 4) as u8).into(),
         };
         self.request(at, request);
     }

@@ -11,7 +11,7 @@ use super::{
 use crate::{
     access::Reader,
     log::{Changes, GroupKey, Item, ItemId},
-    model::{Conversation, Kind, Message, MessageId, UserKey},
+    model::{Conversation, Kind, Message, MessageId, RecalledAs, UserKey},
     read::{Direction, ListRequest, Listed, View, access, conversation_page, history, unread},
 };
 use std::{collections::BTreeSet, sync::Arc};
@@ -158,6 +158,15 @@ impl Check<'_> {
             if is_recalled != item.is_blank() {
                 return Err(format!("R1: the recalled message {} has its content", item.concerned().message));
             }
+            if item.recalled_as()
+                != log.marks.get(&item.concerned().recall_key()).copied().unwrap_or_default()
+            {
+                return Err(format!(
+                    "R1: the message {} lacks a mark of its recalls",
+                    item.concerned().message
+                ));
+            }
+
             let sees = |at| of.kind == Kind::Private || log.is_member(user, &of.target, at);
             amendments::check(&log.amendments, item, is_recalled, sees)
                 .map_err(|why| format!("R1: {why}"))?;
@@ -194,12 +203,9 @@ impl Check<'_> {
         match listed.iter().filter(|listed| listed.conversation == *of).collect::<Vec<_>>()[..] {
             [] if !is_expected => Ok(()),
             [row] if is_expected || may_stay() => {
-                if row.last.as_ref() != seen.history.last() {
-                    return Err(format!(
-                        "R1: the list has {:?} instead of {:?}",
-                        row.last,
-                        seen.history.last()
-                    ));
+                let last = seen.history.iter().rfind(|item| !item.recalled_as().has(RecalledAs::DELETED));
+                if row.last.as_ref() != last {
+                    return Err(format!("R1: the list has {:?} instead of {last:?}", row.last));
                 }
                 self.count((row.unread, row.mention), seen)
             }
