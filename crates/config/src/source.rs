@@ -177,10 +177,10 @@ fn set_field(app: &mut App, field: &str, value: Value) -> Result<(), String> {
             app.rules = value.try_into().map_err(|error: toml::de::Error| error.message().to_owned())?;
         }
         ("policy", value) => {
-            app.policy = value.try_into().map_err(|_| "must be \"public\" or \"trusted\"")?
+            app.policy = value.try_into().map_err(|_| "must be \"public\" or \"trusted\"")?;
         }
         ("reports", value) => {
-            app.reports = value.try_into().map_err(|_| "must be true, false or \"auto\"")?
+            app.reports = value.try_into().map_err(|_| "must be true, false or \"auto\"")?;
         }
 
         (unknown, _) => {

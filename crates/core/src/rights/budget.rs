@@ -27,9 +27,8 @@ pub struct Daily {
 impl Daily {
     /// The sum at the time `now`.
     pub fn sum(&mut self, now: Timestamp) -> u64 {
-        while let Some((_, amount)) = self.amounts.pop_front_if(|(end, _)| *end <= now) {
-            self.sum -= amount;
-        }
+        let ended = self.amounts.partition_point(|(end, _)| *end <= now);
+        self.sum -= self.amounts.drain(..ended).map(|(_, amount)| amount).sum::<u64>();
         self.sum
     }
 
@@ -148,7 +147,8 @@ impl Budget {
     }
 
     fn forget_strangers(&mut self, now: Timestamp) {
-        while self.strangers.pop_front_if(|(end, _)| *end <= now).is_some() {}
+        let ended = self.strangers.partition_point(|(end, _)| *end <= now);
+        self.strangers.drain(..ended);
     }
 }
 
