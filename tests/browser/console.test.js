@@ -177,7 +177,7 @@ describe('the console', () => {
     await admin.sees('<i>Spam</i>');
     await admin.press(`Recall: ${id}`);
     await admin.confirm('Recall the message', 'Recall');
-    await admin.sees('Recalled');
+    await admin.sees('Chatroom · lobby Recalled');
     await admin.sees('<b>Cheap</b> pills');
     await admin.inspect('console-reports');
     await admin.press('Mute: Troll (troll)');

@@ -99,7 +99,7 @@
  * @typedef {object} Case a message and its reports
  * @property {string} id
  * @property {Message & {name: string, toName?: string}} message with the names of its sender and its receiver
- * @property {PushTexts & {content: string, edits: {time: number, content: string}[], omittedEdits: number}} copy
+ * @property {PushTexts & {content: string, edits: {time: number, content: string, isShortened?: boolean}[]}} copy
  * @property {{by: string, name: string, reason: string, at: number}[]} reports the newest ones
  * @property {number} total the number of all its reports
  */

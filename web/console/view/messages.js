@@ -83,10 +83,12 @@ export function recallButton(view, message, isInRow) {
   return operation(view, 'messages.recall', { target: message.id, request, isDanger: true, isInRow });
 }
 
-/** @param {Message} message */
-export function kindOf({ kind, isRecalled, isImported }) {
+/** @param {Message} message @param {Node} [place] follows the kind, before the badges */
+export function kindOf({ kind, isRecalled, isImported }, place) {
   return [
     term('kind', kind),
+    place && ' · ',
+    place,
     ' ',
     isRecalled && badge('warn', t('message.recalled')),
     isImported && badge('plain', t('message.imported')),

@@ -45,22 +45,23 @@ function origin(view, { message }) {
     'div',
     {},
     userLink(view, message.from, message.name),
-    h('p', { class: 'detail' }, kindOf(message), ' · ', receiverLink(view, message, message.toName)),
+    h('p', { class: 'detail' }, kindOf(message, receiverLink(view, message, message.toName))),
     h('p', { class: 'detail' }, time(message.at)),
   );
 }
 
 /** The message as it was sent, and its edits. @param {Case} one */
 function copyCell({ message, copy }) {
-  const edits = copy.edits.map(({ time: at, content }) =>
-    h('div', {}, hint(t('reports.edited'), t('space'), time(at)), contentBlock(message.class, content)),
+  const edits = copy.edits.map(({ time: at, content, isShortened }) =>
+    h(
+      'div',
+      {},
+      hint(t('reports.edited'), t('space'), time(at)),
+      contentBlock(message.class, content),
+      isShortened && hint(t('reports.shortened')),
+    ),
   );
-  return excerpt(
-    contentBlock(message.class, copy.content),
-    pushTexts(copy),
-    copy.omittedEdits > 0 && hint(t('reports.omitted', { n: copy.omittedEdits })),
-    edits,
-  );
+  return excerpt(contentBlock(message.class, copy.content), pushTexts(copy), edits);
 }
 
 /** @param {View} view @param {Case} one */
