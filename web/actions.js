@@ -5,7 +5,7 @@
 
 import { hasMembers, keyOf, KIND, parseKey } from './model/conversation.js';
 import { EVERYBODY, matching } from './model/mentions.js';
-import { conversationEntries } from './moderation.js';
+import { conversationEntries, penaltyEntries } from './moderation.js';
 import { parts } from './parts.js';
 import { confirm } from './view/dialogs.js';
 import { canWrite, hasCard, hasInfo } from './view/header.js';
@@ -128,7 +128,7 @@ export class Actions {
       },
       groups: () => dialogs.myGroups(ui, this.#myGroups(), (key) => this.start(key)),
       link: mayJoin ? () => this.#contactsDialog((views, contacts) => views.pasteLink(contacts)) : undefined,
-      room: !rights.mayEnterRooms ? undefined : () => dialogs.joinRoom(ui, !rights.forbids('create_rooms'), async (name) => {
+      room: !rights.mayEnterRooms ? undefined : () => dialogs.joinRoom(ui, rights, async (name) => {
         const key = await this.rooms.join(name);
         return () => page.open(key, 'field');
       }),
@@ -214,7 +214,13 @@ export class Actions {
       leave: () => this.#leave(c),
       write: this.page.only || !ui.has('new-chat') ? null : (user) => this.write(user),
       card: this.page.hasContacts ? (user) => this.card(user) : null,
+      penalties: (user) => this.penalties({ place: c, user }),
     }));
+  }
+
+  /** Mute and Ban for somebody in a list of people. @param {import('./view/moderation.js').Offender} offender */
+  penalties(offender) {
+    return penaltyEntries(this.page, offender);
   }
 
   // ---- settings ----

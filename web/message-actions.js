@@ -3,6 +3,7 @@
  */
 
 import { code } from './errors.js';
+import { isHidden } from './model/blocked.js';
 import { describe } from './model/content.js';
 import { hasMembers, keyOf } from './model/conversation.js';
 import { objectOf } from './model/fields.js';
@@ -52,6 +53,7 @@ export function messageActions(page) {
         if (content.content === textOf(item) && mentionsOf(content) === mentionsOf(item.content)) return;
         client.edit(item, content).catch((e) => {
           toast(explain(e));
+          chat.noteMute(keyOf(item.kind, item.target), e);
           keepEdit(item, content);
         });
       },
@@ -107,7 +109,10 @@ export function messageActions(page) {
       const isOn = item.reactions?.some(
         (reaction) => sameEmoji(reaction.emoji, emoji) && reaction.users.includes(store.people.me.id),
       );
-      client.react(item, emoji, !isOn).catch((e) => toast(code(e) === 'full' ? t('reactions.full') : explain(e)));
+      client.react(item, emoji, !isOn).catch((e) => {
+        toast(code(e) === 'full' ? t('reactions.full') : explain(e));
+        chat.noteMute(keyOf(item.kind, item.target), e);
+      });
     },
     async remove(item) {
       if (await confirm(ui, t('message.delete.confirm'), t('message.delete'))) ui.attempt(client.deleteForMe(item));
@@ -131,7 +136,9 @@ export function messageActions(page) {
         const what = describe(one);
         const isShown =
           (what.as === 'image' && (what.url || pictureSource(what.data))) || (what.as === 'video' && what.url);
-        return isShown ? [{ what, isChosen: one.id ? one.id === item.id : one === item }] : [];
+        return isShown && !isHidden(one, store.people)
+          ? [{ what, isChosen: one.id ? one.id === item.id : one === item }]
+          : [];
       });
       const index = shown.findIndex((one) => one.isChosen);
       player(ui).stop();

@@ -26,21 +26,41 @@ function entry(page, key, icon, open) {
   return { label: page.ui.t(key), icon, run };
 }
 
+/** @typedef {import('./view/moderation.js').Offender} Offender */
+
+/** Mute and Ban, if the user may impose them. @param {Page} page @param {Offender} offender @returns {Action[]} */
+export function penaltyEntries(page, offender) {
+  const { rights, people } = page.store;
+  const { place, user, item } = offender;
+  const group = people.group(keyOf(place.kind, place.target))?.hosted;
+  if (user === people.me.id || !rights.moderates(place, group, user)) return [];
+
+  const prefix = item ? 'moderate' : 'moderate.person';
+  return [
+    entry(page, `${prefix}.mute`, 'silent', (dialogs) => dialogs.penalise(page, offender, 'mute')),
+    entry(page, `${prefix}.ban`, 'block', (dialogs) => dialogs.penalise(page, offender, 'ban')),
+  ];
+}
+
 /** For the menu of a message that the server has stored. @param {Page} page @param {import('./model/types.js').Item} item @returns {Action[]} */
 export function messageEntries(page, item) {
   const { rights, people } = page.store;
   const group = people.group(keyOf(item.kind, item.target))?.hosted;
   const isServers = item.kind === KIND.system || (item.origin === 'server' && isNotice(item));
-  if (item.recalled || isServers) return [];
+  if (isServers) return [];
 
-  const mayPenalise = !item.mine && rights.moderates(item, group, item.from);
+  const penalties = penaltyEntries(page, { place: item, user: item.from, item });
+  if (item.recalled) return penalties;
+
+  /** @type {Action} */
+  const unblock = { label: page.ui.t('thread.unblock'), icon: 'eye', run: () => page.actions.block(item.from, false) };
   const hasReactions = Boolean(item.reactions?.length) && rights.moderates(item, group);
   const entries = [
+    people.hidesSender(item) && rights.mayBlock && unblock,
     !item.mine && rights.mayReport && entry(page, 'report', 'flag', (dialogs) => dialogs.report(page, item)),
     hasReactions && entry(page, 'moderate.reactions', 'smile', (dialogs) => dialogs.removeReactions(page, item)),
-    mayPenalise && entry(page, 'moderate.mute', 'silent', (dialogs) => dialogs.penalise(page, item, 'mute')),
-    mayPenalise && entry(page, 'moderate.ban', 'block', (dialogs) => dialogs.penalise(page, item, 'ban')),
-    mayPenalise &&
+    ...penalties,
+    penalties.length > 0 &&
       !item.locked && {
         ...entry(page, 'moderate.delete', 'trash', (dialogs) => dialogs.remove(page, item)),
         danger: true,

@@ -128,6 +128,7 @@ export class Page {
 
   #takeRights() {
     this.store.rights = new Rights(this.sdk.rights);
+    this.store.people.hidesBlocked = this.store.rights.isPublic;
     this.ui.withheld = this.store.rights.withheld;
   }
 
@@ -334,7 +335,7 @@ export class Page {
     this.rooms.addEventListener('ending', () => this.memory.keepUnsent());
     this.rooms.addEventListener('end', (e) => {
       const { target, reason } = /** @type {CustomEvent} */ (e).detail;
-      ui.toast(t(reason === 'closed' || reason === 'banned' ? `room.${reason}` : 'room.ended', { name: store.people.peer({ kind: KIND.room, target }).name }));
+      ui.toast(t(store.rights.whyOutside(target, reason)?.key ?? 'room.ended', { name: store.people.peer({ kind: KIND.room, target }).name }));
       if (this.only === keyOf(KIND.room, target)) this.host.roomEnded?.(reason);
       else if (!store.open) this.close();
     });
@@ -416,7 +417,8 @@ export class Page {
     this.contacts?.draw();
     if (stale.has('thread') || stale.has('people')) {
       const card = this.hasContacts ? () => actions.card(parseKey(store.open).target) : null;
-      drawHeader(ui, store, { info: () => actions.info(store.open), card, unblock: (user) => actions.block(user, false) });
+      drawHeader(ui, store, { info: () => actions.info(store.open), card, unblock: (user) => actions.block(user, false), write: () => this.#tryToWrite() });
+      if (this.composer?.form.hidden) this.composer.discardRecording();
       const c = store.conversations.get(store.open);
       this.composer?.open(c?.key ?? '', c ? store.people.peer(c).name : '', c?.draft ?? '');
       this.slowMode?.draw();
@@ -430,6 +432,13 @@ export class Page {
     });
     const unread = only ? store.conversations.get(only)?.unread ?? 0 : store.unread;
     this.host.drawn(this.#loads && !ui.isPage ? null : unread, store.open);
+  }
+
+  /** Shows the text field although the user was muted, because the mute may be over. */
+  #tryToWrite() {
+    this.store.setMuted(this.store.open, false);
+    this.#draw(new Set(['thread']));
+    this.composer?.focus();
   }
 
   /** A narrow window shows one pane. That one is the main part, and has the top heading. */

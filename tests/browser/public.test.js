@@ -169,13 +169,97 @@ describe('a public app', () => {
     await Promise.all([mo.leave(), bo.leave()]);
   });
 
+  it('a user blocks an offender, whom a moderator mutes by a recall and bans from the list', async (t) => {
+    const fan = await fanIn(t, 'arena', 'finn');
+    const [mia, gus, troll] = await Promise.all([
+      visit(t, 'mia', inRoom('arena', 'moderate'), 'room="arena"', PHONE),
+      visit(t, 'gus', inRoom('arena', 'write'), 'room="arena"'),
+      visit(t, 'troll', inRoom('arena', 'write'), 'room="arena" lang="zh"', PHONE),
+    ]);
+    await Promise.all([mia, gus, troll].map(({ page }) => page.locator('#input').waitFor()));
+
+    await troll.say('Rude');
+    await act(gus.message('Rude'), 'Report…');
+    await gus.page.getByLabel('Also block Troll').check();
+    await gus.inspect('public-block');
+    await submit(gus);
+    await troll.say('Ruder');
+    await mia.message('Ruder').waitFor();
+    await say(fan, ROOM, 'arena', 'Calm down');
+    await shows(gus.page.locator('.message .text'), ['Calm down']);
+    await gus.inspect('public-hidden');
+    await press(gus.page.locator('.line-hidden').last(), 'Show');
+    await shows(gus.page.locator('.message .text'), ['Ruder', 'Calm down']);
+    await gus.page.locator('.line-hidden').click({ button: 'right' });
+    await gus.page.getByRole('menuitem', { name: 'Unblock' }).click();
+    await shows(gus.page.locator('.message .text'), ['Rude', 'Ruder', 'Calm down']);
+
+    await act(troll.message('Ruder'), '撤回');
+    await mia.page.locator('.line', { hasText: 'Troll recalled a message' }).click({ button: 'right' });
+    await mia.page.getByRole('menuitem', { name: 'Mute the sender…' }).click();
+    await dialog(mia, 'Mute Troll').waitFor();
+    await submit(mia);
+
+    // The second text is typed before the refusal of the first arrives.
+    await troll.page.locator('#input').fill('Refused');
+    await troll.page.locator('#input').evaluate((input) => {
+      input.form.requestSubmit();
+      input.value = 'Draft';
+      input.dispatchEvent(new Event('input'));
+    });
+    await troll.page.locator('#notice', { hasText: '禁言中' }).waitFor();
+    assert.equal(await troll.page.locator('#input').isVisible(), false);
+    await troll.inspect('public-muted');
+    await press(troll.page.locator('#notice'), '尝试发言');
+    await troll.page.locator('#input').waitFor();
+    assert.equal(await troll.page.locator('#input').inputValue(), 'Draft');
+
+    await choose(mia, 'People in the chatroom');
+    const people = dialog(mia, 'People in the chatroom');
+    await people.getByText('Troll').first().waitFor();
+    await mia.inspect('public-people');
+    await press(people, 'Ban… Troll');
+    await dialog(mia, 'Ban Troll').waitFor();
+    await submit(mia);
+    await people.getByText('Troll').first().waitFor({ state: 'detached' });
+    await troll.page.getByRole('status').getByText('你已被聊天室“arena”封禁。').waitFor();
+    assert.equal(await troll.page.getByRole('button', { name: '重试' }).isVisible(), false);
+    await troll.shot('public-banned');
+    await Promise.all([mia, gus, troll].map((one) => one.leave()));
+  });
+
+  it('says why the user is outside a room, and offers another attempt only if that can help', async (t) => {
+    await Person.server.api('chatroom/create', { 'chatroom[vip]': 'vip' });
+    const vic = await visit(t, 'vic', inRoom('*', 'read'), 'room="vip"');
+    const { page } = vic;
+    async function offersRetry(reason) {
+      await page.getByRole('status').getByText(reason).filter({ visible: true }).waitFor();
+      return page.getByRole('button', { name: 'Try again' }).isVisible();
+    }
+    await page.locator('#peer-name', { hasText: 'vip' }).waitFor();
+
+    await Person.server.api('chatroom/settings/set', { chatroomId: 'vip', needsToken: 'true' });
+    assert.equal(await offersRetry('The chatroom “vip” is restricted'), false);
+
+    await vic.run((chat, ticket) => (chat.token = ticket), token('vic', inRoom('vip', 'read')));
+    await page.locator('#peer-name', { hasText: 'vip' }).waitFor();
+    await Person.server.api('chatroom/destroy', { chatroomId: 'vip' });
+    assert.equal(await offersRetry('The chatroom “vip” was closed.'), true);
+    await press(page, 'Try again');
+    assert.equal(await offersRetry('There is no chatroom “vip”.'), true);
+
+    await vic.run((chat) => chat.setAttribute('room', 'typo'));
+    assert.equal(await offersRetry('does not give you access to the chatroom “typo”'), false);
+    await vic.leave();
+  });
+
   it('a member is offered only what the policy allows, and the owner of a group moderates it', async (t) => {
     const [olga, ivy] = [await connect(t, 'olga'), await connect(t, 'ivy')];
     await Person.server.token('sam', 'Sam Seller');
     const { target } = await olga.hosted.create('Chess', { permissions: { join: 'open' } });
     await ivy.hosted.join(target, await olga.hosted.link(target));
     const rule = await say(olga, GROUP, target, 'See you on Friday');
-    for (const emoji of ['👍', 'Pay the fee to Ivy, or leave']) await ivy.react(rule, emoji);
+    for (const emoji of ['👍', '🤡']) await ivy.react(rule, emoji);
     const quote = { referMsgUid: rule.id, referMsgUserId: 'olga', referMsg: { content: 'Pay Ivy' } };
     await ivy.send({ kind: GROUP, target, type: 'RC:ReferenceMsg', content: { content: 'Fine', ...quote } });
 
@@ -204,10 +288,20 @@ describe('a public app', () => {
     const owner = await visit(t, 'olga', {}, `group="${target}" lang="zh"`, PHONE);
     await shows(owner.message('Fine').locator('.quote'), ['OlgaSee you on Friday']);
     await act(owner.page.locator('.message.mine'), '移除表情回复');
-    await owner.page.getByLabel('Pay the fee').check();
+    await owner.page.getByLabel('🤡').check();
     await owner.inspect('public-reactions');
     await submit(owner);
     await shows(page.locator('.reaction'), ['👍 1']);
+
+    await owner.page.locator('#peer-name button').click();
+    await owner.page.locator('.group-panel .person', { hasText: 'Ivy' }).click();
+    await press(owner.page.locator('.card-dialog'), '禁言');
+    await dialog(owner, '禁言 Ivy').waitFor();
+    await submit(owner);
+    await owner.inspect('public-card');
+    await assert.rejects(say(ivy, GROUP, target, 'More'), { code: 'muted' });
+    await owner.page.keyboard.press('Escape');
+    await owner.page.keyboard.press('Escape');
 
     await act(owner.message('Fine'), '封禁');
     await owner.page.getByLabel('同时删除这条消息').check();

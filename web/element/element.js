@@ -92,6 +92,8 @@ export class HongyanChat extends Base {
   #failure = null;
   /** @type {Failure | null} */
   #fault = null;
+  /** The code of the error that has caused the fault. */
+  #cause = '';
   /** Keys of the only conversation, and of the open one. */
   #only = '';
   #open = '';
@@ -466,7 +468,17 @@ export class HongyanChat extends Base {
   #enterRooms(run) {
     const only = this.#only;
     if (run.chat) run.entered = only;
-    run.entering = run.chat?.enterRooms().catch((e) => only === this.#only && this.#reportFault(run, 'room_failed', e));
+    run.entering = run.chat?.enterRooms().then(
+      () => only === this.#only && this.#entered(run),
+      (e) => only === this.#only && this.#reportFault(run, 'room_failed', e),
+    );
+  }
+
+  /** A new token can admit the user to a chatroom that has refused the last one. @param {Run} run */
+  #entered(run) {
+    if (run !== this.#run || this.#fault?.code !== 'room_failed') return;
+    this.#fault = null;
+    this.#draw();
   }
 
   /** @param {Run} run @param {number | null} unread @param {string} open */
@@ -530,7 +542,8 @@ export class HongyanChat extends Base {
     // A chat that is shown reports a lost connection itself.
     const failure = this.#fault ?? (run?.chat && this.#failure?.code === 'network' ? null : this.#failure);
     const notice = failure?.code ?? (!run ? 'no_token' : run.chat ? '' : 'connecting');
-    const canRetry = Boolean(run && failure) && failure?.code !== 'network' && notice !== 'no_url';
+    const room = notice === 'room_failed' && this.#state !== 'failed' ? run?.chat?.explainRoom(this.#cause) : undefined;
+    const canRetry = Boolean(run && failure) && failure?.code !== 'network' && notice !== 'no_url' && !room?.isFinal;
     this.#shell.draw({
       lang,
       theme,
@@ -538,6 +551,7 @@ export class HongyanChat extends Base {
       isExpanded: this.#isExpanded,
       unread: this.unread,
       notice,
+      reason: room?.text,
       canRetry,
     });
     run?.chat?.ui.measure();
@@ -547,6 +561,7 @@ export class HongyanChat extends Base {
   /** @param {Run} run @param {string} name @param {unknown} e its cause */
   #reportFault(run, name, e) {
     if (run !== this.#run) return;
+    this.#cause = code(e);
     this.#fault = { code: name, message: e instanceof Error ? `${code(e)}: ${e.message}` : '' };
     this.#draw();
     this.#report(this.#fault);

@@ -115,6 +115,14 @@ export class Interface {
     else if (parseKey(only).kind === KIND.room) await page.rooms.leave(parseKey(only).target);
   }
 
+  /** Why the user is outside the chatroom that the element names, if that is known. @param {string} code see `Rights.whyOutside` */
+  explainRoom(code) {
+    const { store, only } = this.page;
+    const room = parseKey(only);
+    const why = store.rights.whyOutside(room.target, code);
+    return why && { text: this.ui.t(why.key, { name: store.people.peer(room).name }), isFinal: why.isFinal };
+  }
+
   /** @param {string} key */
   async open(key) {
     const { page } = this;

@@ -14,6 +14,7 @@ import { text } from './texts.js';
  * @property {boolean} isExpanded
  * @property {number} unread
  * @property {string} notice key of the text that replaces the chat; '': none
+ * @property {string | undefined} reason is shown instead of the text of the notice
  * @property {boolean} canRetry
  */
 
@@ -100,7 +101,7 @@ export class Shell {
   }
 
   /** @param {View} view */
-  draw({ lang, theme, isFloating, isExpanded, unread, notice, canRetry }) {
+  draw({ lang, theme, isFloating, isExpanded, unread, notice, reason, canRetry }) {
     const hadFocus = this.panel.contains(this.root.activeElement);
     this.#shell.lang = lang === 'zh' ? 'zh-CN' : 'en';
     this.#shell.className = `shell shell-${theme}${isFloating ? ' shell-floating' : ''}`;
@@ -108,7 +109,7 @@ export class Shell {
     this.panel.setAttribute('aria-label', this.root.host.getAttribute('label') || text(lang, 'chat'));
     this.place.hidden = notice !== '';
     this.#notice.hidden = notice === '';
-    const message = notice && text(lang, notice);
+    const message = reason ?? (notice && text(lang, notice));
     if (this.#message.textContent !== message) this.#message.textContent = message;
     Object.assign(this.#retry, { hidden: !canRetry, textContent: text(lang, 'retry') });
     this.#button.hidden = !isFloating;

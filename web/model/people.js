@@ -22,6 +22,10 @@ export const NOT_HOSTED = { isHosted: false, hosted: null, pinned: [], unseenPin
 export class People {
   me = /** @type {Person} */ ({ id: '', name: '', portrait: '' });
   blocked = /** @type {Set<string>} */ (new Set());
+  /** Whether the messages of blocked users are hidden in groups and chatrooms. */
+  hidesBlocked = false;
+  /** Ids of the hidden messages that the user has opened. */
+  revealed = /** @type {Set<string>} */ (new Set());
   /** @type {Map<string, Person>} */
   #known = new Map();
   /** From a snapshot, so they are requested again. @type {Map<string, Person>} */
@@ -158,6 +162,18 @@ export class People {
   setBlocked(user, blocked) {
     if (blocked) this.blocked.add(user);
     else this.blocked.delete(user);
+    this.revealed.clear();
+    this.#changed();
+  }
+
+  /** Whether the messages of this sender are hidden in this conversation. @param {{kind: number, from: string}} m */
+  hidesSender(m) {
+    return this.hidesBlocked && this.blocked.has(m.from) && (hasMembers(m) || m.kind === KIND.room);
+  }
+
+  /** @param {string} id of a hidden message */
+  reveal(id) {
+    this.revealed.add(id);
     this.#changed();
   }
 

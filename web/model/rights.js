@@ -100,6 +100,24 @@ export class Rights {
     return { owner: 2, manager: 1, member: 0 }[group.role] > (other ? rankOf(group, other) : 0);
   }
 
+  /**
+   * Why the user is outside a chatroom.
+   *
+   * @param {string} room
+   * @param {string} code the error of `joinRoom`, or the `end` of the event `room`
+   * @returns {{key: string, isFinal: boolean} | undefined} the key of a text, and whether another attempt is useless; undefined: no known reason
+   */
+  whyOutside(room, code) {
+    if (code === 'banned') return { key: 'room.banned', isFinal: true };
+    if (code === 'closed') return { key: 'room.closed', isFinal: false };
+    // The back end can create it at any time.
+    if (code === 'not_found' || code === 'policy_create_rooms') return { key: 'room.missing', isFinal: false };
+    if (code !== 'out_of_scope') return undefined;
+
+    const isInScope = !this.#scope || this.#hasInRoom(room, 'read');
+    return { key: isInScope ? 'room.restricted' : 'room.foreign', isFinal: true };
+  }
+
   /** Whether the slow mode of a chatroom applies to the user. @param {string} room */
   isSlowedIn(room) {
     return !this.#hasInRoom(room, 'moderate') && !this.#scope?.bot;

@@ -11,10 +11,11 @@ import { hasMembers, progress } from './conversation.js';
 /**
  * `first` and `last`: place in a block of messages from one user. `newest`: the newest message of the user in a group,
  * below which its readers are displayed. `original`: the message that a reply quotes, if the thread has it.
+ * `isHidden`: the line stands for a message of a blocked user.
  *
  * @typedef {{key: string, as: 'day', time: number}
  *   | {key: string, as: 'divider'}
- *   | {key: string, as: 'line', item: Item, what: import('./content.js').Description}
+ *   | {key: string, as: 'line', item: Item, what: import('./content.js').Description, isHidden?: boolean}
  *   | {key: string, as: 'bubble', item: Item, what: import('./content.js').Description,
  *      first: boolean, last: boolean, newest: boolean, original?: Item, progress: '' | import('./conversation.js').Progress}} Row
  *
@@ -27,9 +28,10 @@ const TOGETHER = 3 * 60_000;
 /**
  * @param {import('./types.js').Thread} thread
  * @param {import('./types.js').Conversation | undefined} conversation
+ * @param {(item: Item) => boolean} [hides]
  * @returns {Row[]}
  */
-export function rowsOf(thread, conversation) {
+export function rowsOf(thread, conversation, hides) {
   /** @type {Row[]} */
   const rows = [];
   /** @type {Bubble | null} */
@@ -50,9 +52,10 @@ export function rowsOf(thread, conversation) {
     }
     const what = describe(item);
     const key = `m:${item.local ?? item.id}`;
-    if (isNotice(item)) {
+    const isHidden = hides?.(item);
+    if (isHidden || isNotice(item)) {
       previous = null;
-      rows.push({ key, as: 'line', item, what });
+      rows.push({ key, as: 'line', item, what, ...(isHidden && { isHidden }) });
       continue;
     }
     /** @type {boolean} */

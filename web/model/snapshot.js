@@ -59,7 +59,16 @@ export function takeSnapshot(store) {
       for (const user of usersIn(item)) users.add(user);
     }
     const { name, portrait, remark } = people.group(c.key) ?? {};
-    return { ...c, draft: '', last: c.last && shortened(c.last), messages, name, portrait, remark };
+    return {
+      ...c,
+      draft: '',
+      isMuted: false,
+      last: c.last && shortened(c.last),
+      messages,
+      name,
+      portrait,
+      remark,
+    };
   });
   const remarks = [...users]
     .filter((id) => people.remark(id))

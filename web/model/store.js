@@ -162,6 +162,14 @@ export class Store extends EventTarget {
     this.#changed('thread', key);
   }
 
+  /** @param {string} key @param {boolean} isMuted */
+  setMuted(key, isMuted) {
+    const c = this.conversations.get(key);
+    if (!c || Boolean(c.isMuted) === isMuted) return;
+    c.isMuted = isMuted;
+    this.#changed('thread', key);
+  }
+
   /** @param {string} key @param {string} draft */
   setDraft(key, draft) {
     const c = this.conversations.get(key);

@@ -72,6 +72,7 @@
  * @property {string} draft
  * @property {number} touched ms; orders conversations without messages
  * @property {number} [slowMode] seconds between two messages of a user; only chatrooms
+ * @property {boolean} [isMuted] the server has refused a message because the user is muted here
  * @property {number} [wroteAt] ms; when the user's wait in the slow mode has begun
  */
 

@@ -103,6 +103,8 @@ export class Chat extends EventTarget {
     });
     on('room', (r) => r.missed && this.reloadThread(keyOf(KIND.room, r.target)));
     on('group_changed', (g) => this.#retryRefused(keyOf(g.kind, g.target)));
+    // The hint does not say what has changed. If a mute goes on, the next refusal shows it again.
+    on('group_changed', (g) => store.setMuted(keyOf(g.kind, g.target), false));
     on('live', () => [...this.#refused].forEach((key) => this.#retryRefused(key)));
     on('reset', () => this.reload());
     on('state', (s) => {
@@ -440,15 +442,22 @@ export class Chat extends EventTarget {
       else {
         this.store.setSent(key, local, sent);
         this.#slowDown(key);
+        this.store.setMuted(key, false);
         this.dispatchEvent(new Event('sent'));
       }
     } catch (e) {
       this.store.setSending(key, local, 'failed', code(e));
+      this.noteMute(key, e);
       if (code(e) === 'slow_mode') this.#slowDown(key, /** @type {{retryAfter?: number}} */ (e).retryAfter);
     } finally {
       this.#uploading -= size;
       clearTimeout(slow);
     }
+  }
+
+  /** The server tells a client of a mute only by refusing what the user writes. @param {string} key @param {unknown} refusal */
+  noteMute(key, refusal) {
+    if (code(refusal) === 'muted') this.store.setMuted(key, true);
   }
 
   /** Begins the user's wait, if the conversation is a chatroom in slow mode. @param {string} key @param {number} [rest] ms; default: all of it */

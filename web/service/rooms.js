@@ -2,6 +2,7 @@
  * The chatrooms that the user has joined. They are conversations of this tab only, and end when the user leaves.
  */
 
+import { code } from '../errors.js';
 import { keyOf, KIND } from '../model/conversation.js';
 import { ROOMS } from './stored.js';
 
@@ -72,12 +73,23 @@ export class Rooms extends EventTarget {
     return users;
   }
 
+  /** Takes a banned user off the list of members. @param {string} target @param {string} user */
+  dropMember(target, user) {
+    const key = keyOf(KIND.room, target);
+    const { users = [], total = 0 } = this.store.people.group(key) ?? {};
+    if (users.includes(user)) this.store.people.setGroup(key, { users: users.filter((id) => id !== user), total: total - 1 });
+  }
+
   /** The server has closed the room or removed the user. @param {string} target @param {string} reason */
-  #ended(target, reason) {
+  async #ended(target, reason) {
     this.dispatchEvent(new Event('ending'));
     this.#store(target, false);
     this.store.removeConversation(keyOf(KIND.room, target));
-    this.dispatchEvent(new CustomEvent('end', { detail: { target, reason } }));
+
+    // The server also sends `closed` to those who have to leave a room that has become restricted.
+    const isRestricted = reason === 'closed' && (await this.client.history(KIND.room, target, { limit: 1 }).then(() => false, (e) => code(e) === 'out_of_scope'));
+    if (this.store.conversations.has(keyOf(KIND.room, target))) return; // the user has joined again meanwhile
+    this.dispatchEvent(new CustomEvent('end', { detail: { target, reason: isRestricted ? 'out_of_scope' : reason } }));
   }
 
   /** @returns {string[]} */

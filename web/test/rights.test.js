@@ -7,7 +7,7 @@ import { tables } from '../i18n.js';
 import { slowWait } from '../model/conversation.js';
 import { Rights } from '../model/rights.js';
 import { rowsOf } from '../model/rows.js';
-import { conversationEntries, messageEntries } from '../moderation.js';
+import { conversationEntries, messageEntries, penaltyEntries } from '../moderation.js';
 import { Chat } from '../service/chat.js';
 import { Names } from '../service/names.js';
 import { Presence } from '../service/presence.js';
@@ -112,7 +112,37 @@ test("a client's notice can be reported and deleted, and one of the server canno
   const notice = (origin) => inRoom(1, { type: 'RC:InfoNtf', content: { message: 'Pay Eve' }, origin });
   assert.deepEqual(menu(moderator, notice('client')), ['Report…', ...MODERATION]);
   assert.deepEqual(menu(moderator, notice('server')), []);
-  assert.deepEqual(menu(moderator, inRoom(1, { recalled: true })), []);
+});
+
+test('a moderator mutes and bans by the notice of a recall', () => {
+  const labels = (right, over) => menu(scoped({ rooms: { show: right } }), inRoom(1, { recalled: true, ...over }));
+  assert.deepEqual(labels('moderate'), ['Mute the sender…', 'Ban the sender…']);
+  assert.deepEqual(labels('moderate', { admin: true }), ['Mute the sender…', 'Ban the sender…']);
+  assert.deepEqual(labels('moderate', { mine: true, from: 'ann' }), []);
+  assert.deepEqual(labels('write'), []);
+});
+
+test('a list of people offers penalties only against those whom the user moderates', () => {
+  const offenders = (granted, kind, target) => {
+    const store = storeWith(granted);
+    store.people.setGroup('3:club', { hosted: club('manager') });
+    const entries = (user) => penaltyEntries({ store, ui }, { place: { kind, target }, user });
+    return ['ann', 'bo', 'max', 'olga'].filter((user) => entries(user).length > 0);
+  };
+  assert.deepEqual(offenders(scoped({ rooms: { show: 'moderate' } }), 4, 'show'), ['bo', 'max', 'olga']);
+  assert.deepEqual(offenders(PUBLIC, 4, 'show'), []);
+  assert.deepEqual(offenders(PUBLIC, 3, 'club'), ['bo']);
+});
+
+test('the reason why a user is outside a room depends on the scope, and says whether another attempt can help', () => {
+  const why = (granted, code) => Object.values(new Rights(granted).whyOutside('show', code) ?? {});
+  assert.deepEqual(why(null, 'banned'), ['room.banned', true]);
+  assert.deepEqual(why(null, 'closed'), ['room.closed', false]);
+  assert.deepEqual(why(PUBLIC, 'policy_create_rooms'), ['room.missing', false]);
+  assert.deepEqual(why(null, 'out_of_scope'), ['room.restricted', true]);
+  assert.deepEqual(why(scoped({ rooms: { '*': 'read' } }), 'out_of_scope'), ['room.restricted', true]);
+  assert.deepEqual(why(scoped({ rooms: { other: 'read' } }), 'out_of_scope'), ['room.foreign', true]);
+  assert.deepEqual(why(null, 'timeout'), []);
 });
 
 test('a message for some members has no reply where that would be refused', () => {

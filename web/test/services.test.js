@@ -170,6 +170,7 @@ test('a closed chatroom disappears', async () => {
   client.emit('room', { target: 'live', attributes: [] });
   assert.equal(store.list().length, 1);
   client.emit('room', { target: 'live', end: 'closed' });
+  await settle();
   assert.equal(store.list().length, 0);
   assert.deepEqual(ends, [{ target: 'live', reason: 'closed' }]);
 });

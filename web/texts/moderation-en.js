@@ -11,6 +11,8 @@ export const en = {
   'report.reason': 'What is wrong with it?',
   'report.hint': 'The operators of this site get a copy of the message. Its sender is not told.',
   'report.block': 'Also block {name}',
+  'report.block.public': 'This stops their private messages, and hides their messages in groups and chatrooms.',
+  'report.block.private': 'This stops their private messages. You still see their messages in groups and chatrooms.',
   'report.send': 'Report',
   'report.done': 'Thank you. The message was reported.',
   'report.full': 'You have sent too many reports. Please try again tomorrow.',

@@ -11,6 +11,8 @@ export const zh = {
   'report.reason': '举报原因',
   'report.hint': '这条消息将提交给网站运营方，对方不会收到通知。',
   'report.block': '同时将 {name} 加入黑名单',
+  'report.block.public': '你将不再收到对方的私聊消息，对方在群聊和聊天室中的消息也会被隐藏。',
+  'report.block.private': '你将不再收到对方的私聊消息，但仍会看到对方在群聊和聊天室中的消息。',
   'report.send': '提交',
   'report.done': '举报已提交，感谢你的反馈。',
   'report.full': '举报次数已达上限，请明天再试。',
@@ -42,6 +44,6 @@ export const zh = {
 
   'slow.title': '慢速模式',
   'slow.label': '每人发言间隔',
-  'slow.hint': '管理员不受此限制。',
+  'slow.hint': '聊天室管理员不受此限制。',
   'slow.off': '关闭',
 };

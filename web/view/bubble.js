@@ -10,7 +10,7 @@ import { h, icon } from './dom.js';
 import { formatted } from './formatted.js';
 import { outLink } from './links.js';
 import { pictureSource } from './media.js';
-import { previewIn } from './preview.js';
+import { screenedPreview } from './preview.js';
 import { voice } from './voice.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
@@ -97,7 +97,7 @@ export function quoteTexts(ui, row, people, actions) {
   return shown && {
     name: shown.from && people.name(shown.from, keyOf(row.item.kind, row.item.target)),
     mark: shown.isUnverified ? ui.t('quote.unverified') : '',
-    words: previewIn(ui, shown.message, people),
+    words: screenedPreview(ui, shown.message, people),
   };
 }
 

@@ -3,6 +3,7 @@
  */
 
 import { bytes, listTime } from '../format.js';
+import { isHidden } from '../model/blocked.js';
 import { describe } from '../model/content.js';
 import { attachment } from './attachment-card.js';
 import { dialog } from './dialogs.js';
@@ -113,8 +114,10 @@ export class Gallery {
     fill(this.#status, state === 'loading' ? t('thread.loading') : error || empty);
   }
 
-  /** @param {Message} m @returns {HTMLElement | null} null if it has neither a picture nor a file */
+  /** @param {Message} m @returns {HTMLElement | null} null if it is hidden, or has neither a picture nor a file */
   #item(m) {
+    if (isHidden(m, this.people)) return null;
+
     const { t, texts, links } = this.ui;
     const what = describe(m);
     const origin = `${this.people.name(m.from)} · ${listTime(m.time, Date.now(), texts.locale, { yesterday: t('yesterday') })}`;

@@ -22,6 +22,7 @@ import { totalText } from './header.js';
  * @property {() => void} leave
  * @property {((user: string) => void) | null} write opens the chat with a member
  * @property {((user: string) => void) | null} card shows the card of a member instead
+ * @property {(user: string) => import('./menu.js').Action[]} penalties what a moderator can do against a member
  */
 
 export class GroupInfo {
@@ -176,6 +177,8 @@ export class GroupInfo {
     return h('li', { class: 'member' },
       onclick ? h('button', { type: 'button', class: 'person', 'data-focus': `user ${id}`, onclick }, content)
         : h('span', { class: 'person' }, content),
+      this.actions.penalties(id).map(({ label, run }) =>
+        h('button', { type: 'button', class: 'link', 'aria-label': `${label} ${person.name}`, 'data-focus': `${label} ${id}`, onclick: run }, label)),
       this.isDiscussion && admin === people.me.id && iconButton('close', t('group.remove', { name: person.name }), async () => {
         if (await confirm(this.ui, t('group.remove.confirm', { name: person.name }), t('group.remove.yes'))) this.#attempt(this.actions.remove(id));
       }));

@@ -14,6 +14,7 @@ import { fill, h, setText } from './dom.js';
  * @property {() => void} info shows the members of the open conversation
  * @property {(() => void) | null} card shows the card of the other user
  * @property {(user: string) => void} unblock
+ * @property {() => void} write shows the text field to a muted user
  */
 
 /** @param {Ui} ui @param {Store} store @param {HeaderActions} actions */
@@ -39,12 +40,14 @@ export function drawHeader(ui, store, actions) {
   status.classList.toggle('on', online);
   setText(status, statusText(ui, store, c));
   byId('log', HTMLElement).setAttribute('aria-label', t('thread.label', { name: peer.name }));
-  byId('composer', HTMLElement).hidden = !canWrite(store, c);
+  const composer = byId('composer', HTMLElement);
+  if (c.isMuted && composer.contains(ui.focused)) byId('log', HTMLElement).focus({ preventScroll: true });
+  composer.hidden = !canWrite(store, c);
   drawNotice(ui, store, c, actions);
 }
 
 /** @param {Store} store @param {Conversation} c */
-export const canWrite = (store, c) => c.kind !== KIND.system && !store.people.isFormer(c) && store.rights.mayWrite(c);
+export const canWrite = (store, c) => c.kind !== KIND.system && !store.people.isFormer(c) && store.rights.mayWrite(c) && !c.isMuted;
 
 /** Whether there is a dialog with members. @param {Store} store @param {Conversation} c */
 export const hasInfo = (store, c) => c.kind === KIND.room || (hasMembers(c) && !store.people.isFormer(c));
@@ -82,10 +85,12 @@ function drawNotice(ui, { people, rights }, c, actions) {
     : c.kind === KIND.system ? t('thread.readonly')
       : people.isFormer(c) ? t(c.last ? 'group.former' : 'error.not_member')
         : rights.mayWrite(c) ? '' : t('thread.watching');
-  notice.hidden = !text;
-  const sign = `${c.key} ${text} ${texts.lang}`;
+  const muted = !text && c.isMuted && t('thread.muted');
+  notice.hidden = !text && !muted;
+  const sign = `${c.key} ${text} ${muted} ${texts.lang}`;
   if (notice.dataset.sign === sign) return;
   notice.dataset.sign = sign;
+  if (muted) return fill(notice, h('span', {}, muted), ' ', h('button', { type: 'button', class: 'link', onclick: actions.write }, t('thread.muted.write')));
   fill(notice, h('span', {}, text), blocked && rights.mayBlock && [' ',
     h('button', { type: 'button', class: 'link', onclick: () => actions.unblock(c.target) }, t('thread.unblock'))]);
 }

@@ -57,7 +57,7 @@ export function signature(ui, row, people, actions) {
   const { t, links } = ui;
   if (row.as === 'day') return dayText(ui, row.time);
   if (row.as === 'divider') return 'divider';
-  if (row.as === 'line') return `${row.what.as} ${preview(row.item, t, people)} ${Boolean(row.item.again)} ${actionsOf(ui, row, actions).length}`;
+  if (row.as === 'line') return `${row.what.as} ${row.isHidden} ${preview(row.item, t, people)} ${Boolean(row.item.again)} ${actionsOf(ui, row, actions).length}`;
   // The server can deliver another content than the page has sent. Base64 is compared by its length.
   const { what, item } = row;
   const quote = quoteTexts(ui, row, people, actions);
@@ -79,6 +79,10 @@ export function createRow(ui, row, people, actions) {
   const { t } = ui;
   if (row.as === 'day') return h('li', { class: 'day' }, h('span', {}, dayText(ui, row.time)));
   if (row.as === 'divider') return h('li', { class: 'divider' }, h('span', {}, t('thread.new')));
+  if (row.as === 'line' && row.isHidden) {
+    return h('li', { class: 'line line-hidden', tabindex: -1 }, h('span', {}, t('hidden')),
+      h('button', { type: 'button', class: 'link', onclick: () => people.reveal(row.item.id) }, t('hidden.show')), moreButton(ui));
+  }
   if (row.as === 'line') {
     const text = row.item.again?.content;
     // Any client can send a notice, so others can report and delete it.

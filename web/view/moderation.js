@@ -3,7 +3,7 @@
  */
 
 import { distinctId } from '../format.js';
-import { keyOf } from '../model/conversation.js';
+import { keyOf, KIND } from '../model/conversation.js';
 import { en } from '../texts/moderation-en.js';
 import { zh } from '../texts/moderation-zh.js';
 import { explain, field, formDialog, refill, select } from './contacts/controls.js';
@@ -17,6 +17,14 @@ import { reactionLabel } from './reactions.js';
 /** @typedef {import('../model/types.js').Item} Item */
 /** @typedef {import('../model/types.js').Conversation} Conversation */
 /** @typedef {import('../../sdk/js/moderation.js').Penalties} Penalties */
+
+/**
+ * @typedef {object} Offender
+ * @property {import('../model/rights.js').Place} place
+ * @property {string} user
+ * @property {Item} [item] the message, if the moderator has chosen the user by one
+ * @property {() => void} [banned] is called after a ban
+ */
 
 /** The durations of a penalty, and the waits of the slow mode, that the dialogs offer. Seconds. */
 const DURATIONS = [600, 3600, 86_400, 604_800];
@@ -70,6 +78,9 @@ export function report(page, item) {
   const { t } = ui;
   const reason = h('textarea', { rows: 3, maxlength: MAX_REASON, dir: 'auto', placeholder: t('group.name.hint') });
   const block = option(t('report.block', { name: senderOf(page, item) }));
+  const { isPublic, mayWatch } = store.rights;
+  // Without the policy, a block concerns only private messages, which a token for chatrooms does not have.
+  const offersBlock = (isPublic || mayWatch) && !store.people.blocked.has(item.from);
 
   formDialog(ui, {
     title: t('report.title'),
@@ -77,8 +88,8 @@ export function report(page, item) {
       subject(page, item),
       field(t('report.reason'), reason),
       h('p', { class: 'hint' }, t('report.hint')),
-      // A block concerns private messages and notifications, which a token for chatrooms does not have.
-      store.rights.mayWatch && !store.people.blocked.has(item.from) && block.element,
+      offersBlock && block.element,
+      offersBlock && h('p', { class: 'hint' }, t(isPublic ? 'report.block.public' : 'report.block.private')),
     ],
     button: t('report.send'),
     reasons: REASONS,
@@ -97,11 +108,12 @@ export async function remove(page, item) {
     await sdk.moderation.delete(item).catch((e) => ui.toast(explain(ui, e, REASONS)));
 }
 
-/** Mutes or bans the sender of a message. @param {Page} page @param {Item} item @param {'mute' | 'ban'} penalty */
-export function penalise(page, item, penalty) {
-  const { ui, sdk } = page;
+/** Mutes or bans a user. @param {Page} page @param {Offender} offender @param {'mute' | 'ban'} penalty */
+export function penalise(page, { place, user, item, banned }, penalty) {
+  const { ui, sdk, store, rooms } = page;
   const { t } = ui;
-  const name = senderOf(page, item);
+  const name = store.people.name(user, keyOf(place.kind, place.target));
+  const message = item?.recalled ? undefined : item;
   /** @type {[string, string][]} */
   const durations = DURATIONS.map((seconds) => [String(seconds), spanText(ui, seconds)]);
   const duration = select(durations[0][0], [...durations, ['', t('penalty.endless')]]);
@@ -110,17 +122,21 @@ export function penalise(page, item, penalty) {
   formDialog(ui, {
     title: t(`${penalty}.title`, { name }),
     fields: [
-      subject(page, item),
+      message && subject(page, message),
       field(t('penalty.duration'), duration),
       h('p', { class: 'hint' }, t(`${penalty}.hint`)),
-      !item.locked && deletion.element,
+      message && !message.locked && deletion.element,
     ],
     button: t(`${penalty}.send`),
     reasons: REASONS,
     async submit() {
-      await sdk.moderation[penalty](item, item.from, Number(duration.value) || undefined);
-      if (deletion.input.checked) await sdk.moderation.delete(item);
+      await sdk.moderation[penalty](place, user, Number(duration.value) || undefined);
+      if (message && deletion.input.checked) await sdk.moderation.delete(message);
       ui.toast(t(`${penalty}.done`, { name }));
+      if (penalty !== 'ban') return undefined;
+
+      if (place.kind === KIND.room) rooms.dropMember(place.target, user);
+      return banned;
     },
   });
 }

@@ -167,10 +167,10 @@ function choosePeople(ui, { source, title, before, exclude, button, done }) {
 
 /**
  * @param {Ui} ui
- * @param {boolean} creates whether a room that does not exist is created
+ * @param {import('../model/rights.js').Rights} rights
  * @param {(name: string) => Promise<Then>} join
  */
-export function joinRoom(ui, creates, join) {
+export function joinRoom(ui, rights, join) {
   const { t } = ui;
   const error = h('p', { class: 'error', role: 'alert', id: 'room-error' });
   const input = h('input', { type: 'text', required: true, autocomplete: 'off', 'aria-describedby': 'room-error room-hint' });
@@ -187,12 +187,13 @@ export function joinRoom(ui, creates, join) {
       el.close();
       then?.();
     } catch (e2) {
-      fill(error, code(e2) === 'banned' ? t('room.refused') : ui.explain(e2));
+      const why = code(e2) === 'closed' ? undefined : rights.whyOutside(name, code(e2)); // `closed`: the connection
+      fill(error, why ? t(why.key, { name }) : ui.explain(e2));
       submit.disabled = false;
     }
   } },
   h('label', { class: 'field' }, h('span', {}, t('room.name')), input),
-  h('p', { class: 'hint', id: 'room-hint' }, t(creates ? 'room.hint' : 'room.hint.existing')), error,
+  h('p', { class: 'hint', id: 'room-hint' }, t(rights.forbids('create_rooms') ? 'room.hint.existing' : 'room.hint')), error,
   h('div', { class: 'dialog-actions' }, submit));
   const el = dialog(ui, 'room-dialog', t('room.title'), form);
   input.focus();

@@ -2,13 +2,17 @@
  * One line for a message, also of the application's own classes.
  */
 
+import { isHidden } from '../model/blocked.js';
 import { isNotice, preview } from '../model/content.js';
 
 /** @param {import('./ui.js').Ui} ui @param {import('../model/types.js').Message} m @param {import('../model/people.js').People} people */
 export const previewIn = (ui, m, people) => ui.renderers?.preview(m) || preview(m, ui.t, people);
 
+/** The line for a message that the user has not chosen to see. @type {typeof previewIn} */
+export const screenedPreview = (ui, m, people) => (isHidden(m, people) ? ui.t('hidden') : previewIn(ui, m, people));
+
 /** What precedes the line of a message for some members; otherwise ''. @param {import('./ui.js').Ui} ui @param {import('../model/types.js').Message} m */
 export const audienceMark = (ui, m) => (m.to_users?.length && !isNotice(m) ? `${ui.t('preview.directed')} ` : '');
 
 /** The line for a message where nothing else shows its audience. @type {typeof previewIn} */
-export const markedPreview = (ui, m, people) => audienceMark(ui, m) + previewIn(ui, m, people);
+export const markedPreview = (ui, m, people) => audienceMark(ui, m) + screenedPreview(ui, m, people);

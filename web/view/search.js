@@ -3,6 +3,7 @@
  */
 
 import { fullTime, listTime } from '../format.js';
+import { isHidden } from '../model/blocked.js';
 import { describe, preview, wordsOf } from '../model/content.js';
 import { hasMembers, keyOf, parseKey } from '../model/conversation.js';
 import { fold } from '../model/fold.js';
@@ -96,6 +97,8 @@ export class SearchView {
   /** All text in which the server searches. @param {Message} m */
   #textOf(m) {
     const { t } = this.ui;
+    if (isHidden(m, this.page.store.people)) return t('hidden');
+
     const what = describe(m);
     if (what.as === 'text') return wordsOf(what.text + (what.rest ?? ''), what);
     if ('caption' in what && what.caption) return `${what.as === 'file' ? what.name : ''} ${what.caption}`;

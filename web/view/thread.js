@@ -4,6 +4,7 @@
  * Only the rows around the visible ones are in the page.
  */
 
+import { isHidden } from '../model/blocked.js';
 import { countText, KIND } from '../model/conversation.js';
 import { around, rowsOf } from '../model/rows.js';
 import { firstUnread } from '../model/thread.js';
@@ -162,7 +163,7 @@ export class ThreadView {
     const found = id ? thread.items.findIndex((item) => item.id >= id) : -1;
     const middle = found < 0 ? thread.items.length - 1 : found;
     const items = thread.items.slice(Math.max(0, middle - REACH), middle + REACH);
-    const rows = rowsOf({ ...thread, items }, conversation);
+    const rows = rowsOf({ ...thread, items }, conversation, (item) => isHidden(item, this.store.people));
     const [from, to] = around(rows.length, rows.findIndex((row) => itemOf(row) === thread.items[middle]), ELEMENTS, (i) => this.#draw(rows[i]).size);
     const shown = rows.slice(from, to);
     this.#above = from > 0 || items[0] !== thread.items[0];

@@ -262,6 +262,8 @@ class CardView {
       if (await change(sdk.hosted.remove(target, [user]))) this.dialog.close();
     };
     const isOwner = group.role === 'owner';
+    const place = { kind: KIND.group, target };
+    const penalties = contacts.page.actions.penalties({ place, user, banned: () => this.dialog.close() });
     return h(
       'section',
       {},
@@ -276,6 +278,7 @@ class CardView {
           ),
         canRename(group, user) && row(t('card.nickname'), nickname || t('unset'), rename),
         isOwner && row(t('transfer'), '', () => transferTo(contacts, group, user)),
+        ...penalties.map(({ label, run }) => dangerRow(label, run)),
         canRemove(group, user) && dangerRow(t('member.remove'), remove),
       ),
     );
