@@ -33,6 +33,7 @@ testRule(
       'a link that names it as a program saves it as': ['setup.exe', 'setup.exe.png'],
       'files of the user': [4, 1],
       'a program of the back end': [200, 200],
+      "the same in a user's name": [200, 200],
     },
   },
   async (app) => {
@@ -49,6 +50,7 @@ testRule(
       'a link that names it as a program saves it as': await savedAs(`${url}?name=setup.exe`),
       'files of the user': (await request(app.node, token, 'GET', '/v1/files')).files.length,
       'a program of the back end': (await uploadAsBackEnd(app, { name: 'setup.exe' }, PROGRAM)).code,
+      "the same in a user's name": (await uploadAsBackEnd(app, { name: 'setup.exe', userId: 'eve' }, PROGRAM)).code,
     };
   },
 );
@@ -77,7 +79,7 @@ testRule(
       "a second file in RongCloud's protocol": await outcome(uploadAsVendor(app, 'eve', 'c', bytes)),
       'a small file': await outcome(app.upload(eve, 'd.png', PNG)),
       "another user's file": await outcome(app.upload(bo, 'a.png', bytes)),
-      'a large file of the back end': (await uploadAsBackEnd(app, {}, picture(MIB + 1))).code,
+      'a large file of the back end': (await uploadAsBackEnd(app, { userId: 'eve' }, picture(MIB + 1))).code,
     };
   },
 );

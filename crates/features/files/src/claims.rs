@@ -2,7 +2,7 @@
 //!
 //! Invariant: a claim grows, and becomes a file, only under the lock of the index, so concurrent uploads cannot pass the same check.
 
-use super::{Files, Result};
+use super::{Files, Result, policy::Sender};
 use hongyan_core::model::UserKey;
 use parking_lot::Mutex;
 use std::{collections::HashMap, hash::Hash, sync::Arc};
@@ -29,6 +29,7 @@ impl Claims {
 pub(super) struct Claim {
     claims: Claims,
     owner: UserKey,
+    pub sender: Sender,
     bytes: u64,
 }
 
@@ -62,15 +63,15 @@ fn replace<K: Eq + Hash>(totals: &mut HashMap<K, u64>, key: K, old: u64, new: u6
 
 impl Files {
     /// A claim without bytes.
-    pub(super) fn claim(&self, owner: &UserKey) -> Claim {
-        Claim { claims: self.index.lock().claims.clone(), owner: owner.clone(), bytes: 0 }
+    pub(super) fn claim(&self, owner: &UserKey, sender: Sender) -> Claim {
+        Claim { claims: self.index.lock().claims.clone(), owner: owner.clone(), sender, bytes: 0 }
     }
 
     /// Extends a claim to a file of `size` bytes, if the limits allow it.
     pub(super) fn extend_claim(&self, claim: &mut Claim, size: u64) -> Result<()> {
         self.check_size(size)?;
         if size > claim.bytes {
-            let policy = self.policy(&claim.owner);
+            let policy = self.upload_policy(&claim.owner, claim.sender);
             let index = self.index.lock();
             index.check(&self.limits(&policy), &claim.owner, size - claim.bytes)?;
             claim.set(size);
@@ -88,7 +89,8 @@ mod tests {
         let claims = Claims::default();
         let [ann, bo] = ["ann", "bo"].map(|id| UserKey::new("app", id).unwrap());
         let claim = |owner: &UserKey, bytes| {
-            let mut claim = Claim { claims: claims.clone(), owner: owner.clone(), bytes: 0 };
+            let mut claim =
+                Claim { claims: claims.clone(), owner: owner.clone(), sender: Sender::Client, bytes: 0 };
             claim.set(bytes);
             claim
         };

@@ -2,6 +2,7 @@
 
 use super::{
     Code, FileError, FileId, FileInfo, Files, Result,
+    policy::Sender,
     routes::collect,
     shares::Payer,
     source::{self, Source},
@@ -49,10 +50,17 @@ impl Files {
     pub async fn receive(&self, owner: &UserKey, request: &Parts, body: Body) -> Result<Received> {
         let mut body = source::of_body(body);
         let received = match boundary(&request.headers) {
-            Some(boundary) => self.receive_form(Some(owner.clone()), request, &mut body, boundary).await,
+            Some(boundary) => {
+                self.receive_form(Some(owner.clone()), Sender::BackEnd, request, &mut body, boundary).await
+            }
             None => {
                 let spool = self
-                    .receive_all(owner, source::length(request), &mut source::processed(request, &mut body))
+                    .receive_all(
+                        owner,
+                        Sender::BackEnd,
+                        source::length(request),
+                        &mut source::processed(request, &mut body),
+                    )
                     .await;
                 spool.map(|spool| Received { spool, fields: HashMap::new(), file_name: None })
             }
@@ -75,12 +83,13 @@ impl Files {
     pub(super) async fn receive_all(
         &self,
         owner: &UserKey,
+        sender: Sender,
         announced: Option<u64>,
         bytes: &mut Source<'_>,
     ) -> Result<Spool> {
         self.wait_for_index().await?;
         let announced = announced.unwrap_or(1).max(1);
-        let mut claim = self.claim(owner);
+        let mut claim = self.claim(owner, sender);
         self.extend_claim(&mut claim, announced)?;
         self.disk.check_room(announced).await?;
         let mut spool = Spool::new(&self.disk, Payer::user(owner));
@@ -93,6 +102,7 @@ impl Files {
     pub(super) async fn receive_form(
         &self,
         mut owner: Option<UserKey>,
+        sender: Sender,
         request: &Parts,
         body: &mut Source<'static>,
         boundary: String,
@@ -128,7 +138,7 @@ impl Files {
             }
             let mut bytes = source::processed(request, bytes);
             let spool = if let Some(owner) = &owner {
-                self.receive_all(owner, announced, &mut bytes).await?
+                self.receive_all(owner, sender, announced, &mut bytes).await?
             } else {
                 share.check(announced.unwrap_or(0))?;
                 let mut spool = Spool::new(&self.disk, Payer::address(address));

@@ -24,6 +24,8 @@ const DAILY_INTERVAL: u64 = 60_000;
 const DAILY_BURST: u64 = 100;
 /// A smaller file counts as this many bytes towards a daily limit.
 const MIN_DAILY: u64 = 16 << 10;
+/// For other users, the unfinished uploads of a user count as at most this fraction of `files.app_quota`. They may never get a byte.
+const UNFINISHED_DIVISOR: u64 = 10;
 /// How long a request waits for the index after a start.
 const LOAD_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -60,8 +62,10 @@ pub(super) struct Index {
     owners: HashMap<UserKey, Owner>,
     /// Bytes by app.
     apps: HashMap<String, u64>,
-    /// Until when each user's recent uploads have used up the rate, in milliseconds since 1970.
-    rates: HashMap<UserKey, u64>,
+    /// The bytes of unfinished uploads, for the owners who have some.
+    unfinished: HashMap<UserKey, u64>,
+    /// Until when each user's recent uploads have used up the rate, in milliseconds since 1970. The key also has the interval of that rate.
+    rates: HashMap<(UserKey, u64), u64>,
     pub claims: Claims,
 }
 
@@ -84,6 +88,9 @@ impl Index {
         owner.bytes += bytes;
         owner.files.insert(id);
         *self.apps.entry(key.app().to_owned()).or_default() += bytes;
+        if stored.state == State::Uploading {
+            *self.unfinished.entry(key.clone()).or_default() += bytes;
+        }
         let in_bucket = matches!(stored.place, Place::Bucket(_));
         let Stored { at, state, kept, key: own_key, .. } = *stored;
         self.entries.insert(id, Entry { owner: key, bytes, at, state, in_bucket, kept, key: own_key });
@@ -99,32 +106,51 @@ impl Index {
         if let Some(total) = self.apps.get_mut(entry.owner.app()) {
             *total -= bytes;
         }
+        if let Some(total) = self.unfinished.get_mut(&entry.owner).filter(|_| entry.state == State::Uploading)
+        {
+            *total -= bytes;
+            if *total == 0 {
+                self.unfinished.remove(&entry.owner);
+            }
+        }
     }
 
     /// Fails if `owner` may not add a file of this size.
     pub fn check(&self, limits: &Limits<'_>, owner: &UserKey, size: u64) -> Result<()> {
         let config = limits.config;
-        let exceeds = |who: &str, used: u64, limit: u64, key: &str| {
-            if limit == 0 || used.saturating_add(size) <= limit * MIB {
-                return Ok(());
-            }
-            let why = format!("the files of the {who} would exceed {limit} MiB ({key}). Delete some of them");
-            Err(FileError::new(Code::Quota, why))
-        };
         let (claimed, claimed_in_app) = self.claims.of(owner);
         if limits.daily.is_some_and(|daily| self.recent(owner, limits.now) + claimed + size > daily) {
             return Err(Refused::Policy(Rule::DailyUploads).into());
         }
         if !is_back_end(owner) {
             let (bytes, count) = self.owners.get(owner).map_or((0, 0), |of| (of.bytes, of.files.len()));
-            exceeds("user", bytes + claimed, config.user_quota, "files.user_quota")?;
+            check_quota("user", (bytes + claimed).saturating_add(size), config.user_quota)?;
             if count >= MAX_FILES {
                 let why = format!("a user can have {MAX_FILES} files. Delete some of them");
                 return Err(FileError::new(Code::Quota, why));
             }
         }
-        let bytes = self.apps.get(owner.app()).copied().unwrap_or(0);
-        exceeds("app", bytes + claimed_in_app, config.app_quota, "files.app_quota")
+        self.check_app(config, owner, claimed_in_app.saturating_add(size))
+    }
+
+    /// Fails if the files of `owner`'s app, with `added` bytes more, exceed its quota.
+    fn check_app(&self, config: &FilesConfig, owner: &UserKey, added: u64) -> Result<()> {
+        let bytes = self.apps.get(owner.app()).copied().unwrap_or(0).saturating_add(added);
+        check_quota("app", bytes, config.app_quota).or_else(|_| {
+            let others =
+                self.unfinished.iter().filter(|(other, _)| other.app() == owner.app() && *other != owner);
+            let uncounted: u64 =
+                others.map(|(_, bytes)| bytes.saturating_sub(counted_unfinished(config))).sum();
+            check_quota("app", bytes - uncounted, config.app_quota)
+        })
+    }
+
+    /// Fails if other users have filled the app's quota while the unfinished uploads of `owner` did not count fully.
+    pub fn check_finish(&self, config: &FilesConfig, owner: &UserKey) -> Result<()> {
+        match self.unfinished.get(owner) {
+            Some(bytes) if *bytes > counted_unfinished(config) => self.check_app(config, owner, 0),
+            _ => Ok(()),
+        }
     }
 
     /// The size of the files that an owner has begun or completed in the last 24 hours.
@@ -144,7 +170,7 @@ impl Index {
         if !is_back_end(&stored.owner) {
             let (interval, burst) =
                 if limits.daily.is_some() { (DAILY_INTERVAL, DAILY_BURST) } else { (INTERVAL, BURST) };
-            let until = self.rates.entry(stored.owner.clone()).or_default();
+            let until = self.rates.entry((stored.owner.clone(), interval)).or_default();
             if *until >= stored.at + burst * interval {
                 return Err(FileError::new(Code::RateLimited, "the user begins too many uploads"));
             }
@@ -195,6 +221,21 @@ impl Index {
     pub fn forget_rates(&mut self, now: u64) {
         self.rates.retain(|_, until| *until > now);
     }
+}
+
+/// The most that the unfinished uploads of one user take of the app's quota from others, in bytes.
+const fn counted_unfinished(config: &FilesConfig) -> u64 {
+    config.app_quota * MIB / UNFINISHED_DIVISOR
+}
+
+/// `who` is `user` or `app`. `limit` is in MiB, and 0 means none.
+fn check_quota(who: &str, bytes: u64, limit: u64) -> Result<()> {
+    if limit == 0 || bytes <= limit * MIB {
+        return Ok(());
+    }
+    let why =
+        format!("the files of the {who} would exceed {limit} MiB (files.{who}_quota). Delete some of them");
+    Err(FileError::new(Code::Quota, why))
 }
 
 fn is_back_end(owner: &UserKey) -> bool {

@@ -1,6 +1,6 @@
 //! What the edge and the server API use.
 
-use super::{Files, record::Place, shares::Payer, source::Source};
+use super::{Files, policy::Sender, record::Place, shares::Payer, source::Source};
 use async_trait::async_trait;
 use futures_util::TryStreamExt as _;
 use hongyan_core::model::{Timestamp, UserKey};
@@ -24,7 +24,7 @@ impl FileStore for Files {
         size: Option<u64>,
         mut bytes: Source<'static>,
     ) -> Result<FileInfo, FileError> {
-        let spool = self.receive_all(owner, size, &mut bytes).await?;
+        let spool = self.receive_all(owner, Sender::Client, size, &mut bytes).await?;
         self.store(FileId::random(), owner.clone(), None, name, spool).await
     }
 

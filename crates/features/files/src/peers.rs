@@ -5,6 +5,7 @@
 
 use super::{
     Code, FileError, FileId, Files, MIB, Result,
+    policy::Sender,
     record::Stored,
     shares::Payer,
     source::{self, Source},
@@ -93,7 +94,7 @@ impl Files {
             let files = files.clone();
             // As JSON, so that records can get further fields.
             async move {
-                let stored = files.finish_here(id, &files.live(id).await?).await?;
+                let stored = files.finish_here(id, &files.live(id).await?, Sender::Client).await?;
                 Ok::<_, FileError>(serde_json::to_string(&stored).unwrap_or_default())
             }
         });

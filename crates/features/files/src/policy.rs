@@ -14,6 +14,14 @@ use std::{collections::HashMap, net::IpAddr};
 /// A smaller upload of a guest counts as this many bytes, because each also has records.
 const MIN_COUNTED: u64 = 64 << 10;
 
+/// Who sends the bytes of a file. No policy binds a back end, even if it names a user as the owner.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Sender {
+    #[default]
+    Client,
+    BackEnd,
+}
+
 /// What the guests of each app and address have uploaded at this node.
 #[derive(Default)]
 pub(super) struct Guests(Mutex<HashMap<(String, IpAddr), Daily>>);
@@ -45,9 +53,16 @@ impl Files {
         apps.get(owner.app()).filter(|_| !owner.id().is_empty()).map(|app| app.policy).unwrap_or_default()
     }
 
-    /// Fails if the owner of a file may not publish one of its type.
-    pub(super) fn check_type(&self, stored: &Stored) -> Result<()> {
-        if self.policy(&stored.owner).forbids(Rule::AnyFile) && !content::is_media(&stored.media_type) {
+    /// The policy for an upload.
+    pub(super) fn upload_policy(&self, owner: &UserKey, sender: Sender) -> Policy {
+        if sender == Sender::Client { self.policy(owner) } else { Policy::default() }
+    }
+
+    /// Fails if the sender of a file may not publish one of its type.
+    pub(super) fn check_type(&self, stored: &Stored, sender: Sender) -> Result<()> {
+        if self.upload_policy(&stored.owner, sender).forbids(Rule::AnyFile)
+            && !content::is_media(&stored.media_type)
+        {
             return Err(Refused::Policy(Rule::AnyFile).into());
         }
         Ok(())

@@ -8,6 +8,7 @@ use super::{
     content::{self, SAMPLE},
     index::Limits,
     keys::OwnKey,
+    policy::Sender,
     record::{Place, State, Stored},
     shares::Payer,
     source::{self, Source},
@@ -233,11 +234,11 @@ impl Files {
                 let _share = self.shares.peers.acquire(Payer::user(&stored.owner)).await;
                 self.finish_at(node, id).await
             }
-            _ => self.finish_here(id, stored).await,
+            _ => self.finish_here(id, stored, Sender::Client).await,
         }
     }
 
-    pub(super) async fn finish_here(&self, id: FileId, upload: &Stored) -> Result<Stored> {
+    pub(super) async fn finish_here(&self, id: FileId, upload: &Stored, sender: Sender) -> Result<Stored> {
         let share = match upload.place {
             Place::Disk(_) => Some(self.shares.completions.acquire(upload.owner.clone()).await),
             Place::Bucket(_) => None,
@@ -248,6 +249,7 @@ impl Files {
             if let Some(number) = self.missing(id, &stored).await?.first() {
                 return Err(FileError::new(Code::Incomplete, format!("part {number} has not arrived")));
             }
+            self.index.lock().check_finish(&self.config, &stored.owner)?;
             let checksum = match &stored.place {
                 Place::Disk(_) => Some(self.seal(id, &stored).await?),
                 Place::Bucket(upload) => {
@@ -256,7 +258,7 @@ impl Files {
                 }
             };
             stored.media_type = self.detect(id, &stored).await?;
-            if let Err(error) = self.check_type(&stored) {
+            if let Err(error) = self.check_type(&stored, sender) {
                 drop(lock);
                 return self.or_remove(id, Err(error)).await;
             }
@@ -315,13 +317,14 @@ impl Files {
         name: &str,
         mut spool: Spool,
     ) -> Result<FileInfo> {
-        let policy = self.policy(&owner);
+        let sender = spool.claim.as_ref().map(|claim| claim.sender).unwrap_or_default();
+        let policy = self.upload_policy(&owner, sender);
         let stored = self.create(id, (owner, &policy), key, name, spool.size(), spool.claim.take()).await?;
-        let finished = self.put_whole(id, &stored, spool).await;
+        let finished = self.put_whole(id, &stored, spool, sender).await;
         Ok(self.or_remove(id, finished).await?.info(id))
     }
 
-    async fn put_whole(&self, id: FileId, stored: &Stored, spool: Spool) -> Result<Stored> {
+    async fn put_whole(&self, id: FileId, stored: &Stored, spool: Spool, sender: Sender) -> Result<Stored> {
         match &stored.place {
             Place::Disk(_) => spool.keep(id).await?,
             Place::Bucket(upload) => {
@@ -336,6 +339,6 @@ impl Files {
                 }
             }
         }
-        self.finish_here(id, stored).await
+        self.finish_here(id, stored, sender).await
     }
 }

@@ -14,6 +14,7 @@ use super::{
     blocks::{Context, MAX_BLOCKS},
     content::{self, ESCAPED},
     form,
+    policy::Sender,
     routes::{base, collect, credentials},
     shares::Payer,
     source::{self, Source},
@@ -91,7 +92,7 @@ impl Files {
                 None => None,
             };
             let form::Received { spool, mut fields, file_name } =
-                self.receive_form(owner, request, body, boundary).await?;
+                self.receive_form(owner, Sender::Client, request, body, boundary).await?;
             let token = token.or(fields.get("token").map(String::as_str)).unwrap_or_default();
             let owner = self.uploader(token).await?;
             return self.store_for_page(owner, fields.remove("key"), file_name, spool, request).await;
@@ -107,7 +108,10 @@ impl Files {
             }
             ("mkfile", Some(size)) => self.join_blocks(&owner, size, body).await?,
             ("mkblk" | "mkfile", None) => return Err(invalid("the path has no size")),
-            _ => self.receive_all(&owner, size, &mut decoded(source::processed(request, body))).await?,
+            _ => {
+                self.receive_all(&owner, Sender::Client, size, &mut decoded(source::processed(request, body)))
+                    .await?
+            }
         };
         // The user may have been banned or erased while the body arrived.
         self.uploader(token).await?;
@@ -122,7 +126,7 @@ impl Files {
     }
 
     async fn receive_block(&self, owner: &UserKey, len: u64, body: &mut Source<'_>) -> Result<Spool> {
-        let mut claim = self.claim(owner);
+        let mut claim = self.claim(owner, Sender::Client);
         self.extend_claim(&mut claim, len)?;
         let mut block = Spool::of(&self.disk, Payer::user(owner), body, len).await?;
         block.claim = Some(claim);
@@ -139,7 +143,7 @@ impl Files {
             return Err(FileError::wrong_length(size));
         }
         // The file takes over the claims of the blocks that are here.
-        let mut claim = self.claim(owner);
+        let mut claim = self.claim(owner, Sender::Client);
         let mut here = Vec::new();
         for block in blocks.iter().filter(|block| block.node == self.node) {
             let mut block = self.blocks.take(owner, block.id, block.len)?;
