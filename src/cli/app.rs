@@ -127,10 +127,31 @@ pub(super) fn run(command: Command, config: &Config) -> anyhow::Result<()> {
         Command::Disable(Key { key }) => (key, set(Some(true)), "is disabled"),
         Command::Enable(Key { key }) => (key, set(Some(false)), "is enabled"),
         Command::Share(Key { key }) => (key, set(None), "is stored in the cluster"),
-        Command::Unshare(Key { key }) => (key, Change::Unshare, "is removed from the cluster"),
+        Command::Unshare(Key { key }) => return unshare(&key, config),
     };
     node::change(config, &key, &change)?;
     Ok(output::line(&format!("The app {key} {done}."))?)
+}
+
+fn unshare(key: &str, config: &Config) -> anyhow::Result<()> {
+    let find = |apps: Vec<App>| apps.into_iter().find(|app| app.key == key);
+    let (stored, configured) = (find(listing(config).stored), find(config.all_apps()?));
+    node::change(config, key, &Change::Unshare)?;
+    output::line(&format!("The app {key} is removed from the cluster."))?;
+
+    let Some(configured) = configured else { return Ok(()) };
+    eprintln!("This node now uses the app from its own files.");
+    if stored.as_ref().is_none_or(|stored| stored.secret != configured.secret) {
+        eprintln!(
+            "Warning: the secret in these files is valid again, and so are its tokens. If it was stolen, run: hongyan app rotate {key} --overlap 0"
+        );
+    }
+    if configured.policy != Preset::Public && stored.is_some_and(|stored| stored.policy == Preset::Public) {
+        eprintln!(
+            "Warning: the app has lost its policy. To restore it, run: hongyan app set {key} policy=public"
+        );
+    }
+    Ok(())
 }
 
 fn update(UpdateArguments { key, name, file }: UpdateArguments, config: &Config) -> anyhow::Result<()> {
@@ -224,6 +245,7 @@ fn create(arguments: &CreateArguments, config: &Config) -> anyhow::Result<()> {
             );
         }
     } else {
+        node::await_app(config, &app.key);
         operator::note(config, "apps.create", Some(&app.key), &format!("key={}", app.key), true);
     }
     Ok(())

@@ -8,14 +8,28 @@ use anyhow::{Context as _, bail};
 use hongyan_admin::AppListing;
 use hongyan_config::Config;
 use hongyan_hub::apps::cluster::Change;
-use std::{io, time::Duration};
+use std::{
+    io, thread,
+    time::{Duration, Instant},
+};
 
 /// The node responds after a write to its store.
 const TIMEOUT: Duration = Duration::from_secs(30);
+/// A node looks for changes of `apps.toml` more often than this.
+const LOAD_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The apps that the node knows. `None` if no node is running.
 pub(super) fn listing(config: &Config) -> anyhow::Result<Option<AppListing>> {
     request(config, &[])
+}
+
+/// Waits until a running node has loaded a new app from `apps.toml`, so that the next command can change it.
+pub(super) fn await_app(config: &Config, key: &str) {
+    let deadline = Instant::now() + LOAD_TIMEOUT;
+    let is_missing = || listing(config).ok().flatten().is_some_and(|apps| !apps.taken.contains(key));
+    while is_missing() && Instant::now() < deadline {
+        thread::sleep(LOAD_TIMEOUT / 50);
+    }
 }
 
 /// Changes an app in the whole cluster.

@@ -95,7 +95,7 @@ pub(super) fn set(
     let shown = operator::run(config, "apps.set", &json!({ "app": key, "settings": values }))?;
     if shown["isStored"] == true && config.all_apps().is_ok_and(|apps| apps.iter().any(|app| app.key == *key))
     {
-        eprintln!("The cluster stores this app, so the configuration has no effect on it.");
+        eprintln!("Saved in the cluster. Entries for this app in configuration files are now ignored.");
     }
     print_warnings(&shown);
     let named =

@@ -84,7 +84,7 @@ async fn message_id(call: &Call, text: &str) -> Result<MessageId> {
 pub struct AppListing {
     /// Whether the node has a mesh or a shared store.
     pub is_cluster: bool,
-    /// The apps that the cluster stores: key, secret, name, `disabled` and `oidc`.
+    /// The apps that the cluster stores: key, secret, name, `disabled`, `oidc` and `policy`.
     pub stored: Vec<config::App>,
     /// The keys that this node or a linked one uses.
     pub taken: BTreeSet<String>,
@@ -100,6 +100,7 @@ pub(super) async fn list_apps(call: &Call, _: Nothing) -> Result {
         name: app.name.clone(),
         disabled: app.disabled,
         oidc: app.oidc.clone(),
+        policy: app.policy,
         ..config::App::default()
     };
     let stored = stored.iter().map(brief).collect();
