@@ -148,7 +148,8 @@ testRule(
     const vendor = await app.vendor('eve');
     await app.createGroup('club', ['eve', 'bo']);
     const message = await bo.say(group('club'), 'hello');
-    const flood = async (frame) => Object.keys(tally(await eve.outcomes(...numbered('x', 10).map(frame)))).sort();
+    const flood = async (frame) =>
+      Object.keys(tally(await eve.outcomes(...[...'😀😁😂😃😄😅😆😇😈😉'].map(frame)))).sort();
 
     return {
       'outcomes of 10 messages': await flood(() => say(group('club'), 'spam')),
@@ -401,3 +402,25 @@ site.test("no rule binds the back end, even if it acts in a user's name", STRICT
 
   await app.call('message/stream/open', { fromUserId: 'eve', conversationType: 1, targetId: 'bo', ...text });
 });
+
+testRule(
+  site,
+  'a reaction is one emoji',
+  {
+    rule: 'text_reactions',
+    results: {
+      'emoji': [{ ok: 6 }, { ok: 6 }],
+      'texts': [{ ok: 4 }, { policy_text_reactions: 4 }],
+    },
+  },
+  async (app) => {
+    const [ann, bo] = await app.users('ann', 'bo');
+    const { id } = await ann.say(to('bo'), 'hello');
+    const react = async (...all) =>
+      tally(await bo.outcomes(...all.map((emoji) => ({ t: 'react', ...to('ann'), id, emoji }))));
+    return {
+      emoji: await react('👍', '👍🏽', '❤', '❤️‍🔥', '👨‍👩‍👧', '🇨🇳'),
+      texts: await react('buy', '13800138000', '买', '🇧🇺🇾👍'),
+    };
+  },
+);

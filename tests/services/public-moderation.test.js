@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../support/wait.js';
 import { CONTACTS, PUBLIC, Site, group, room, vendorText } from './support/apps.js';
 import { STATUS } from './support/rights/topics.js';
 import { say, to } from './support/wire.js';
@@ -181,6 +182,32 @@ site.test('a ban removes a member from an open group, until it is lifted', HOSTE
   await eve.say(CLUB, 'sorry');
 });
 
+site.test('after a ban, a user can join an open group again, but not after a removal', HOSTED, async (app) => {
+  const { moderator, owner, eve } = await hostedGroup(app);
+  const join = { t: 'hosted_join', target: 'club' };
+  await moderator.ok({ t: 'ban', ...CLUB, user: 'eve' });
+  await everywhere(moderator.ok({ t: 'ban', ...CLUB, user: 'eve', seconds: 0 }));
+  await everywhere(eve.ok(join));
+
+  await everywhere(moderator.ok({ t: 'ban', ...CLUB, user: 'eve', seconds: 1 }));
+  await until(async () => (await eve.outcome(join)) === 'ok', 'the ban has ended');
+  await site.settled();
+
+  await everywhere(owner.ok({ t: 'hosted_remove', target: 'club', users: ['eve'] }));
+  assert.equal(await eve.outcome(join), 'not_allowed');
+});
+
+site.test("`group/sync` does not undo a moderator's ban", HOSTED, async (app) => {
+  const { moderator, eve } = await hostedGroup(app);
+  await moderator.ok({ t: 'ban', ...CLUB, user: 'eve' });
+  await everywhere(app.call('group/sync', { 'userId': 'eve', 'group[club]': 'Club', 'group[other]': 'Other' }));
+  assert.deepEqual(await eve.outcomes(say(CLUB, 'back'), say(group('other'), 'hello')), ['not_member', 'ok']);
+});
+
+site.test('`chatroom/settings/set` refuses a call without a setting', {}, async (app) => {
+  await app.backend.refused('chatroom/settings/set', { chatroomId: 'show', needToken: true }, /needsToken is required/);
+});
+
 site.test('leaving a group first escapes no ban, and a member cannot invite a banned user', HOSTED, async (app) => {
   const { owner, eve, bo } = await hostedGroup(app);
   await owner.ok({ t: 'hosted_set', target: 'club', set: { permissions: { invite: 'members' } } });
@@ -312,7 +339,7 @@ site.test(
   },
 );
 
-site.test('`*` does not moderate a closed room', {}, async (app) => {
+site.test('`*` does not moderate a restricted room', {}, async (app) => {
   const [anyRoom, named] = [
     await app.scoped('cy', { rooms: { '*': 'moderate' } }),
     await app.scoped('mo', { rooms: { staff: 'moderate' } }),

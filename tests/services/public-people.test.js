@@ -149,6 +149,63 @@ testRule(
 
 testRule(
   site,
+  "a read receipt of RongCloud's SDKs is no answer",
+  { rule: 'lookup', results: { online: [['bo'], []] } },
+  async (app) => {
+    const [eve, bo] = await app.users('eve', 'bo');
+    await eve.say(to('bo'), 'are you there?');
+    await bo.say(to('eve'), '', { type: 'RC:ReadNtf' });
+    return { online: (await eve.ok({ t: 'watch', users: ['bo'] })).online };
+  },
+);
+
+site.test('lookup: presence ends with the shared group, whoever leaves it', PUBLIC, async (app) => {
+  const [eve] = await app.users('eve', 'bo', 'cy', 'di');
+  for (const id of ['bo', 'cy', 'di']) await app.createGroup(`with-${id}`, ['eve', id]);
+  assert.equal((await eve.ok({ t: 'watch', users: ['bo', 'cy', 'di'] })).online.length, 3);
+
+  for (const [userId, other] of [
+    ['eve', 'bo'],
+    ['cy', 'cy'],
+  ]) {
+    await app.call('group/quit', { userId, groupId: `with-${other}` });
+    await eve.next(({ t, user, online }) => t === 'presence' && user === other && !online);
+  }
+  assert.equal(eve.frames.filter(({ t }) => t === 'presence').length, 2);
+});
+
+site.test('lookup: the members of a group learn the name of a sender who is no member', PUBLIC, async (app) => {
+  const [ann, eve] = await app.users('ann', 'eve');
+  await app.register('shop');
+  await app.createGroup('club', ['ann']);
+  await app.publish('shop', CLUB, 'Sale');
+  assert.deepEqual([await ann.names(['shop']), await eve.names(['shop'])], [['SHOP'], []]);
+});
+
+site.test(
+  'a blocked user cannot whisper in a discussion of two or in a directed message',
+  [{}, { ...PUBLIC, 'rules.allow': ['discussions', 'directed'] }],
+  async (trusted, strict) => {
+    const attempt = async (app) => {
+      const [eve, bo] = await app.users('eve', 'bo', 'cy');
+      await app.createGroup('club', ['eve', 'bo', 'cy']);
+      const discussion = async (users) => to((await eve.ok({ t: 'group_create', name: 'Us', users })).target, 2);
+      const [two, three] = [await discussion(['bo']), await discussion(['bo', 'cy'])];
+      await bo.ok({ t: 'block', user: 'eve' });
+      return eve.outcomes(
+        say(two, 'psst'),
+        say(CLUB, 'psst', { to: ['bo', 'eve'] }),
+        say(three, 'hi'),
+        say(CLUB, 'hi'),
+      );
+    };
+    assert.deepEqual(await attempt(trusted), ['ok', 'ok', 'ok', 'ok']);
+    assert.deepEqual(await attempt(strict), ['blocked', 'blocked', 'ok', 'ok']);
+  },
+);
+
+testRule(
+  site,
   'writing to somebody does not reveal that the person comes online',
   { rule: 'lookup', results: { 'frames about bo': [['presence', 'receipt'], []] } },
   async (app) => {

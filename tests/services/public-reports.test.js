@@ -7,6 +7,7 @@ import { until } from '../support/wait.js';
 import { PUBLIC, Site, group, room } from './support/apps.js';
 import { numbered } from './support/contacts.js';
 import { tally } from './support/policy.js';
+import { ANY_RATE } from './support/policy.js';
 import { newId, to } from './support/wire.js';
 
 const site = new Site();
@@ -63,6 +64,44 @@ site.test("a report has the server's copy with its edits, which survives a later
 
   await app.operate('reports.close', { id: caseId });
   assert.deepEqual(await cases(app), []);
+});
+
+site.test(
+  'neither padding nor a second report takes an edit out of the copy',
+  { ...PUBLIC, ...ANY_RATE },
+  async (app) => {
+    const [eve, bo, cy] = await app.users('eve', 'bo', 'cy');
+    await app.createGroup('club', ['eve', 'bo', 'cy']);
+    const sent = await eve.say(CLUB, 'hello');
+    const edit = (content) => eve.ok({ t: 'edit', ...sent, content: { a: 'x'.repeat(100_000), content } });
+
+    for (const text of ['first threat', 'one', 'two', 'second threat']) await edit(text);
+    await bo.ok(report(sent));
+    for (const text of ['three', 'four', 'sorry']) await edit(text);
+    await cy.ok(report(sent));
+
+    const [{ copy }] = await cases(app);
+    assert.deepEqual(
+      copy.edits.map(({ content }) => textOf(content)),
+      ['first threat', 'one', 'two', 'second threat', 'three', 'four', 'sorry'],
+    );
+    assert.deepEqual([copy.edits[0].isShortened, copy.edits[3].isShortened], [true, undefined]);
+  },
+);
+
+site.test('a guest who reacts or reports is registered, so that an operator can ban the guest', PUBLIC, async (app) => {
+  await app.createRoom('show');
+  const bo = await app.connect('bo');
+  await bo.enter('show');
+  const sent = await bo.say(SHOW, 'hello');
+
+  for (const [id, frame] of Object.entries({ one: { t: 'react', ...sent, emoji: '💩' }, two: report(sent) })) {
+    const guest = await app.scoped(id, { guest: true, rooms: { show: 'write' } });
+    await guest.enter('show');
+    await guest.ok(frame);
+    await app.operate('users.ban', { user: id });
+    assert.equal(await guest.kicked(), 'banned');
+  }
 });
 
 site.test('the reports of a message form one case, in which a user counts once', HOOKED, async (app) => {

@@ -90,6 +90,49 @@ describe('what users share', { concurrency: 3 }, () => {
     await until(() => onDisk(node).length === 0, 'the upload has ended');
   });
 
+  test("an upload without bytes does not use up the app's quota", async (t) => {
+    const { node } = await start(t, { settings: { 'files.app_quota': 2 } });
+    const [eve, ann] = [await node.token('eve'), await node.token('ann')];
+    const begin = (token, size) => request(node, token, 'POST', '/v1/uploads', { name: 'a.jpg', size });
+    const finish = async (token, { id, parts }) => {
+      for (const { url, size } of parts) await fetch(node.url + url, { method: 'PUT', body: Buffer.alloc(size) });
+      return (await request(node, token, 'POST', `/v1/uploads/${id}/finish`)).code ?? 'ok';
+    };
+
+    const announced = await begin(eve, 2 * MIB);
+    assert.equal((await begin(eve, 1)).code, 'quota_exceeded');
+    assert.equal(await finish(ann, await begin(ann, MIB)), 'ok');
+    assert.equal(await finish(eve, announced), 'quota_exceeded');
+  });
+
+  test("one user's messages do not occupy the receiver of `before_send`", async (t) => {
+    const { connect, receiver } = await start(t, { hooks: ['before_send'] });
+    const [bo, eve, again] = await connect('bo eve eve');
+    const held = [];
+    const passes = { pass: 1 };
+    receiver.answer = ({ text }) => (text === 'flood' ? new Promise((resolve) => held.push(resolve)) : passes);
+
+    const flood = [eve, again].flatMap((one) => numbered('', 20).map(() => one.ok('send', say(to('eve'), 'flood'))));
+    await until(() => held.length >= 8);
+    await bo.ok('send', say(to('eve'), 'hello'));
+    assert.equal(held.length, 8);
+
+    receiver.answer = () => passes;
+    for (const resolve of held) resolve(passes);
+    await Promise.all(flood);
+  });
+
+  test('a long text is no typing indicator, so `before_send` gets it', async (t) => {
+    const { connect, receiver } = await start(t, { hooks: ['before_send'] });
+    const [eve] = await connect('eve bo');
+    receiver.answer = () => ({ pass: 0 });
+    const typing = [{ typingContentType: 'RC:TxtMsg' }, { content: 'buy '.repeat(50) }].map((content) => ({
+      ...say(to('bo'), '', { type: 'RC:TypSts' }),
+      content,
+    }));
+    assert.deepEqual(await outcomes(eve, 'send', typing), ['ok', 'not_allowed']);
+  });
+
   test('a member who floods the webhook of a group has to wait, and the others do not', async (t) => {
     const { connect, backend, receiver } = await start(t, { hooks: ['messages'], settings: WITH_RATES });
     const [bo, eve] = await connect('bo eve');
@@ -214,6 +257,14 @@ describe('no way around a rule', { concurrency: 3 }, () => {
     await bo.refused('request_answer', { request: id, accept: true }, 'muted');
     await backend.call('group/user/gag/rollback', { userId: 'bo' });
     await bo.ok('request_answer', { request: id, accept: true });
+  });
+
+  test('a new app can be changed at once, and `app unshare` says what it brings back', async (t) => {
+    const { node } = await start(t);
+    await succeeds(node, 'app', 'create', '--key', 'shop');
+    await succeeds(node, 'app', 'set', 'shop', 'policy=public');
+    await succeeds(node, 'app', 'rotate', 'shop', '--overlap', '0');
+    assert.match(await succeeds(node, 'app', 'unshare', 'shop'), /secret .* is valid again[^]*has lost its policy/);
   });
 
   test('a setting that has no effect causes a warning', async (t) => {

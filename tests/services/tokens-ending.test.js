@@ -139,7 +139,7 @@ describe('the end of a JWT', { concurrency: true }, () => {
     await assertRefused(app, viewer.token, 'bad_token');
   });
 
-  site.test('a moderator whose token was revoked no longer moderates', {}, async (app) => {
+  site.test('the session of a moderator ends when its token is revoked', {}, async (app) => {
     await app.createRoom('show');
     await app.register('mo');
     const moderator = await app.scoped('mo', { rooms: { show: 'moderate' } });
@@ -147,6 +147,6 @@ describe('the end of a JWT', { concurrency: true }, () => {
     await moderator.ok(ban);
 
     await app.call('user/token/expire', { userId: 'mo', time: Date.now() });
-    assert.equal(await moderator.outcome(ban), 'token_expired');
+    assert.equal(await moderator.kicked(), 'token_expired');
   });
 });

@@ -131,7 +131,7 @@ site.test("a room's own entry in a scope takes precedence over `*`", {}, async (
   assert.deepEqual(await ann.outcomes(say(SHOW, 'hi'), say(STAFF, 'hi')), ['out_of_scope', 'ok']);
 });
 
-site.test('a closed room admits only tokens that name it, and puts others out', {}, async (app) => {
+site.test('a restricted room admits only tokens that name it, and puts others out', {}, async (app) => {
   const [eve, vendor] = [await app.west.connect('eve'), await app.west.vendor('eve')];
   const [anyRoom, named] = [
     await app.west.scoped('cy', { rooms: { '*': 'write' } }),

@@ -148,7 +148,7 @@ impl Type {
             Self::Edition => "1 or 2".into(),
             Self::Number => "a number of seconds".into(),
             Self::Count => "a whole number".into(),
-            Self::Limit => "a whole number, unlimited or auto".into(),
+            Self::Limit => "a whole number without a unit, unlimited or auto".into(),
             Self::List => "a text, or a list such as [\"a\", \"b\"]".into(),
             Self::Table => "a table such as { Authorization = \"Bearer …\" }".into(),
             Self::Choice(words) => words.join(" or "),

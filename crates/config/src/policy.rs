@@ -75,7 +75,7 @@ pub struct Rules {
 }
 
 const ALLOW: &str = "must be a list of: create_rooms, room_attributes, open_rooms, lookup, discussions, directed, mention_all, \
-    push_texts, expansions, streams, backdating, any_file";
+    push_texts, expansions, streams, backdating, any_file, text_reactions";
 
 impl Rules {
     /// All invalid fields and the reasons.

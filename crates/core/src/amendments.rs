@@ -22,7 +22,13 @@ pub fn check_emoji(emoji: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// The same for a change of an expansion.
+/// Whether a reaction is one emoji, rather than a text.
+#[must_use]
+pub fn is_emoji(reaction: &str) -> bool {
+    emojis::get(reaction).is_some()
+}
+
+/// Checks a change of an expansion.
 ///
 /// # Errors
 /// If there are no or too many keys, or a key or value is too long.

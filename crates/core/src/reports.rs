@@ -9,8 +9,8 @@
 //! | that id, `/`, and the hash of the reporter | [`Report`] | the reporter |
 
 use crate::{
-    log::{Amend, FactKey, FactValue, Item, Table},
-    model::{ConversationId, Flags, Kind, MessageId, Timestamp, UserId, UserKey},
+    log::{Amend, Concerned, FactKey, FactValue, Item, Table},
+    model::{ConversationId, Flags, Kind, MessageId, Timestamp, UserId, UserKey, json},
     read::{self, View, records},
     refused::Refused,
     store::Result,
@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-/// The name of the webhook event. Its `group` is the name of the report's record.
+/// The name of the webhook event. The field `group` of such an [event](crate::log::Event) has the name of the report's record.
 pub const EVENT: &str = "message.reported";
 /// A case ends this long after its latest report.
 pub const LIFETIME: Duration = DAY.saturating_mul(30);
@@ -28,11 +28,13 @@ pub const LIFETIME: Duration = DAY.saturating_mul(30);
 pub const MAX_PER_DAY: u64 = 50;
 /// Longest reason, in characters.
 pub const MAX_REASON: usize = 500;
-/// A copy has the newest edits up to this size, in bytes, and at least one.
-const EDIT_BYTES: usize = 128 << 10;
+/// A copy has whole edits up to this size, in bytes. Further ones are shortened.
+const WHOLE_EDITS: usize = 256 << 10;
+/// Characters of the text of a shortened edit.
+const SHORTENED: usize = 500;
 /// Follows the id of a case in the names of its reports.
 const SEPARATOR: char = '/';
-/// Sorts after the names of all reports of a case.
+/// Follows [`SEPARATOR`] in ASCII, so it sorts after the names of all reports of a case.
 const AFTER_REPORTS: char = '0';
 
 /// The copy of a message.
@@ -54,10 +56,49 @@ pub struct Evidence {
     pub content: String,
     /// The texts that its sender has chosen for notifications, by their names in the server API.
     pub push: BTreeMap<String, String>,
-    /// Its later contents with their times, oldest first.
-    pub edits: Vec<(Timestamp, String)>,
-    /// The number of older edits that do not fit.
-    pub omitted_edits: usize,
+    /// Its later contents, oldest first.
+    pub edits: Vec<Edit>,
+}
+
+/// A later content of a message.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Edit {
+    /// When it was made.
+    pub at: Timestamp,
+    /// The content.
+    pub content: String,
+    /// Whether `content` has only the beginning of the text.
+    pub is_shortened: bool,
+}
+
+impl Edit {
+    /// Keeps what readers see first. Padding in other fields must not push it out.
+    fn shortened(at: Timestamp, content: &str) -> Self {
+        let fields = json::parse(content).unwrap_or_default();
+        let text: String = fields["content"].as_str().unwrap_or(content).chars().take(SHORTENED).collect();
+        Self { at, content: json!({ "content": text }).to_string(), is_shortened: true }
+    }
+}
+
+/// Adds the edits in `all` that `kept` lacks. A later report thus never takes away what an earlier one has kept.
+fn add_edits(mut kept: Vec<Edit>, mut all: Vec<(Timestamp, String)>) -> Vec<Edit> {
+    let stored_size = |content: &str| Value::from(content).to_string().len();
+    let mut bytes: usize = kept.iter().map(|edit| stored_size(&edit.content)).sum();
+
+    // The newest edit is what the reporter sees, so it gets its space first.
+    all.retain(|(at, _)| kept.iter().all(|edit| edit.at != *at));
+    all.sort_unstable();
+    for (at, content) in all.into_iter().rev() {
+        let size = stored_size(&content);
+        if bytes + size <= WHOLE_EDITS || size <= SHORTENED {
+            bytes += size;
+            kept.push(Edit { at, content, is_shortened: false });
+        } else {
+            kept.push(Edit::shortened(at, &content));
+        }
+    }
+    kept.sort_by_key(|edit| edit.at);
+    kept
 }
 
 /// One user's report.
@@ -99,12 +140,18 @@ fn key(app: &str, name: &str) -> FactKey {
     FactKey::Record(Table::REPORTS, UserKey::of_app(app), name.into())
 }
 
+/// The bits of the message's id are inverted, so that the newest messages sort first. The conversation tells messages with one id apart.
+fn case_id(about: &Concerned) -> String {
+    format!("{:032x}{:016x}", !about.message.0, about.conversation.0 >> 64)
+}
+
 fn report_name(case: &str, by: &UserKey) -> String {
     format!("{case}{SEPARATOR}{:016x}", UserId::of(by).short())
 }
 
 impl Evidence {
-    fn of(view: View<'_>, item: &Item) -> Result<Option<Self>> {
+    /// Copies a message, unless it is recalled. `kept` are the edits in an earlier copy.
+    fn copy_from(view: View<'_>, item: &Item, kept: Vec<Edit>) -> Result<Option<Self>> {
         let Some(message) = item.message().filter(|message| !message.flags.has(Flags::RECALLED)) else {
             return Ok(None);
         };
@@ -112,24 +159,13 @@ impl Evidence {
 
         let mut edits = Vec::new();
         for amendment in read::amendments(view, about.conversation, about.message)? {
+            // Different senders can use the same id. A recall of this message covers only its own amendments.
             if let Some(of) = amendment.amendment().filter(|_| amendment.erased_by() == item.erased_by())
                 && let Amend::Edit(content) = &of.change
             {
                 edits.push((of.at, content.text().to_string()));
             }
         }
-        edits.sort_unstable();
-
-        let mut bytes = 0;
-        let mut kept = 0;
-        for (_, content) in edits.iter().rev() {
-            bytes += content.len();
-            if kept > 0 && bytes > EDIT_BYTES {
-                break;
-            }
-            kept += 1;
-        }
-        let omitted_edits = edits.len() - kept;
 
         Ok(Some(Self {
             id: about.message,
@@ -140,8 +176,7 @@ impl Evidence {
             at: message.at,
             content: message.content.text().to_string(),
             push: message.push_texts().map(|(name, text)| (name.into(), text.into())).collect(),
-            edits: edits.split_off(omitted_edits),
-            omitted_edits,
+            edits: add_edits(kept, edits),
         }))
     }
 
@@ -158,7 +193,13 @@ impl Evidence {
     /// Its fields for back ends and the console, with the names of the server API.
     #[must_use]
     pub fn json(&self) -> Value {
-        let edits = self.edits.iter().map(|(at, content)| json!({ "time": at.millis(), "content": content }));
+        let edits = self.edits.iter().map(|edit| {
+            let mut fields = json!({ "time": edit.at.millis(), "content": edit.content });
+            if edit.is_shortened {
+                fields["isShortened"] = true.into();
+            }
+            fields
+        });
         let mut fields = json!({
             "messageUID": self.id.to_string(),
             "conversationType": self.kind.number(),
@@ -168,7 +209,6 @@ impl Evidence {
             "sentTime": self.at.millis(),
             "content": self.content,
             "edits": edits.collect::<Vec<_>>(),
-            "omittedEdits": self.omitted_edits,
         });
         self.push.iter().for_each(|(name, text)| fields[name] = text.as_str().into());
         fields
@@ -191,13 +231,15 @@ pub fn file(
         return Err(Refused::NotAllowed("users cannot report their own messages"));
     }
 
-    let evidence = Evidence::of(view, item)?.ok_or(Refused::NoMessage)?;
-    let case = format!("{:032x}{:016x}", !about.message.0, about.conversation.0 >> 64);
+    let case = case_id(about);
+    let earlier = records::get::<Evidence>(view, Table::REPORTS, &UserKey::of_app(by.app()), &case)?;
+    let kept = earlier.as_ref().map(|earlier| earlier.edits.clone()).unwrap_or_default();
+    let evidence = Evidence::copy_from(view, item, kept)?.ok_or(Refused::NoMessage)?;
     let name: Arc<str> = report_name(&case, by).into();
     let report = Report { by: by.id().into(), reason, at: now };
 
     let mut records = Vec::new();
-    if records::get(view, Table::REPORTS, &UserKey::of_app(by.app()), &case)?.as_ref() != Some(&evidence) {
+    if earlier.as_ref() != Some(&evidence) {
         records.push((&*case, serde_json::to_string(&evidence), &evidence.from));
     }
     records.push((&name, serde_json::to_string(&report), &report.by));
@@ -248,6 +290,7 @@ pub fn made_by(view: View<'_>, user: &UserKey) -> Result<Vec<(Report, Evidence)>
     let mut after: Option<Next> = None;
     loop {
         let position = after.as_ref().map(|last| (&last.app, &*last.id));
+        // Only the id of the case is used, so the time does not matter.
         let Some(next) = next(view, Some(user.app()), position, Timestamp::ZERO)? else { return Ok(made) };
         made.extend(find(view, user.app(), &report_name(&next.id, user))?);
         after = Some(next);
@@ -304,4 +347,26 @@ pub fn keys(view: View<'_>, app: &str, id: &str) -> Result<Vec<FactKey>> {
         keys.push(key(app, id));
     }
     Ok(keys)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn padded(at: u64, text: &str) -> (Timestamp, String) {
+        (Timestamp(at), format!(r#"{{"a":"{}","content":"{text}"}}"#, "x".repeat(100_000)))
+    }
+
+    #[test]
+    fn padding_pushes_no_edit_out_of_a_copy() {
+        let all: Vec<_> = (0..200).map(|at| padded(at, &format!("text {at}"))).collect();
+        let first = add_edits(Vec::new(), all[..5].to_vec());
+        let shortened: Vec<_> = first.iter().map(|edit| edit.is_shortened).collect();
+        assert_eq!(shortened, [true, true, true, false, false]);
+
+        let second = add_edits(first.clone(), all);
+        assert_eq!(second[..5], first);
+        assert!((0..200).all(|at| second[at].content.contains(&format!("text {at}\""))));
+        assert!(serde_json::to_string(&second).unwrap().len() < 300_000);
+    }
 }

@@ -43,6 +43,8 @@ pub trait Port: Send + Sync + 'static {
     fn delivered(&self, conversation: &Conversation, id: MessageId);
     /// A watched user is now online or offline.
     fn presence(&self, user: &str, online: bool);
+    /// The session may have lost the right to watch these users.
+    fn recheck_watch(&self, _users: &[hongyan_core::model::UserKey]) {}
     /// Sends a message of a chatroom, or its recall. Dropped if the client does not read.
     fn room_item(&self, item: &Item, encoded: &Encoded);
     /// An attribute of a chatroom has changed.

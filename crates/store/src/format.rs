@@ -33,7 +33,7 @@ const UPGRADES: &[Upgrade] = &[
     |_| Ok(()),
     // Format 7 has compressed tables, which an older version cannot read.
     options::compress_new_tables,
-    // Format 8 can contain the facts of feature level 5. An older version would ignore policies, and open closed chatrooms.
+    // Format 8 can contain the facts of feature level 5. An older version would ignore policies, and admit anybody to restricted chatrooms.
     |_| Ok(()),
 ];
 

@@ -6,7 +6,7 @@ import { PUBLIC } from './apps.js';
 /** The rules that `rules.allow` lifts. Each of the others has a number. */
 export const SWITCHES = [
   ...['create_rooms', 'room_attributes', 'open_rooms', 'lookup', 'discussions', 'directed'],
-  ...['mention_all', 'push_texts', 'expansions', 'streams', 'backdating', 'any_file'],
+  ...['mention_all', 'push_texts', 'expansions', 'streams', 'backdating', 'any_file', 'text_reactions'],
 ];
 
 /** For tests that exceed a person's rate on their way to another limit. */

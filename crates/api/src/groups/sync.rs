@@ -6,7 +6,7 @@ use futures_util::future::try_join_all;
 use hongyan_core::{
     contacts::groups::Group,
     log::{FactKey, FactValue, GroupKey, GroupSetting},
-    model::{Kind, UserKey},
+    model::{Kind, Timestamp, UserKey},
     read::{self, View},
     replica::Refused,
     store::StoreError,
@@ -40,7 +40,8 @@ impl Sync {
         let (user, max) = (self.user.clone(), context.options.max_members);
         let wanted = self.groups.map_or_else(Vec::new, |groups| groups.0);
         context.refuse_discussions("group", wanted.iter().map(|(id, _)| id.clone()).collect()).await?;
-        let plan = context.hub.read(move |view| Plan::read(view, &user, wanted, max)).await?;
+        let now = context.hub.now();
+        let plan = context.hub.read(move |view| Plan::read(view, &user, wanted, max, now)).await?;
         let mut plan = plan.ok_or(Refused::Full { what: "members in a group (groups.max_members)", max })?;
         if !plan.of_users.is_empty()
             && !context
@@ -93,6 +94,7 @@ impl Plan {
         user: &UserKey,
         wanted: Vec<(UserKey, Option<Arc<str>>)>,
         max: usize,
+        now: Timestamp,
     ) -> Result<Option<Self>, StoreError> {
         let present = read::groups(view, user)?.into_iter().filter(|(group, _)| group.kind == Kind::Group);
         let mut unwanted: BTreeSet<Arc<str>> = present.map(|(group, _)| group.target).collect();
@@ -105,6 +107,10 @@ impl Plan {
         for (group, name) in wanted {
             let key = group_key(group.clone());
             if !unwanted.remove(group.id()) {
+                // Back ends make this call at each login, and do not know what moderators have done.
+                if read::is_banned(view, &key, user.id(), now)? {
+                    continue;
+                }
                 match max - read::members(view, &key, "", max)?.0.len() {
                     0 => return Ok(None),
                     1..=FEW_PLACES => plan.nearly_full.push(group.clone()),

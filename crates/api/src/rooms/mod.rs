@@ -162,7 +162,11 @@ impl SetSettings {
             slow_mode: self.slow_mode.map(|seconds| seconds.0),
             needs_token: self.needs_token,
         };
-        // The settings come first, so that a closed room is never open.
+        if settings == RoomSettings::default() {
+            return Err(ApiError::parameter("slowMode", "or needsToken is required"));
+        }
+
+        // The settings come first, so that a restricted room never admits others.
         context.retry(|| context.hub.set_room(&room, settings)).await?;
         context.create_room(&room, None).await
     }

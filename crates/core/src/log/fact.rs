@@ -61,7 +61,7 @@ pub enum GroupSetting {
     Dismissed,
     /// The number of seconds that a user has to wait between two messages to the chatroom.
     SlowMode,
-    /// Since this time, the chatroom is closed to tokens that do not name it.
+    /// Since this time, the chatroom is restricted to tokens that name it.
     NeedsToken,
 }
 

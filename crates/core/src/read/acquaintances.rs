@@ -1,17 +1,20 @@
-//! With whom a user has to do. Under the rule [`Lookup`](crate::rights::Rule::Lookup), a user learns names and presence only of these people.
+//! Whom a user knows. Under the rule [`Lookup`](crate::rights::Rule::Lookup), a user learns names and presence only of these people.
 
 use super::{View, friends};
 use crate::{
     log::GroupKey,
-    model::{ConversationId, Kind, MessageId, UserId, UserKey},
-    store::Result,
+    model::{ConversationId, Flags, Kind, MessageId, UserId, UserKey},
+    store::{Result, Row},
 };
 use std::{collections::BTreeSet, sync::Arc};
 
-/// The newest messages of a private conversation in which those of the other user are sought: first a few, and then more.
+/// How many of the newest messages of a private conversation are searched for one of the other user: first a few, and then more.
 const PRIVATE_ROWS: [usize; 2] = [8, 1_000];
-/// The same for the senders of a chatroom.
+/// How many of the newest messages of a chatroom are searched for their senders: first a few, and then more.
 const ROOM_ROWS: [usize; 2] = [100, 5_000];
+/// How many messages are searched in all groups of a user together, and at least in each.
+const GROUP_ROWS: usize = 20_000;
+const MIN_GROUP_ROWS: usize = 10;
 
 /// What a user may learn of another one. Each includes the earlier ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,7 +33,7 @@ pub enum Tie {
 /// If the store cannot be read.
 pub fn are_in_touch(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<bool> {
     let chat = ConversationId::of(Kind::Private, user.app(), user.id(), other.id());
-    Ok(user == other || !senders(view, chat, 1)?.is_empty() || friends::are_friends(view, user, other)?)
+    Ok(user == other || !newest(view, chat, 1)?.is_empty() || friends::are_friends(view, user, other)?)
 }
 
 /// What `user` may learn of each of `others`. `rooms` are the chatrooms that the user's session has entered.
@@ -40,39 +43,48 @@ pub fn are_in_touch(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<b
 pub fn ties(view: View<'_>, user: &UserKey, rooms: &[GroupKey], others: &[UserKey]) -> Result<Vec<Tie>> {
     let mut ties = others.iter().map(|other| personal_tie(view, user, other)).collect::<Result<Vec<_>>>()?;
 
-    // Those who only watch a room stay unknown.
-    for (rows, room) in ROOM_ROWS.iter().flat_map(|rows| rooms.iter().map(move |room| (*rows, room))) {
-        if ties.contains(&Tie::None) {
-            let writers = senders(view, room.conversation(), rows)?;
-            for (tie, _) in ties.iter_mut().zip(others).filter(|(_, other)| writers.contains(&short(other))) {
-                *tie = Tie::Name.max(*tie);
-            }
-        }
+    if ties.iter().all(|tie| *tie == Tie::Presence) {
+        return Ok(ties);
     }
 
-    if ties.iter().any(|tie| *tie < Tie::Presence) {
-        let own = groups(view, user)?;
-        for (tie, other) in
-            ties.iter_mut().zip(others).filter(|(tie, _)| **tie < Tie::Presence && !own.is_empty())
-        {
-            *tie = group_tie(view, &own, other)?.max(*tie);
+    let own = groups(view, user)?;
+    for (tie, other) in
+        ties.iter_mut().zip(others).filter(|(tie, _)| **tie < Tie::Presence && !own.is_empty())
+    {
+        *tie = group_tie(view, &own, other)?.max(*tie);
+    }
+
+    // The senders in a chatroom have names, and those who only watch it do not. In a group, the back end can write for somebody who is no member.
+    let in_rooms = ROOM_ROWS.iter().flat_map(|rows| rooms.iter().map(|room| (room.conversation(), *rows)));
+    let rows = (GROUP_ROWS / own.len().max(1)).clamp(MIN_GROUP_ROWS, ROOM_ROWS[1]);
+    let current = own.iter().filter(|(_, is_member)| **is_member);
+    let in_groups =
+        current.map(|((kind, id), _)| (ConversationId::of(*kind, user.app(), user.id(), id), rows));
+    for (conversation, rows) in in_rooms.chain(in_groups) {
+        if !ties.contains(&Tie::None) {
+            break;
+        }
+        let senders: BTreeSet<_> = newest(view, conversation, rows)?.iter().map(|row| row.sender).collect();
+        for (tie, _) in ties.iter_mut().zip(others).filter(|(_, other)| senders.contains(&as_sender(other))) {
+            *tie = Tie::Name.max(*tie);
         }
     }
     Ok(ties)
 }
 
-fn short(user: &UserKey) -> u64 {
+/// The value of [`Row::sender`] for a user.
+fn as_sender(user: &UserKey) -> u64 {
     UserId::of(user).short()
 }
 
-/// The senders of the newest `rows` messages of a conversation, and of as many imported ones.
-fn senders(view: View<'_>, conversation: ConversationId, rows: usize) -> Result<BTreeSet<u64>> {
-    let mut senders = BTreeSet::new();
-    for home in [conversation, conversation.imported()] {
-        let page = view.store.messages(home, MessageId(0)..=MessageId::MAX, true, view.end.seq, rows)?;
-        senders.extend(page.into_iter().map(|(_, row)| row.sender));
+/// The newest `count` messages of a conversation, and as many imported ones.
+fn newest(view: View<'_>, conversation: ConversationId, count: usize) -> Result<Vec<Row>> {
+    let mut rows = Vec::new();
+    for part in [conversation, conversation.imported()] {
+        let page = view.store.messages(part, MessageId(0)..=MessageId::MAX, true, view.end.seq, count)?;
+        rows.extend(page.into_iter().map(|(_, row)| row));
     }
-    Ok(senders)
+    Ok(rows)
 }
 
 /// The tie from a friendship, or from private and system messages. Writing to somebody reveals no presence.
@@ -82,13 +94,15 @@ fn personal_tie(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<Tie> 
     }
 
     let from_other = |kind| ConversationId::of(kind, user.app(), other.id(), user.id());
-    for rows in PRIVATE_ROWS {
-        let senders = senders(view, from_other(Kind::Private), rows)?;
-        if senders.contains(&short(other)) {
+    // RongCloud's SDKs send read receipts as messages that are not stored. Those are no answer.
+    let is_answer = |row: &Row| row.sender == as_sender(other) && row.flags.has(Flags::STORED);
+    for count in PRIVATE_ROWS {
+        let rows = newest(view, from_other(Kind::Private), count)?;
+        if rows.iter().any(is_answer) {
             return Ok(Tie::Presence);
         }
-        if senders.is_empty() {
-            let has_notified = !self::senders(view, from_other(Kind::System), 1)?.is_empty();
+        if rows.is_empty() {
+            let has_notified = !newest(view, from_other(Kind::System), 1)?.is_empty();
             return Ok(if has_notified { Tie::Name } else { Tie::None });
         }
     }

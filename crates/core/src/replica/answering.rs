@@ -111,6 +111,10 @@ impl Replica {
             }
             Request::MayJoin => self.may_join_group(user)?,
             Request::Watch(users) => self.watch_users(caller, users),
+            Request::Unwatch(session, users) => {
+                users.iter().for_each(|user| self.online.hide(turn, UserId::of(user), &[*session]));
+                Answer::Done
+            }
             Request::Online(users) => self.who_is_online(users),
             Request::EnterRoom { session, room, stays } => {
                 self.enter_room_with(turn, *session, user, room, *stays)?

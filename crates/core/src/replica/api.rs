@@ -153,6 +153,8 @@ pub enum Effect {
     Delivered(SessionId, Conversation, MessageId),
     /// A watched user is now online (`true`) or offline (`false`).
     Presence(SessionId, Arc<str>, bool),
+    /// The session may have lost the right to watch these users, because somebody has left a group. See [`Request::Unwatch`].
+    RecheckWatch(SessionId, Vec<UserKey>),
     /// Send the cursor. It covers exactly what the device has after this number of entries in the session.
     Cursor(SessionId, u64, Arc<Vector>),
     /// Send a message of a chatroom, or its recall, to these sessions. It is not an entry.
@@ -340,6 +342,8 @@ pub enum Request {
     },
     /// Receive [`Effect::Presence`] for these users instead of the previous ones. For sessions only.
     Watch(Vec<UserKey>),
+    /// The session sees these users as offline from now on.
+    Unwatch(SessionId, Vec<UserKey>),
     /// Which of these users are online.
     Online(Vec<UserKey>),
     /// Let a session of the user take part in a chatroom.

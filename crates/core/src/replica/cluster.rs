@@ -20,7 +20,7 @@ use std::{collections::BTreeMap, time::Duration};
 /// | 2 | records, amendments, streamed messages, and calls between nodes |
 /// | 3 | imported messages and tokens |
 /// | 4 | final dismissals, stored events of `contacts`, edition 2 of the server API, the id of a cluster |
-/// | 5 | policies, reports, slow mode, closed chatrooms, push registrations that expire |
+/// | 5 | policies, reports, slow mode, restricted chatrooms, push registrations that expire |
 pub const LEVEL: u32 = 5;
 /// The level that imports need.
 pub const IMPORT_LEVEL: u32 = 3;

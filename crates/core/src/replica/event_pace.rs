@@ -1,8 +1,8 @@
 //! Keeps a few users from delaying the webhook events of a whole group or chatroom.
 //!
-//! The events of a lane are sent one at a time, so a lane falls behind if they arise faster than the receiver answers. The real queue is known
+//! The events of one conversation form a *lane*, which is known by a hash. They are sent one at a time, so a lane falls behind if they arise faster than the receiver answers. The real queue is known
 //! too late to stop a burst. [`Pace`] therefore calculates how far a lane is behind, from the receiver's usual time for an event. While that is more
-//! than [`MAX_LAG`], a user who has caused several events within the last seconds has to wait. Others do not.
+//! than [`TOLERATED_LAG`], a user who has caused several events within the last seconds has to wait. Others do not.
 
 use crate::model::{Timestamp, UserId};
 use std::{collections::BTreeMap, time::Duration};
@@ -11,14 +11,14 @@ use std::{collections::BTreeMap, time::Duration};
 pub const FIRST_EVENT_TIME: Duration = Duration::from_millis(100);
 
 /// Nobody waits while a lane is less behind than this.
-const MAX_LAG: Duration = Duration::from_secs(2);
+const TOLERATED_LAG: Duration = Duration::from_secs(2);
 /// The calculated lag never exceeds this, so that it ends soon after a rush.
-const LONGEST_LAG: Duration = Duration::from_secs(60);
-/// In a lane that is behind, a user can cause [`BURST`] events at once, and then one per this time and that of the event.
+const MAX_LAG: Duration = Duration::from_secs(60);
+/// In a lane that is behind, a user can cause [`BURST`] events at once, and then one per `INTERVAL + event_time`.
 const INTERVAL: Duration = Duration::from_secs(2);
 const BURST: u32 = 3;
 
-/// See the module documentation. All times are monotonic.
+/// How far each lane is behind, and who has caused that. All times are monotonic.
 #[derive(Debug, Default)]
 pub struct Pace {
     /// When the receiver will have the events of each lane.
@@ -28,21 +28,21 @@ pub struct Pace {
 }
 
 impl Pace {
-    /// Whether `user` has to wait before causing an event in `lane`. `event` is the receiver's time for one.
+    /// Whether `user` has to wait before causing an event in `lane`. `event_time` is the receiver's time for one.
     #[must_use]
-    pub fn must_wait(&self, now: Timestamp, lane: u128, user: UserId, event: Duration) -> bool {
-        let is_behind = self.lanes.get(&lane).is_some_and(|until| until.since(now) > MAX_LAG);
-        let has_used_burst = |until: &Timestamp| until.since(now) > (INTERVAL + event) * (BURST - 1);
+    pub fn must_wait(&self, now: Timestamp, lane: u128, user: UserId, event_time: Duration) -> bool {
+        let is_behind = self.lanes.get(&lane).is_some_and(|until| until.since(now) > TOLERATED_LAG);
+        let has_used_burst = |until: &Timestamp| until.since(now) > (INTERVAL + event_time) * (BURST - 1);
         is_behind && self.users.get(&(lane, user)).is_some_and(has_used_burst)
     }
 
     /// Counts an event.
-    pub fn add(&mut self, now: Timestamp, lane: u128, user: UserId, event: Duration) {
+    pub fn add(&mut self, now: Timestamp, lane: u128, user: UserId, event_time: Duration) {
         let extend =
             |until: &mut Timestamp, step, max| *until = now.max(*until).plus(step).min(now.plus(max));
-        extend(self.lanes.entry(lane).or_default(), event, LONGEST_LAG);
+        extend(self.lanes.entry(lane).or_default(), event_time, MAX_LAG);
 
-        let step = INTERVAL + event;
+        let step = INTERVAL + event_time;
         extend(self.users.entry((lane, user)).or_default(), step, step * BURST);
     }
 
@@ -62,7 +62,7 @@ mod tests {
 
     /// For a minute, each of `flooders` sends whenever it may, and Bo every three seconds. Returns the longest wait of an event in the
     /// real queue, and the number of events.
-    fn flood(flooders: u128, event: Duration) -> (Duration, usize) {
+    fn flood(flooders: u128, event_time: Duration) -> (Duration, usize) {
         let mut pace = Pace::default();
         let mut done = Timestamp::ZERO;
         let mut longest = Duration::ZERO;
@@ -70,12 +70,12 @@ mod tests {
         for step in 0..6_000 {
             let now = Timestamp::ZERO.plus(STEP * step);
             let bo = (step % 300 == 0).then_some(UserId(u128::MAX));
-            assert!(bo.is_none_or(|bo| !pace.must_wait(now, LANE, bo, event)), "Bo waits");
+            assert!(bo.is_none_or(|bo| !pace.must_wait(now, LANE, bo, event_time)), "Bo waits");
 
             for user in (0..flooders).map(UserId).chain(bo) {
-                if !pace.must_wait(now, LANE, user, event) {
-                    pace.add(now, LANE, user, event);
-                    done = done.max(now).plus(event);
+                if !pace.must_wait(now, LANE, user, event_time) {
+                    pace.add(now, LANE, user, event_time);
+                    done = done.max(now).plus(event_time);
                     longest = longest.max(done.since(now));
                     events += 1;
                 }

@@ -6,11 +6,12 @@
 //! A node that was cut off can receive a ban after it has been lifted. It then ends only the sessions with revoked tokens, because all
 //! others could have reconnected. The ban and the revocation can arrive in either order.
 
-use super::{Effect, Fault, Kick, Query, Replica, Turn};
+use super::{Effect, Fault, Kick, Query, Replica, SessionId, Turn};
 use crate::{
     log::{Fact, FactKey, GroupKey, GroupSetting, Hint, MemberSetting, Membership, Table},
     model::{Conversation, NodeId, Timestamp, UserId, UserKey},
     read::{self, View},
+    rights::Rule,
     store::{Result, Seq},
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -111,6 +112,9 @@ impl Replica {
             }
             _ if !self.has_effect(key) => {}
             FactKey::TokensBefore(user) => {
+                if let Some(before) = fact.time() {
+                    self.sessions.kick_scoped(turn, UserId::of(user), before);
+                }
                 self.unconfirmed.revocations.entry(user.clone()).or_default().push(fact.clone());
                 self.unconfirmed.due.insert(FactKey::Banned(user.clone()));
             }
@@ -132,8 +136,11 @@ impl Replica {
     }
 
     /// A join or leave was stored. A dismissal that this node already has may have ended the membership.
-    pub(super) fn membership_stored(&mut self, change: &Membership) {
+    pub(super) fn membership_stored(&mut self, turn: &mut Turn, change: &Membership) {
         let user = UserId::of(&change.user);
+        if !change.joined {
+            self.recheck_watches(turn, user);
+        }
         if change.joined
             && change.at < self.unconfirmed.dismissed
             && self.sessions.users.contains_key(&user)
@@ -143,6 +150,27 @@ impl Replica {
             let key = FactKey::Group(GroupSetting::Dismissed, GroupKey::new(change.kind, group));
             self.sessions.doubt(user, &key);
             self.unconfirmed.due.insert(key);
+        }
+    }
+
+    /// Under the rule `lookup`, a shared group may have been the only reason why a user could watch others, or be watched.
+    fn recheck_watches(&self, turn: &mut Turn, user: UserId) {
+        let limited = |id: &SessionId| {
+            self.sessions.all.get(id).filter(|session| session.rights.policy().forbids(Rule::Lookup))
+        };
+
+        for id in self.sessions.live(user) {
+            let watching = limited(&id).into_iter().flat_map(|session| &session.watching);
+            let watched: Vec<_> =
+                watching.filter_map(|other| Some(self.online.watchers(*other)?.0.clone())).collect();
+            if !watched.is_empty() {
+                turn.push(Effect::RecheckWatch(id, watched));
+            }
+        }
+        if let Some((key, watchers)) = self.online.watchers(user) {
+            for id in watchers.iter().filter(|id| limited(id).is_some()) {
+                turn.push(Effect::RecheckWatch(*id, vec![key.clone()]));
+            }
         }
     }
 

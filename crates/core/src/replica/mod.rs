@@ -529,7 +529,7 @@ impl Replica {
         }
 
         match &item.body {
-            Body::Membership(change) => self.membership_stored(change),
+            Body::Membership(change) => self.membership_stored(turn, change),
             Body::Fact(key, fact) => self.fact_stored(turn, item.id.series.node, key, fact),
             Body::Message(Message { kind: Kind::Chatroom, .. })
             | Body::Recall(Recall { kind: Kind::Chatroom, .. }) => {

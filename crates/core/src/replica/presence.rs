@@ -191,7 +191,12 @@ impl Online {
         shown
     }
 
-    /// The user has blocked the one who has these sessions. They now see the user as offline.
+    /// A user whom sessions watch, and these sessions.
+    pub fn watchers(&self, user: UserId) -> Option<(&UserKey, &[SessionId])> {
+        self.watched.get(&user).map(|watched| (&watched.user, &watched.sessions[..]))
+    }
+
+    /// These sessions may no longer watch the user, for example after a block. They now see the user as offline.
     pub fn hide(&mut self, turn: &mut Turn, user: UserId, sessions: &[SessionId]) {
         let Some(watched) = self.watched.get_mut(&user) else { return };
         for session in sessions.iter().filter(|id| watched.sessions.contains(id)) {

@@ -23,8 +23,16 @@ use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 /// The class of typing indicators.
 const TYPING: &str = "RC:TypSts";
+/// A typing indicator has at most so many bytes of content. A longer one could carry a text past the checks.
+const MAX_TYPING: usize = 128;
 
 impl Outgoing {
+    /// Whether it is a typing indicator, to which slow mode and `before_send` do not apply.
+    #[must_use]
+    pub fn is_typing(&self) -> bool {
+        self.flags.has(Flags::STATUS) && &*self.class == TYPING && self.content.json().len() <= MAX_TYPING
+    }
+
     /// A notice of the server to a group, which is not counted as unread.
     #[must_use]
     pub fn notice(cid: MessageId, group: &GroupKey, class: &str, content: &serde_json::Value) -> Self {
@@ -246,10 +254,9 @@ impl Replica {
 
     /// The interval of the slow mode, if it applies to this message.
     fn slow_mode_for(&self, caller: Caller, outgoing: &Outgoing, state: &MessageState) -> Option<Duration> {
-        let is_typing = outgoing.flags.has(Flags::STATUS) && &*outgoing.class == TYPING;
         let is_slowed =
             || self.sessions.rights(caller).is_some_and(|rights| rights.is_slowed_in(&outgoing.to));
-        Some(state.slow_mode).filter(|interval| !interval.is_zero() && !is_typing && is_slowed())
+        Some(state.slow_mode).filter(|interval| !interval.is_zero() && !outgoing.is_typing() && is_slowed())
     }
 
     /// The lane, the user and the time of the webhook event of a message, if a client sends it to a group or chatroom.

@@ -363,6 +363,13 @@ impl Sessions {
         });
     }
 
+    /// Ends the sessions with a scope whose tokens were issued before a time. A scope can grant rights, so it must not outlive its token.
+    pub fn kick_scoped(&mut self, turn: &mut Turn, user: UserId, before: Timestamp) {
+        self.kick_if(turn, user, Kick::TokenRevoked, |session| {
+            session.rights.scope().is_some() && session.token_issued < before && !session.has_ended()
+        });
+    }
+
     fn kick_if(&mut self, turn: &mut Turn, user: UserId, why: Kick, ends: impl Fn(&Session) -> bool) {
         for id in self.users.get(&user).into_iter().flat_map(|user| &user.sessions) {
             if let Some(session) = self.all.get_mut(id).filter(|session| ends(session)) {

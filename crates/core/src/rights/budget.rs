@@ -13,7 +13,7 @@ use std::{collections::VecDeque, time::Duration};
 const BURST: Duration = Duration::from_secs(30);
 /// A large message counts as one for each so many bytes, because every receiver has to load it.
 const BYTES_PER_SEND: u64 = 8 << 10;
-/// What protects the user may exceed `daily_writes` by this fraction of it.
+/// Blocks, reports, recalls and the like may exceed `daily_writes` by this fraction of it.
 const RESERVE_DIVISOR: u64 = 4;
 
 /// A sum over the last 24 hours. What was added counts for up to an hour longer.
@@ -70,7 +70,7 @@ pub struct Exhausted {
     pub wait: Duration,
 }
 
-/// See the module documentation.
+/// What a user, or the guests at an address, have used.
 #[derive(Debug, Default)]
 pub struct Budget {
     /// When the whole burst is available again.

@@ -1,9 +1,9 @@
 //! What a session may do. Two things limit it: the [`Policy`] of its app, and the [`Scope`] of its token.
 //!
-//! [`Rights::check`] answers for an [`Action`]. The edge maps every request to its actions, and routes that verify tokens themselves name
-//! theirs. A session may do what both policy and scope allow. A scope adds only three things: moderation, closed chatrooms, and a bot's rates.
+//! Each request of a client, and each route that takes a token, needs some [actions](Action). [`Rights::check`] decides on one of them.
+//! A session may do what both policy and scope allow. A scope adds only three things: moderation, restricted chatrooms, and a bot's rates.
 //!
-//! Neither binds the back end. Neither hides the user's own mailbox, because a filtered delivery would move the device's cursor past messages.
+//! Neither binds the back end. Neither hides the messages that the user receives: a device would skip them, and never get them with a wider token.
 
 mod budget;
 mod policy;
@@ -16,7 +16,7 @@ pub use scope::{Partners, RoomRight, Scope};
 
 use crate::{model::Kind, refused::Refused};
 
-/// The feature level that policies, reports, slow mode and closed chatrooms need.
+/// The feature level that policies, reports, slow mode and restricted chatrooms need.
 pub const LEVEL: u32 = 5;
 
 /// Something that a client wants to do.
@@ -27,9 +27,9 @@ pub enum Action<'a> {
     /// Store something about a conversation for oneself, such as a read mark.
     Mark(Kind, &'a str),
     /// Block a user, or report a message.
-    Protect,
+    BlockOrReport,
     /// Follow who is online.
-    Watch,
+    WatchPresence,
     /// Enter or read this chatroom.
     ReadRoom(&'a str),
     /// Moderate this chatroom.
@@ -44,8 +44,8 @@ pub enum Action<'a> {
     Upload,
     /// Register for push notifications.
     Push,
-    /// What a rule of the policy forbids.
-    Only(Rule),
+    /// Use a function that the policy can forbid with this rule.
+    Guarded(Rule),
 }
 
 /// The rights of a session. The default has no limits.
@@ -88,7 +88,7 @@ impl Rights {
         self.scope().is_some_and(|scope| scope.guest)
     }
 
-    /// Whether the token names this chatroom, which a closed one requires.
+    /// Whether the token names this chatroom, which a restricted one requires.
     #[must_use]
     pub fn names_room(&self, room: &str) -> bool {
         self.scope().is_some_and(|scope| scope.rooms.contains_key(room))
@@ -119,10 +119,10 @@ impl Rights {
     /// The rule of the policy that forbids it, or what the scope lacks.
     pub fn check(&self, action: Action<'_>) -> Result<(), Refused> {
         match (action, &self.scope) {
-            (Action::Only(Rule::Lookup), Some(scope)) if !scope.contacts => {
+            (Action::Guarded(Rule::Lookup), Some(scope)) if !scope.contacts => {
                 Err(Refused::OutOfScope("contacts"))
             }
-            (Action::Only(rule), _) if self.policy.forbids(rule) => Err(Refused::Policy(rule)),
+            (Action::Guarded(rule), _) if self.policy.forbids(rule) => Err(Refused::Policy(rule)),
             (Action::ModerateRoom(_), None) => Err(Refused::OutOfScope(MODERATE)),
             (_, None) => Ok(()),
             (_, Some(scope)) => match needs(scope, action) {
@@ -146,11 +146,11 @@ fn needs(scope: &Scope, action: Action<'_>) -> (bool, &'static str) {
             Kind::Chatroom => (has_room(target, RoomRight::Write), "\"write\" for this chatroom in rooms"),
             Kind::System | Kind::CustomerService => (has_chats, "private or groups"),
         },
-        Action::Protect => {
+        Action::BlockOrReport => {
             let writes_in_room = scope.rooms.values().any(|right| *right >= RoomRight::Write);
             (has_chats || scope.contacts || writes_in_room, "a right to write")
         }
-        Action::Watch => (has_chats || scope.contacts, "private, groups or contacts"),
+        Action::WatchPresence => (has_chats || scope.contacts, "private, groups or contacts"),
         Action::ReadRoom(room) => (has_room(room, RoomRight::Read), "this chatroom in rooms"),
         Action::ModerateRoom(room) => (has_room(room, RoomRight::Moderate), MODERATE),
         Action::Groups => (scope.groups, "groups"),
@@ -158,6 +158,6 @@ fn needs(scope: &Scope, action: Action<'_>) -> (bool, &'static str) {
         Action::Profile => (scope.profile, "profile"),
         Action::Upload => (scope.uploads, "uploads"),
         Action::Push => (scope.push, "push"),
-        Action::Only(_) => (true, ""),
+        Action::Guarded(_) => (true, ""),
     }
 }

@@ -47,15 +47,16 @@ rules! {
     CreateRooms = "create_rooms", "there is no such chatroom, and only the back end creates them";
     RoomAttributes = "room_attributes", "only the back end changes the attributes of a chatroom";
     OpenRooms = "open_rooms", "a client has to enter a chatroom before it reads it";
-    Lookup = "lookup", "users see only those with whom they have to do";
+    Lookup = "lookup", "users can look up only people whom they know";
     Discussions = "discussions", "users cannot put others into discussions";
     Directed = "directed", "a message has to go to all members of its group";
     MentionAll = "mention_all", "only those who manage a group or chatroom can mention all, or more than 20 users";
     PushTexts = "push_texts", "clients cannot choose the texts of notifications";
     Expansions = "expansions", "only its sender can change the expansion of a message";
     Streams = "streams", "only bots can stream messages";
-    Backdating = "backdating", "a new message needs a current id";
+    Backdating = "backdating", "a new message cannot be dated back";
     AnyFile = "any_file", "users can upload only pictures, sound, video and PDF";
+    TextReactions = "text_reactions", "a reaction has to be one emoji";
     NewChats = "new_chats", "the user has contacted too many new people in the last 24 hours";
     RecallTime = "recall_time", "the message is too old to be recalled or edited";
     SendsPerMinute = "sends_per_minute", "the user sends too much";
@@ -66,7 +67,14 @@ rules! {
 impl Rule {
     /// The rules that forbid something altogether. `rules.allow` lifts them. Each of the others has a setting with a number.
     pub fn switches() -> impl Iterator<Item = Self> {
-        Self::ALL.iter().copied().take_while(|rule| *rule != Self::NewChats)
+        Self::ALL.iter().copied().filter(|rule| !rule.is_limit())
+    }
+
+    const fn is_limit(self) -> bool {
+        matches!(
+            self,
+            Self::NewChats | Self::RecallTime | Self::SendsPerMinute | Self::DailyWrites | Self::DailyUploads
+        )
     }
 
     /// Whether sessions get [`Self::code`]. The other rules concern files, are applied silently, or use a code that all clients can act on.
@@ -81,9 +89,9 @@ impl Rule {
     /// The setting that changes it.
     #[must_use]
     pub fn setting(self) -> String {
-        match Self::switches().any(|rule| rule == self) {
-            true => format!("\"{}\" in rules.allow", self.word()),
-            false => format!("rules.{}", self.word()),
+        match self.is_limit() {
+            true => format!("rules.{}", self.word()),
+            false => format!("\"{}\" in rules.allow", self.word()),
         }
     }
 
@@ -155,7 +163,7 @@ impl Policy {
         self.recall_time.is_none_or(|time| age < time)
     }
 
-    /// The policy without the limits that are made for a person.
+    /// The policy without the rate and the daily limits.
     #[must_use]
     pub(super) const fn for_bots(mut self) -> Self {
         self.allow(Rule::Streams);

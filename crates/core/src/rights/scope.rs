@@ -5,7 +5,7 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Stands for all chatrooms that are not closed.
+/// Stands for all other chatrooms. The edge keeps it out of restricted ones, because only the store knows these.
 const ANY_ROOM: &str = "*";
 const KEYS: &str = "all, private, groups, rooms, contacts, profile, uploads, push, bot and guest";
 /// Characters of a key that an error quotes.
@@ -67,7 +67,7 @@ impl Serialize for Partners {
     }
 }
 
-/// The limits of a token. The default allows nothing.
+/// What a token may do. The default allows nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a key of the claim")]
 pub struct Scope {
@@ -79,13 +79,13 @@ pub struct Scope {
     pub rooms: BTreeMap<String, RoomRight>,
     /// Find users, make friends, and create or join groups.
     pub contacts: bool,
-    /// Change the own name, picture and profile.
+    /// Change the user's name, picture and profile.
     pub profile: bool,
     /// Upload files.
     pub uploads: bool,
     /// Register for push notifications.
     pub push: bool,
-    /// Lifts the limits that are made for a person.
+    /// Lifts the rate and the daily limits, and allows streams.
     pub bot: bool,
     /// Anybody can get such a token. Guests at one address share limits.
     pub guest: bool,

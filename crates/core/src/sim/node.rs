@@ -249,6 +249,7 @@ impl Node {
             | Effect::Charge(..)
             | Effect::Delivered(..)
             | Effect::SlowMode(..)
+            | Effect::RecheckWatch(..)
             | Effect::Presence(..) => {}
         }
     }

@@ -349,6 +349,14 @@ pub struct NewMessage {
     pub follows: Option<u64>,
 }
 
+impl NewMessage {
+    /// Whether it is a status message. The class decides if the client has not.
+    #[must_use]
+    pub fn is_status(&self) -> bool {
+        self.status.unwrap_or_else(|| hongyan_core::model::class_flags(&self.class).status)
+    }
+}
+
 /// A frame for a client.
 #[derive(Debug)]
 pub enum ServerFrame<'a> {

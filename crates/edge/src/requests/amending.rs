@@ -96,6 +96,16 @@ pub(crate) async fn recall_imported(
     submit(&session, r, recall).await
 }
 
+/// Registers a visitor before a change that others see, so that operators can find and ban its author.
+pub(crate) async fn submit_as_new_user(
+    session: Arc<Session>,
+    r: u64,
+    request: Request,
+) -> Result<Option<Response>, ClientError> {
+    session.register_user(true).await.map_err(|why| ClientError::from(&why))?;
+    submit(&session, r, request).await
+}
+
 /// Passes a request to the state machine, which answers it.
 pub(crate) async fn submit(
     session: &Session,

@@ -57,17 +57,20 @@ fn message_of(input: &Input) -> Option<&Outgoing> {
 
 /// Whether a message has to pass [`apply_rules`].
 fn needs_store(session: &Session, message: &Outgoing) -> bool {
-    message.kind == Kind::Private && strangers::may_be_new(session, &message.to)
-        || strangers::mentions_all(session, message.kind, &message.content)
+    message.kind == Kind::Private && strangers::needs_new_chat_check(session, &message.to)
+        || strangers::needs_mention_check(session, message.kind, &message.content)
+        || strangers::needs_whisper_check(session, message)
         || session.is_unregistered() && !message.flags.has(Flags::STATUS)
 }
 
 /// Applies the rules about other people to a message, and registers a sender who is new.
 pub(super) async fn apply_rules(session: &Session, message: &Outgoing) -> Result<(), ClientError> {
     if message.kind == Kind::Private {
-        strangers::contact(session, session.client.user.sibling(&message.to).ok().as_slice()).await?;
+        strangers::charge_new_chats(session, session.client.user.sibling(&message.to).ok().as_slice())
+            .await?;
     }
     strangers::check_mentions(session, message.kind, &message.to, &message.content).await?;
+    strangers::check_whisper(session, message).await?;
 
     if session.is_unregistered() && !message.flags.has(Flags::STATUS) {
         session.register_user(true).await.map_err(|why| ClientError::from(&why))?;

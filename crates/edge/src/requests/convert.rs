@@ -209,11 +209,14 @@ fn recall(
     Ok(Some(recall))
 }
 
-/// An edit needs a task. Other amendments go to the state machine.
+/// An edit needs a task, and so does the first change by a visitor. Other amendments go to the state machine.
 fn amend(session: &Arc<Session>, r: u64, amendment: Request) -> Converted {
     match amendment {
         Request::Amend { conversation, id, change: Amend::Edit(content) } => {
             start(session, r, amending::edit(session.clone(), r, conversation, id, content))
+        }
+        Request::Amend { ref change, .. } if session.is_unregistered() && !change.is_personal() => {
+            start(session, r, amending::submit_as_new_user(session.clone(), r, amendment))
         }
         other => Ok(Some(other)),
     }

@@ -13,6 +13,9 @@ use crate::{
 pub(super) const MAX_NAME_MATCHES: usize = 20;
 /// Bytes that an item without content needs on disk, approximately.
 pub(super) const ITEM_OVERHEAD_BYTES: usize = 200;
+/// How many times a status message to a group or chatroom counts towards `limits.bytes_per_second`. No moderator sees such a message, and
+/// no chatroom's rate limits it, so one sender could otherwise fill the lines of all members.
+const STATUS_WEIGHT: usize = 32;
 /// When a user whose webhook events are backed up should try again.
 const BACKLOG_RETRY_MS: u64 = 1_000;
 
@@ -21,6 +24,11 @@ pub(super) fn cost(frame: &Decoded) -> Cost {
     let Ok(ClientFrame::Request(_, request)) = frame else { return Cost::default() };
 
     let written = match request {
+        Request::Send(message) if message.is_status() && !message.conversation.kind.is_between_two() => {
+            let surcharge = message.content.json().len() * (STATUS_WEIGHT - 1);
+            let written = ITEM_OVERHEAD_BYTES * (1 + message.only.len() / 8);
+            return Cost { send: true, written, surcharge, is_open_ended: true, ..Cost::default() };
+        }
         Request::Send(message) => ITEM_OVERHEAD_BYTES * (1 + message.only.len() / 8),
         Request::CreateGroup { users, .. }
         | Request::AddMembers { users, .. }
@@ -90,4 +98,30 @@ pub(super) fn check_backlog(session: &Session, request: &Request, cost: Cost) ->
         return Err(ClientError::new(Code::RateLimited, why).retry_after(BACKLOG_RETRY_MS));
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        protocol::codec::{Codec as _, json::Json},
+        session::rate::RateLimiter,
+    };
+    use hongyan_config::Limits;
+
+    /// How many of 40 typing indicators of 20 kB a user can send at once to a conversation of this kind.
+    fn accepted(kind: u8) -> usize {
+        let frame = serde_json::json!({
+            "t": "send", "r": 1, "id": "01KB0000000000000000000000", "kind": kind, "target": "bo",
+            "type": "RC:TypSts", "content": { "text": "x".repeat(20_000) },
+        });
+        let cost = cost(&Json.decode(&frame.to_string().into(), usize::MAX).unwrap().remove(0));
+        let mut limiter = RateLimiter::new(&Limits::default());
+        (0..40).filter(|_| limiter.frame(cost).is_ok()).count()
+    }
+
+    #[test]
+    fn large_status_messages_to_many_users_are_refused_soon() {
+        assert_eq!([1, 3, 4].map(accepted), [40, 21, 21]);
+    }
 }

@@ -25,6 +25,7 @@ pub(super) const MAX_SEARCH: usize = 64;
 
 /// Checks a client's message, and converts it for the state machine.
 pub(super) fn outgoing(session: &Session, message: NewMessage) -> Result<Outgoing, ClientError> {
+    let status = message.is_status();
     let Conversation { kind, target } = supported(message.conversation)?;
     if kind == Kind::System {
         return Err(ClientError::new(Code::NotAllowed, "only the server API sends system messages"));
@@ -48,7 +49,6 @@ pub(super) fn outgoing(session: &Session, message: NewMessage) -> Result<Outgoin
 
     // The class decides what the client has left open.
     let defaults = class_flags(&class);
-    let status = message.status.unwrap_or(defaults.status);
     let flags = Flags::default()
         .with(Flags::COUNTED, !status && message.counted.unwrap_or(defaults.counted))
         .with(Flags::STORED, !status && message.stored.unwrap_or(defaults.stored))

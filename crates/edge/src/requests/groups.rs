@@ -131,7 +131,7 @@ async fn invite(
     if members + users.len() > max {
         return Err((&Refused::Full { what: "members in a group (groups.max_members)", max }).into());
     }
-    strangers::contact(session, &users).await?;
+    strangers::charge_new_chats(session, &users).await?;
     let (discussion, by, now) = (discussion.clone(), session.client.user.clone(), hub.now());
     // Members see the ids in the notice, and anybody can invent one.
     let invited = users.clone();

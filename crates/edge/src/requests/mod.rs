@@ -94,7 +94,7 @@ fn charge(session: &Session, frame: &mut Decoded) -> Option<Result<(), ClientErr
     Some(
         allowed
             .and_then(|()| check_backlog(session, request, cost))
-            .and_then(|()| rights::check(session, request, cost)),
+            .and_then(|()| rights::check_and_charge(session, request, cost)),
     )
 }
 

@@ -1,4 +1,4 @@
-//! What moderators do in their chatroom or hosted group, and the reports of users. The actions are those of back ends and operators.
+//! What moderators do in their chatroom or hosted group, and the reports of users. They use the same actions of the hub as the server API.
 
 use super::{contacts::Asker, reads::PAGE_BYTES, rooms};
 use crate::{
@@ -27,11 +27,11 @@ const DONE: Result = Ok(Response::Answer(Answer::Done));
 /// Users in a page of mutes and bans. Each needs at most about 500 bytes.
 const PENALTIES_PAGE: usize = PAGE_BYTES / 512;
 
-/// Where a session acts as a moderator.
-struct Place {
+/// A chatroom or hosted group in which a session acts as a moderator.
+struct Moderated {
     session: Arc<Session>,
     key: GroupKey,
-    /// For a hosted group.
+    /// Makes the changes in a hosted group. `None` in a chatroom.
     asker: Option<Asker>,
 }
 
@@ -41,24 +41,24 @@ pub(super) async fn moderate(
     conversation: Conversation,
     action: Moderation,
 ) -> Result {
-    let place = Place::of(session, &conversation)?;
-    // A session outlives the revocation of its token, but a former moderator must not.
-    place.session.check_token().await?;
-    if rooms::is_closed_to(&place.session, &place.key).await? {
+    let moderated = Moderated::of(session, &conversation)?;
+    // A session without a scope outlives the revocation of its token, but must not moderate then.
+    moderated.session.check_token().await?;
+    if rooms::is_restricted_for(&moderated.session, &moderated.key).await? {
         return Err((&rooms::NEEDS_TOKEN).into());
     }
 
     match action {
-        Moderation::Delete(id) => place.delete(id).await,
-        Moderation::RemoveReaction(id, emoji) => place.remove_reaction(id, emoji).await,
-        Moderation::Mute(user, seconds) => place.penalise(MemberSetting::Muted, &user, seconds).await,
-        Moderation::Ban(user, seconds) => place.penalise(MemberSetting::Banned, &user, seconds).await,
-        Moderation::Penalties(after) => place.penalties(after).await,
-        Moderation::SlowMode(seconds) => place.slow_mode(seconds).await,
+        Moderation::Delete(id) => moderated.delete(id).await,
+        Moderation::RemoveReaction(id, emoji) => moderated.remove_reaction(id, emoji).await,
+        Moderation::Mute(user, seconds) => moderated.penalise(MemberSetting::Muted, &user, seconds).await,
+        Moderation::Ban(user, seconds) => moderated.penalise(MemberSetting::Banned, &user, seconds).await,
+        Moderation::Penalties(after) => moderated.penalties(after).await,
+        Moderation::SlowMode(seconds) => moderated.slow_mode(seconds).await,
     }
 }
 
-impl Place {
+impl Moderated {
     fn of(session: Arc<Session>, conversation: &Conversation) -> Result<Self> {
         let id = session
             .client
@@ -101,14 +101,14 @@ impl Place {
 
     async fn delete(&self, id: MessageId) -> Result {
         self.authorise(None).await?;
-        let item = seen(&self.session, &self.key.named(), id).await?;
+        let item = readable_message(&self.session, &self.key.named(), id).await?;
         let Some(message @ Message { from, kind, to, .. }) = item.message() else { return DONE };
         self.authorise(Some(from.id().into())).await?;
 
         let about = *item.concerned();
         let amendments =
             self.session.hub.read(move |view| read::amendments(view, about.conversation, about.message));
-        if Amended::of(&amendments.await?, false).unwrap_or_default().protects(message) {
+        if Amended::of(&amendments.await?, message.marks.locked).unwrap_or_default().protects(message) {
             return Err(ClientError::new(Code::NotAllowed, "the application has locked this message"));
         }
 
@@ -120,7 +120,7 @@ impl Place {
 
     async fn remove_reaction(&self, id: MessageId, emoji: Arc<str>) -> Result {
         self.authorise(None).await?;
-        let item = seen(&self.session, &self.key.named(), id).await?;
+        let item = readable_message(&self.session, &self.key.named(), id).await?;
         self.session.hub.remove_reaction(item, emoji).await?;
         DONE
     }
@@ -173,7 +173,11 @@ impl Place {
 }
 
 /// A message that the session's user can read.
-async fn seen(session: &Session, conversation: &Conversation, id: MessageId) -> Result<Arc<Item>> {
+async fn readable_message(
+    session: &Session,
+    conversation: &Conversation,
+    id: MessageId,
+) -> Result<Arc<Item>> {
     let (user, conversation, now) = (session.client.user.clone(), conversation.clone(), session.hub.now());
     let found = session.hub.read(move |view| read::seen_message(view, &user, &conversation, id, now));
     found.await?.ok_or_else(|| (&Refused::NoMessage).into())
@@ -187,20 +191,27 @@ pub(super) async fn report(
     reason: Arc<str>,
 ) -> Result {
     if !session.rights().policy().has_reports {
-        return Err(ClientError::new(Code::NotSupported, "this app has not turned on reports (reports)"));
+        return Err(ClientError::new(
+            Code::NotSupported,
+            "this app has not turned on reports (see its setting reports)",
+        ));
     }
     if reason.chars().count() > reports::MAX_REASON {
         return Err(ClientError::field("reason", format_args!("exceeds {} characters", reports::MAX_REASON)));
     }
 
     rooms::check_readable(&session, &conversation).await?;
-    let item = seen(&session, &conversation, id).await?;
+    let item = readable_message(&session, &conversation, id).await?;
     let (user, now) = (session.client.user.clone(), session.hub.now());
     let filed = session.hub.read(move |view| Ok(reports::file(view, &user, &item, reason, now))).await?;
     let filed = filed.map_err(|why| ClientError::from(&why))?;
 
     session.count_report()?;
     session.spend(&Spending { bytes: filed.bytes as u64, is_protective: true, ..Spending::default() })?;
+
+    if session.is_unregistered() {
+        session.register_user(true).await.map_err(|why| ClientError::from(&why))?;
+    }
 
     let user = &session.client.user;
     let has_webhook =

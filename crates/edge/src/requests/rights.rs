@@ -1,9 +1,8 @@
 //! Which [actions](Action) each request needs, and what it uses of a policy's limits. Both client protocols pass here.
 //!
-//! The matches name every request, so a new one has to say what it needs. Rules that depend on the store are checked later: those about other
+//! [`allows`] names every request, so a new one has to say what it needs. Rules that depend on the store are checked later: those about other
 //! people in `strangers`, those about chatrooms in `rooms`, and those about the age and sender of a message in the state machine.
 
-use super::cost::ITEM_OVERHEAD_BYTES;
 use crate::{
     protocol::{
         ClientRequest, Moderation, NewMessage, PushRequest, contacts::ContactRequest, errors::ClientError,
@@ -11,6 +10,7 @@ use crate::{
     session::{Session, rate::Cost},
 };
 use hongyan_core::{
+    amendments::is_emoji,
     log::Amend,
     model::{Conversation, Kind},
     replica::Refused,
@@ -21,11 +21,17 @@ use hongyan_core::{
 const GROUP_RECEIPT: &str = "RC:RRRspMsg";
 /// What a profile or the texts of a group can need at most, in bytes.
 const TEXTS_BYTES: usize = 24 << 10;
+/// What a name and its notice need, in bytes.
+const NAME_BYTES: usize = 800;
 /// What each node in the cursor of a read mark needs, in bytes.
 const CURSOR_ENTRY_BYTES: usize = 32;
 
 /// Refuses a request that the session may not make, and charges the others to the user's budget.
-pub(super) fn check(session: &Session, request: &ClientRequest, cost: Cost) -> Result<(), ClientError> {
+pub(super) fn check_and_charge(
+    session: &Session,
+    request: &ClientRequest,
+    cost: Cost,
+) -> Result<(), ClientError> {
     allows(session.rights(), request).map_err(|why| ClientError::from(&why))?;
     match session.has_budget().then(|| spending(request, cost)) {
         Some(spending) if spending != Spending::default() => session.spend(&spending),
@@ -57,9 +63,12 @@ fn allows(rights: &Rights, request: &ClientRequest) -> Result<(), Refused> {
         // Messages.
         Of::Send(message) => may_send(rights, message),
         Of::Piece { message, .. } => {
-            may_send(rights, message).and_then(|()| all(&[Action::Only(Rule::Streams)]))
+            may_send(rights, message).and_then(|()| all(&[Action::Guarded(Rule::Streams)]))
         }
         Of::Amend(conversation, _, change) if change.is_personal() => all(&[mark(conversation)]),
+        Of::Amend(conversation, _, Amend::Reaction(text, true)) if !is_emoji(text) => {
+            all(&[write(conversation), Action::Guarded(Rule::TextReactions)])
+        }
         Of::Recall { conversation, .. }
         | Of::MarkedRecall(conversation, ..)
         | Of::Amend(conversation, ..) => all(&[write(conversation)]),
@@ -86,11 +95,11 @@ fn allows(rights: &Rights, request: &ClientRequest) -> Result<(), Refused> {
         Of::Users { ids, new_chat: true } => {
             ids.iter().try_for_each(|id| all(&[Action::Write(Kind::Private, id)]))
         }
-        Of::Watch(_) => all(&[Action::Watch]),
-        Of::Find(..) => all(&[Action::Contacts, Action::Only(Rule::Lookup)]),
-        Of::Block(_) | Of::Unblock(_) => all(&[Action::Protect]),
+        Of::Watch(_) => all(&[Action::WatchPresence]),
+        Of::Find(..) => all(&[Action::Contacts, Action::Guarded(Rule::Lookup)]),
+        Of::Block(_) | Of::Unblock(_) => all(&[Action::BlockOrReport]),
         Of::Report { conversation, .. } => {
-            may_read(rights, conversation).and_then(|()| all(&[Action::Protect]))
+            may_read(rights, conversation).and_then(|()| all(&[Action::BlockOrReport]))
         }
         Of::Contacts(request) => all(contact_actions(request)),
 
@@ -99,9 +108,11 @@ fn allows(rights: &Rights, request: &ClientRequest) -> Result<(), Refused> {
         Of::Push(_) => all(&[Action::Push]),
 
         // Groups and discussions.
-        Of::CreateGroup { .. } => all(&[Action::Contacts, Action::Groups, Action::Only(Rule::Discussions)]),
+        Of::CreateGroup { .. } => {
+            all(&[Action::Contacts, Action::Groups, Action::Guarded(Rule::Discussions)])
+        }
         Of::AddMembers { group, .. } if group.kind == Kind::Discussion => {
-            all(&[Action::Contacts, Action::Groups, Action::Only(Rule::Discussions)])
+            all(&[Action::Contacts, Action::Groups, Action::Guarded(Rule::Discussions)])
         }
         Of::AddMembers { .. } => all(&[Action::Contacts, Action::Groups]),
         Of::RemoveMembers(..) | Of::SetGroup { .. } => all(&[Action::Groups]),
@@ -109,7 +120,7 @@ fn allows(rights: &Rights, request: &ClientRequest) -> Result<(), Refused> {
         // Chatrooms, and moderation.
         Of::EnterRoom { room, .. } | Of::RoomInfo { room, .. } => all(&[Action::ReadRoom(room)]),
         Of::SetAttribute { room, .. } => {
-            all(&[Action::Write(Kind::Chatroom, room), Action::Only(Rule::RoomAttributes)])
+            all(&[Action::Write(Kind::Chatroom, room), Action::Guarded(Rule::RoomAttributes)])
         }
         Of::Moderate(Conversation { kind: Kind::Chatroom, target }, _) => {
             all(&[Action::ModerateRoom(target)])
@@ -125,7 +136,7 @@ fn may_send(rights: &Rights, message: &NewMessage) -> Result<(), Refused> {
         && message.stored != Some(true)
         && message.counted != Some(true)
         && message.push.as_ref().is_none_or(|push| push.text.is_empty());
-    if message.only.is_empty() || is_receipt { Ok(()) } else { rights.check(Action::Only(Rule::Directed)) }
+    if message.only.is_empty() || is_receipt { Ok(()) } else { rights.check(Action::Guarded(Rule::Directed)) }
 }
 
 const fn contact_actions(request: &ContactRequest) -> &'static [Action<'static>] {
@@ -141,7 +152,7 @@ const fn contact_actions(request: &ContactRequest) -> &'static [Action<'static>]
         | Of::HostedPins { .. } => &[],
 
         Of::CardSet { .. } => &[Action::Profile],
-        Of::Directory { .. } => &[Action::Contacts, Action::Only(Rule::Lookup)],
+        Of::Directory { .. } => &[Action::Contacts, Action::Guarded(Rule::Lookup)],
         Of::Card { handle: Some(_), .. }
         | Of::FriendAdd { .. }
         | Of::FriendRemove { .. }
@@ -188,7 +199,7 @@ fn spending(request: &ClientRequest, cost: Cost) -> Spending<'static> {
             Amend::Expansion(keys) => {
                 seen(keys.iter().map(|(key, value)| key.len() + value.as_deref().map_or(0, str::len)).sum())
             }
-            Amend::Hide | Amend::Clear | Amend::Erased => unseen(0),
+            Amend::Hide | Amend::Clear | Amend::Erased => protective(0),
         },
         Of::Recall { extra, .. } | Of::MarkedRecall(_, _, extra, _) => {
             Spending { is_seen: true, ..protective(extra.len()) }
@@ -196,7 +207,7 @@ fn spending(request: &ClientRequest, cost: Cost) -> Spending<'static> {
         Of::Read { upto, .. } => protective(upto.len() * CURSOR_ENTRY_BYTES),
         Of::SetAttribute { key, value, .. } => seen(key.len() + value.as_deref().map_or(0, str::len)),
         Of::CreateGroup { .. } | Of::AddMembers { .. } | Of::SetGroup { .. } | Of::SetProfile(..) => {
-            seen(ITEM_OVERHEAD_BYTES * 4)
+            seen(NAME_BYTES)
         }
         // Entering stores nothing, but causes an event.
         Of::EnterRoom { .. } => Spending { is_seen: true, ..Spending::default() },
@@ -206,7 +217,8 @@ fn spending(request: &ClientRequest, cost: Cost) -> Spending<'static> {
             protective(0)
         }
         Of::Report { reason, .. } => protective(reason.len()),
-        Of::Push(_) => unseen(0),
+        Of::Push(PushRequest::Unregister(_)) => protective(0),
+        Of::Push(PushRequest::Register(_)) => unseen(0),
 
         Of::Contacts(_) if !cost.send => Spending::default(),
         Of::Contacts(request) => match **request {
@@ -214,9 +226,10 @@ fn spending(request: &ClientRequest, cost: Cost) -> Spending<'static> {
             | ContactRequest::HostedRemove { .. }
             | ContactRequest::FriendRemove { .. }
             | ContactRequest::RequestAnswer { accept: false, .. } => protective(0),
+            // It also says who may add the user.
+            ContactRequest::CardSet { .. } => Spending { is_seen: true, ..protective(TEXTS_BYTES) },
             ContactRequest::HostedCreate { .. }
             | ContactRequest::HostedSet { .. }
-            | ContactRequest::CardSet { .. }
             | ContactRequest::FriendSet { .. } => seen(TEXTS_BYTES),
             _ => seen(0),
         },

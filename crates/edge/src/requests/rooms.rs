@@ -67,7 +67,7 @@ impl Door {
             if !creates || !rights.may(Action::Write(Kind::Chatroom, room)) {
                 return Err(ClientError::new(Code::NotFound, "there is no such chatroom"));
             }
-            rights.check(Action::Only(Rule::CreateRooms)).map_err(|why| ClientError::from(&why))?;
+            rights.check(Action::Guarded(Rule::CreateRooms)).map_err(|why| ClientError::from(&why))?;
         }
         if self.banned {
             return Err(ClientError::new(Code::Banned, "the user is banned from this chatroom"));
@@ -77,7 +77,7 @@ impl Door {
 }
 
 pub(super) const NEEDS_TOKEN: Refused =
-    Refused::OutOfScope("the id of this chatroom in rooms, because the room is closed to other tokens");
+    Refused::OutOfScope("the id of this chatroom in rooms, because the room is restricted");
 
 /// The chatrooms that a session has entered.
 pub(super) async fn entered(session: &Session) -> Result<Vec<GroupKey>> {
@@ -88,7 +88,7 @@ pub(super) async fn entered(session: &Session) -> Result<Vec<GroupKey>> {
 }
 
 /// Whether a chatroom needs a token that names it, and that of the session does not.
-pub(super) async fn is_closed_to(session: &Session, room: &GroupKey) -> Result<bool> {
+pub(super) async fn is_restricted_for(session: &Session, room: &GroupKey) -> Result<bool> {
     let of = room.clone();
     let setting = session.hub.read(move |view| read::group_setting(view, &of, GroupSetting::NeedsToken));
     Ok(setting.await?.is_some() && !session.rights().names_room(room.key.id()))
@@ -97,16 +97,16 @@ pub(super) async fn is_closed_to(session: &Session, room: &GroupKey) -> Result<b
 /// Fails if a conversation is a chatroom that the session may read only after it has entered. Every read of a chatroom passes here.
 ///
 /// # Errors
-/// If the room is closed, the policy requires entering, or the store cannot be read.
+/// If the room is restricted, the policy requires entering, or the store cannot be read.
 pub async fn check_readable(session: &Session, conversation: &Conversation) -> Result<()> {
     if conversation.kind != Kind::Chatroom {
         return Ok(());
     }
 
     let room = key(session, &conversation.target)?;
-    let refusal = match is_closed_to(session, &room).await? {
+    let refusal = match is_restricted_for(session, &room).await? {
         true => Some(NEEDS_TOKEN),
-        false => session.rights().check(Action::Only(Rule::OpenRooms)).err(),
+        false => session.rights().check(Action::Guarded(Rule::OpenRooms)).err(),
     };
     match refusal {
         Some(why) if !entered(session).await?.contains(&room) => Err((&why).into()),
@@ -176,7 +176,8 @@ pub(crate) async fn info(session: Arc<Session>, room: Arc<str>, limit: usize, ne
     check_readable(&session, &key.named()).await?;
 
     let rights = session.rights();
-    let lists_members = rights.may(Action::Only(Rule::OpenRooms)) || rights.may(Action::ModerateRoom(&room));
+    let lists_members =
+        rights.may(Action::Guarded(Rule::OpenRooms)) || rights.may(Action::ModerateRoom(&room));
     let limit = if lists_members { limit } else { 0 };
     let Answer::Room { total, members } =
         call(&session, Request::RoomMembers { room: key.clone(), limit, newest }).await?

@@ -1,4 +1,6 @@
 //! The rules of a policy about other people, which need a read of the store: whom a user may look up, contact and mention.
+//!
+//! A *stranger* is a user with whom the user has neither a friendship nor a private conversation. Contacting one counts as a new chat.
 
 use super::rooms;
 use crate::{protocol::errors::ClientError, session::Session};
@@ -8,9 +10,9 @@ use hongyan_core::{
     model::{Content, Kind, UserId, UserKey},
     read::{
         acquaintances::{self, Tie},
-        permissions,
+        members, permissions,
     },
-    replica::Refused,
+    replica::{Outgoing, Refused},
     rights::{Action, Rule, Spending},
 };
 
@@ -21,7 +23,7 @@ const MAX_MENTIONED: usize = 20;
 
 /// Those of `users` of whom the session may learn as much as `wanted`.
 pub(super) async fn known(session: &Session, users: Vec<UserKey>, wanted: Tie) -> Result<Vec<UserKey>> {
-    if session.rights().may(Action::Only(Rule::Lookup)) {
+    if session.rights().may(Action::Guarded(Rule::Lookup)) {
         return Ok(users);
     }
 
@@ -39,7 +41,7 @@ pub(super) async fn known(session: &Session, users: Vec<UserKey>, wanted: Tie) -
 
 /// Counts strangers as new chats, so that the session may learn their names. Returns those who accept the user's messages.
 pub(super) async fn introduce(session: &Session, strangers: Vec<UserKey>) -> Result<Vec<UserKey>> {
-    contact(session, &strangers).await?;
+    charge_new_chats(session, &strangers).await?;
 
     let (user, now) = (session.client.user.clone(), session.hub.now());
     let read = session.hub.read(move |view| {
@@ -57,15 +59,15 @@ pub(super) async fn introduce(session: &Session, strangers: Vec<UserKey>) -> Res
     Ok(reachable)
 }
 
-/// Whether contacting this user has to pass [`contact`].
-pub(super) fn may_be_new(session: &Session, id: &str) -> bool {
+/// Whether contacting this user has to pass [`charge_new_chats`].
+pub(super) fn needs_new_chat_check(session: &Session, id: &str) -> bool {
     let is_limited = session.rights().policy().new_chats.is_some() || session.rights().is_guest();
     is_limited && !session.people.lock().is_partner(id)
 }
 
 /// Counts those of `users` with whom the user is not in touch yet as new chats, unless they are too many.
-pub(super) async fn contact(session: &Session, users: &[UserKey]) -> Result {
-    let new: Vec<_> = users.iter().filter(|user| may_be_new(session, user.id())).cloned().collect();
+pub(super) async fn charge_new_chats(session: &Session, users: &[UserKey]) -> Result {
+    let new: Vec<_> = users.iter().filter(|user| needs_new_chat_check(session, user.id())).cloned().collect();
     if new.is_empty() {
         return Ok(());
     }
@@ -91,7 +93,7 @@ pub(super) async fn contact(session: &Session, users: &[UserKey]) -> Result {
 }
 
 /// Whether a content for this conversation has to pass [`check_mentions`].
-pub(super) fn mentions_all(session: &Session, kind: Kind, content: &Content) -> bool {
+pub(super) fn needs_mention_check(session: &Session, kind: Kind, content: &Content) -> bool {
     session.rights().policy().forbids(Rule::MentionAll)
         && !kind.is_between_two()
         && content.mentioned() > MAX_MENTIONED
@@ -99,7 +101,7 @@ pub(super) fn mentions_all(session: &Session, kind: Kind, content: &Content) -> 
 
 /// Lets only moderators mention all members.
 pub(super) async fn check_mentions(session: &Session, kind: Kind, target: &str, content: &Content) -> Result {
-    if !mentions_all(session, kind, content) {
+    if !needs_mention_check(session, kind, content) {
         return Ok(());
     }
 
@@ -116,4 +118,38 @@ pub(super) async fn check_mentions(session: &Session, kind: Kind, target: &str, 
         _ => false,
     };
     if is_moderator { Ok(()) } else { Err((&Refused::Policy(Rule::MentionAll)).into()) }
+}
+
+/// Whether a message has to pass [`check_whisper`].
+pub(super) fn needs_whisper_check(session: &Session, message: &Outgoing) -> bool {
+    session.rights().policy().is_public && (message.kind == Kind::Discussion || !message.only.is_empty())
+}
+
+/// Refuses a message that gets around a block: a directed one, or one in a discussion of two, if all its receivers have blocked the sender.
+pub(super) async fn check_whisper(session: &Session, message: &Outgoing) -> Result {
+    let user = session.client.user.clone();
+    let Some(key) = user.sibling(&message.to).ok().filter(|_| needs_whisper_check(session, message)) else {
+        return Ok(());
+    };
+
+    let (group, mut receivers) = (GroupKey::new(message.kind, key), message.only.to_vec());
+    let read = session.hub.read(move |view| {
+        // Others get `not_member`, and learn nothing about blocks.
+        if !view.store.member(group.conversation(), user.id())?.is_member() {
+            return Ok(None);
+        }
+        if receivers.is_empty() {
+            let (two, has_more) = members(view, &group, "", 2)?;
+            receivers.extend(two.into_iter().map(|(id, _)| id).filter(|_| !has_more));
+        }
+
+        receivers.retain(|id| **id != *user.id());
+        for receiver in receivers.iter().filter_map(|id| user.sibling(id).ok()) {
+            if !permissions::has_blocked(view, &receiver, user.id())? {
+                return Ok(None);
+            }
+        }
+        Ok(receivers.pop())
+    });
+    read.await?.map_or(Ok(()), |to| Err((&Refused::Blocked { to }).into()))
 }

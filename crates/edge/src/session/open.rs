@@ -83,7 +83,7 @@ pub async fn open_with(
         address,
         window,
         // A receipt would tell the sender that a stranger is online.
-        delivered: hello.delivered && login.rights.may(Action::Only(Rule::Lookup)),
+        delivered: hello.delivered && login.rights.may(Action::Guarded(Rule::Lookup)),
         cursor_deltas: hello.cursor_deltas,
         parts: hello.parts,
         amendments: hello.amendments,

@@ -7,10 +7,11 @@ use super::{End, Session};
 use crate::{
     peers::nodes,
     protocol::{self, Response, ServerFrame, errors::Code},
+    requests::reads,
 };
 use hongyan_core::{
     log::{Body, ConversationSetting, Item, Recall, Vector},
-    model::{Conversation, Message, MessageId},
+    model::{Conversation, Message, MessageId, UserKey},
     read::{Attribute, Entry, GroupLimits},
     replica::{Answer, Kick, Piece, Refused, RoomEnd, Welcome},
     token::Introduction,
@@ -131,6 +132,12 @@ impl Port for Session {
 
     fn presence(&self, user: &str, online: bool) {
         self.queue(&ServerFrame::Presence(user, online));
+    }
+
+    fn recheck_watch(&self, users: &[UserKey]) {
+        if let Some(session) = self.edge.registry.get(self.id) {
+            self.edge.tracker.spawn(reads::recheck_watch(session, users.to_vec()));
+        }
     }
 
     fn room_item(&self, item: &Item, encoded: &Encoded) {

@@ -21,6 +21,8 @@ pub struct Cost {
     pub send: bool,
     /// Bytes that it writes to disk in addition to the frame itself, approximately.
     pub written: usize,
+    /// Further bytes that are charged for it, because many users receive it.
+    pub surcharge: usize,
     /// Users whose name or presence it requests.
     pub lookups: usize,
     /// Whether further bytes may be charged when it is served. It is refused while the user owes more than one pause makes up for.
@@ -97,7 +99,7 @@ impl RateLimiter {
             self.lookups.take(self.now)?;
             self.lookups.charge((cost.lookups - 1) as f64, self.now);
         }
-        self.bytes.charge(cost.written as f64, self.now);
+        self.bytes.charge((cost.written + cost.surcharge) as f64, self.now);
         Ok(())
     }
 

@@ -1,6 +1,6 @@
 //! Registers the users of JWTs, for whom the back end has made no call.
 //!
-//! A visitor who only looks stores nothing. The user of a scoped token is therefore registered at the first message, unless the scope lets
+//! A visitor who only looks stores nothing. The user of a scoped token is therefore registered at the first message, reaction or report, unless the scope lets
 //! the user have contacts.
 
 use super::Session;

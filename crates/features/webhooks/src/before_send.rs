@@ -24,8 +24,8 @@ use tokio::time::Instant;
 
 /// Maximum number of checks at a time, per app and node.
 const MAX_CHECKS: usize = 1_024;
-/// Typing indicators are not checked.
-const TYPING: &str = "RC:TypSts";
+/// Maximum number of checks at a time for one user. Further ones wait here, where they delay nobody else and cannot time out.
+pub(super) const CHECKS_PER_USER: usize = 8;
 
 /// Counts a check until it ends or is cancelled.
 struct Running<'a>(&'a Endpoint);
@@ -52,9 +52,11 @@ impl Webhooks {
         else {
             return Ok(());
         };
-        if message.flags.has(Flags::STATUS) && &*message.class == TYPING {
+        if message.is_typing() {
             return Ok(());
         }
+
+        let _share = self.checks.acquire(from.clone()).await;
         let endpoint = self.endpoint(&app.key, Hook::BeforeSend);
         let (others, _running) = (endpoint.waiting.fetch_add(1, Ordering::Relaxed), Running(&endpoint));
         if others >= MAX_CHECKS {

@@ -35,6 +35,7 @@ pub use status::{EndpointStatus, Listing};
 use endpoint::Endpoint;
 use events::Event;
 use hongyan_config::Config;
+use hongyan_core::model::UserKey;
 use hongyan_core::replica::Input;
 use hongyan_http_client::{Client, Options};
 use hongyan_hub::{
@@ -43,6 +44,7 @@ use hongyan_hub::{
     follow::{self, Begin},
     peer_calls::PeerCalls,
 };
+use hongyan_support::permits::Permits;
 use parking_lot::Mutex;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -79,6 +81,8 @@ pub struct Webhooks {
     /// Whether users who would delay the events of others are slowed down. Not if `limits.sends_per_second` is off.
     is_paced: bool,
     endpoints: Mutex<BTreeMap<Key, Arc<Endpoint>>>,
+    /// The running requests of `before_send`.
+    checks: Permits<UserKey, { before_send::CHECKS_PER_USER }>,
     /// The number of events that are set aside, in the whole cluster.
     set_aside: Mutex<BTreeMap<Key, usize>>,
     /// [`Endpoint::exhausted`] of all webhooks.
@@ -107,6 +111,7 @@ impl Webhooks {
             max_content: config.limits.content,
             is_paced: config.limits.sends_per_second > 0,
             endpoints: Mutex::default(),
+            checks: Permits::default(),
             set_aside: Mutex::default(),
             exhausted: Mutex::default(),
             sessions: presence::Sessions::new(hub.now()),

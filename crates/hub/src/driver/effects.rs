@@ -48,6 +48,7 @@ impl Driver {
             Effect::Delivered(session, conversation, id) => {
                 self.tell(session, |port| port.delivered(&conversation, id));
             }
+            Effect::RecheckWatch(session, users) => self.tell(session, |port| port.recheck_watch(&users)),
             Effect::Presence(session, user, online) => {
                 self.tell(session, |port| port.presence(&user, online));
             }

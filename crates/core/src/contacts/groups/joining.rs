@@ -8,7 +8,7 @@ use crate::{
         requests::{self, State, Subject},
     },
     discussion,
-    log::{FactKey, GroupKey},
+    log::{FactKey, GroupKey, MemberSetting},
     model::{Timestamp, UserKey},
     read::{View, records},
     replica::{Refused, Request},
@@ -132,11 +132,15 @@ impl Plan<'_> {
         group.permissions.consent || self.rules.policy.forbids(Rule::Discussions)
     }
 
-    /// Whether a user was removed from a group, and has not been a member since.
+    /// Whether a user was removed from a group, and has not been a member since. The removal by a moderator's ban ends with that ban.
     fn was_removed(&self, group: &Group, user: &UserKey) -> StoreResult<bool> {
         let Some(bar) = self.view.store.fact(&bar_key(&group.key, user))? else { return Ok(false) };
         let changes = self.view.store.member(group.key.conversation(), user.id())?;
-        Ok(bar.at > group.generation && changes.iter().all(|(at, joined)| !joined || at < bar.at))
+        let ban =
+            self.view.store.fact(&super::moderation::author_key(&group.key, MemberSetting::Banned, user))?;
+        Ok(bar.at > group.generation
+            && ban.is_none_or(|ban| ban.at < bar.at)
+            && changes.iter().all(|(at, joined)| !joined || at < bar.at))
     }
 
     /// Fails if a user cannot become a member by a request of their own: with a link, or by accepting an invitation.

@@ -34,7 +34,7 @@ impl Group {
 }
 
 /// The key of the record that a moderator has set a penalty. Its value is the end of that penalty.
-fn author_key(group: &GroupKey, which: MemberSetting, user: &UserKey) -> FactKey {
+pub(super) fn author_key(group: &GroupKey, which: MemberSetting, user: &UserKey) -> FactKey {
     let word = if which == MemberSetting::Muted { "muted" } else { "banned" };
     super::marker(group, &super::named(word, user.id()))
 }
@@ -69,16 +69,14 @@ impl Plan<'_> {
             );
         }
 
-        if let Some(until) = until {
-            self.put(author_key(key, which, user), &until)?;
-        }
         let penalty = FactKey::Member(which, key.clone(), user.id().into());
         self.set_after(penalty, until.map(FactValue::Time), group.generation)?;
 
         if which == MemberSetting::Banned && until.is_some() {
             self.shut_out(&group, std::slice::from_ref(user), Keep::MUTE)?;
         }
-        Ok(())
+        // Last, so that it is newer than the removal.
+        self.put(author_key(key, which, user), &until.unwrap_or_default())
     }
 
     /// Checks that a banned user may be invited by somebody with this role. The invitation of a moderator or the back end lifts the ban.

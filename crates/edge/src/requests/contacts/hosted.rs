@@ -134,7 +134,7 @@ impl Asker {
         let cid = id.map(|id| message_id("id", id)).transpose()?;
         let id = cid.map_or_else(|| self.session.hub.new_id(), |cid| MessageId::of(self.me(), cid));
         let (key, users) = (self.group(&format!("g{id}"))?, self.users(users)?);
-        strangers::contact(&self.session, &users).await?;
+        strangers::charge_new_chats(&self.session, &users).await?;
         let (edit, picture) = self.checked(&key, GroupEdit { name: Some(name), ..edit }).await?;
         let created = self
             .change(vec![key.key.clone()], move |plan, me| match plan.create_group(&key, me, &users, &edit) {
@@ -213,7 +213,7 @@ impl Asker {
 
     pub(super) async fn invite(&self, target: &str, users: &[Arc<str>]) -> Result {
         let users = self.users(users)?;
-        strangers::contact(&self.session, &users).await?;
+        strangers::charge_new_chats(&self.session, &users).await?;
         let invited = self.change_in(target, move |plan, group, _| plan.invite(group, &users)).await?;
         Ok(json!({ "states": states(invited) }))
     }

@@ -111,7 +111,7 @@ impl Asker {
             _ => return Err(ClientError::new(Code::BadFrame, "card needs either user or handle")),
         };
         if let Some(user) = &user
-            && let Err(why) = self.session.rights().check(Action::Only(Rule::Lookup))
+            && let Err(why) = self.session.rights().check(Action::Guarded(Rule::Lookup))
             && strangers::known(&self.session, vec![user.clone()], Tie::Name).await?.is_empty()
         {
             return Err((&why).into());
@@ -209,7 +209,7 @@ impl Asker {
 
     pub(super) async fn add_friend(&self, user: &str, text: Arc<str>) -> Result {
         let user = self.user("user", user)?;
-        strangers::contact(&self.session, std::slice::from_ref(&user)).await?;
+        strangers::charge_new_chats(&self.session, std::slice::from_ref(&user)).await?;
         let state = self
             .change(vec![user.clone()], move |plan, me| match plan.ask_friend(me, &user, &text) {
                 Err(Refused::Rule(Why::AlreadyFriends, _)) => Ok(State::Accepted),
