@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { PUBLIC, SEARCH, Site, group, room } from './support/apps.js';
-import { numbered } from './support/contacts.js';
 import { ANY_RATE, tally, testRule } from './support/policy.js';
 import { STATUS, vendorExpansion, vendorRecall } from './support/rights/topics.js';
 import { decode, encode } from './support/rong-client.js';
