@@ -146,6 +146,9 @@ fn unshare(key: &str, config: &Config) -> anyhow::Result<()> {
             "Warning: the secret in these files is valid again, and so are its tokens. If it was stolen, run: hongyan app rotate {key} --overlap 0"
         );
     }
+    if !configured.disabled && stored.as_ref().is_some_and(|stored| stored.disabled) {
+        eprintln!("Warning: the app is no longer disabled. To disable it, run: hongyan app disable {key}");
+    }
     if configured.policy != Preset::Public && stored.is_some_and(|stored| stored.policy == Preset::Public) {
         eprintln!(
             "Warning: the app has lost its policy. To restore it, run: hongyan app set {key} policy=public"

@@ -84,14 +84,14 @@ testRule(
   },
 );
 
-site.test('daily_uploads: the default is 128 MiB, announcements count, and a bot has no limit', PUBLIC, async (app) => {
+site.test('daily_uploads: the default is 100 MiB, announcements count, and a bot has no limit', PUBLIC, async (app) => {
   const announce = (token, size) => outcome(request(app.node, token, 'POST', '/v1/uploads', { name: 'a.png', size }));
   const eve = await app.token('eve');
 
-  assert.equal(await announce(eve, 129 * MIB), 'policy_daily_uploads');
-  assert.equal(await announce(eve, 127 * MIB), 'ok');
+  assert.equal(await announce(eve, 101 * MIB), 'policy_daily_uploads');
+  assert.equal(await announce(eve, 99 * MIB), 'ok');
   assert.equal(await announce(eve, 2 * MIB), 'policy_daily_uploads');
-  assert.equal(await announce(await app.sign('bot', { scope: { uploads: true, bot: true } }), 129 * MIB), 'ok');
+  assert.equal(await announce(await app.sign('bot', { scope: { uploads: true, bot: true } }), 101 * MIB), 'ok');
 });
 
 site.test("under the policy, a user's links end while the user is removed", [{}, PUBLIC], async (trusted, strict) => {

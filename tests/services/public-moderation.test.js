@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../support/wait.js';
 import { CONTACTS, PUBLIC, Site, group, room, vendorText } from './support/apps.js';
 import { STATUS } from './support/rights/topics.js';
-import { say, to } from './support/wire.js';
+import { newId, say, to } from './support/wire.js';
 
 const site = new Site({ count: 2 });
 const [SHOW, STAFF, CLUB] = [room('show'), room('staff'), group('club')];
@@ -195,6 +195,23 @@ site.test('after a ban, a user can join an open group again, but not after a rem
 
   await everywhere(owner.ok({ t: 'hosted_remove', target: 'club', users: ['eve'] }));
   assert.equal(await eve.outcome(join), 'not_allowed');
+});
+
+site.test("after a ban, the group's link works again", HOSTED, async (app) => {
+  const [owner, eve] = await app.users('owner', 'eve');
+  const { target } = await owner.ok({
+    t: 'hosted_create',
+    id: newId(),
+    name: 'Club',
+    set: { permissions: { join: 'open' } },
+  });
+  const join = { t: 'hosted_join', target, link: (await owner.ok({ t: 'hosted_link', target })).link };
+  await eve.ok(join);
+
+  await owner.ok({ t: 'ban', ...group(target), user: 'eve' });
+  assert.equal(await eve.outcome(join), 'not_allowed');
+  await owner.ok({ t: 'ban', ...group(target), user: 'eve', seconds: 0 });
+  await eve.ok(join);
 });
 
 site.test("`group/sync` does not undo a moderator's ban", HOSTED, async (app) => {

@@ -174,6 +174,14 @@ site.test('lookup: presence ends with the shared group, whoever leaves it', PUBL
   assert.equal(eve.frames.filter(({ t }) => t === 'presence').length, 2);
 });
 
+site.test('lookup: presence ends with the friendship', { ...PUBLIC, ...CONTACTS }, async (app) => {
+  const [eve, bo] = await app.users('eve', 'bo');
+  await app.call('friend/add', { userId: 'eve', targetId: 'bo', optType: 2 });
+  assert.deepEqual((await eve.ok({ t: 'watch', users: ['bo'] })).online, ['bo']);
+  await bo.ok({ t: 'friend_remove', user: 'eve' });
+  await eve.next(({ t, online }) => t === 'presence' && !online);
+});
+
 site.test('lookup: the members of a group learn the name of a sender who is no member', PUBLIC, async (app) => {
   const [ann, eve] = await app.users('ann', 'eve');
   await app.register('shop');
@@ -191,16 +199,25 @@ site.test(
       await app.createGroup('club', ['eve', 'bo', 'cy']);
       const discussion = async (users) => to((await eve.ok({ t: 'group_create', name: 'Us', users })).target, 2);
       const [two, three] = [await discussion(['bo']), await discussion(['bo', 'cy'])];
+      const earlier = await eve.say(two, 'hello');
       await bo.ok({ t: 'block', user: 'eve' });
-      return eve.outcomes(
+
+      const whispers = await eve.outcomes(
         say(two, 'psst'),
-        say(CLUB, 'psst', { to: ['bo', 'eve'] }),
-        say(three, 'hi'),
-        say(CLUB, 'hi'),
+        { t: 'edit', ...earlier, content: { content: 'psst' } },
+        { t: 'group_set', ...two, name: 'psst' },
+        { t: 'group_add', ...two, users: ['nobody'] },
+        say(CLUB, 'psst', { to: ['bo', 'nobody'] }),
       );
+      const others = await eve.outcomes(say(three, 'hi'), say(CLUB, 'hi'), {
+        t: 'group_remove',
+        ...two,
+        users: ['eve'],
+      });
+      return [tally(whispers), tally(others)];
     };
-    assert.deepEqual(await attempt(trusted), ['ok', 'ok', 'ok', 'ok']);
-    assert.deepEqual(await attempt(strict), ['blocked', 'blocked', 'ok', 'ok']);
+    assert.deepEqual(await attempt(trusted), [{ ok: 5 }, { ok: 3 }]);
+    assert.deepEqual(await attempt(strict), [{ blocked: 5 }, { ok: 3 }]);
   },
 );
 

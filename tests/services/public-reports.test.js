@@ -7,6 +7,7 @@ import { until } from '../support/wait.js';
 import { PUBLIC, Site, group, room } from './support/apps.js';
 import { numbered } from './support/contacts.js';
 import { tally } from './support/policy.js';
+import { PNG } from './support/files.js';
 import { ANY_RATE } from './support/policy.js';
 import { newId, to } from './support/wire.js';
 
@@ -75,19 +76,32 @@ site.test(
     const sent = await eve.say(CLUB, 'hello');
     const edit = (content) => eve.ok({ t: 'edit', ...sent, content: { a: 'x'.repeat(100_000), content } });
 
-    for (const text of ['first threat', 'one', 'two', 'second threat']) await edit(text);
+    const texts = numbered('text', 10);
+    for (const text of texts.slice(0, 8)) await edit(text);
     await bo.ok(report(sent));
-    for (const text of ['three', 'four', 'sorry']) await edit(text);
+    for (const text of texts.slice(8)) await edit(text);
     await cy.ok(report(sent));
 
     const [{ copy }] = await cases(app);
     assert.deepEqual(
       copy.edits.map(({ content }) => textOf(content)),
-      ['first threat', 'one', 'two', 'second threat', 'three', 'four', 'sorry'],
+      texts,
     );
-    assert.deepEqual([copy.edits[0].isShortened, copy.edits[3].isShortened], [true, undefined]);
+    const shortened = copy.edits.flatMap(({ isShortened }, index) => (isShortened ? [index] : []));
+    assert.deepEqual(shortened, [0, 1, 8], 'what the reporters have seen is whole');
   },
 );
+
+site.test('an operator can ban a visitor who is online or has a file', PUBLIC, async (app) => {
+  const viewer = await app.scoped('viewer', { rooms: { show: 'read' } });
+  await app.operate('users.ban', { user: 'viewer' });
+  assert.equal(await viewer.kicked(), 'banned');
+
+  const token = await app.sign('uploader', { scope: { guest: true, uploads: true } });
+  assert.ok((await app.upload(token, 'a.png', PNG)).url);
+  await app.operate('users.ban', { user: 'uploader' });
+  assert.equal(await app.admission(token), 'banned');
+});
 
 site.test('a guest who reacts or reports is registered, so that an operator can ban the guest', PUBLIC, async (app) => {
   await app.createRoom('show');

@@ -105,6 +105,19 @@ describe('what users share', { concurrency: 3 }, () => {
     assert.equal(await finish(eve, announced), 'quota_exceeded');
   });
 
+  test("uploads that are finished at the same time do not exceed the app's quota", async (t) => {
+    const { node } = await start(t, { settings: { 'files.app_quota': 5 } });
+    const finishes = [];
+    for (const user of ['ann', 'bo', 'cy']) {
+      const token = await node.token(user);
+      const { id, parts } = await request(node, token, 'POST', '/v1/uploads', { name: 'a.jpg', size: 3 * MIB });
+      for (const { url, size } of parts) await fetch(node.url + url, { method: 'PUT', body: Buffer.alloc(size) });
+      finishes.push(() => request(node, token, 'POST', `/v1/uploads/${id}/finish`));
+    }
+    const answers = await Promise.all(finishes.map((finish) => finish()));
+    assert.deepEqual(answers.map(({ status }) => status).sort(), [200, 413, 413]);
+  });
+
   test("one user's messages do not occupy the receiver of `before_send`", async (t) => {
     const { connect, receiver } = await start(t, { hooks: ['before_send'] });
     const [bo, eve, again] = await connect('bo eve eve');
@@ -126,11 +139,12 @@ describe('what users share', { concurrency: 3 }, () => {
     const { connect, receiver } = await start(t, { hooks: ['before_send'] });
     const [eve] = await connect('eve bo');
     receiver.answer = () => ({ pass: 0 });
-    const typing = [{ typingContentType: 'RC:TxtMsg' }, { content: 'buy '.repeat(50) }].map((content) => ({
-      ...say(to('bo'), '', { type: 'RC:TypSts' }),
-      content,
-    }));
-    assert.deepEqual(await outcomes(eve, 'send', typing), ['ok', 'not_allowed']);
+    const typing = { type: 'RC:TypSts', content: { typingContentType: 'RC:TxtMsg' } };
+    const text = 'buy '.repeat(50);
+    const frames = [{}, { content: { text } }, { push: { text } }].map((more) =>
+      say(to('bo'), '', { ...typing, ...more }),
+    );
+    assert.deepEqual(await outcomes(eve, 'send', frames), ['ok', 'not_allowed', 'not_allowed']);
   });
 
   test('a member who floods the webhook of a group has to wait, and the others do not', async (t) => {
@@ -264,7 +278,11 @@ describe('no way around a rule', { concurrency: 3 }, () => {
     await succeeds(node, 'app', 'create', '--key', 'shop');
     await succeeds(node, 'app', 'set', 'shop', 'policy=public');
     await succeeds(node, 'app', 'rotate', 'shop', '--overlap', '0');
-    assert.match(await succeeds(node, 'app', 'unshare', 'shop'), /secret .* is valid again[^]*has lost its policy/);
+    await succeeds(node, 'app', 'disable', 'shop');
+    assert.match(
+      await succeeds(node, 'app', 'unshare', 'shop'),
+      /secret .* is valid again[^]*no longer disabled[^]*has lost its policy/,
+    );
   });
 
   test('a setting that has no effect causes a warning', async (t) => {

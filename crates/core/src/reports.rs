@@ -29,7 +29,7 @@ pub const MAX_PER_DAY: u64 = 50;
 /// Longest reason, in characters.
 pub const MAX_REASON: usize = 500;
 /// A copy has whole edits up to this size, in bytes. Further ones are shortened.
-const WHOLE_EDITS: usize = 256 << 10;
+const WHOLE_EDITS: usize = 768 << 10;
 /// Characters of the text of a shortened edit.
 const SHORTENED: usize = 500;
 /// Follows the id of a case in the names of its reports.
@@ -72,33 +72,43 @@ pub struct Edit {
 }
 
 impl Edit {
-    /// Keeps what readers see first. Padding in other fields must not push it out.
-    fn shortened(at: Timestamp, content: &str) -> Self {
-        let fields = json::parse(content).unwrap_or_default();
-        let text: String = fields["content"].as_str().unwrap_or(content).chars().take(SHORTENED).collect();
-        Self { at, content: json!({ "content": text }).to_string(), is_shortened: true }
+    /// The size of its content in a record, in bytes.
+    fn size(&self) -> usize {
+        Value::from(&*self.content).to_string().len()
+    }
+
+    /// Keeps the first words that readers see. Neither other fields nor invisible characters can push them out.
+    fn shorten(&mut self) {
+        let fields = json::parse(&self.content).unwrap_or_default();
+        let is_blank = |c: char| !c.is_alphanumeric() && !c.is_ascii_graphic();
+        let words = fields["content"]
+            .as_str()
+            .unwrap_or(&self.content)
+            .split(is_blank)
+            .filter(|word| !word.is_empty());
+        let text: String = words.collect::<Vec<_>>().join(" ").chars().take(SHORTENED).collect();
+        (self.content, self.is_shortened) = (json!({ "content": text }).to_string(), true);
     }
 }
 
-/// Adds the edits in `all` that `kept` lacks. A later report thus never takes away what an earlier one has kept.
-fn add_edits(mut kept: Vec<Edit>, mut all: Vec<(Timestamp, String)>) -> Vec<Edit> {
-    let stored_size = |content: &str| Value::from(content).to_string().len();
-    let mut bytes: usize = kept.iter().map(|edit| stored_size(&edit.content)).sum();
+/// Adds the `current` edits of a message to those that an earlier copy has `kept`. No edit is ever left out.
+fn add_edits(mut kept: Vec<Edit>, mut current: Vec<Edit>) -> Vec<Edit> {
+    current.retain(|edit| kept.iter().all(|known| known.at != edit.at));
+    current.sort_by_key(|edit| edit.at);
+    let newest = current.pop();
 
-    // The newest edit is what the reporter sees, so it gets its space first.
-    all.retain(|(at, _)| kept.iter().all(|edit| edit.at != *at));
-    all.sort_unstable();
-    for (at, content) in all.into_iter().rev() {
-        let size = stored_size(&content);
-        if bytes + size <= WHOLE_EDITS || size <= SHORTENED {
-            bytes += size;
-            kept.push(Edit { at, content, is_shortened: false });
-        } else {
-            kept.push(Edit::shortened(at, &content));
+    // Space goes first to what this reporter sees, then to what earlier ones have seen, and then to the rest.
+    kept.reverse();
+    let mut all: Vec<_> = newest.into_iter().chain(kept).chain(current.into_iter().rev()).collect();
+    let mut bytes = 0;
+    for edit in all.iter_mut().filter(|edit| !edit.is_shortened) {
+        match edit.size() {
+            size if bytes == 0 || bytes + size <= WHOLE_EDITS || size <= SHORTENED => bytes += size,
+            _ => edit.shorten(),
         }
     }
-    kept.sort_by_key(|edit| edit.at);
-    kept
+    all.sort_by_key(|edit| edit.at);
+    all
 }
 
 /// One user's report.
@@ -163,7 +173,7 @@ impl Evidence {
             if let Some(of) = amendment.amendment().filter(|_| amendment.erased_by() == item.erased_by())
                 && let Amend::Edit(content) = &of.change
             {
-                edits.push((of.at, content.text().to_string()));
+                edits.push(Edit { at: of.at, content: content.text(), is_shortened: false });
             }
         }
 
@@ -353,20 +363,24 @@ pub fn keys(view: View<'_>, app: &str, id: &str) -> Result<Vec<FactKey>> {
 mod tests {
     use super::*;
 
-    fn padded(at: u64, text: &str) -> (Timestamp, String) {
-        (Timestamp(at), format!(r#"{{"a":"{}","content":"{text}"}}"#, "x".repeat(100_000)))
+    fn padded(at: u64) -> Edit {
+        let (padding, invisible) = ("x".repeat(100_000), "\u{200b}".repeat(600));
+        let content = format!(r#"{{"a":"{padding}","content":"{invisible}text {at}"}}"#);
+        Edit { at: Timestamp(at), content, is_shortened: false }
+    }
+
+    fn whole(edits: &[Edit]) -> Vec<u64> {
+        edits.iter().filter(|edit| !edit.is_shortened).map(|edit| edit.at.0).collect()
     }
 
     #[test]
     fn padding_pushes_no_edit_out_of_a_copy() {
-        let all: Vec<_> = (0..200).map(|at| padded(at, &format!("text {at}"))).collect();
-        let first = add_edits(Vec::new(), all[..5].to_vec());
-        let shortened: Vec<_> = first.iter().map(|edit| edit.is_shortened).collect();
-        assert_eq!(shortened, [true, true, true, false, false]);
+        let first = add_edits(Vec::new(), (0..10).map(padded).collect());
+        assert_eq!(whole(&first), [3, 4, 5, 6, 7, 8, 9]);
 
-        let second = add_edits(first.clone(), all);
-        assert_eq!(second[..5], first);
+        let second = add_edits(first, (0..200).map(padded).collect());
+        assert_eq!(whole(&second), [4, 5, 6, 7, 8, 9, 199]);
         assert!((0..200).all(|at| second[at].content.contains(&format!("text {at}\""))));
-        assert!(serde_json::to_string(&second).unwrap().len() < 300_000);
+        assert!(serde_json::to_string(&second).unwrap().len() < 800_000);
     }
 }

@@ -7,7 +7,7 @@ import { binary } from '../support/backend.js';
 
 const READS = {
   frame: `blocked blocks card contacts conversation conversations directory find friend_remarks groups history hosted
-    hosted_groups hosted_members hosted_pins imported members profile push_key readers requests room_info search unread
+    hosted_groups hosted_members hosted_pins imported members penalties profile push_key readers requests room_info search unread
     users`,
   topic: `aliUrl chrmPull minioUrl pullKV pullMsg pullSeAtts pullUS qnUrl qryCHMsg qryGMsg qryMsg qryMsgRead
     qryMsgReadCntBatch qryPMsg qryRLBatch qryRelationFilter qryRelationR qrySMsg qryUnpush queryChrmI s3Url stcUrl`,
@@ -21,14 +21,15 @@ const READS = {
     chatroom/{ban,entry,keepalive,message/priority,user,user/ban,user/ban/whitelist,user/whitelist,whitelist}/query
     chatroom/user/{block,gag}/list`,
   console: `{api,audit,events,groups,logins,users,words}.list {apps,groups,users}.show apps.secrets history overview
-    messages.{content,find,why} session users.{export,friends}`,
+    messages.{content,find,why} reports.list rooms.{list,messages,show} session users.{export,friends}`,
   command: `{app,console,group,user,webhooks}+list {app,group,user}+show audit check completions health status
     user+export why`,
 };
 
 /** Each is the only entry point of its action, so there is nothing to compare. */
 const ALONE = {
-  frame: 'group_create hosted_link hosted_pin react',
+  frame: 'group_create hosted_link hosted_pin react report',
+  console: 'reports.close',
   api: `group/history/set group/user/ban/whitelist/{add,rollback} message/{history/delete,online/broadcast}
     user/{chat/fb/set,profile/clean,token/expire,whitelist/add,whitelist/remove,whitesetting/set}`,
 };
@@ -36,17 +37,23 @@ const ALONE = {
 /** The console's `messages.recall` has no function of its own for a broadcast: it makes this call. */
 const CALLED = { api: 'message/broadcast/recall' };
 
+/**
+ * Moderators exist only in chatrooms and under the policy `public`, which the table's app lacks. `public-moderation.test.js` and
+ * `console-moderation.test.js` check the effects, and the generated test has one model for moderators and back ends.
+ */
+const MODERATION = { frame: 'ban delete mute reaction_remove', console: 'messages.remove-reaction' };
+
 /** They act on sessions, chatrooms, files, push, words, apps, logins or nodes. */
 const OTHER_SUBJECTS = {
-  frame: 'ack bye hello ping push_register push_unregister room_leave room_set visibility watch',
+  frame: 'ack bye hello ping push_register push_unregister room_leave room_set slow_mode visibility watch',
   topic: 'chatMsgS delKV delKVS exitChrm joinChrmR qnTkn reportsdk setKV setKVS',
-  api: `chatroom/{create,create_new,destroy,destroy/set,join} chatroom/{entry,entry/batch}/{remove,set}
+  api: `chatroom/{create,create_new,destroy,destroy/set,join,settings/set} chatroom/{entry,entry/batch}/{remove,set}
     chatroom/{ban,user/ban/whitelist,user/block,user/gag}/{add,rollback} chatroom/whitelist/{add,delete}
     chatroom/{keepalive,message/priority,user/ban,user/whitelist}/{add,remove} message/chatroom/broadcast
     chatroom/message/{resume,stop}Distribution file/{delete,upload} push/{custom,user} user/{tag,tag/batch}/set
     {sensitiveword,sensitiveword/batch,wordfilter}/{add,delete}`,
   console: `apps.{create,rotate,set} events.{discard,retry} logins.{link,revoke} {push,webhooks}.test sign-out
-    words.{add,remove}`,
+    rooms.{ban,close,mute,remove-attribute,set,unban,unmute} words.{add,remove}`,
   command: `app+{create,disable,enable,rotate,set,share,unshare,update} backup bench certs+{init,issue} console+revoke
     demo drain forget import node+{invite,join,remove} purge push+test repair restore serve verify webhooks+{discard,retry}`,
 };
@@ -58,7 +65,7 @@ function expand(word) {
   return choices.split(',').flatMap((choice) => expand(word.replace(braces, choice)));
 }
 
-export const WITHOUT_ROW = [READS, ALONE, CALLED, OTHER_SUBJECTS]
+export const WITHOUT_ROW = [READS, ALONE, CALLED, MODERATION, OTHER_SUBJECTS]
   .flatMap(Object.entries)
   .flatMap(([via, names]) => names.split(/\s+/).flatMap((name) => expand(`${via} ${name}`)));
 

@@ -14,10 +14,16 @@ const TRANSFER = 'groups.transfer user=bo group=club';
 
 const entrust = (path, fields) => api(`entrust/group/${path}`, { groupId: 'club', ...fields }).but(...BACK_END);
 const older = (path, fields) => api(`group/${path}`, { groupId: 'club', ...fields }).but(...OLDER_CALL);
-const dismissals = [
-  older('dismiss', { userId: 'ann' }),
-  ...all([operation('groups.dismiss', { group: 'club' }), command('group dismiss', '--group club')], ...BACK_END),
-];
+const operatorDismissals = all(
+  [operation('groups.dismiss', { group: 'club' }), command('group dismiss', '--group club')],
+  ...BACK_END,
+);
+const dismissals = [older('dismiss', { userId: 'ann' }), ...operatorDismissals];
+const DISMISSES_DISCUSSION = because('console.md', '**Dismiss the discussion**', {
+  ...DISMISSED,
+  owner: '',
+  isRefused: undefined,
+});
 const operatorTransfers = all(
   [operation('groups.transfer', { group: 'club', user: 'bo' }), command('group transfer', '--group club --user bo')],
   ...BACK_END,
@@ -147,7 +153,12 @@ export const GROUPS = [
     action: 'dismiss a group (discussion)',
     kind: 2,
     given: create.discussion('bo', 'cy'),
-    ways: [hosted('ann', 'dismiss'), entrust('dismiss'), ...dismissals],
+    ways: [
+      hosted('ann', 'dismiss'),
+      entrust('dismiss'),
+      older('dismiss', { userId: 'ann' }),
+      ...all(operatorDismissals, DISMISSES_DISCUSSION),
+    ],
     effects: { isRefused: true },
     audit: 'groups.dismiss group=club',
   },

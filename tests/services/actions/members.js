@@ -60,7 +60,7 @@ const EQUIPPED = [
   MUTE_BO,
 ];
 const STRIPPED = { ...LEFT, managers: '', nicknames: '', isExempt: false, follows: 0, frames: TOLD_HOSTED };
-const ENDS_MUTE = because('contacts.md', 'The server API clears it', { isMuted: false });
+const ENDS_MUTE = because('contacts.md', 'A removal through the server API clears it', { isMuted: false });
 const KEEPS_EXEMPTION = because('contacts.md', 'keep the mute, the exemption and the followed members', {
   isExempt: undefined,
   follows: undefined,

@@ -125,7 +125,7 @@ export const enModeration = {
   'setting.rules.daily_writes': 'MiB to store in 24 hours, apart from files',
   'setting.rules.daily_writes.help': '“auto” is 20.',
   'setting.rules.daily_uploads': 'MiB to upload in 24 hours',
-  'setting.rules.daily_uploads.help': '“auto” is 128.',
+  'setting.rules.daily_uploads.help': '“auto” is 100.',
   'setting.reports': 'Users can report messages',
   'setting.reports.help': '“Automatic” allows it in a public app, and in one that has a URL for reports.',
   'setting.webhooks.reports': 'URL for reports of messages',

@@ -118,7 +118,7 @@ export const zhModeration = {
   'setting.rules.daily_writes': '24 小时内可写入的数据量（MiB，不含文件）',
   'setting.rules.daily_writes.help': 'auto 为 20。',
   'setting.rules.daily_uploads': '24 小时内可上传的文件量（MiB）',
-  'setting.rules.daily_uploads.help': 'auto 为 128。',
+  'setting.rules.daily_uploads.help': 'auto 为 100。',
   'setting.reports': '允许用户举报消息',
   'setting.reports.help': '选择“自动”时，公开应用和填写了举报回调地址的应用会开启举报。',
   'setting.webhooks.reports': '举报回调地址',

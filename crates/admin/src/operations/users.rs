@@ -13,6 +13,7 @@ use hongyan_core::{
     log::{FactKey, Table},
     model::{Timestamp, UserId, UserKey},
     read::{self, FindFrom, View},
+    replica::{Answer, Request},
     store::Result as StoreResult,
     text::fold,
 };
@@ -63,11 +64,21 @@ impl Call {
                 read::find_users(view, key.app(), &key.id().trim().to_lowercase(), FindFrom::Start, 1)?;
             Ok(Err(found.users.pop()))
         });
-        read.await?.map(|()| user).map_err(|similar| {
-            let hint =
-                similar.map(|(other, _)| format!(". Did you mean {:?}?", other.id())).unwrap_or_default();
-            Code::UnknownUser.because(format_args!("unknown user {id:?} in the app {}{hint}", self.key()))
-        })
+        let Err(similar) = read.await? else { return Ok(user) };
+        if self.is_visitor(&user).await? {
+            return Ok(user);
+        }
+
+        let hint = similar.map(|(other, _)| format!(". Did you mean {:?}?", other.id())).unwrap_or_default();
+        Err(Code::UnknownUser.because(format_args!("unknown user {id:?} in the app {}{hint}", self.key())))
+    }
+
+    /// Whether a user who is not registered is online or has files, as the user of a JWT can.
+    async fn is_visitor(&self, user: &UserKey) -> Result<bool> {
+        let answer = self.hub.call(user.clone(), Request::Online(vec![user.clone()])).await?;
+        let is_online = matches!(answer, Answer::Online(users) if !users.is_empty());
+        Ok(is_online
+            || self.parts.files.of_user(user, None, 1).await.is_ok_and(|page| !page.files.is_empty()))
     }
 
     pub(super) async fn user_json(&self, user: &UserKey) -> Result {

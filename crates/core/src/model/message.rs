@@ -52,6 +52,14 @@ pub struct Push {
     pub options: PushOptions,
 }
 
+impl Push {
+    /// The bytes of its texts.
+    #[must_use]
+    pub const fn size(&self) -> usize {
+        self.text.len() + self.data.len() + self.options.title.len()
+    }
+}
+
 /// Further settings of a push notification.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PushOptions {

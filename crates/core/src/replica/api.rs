@@ -153,7 +153,7 @@ pub enum Effect {
     Delivered(SessionId, Conversation, MessageId),
     /// A watched user is now online (`true`) or offline (`false`).
     Presence(SessionId, Arc<str>, bool),
-    /// The session may have lost the right to watch these users, because somebody has left a group. See [`Request::Unwatch`].
+    /// The session may have lost the right to watch these users, because a membership or a friendship has ended. See [`Request::Unwatch`].
     RecheckWatch(SessionId, Vec<UserKey>),
     /// Send the cursor. It covers exactly what the device has after this number of entries in the session.
     Cursor(SessionId, u64, Arc<Vector>),

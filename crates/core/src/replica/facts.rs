@@ -105,6 +105,9 @@ impl Replica {
             FactKey::Record(Table::APPS, owner, name) if author != self.options.node => {
                 self.app_changed(if *owner == UserKey::of_cluster() { name } else { owner.app() });
             }
+            FactKey::Record(Table::FRIENDS, user, _) if fact.value.is_none() => {
+                self.recheck_watches(turn, UserId::of(user));
+            }
             FactKey::Record(Table::HINTS, owner, name) => {
                 if let Some((audience, hint)) = Hint::of(owner, name, fact) {
                     turn.push(Effect::Hint(self.sessions.audience(&audience, fact.at), hint));
@@ -153,7 +156,7 @@ impl Replica {
         }
     }
 
-    /// Under the rule `lookup`, a shared group may have been the only reason why a user could watch others, or be watched.
+    /// Under the rule `lookup`, a shared group or a friendship may have been the only reason why a user could watch others, or be watched.
     fn recheck_watches(&self, turn: &mut Turn, user: UserId) {
         let limited = |id: &SessionId| {
             self.sessions.all.get(id).filter(|session| session.rights.policy().forbids(Rule::Lookup))

@@ -197,6 +197,8 @@ pub struct MessageState {
     pub is_stranger: bool,
     /// The sender is muted in the group, or in private conversations.
     pub muted: bool,
+    /// The only other member of the discussion has blocked the sender. This counts only in a public app.
+    pub is_blocked_in_pair: bool,
     /// Messages of the chatroom's members are discarded.
     pub stopped: bool,
     /// The interval of the chatroom's slow mode. Zero if it has none.
@@ -352,7 +354,7 @@ fn message(
     friends_only: bool,
 ) -> Result<MessageState> {
     let (mut blocked, mut muted, mut stopped) = (false, false, false);
-    let mut is_stranger = false;
+    let (mut is_stranger, mut is_blocked_in_pair) = (false, false);
     let mut slow_mode = Duration::ZERO;
     if let Ok(to) = from.sibling(to) {
         match kind {
@@ -367,6 +369,7 @@ fn message(
             Kind::Group | Kind::Discussion | Kind::Chatroom => {
                 let group = GroupKey::new(kind, to);
                 muted = read::is_muted(view, &group, from, now)?;
+                is_blocked_in_pair = read::permissions::is_blocked_in_pair(view, &group, from)?;
                 stopped = read::group_setting(view, &group, GroupSetting::Stopped)?.is_some();
                 if kind == Kind::Chatroom {
                     slow_mode = read::slow_mode(view, &group)?;
@@ -377,8 +380,15 @@ fn message(
     }
     let conversation = ConversationId::of(kind, from.app(), from.id(), to);
     let sender = UserId::of(from);
-    let mut state =
-        MessageState { blocked, is_stranger, muted, stopped, slow_mode, ..MessageState::default() };
+    let mut state = MessageState {
+        blocked,
+        is_stranger,
+        is_blocked_in_pair,
+        muted,
+        stopped,
+        slow_mode,
+        ..MessageState::default()
+    };
     if let Some(item) = read::message(view, conversation, id, |item| item.concerned().user == sender)?
         && let Some(message) = item.message()
     {

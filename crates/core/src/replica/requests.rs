@@ -278,6 +278,8 @@ impl Replica {
             && let Some((first, request)) = session.requests.front()
             && *first == number
             && let Some((kind, to)) = request.receiver()
+            // In a public app, a block can stop a discussion, and the cache would not notice.
+            && (kind != Kind::Discussion || !session.rights.policy().is_public)
             && let Some(user) = self.sessions.users.get_mut(&session.user)
             && finished == Lookup::Running(user.changes)
         {

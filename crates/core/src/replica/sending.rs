@@ -23,14 +23,15 @@ use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 /// The class of typing indicators.
 const TYPING: &str = "RC:TypSts";
-/// A typing indicator has at most so many bytes of content. A longer one could carry a text past the checks.
+/// A typing indicator has at most so many bytes of content and push texts. A longer one could carry a text past the checks.
 const MAX_TYPING: usize = 128;
 
 impl Outgoing {
     /// Whether it is a typing indicator, to which slow mode and `before_send` do not apply.
     #[must_use]
     pub fn is_typing(&self) -> bool {
-        self.flags.has(Flags::STATUS) && &*self.class == TYPING && self.content.json().len() <= MAX_TYPING
+        let size = self.content.json().len() + self.push.as_ref().map_or(0, |push| push.size());
+        self.flags.has(Flags::STATUS) && &*self.class == TYPING && size <= MAX_TYPING
     }
 
     /// A notice of the server to a group, which is not counted as unread.
@@ -137,6 +138,9 @@ impl Replica {
 
         match state? {
             MessageState { blocked: true, .. } => Some(Refused::Blocked { to: to.clone() }),
+            MessageState { is_blocked_in_pair: true, .. } if self.policy(caller).is_public => {
+                Some(Refused::Blocked { to: to.clone() })
+            }
             MessageState { is_stranger: true, .. } => Some(Refused::strangers(to)),
             // A back end that asks for blocks does not ask for private mutes.
             MessageState { muted: true, .. }

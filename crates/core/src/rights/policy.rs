@@ -137,7 +137,7 @@ impl Policy {
             recall_time: Some(MINUTE * 5),
             sends_per_minute: Some(60),
             daily_writes: Some(20 * MIB),
-            daily_uploads: Some(128 * MIB),
+            daily_uploads: Some(100 * MIB),
         }
     }
 

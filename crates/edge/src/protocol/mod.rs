@@ -350,6 +350,13 @@ pub struct NewMessage {
 }
 
 impl NewMessage {
+    /// The bytes of its content, its push texts and its list of receivers.
+    #[must_use]
+    pub fn size(&self) -> usize {
+        let receivers: usize = self.only.iter().map(|id| id.len()).sum();
+        self.content.json().len() + self.push.as_ref().map_or(0, |push| push.size()) + receivers
+    }
+
     /// Whether it is a status message. The class decides if the client has not.
     #[must_use]
     pub fn is_status(&self) -> bool {

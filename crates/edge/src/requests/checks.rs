@@ -59,7 +59,7 @@ fn message_of(input: &Input) -> Option<&Outgoing> {
 fn needs_store(session: &Session, message: &Outgoing) -> bool {
     message.kind == Kind::Private && strangers::needs_new_chat_check(session, &message.to)
         || strangers::needs_mention_check(session, message.kind, &message.content)
-        || strangers::needs_whisper_check(session, message)
+        || strangers::needs_directed_check(session, message)
         || session.is_unregistered() && !message.flags.has(Flags::STATUS)
 }
 
@@ -70,7 +70,7 @@ pub(super) async fn apply_rules(session: &Session, message: &Outgoing) -> Result
             .await?;
     }
     strangers::check_mentions(session, message.kind, &message.to, &message.content).await?;
-    strangers::check_whisper(session, message).await?;
+    strangers::check_directed(session, message).await?;
 
     if session.is_unregistered() && !message.flags.has(Flags::STATUS) {
         session.register_user(true).await.map_err(|why| ClientError::from(&why))?;

@@ -25,7 +25,7 @@ pub(super) fn cost(frame: &Decoded) -> Cost {
 
     let written = match request {
         Request::Send(message) if message.is_status() && !message.conversation.kind.is_between_two() => {
-            let surcharge = message.content.json().len() * (STATUS_WEIGHT - 1);
+            let surcharge = message.size() * (STATUS_WEIGHT - 1);
             let written = ITEM_OVERHEAD_BYTES * (1 + message.only.len() / 8);
             return Cost { send: true, written, surcharge, is_open_ended: true, ..Cost::default() };
         }
@@ -113,7 +113,8 @@ mod tests {
     fn accepted(kind: u8) -> usize {
         let frame = serde_json::json!({
             "t": "send", "r": 1, "id": "01KB0000000000000000000000", "kind": kind, "target": "bo",
-            "type": "RC:TypSts", "content": { "text": "x".repeat(20_000) },
+            "type": "RC:TypSts", "content": { "text": "x".repeat(12_000) },
+            "push": { "text": "x".repeat(4_000), "data": "x".repeat(4_000) },
         });
         let cost = cost(&Json.decode(&frame.to_string().into(), usize::MAX).unwrap().remove(0));
         let mut limiter = RateLimiter::new(&Limits::default());

@@ -168,6 +168,9 @@ pub(crate) async fn change(session: Arc<Session>, group: Conversation, changes: 
     }
     for change in changes {
         let (discussion, mut requests) = decide(&session, &key, &change).await?;
+        if !matches!(change, Change::Remove(_)) {
+            strangers::check_pair(&session, &key).await?;
+        }
         if let Change::Add(users) = &change {
             invite(&session, &discussion, discussion.new_members(users.clone()), discussion.members.len())
                 .await?;

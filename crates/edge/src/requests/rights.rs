@@ -184,14 +184,7 @@ fn spending(request: &ClientRequest, cost: Cost) -> Spending<'static> {
     let protective = |texts| Spending { is_protective: true, ..unseen(texts) };
 
     match request {
-        Of::Send(message) => {
-            let push = message
-                .push
-                .as_ref()
-                .map_or(0, |push| push.text.len() + push.data.len() + push.options.title.len());
-            let receivers: usize = message.only.iter().map(|id| id.len()).sum();
-            seen(message.content.json().len() + push + receivers)
-        }
+        Of::Send(message) => seen(message.size()),
         Of::Piece { text, .. } => unseen(text.len()),
         Of::Amend(_, _, change) => match change {
             Amend::Edit(content) => seen(content.json().len()),

@@ -10,7 +10,7 @@ use hongyan_core::{
     model::{Content, Kind, UserId, UserKey},
     read::{
         acquaintances::{self, Tie},
-        members, permissions,
+        permissions,
     },
     replica::{Outgoing, Refused},
     rights::{Action, Rule, Spending},
@@ -120,36 +120,40 @@ pub(super) async fn check_mentions(session: &Session, kind: Kind, target: &str, 
     if is_moderator { Ok(()) } else { Err((&Refused::Policy(Rule::MentionAll)).into()) }
 }
 
-/// Whether a message has to pass [`check_whisper`].
-pub(super) fn needs_whisper_check(session: &Session, message: &Outgoing) -> bool {
-    session.rights().policy().is_public && (message.kind == Kind::Discussion || !message.only.is_empty())
+/// Whether a message has to pass [`check_directed`].
+pub(super) fn needs_directed_check(session: &Session, message: &Outgoing) -> bool {
+    session.rights().policy().is_public && !message.only.is_empty()
 }
 
-/// Refuses a message that gets around a block: a directed one, or one in a discussion of two, if all its receivers have blocked the sender.
-pub(super) async fn check_whisper(session: &Session, message: &Outgoing) -> Result {
+/// Refuses a directed message if one of its receivers has blocked the sender, because it is much like a private one.
+pub(super) async fn check_directed(session: &Session, message: &Outgoing) -> Result {
     let user = session.client.user.clone();
-    let Some(key) = user.sibling(&message.to).ok().filter(|_| needs_whisper_check(session, message)) else {
+    let Some(key) = user.sibling(&message.to).ok().filter(|_| needs_directed_check(session, message)) else {
         return Ok(());
     };
 
-    let (group, mut receivers) = (GroupKey::new(message.kind, key), message.only.to_vec());
+    let (group, receivers) = (GroupKey::new(message.kind, key).conversation(), message.only.clone());
     let read = session.hub.read(move |view| {
-        // Others get `not_member`, and learn nothing about blocks.
-        if !view.store.member(group.conversation(), user.id())?.is_member() {
-            return Ok(None);
-        }
-        if receivers.is_empty() {
-            let (two, has_more) = members(view, &group, "", 2)?;
-            receivers.extend(two.into_iter().map(|(id, _)| id).filter(|_| !has_more));
-        }
-
-        receivers.retain(|id| **id != *user.id());
+        let is_member =
+            |user: &UserKey| view.store.member(group, user.id()).map(|changes| changes.is_member());
         for receiver in receivers.iter().filter_map(|id| user.sibling(id).ok()) {
-            if !permissions::has_blocked(view, &receiver, user.id())? {
-                return Ok(None);
+            // Otherwise, any directed message would tell who has blocked the sender.
+            if permissions::has_blocked(view, &receiver, user.id())?
+                && is_member(&receiver)?
+                && is_member(&user)?
+            {
+                return Ok(Some(receiver.id().into()));
             }
         }
-        Ok(receivers.pop())
+        Ok(None)
     });
     read.await?.map_or(Ok(()), |to| Err((&Refused::Blocked { to }).into()))
+}
+
+/// In a public app, refuses a change of a discussion whose only other member has blocked the user.
+pub(super) async fn check_pair(session: &Session, discussion: &GroupKey) -> Result {
+    let (key, user) = (discussion.clone(), session.client.user.clone());
+    let is_blocked = session.rights().policy().is_public
+        && session.hub.read(move |view| permissions::is_blocked_in_pair(view, &key, &user)).await?;
+    if is_blocked { Err((&Refused::Blocked { to: discussion.key.id().into() }).into()) } else { Ok(()) }
 }

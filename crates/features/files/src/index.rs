@@ -43,6 +43,8 @@ pub(super) struct Entry {
     owner: UserKey,
     /// What counts towards the quotas.
     bytes: u64,
+    /// Whether `bytes` are also in [`Index::unfinished`].
+    is_unfinished: bool,
     pub at: u64,
     pub state: State,
     pub in_bucket: bool,
@@ -88,16 +90,19 @@ impl Index {
         owner.bytes += bytes;
         owner.files.insert(id);
         *self.apps.entry(key.app().to_owned()).or_default() += bytes;
-        if stored.state == State::Uploading {
+        let is_unfinished = stored.state == State::Uploading;
+        if is_unfinished {
             *self.unfinished.entry(key.clone()).or_default() += bytes;
         }
         let in_bucket = matches!(stored.place, Place::Bucket(_));
         let Stored { at, state, kept, key: own_key, .. } = *stored;
-        self.entries.insert(id, Entry { owner: key, bytes, at, state, in_bucket, kept, key: own_key });
+        self.entries
+            .insert(id, Entry { owner: key, bytes, is_unfinished, at, state, in_bucket, kept, key: own_key });
     }
 
     /// Stops counting a file towards the quotas.
     pub fn release(&mut self, id: FileId) {
+        self.count_as_finished(id);
         let Some(entry) = self.entries.get_mut(&id) else { return };
         let bytes = std::mem::take(&mut entry.bytes);
         if let Some(owner) = self.owners.get_mut(&entry.owner) {
@@ -106,12 +111,15 @@ impl Index {
         if let Some(total) = self.apps.get_mut(entry.owner.app()) {
             *total -= bytes;
         }
-        if let Some(total) = self.unfinished.get_mut(&entry.owner).filter(|_| entry.state == State::Uploading)
-        {
-            *total -= bytes;
-            if *total == 0 {
-                self.unfinished.remove(&entry.owner);
-            }
+    }
+
+    /// Lets an upload count fully towards the quota of its app.
+    fn count_as_finished(&mut self, id: FileId) {
+        let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.is_unfinished) else { return };
+        entry.is_unfinished = false;
+        let total = self.unfinished.remove(&entry.owner).unwrap_or(0) - entry.bytes;
+        if total > 0 {
+            self.unfinished.insert(entry.owner.clone(), total);
         }
     }
 
@@ -145,12 +153,13 @@ impl Index {
         })
     }
 
-    /// Fails if other users have filled the app's quota while the unfinished uploads of `owner` did not count fully.
-    pub fn check_finish(&self, config: &FilesConfig, owner: &UserKey) -> Result<()> {
-        match self.unfinished.get(owner) {
-            Some(bytes) if *bytes > counted_unfinished(config) => self.check_app(config, owner, 0),
-            _ => Ok(()),
+    /// Lets an upload whose bytes have arrived count fully. Fails if other users have filled the app's quota while it did not.
+    pub fn finish(&mut self, config: &FilesConfig, id: FileId, owner: &UserKey) -> Result<()> {
+        if self.unfinished.get(owner).is_some_and(|bytes| *bytes > counted_unfinished(config)) {
+            self.check_app(config, owner, 0)?;
         }
+        self.count_as_finished(id);
+        Ok(())
     }
 
     /// The size of the files that an owner has begun or completed in the last 24 hours.

@@ -8,7 +8,7 @@ use crate::{
         requests::{self, State, Subject},
     },
     discussion,
-    log::{FactKey, GroupKey, MemberSetting},
+    log::{Fact, FactKey, GroupKey, MemberSetting},
     model::{Timestamp, UserKey},
     read::{View, records},
     replica::{Refused, Request},
@@ -63,13 +63,19 @@ impl Group {
             .collect()
     }
 
+    /// The record of a user's removal. That of a removal by a moderator's ban does not count, because the ban has an end of its own.
+    fn bar(&self, view: View<'_>, user: &UserKey) -> StoreResult<Option<Fact>> {
+        let Some(bar) = view.store.fact(&bar_key(&self.key, user))? else { return Ok(None) };
+        let ban = view.store.fact(&super::moderation::author_key(&self.key, MemberSetting::Banned, user))?;
+        Ok(ban.is_none_or(|ban| ban.at < bar.at).then_some(bar))
+    }
+
     /// Whether a user who is not a member can find the group with this code, which can be empty.
     fn is_found_by(&self, view: View<'_>, user: &UserKey, code: &str, now: Timestamp) -> StoreResult<bool> {
         if self.owner.is_none() || !self.created.needs_link {
             return Ok(self.owner.is_some());
         }
-        let barred =
-            view.store.fact(&bar_key(&self.key, user))?.as_ref().and_then(records::value::<Timestamp>);
+        let barred = self.bar(view, user)?.as_ref().and_then(records::value::<Timestamp>);
         // The time that it takes to compare hashes tells nothing about the code.
         let matches = |link: &Link| Sha256::digest(&*link.code) == Sha256::digest(code);
         Ok(self.links(now).iter().any(|link| matches(link) && Some(link.expires) > barred))
@@ -132,15 +138,11 @@ impl Plan<'_> {
         group.permissions.consent || self.rules.policy.forbids(Rule::Discussions)
     }
 
-    /// Whether a user was removed from a group, and has not been a member since. The removal by a moderator's ban ends with that ban.
+    /// Whether a user was removed from a group, and has not been a member since.
     fn was_removed(&self, group: &Group, user: &UserKey) -> StoreResult<bool> {
-        let Some(bar) = self.view.store.fact(&bar_key(&group.key, user))? else { return Ok(false) };
+        let Some(bar) = group.bar(self.view, user)? else { return Ok(false) };
         let changes = self.view.store.member(group.key.conversation(), user.id())?;
-        let ban =
-            self.view.store.fact(&super::moderation::author_key(&group.key, MemberSetting::Banned, user))?;
-        Ok(bar.at > group.generation
-            && ban.is_none_or(|ban| ban.at < bar.at)
-            && changes.iter().all(|(at, joined)| !joined || at < bar.at))
+        Ok(bar.at > group.generation && changes.iter().all(|(at, joined)| !joined || at < bar.at))
     }
 
     /// Fails if a user cannot become a member by a request of their own: with a link, or by accepting an invitation.
