@@ -17,6 +17,7 @@ const SWITCHES = [
   'streams',
   'backdating',
   'any_file',
+  'text_reactions',
 ];
 /** The limits that depend on the time, or on a counter of each node. The model could not say when they are reached. */
 const LIMITS = ['new_chats', 'sends_per_minute', 'daily_writes', 'daily_uploads'];

@@ -64,7 +64,25 @@ export function writingRules(model, node, from, conversation) {
       ? rule('a non-member has written', not(member.at(node)), member)
       : rule('a banned user has written', banned.at(node), banned),
     rule('a muted user has written', muted.at(node), muted),
+    pairRule(model, node, from, conversation),
   ];
+}
+
+/** In a public app, a block also stops a discussion of two. */
+function pairRule(model, node, from, conversation) {
+  const reason = 'the only other member has blocked';
+  if (!model.policy.isPublic || conversation.kind !== KIND.discussion) return rule(reason, NO);
+
+  const others = model.accounts.filter((account) => account !== from);
+  const isIn = (account) => model.membership(account, conversation).at(node);
+  const isAlone = (one) => and(isIn(one), ...others.filter((other) => other !== one).map((other) => not(isIn(other))));
+  return rule(reason, or(...others.map((one) => and(isAlone(one), model.fact('blocks', one, from).at(node)))));
+}
+
+/** In a public app, a block also stops a message that is directed at the blocking member. */
+export function directedRule(model, node, from, conversation, receivers = []) {
+  const blocks = (one) => and(model.membership(one, conversation).at(node), model.fact('blocks', one, from).at(node));
+  return rule('a selected receiver has blocked', and(truth(model.policy.isPublic), or(NO, ...receivers.map(blocks))));
 }
 
 /** The rules for the words of a text. `before_send` sees only messages and edits. */

@@ -148,8 +148,9 @@ const CHANGES = [
     },
   },
   {
-    name: 'react',
+    name: 'react with a text',
     needs: ['foreign'],
+    rule: 'text_reactions',
     isPossible: ({ foreign }) => foreign,
     frame: ({ foreign, account }, emoji) => ({ t: 'react', ...about(foreign, account), emoji, on: true }),
   },

@@ -36,7 +36,9 @@ async function amend(step, node, message, fields, request) {
     applies: truth(message.isLocked && text.role !== 'reaction'),
     steps: [],
   };
-  const rules = () => (fields.device ? [lock, ...writingRules(model, node, subject, message.conversation)] : []);
+  const isText = model.policy.rule('text_reactions', text.role === 'reaction');
+  const rules = () =>
+    fields.device ? [lock, isText, ...writingRules(model, node, subject, message.conversation)] : [];
   const audience = () => audienceOfBoth(message.body.audience, model.audience(message.conversation));
   const description = `${fields.device ?? node} adds the ${text.role} ${text.phrase} to ${message.body.marker}`;
   if (text.role === 'edit') {

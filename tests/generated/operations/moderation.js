@@ -118,6 +118,9 @@ async function penaliseInRoom(step, caller, room) {
   await writeAs(step, account, room);
 }
 
+/** A ban keeps its user out only while it lasts, and takes the place of an earlier removal. */
+const isNoBar = ([fact]) => fact.key[0] !== 'barred';
+
 async function penaliseInGroup(step, caller, group) {
   const { model } = step;
   const { node } = caller;
@@ -141,7 +144,8 @@ async function penaliseInGroup(step, caller, group) {
     changes: () => [
       [fact, truth(isOn)],
       ...(frame.t === 'mute' ? [[imposed, NO]] : []),
-      ...(isBan ? [...leaving(model, account, group), ...removing(model, node, account, group)] : []),
+      ...(isBan ? [...leaving(model, account, group), ...removing(model, node, account, group).filter(isNoBar)] : []),
+      ...(frame.t === 'ban' ? model.facts('barred', account, group).map((bar) => [bar, NO]) : []),
     ],
     events: isBan ? [['group.removed', [account], () => was]] : [],
   });

@@ -2,7 +2,7 @@
 
 import { MAYBE, NO, YES, agreed, truth } from '../model/logic.js';
 import { Message, audienceBetween } from '../model/model.js';
-import { isCensored, strongest, wordRules, writingRules } from '../model/rules.js';
+import { directedRule, isCensored, strongest, wordRules, writingRules } from '../model/rules.js';
 
 /**
  * Sends a request that contains `text`.
@@ -54,6 +54,7 @@ export async function store(step, text, { node, only, byClient, isOrdinary }, re
   const full = () => ({ reason: 'a full node has accepted', applies: truth(node.state === 'full'), steps: [] });
   const clientRules = () => [
     model.policy.rule('directed', only),
+    directedRule(model, node, author, message.conversation, only),
     ...writingRules(model, node, author, message.conversation),
   ];
   const rules = () => [full(), ...(byClient ? clientRules() : [])];
