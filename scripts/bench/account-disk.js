@@ -27,11 +27,10 @@ const PATTERNS = {
     ...say(to('club', 3), ''),
     content: { content: '', mentionedInfo: { type: 2, userIdList: MEMBERS.slice(0, 20) } },
   }),
-  'deletions of invented messages': () => ({ t: 'hide', id: newId(), ...to(newId()) }),
 };
 
-/** What uses the reserve. */
-const protective = () => ({ t: 'setting', ...to(newId()), dnd: true });
+/** What uses the reserve: deletions of invented messages, each in a conversation of its own. */
+const protective = () => ({ t: 'hide', id: newId(), ...to(newId()) });
 
 /** @param {string} directory @returns {number} MB */
 const size = (directory) => (Number.parseInt(execFileSync('du', ['-sk', directory]).toString()) * 1024) / 1e6;
