@@ -106,16 +106,19 @@ describe('what users share', { concurrency: 3 }, () => {
   });
 
   test("uploads that are finished at the same time do not exceed the app's quota", async (t) => {
-    const { node } = await start(t, { settings: { 'files.app_quota': 5 } });
+    const { node } = await start(t, { settings: { 'files.app_quota': 6 } });
     const finishes = [];
-    for (const user of ['ann', 'bo', 'cy']) {
+    for (const [user, mib] of Object.entries({ eve: 5, ann: 2, bo: 1 })) {
       const token = await node.token(user);
-      const { id, parts } = await request(node, token, 'POST', '/v1/uploads', { name: 'a.jpg', size: 3 * MIB });
+      const { id, parts } = await request(node, token, 'POST', '/v1/uploads', { name: 'a.jpg', size: mib * MIB });
       for (const { url, size } of parts) await fetch(node.url + url, { method: 'PUT', body: Buffer.alloc(size) });
       finishes.push(() => request(node, token, 'POST', `/v1/uploads/${id}/finish`));
     }
     const answers = await Promise.all(finishes.map((finish) => finish()));
-    assert.deepEqual(answers.map(({ status }) => status).sort(), [200, 413, 413]);
+    assert.deepEqual(
+      answers.map(({ status }) => status),
+      [413, 200, 200],
+    );
   });
 
   test("one user's messages do not occupy the receiver of `before_send`", async (t) => {

@@ -24,8 +24,6 @@ const DAILY_INTERVAL: u64 = 60_000;
 const DAILY_BURST: u64 = 100;
 /// A smaller file counts as this many bytes towards a daily limit.
 const MIN_DAILY: u64 = 16 << 10;
-/// For other users, the unfinished uploads of a user count as at most this fraction of `files.app_quota`. They may never get a byte.
-const UNFINISHED_DIVISOR: u64 = 10;
 /// How long a request waits for the index after a start.
 const LOAD_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -43,8 +41,6 @@ pub(super) struct Entry {
     owner: UserKey,
     /// What counts towards the quotas.
     bytes: u64,
-    /// Whether `bytes` are also in [`Index::unfinished`].
-    is_unfinished: bool,
     pub at: u64,
     pub state: State,
     pub in_bucket: bool,
@@ -90,19 +86,16 @@ impl Index {
         owner.bytes += bytes;
         owner.files.insert(id);
         *self.apps.entry(key.app().to_owned()).or_default() += bytes;
-        let is_unfinished = stored.state == State::Uploading;
-        if is_unfinished {
+        if stored.state == State::Uploading {
             *self.unfinished.entry(key.clone()).or_default() += bytes;
         }
         let in_bucket = matches!(stored.place, Place::Bucket(_));
         let Stored { at, state, kept, key: own_key, .. } = *stored;
-        self.entries
-            .insert(id, Entry { owner: key, bytes, is_unfinished, at, state, in_bucket, kept, key: own_key });
+        self.entries.insert(id, Entry { owner: key, bytes, at, state, in_bucket, kept, key: own_key });
     }
 
     /// Stops counting a file towards the quotas.
     pub fn release(&mut self, id: FileId) {
-        self.count_as_finished(id);
         let Some(entry) = self.entries.get_mut(&id) else { return };
         let bytes = std::mem::take(&mut entry.bytes);
         if let Some(owner) = self.owners.get_mut(&entry.owner) {
@@ -111,15 +104,9 @@ impl Index {
         if let Some(total) = self.apps.get_mut(entry.owner.app()) {
             *total -= bytes;
         }
-    }
-
-    /// Lets an upload count fully towards the quota of its app.
-    fn count_as_finished(&mut self, id: FileId) {
-        let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.is_unfinished) else { return };
-        entry.is_unfinished = false;
-        let total = self.unfinished.remove(&entry.owner).unwrap_or(0) - entry.bytes;
-        if total > 0 {
-            self.unfinished.insert(entry.owner.clone(), total);
+        if entry.state == State::Uploading {
+            let total = self.unfinished.remove(&entry.owner).unwrap_or(0) - bytes;
+            self.unfinished.extend((total > 0).then(|| (entry.owner.clone(), total)));
         }
     }
 
@@ -145,21 +132,28 @@ impl Index {
     fn check_app(&self, config: &FilesConfig, owner: &UserKey, added: u64) -> Result<()> {
         let bytes = self.apps.get(owner.app()).copied().unwrap_or(0).saturating_add(added);
         check_quota("app", bytes, config.app_quota).or_else(|_| {
-            let others =
-                self.unfinished.iter().filter(|(other, _)| other.app() == owner.app() && *other != owner);
-            let uncounted: u64 =
-                others.map(|(_, bytes)| bytes.saturating_sub(counted_unfinished(config))).sum();
-            check_quota("app", bytes - uncounted, config.app_quota)
+            let excess = self.excess(config, owner.app());
+            let of_others: u64 = excess.filter(|(other, _)| *other != owner).map(|(_, bytes)| bytes).sum();
+            check_quota("app", bytes - of_others, config.app_quota)
         })
     }
 
-    /// Lets an upload whose bytes have arrived count fully. Fails if other users have filled the app's quota while it did not.
-    pub fn finish(&mut self, config: &FilesConfig, id: FileId, owner: &UserKey) -> Result<()> {
-        if self.unfinished.get(owner).is_some_and(|bytes| *bytes > counted_unfinished(config)) {
-            self.check_app(config, owner, 0)?;
-        }
-        self.count_as_finished(id);
-        Ok(())
+    /// The owners whose unfinished uploads exceed half of what the complete files leave of the app's quota, and by how much.
+    ///
+    /// This excess does not count for other users, because an upload may never get a byte.
+    fn excess(&self, config: &FilesConfig, app: &str) -> impl Iterator<Item = (&UserKey, u64)> {
+        let unfinished = move || self.unfinished.iter().filter(move |(owner, _)| owner.app() == app);
+        let complete =
+            self.apps.get(app).copied().unwrap_or(0) - unfinished().map(|(_, bytes)| bytes).sum::<u64>();
+        let half = (config.app_quota * MIB).saturating_sub(complete) / 2;
+        unfinished().filter(move |(_, bytes)| **bytes > half).map(move |(owner, bytes)| (owner, bytes - half))
+    }
+
+    /// Fails if other users have filled the app's quota while the uploads of `owner` did not count fully.
+    pub fn check_finish(&self, config: &FilesConfig, owner: &UserKey) -> Result<()> {
+        let has_excess =
+            config.app_quota > 0 && self.excess(config, owner.app()).any(|(other, _)| other == owner);
+        if has_excess { self.check_app(config, owner, 0) } else { Ok(()) }
     }
 
     /// The size of the files that an owner has begun or completed in the last 24 hours.
@@ -230,11 +224,6 @@ impl Index {
     pub fn forget_rates(&mut self, now: u64) {
         self.rates.retain(|_, until| *until > now);
     }
-}
-
-/// The most that the unfinished uploads of one user take of the app's quota from others, in bytes.
-const fn counted_unfinished(config: &FilesConfig) -> u64 {
-    config.app_quota * MIB / UNFINISHED_DIVISOR
 }
 
 /// `who` is `user` or `app`. `limit` is in MiB, and 0 means none.
