@@ -88,16 +88,6 @@ pub(crate) async fn watch(
     Err(ClientError::new(Code::Busy, "the server is busy").retry_after(200))
 }
 
-/// Ends the watching of those of `users` whom the user no longer knows. After a failed read, that of all of them.
-pub(crate) async fn recheck_watch(session: Arc<Session>, mut users: Vec<UserKey>) {
-    let known = strangers::known(&session, users.clone(), Tie::Presence).await.unwrap_or_default();
-    users.retain(|user| !known.contains(user));
-    if !users.is_empty() {
-        // An error means that the node is shutting down.
-        let _ = session.hub.call(session.client.user.clone(), Request::Unwatch(session.id, users)).await;
-    }
-}
-
 pub(crate) async fn history(
     session: Arc<Session>,
     conversation: Conversation,

@@ -17,6 +17,7 @@ pub(crate) mod rate;
 mod registration;
 pub(crate) mod registry;
 mod seen;
+mod unwatch;
 
 use super::{
     Edge, Tap,

@@ -7,7 +7,6 @@ use super::{End, Session};
 use crate::{
     peers::nodes,
     protocol::{self, Response, ServerFrame, errors::Code},
-    requests::reads,
 };
 use hongyan_core::{
     log::{Body, ConversationSetting, Item, Recall, Vector},
@@ -136,7 +135,7 @@ impl Port for Session {
 
     fn recheck_watch(&self, users: &[UserKey]) {
         if let Some(session) = self.edge.registry.get(self.id) {
-            self.edge.tracker.spawn(reads::recheck_watch(session, users.to_vec()));
+            self.edge.tracker.spawn(session.unwatch_strangers(users.to_vec()));
         }
     }
 
