@@ -178,7 +178,7 @@ site.test('lookup: presence ends with the friendship', { ...PUBLIC, ...CONTACTS 
   const [eve, bo] = await app.users('eve', 'bo');
   await app.call('friend/add', { userId: 'eve', targetId: 'bo', optType: 2 });
   assert.deepEqual((await eve.ok({ t: 'watch', users: ['bo'] })).online, ['bo']);
-  await bo.ok({ t: 'friend_remove', user: 'eve' });
+  await bo.ok({ t: 'friend_remove', users: ['eve'] });
   await eve.next(({ t, online }) => t === 'presence' && !online);
 });
 

@@ -21,8 +21,12 @@ async function assertRefused(app, token, code, status = 401) {
 }
 
 /** Waits until the back end can sign in this user again, which a revocation prevents for a few seconds. */
-const signedInAgain = (app, user) =>
-  until(async () => (await app.admission(await app.sign(user))) === 'welcome', 'a new token works');
+async function signedInAgain(app, user) {
+  await until(async () => (await app.admission(await app.sign(user))) === 'welcome', 'a new token works');
+  // The revocation can still cover another token of the same second.
+  const last = seconds();
+  await until(() => seconds() > last, 'the next second');
+}
 
 /** The texts of the notifications that a message to `user` causes. */
 async function notified(app, user, subscription) {
@@ -107,9 +111,10 @@ describe('the end of a JWT', { concurrency: true }, () => {
     await ann.kicked();
 
     // For a few seconds, the revocation that comes with the removal refuses new tokens, too.
-    const admission = async () => app.admission(await app.sign('ann'));
-    await until(async () => (await admission()) !== 'token_expired', 'the revocation no longer applies');
-    assert.equal(await admission(), 'banned');
+    let answer;
+    const isNoLongerRevoked = async () => (answer = await app.admission(await app.sign('ann'))) !== 'token_expired';
+    await until(isNoLongerRevoked, 'the revocation no longer applies');
+    assert.equal(answer, 'banned');
   });
 
   site.test('after an erasure, an old token does not bring back the user or the name', {}, async (app) => {
