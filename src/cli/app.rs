@@ -140,7 +140,9 @@ fn unshare(key: &str, config: &Config) -> anyhow::Result<()> {
     output::line(&format!("The app {key} is removed from the cluster."))?;
 
     let Some(configured) = configured else { return Ok(()) };
-    eprintln!("This node now uses the app from its own files.");
+    eprintln!(
+        "This node now uses the app from its own files. Settings that only the cluster had, such as webhooks and rules, are gone."
+    );
     if stored.as_ref().is_none_or(|stored| stored.secret != configured.secret) {
         eprintln!(
             "Warning: the secret in these files is valid again, and so are its tokens. If it was stolen, run: hongyan app rotate {key} --overlap 0"

@@ -221,6 +221,25 @@ site.test(
   },
 );
 
+site.test(
+  'a receipt for several members of a group reaches those who have not blocked its sender',
+  PUBLIC,
+  async (app) => {
+    const [ann, bo, cy] = await app.users('ann', 'bo', 'cy');
+    await app.createGroup('club', ['ann', 'bo', 'cy']);
+    await ann.ok({ t: 'block', user: 'bo' });
+    await bo.say(CLUB, '', { type: 'RC:RRRspMsg', to: ['ann', 'cy'] });
+    await cy.say(CLUB, 'later');
+
+    const types = async (user) => {
+      await user.next(({ m }) => m?.content.content === 'later');
+      return user.frames.filter(({ t }) => t === 'msg').map(({ m }) => m.type);
+    };
+    assert.deepEqual(await types(ann), ['RC:TxtMsg']);
+    await cy.next(({ m }) => m?.type === 'RC:RRRspMsg');
+  },
+);
+
 testRule(
   site,
   'writing to somebody does not reveal that the person comes online',

@@ -79,10 +79,16 @@ function pairRule(model, node, from, conversation) {
   return rule(reason, or(...others.map((one) => and(isAlone(one), model.fact('blocks', one, from).at(node)))));
 }
 
-/** In a public app, a block also stops a message that is directed at the blocking member. */
+/** In a public app, a directed message omits the receivers who have blocked its sender. */
+export const isOmitted = (model, node, from, receiver) =>
+  and(truth(model.policy.isPublic), model.fact('blocks', receiver, from).at(node));
+
+/** It is refused if no other member remains. */
 export function directedRule(model, node, from, conversation, receivers = []) {
-  const blocks = (one) => and(model.membership(one, conversation).at(node), model.fact('blocks', one, from).at(node));
-  return rule('a selected receiver has blocked', and(truth(model.policy.isPublic), or(NO, ...receivers.map(blocks))));
+  const others = receivers.filter((one) => one !== from);
+  const anyMember = (is) => or(NO, ...others.map((one) => and(model.membership(one, conversation).at(node), is(one))));
+  const omitted = (one) => isOmitted(model, node, from, one);
+  return rule('all selected members have blocked', and(anyMember(omitted), not(anyMember((one) => not(omitted(one))))));
 }
 
 /** The rules for the words of a text. `before_send` sees only messages and edits. */

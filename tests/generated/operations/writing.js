@@ -1,8 +1,8 @@
 /** Notes in the model what becomes of a text or a message. All entry points use these functions. */
 
-import { MAYBE, NO, YES, agreed, truth } from '../model/logic.js';
+import { MAYBE, NO, YES, agreed, and, not, truth } from '../model/logic.js';
 import { Message, audienceBetween } from '../model/model.js';
-import { directedRule, isCensored, strongest, wordRules, writingRules } from '../model/rules.js';
+import { directedRule, isCensored, isOmitted, strongest, wordRules, writingRules } from '../model/rules.js';
 
 /**
  * Sends a request that contains `text`.
@@ -58,7 +58,12 @@ export async function store(step, text, { node, only, byClient, isOrdinary }, re
     ...writingRules(model, node, author, message.conversation),
   ];
   const rules = () => [full(), ...(byClient ? clientRules() : [])];
-  const audience = () => model.audience(message.conversation, only && [...only, author]);
+  const isKept = (account) =>
+    byClient && only && account !== author ? not(isOmitted(model, node, author, account)) : YES;
+  const audience = () => {
+    const all = [...model.audience(message.conversation, only && [...only, author])];
+    return new Map(all.map(([account, value]) => [account, and(value, isKept(account))]));
+  };
   const webhook = model.fact('webhook');
   const hadWebhook = webhook.at(node);
   const blocks = model.accounts

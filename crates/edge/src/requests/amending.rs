@@ -123,7 +123,7 @@ pub(crate) async fn filtered_piece(
     r: u64,
     mut piece: Box<NewPiece>,
 ) -> Result<Option<Response>, ClientError> {
-    if let Some(message) = &piece.message {
+    if let Some(message) = &mut piece.message {
         checks::apply_rules(&session, message).await?;
     }
 

@@ -64,13 +64,13 @@ fn needs_store(session: &Session, message: &Outgoing) -> bool {
 }
 
 /// Applies the rules about other people to a message, and registers a sender who is new.
-pub(super) async fn apply_rules(session: &Session, message: &Outgoing) -> Result<(), ClientError> {
+pub(super) async fn apply_rules(session: &Session, message: &mut Outgoing) -> Result<(), ClientError> {
     if message.kind == Kind::Private {
         strangers::charge_new_chats(session, session.client.user.sibling(&message.to).ok().as_slice())
             .await?;
     }
     strangers::check_mentions(session, message.kind, &message.to, &message.content).await?;
-    strangers::check_directed(session, message).await?;
+    strangers::drop_blockers(session, message).await?;
 
     if session.is_unregistered() && !message.flags.has(Flags::STATUS) {
         session.register_user(true).await.map_err(|why| ClientError::from(&why))?;
@@ -96,8 +96,8 @@ fn start(session: &Arc<Session>, r: u64, mut request: Request) {
             if checked.is_ok() && of.edge.features.webhooks.checks_messages(of.client.user.app()) {
                 checked = check(&of, r, message).await.map_err(|why| refusal(&why));
             }
-        } else if let Request::Piece(piece) = &request
-            && let Some(message) = &piece.message
+        } else if let Request::Piece(piece) = &mut request
+            && let Some(message) = &mut piece.message
         {
             checked = apply_rules(&of, message).await;
         }

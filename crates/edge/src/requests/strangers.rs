@@ -15,6 +15,7 @@ use hongyan_core::{
     replica::{Outgoing, Refused},
     rights::{Action, Rule, Spending},
 };
+use std::{collections::BTreeSet, sync::Arc};
 
 type Result<T = (), E = ClientError> = std::result::Result<T, E>;
 
@@ -120,13 +121,13 @@ pub(super) async fn check_mentions(session: &Session, kind: Kind, target: &str, 
     if is_moderator { Ok(()) } else { Err((&Refused::Policy(Rule::MentionAll)).into()) }
 }
 
-/// Whether a message has to pass [`check_directed`].
+/// Whether a message has to pass [`drop_blockers`].
 pub(super) fn needs_directed_check(session: &Session, message: &Outgoing) -> bool {
     session.rights().policy().is_public && !message.only.is_empty()
 }
 
-/// Refuses a directed message if one of its receivers has blocked the sender, because it is much like a private one.
-pub(super) async fn check_directed(session: &Session, message: &Outgoing) -> Result {
+/// Removes the members who have blocked the sender from the receivers of a directed message. Refuses it if no other member remains.
+pub(super) async fn drop_blockers(session: &Session, message: &mut Outgoing) -> Result {
     let user = session.client.user.clone();
     let Some(key) = user.sibling(&message.to).ok().filter(|_| needs_directed_check(session, message)) else {
         return Ok(());
@@ -136,18 +137,28 @@ pub(super) async fn check_directed(session: &Session, message: &Outgoing) -> Res
     let read = session.hub.read(move |view| {
         let is_member =
             |user: &UserKey| view.store.member(group, user.id()).map(|changes| changes.is_member());
+        let (mut blockers, mut has_others) = (BTreeSet::<Arc<str>>::new(), false);
+
+        // Only members count. Otherwise, any directed message would tell who has blocked the sender.
+        let receivers = if is_member(&user)? { &receivers[..] } else { &[] };
         for receiver in receivers.iter().filter_map(|id| user.sibling(id).ok()) {
-            // Otherwise, any directed message would tell who has blocked the sender.
-            if permissions::has_blocked(view, &receiver, user.id())?
-                && is_member(&receiver)?
-                && is_member(&user)?
-            {
-                return Ok(Some(receiver.id().into()));
+            if receiver == user || !is_member(&receiver)? {
+                continue;
+            }
+            match permissions::has_blocked(view, &receiver, user.id())? {
+                true => _ = blockers.insert(receiver.id().into()),
+                false => has_others = true,
             }
         }
-        Ok(None)
+        Ok((blockers, has_others))
     });
-    read.await?.map_or(Ok(()), |to| Err((&Refused::Blocked { to }).into()))
+
+    let (blockers, has_others) = read.await?;
+    if let Some(to) = blockers.first().filter(|_| !has_others) {
+        return Err((&Refused::Blocked { to: to.clone() }).into());
+    }
+    message.only = message.only.iter().filter(|id| !blockers.contains(*id)).cloned().collect();
+    Ok(())
 }
 
 /// In a public app, refuses a change of a discussion whose only other member has blocked the user.
