@@ -3,16 +3,16 @@
  *
  * Each ordinary user writes every `--every` ms, in turn to a chatroom, a group and one person. The abusers are in the same room and group,
  * and are new in each round, so that they have their whole bursts. The receiver of the webhook `messages` needs `--event` ms for an event.
+ * A few of the users write every 1.1 s, and measure the latency. Each has a process of its own, as each real user has a device.
  *
  *     TEST_HONGYAN=target/release/hongyan node scripts/bench/strangers.js [--users 100] [--abusers 10] [--every 5000] [--event 20] [--seconds 30] [--rounds 3]
  */
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Device } from '../../tests/services/support/push.js';
 import { Nodes, Receiver } from '../../tests/services/support/webhooks.js';
-import { say, to } from '../../tests/services/support/wire.js';
 import { settled } from '../../tests/support/admin.js';
 import { options, report } from './support/webhooks.js';
 
@@ -24,31 +24,15 @@ const { users, abusers, every, event, seconds, rounds } = options({
   seconds: 30,
   rounds: 3,
 });
-const [ROOM, CLUB] = [to('show', 4), to('club', 3)];
+const PROBES = 8;
+const PROBE_EVERY = 1_100;
 const DEFAULT_LIMITS = {
   'limits.sends_per_second': 100,
   'limits.frames_per_second': 500,
   'limits.bytes_per_second': 1 << 20,
 };
 
-/** @typedef {{ms: number[], eventMs: number[], lost: number}} Result `lost`: messages that were refused or discarded */
-
-/** @param {Device[]} devices @param {Result} result */
-async function chat(devices, result) {
-  const end = Date.now() + seconds * 1_000;
-  const write = async (/** @type {Device} */ device, /** @type {number} */ n) => {
-    await sleep((every * n) / users);
-    for (let turn = n; Date.now() < end; turn++) {
-      const start = performance.now();
-      const answer = await device.ask(say([ROOM, CLUB, to(`user${n ^ 1}`)][turn % 3], `ordinary ${Date.now()}`));
-      result.ms.push(performance.now() - start);
-      result.lost += Number(answer.t !== 'ok' || answer.dropped === true);
-      device.frames.length = 0;
-      await sleep(every);
-    }
-  };
-  await Promise.all(devices.map(write));
-}
+/** @typedef {{p99: number, lost: number, eventMs: number}} Result `lost`: messages that were refused or discarded */
 
 /** Registers users as members of the group. @param {any} node @param {string} prefix @param {number} count */
 async function register(node, prefix, count) {
@@ -58,17 +42,41 @@ async function register(node, prefix, count) {
   return tokens;
 }
 
-/** @param {Result} result */
-const p99 = ({ ms }) => ms.toSorted((a, b) => a - b)[Math.floor(ms.length * 0.99)];
+/** @type {import('node:child_process').ChildProcess[]} */
+const children = [];
 
-/** @type {Result} */
-let current;
+/** Starts users in a process. @param {string} script @param {string[]} words @param {number} priority */
+async function start(script, words, priority) {
+  const child = fork(new URL(`support/${script}`, import.meta.url), words);
+  children.push(child);
+  await once(child, 'message');
+  setPriority(Number(child.pid), priority);
+  return child;
+}
+
+let eventMs = 0;
 const receiver = await new Receiver().start();
 receiver.answer = async ({ text }) => {
-  if (text?.startsWith('ordinary ')) current.eventMs.push(Date.now() - Number(text.split(' ')[1]));
+  if (text?.startsWith('ordinary ')) eventMs = Math.max(eventMs, Date.now() - Number(text.split(' ')[1]));
   receiver.requests.length = receiver.accepted.length = 0;
   await sleep(event);
 };
+
+/** @param {any} node @param {import('node:child_process').ChildProcess[]} ordinary the crowd, then the probes */
+async function measure(node, ordinary, stop = () => {}) {
+  eventMs = 0;
+  const results = await Promise.all(
+    ordinary.map(async (child) => (child.send(seconds), await once(child, 'message'))[0]),
+  );
+  stop();
+  await settled(node);
+
+  const ms = results
+    .slice(1)
+    .flatMap((result) => result.ms)
+    .toSorted((a, b) => a - b);
+  return { p99: ms[Math.floor(ms.length * 0.99)], lost: results.reduce((sum, { lost }) => sum + lost, 0), eventMs };
+}
 
 const group = new Nodes();
 group.app = { policy: 'public' };
@@ -76,30 +84,29 @@ try {
   const [node] = await group.start(1, receiver.hooks('messages'), DEFAULT_LIMITS);
   await node.api('chatroom/create_new', { chatroomId: 'show' });
   const tokens = await register(node, 'user', users);
-  const devices = await Promise.all(tokens.map((token) => Device.connect(node, '', { token })));
-  for (const device of devices) await device.ok({ t: 'room_join', ...ROOM });
 
-  /** @type {Result[]} */
+  // Real users do not take the processors of the node, so the many ones give way.
+  const ordinary = [await start('chatter.js', [node.url, `${every}`, ...tokens.slice(PROBES)], 19)];
+  for (const token of tokens.slice(0, PROBES))
+    ordinary.push(await start('chatter.js', [node.url, `${PROBE_EVERY}`, token], 0));
+
+  /** @type {Result[][]} */
   const [calm, abused] = [[], []];
   for (let round = 0; round < rounds; round++) {
-    calm.push((current = { ms: [], eventMs: [], lost: 0 }));
-    await chat(devices, current);
-
-    // A process of their own, so that their work does not count as latency.
-    const theirs = await register(node, `abuser${round}-`, abusers);
-    const child = fork(new URL('support/abusers.js', import.meta.url), [node.url, ...theirs]);
-    await once(child, 'message');
-    abused.push((current = { ms: [], eventMs: [], lost: 0 }));
-    await chat(devices, current);
-    child.kill();
-    await settled(node);
+    calm.push(await measure(node, ordinary));
+    const child = await start('abusers.js', [node.url, ...(await register(node, `abuser${round}-`, abusers))], 19);
+    abused.push(await measure(node, ordinary, () => void child.kill()));
   }
 
   console.log('minimum / median / maximum');
-  report('p99 from send to ok without abusers, ms', calm.map(p99), 1);
+  report(
+    'p99 from send to ok without abusers, ms',
+    calm.map(({ p99 }) => p99),
+    1,
+  );
   report(
     'with them, relative to that',
-    abused.map((result, round) => p99(result) / p99(calm[round])),
+    abused.map(({ p99 }, round) => p99 / calm[round].p99),
     2,
   );
   report(
@@ -109,11 +116,11 @@ try {
   );
   report(
     'longest time until an ordinary event, s',
-    abused.map(({ eventMs }) => Math.max(...eventMs) / 1_000),
+    abused.map((result) => result.eventMs / 1_000),
     2,
   );
-  for (const device of devices) device.close();
 } finally {
+  for (const child of children) child.kill();
   await group.remove();
   receiver.stop();
 }

@@ -1,6 +1,5 @@
 /** The abusers of `strangers.js`. The arguments are the address of a node and their tokens. They run until the process is ended. */
 
-import { setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Device } from '../../../tests/services/support/push.js';
 import { say, to } from '../../../tests/services/support/wire.js';
@@ -46,7 +45,5 @@ async function abuse(token, n) {
   while (!(await upload({ url }, token, 8)));
 }
 
-// Real abusers do not use the processors of the node.
-setPriority(19);
 process.send?.('ready');
 await Promise.all(tokens.map(abuse));
