@@ -13,6 +13,8 @@ import { Step } from './step.js';
 
 export const DEFAULTS = {
   phases: 8,
+  /** Takes the report after the last phase, and says whether to add another. */
+  needsMore: () => false,
   /** Operations of a phase before its failure, and during it. */
   operations: 95,
   operationsInFailure: 40,
@@ -32,6 +34,8 @@ export const DEFAULTS = {
   onStep: () => {},
 };
 
+/** The most phases that `needsMore` can add. */
+const ADDED_PHASES = 6;
 /** How often the subject of an operation writes messages meanwhile. */
 const CONCURRENT = 0.12;
 /** Each seed multiplies the weight of each operation by one of these, so that rare operations meet in some seeds. */
@@ -76,6 +80,11 @@ class Run {
     await this.#step('populate', (step) => populate(step, hooks));
     const began = Date.now();
     for (let phase = 0; phase < this.options.phases; phase += 1) await this.#phase();
+    for (let added = 0; added < ADDED_PHASES && this.options.needsMore(this.report); added += 1) {
+      // The report names the command that repeats the run.
+      this.options.phases += 1;
+      await this.#phase();
+    }
     // Nodes that share a store have nothing to compare.
     if (this.options.postgres) return;
     if (this.options.plant) await this.#step('plant a difference', plantDifference);

@@ -2,7 +2,7 @@
 
 import { test } from 'node:test';
 import { needs } from '../../support/needs.js';
-import { assertMostOperationsAccepted, play } from '../play.js';
+import { REACH, play } from '../play.js';
 
 for (const first of process.env.TEST_LONG ? [3, 13, 23] : [3]) {
   test(`seed ${first}: all readers agree with the model after crashes, and retention causes no alarm`, async (context) => {
@@ -12,7 +12,7 @@ for (const first of process.env.TEST_LONG ? [3, 13, 23] : [3]) {
       'wipe and restart at once',
       'damage the copy of a file',
     ];
-    assertMostOperationsAccepted(context, await play(context, first, failures, { retention: true }));
+    await play(context, first, failures, { retention: true, reach: [REACH.mostOperations] });
   });
 
   test(`seed ${first + 1}: in a public app, all nodes report a planted difference`, async (context) => {
@@ -32,7 +32,7 @@ for (const first of process.env.TEST_LONG ? [3, 13, 23] : [3]) {
     { skip: needs('postgres') },
     async (context) => {
       const failures = ['cut the links', 'wipe and restart at once'];
-      assertMostOperationsAccepted(context, await play(context, first + 3, failures, { postgres: true }));
+      await play(context, first + 3, failures, { postgres: true, reach: [REACH.mostOperations] });
     },
   );
 }

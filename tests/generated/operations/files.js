@@ -51,14 +51,14 @@ export const ENTRIES = {
   },
 };
 
-async function upload(step, entry) {
+async function upload(step, entry, sizes = SIZES) {
   const { model, random, subject } = step;
   const node = step.node();
   const token = subject.validTokens.at(-1);
   if (!token) return;
   const text = model.write(step, { role: 'file', author: subject });
   text.audience.set(subject, MAYBE);
-  const bytes = Buffer.alloc(random.pick(SIZES), random.hex(61));
+  const bytes = Buffer.alloc(random.pick(sizes), random.hex(61));
   if (model.policy.has('any_file')) bytes.write(PDF);
   bytes.write(`${text.marker} `, PDF.length);
   const outcome = await ENTRIES[entry]({ step, node, token, name: `${text.marker}.bin`, bytes });
@@ -78,6 +78,13 @@ export const FILES = [
     weight: 1.5,
     run: (step) => upload(step, entry),
   })),
+  {
+    // The readers of files need one that exists. Other uploads can exceed the quota.
+    name: 'upload a small file',
+    weight: 0.2,
+    inEveryPhase: true,
+    run: (step) => upload(step, 'in parts', [2000]),
+  },
   {
     name: 'delete a file',
     weight: 0.8,
