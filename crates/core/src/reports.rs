@@ -122,6 +122,13 @@ pub struct Report {
     pub at: Timestamp,
 }
 
+impl Report {
+    /// Whether its reporter was erased since. Its record is deleted a little later.
+    fn is_erased(&self, view: View<'_>, app: &str) -> Result<bool> {
+        Ok(view.store.erasure(UserId::in_app(app, &self.by))? >= Some(self.at))
+    }
+}
+
 /// A message and its reports.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Case {
@@ -270,7 +277,12 @@ fn case(view: View<'_>, app: &str, id: &str, now: Timestamp) -> Result<Option<Ca
     let Some(evidence) = records::get::<Evidence>(view, Table::REPORTS, &owner, id)? else { return Ok(None) };
 
     let facts = records::facts(view, Table::REPORTS, &owner, &format!("{id}{SEPARATOR}"))?;
-    let mut reports: Vec<Report> = facts.iter().filter_map(|(_, fact)| records::value(fact)).collect();
+    let mut reports = Vec::new();
+    for report in facts.iter().filter_map(|(_, fact)| records::value::<Report>(fact)) {
+        if !report.is_erased(view, app)? {
+            reports.push(report);
+        }
+    }
     reports.sort_by_key(|report| report.at);
 
     let is_current = reports.last().is_some_and(|latest| now.since(latest.at) < LIFETIME);
@@ -286,7 +298,9 @@ pub fn find(view: View<'_>, app: &str, name: &str) -> Result<Option<(Report, Evi
     let report = records::get::<Report>(view, Table::REPORTS, &owner, name)?;
     let evidence = records::get::<Evidence>(view, Table::REPORTS, &owner, case_of(name))?;
     match report.zip(evidence) {
-        Some((report, evidence)) if !evidence.has_ended(view, app)? => Ok(Some((report, evidence))),
+        Some((report, evidence)) if !evidence.has_ended(view, app)? && !report.is_erased(view, app)? => {
+            Ok(Some((report, evidence)))
+        }
         _ => Ok(None),
     }
 }
