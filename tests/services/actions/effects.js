@@ -28,17 +28,18 @@ const NOBODY = 'nobody';
 const words = (...parts) => parts.flat(2).filter(Boolean).join(' ');
 const isOpen = ({ first, frames }) => first.t === 'welcome' && !frames.some(({ t }) => t === 'kick');
 
-function describeMessage({ from, type, content, recalled, expansion }) {
+function describeMessage({ from, type, content, recalled, expansion, reactions = [] }) {
   if (recalled) return `${from}: (recalled)`;
   if (type === 'RC:GrpNtf') return words(`${from}:`, content.operation, Object.values(content.data));
   if (type === 'RC:DizNtf') return words(`${from}:`, DISCUSSION_NOTICES[content.type], content.extension);
-  return words(`${from}:`, content.content, Object.entries(expansion ?? {}));
+  const emojis = reactions.map(({ emoji, users }) => words(emoji, users));
+  return words(`${from}:`, content.content, Object.entries(expansion ?? {}), emojis);
 }
 
 const describePost = ({ fromUserId, objectName, content }) =>
   describeMessage({ from: fromUserId, type: objectName, content: JSON.parse(content) });
 const describeEvent = ({ event, userIds, operatorId }) => words(event, userIds, operatorId && `by ${operatorId}`);
-const describeFrame = ({ t, what, admin }) => words(t, what, admin && 'by an administrator');
+const describeFrame = ({ t, what, end, admin }) => words(t, what, end, admin && 'by an administrator');
 
 /** The target of an import is no id of the scene. `faults.js` checks it. */
 const describeEntry = ({ via, app, action, target, failed }) =>

@@ -37,23 +37,17 @@ const ALONE = {
 /** The console's `messages.recall` has no function of its own for a broadcast: it makes this call. */
 const CALLED = { api: 'message/broadcast/recall' };
 
-/**
- * Moderators exist only in chatrooms and under the policy `public`, which the table's app lacks. `public-moderation.test.js` and
- * `console-moderation.test.js` check the effects, and the generated test has one model for moderators and back ends.
- */
-const MODERATION = { frame: 'ban delete mute reaction_remove', console: 'messages.remove-reaction' };
-
 /** They act on sessions, chatrooms, files, push, words, apps, logins or nodes. */
 const OTHER_SUBJECTS = {
   frame: 'ack bye hello ping push_register push_unregister room_leave room_set slow_mode visibility watch',
   topic: 'chatMsgS delKV delKVS exitChrm joinChrmR qnTkn reportsdk setKV setKVS',
   api: `chatroom/{create,create_new,destroy,destroy/set,join,settings/set} chatroom/{entry,entry/batch}/{remove,set}
-    chatroom/{ban,user/ban/whitelist,user/block,user/gag}/{add,rollback} chatroom/whitelist/{add,delete}
+    chatroom/{ban,user/ban/whitelist}/{add,rollback} chatroom/whitelist/{add,delete}
     chatroom/{keepalive,message/priority,user/ban,user/whitelist}/{add,remove} message/chatroom/broadcast
     chatroom/message/{resume,stop}Distribution file/{delete,upload} push/{custom,user} user/{tag,tag/batch}/set
     {sensitiveword,sensitiveword/batch,wordfilter}/{add,delete}`,
   console: `apps.{create,rotate,set} events.{discard,retry} logins.{link,revoke} {push,webhooks}.test sign-out
-    rooms.{ban,close,mute,remove-attribute,set,unban,unmute} words.{add,remove}`,
+    rooms.{close,remove-attribute,set} words.{add,remove}`,
   command: `app+{create,disable,enable,rotate,set,share,unshare,update} backup bench certs+{init,issue} console+revoke
     demo drain forget import node+{invite,join,remove} purge push+test repair restore serve verify webhooks+{discard,retry}`,
 };
@@ -65,7 +59,7 @@ function expand(word) {
   return choices.split(',').flatMap((choice) => expand(word.replace(braces, choice)));
 }
 
-export const WITHOUT_ROW = [READS, ALONE, CALLED, MODERATION, OTHER_SUBJECTS]
+export const WITHOUT_ROW = [READS, ALONE, CALLED, OTHER_SUBJECTS]
   .flatMap(Object.entries)
   .flatMap(([via, names]) => names.split(/\s+/).flatMap((name) => expand(`${via} ${name}`)));
 

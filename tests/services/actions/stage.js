@@ -1,12 +1,14 @@
-/** One node for all tests, and scenes on it that share no users or groups. */
+/** A node that tests share, and scenes on it that share no users or groups. */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { passes, until } from '../../support/wait.js';
+import { App, LEVEL, PUBLIC, SECRET, configureApps } from '../support/apps.js';
 import { binary } from '../support/backend.js';
 import { Caller } from '../support/console.js';
 import { start } from '../support/contacts.js';
 import { open } from '../support/frames.js';
+import { KEY } from '../support/webhooks.js';
 import { newId } from '../support/wire.js';
 import { create } from './steps.js';
 
@@ -107,8 +109,13 @@ export class Stage {
   #scenes = [];
   #stopNode;
 
+  /** Configures the node before it starts. */
+  prepare(node) {
+    node.group.app.profile = { name: true };
+  }
+
   async start() {
-    const prepare = ([node]) => (node.group.app.profile = { name: true });
+    const prepare = ([node]) => this.prepare(node);
     const owner = { after: (stop) => (this.#stopNode = stop) };
     Object.assign(this, await start(owner, { hooks: ['messages', 'contacts'], settings: SETTINGS, prepare }));
     const { text } = await this.node.command('console', '--name', 'root');
@@ -156,5 +163,24 @@ export class Stage {
     const { frames } = await marker.device('ann');
     await until(() => frames.some(({ t }) => t === 'group_changed'), 'the frame group_changed');
     marker.close();
+  }
+}
+
+/** Its app has the policy `public`, under which hosted groups have moderators, and a secret that is long enough to sign JWTs. */
+export class PublicStage extends Stage {
+  prepare(node) {
+    const webhooks = Object.entries(node.group.webhooks).map(([name, value]) => [`webhooks.${name}`, value]);
+    const app = { key: KEY, secret: SECRET, ...PUBLIC, 'contacts.enabled': true, ...Object.fromEntries(webhooks) };
+    configureApps(node, [app]);
+  }
+
+  async start() {
+    await super.start();
+    this.backend.secret = SECRET;
+    await until(async () => (await this.node.status()).level >= LEVEL, 'the feature level');
+  }
+
+  sign(user, claims) {
+    return new App(null, KEY, SECRET).sign(user, claims);
   }
 }

@@ -46,6 +46,15 @@ export function frame(user, t, fields = {}) {
   });
 }
 
+/** A request of ann, with a token that also moderates the chatroom club. Only a `PublicStage` can sign it. */
+export function moderator(t, fields) {
+  return new Step('frame', t, async (scene) => {
+    const scope = scene.fill({ all: true, rooms: { club: 'moderate' } });
+    scene.tokens.moderator ??= await scene.stage.sign(scene.values.ann, { scope });
+    return frame('moderator', t, fields).call(scene);
+  });
+}
+
 function protobuf(fields) {
   const inner = ([tag, value]) => [tag, typeof value === 'object' ? protobuf(value) : value];
   return encode(Object.fromEntries(Object.entries(fields).map(inner)));

@@ -15,34 +15,44 @@ import { FAULTS } from '../actions/faults.js';
 import { GROUPS } from '../actions/groups.js';
 import { MEMBERS } from '../actions/members.js';
 import { BROADCASTS, MESSAGES } from '../actions/messages.js';
-import { Stage } from '../actions/stage.js';
+import { MODERATION } from '../actions/moderation.js';
+import { PublicStage, Stage } from '../actions/stage.js';
 import { USERS } from '../actions/users.js';
 
 const TABLE = [...USERS, ...GROUPS, ...MEMBERS, ...MESSAGES, ...CONVERSATIONS];
-const WAYS = [...BROADCASTS, ...TABLE].flatMap(({ ways }) => ways);
+const ROWS = [...BROADCASTS, ...TABLE, ...MODERATION];
+const WAYS = ROWS.flatMap(({ ways }) => ways);
 const stage = new Stage();
 
 before(() => stage.start());
 after(() => stage.stop());
 
-test('an action has the same effects through each entry point', async (t) => {
-  for (const rows of [BROADCASTS, TABLE]) {
-    for (const { row, way, error, result, actual, expected } of await perform(stage, rows)) {
-      await t.test(`${row.action}: ${way.entryPoint}`, () => {
-        assert.ifError(error);
-        assert.ok(result.isDone || expected.isRefused, `refused: ${JSON.stringify(result.answer)}`);
-        assert.deepEqual(actual, expected);
-      });
-    }
+/** Reports each trial as a subtest. */
+async function compare(t, trials) {
+  for (const { row, way, error, result, actual, expected } of trials) {
+    await t.test(`${row.action}: ${way.entryPoint}`, () => {
+      assert.ifError(error);
+      assert.ok(result.isDone || expected.isRefused, `refused: ${JSON.stringify(result.answer)}`);
+      assert.deepEqual(actual, expected);
+    });
   }
+}
+
+test('an action has the same effects through each entry point', async (t) => {
+  for (const rows of [BROADCASTS, TABLE]) await compare(t, await perform(stage, rows));
+});
+
+test("a moderator's action has the effects of the server API and the console", async (t) => {
+  const publicStage = new PublicStage();
+  t.after(() => publicStage.stop());
+  await publicStage.start();
+  await compare(t, await perform(publicStage, MODERATION));
 });
 
 test('each entry point is in a row or in a list', async (t) => {
   const found = await discover(stage);
   const inRows = new Set(WAYS.flatMap((way) => [...way.earlier, way]).map(({ entryPoint }) => entryPoint));
-  t.diagnostic(
-    `${found.length} entry points, ${inRows.size} of them in ${TABLE.length + BROADCASTS.length} rows with ${WAYS.length} ways`,
-  );
+  t.diagnostic(`${found.length} entry points, ${inRows.size} of them in ${ROWS.length} rows with ${WAYS.length} ways`);
   const known = [...inRows, ...WITHOUT_ROW];
   const problems = {
     withoutRow: found.filter((name) => !known.includes(name)),
