@@ -94,6 +94,18 @@ site.test('daily_uploads: the default is 100 MiB, announcements count, and a bot
   assert.equal(await announce(await app.sign('bot', { scope: { uploads: true, bot: true } }), 101 * MIB), 'ok');
 });
 
+site.test(
+  "a user who begins too many uploads does not stop the back end's uploads in her name",
+  PUBLIC,
+  async (app) => {
+    const eve = await app.token('eve');
+    const announce = () => outcome(request(app.node, eve, 'POST', '/v1/uploads', { name: 'a.png', size: 1 }));
+
+    assert.ok((await Promise.all(Array.from({ length: 110 }, announce))).includes('rate_limited'));
+    assert.equal((await uploadAsBackEnd(app, { userId: 'eve' }, PNG)).code, 200);
+  },
+);
+
 site.test("under the policy, a user's links end while the user is removed", [{}, PUBLIC], async (trusted, strict) => {
   const statuses = async (app) => {
     const { url } = await app.upload(await app.token('eve'), 'a.png', PNG);

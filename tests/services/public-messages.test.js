@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PUBLIC, SEARCH, Site, group, room } from './support/apps.js';
+import { CONTACTS, PUBLIC, SEARCH, Site, group, room } from './support/apps.js';
 import { ANY_RATE, tally, testRule } from './support/policy.js';
 import { STATUS, vendorExpansion, vendorRecall } from './support/rights/topics.js';
 import { decode, encode } from './support/rong-client.js';
@@ -213,6 +213,27 @@ testRule(
       'a recall': await eve.outcome({ t: 'recall', ...note }),
       "another user's note": await bo.outcome(say(to('bo'), large, { type: 'App:Blob' })),
     };
+  },
+);
+
+site.test(
+  'daily_writes: at the limit, a user still deletes for herself, ends notifications and closes her card',
+  { ...PUBLIC, ...CONTACTS, ...ANY_RATE, 'rules.daily_writes': 1 },
+  async (app) => {
+    const eve = await app.connect('eve');
+    const note = await eve.say(to('eve'), 'small');
+    for (const size of [100_000, 10_000, 1_000, 0]) {
+      const frame = () => say(to('eve'), 'x'.repeat(size), { type: 'App:Blob' });
+      assert.equal((await eve.outcomes(...Array.from({ length: 11 }, frame))).at(-1), 'policy_daily_writes');
+    }
+
+    const frames = [
+      { t: 'hide', ...note },
+      { t: 'clear', ...note },
+      { t: 'push_unregister', all: true },
+      { t: 'card_set', set: { adding: 'nobody' } },
+    ];
+    assert.deepEqual(await eve.outcomes(...frames), ['ok', 'ok', 'ok', 'ok']);
   },
 );
 

@@ -92,6 +92,20 @@ site.test(
   },
 );
 
+site.test(
+  'invisible characters do not push the words out of a shortened edit',
+  { ...PUBLIC, ...ANY_RATE },
+  async (app) => {
+    const { eve, bo, sent, received } = await abuse(app, 'hello');
+    const edit = (content) => eve.ok({ t: 'edit', ...sent, content: { a: 'x'.repeat(100_000), content } });
+    for (const text of [`${'\u200b'.repeat(600)}abuse`, ...numbered('text', 7)]) await edit(text);
+    await bo.ok(report(received));
+
+    const [{ copy }] = await cases(app);
+    assert.deepEqual([copy.edits[0].isShortened, textOf(copy.edits[0].content)], [true, 'abuse']);
+  },
+);
+
 site.test('an operator can ban a visitor who is online or has a file', PUBLIC, async (app) => {
   const viewer = await app.scoped('viewer', { rooms: { show: 'read' } });
   await app.operate('users.ban', { user: 'viewer' });
@@ -236,6 +250,23 @@ site.test("an erasure removes the copy of its user's message, and its user's rep
     reports.map(({ by }) => by),
     ['cy'],
   );
+});
+
+site.test("an erased user's report is hidden at once, also from a new user with the same id", PUBLIC, async (app) => {
+  const [eve, bo, cy] = await app.users('eve', 'bo', 'cy');
+  await app.createGroup('club', ['eve', 'bo', 'cy']);
+  const message = await eve.say(CLUB, 'abuse');
+  await bo.ok(report(message, 'insult'));
+  await cy.ok(report(message, 'spam'));
+  const shown = async () => ({
+    reasons: (await cases(app)).flatMap(({ reports }) => reports.map(({ reason }) => reason)).sort(),
+    isExported: (await exportOf(app, 'bo')).includes('insult'),
+  });
+  assert.deepEqual(await shown(), { reasons: ['insult', 'spam'], isExported: true });
+
+  await app.call('user/erase', { userId: 'bo' });
+  await app.register('bo');
+  assert.deepEqual(await shown(), { reasons: ['spam'], isExported: false });
 });
 
 site.test(

@@ -105,21 +105,35 @@ describe('what users share', { concurrency: 3 }, () => {
     assert.equal(await finish(eve, announced), 'quota_exceeded');
   });
 
-  test("uploads that are finished at the same time do not exceed the app's quota", async (t) => {
+  test("an upload of up to half of the app's free quota keeps its share", async (t) => {
     const { node } = await start(t, { settings: { 'files.app_quota': 6 } });
-    const finishes = [];
-    for (const [user, mib] of Object.entries({ eve: 5, ann: 2, bo: 1 })) {
-      const token = await node.token(user);
-      const { id, parts } = await request(node, token, 'POST', '/v1/uploads', { name: 'a.jpg', size: mib * MIB });
-      for (const { url, size } of parts) await fetch(node.url + url, { method: 'PUT', body: Buffer.alloc(size) });
-      finishes.push(() => request(node, token, 'POST', `/v1/uploads/${id}/finish`));
-    }
-    const answers = await Promise.all(finishes.map((finish) => finish()));
-    assert.deepEqual(
-      answers.map(({ status }) => status),
-      [413, 200, 200],
-    );
+    const begin = async (user, mib) =>
+      (await request(node, await node.token(user), 'POST', '/v1/uploads', { name: 'a.jpg', size: mib * MIB })).status;
+
+    assert.deepEqual([await begin('ann', 3), await begin('eve', 4), await begin('eve', 3)], [200, 413, 200]);
   });
+
+  for (const { quota, sizes, expected } of [
+    { quota: 6, sizes: [5, 2, 1], expected: [413, 200, 200] },
+    { quota: 5, sizes: [3, 3, 3], expected: [200, 413, 413] },
+  ]) {
+    test(`uploads of ${sizes.join(', ')} MiB that are finished together do not exceed the app's quota`, async (t) => {
+      const { node } = await start(t, { settings: { 'files.app_quota': quota } });
+      const finishes = [];
+      for (const [index, mib] of sizes.entries()) {
+        const token = await node.token(`user${index}`);
+        const begun = await request(node, token, 'POST', '/v1/uploads', { name: 'a.jpg', size: mib * MIB });
+        for (const { url, size } of begun.parts ?? [])
+          await fetch(node.url + url, { method: 'PUT', body: Buffer.alloc(size) });
+        finishes.push(() => (begun.code ? begun : request(node, token, 'POST', `/v1/uploads/${begun.id}/finish`)));
+      }
+      const answers = await Promise.all(finishes.map((finish) => finish()));
+      assert.deepEqual(
+        answers.map(({ status }) => status),
+        expected,
+      );
+    });
+  }
 
   test("one user's messages do not occupy the receiver of `before_send`", async (t) => {
     const { connect, receiver } = await start(t, { hooks: ['before_send'] });
@@ -148,6 +162,21 @@ describe('what users share', { concurrency: 3 }, () => {
       say(to('bo'), '', { ...typing, ...more }),
     );
     assert.deepEqual(await outcomes(eve, 'send', frames), ['ok', 'not_allowed', 'not_allowed']);
+  });
+
+  test("a large status message to a group counts more towards its sender's rate", async (t) => {
+    const { connect, backend } = await start(t, { settings: { 'limits.bytes_per_second': 1_000 } });
+    const [ann, bo, cy] = await connect('ann bo cy');
+    await createGroup(backend, 'ann bo cy');
+    const text = 'x'.repeat(4_000);
+    const status = (where, more) => say(where, '', { status: true, ...more });
+
+    const attempts = [
+      outcomes(ann, 'send', [status(to('bo'), { content: { text } }), status(CLUB)]),
+      outcomes(bo, 'send', [status(CLUB, { content: { text } }), status(CLUB)]),
+      outcomes(cy, 'send', [status(CLUB, { push: { text } }), status(CLUB)]),
+    ];
+    assert.deepEqual((await Promise.all(attempts)).map(String), ['ok,ok', 'ok,rate_limited', 'ok,rate_limited']);
   });
 
   test('a member who floods the webhook of a group has to wait, and the others do not', async (t) => {
