@@ -113,9 +113,31 @@ describe('what users share', { concurrency: 3 }, () => {
     assert.deepEqual([await begin('ann', 3), await begin('eve', 4), await begin('eve', 3)], [200, 413, 200]);
   });
 
-  for (const { quota, sizes, expected } of [
-    { quota: 6, sizes: [5, 2, 1], expected: [413, 200, 200] },
-    { quota: 5, sizes: [3, 3, 3], expected: [200, 413, 413] },
+  test("the blocks of RongCloud's script do not use up the app's quota", async (t) => {
+    const { node } = await start(t, { settings: { 'files.app_quota': 2 } });
+    const { token } = await request(node, await node.token('eve'), 'POST', '/v1/uploads/token');
+    const block = { method: 'POST', headers: { authorization: `UpToken ${token}` }, body: Buffer.alloc(2 * MIB) };
+    assert.equal((await fetch(`${node.url}/mkblk/${2 * MIB}`, block)).status, 200);
+
+    const begin = async (size) =>
+      (await request(node, await node.token('ann'), 'POST', '/v1/uploads', { name: 'a.jpg', size })).status;
+    assert.deepEqual([await begin(MIB), await begin(1)], [200, 413]);
+  });
+
+  test('an upload without bytes does not make an earlier one fail', async (t) => {
+    const { node } = await start(t, { settings: { 'files.app_quota': 4 } });
+    const [ann, eve] = [await node.token('ann'), await node.token('eve')];
+    const begin = (token, mib) => request(node, token, 'POST', '/v1/uploads', { name: 'a.jpg', size: mib * MIB });
+
+    const { id, parts } = await begin(ann, 3);
+    assert.equal((await begin(eve, 2)).status, 200);
+    for (const { url, size } of parts) await fetch(node.url + url, { method: 'PUT', body: Buffer.alloc(size) });
+    assert.equal((await request(node, ann, 'POST', `/v1/uploads/${id}/finish`)).status, 200);
+  });
+
+  for (const { quota, sizes, outcomes } of [
+    { quota: 6, sizes: [5, 2, 1], outcomes: ['200 413 200', '413 200 200'] },
+    { quota: 5, sizes: [3, 3, 3], outcomes: ['200 413 413'] },
   ]) {
     test(`uploads of ${sizes.join(', ')} MiB that are finished together do not exceed the app's quota`, async (t) => {
       const { node } = await start(t, { settings: { 'files.app_quota': quota } });
@@ -128,10 +150,8 @@ describe('what users share', { concurrency: 3 }, () => {
         finishes.push(() => (begun.code ? begun : request(node, token, 'POST', `/v1/uploads/${begun.id}/finish`)));
       }
       const answers = await Promise.all(finishes.map((finish) => finish()));
-      assert.deepEqual(
-        answers.map(({ status }) => status),
-        expected,
-      );
+      const statuses = answers.map(({ status }) => status).join(' ');
+      assert.ok(outcomes.includes(statuses), `the upload that is finished first is kept: ${statuses}`);
     });
   }
 

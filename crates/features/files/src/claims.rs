@@ -5,23 +5,24 @@
 use super::{Files, Result, policy::Sender};
 use hongyan_core::model::UserKey;
 use parking_lot::Mutex;
-use std::{collections::HashMap, hash::Hash, sync::Arc};
+use std::{collections::HashMap, sync::Arc};
 
-#[derive(Default)]
-struct Totals {
-    owners: HashMap<UserKey, u64>,
-    apps: HashMap<String, u64>,
-}
-
-/// All claims on this node.
+/// The bytes that each owner has claimed on this node.
 #[derive(Clone, Default)]
-pub(super) struct Claims(Arc<Mutex<Totals>>);
+pub(super) struct Claims(Arc<Mutex<HashMap<UserKey, u64>>>);
 
 impl Claims {
-    /// The bytes that an owner has claimed, and those of its whole app.
-    pub fn of(&self, owner: &UserKey) -> (u64, u64) {
-        let totals = self.0.lock();
-        (totals.owners.get(owner).copied().unwrap_or(0), totals.apps.get(owner.app()).copied().unwrap_or(0))
+    pub fn of(&self, owner: &UserKey) -> u64 {
+        self.0.lock().get(owner).copied().unwrap_or(0)
+    }
+
+    /// Those of the owners in an app.
+    pub fn in_app(&self, app: &str) -> HashMap<UserKey, u64> {
+        let all = self.0.lock();
+        all.iter()
+            .filter(|(owner, _)| owner.app() == app)
+            .map(|(owner, bytes)| (owner.clone(), *bytes))
+            .collect()
     }
 }
 
@@ -41,8 +42,8 @@ impl Claim {
 
     fn set(&mut self, bytes: u64) {
         let mut totals = self.claims.0.lock();
-        replace(&mut totals.owners, self.owner.clone(), self.bytes, bytes);
-        replace(&mut totals.apps, self.owner.app().to_owned(), self.bytes, bytes);
+        let total = totals.remove(&self.owner).unwrap_or(0) - self.bytes + bytes;
+        totals.extend((total > 0).then(|| (self.owner.clone(), total)));
         self.bytes = bytes;
     }
 }
@@ -50,14 +51,6 @@ impl Claim {
 impl Drop for Claim {
     fn drop(&mut self) {
         self.set(0);
-    }
-}
-
-/// Replaces one share of a total.
-fn replace<K: Eq + Hash>(totals: &mut HashMap<K, u64>, key: K, old: u64, new: u64) {
-    let total = totals.remove(&key).unwrap_or(0) - old + new;
-    if total > 0 {
-        totals.insert(key, total);
     }
 }
 
@@ -96,10 +89,11 @@ mod tests {
         };
         let (mut first, other) = (claim(&ann, 10), claim(&bo, 100));
         first.absorb(claim(&ann, 5));
-        assert_eq!(claims.of(&ann), (15, 115));
+        assert_eq!(claims.in_app("app"), [(ann.clone(), 15), (bo.clone(), 100)].into());
+        assert!(claims.in_app("other").is_empty());
         drop(first);
-        assert_eq!(claims.of(&ann), (0, 100));
+        assert_eq!((claims.of(&ann), claims.of(&bo)), (0, 100));
         drop(other);
-        assert!(claims.0.lock().apps.is_empty());
+        assert!(claims.0.lock().is_empty());
     }
 }

@@ -41,6 +41,8 @@ pub(super) struct Entry {
     owner: UserKey,
     /// What counts towards the quotas.
     bytes: u64,
+    /// Whether they count as those of an unfinished upload.
+    is_unfinished: bool,
     pub at: u64,
     pub state: State,
     pub in_bucket: bool,
@@ -86,16 +88,19 @@ impl Index {
         owner.bytes += bytes;
         owner.files.insert(id);
         *self.apps.entry(key.app().to_owned()).or_default() += bytes;
-        if stored.state == State::Uploading {
+        let is_unfinished = stored.state == State::Uploading;
+        if is_unfinished {
             *self.unfinished.entry(key.clone()).or_default() += bytes;
         }
         let in_bucket = matches!(stored.place, Place::Bucket(_));
         let Stored { at, state, kept, key: own_key, .. } = *stored;
-        self.entries.insert(id, Entry { owner: key, bytes, at, state, in_bucket, kept, key: own_key });
+        self.entries
+            .insert(id, Entry { owner: key, bytes, is_unfinished, at, state, in_bucket, kept, key: own_key });
     }
 
     /// Stops counting a file towards the quotas.
     pub fn release(&mut self, id: FileId) {
+        self.count_as_complete(id);
         let Some(entry) = self.entries.get_mut(&id) else { return };
         let bytes = std::mem::take(&mut entry.bytes);
         if let Some(owner) = self.owners.get_mut(&entry.owner) {
@@ -104,8 +109,13 @@ impl Index {
         if let Some(total) = self.apps.get_mut(entry.owner.app()) {
             *total -= bytes;
         }
-        if entry.state == State::Uploading {
-            let total = self.unfinished.remove(&entry.owner).unwrap_or(0) - bytes;
+    }
+
+    fn count_as_complete(&mut self, id: FileId) {
+        if let Some(entry) = self.entries.get_mut(&id)
+            && std::mem::take(&mut entry.is_unfinished)
+        {
+            let total = self.unfinished.remove(&entry.owner).unwrap_or(0) - entry.bytes;
             self.unfinished.extend((total > 0).then(|| (entry.owner.clone(), total)));
         }
     }
@@ -113,7 +123,7 @@ impl Index {
     /// Fails if `owner` may not add a file of this size.
     pub fn check(&self, limits: &Limits<'_>, owner: &UserKey, size: u64) -> Result<()> {
         let config = limits.config;
-        let (claimed, claimed_in_app) = self.claims.of(owner);
+        let claimed = self.claims.of(owner);
         if limits.daily.is_some_and(|daily| self.recent(owner, limits.now) + claimed + size > daily) {
             return Err(Refused::Policy(Rule::DailyUploads).into());
         }
@@ -125,35 +135,45 @@ impl Index {
                 return Err(FileError::new(Code::Quota, why));
             }
         }
-        self.check_app(config, owner, claimed_in_app.saturating_add(size))
+        self.check_app(config, owner, size)
     }
 
-    /// Fails if the files of `owner`'s app, with `added` bytes more, exceed its quota.
-    fn check_app(&self, config: &FilesConfig, owner: &UserKey, added: u64) -> Result<()> {
-        let bytes = self.apps.get(owner.app()).copied().unwrap_or(0).saturating_add(added);
-        check_quota("app", bytes, config.app_quota).or_else(|_| {
-            let excess = self.excess(config, owner.app());
-            let of_others: u64 = excess.filter(|(other, _)| *other != owner).map(|(_, bytes)| bytes).sum();
-            check_quota("app", bytes - of_others, config.app_quota)
-        })
-    }
-
-    /// The owners whose unfinished uploads exceed half of what the complete files leave of the app's quota, and by how much.
+    /// Fails if the app's quota has no room for `added` further bytes of `owner`.
     ///
-    /// This excess does not count for other users, because an upload may never get a byte.
-    fn excess(&self, config: &FilesConfig, app: &str) -> impl Iterator<Item = (&UserKey, u64)> {
-        let unfinished = move || self.unfinished.iter().filter(move |(owner, _)| owner.app() == app);
-        let complete =
-            self.apps.get(app).copied().unwrap_or(0) - unfinished().map(|(_, bytes)| bytes).sum::<u64>();
+    /// The unfinished bytes of each other owner count for at most half of what the complete files leave, because they may never arrive.
+    fn check_app(&self, config: &FilesConfig, owner: &UserKey, added: u64) -> Result<()> {
+        if config.app_quota == 0 {
+            return Ok(());
+        }
+        let mut unfinished = self.claims.in_app(owner.app());
+        for (other, bytes) in self.unfinished_in(owner.app()) {
+            *unfinished.entry(other.clone()).or_default() += bytes;
+        }
+
+        let complete = self.complete(owner.app());
         let half = (config.app_quota * MIB).saturating_sub(complete) / 2;
-        unfinished().filter(move |(_, bytes)| **bytes > half).map(move |(owner, bytes)| (owner, bytes - half))
+        let own = unfinished.remove(owner).unwrap_or(0).saturating_add(added);
+        let of_others: u64 = unfinished.into_values().map(|bytes| bytes.min(half)).sum();
+        check_quota("app", own.saturating_add(complete + of_others), config.app_quota)
     }
 
-    /// Fails if other users have filled the app's quota while the uploads of `owner` did not count fully.
-    pub fn check_finish(&self, config: &FilesConfig, owner: &UserKey) -> Result<()> {
-        let has_excess =
-            config.app_quota > 0 && self.excess(config, owner.app()).any(|(other, _)| other == owner);
-        if has_excess { self.check_app(config, owner, 0) } else { Ok(()) }
+    /// Counts an upload as complete, unless other uploads have filled the app's quota since it began.
+    pub fn finish(&mut self, config: &FilesConfig, id: FileId) -> Result<()> {
+        if let Some(entry) = self.get(id).filter(|entry| entry.is_unfinished) {
+            check_quota("app", self.complete(entry.owner.app()) + entry.bytes, config.app_quota)?;
+        }
+        self.count_as_complete(id);
+        Ok(())
+    }
+
+    fn unfinished_in(&self, app: &str) -> impl Iterator<Item = (&UserKey, &u64)> {
+        self.unfinished.iter().filter(move |(owner, _)| owner.app() == app)
+    }
+
+    /// The size of an app's complete files.
+    fn complete(&self, app: &str) -> u64 {
+        self.apps.get(app).copied().unwrap_or(0)
+            - self.unfinished_in(app).map(|(_, bytes)| bytes).sum::<u64>()
     }
 
     /// The size of the files that an owner has begun or completed in the last 24 hours.

@@ -249,7 +249,7 @@ impl Files {
             if let Some(number) = self.missing(id, &stored).await?.first() {
                 return Err(FileError::new(Code::Incomplete, format!("part {number} has not arrived")));
             }
-            self.index.lock().check_finish(&self.config, &stored.owner)?;
+            self.index.lock().finish(&self.config, id)?;
             let checksum = match &stored.place {
                 Place::Disk(_) => Some(self.seal(id, &stored).await?),
                 Place::Bucket(upload) => {
