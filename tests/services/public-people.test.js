@@ -240,6 +240,21 @@ site.test(
   },
 );
 
+site.test('a receipt that a block refuses still marks the messages as read', PUBLIC, async (app) => {
+  const [ann, bo] = await app.users('ann', 'bo');
+  await app.createGroup('club', ['ann', 'bo']);
+  await ann.ok({ t: 'block', user: 'bo' });
+  const { id } = await ann.say(CLUB, 'hello');
+  const unread = async () => (await bo.ok({ t: 'unread' })).unread;
+  assert.equal(await unread(), 1);
+
+  const content = JSON.stringify({ receiptMessageDic: { ann: [id] } });
+  const vendor = await app.vendor('bo');
+  const { status } = await vendor.publish('pgMsgP', 'club', { 1: 0, 2: 'RC:RRRspMsg', 3: content, 6: 'ann' });
+
+  assert.deepEqual([status, await unread()], [STATUS.blocked, 0]);
+});
+
 testRule(
   site,
   'writing to somebody does not reveal that the person comes online',

@@ -138,13 +138,15 @@ async fn send_message(
 
     let pending = start(&link, to.clone(), up, is_status, random).await?;
     let outcome = async move {
-        let (id, time) = finish(pending, to.kind).await?;
-        if let Some(keys) = expansion {
-            Box::pin(amendments::amend(&link, to.clone(), Some(id), Amend::Expansion(keys))).await?;
-        }
+        let sent = finish(pending, to.kind).await;
+        // The user has read the messages, even if the receipt is refused. The outcome is that of the receipt.
         if let Some((read_until, newest)) = read {
-            // The receipt was sent, even if this fails.
-            let _ = Box::pin(mark_read(&link, to, read_until, newest, false)).await;
+            let _ = Box::pin(mark_read(&link, to.clone(), read_until, newest, false)).await;
+        }
+
+        let (id, time) = sent?;
+        if let Some(keys) = expansion {
+            Box::pin(amendments::amend(&link, to, Some(id), Amend::Expansion(keys))).await?;
         }
         Ok((id, time))
     };

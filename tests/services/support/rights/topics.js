@@ -9,6 +9,7 @@ import { vendorText } from '../apps.js';
 import { encode } from '../rong-client.js';
 
 export const STATUS = {
+  blocked: 405,
   notAllowed: 20_605,
   tooFast: 20_604,
   notInRoom: 23_406,
