@@ -376,6 +376,84 @@ pub fn keys(view: View<'_>, app: &str, id: &str) -> Result<Vec<FactKey>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{
+        read::Position,
+        store::{
+            Batch, Indexer, MemoryStore, Store as _,
+            conformance::{Author, user},
+        },
+    };
+
+    /// A store with one message of eve.
+    struct Scene {
+        store: MemoryStore,
+        end: Position,
+        node: Author,
+        message: Arc<Item>,
+    }
+
+    impl Scene {
+        fn new() -> Self {
+            let mut node = Author::new(1);
+            let message = node.message("eve", Kind::Group, "club", 1_000, "abuse");
+            let store = MemoryStore::new(Indexer::default());
+            let mut scene = Self { store, end: Position::default(), node, message: message.clone() };
+            scene.append(message);
+            scene
+        }
+
+        fn view(&self) -> View<'_> {
+            View { store: &self.store, end: &self.end }
+        }
+
+        fn append(&mut self, item: Arc<Item>) {
+            let state = self.store.append(&Batch { items: vec![item], ..Batch::default() }).unwrap().state;
+            self.end = Position { seq: state.seq, vector: state.vector.into() };
+        }
+
+        fn set(&mut self, key: FactKey, at: Timestamp, value: Option<FactValue>) {
+            let fact = self.node.fact(key, at.millis(), value);
+            self.append(fact);
+        }
+
+        fn report(&mut self, by: &str, at: Timestamp) {
+            let filed = file(self.view(), &user(by), &self.message, "insult".into(), at).unwrap();
+            filed.facts.into_iter().for_each(|(key, value)| self.set(key, at, value));
+        }
+
+        fn reporters(&self, now: Timestamp) -> Vec<String> {
+            let case = next(self.view(), Some("app"), None, now).unwrap().unwrap().case;
+            case.iter().flat_map(|case| &case.reports).map(|report| report.by.to_string()).collect()
+        }
+    }
+
+    const FIRST: Timestamp = Timestamp::from_millis(2_000);
+
+    #[test]
+    fn a_case_ends_30_days_after_its_latest_report() {
+        let mut scene = Scene::new();
+        scene.report("bo", FIRST);
+        assert_eq!(scene.reporters(FIRST.plus(DAY * 29)), ["bo"]);
+        assert_eq!(scene.reporters(FIRST.plus(DAY * 30)), [""; 0]);
+
+        scene.report("cy", FIRST.plus(DAY * 10));
+        assert_eq!(scene.reporters(FIRST.plus(DAY * 39)), ["bo", "cy"]);
+        assert_eq!(scene.reporters(FIRST.plus(DAY * 40)), [""; 0]);
+    }
+
+    #[test]
+    fn the_report_of_an_erased_user_is_hidden_before_its_record_is_deleted() {
+        let mut scene = Scene::new();
+        scene.report("bo", FIRST);
+        scene.report("cy", FIRST);
+        assert_eq!(made_by(scene.view(), &user("bo")).unwrap().len(), 1);
+
+        let later = FIRST.plus(DAY);
+        scene.set(FactKey::erasure(UserId::of(&user("bo"))), later, Some(FactValue::Text("true".into())));
+
+        assert_eq!(scene.reporters(later), ["cy"]);
+        assert_eq!(made_by(scene.view(), &user("bo")).unwrap(), []);
+    }
 
     fn padded(at: u64) -> Edit {
         let (padding, invisible) = ("x".repeat(100_000), "\u{200b}".repeat(600));
