@@ -70,7 +70,7 @@ async function load(context, address, selector) {
   await page.addInitScript(watch, selector);
   Object.assign(traffic, { requests: 0, bytes: 0 });
   await page.goto(address, { waitUntil: 'commit' });
-  await page.waitForFunction('window.usable', undefined, { polling: 20, timeout: DEADLINE });
+  await page.waitForFunction(() => 'usable' in window, undefined, { polling: 20, timeout: DEADLINE });
   const result = { ...traffic, ms: await page.evaluate('window.usable') };
   if (address === url) await page.evaluate('navigator.serviceWorker.ready');
   await page.close();
