@@ -1,7 +1,7 @@
 /** In every app, one user cannot take all of what users share, or walk around a rule. */
 
 import assert from 'node:assert/strict';
-import { statSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { settled } from '../support/admin.js';
 import { until } from '../support/wait.js';
@@ -133,6 +133,33 @@ describe('what users share', { concurrency: 3 }, () => {
     assert.equal((await begin(eve, 2)).status, 200);
     for (const { url, size } of parts) await fetch(node.url + url, { method: 'PUT', body: Buffer.alloc(size) });
     assert.equal((await request(node, ann, 'POST', `/v1/uploads/${id}/finish`)).status, 200);
+  });
+
+  test("an upload whose end fails does not use up the app's quota", async (t) => {
+    const { node } = await start(t, { settings: { 'files.app_quota': 2 } });
+    const [ann, eve] = [await node.token('ann'), await node.token('eve')];
+    const begin = (token, mib) => request(node, token, 'POST', '/v1/uploads', { name: 'a.jpg', size: mib * MIB });
+
+    const { id, parts } = await begin(eve, 2);
+    for (const { url, size } of parts) await fetch(node.url + url, { method: 'PUT', body: Buffer.alloc(size) });
+    const bytes = onDisk(node).find((path) => statSync(path).size >= MIB);
+    writeFileSync(bytes, 'damage', { flag: 'r+' });
+    assert.equal((await request(node, eve, 'POST', `/v1/uploads/${id}/finish`)).code, 'incomplete');
+
+    assert.equal((await begin(ann, 1)).status, 200);
+  });
+
+  test('an upload without bytes does not make a file fail whose blocks have arrived', async (t) => {
+    const { node } = await start(t, { settings: { 'files.app_quota': 4 } });
+    const { token } = await request(node, await node.token('ann'), 'POST', '/v1/uploads/token');
+    const post = (path, body) =>
+      fetch(node.url + path, { method: 'POST', headers: { authorization: `UpToken ${token}` }, body });
+
+    const { ctx } = await (await post(`/mkblk/${3 * MIB}`, Buffer.alloc(3 * MIB))).json();
+    const announced = { name: 'a.jpg', size: 2 * MIB };
+    assert.equal((await request(node, await node.token('eve'), 'POST', '/v1/uploads', announced)).status, 200);
+
+    assert.equal((await post(`/mkfile/${3 * MIB}`, ctx)).status, 200);
   });
 
   for (const { quota, sizes, outcomes } of [

@@ -88,14 +88,13 @@ impl Index {
         owner.bytes += bytes;
         owner.files.insert(id);
         *self.apps.entry(key.app().to_owned()).or_default() += bytes;
-        let is_unfinished = stored.state == State::Uploading;
-        if is_unfinished {
-            *self.unfinished.entry(key.clone()).or_default() += bytes;
-        }
         let in_bucket = matches!(stored.place, Place::Bucket(_));
         let Stored { at, state, kept, key: own_key, .. } = *stored;
-        self.entries
-            .insert(id, Entry { owner: key, bytes, is_unfinished, at, state, in_bucket, kept, key: own_key });
+        self.entries.insert(
+            id,
+            Entry { owner: key, bytes, is_unfinished: false, at, state, in_bucket, kept, key: own_key },
+        );
+        self.count_as_unfinished(id);
     }
 
     /// Stops counting a file towards the quotas.
@@ -111,6 +110,15 @@ impl Index {
         }
     }
 
+    /// Undoes [`Self::finish`], unless the upload has become a file.
+    pub fn count_as_unfinished(&mut self, id: FileId) {
+        if let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.state == State::Uploading)
+            && !std::mem::replace(&mut entry.is_unfinished, true)
+        {
+            *self.unfinished.entry(entry.owner.clone()).or_default() += entry.bytes;
+        }
+    }
+
     fn count_as_complete(&mut self, id: FileId) {
         if let Some(entry) = self.entries.get_mut(&id)
             && std::mem::take(&mut entry.is_unfinished)
@@ -122,6 +130,11 @@ impl Index {
 
     /// Fails if `owner` may not add a file of this size.
     pub fn check(&self, limits: &Limits<'_>, owner: &UserKey, size: u64) -> Result<()> {
+        self.check_owner(limits, owner, size)?;
+        self.check_app(limits.config, owner, size)
+    }
+
+    fn check_owner(&self, limits: &Limits<'_>, owner: &UserKey, size: u64) -> Result<()> {
         let config = limits.config;
         let claimed = self.claims.of(owner);
         if limits.daily.is_some_and(|daily| self.recent(owner, limits.now) + claimed + size > daily) {
@@ -135,7 +148,7 @@ impl Index {
                 return Err(FileError::new(Code::Quota, why));
             }
         }
-        self.check_app(config, owner, size)
+        Ok(())
     }
 
     /// Fails if the app's quota has no room for `added` further bytes of `owner`.
@@ -184,12 +197,21 @@ impl Index {
         entries.filter(|entry| entry.at > since).map(|entry| entry.bytes.max(MIN_DAILY)).sum()
     }
 
-    /// Counts a new upload, if the limits allow it.
-    pub fn admit(&mut self, limits: &Limits<'_>, id: FileId, stored: &Stored) -> Result<()> {
+    /// Counts a new upload, if the limits allow it. If its bytes have arrived, [`Self::finish`] decides about the app's quota.
+    pub fn admit(
+        &mut self,
+        limits: &Limits<'_>,
+        id: FileId,
+        stored: &Stored,
+        has_arrived: bool,
+    ) -> Result<()> {
         if self.entries.contains_key(&id) {
             return Err(FileError::new(Code::Exists, "a file with this key exists"));
         }
-        self.check(limits, &stored.owner, stored.size)?;
+        self.check_owner(limits, &stored.owner, stored.size)?;
+        if !has_arrived {
+            self.check_app(limits.config, &stored.owner, stored.size)?;
+        }
         if !is_back_end(&stored.owner) {
             let (interval, burst) =
                 if limits.daily.is_some() { (DAILY_INTERVAL, DAILY_BURST) } else { (INTERVAL, BURST) };

@@ -108,8 +108,9 @@ impl Files {
         };
         {
             let mut index = self.index.lock();
+            let has_arrived = claim.is_some();
             drop(claim);
-            index.admit(&self.limits(policy), id, &stored)?;
+            index.admit(&self.limits(policy), id, &stored, has_arrived)?;
         }
         let created = self.write_new(id, &mut stored).await;
         if created.is_err() {
@@ -250,6 +251,8 @@ impl Files {
                 return Err(FileError::new(Code::Incomplete, format!("part {number} has not arrived")));
             }
             self.index.lock().finish(&self.config, id)?;
+            // A step can fail, and the client can disconnect.
+            let _counted = scopeguard::guard(id, |id| self.index.lock().count_as_unfinished(id));
             let checksum = match &stored.place {
                 Place::Disk(_) => Some(self.seal(id, &stored).await?),
                 Place::Bucket(upload) => {
