@@ -7,6 +7,9 @@
  * because a device has only one. Messages that arrive over both connections are recognised by their
  * ids, and unanswered sends are repeated.
  *
+ * If the connection is silent while the user waits, a second one to the same node, the *probe*, takes over in the same way. It is
+ * cancelled if the first one answers before the probe is open.
+ *
  * Components: race.js connects to several nodes in parallel, node-selector.js selects the nodes,
  * transport-selector.js the transports and retry delays, and keepalive.js detects dead connections.
  *
@@ -62,6 +65,9 @@ export class ConnectionManager {
   #sessionBegun = false; // on `conn`
   #answered = false; // a request or `ping` on `conn`
   #moving = false; // the node shuts down, and the client is connecting to others
+  #probing = false; // the running attempt is a probe
+  #probed = false; // `conn` was a probe
+  #networkChanged = false; // since the last frames on `conn`
   /** @type {string | null} `url` of the last `move` frame */
   #moveUrl = null;
   /** @type {NodeInfo | null} a nearer node, to which the session moves when it is idle */
@@ -203,6 +209,7 @@ export class ConnectionManager {
 
   /** A connection has failed before its `welcome`. @param {number} now @param {number} conn @param {HongyanError} error @param {number | null} retryAfter see `Race.failed` */
   #attemptFailed(now, conn, error, retryAfter) {
+    if (this.#probing) return this.#endProbe(now); // the first connection may only be slow
     const node = this.#race.node(conn);
     if (this.#race.failed(now, conn, retryAfter)) return;
     const notBefore = this.#race.notBefore;
@@ -221,6 +228,7 @@ export class ConnectionManager {
   /** @param {number} now @param {number} conn @param {any} frame */
   #welcomed(now, conn, frame) {
     const { node, helloAt } = this.#race.won(now, conn);
+    this.#probed = this.#probing;
     this.#closeCurrent();
     this.conn = conn;
     this.#node = node;
@@ -257,6 +265,7 @@ export class ConnectionManager {
     const error = typeof reason === 'string' ? new HongyanError('network', reason) : reason;
     if (this.#moveAt !== Infinity) this.#selector.moved(now, this.#moveUrl);
     if (this.#sessionBegun) this.#transports.lost(now, this.#keepalive.isDead(now) && !this.#answered);
+    this.#cancelProbe(now);
     if (this.#race.running) {
       // The session is already moving. The service can end the old session before the new
       // `welcome` arrives. All other nodes are now candidates as well.
@@ -284,6 +293,14 @@ export class ConnectionManager {
     this.phase = 'closed';
   }
 
+  /** The page is frozen. Closes all connections until `wake` or `reopen`. @param {number} now */
+  suspend(now) {
+    if (this.phase === 'idle' || this.phase === 'closed') return;
+    this.#closeAll(now, true);
+    this.phase = 'waiting';
+    this.#report('connecting');
+  }
+
   /** @param {number} now @param {boolean} [bye] */
   #closeAll(now, bye = false) {
     this.#race.stop(now);
@@ -295,7 +312,7 @@ export class ConnectionManager {
   #closeCurrent(bye = false) {
     if (this.conn !== 0) this.#listener.effect({ do: 'close', conn: this.conn, bye });
     this.conn = 0;
-    this.#sessionBegun = this.#moving = false;
+    this.#sessionBegun = this.#moving = this.#probing = this.#networkChanged = false;
     this.#keepalive.stop();
     this.#moveAt = this.#upgradeAt = this.#targetDeadline = this.#reportConnectingAt = Infinity;
     this.#moveUrl = this.#target = null;
@@ -315,12 +332,15 @@ export class ConnectionManager {
   received(now, frames) {
     this.#answered ||= frames.some((frame) => frame?.t === 'pong' || frame?.r !== undefined);
     this.#keepalive.received(now);
+    this.#networkChanged = false;
+    this.#cancelProbe(now);
     this.#lastActivity = now;
   }
 
   /** A large message is under way on the connection of the session. @param {number} now */
   progress(now) {
     if (this.#sessionBegun) this.#keepalive.progress(now);
+    this.#cancelProbe(now);
     this.#lastActivity = now;
     // A new connection would begin the transfer again.
     if (this.#upgradeAt !== Infinity) this.#upgradeAt = Math.max(this.#upgradeAt, now + this.#times.pongTimeout);
@@ -337,9 +357,38 @@ export class ConnectionManager {
       this.#selector.networkChanged(now);
       this.#target = null;
       if (this.#selector.nearest) this.#listener.effect({ do: 'storeNodes', record: null });
+      this.#networkChanged = true;
+      this.#cancelProbe(now);
     }
-    if (this.phase === 'waiting') this.#retry(now);
-    else if (this.#sessionBegun && !this.#keepalive.testing) this.#sendPing(now); // tests the connection
+    // Attempts that have begun in the previous network would only time out.
+    const isStuck = networkChanged && this.phase === 'connecting' && this.#race.running && !this.#race.hasSentHello;
+    if (this.phase === 'waiting' || isStuck) return this.#retry(now);
+    if (!this.#sessionBegun) return;
+    if (!this.#keepalive.testing) this.#sendPing(now); // tests the connection
+    this.#keepalive.awaited(now, networkChanged);
+  }
+
+  /** Opens a second connection, because the first one is silent. @param {number} now */
+  #probe(now) {
+    if (!this.#node || !this.#reconnect || this.#race.running) return;
+    // Polling sends its `hello` at once, which would end a slow session.
+    const isPolling = this.#transports.transport(this.#transports.first) === 'poll';
+    // Some proxies pass only the beginning of a connection. The timeout then leads to another transport.
+    const wasUseless = this.#probed && !this.#answered;
+    if ((isPolling || wasUseless) && !this.#networkChanged) return;
+    this.#race.start(now, [this.#node], false);
+    this.#probing = true;
+  }
+
+  /** Ends the probe, unless its `hello` is already replacing the session. @param {number} now */
+  #cancelProbe(now) {
+    if (this.#probing && !this.#race.hasSentHello) this.#endProbe(now);
+  }
+
+  /** @param {number} now */
+  #endProbe(now) {
+    this.#probing = false;
+    this.#race.stop(now);
   }
 
   /** @param {number} now */
@@ -367,6 +416,7 @@ export class ConnectionManager {
       return this.#retry(now, this.#node);
     }
     if (this.#keepalive.isPingDue(now)) this.#sendPing(now);
+    if (this.#keepalive.takeProbe(now)) this.#probe(now);
     if (!this.#canChangeNode) return;
     if (this.#target && now >= this.#targetAt) this.#moveTo(now, this.#target);
     else if (!this.#target && now >= this.#selector.measureAt) this.#listener.effect({ do: 'measure', ...this.#selector.startMeasurement(now) });
@@ -387,6 +437,7 @@ export class ConnectionManager {
     const others = this.#selector.candidates().filter(({ url }) => url !== this.#node?.url);
     if (others.length === 0) return this.lost(now, 'the node is shutting down');
     this.#moving = true;
+    this.#probing = false;
     this.#race.start(now, others, false);
   }
 

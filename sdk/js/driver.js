@@ -11,7 +11,7 @@ import { measure } from './measure.js';
 import { Session } from './session.js';
 import { Tab } from './tab.js';
 import { TIMING } from './timing.js';
-import { appOf } from './token.js';
+import { appOf, ownerOf } from './token.js';
 import { PollTransport, WsTransport, toTransportMessages } from './transports.js';
 
 export { toTransportMessages };
@@ -32,6 +32,7 @@ export { toTransportMessages };
  * @property {'nearest' | 'home'} node
  * @property {string} sdk
  * @property {string} [device]
+ * @property {boolean} [keepPush]
  * @property {import('./storage.js').StorageLike} [storage]
  * @property {import('./link.js').Options['getToken']} [getToken]
  * @property {any} [WebSocket]
@@ -53,6 +54,7 @@ export class Driver {
   transportName = '';
 
   #options;
+  #keepsPush;
   #emit;
   #tab;
   /** The system's time when `performance.now()` was 0, as long as nobody sets the clock. */
@@ -98,6 +100,7 @@ export class Driver {
    */
   constructor(options, emit) {
     this.#options = options;
+    this.#keepsPush = options.keepPush === true;
     this.#emit = emit;
     const secure = options.secure ?? globalThis.location?.protocol === 'https:';
     this.session = new Session({ ...options, secure });
@@ -138,20 +141,35 @@ export class Driver {
   connect(token) {
     const { phase } = this.session;
     const previous = this.#newestConnect;
+    let isSameUser = false;
     if (previous && (this.#claimingDevice || (phase !== 'idle' && phase !== 'closed'))) {
       if (previous.token === token) return previous.promise;
-      this.disconnect();
+      const [owner, previousOwner] = [ownerOf(token), ownerOf(previous.token)];
+      const isKnown = owner !== '' && previousOwner !== '';
+      isSameUser = isKnown && owner === previousOwner;
+      // Only the server knows the user of an imported token. The session then keeps the sends of two users apart.
+      if (!isSameUser) this.disconnect(!isKnown && !this.#claimingDevice && this.session.knowsUser);
     }
     /** @type {any} */
     const call = { token };
     call.promise = new Promise((resolve, reject) => Object.assign(call, { resolve, reject }));
     call.promise.catch(() => {}); // prevents an unhandled rejection: `state` events report the error, too
+    if (isSameUser) call.promise.then(previous?.resolve, previous?.reject);
     this.#newestConnect = call;
     this.#storeState(); // with the keys of the previous token
     this.#tab.store.useApp(appOf(token));
-    this.#inputs.push({ type: 'connect', token, call });
-    if (!this.#claimingDevice) this.#claimed = this.#claimDevice();
+    this.#inputs.push({ type: 'connect', token, isSameUser, call });
+    if (this.#claimingDevice) return call.promise;
+    if (isSameUser) this.#runWithDevice(); // the tab has its name
+    else this.#claimed = this.#claimDevice();
     return call.promise;
+  }
+
+  /** Changes the option `keepPush`. @param {boolean} keepsPush */
+  keepPush(keepsPush) {
+    if (keepsPush === this.#keepsPush) return;
+    this.#keepsPush = keepsPush;
+    this.#run(this.#visibility());
   }
 
   disconnect(keepUnsent = false) {
@@ -378,11 +396,16 @@ export class Driver {
     this.#claimingDevice = true;
     const claiming = this.#tab.claim();
     if (claiming) await claiming;
+    this.#runWithDevice();
+  }
+
+  /** Adds the device name and its stored state to the inputs that wait for them, and processes all inputs. */
+  #runWithDevice() {
     const { store, device } = this.#tab;
     for (const input of this.#inputs) {
       if (input.type === 'rename') input.device = device;
       if (input.type !== 'connect') continue;
-      const user = (this.#expectedUser = store.userOf(input.token, device));
+      const user = (this.#expectedUser = store.userOf(input.token, device) ?? (input.isSameUser ? this.#expectedUser : null));
       Object.assign(input, { device, nodes: shiftTimes(store.nodes(), -this.#drift()), cursor: user === null ? null : this.#tab.cursor(user) });
     }
     this.#claimingDevice = false;
@@ -449,13 +472,19 @@ export class Driver {
   #listenToBrowser(on) {
     const method = on ? 'addEventListener' : 'removeEventListener';
     globalThis[method]?.('online', this.#online);
+    globalThis[method]?.('pagehide', this.#left);
     globalThis[method]?.('pageshow', this.#shown);
     this.#options.lifecycle?.[method]('online', this.#online);
     this.#page?.[method]('visibilitychange', this.#wake);
-    if (on) this.#inputs.push(visibility(this.#page));
+    if (on) this.#inputs.push(this.#visibility());
     networkInformation()?.[method]?.('change', this.#online);
     this.#network = networkInformation()?.type;
   }
+
+  /** In the back/forward cache, the browser would keep the connection alive, and the user would stay online. */
+  #left = (/** @type {any} */ event) => {
+    if (event?.persisted) this.#run({ type: 'suspend' });
+  };
 
   /** While a page was in the back/forward cache, other tabs have taken it for closed. One of them may have ended its session. */
   #shown = (/** @type {any} */ event) => {
@@ -468,10 +497,18 @@ export class Driver {
 
   /** Reports the page's visibility. If it is visible, the session tests its connection or reconnects. */
   #wake = () => {
-    const input = visibility(this.#page);
-    this.#run(input);
-    if (!input.hidden) this.#run({ type: 'wake' });
+    this.#run(this.#visibility());
+    if (!this.#isHidden) this.#run({ type: 'wake' });
   };
+
+  get #isHidden() {
+    return this.#page?.visibilityState === 'hidden';
+  }
+
+  /** @returns {Input} */
+  #visibility() {
+    return { type: 'visibility', hidden: this.#isHidden || this.#keepsPush };
+  }
 
   /** The device may be on another network. `change` events with new estimates for the same network are ignored. */
   #online = (/** @type {any} */ event) => {
@@ -480,11 +517,6 @@ export class Driver {
     this.#network = network;
     this.#run({ type: 'wake', networkChanged: true });
   };
-}
-
-/** @param {{visibilityState: string}} [page] @returns {Input} */
-function visibility(page) {
-  return { type: 'visibility', hidden: page?.visibilityState === 'hidden' };
 }
 
 /** Whether the input can end or open a connection. @param {Input} input */

@@ -4,6 +4,9 @@
  * A connection is dead if nothing arrives after a `ping`. Any part of a large message counts, so a slow download is not
  * taken for silence. A `ping` waits behind the data that was sent before it, so the time for its answer grows with that data.
  *
+ * A user who is waiting should not wait that long. Soon after the `ping`, a *probe* is therefore due: a second connection, which
+ * takes over if it opens before the first one answers.
+ *
  * Pure: time is an argument.
  */
 
@@ -18,14 +21,19 @@ export class Keepalive {
   #unanswered;
   #interval = 0;
   #sentAt = 0;
+  /** Whether the last data was a part of a message. A new connection would begin that transfer again. */
+  #isTransferring = false;
+  /** Whether a request or the user waits for a sign of life. */
+  #isAwaited = false;
 
   // Deadlines, ms. Infinity: none.
   #pingAt = Infinity;
-  #testAt = Infinity; // a ping tests the connection, because a request has no response
+  #overdueAt = Infinity; // a request has no response
+  #probeAt = Infinity;
   #deadAt = Infinity;
 
   /**
-   * @param {{responseTimeout: number, pongTimeout: number}} times
+   * @param {{responseTimeout: number, pongTimeout: number, probeDelay: number}} times
    * @param {() => number} unanswered returns the bytes of the sends and requests in flight
    */
   constructor(times, unanswered) {
@@ -40,11 +48,22 @@ export class Keepalive {
   }
 
   stop() {
-    this.#pingAt = this.#testAt = this.#deadAt = Infinity;
+    this.#pingAt = this.#overdueAt = this.#probeAt = this.#deadAt = Infinity;
+    this.#isTransferring = this.#isAwaited = false;
   }
 
   deadline() {
-    return Math.min(this.#pingAt, this.#testAt, this.#deadAt);
+    return Math.min(this.#pingAt, this.#testAt, this.#probeAt, this.#deadAt);
+  }
+
+  /** When a `ping` tests the connection, because a request has no response. */
+  get #testAt() {
+    return this.#overdueAt - this.#times.responseTimeout / 2;
+  }
+
+  /** How long the unanswered data can delay a `ping`, ms. */
+  get #uploadTime() {
+    return Math.max(0, this.#unanswered() - SMALL_UPLOAD) / UPLOAD_RATE;
   }
 
   /** Whether a `ping` waits for a sign of life. */
@@ -66,26 +85,52 @@ export class Keepalive {
   sent(now, isRequest) {
     this.#sentAt = now;
     this.#pingAt = now + this.#interval;
-    if (isRequest && !this.testing) this.#testAt = Math.min(this.#testAt, now + this.#times.responseTimeout);
+    if (!isRequest) return;
+    if (!this.testing) this.#overdueAt = Math.min(this.#overdueAt, now + this.#times.responseTimeout);
+    this.awaited(now, false);
+  }
+
+  /** A request or the user waits for the connection. @param {number} now @param {boolean} networkChanged */
+  awaited(now, networkChanged) {
+    if (this.#isTransferring && !networkChanged) return;
+    this.#isAwaited = true;
+    if (this.testing) this.#scheduleProbe(now);
+  }
+
+  /** @param {number} now */
+  #scheduleProbe(now) {
+    this.#probeAt = Math.min(this.#probeAt, now + this.#times.probeDelay + this.#uploadTime);
+  }
+
+  /** Returns true once when a probe is due. @param {number} now */
+  takeProbe(now) {
+    if (now < this.#probeAt) return false;
+    this.#probeAt = Infinity;
+    return true;
   }
 
   /** A `ping` is sent. It does not extend the time of an earlier one. @param {number} now */
   pinged(now) {
-    const upload = Math.max(0, this.#unanswered() - SMALL_UPLOAD) / UPLOAD_RATE;
-    this.#deadAt = Math.min(this.#deadAt, now + this.#times.pongTimeout + upload);
-    this.#testAt = Infinity;
+    const start = now >= this.#testAt ? Math.max(now, this.#overdueAt) : now;
+    this.#deadAt = Math.min(this.#deadAt, start + this.#times.pongTimeout + this.#uploadTime);
+    this.#overdueAt = Infinity;
+    if (this.#isAwaited) this.#scheduleProbe(now);
   }
 
   /** Frames have arrived and were processed. @param {number} now */
   received(now) {
-    this.#deadAt = Infinity;
-    this.#testAt = this.#unanswered() > 0 ? now + this.#times.responseTimeout : Infinity;
+    this.#deadAt = this.#probeAt = Infinity;
+    this.#isTransferring = false;
+    this.#isAwaited = this.#unanswered() > 0;
+    this.#overdueAt = this.#isAwaited ? now + this.#times.responseTimeout : Infinity;
   }
 
   /** A part of a message has arrived, or the server reports that it is receiving one. @param {number} now */
   progress(now) {
-    this.#deadAt = Infinity;
-    this.#testAt = now + this.#times.responseTimeout;
+    this.#deadAt = this.#probeAt = Infinity;
+    this.#isTransferring = true;
+    this.#isAwaited = false;
+    this.#overdueAt = now + this.#times.responseTimeout;
     // The server's own pings wait behind the message, and a full line delays those of the client.
     this.#pingAt = Math.min(this.#pingAt, this.#sentAt + this.#interval / 2);
   }

@@ -20,6 +20,7 @@ export const VERSION = '0.5.0';
  * @property {import('./storage.js').StorageLike} [storage] default: `localStorage`, or memory if it is not available
  * @property {number} [window] unacknowledged entries after which the server pauses, 1 to 1024; default: 256
  * @property {boolean} [delivered] receive `delivered` receipts; default: true
+ * @property {boolean} [keepPush] for a page that shows only some conversations: what it receives still causes push notifications
  * @property {number} [sendTimeout] ms after which an unanswered send is rejected; 0 (default): never
  * @property {boolean} [reconnect] default: true; false: one attempt with each transport, then `closed`
  * @property {any} [WebSocket] default: the global one

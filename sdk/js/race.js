@@ -65,6 +65,11 @@ export class Race {
     return this.#attempts.size > 0;
   }
 
+  /** Whether an attempt has sent its `hello`, which cannot be cancelled. */
+  get hasSentHello() {
+    return [...this.#attempts.values()].some(({ helloAt }) => helloAt > 0);
+  }
+
   /** @param {number} conn */
   has(conn) {
     return this.#attempts.has(conn);

@@ -77,7 +77,7 @@ export class Session {
   /** @type {{key: number, live: boolean}[]} see `isCovered` */
   #awaitingCursor = [];
   #ready = false; // the session has begun on the current connection
-  #hidden = false; // the page is not visible
+  #hidden = false; // the user may not see what arrives
   #state = ''; // in the last `state` effect
   #now = 0;
   #token = '';
@@ -140,6 +140,11 @@ export class Session {
     return this.#restored ? this.#inbox.cursor : null;
   }
 
+  /** Whether the server has named the user of the current token. */
+  get knowsUser() {
+    return this.#restored;
+  }
+
   /** Ids of the messages that the page has received. */
   get receivedIds() {
     return this.#inbox.receivedIds;
@@ -191,6 +196,7 @@ export class Session {
         return this.#settleAwaiting(this.phase === 'idle' || this.phase === 'closed' ? notConnected() : undefined);
       case 'measured': return this.#connection.measured(now, input.nodes, input.unlisted === true);
       case 'wake': return this.#connection.wake(now, input.networkChanged === true);
+      case 'suspend': return this.#connection.suspend(now);
       case 'visibility': return this.#setHidden(now, input.hidden);
       case 'disconnect': return this.#disconnect(input.keepUnsent === true);
       case 'fail': return this.#connectSettled ? undefined : this.#ended(input.error);
@@ -203,8 +209,8 @@ export class Session {
   // ── Begin ───────────────────────────────────────────────────────────────────
 
   /** @param {number} now @param {Input} input */
-  #connect(now, { token, device, nodes, cursor }) {
-    if (token !== this.#token || device !== this.#device) this.#restored = false;
+  #connect(now, { token, isSameUser, device, nodes, cursor }) {
+    if ((token !== this.#token && !isSameUser) || device !== this.#device) this.#restored = false;
     this.#token = token;
     this.#device = device;
     this.#cursor = cursor ?? null;

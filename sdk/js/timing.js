@@ -4,10 +4,12 @@ export const TIMING = {
   openTimeout: 5000,
   /** From `hello` to `welcome`, or to a part of it. */
   welcomeTimeout: 10_000,
-  /** From a request to a `ping`, if the server has sent nothing. */
+  /** From a request to the start of `pongTimeout`, if the server has sent nothing. The `ping` leaves after half of this time. */
   responseTimeout: 5000,
   /** From `ping` to the next data from the server. Unanswered data extends it: see keepalive.js. */
   pongTimeout: 10_000,
+  /** From `ping` to a second connection, if the user is waiting. Unanswered data extends it: see keepalive.js. */
+  probeDelay: 1500,
   /** Entries are acknowledged after this delay at the latest. */
   ackDelay: 100,
   /** Before the n-th retry, the client waits a random time of up to `retryDelay` · 2ⁿ⁻¹, at most `maxRetryDelay`. */

@@ -141,7 +141,8 @@ describe('moving to the nearest node', () => {
     const list = ['http://node', 'http://near'].map((url, i) => ({ name: `n${i}`, region: '', url, load: 0, draining: false, rtt: i ? 5 : 90 }));
     harness.input('measured', { nodes: list });
     harness.send('c1');
-    assert.deepEqual(opens(harness.pass(5000)), [], 'the session does not move while c1 is unanswered');
+    const meanwhile = [...harness.pass(3000), ...harness.frames({ t: 'pong' }), ...harness.pass(2000)];
+    assert.deepEqual(opens(meanwhile), [], 'the session does not move while c1 is unanswered');
     const [{ r }] = transmitted(harness.effects, 'send');
     harness.frames({ t: 'ok', r, id: 'S', at: 1 });
     assert.deepEqual(opens(harness.pass(1499)), []);

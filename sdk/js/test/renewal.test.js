@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { setImmediate as nextTask } from 'node:timers/promises';
 import { until } from '../../../tests/support/wait.js';
 import { appOf, isJwt, ownerOf } from '../token.js';
 import { QUICK, client, text } from './support/clients.js';
@@ -39,6 +40,66 @@ describe('the owner of a token', () => {
     const others = [sign({ iss: 'shop', sub: 'ann' }), sign({ iss: 'shop', aud: 'web', sub: 'ann' }), sign('null')];
     for (const token of [...others, 'a.b.c', '.'])
       assert.deepEqual([ownerOf(token), appOf(token), isJwt(token)], ['', '', false], token);
+  });
+});
+
+describe('connect with another token', () => {
+  /** A client that has connected with `first`, and whose message waits for the network. */
+  async function offline(t, first) {
+    const server = await FakeServer.start();
+    const line = { isUp: true };
+    // The fake service takes `token-USER`, and ignores what follows a dot.
+    const ann = client(server, {
+      transports: ['poll'],
+      fetch: (...request) => (line.isUp ? fetch(...request) : Promise.reject(new TypeError('offline'))),
+    });
+    t.after(() => ann.disconnect().then(() => server.stop()));
+    await ann.connect(first);
+    await ann.joinRoom('show');
+    line.isUp = false;
+    const sent = ann.send(text('on my way')).catch((error) => error.code);
+    await nextTask();
+
+    const connect = (token) => {
+      const welcome = ann.connect(token);
+      line.isUp = true;
+      return welcome;
+    };
+    return { server, ann, sent, connect };
+  }
+
+  const readable = (user, serial) => `token-${user}.${jwt(APP, user, { serial }).split('.')[1]}`;
+
+  test('of the same user keeps the device, messages, requests and rooms', async (t) => {
+    const { server, ann, sent, connect } = await offline(t, readable('ann', 1));
+    const history = ann.history(1, 'cy');
+    const welcomes = await Promise.all([connect(readable('ann', 2)), connect(readable('ann', 3))]);
+    assert.deepEqual([(await sent).from, (await history).messages, welcomes[0]], ['ann', [], welcomes[1]]);
+
+    const bo = client(server);
+    await bo.connect('token-bo');
+    await bo.joinRoom('show');
+    await bo.send(text('still there?', 'show', { kind: 4 }));
+    await bo.disconnect();
+    await until(() => ann.texts().includes('still there?'), 'the message of the room arrives');
+    assert.equal(ann.states().includes('closed'), false);
+  });
+
+  test('whose user only the server knows keeps the messages', async (t) => {
+    const { sent, connect } = await offline(t, 'token-ann');
+    await connect('token-ann.new');
+    assert.equal((await sent).from, 'ann');
+  });
+
+  test('of another user sends nothing as that user', async (t) => {
+    for (const [first, second] of [
+      [readable('ann'), readable('cy')],
+      ['token-ann', 'token-cy'],
+    ]) {
+      const { sent, connect } = await offline(t, first);
+      await connect(second);
+      assert.equal(await sent, 'closed');
+    }
   });
 });
 

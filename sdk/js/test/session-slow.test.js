@@ -16,12 +16,9 @@ const connected = (welcome) => {
 const request = (harness, key = 1, more = {}) =>
   harness.input('request', { key, frame: { t: 'history', kind: 1, target: 'bo', ...more } });
 
-/** Reports progress every 5 s. */
-const advance = (harness, seconds) =>
-  Array.from({ length: seconds / 5 }, () => [
-    ...harness.pass(5000),
-    ...harness.input('progress', { conn: harness.conn }),
-  ]).flat();
+/** Reports progress every 5 s, on the connection that is open now. */
+const advance = (harness, seconds, { conn } = harness) =>
+  Array.from({ length: seconds / 5 }, () => [...harness.pass(5000), ...harness.input('progress', { conn })]).flat();
 
 /** Seconds until the session gives up a silent connection. */
 function secondsUntilLost(harness) {
