@@ -23,6 +23,16 @@ import { PushRegistration, pushSupported } from './push.js';
 /** @typedef {import('./events.js').State} State */
 /** @typedef {{key: string, value: string, by: string, at: number}} Attribute of a chatroom. `by`: the user who has set it; `at`: ms */
 /** @typedef {{name: string, portrait: string, editable: ('name' | 'portrait')[]}} Profile `editable`: what the app lets users change */
+/** @typedef {{title: string, text?: string, picture?: string, link?: string}} Subject what a group is about. `picture`, `link`: HTTP or HTTPS */
+
+/**
+ * What a group can have besides its name. Older nodes send none of it.
+ *
+ * @typedef {object} GroupDetails
+ * @property {Subject} [subject] set by the back end
+ * @property {string} [peer] the other member, if the group has a subject and exactly two members
+ * @property {string} [remark] the user's own name for the group
+ */
 
 /**
  * The conditions of a search. A message has to meet all of them.
@@ -118,7 +128,8 @@ export class Client extends Emitter {
   }
 
   /**
-   * Connects and reconnects until `disconnect` is called or the server ends the session.
+   * Connects and reconnects until `disconnect` is called or the server ends the session. With another token of the same user, the
+   * session goes on.
    *
    * @param {string} token from the server API, or a JWT of the back end
    * @returns {Promise<Welcome>} rejects if the token is refused, but not after network errors, which are retried
@@ -524,7 +535,7 @@ export class Client extends Emitter {
 
   // ── Groups and discussions ──────────────────────────────────────────────────
 
-  /** @returns {Promise<{kind: number, target: string, name: string}[]>} the groups and discussions of which the user is a member */
+  /** @returns {Promise<({kind: number, target: string, name: string} & GroupDetails)[]>} the groups and discussions of which the user is a member */
   async groups() {
     return allGroups(this.#request);
   }
@@ -583,7 +594,7 @@ export class Client extends Emitter {
    * @param {number} kind
    * @param {string} target
    * @param {{after?: string, limit?: number}} [options] `after`: the last user of the previous page; `limit`: 1 to 1,000, default 100
-   * @returns {Promise<{users: string[], more: boolean, total: number, total_capped?: boolean, name: string, admin?: string, open?: boolean, reused?: number}>}
+   * @returns {Promise<{users: string[], more: boolean, total: number, total_capped?: boolean, name: string, admin?: string, open?: boolean, reused?: number} & GroupDetails>}
    *   `users`: ids of the members, sorted; `total_capped`: there are more than `total`; `admin` and `open`: only for discussions
    */
   async members(kind, target, { after, limit } = {}) {

@@ -22,6 +22,8 @@ export { smallestUlid, ulidTime } from './ulid.js';
 /** @typedef {import('./client.js').State} State */
 /** @typedef {import('./client.js').Attribute} Attribute */
 /** @typedef {import('./client.js').Profile} Profile */
+/** @typedef {import('./client.js').Subject} Subject */
+/** @typedef {import('./client.js').GroupDetails} GroupDetails */
 /** @typedef {import('./client.js').MessageQuery} MessageQuery */
 /** @typedef {import('./contacts.js').Card} Card */
 /** @typedef {import('./contacts.js').CardChanges} CardChanges */
