@@ -36,6 +36,8 @@ export class HongyanError extends Error {
     this.name = 'HongyanError';
     this.code = code;
     this.retryAfter = retryAfter;
+    /** The back end's words for the user, if `before_send` has refused the message. @type {string | undefined} */
+    this.reason = undefined;
   }
 
   /**
@@ -45,6 +47,8 @@ export class HongyanError extends Error {
   static fromFrame(frame) {
     const code = typeof frame.code === 'string' ? frame.code : 'internal';
     const text = typeof frame.msg === 'string' ? frame.msg : '';
-    return new HongyanError(code, text, typeof frame.retry_after === 'number' ? frame.retry_after : undefined);
+    const error = new HongyanError(code, text, typeof frame.retry_after === 'number' ? frame.retry_after : undefined);
+    if (typeof frame.reason === 'string') error.reason = frame.reason;
+    return error;
   }
 }

@@ -52,6 +52,15 @@ for (const code of ['out_of_scope', 'policy_new_chats', 'slow_mode']) {
   });
 }
 
+test('a refusal has the reason of the back end, and never takes the text of the node for one', () => {
+  const harness = connected();
+  for (const [key, more] of Object.entries({ hook: { reason: 'Wait 8 seconds' }, node: {} })) {
+    const [{ r }] = transmitted(harness.send(key), 'send');
+    harness.frames({ t: 'err', r, code: 'not_allowed', msg: 'refused', ...more });
+    assert.equal(harness.settled(key).error.reason, more.reason);
+  }
+});
+
 test('a message that waits for the rate of a policy arrives, although its id gets too old again and again', () => {
   const harness = connected();
   harness.lose();
