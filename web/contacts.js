@@ -4,7 +4,7 @@
  * The address book and all dialogs are a further part (view/contacts/index.js), which is loaded on first use.
  */
 
-import { keyOf, KIND } from './model/conversation.js';
+import { KIND } from './model/conversation.js';
 import { findJoinLink } from './model/join-link.js';
 import { parts } from './parts.js';
 import { Friends } from './service/friends.js';
@@ -14,6 +14,14 @@ import { Tabs } from './view/tabs.js';
 
 /** @typedef {Awaited<ReturnType<typeof parts.book>>} Views */
 
+/**
+ * Functions of the page. To import them would copy the code for all classes of messages into this part, which the first visit loads.
+ *
+ * @typedef {object} Borrowed
+ * @property {typeof import('./model/content.js').usersIn} usersIn
+ * @property {typeof import('./view/preview.js').markedPreview} markedPreview
+ */
+
 export class Contacts {
   /** @type {Promise<Views> | undefined} */
   #views;
@@ -22,21 +30,25 @@ export class Contacts {
   #tabs;
   #bars;
 
-  /** @param {import('./page.js').Page} page it is visible */
-  constructor(page) {
+  /**
+   * @param {import('./page.js').Page} page it is visible
+   * @param {Borrowed} borrowed
+   */
+  constructor(page, { usersIn, markedPreview }) {
     const { ui, sdk, store, names } = page;
     this.page = page;
     this.ui = ui;
     this.sdk = sdk;
     this.store = store;
     this.friends = new Friends(sdk.contacts, store.people);
-    this.hosted = new HostedGroups(sdk.hosted, store, names);
+    this.hosted = new HostedGroups(sdk.hosted, store, names, usersIn);
     page.search.friends = async (text, limit) =>
       sdk.contacts.settings ? (await sdk.contacts.list({ text, limit })).users : [];
     page.search.byHandle = async (handle) =>
       page.hasContacts ? [await sdk.contacts.cardByHandle(handle.replace(/^@/, ''))] : [];
     this.#tabs = new Tabs(ui, { contacts: () => this.#showBook(), prepare: () => this.#load().catch(() => {}) });
     this.#bars = new GroupBars(ui, store, ui.isPage ? page.host.keeping.login : ui.preferences, {
+      preview: (m) => markedPreview(ui, m, store.people),
       jump: (id) => page.show(id, ui.t('search.gone')),
       pins: () => this.open((views) => views.showPins(this, store.open)),
       announcement: () => this.open((views) => views.showAnnouncement(this, store.open)),
@@ -51,7 +63,7 @@ export class Contacts {
     sdk.addEventListener('changed', ({ detail }) => {
       if (detail.what === 'contacts') friends.friendsChanged();
       else if (detail.what === 'requests') friends.requestsChanged();
-      else if (detail.what === 'group') this.#groupChanged(detail.target);
+      else if (detail.what === 'group') hosted.hint(detail.target);
     });
     // The server does not store its hints.
     sdk.addEventListener('live', () => this.#outdate());
@@ -67,14 +79,6 @@ export class Contacts {
     this.friends.friendsChanged();
     this.friends.requestsChanged();
     this.hosted.outdate();
-  }
-
-  /** @param {string} target */
-  #groupChanged(target) {
-    const key = keyOf(KIND.group, target);
-    this.hosted.hint(target);
-    // Changes of the back end come without a notice.
-    if (this.store.people.group(key)?.total) this.page.groups.outdate(key);
   }
 
   /** Changes the hint below the messages that were refused, once their receiver is a friend. */

@@ -6,6 +6,7 @@ import { Client } from '../sdk/js/client.js';
 import { Actions } from './actions.js';
 import { distinctId } from './format.js';
 import { messageActions } from './message-actions.js';
+import { usersIn } from './model/content.js';
 import { keyOf, KIND, parseKey } from './model/conversation.js';
 import { Rights } from './model/rights.js';
 import { Store } from './model/store.js';
@@ -21,9 +22,9 @@ import { Memory } from './service/memory.js';
 import { Names } from './service/names.js';
 import { Presence } from './service/presence.js';
 import { Profile } from './service/profile.js';
-import { Refresher } from './service/refresher.js';
 import { Rooms } from './service/rooms.js';
 import { Search } from './service/search.js';
+import { Sync } from './service/sync.js';
 import { Uploads } from './service/uploads.js';
 import { announceArrivals } from './view/arrivals.js';
 import { Banner } from './view/banner.js';
@@ -34,6 +35,7 @@ import { layout } from './view/layout.js';
 import { ListView } from './view/list.js';
 import { openMenu } from './view/menu.js';
 import { player } from './view/player.js';
+import { markedPreview } from './view/preview.js';
 import { SettingsView } from './view/settings.js';
 import { SlowMode } from './view/slow-mode.js';
 import { ThreadView } from './view/thread.js';
@@ -60,10 +62,6 @@ import { ThreadView } from './view/thread.js';
 
 /** Pause after a failed request for the conversations, ms. */
 const RETRY = 3000;
-/** The names in the list are requested again after this time, ms. */
-const RENEW = 15_000;
-/** The user's own name and picture are requested again after this time, ms. */
-const RENEW_PROFILE = 60_000;
 
 export class Page {
   store = new Store();
@@ -111,7 +109,7 @@ export class Page {
     this.profile = new Profile(client, store, this.uploads);
     this.search = new Search(client, store);
     this.actions = new Actions(this);
-    this.refresher = new Refresher({ ...this, visible: () => this.reading.isInView() });
+    this.sync = new Sync(this, { showsChat: () => !document.hidden && host.isVisible(), showsThread: () => this.reading.isInView() });
     client.addEventListener('unsent', (e) => this.#unsent(/** @type {CustomEvent} */ (e).detail));
     client.addEventListener('notificationclick', (e) => {
       const { kind, target } = /** @type {CustomEvent} */ (e).detail;
@@ -155,7 +153,7 @@ export class Page {
 
   async #loadContacts() {
     const { Contacts } = await parts.contacts();
-    return (this.contacts ??= new Contacts(this));
+    return (this.contacts ??= new Contacts(this, { usersIn, markedPreview }));
   }
 
   /** Each session says whether the app has contacts. After an error, the next session or the first use loads them. */
@@ -177,9 +175,10 @@ export class Page {
     if (this.memory.restoreSnapshot(this.host.user)) this.#show(shown);
     this.chat.welcome(await this.host.connected);
     const loaded = this.#load();
-    if (this.#needsContacts) parts.contacts().catch(() => {}); // while the list is being loaded
+    // The element shows its list first, and `#followSettings` then loads the contacts.
+    if (this.#needsContacts && this.ui.isPage) parts.contacts().catch(() => {}); // while the list is being loaded
     if (this.only && !this.list) this.#show(shown);
-    this.names.loadGroups();
+    if (parseKey(this.only).kind !== KIND.room) this.names.loadGroups();
     this.profile.load();
     if (this.host.supply) this.names.load([this.store.people.me.id]);
     await loaded;
@@ -216,7 +215,7 @@ export class Page {
     this.ui.frame.prepend(this.root);
     this.#createViews();
     this.#listen();
-    this.refresher.start();
+    this.sync.start();
     const last = this.memory.start();
     this.#wanted ||= last;
     shown();
@@ -257,13 +256,13 @@ export class Page {
   stop() {
     this.#stopped = true;
     this.memory.keepUnsent();
-    for (const service of [this.refresher, this.presence, this.changes, this.uploads, this.chat, this.contacts?.hosted]) service?.stop();
+    for (const service of [this.sync, this.presence, this.changes, this.uploads, this.chat, this.contacts?.hosted]) service?.stop();
     this.alerts.withdraw(() => true);
   }
 
   /** Sends a message to the open conversation, and scrolls to it. @param {string} type @param {object} content @param {import('../sdk/js/message.js').SendOptions} [options] */
   send(type, content, options) {
-    if (this.thread) this.thread.stuck = true;
+    this.thread?.follow();
     this.chat.send(type, content, this.store.open, options);
   }
 
@@ -292,19 +291,21 @@ export class Page {
       newer: () => chat.loadNewer(),
       newest: () => chat.leavePast(),
       atEnd: () => this.reading.read(),
+      isWatched: () => this.reading.isInView() && !chat.isCatchingUp,
+      greeting: () => (this.only || store.people.subject(store.open) ? ui.site.greeting : ''),
       ...messageActions(this),
     });
-    store.isFollowing = () => this.thread?.stuck ?? true;
+    store.isFollowing = () => this.thread?.isFollowing ?? true;
     this.settings = new SettingsView(ui, this.alerts, this.profile, this.host.showDevices, () => actions.ownCard());
     const slowMode = (this.slowMode = new SlowMode(ui, store));
     this.composer = new Composer(ui, {
       send: (type, content, options) => this.send(type, content, options),
       attach: (key, files, fields, options) => {
-        if (this.thread) this.thread.stuck = true;
+        this.thread?.follow();
         files.forEach((file, i) => this.uploads.send(key, file, i === 0 ? fields : {}, options));
       },
       record: (key, recording, fields, options) => {
-        if (this.thread) this.thread.stuck = true;
+        this.thread?.follow();
         this.uploads.sendRecording(key, recording, fields, options);
       },
       typing: (what) => chat.sendTyping(what),
@@ -328,8 +329,6 @@ export class Page {
     connection.addEventListener('change', () => this.#later({ part: 'thread', key: store.open })); // links to files name the node
     this.search.watch((id) => this.list?.outdate(id));
     chat.addEventListener('slow', () => connection.check());
-    this.names.addEventListener('erased', () => chat.reload());
-    this.groups.addEventListener('replaced', (e) => chat.reloadThread(/** @type {CustomEvent} */ (e).detail));
     withdrawQuotes(this);
     announceArrivals(this);
     this.rooms.addEventListener('ending', () => this.memory.keepUnsent());
@@ -363,24 +362,9 @@ export class Page {
     addEventListener('beforeunload', (e) => this.uploads.busy && !this.#stopped && e.preventDefault(), { signal });
     addEventListener('pagehide', () => this.memory.keepUnsent(), { signal });
     addEventListener('offline', () => this.connection.check(), { signal });
-    addEventListener('focus', () => {
-      this.profile.load();
-      this.#renewNames();
-    }, { signal });
-    const timers = [
-      setInterval(() => this.#later({ part: 'people', key: '' }), 60_000), // dates change at midnight
-      setInterval(() => this.#renewNames(), RENEW),
-      setInterval(() => this.#isInUse && this.profile.load(), RENEW_PROFILE),
-    ];
-    signal.addEventListener('abort', () => timers.forEach(clearInterval));
-  }
-
-  get #isInUse() {
-    return !document.hidden && this.host.isVisible() && this.client.state === 'connected';
-  }
-
-  #renewNames() {
-    if (this.#isInUse) this.names.renew({ listed: !this.only });
+    addEventListener('focus', () => this.sync.focused(), { signal });
+    const timer = setInterval(() => this.#later({ part: 'people', key: '' }), 60_000); // dates change at midnight
+    signal.addEventListener('abort', () => clearInterval(timer));
   }
 
   /** A message of an earlier page has failed. @param {{kind: number, target: string, type: string, content?: unknown, error: Error}} message */
@@ -412,11 +396,11 @@ export class Page {
   #draw(stale) {
     const { ui, store, actions, only } = this;
     if (!this.list || !this.root.isConnected) return;
+    this.root.classList.toggle('compact', ui.site.isCompact);
     if (stale.has('people')) this.#drawMe();
-    if (!only && (stale.has('list') || stale.has('people'))) this.list.render();
     this.contacts?.draw();
     if (stale.has('thread') || stale.has('people')) {
-      const card = this.hasContacts ? () => actions.card(parseKey(store.open).target) : null;
+      const card = this.hasContacts ? () => actions.card(store.people.partner(parseKey(store.open))) : null;
       drawHeader(ui, store, { info: () => actions.info(store.open), card, unblock: (user) => actions.block(user, false), write: () => this.#tryToWrite() });
       if (this.composer?.form.hidden) this.composer.discardRecording();
       const c = store.conversations.get(store.open);
@@ -425,7 +409,8 @@ export class Page {
       this.thread?.render();
     }
     if (ui.isPage) this.#drawLandmarks();
-    this.reading.read();
+    this.reading.read(); // before the list, whose count of a message that is read at once would flash
+    if (!only && (stale.has('list') || stale.has('people'))) this.list.render();
     this.alerts.withdraw((key, id) => {
       const { unread, last } = store.conversations.get(key) ?? {};
       return !unread || !last || last.id < id || (last.id === id && last.recalled === true);
@@ -457,6 +442,11 @@ export class Page {
     fill(place, avatar(me, { size: 'small' }));
     setText(byId('me-name', HTMLElement), me.name);
     setText(byId('me-id', HTMLElement), distinctId(me));
+  }
+
+  /** Renders again after a change of `ui.site`. Rows that are the same stay. */
+  redraw() {
+    this.#later({ part: 'thread', key: this.store.open });
   }
 
   /** Renders everything, in the current language and with the current functions. */

@@ -6,8 +6,6 @@
 const LOOK = 500;
 
 export class Reading {
-  /** Whether the open conversation has messages that have arrived while the host hid the chat. */
-  #wasHidden = false;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #looking;
 
@@ -19,6 +17,7 @@ export class Reading {
   /** @param {AbortSignal} signal */
   listen(signal) {
     addEventListener('focus', () => this.read(), { signal });
+    this.page.client.addEventListener('live', () => this.read(), { signal });
     addEventListener('blur', () => this.#away(), { signal });
     document.addEventListener('visibilitychange', () => (document.hidden ? this.#away() : this.read()), { signal });
   }
@@ -40,20 +39,12 @@ export class Reading {
     const { store, host, thread, chat } = this.page;
     const c = store.conversations.get(store.open);
     if (c?.unread && !host.isVisible()) return this.#awaitVisible();
-    if (c?.unread && this.#wasHidden && thread?.isAtEnd) {
-      store.placeDivider(c.key);
-      thread.placeAgain();
-    }
-    this.#wasHidden = false;
-    if (!c || this.attention() !== 'reading') return;
-    // Messages that have arrived in the visible window need no divider, unless the user has to scroll up to them.
-    if (c.unread && !thread?.shows(c.unread)) store.placeDivider(c.key);
-    chat.markRead();
+    // Missed messages are read when all of them are there, so that the divider stays above the first.
+    if (c?.unread && !chat.isCatchingUp && this.attention() === 'reading' && thread?.hasShownAll) chat.markRead();
   }
 
   /** No event tells when a style of the page shows the chat again. */
   #awaitVisible() {
-    this.#wasHidden = true;
     clearTimeout(this.#looking);
     if (!this.page.ui.signal.aborted) this.#looking = setTimeout(() => this.read(), LOOK);
   }

@@ -6,6 +6,7 @@
  */
 
 import { hasMembers, keyOf, KIND, parseKey } from './conversation.js';
+import { NOT_HOSTED } from './roles.js';
 
 /** @typedef {import('./types.js').Person} Person */
 /** @typedef {import('./types.js').Group} Group */
@@ -15,9 +16,6 @@ const GENERATED_ID = /^g[0-7][0-9A-HJKMNP-TV-Z]{25}$/u;
 
 /** A name in one line; '' if nothing of it can be seen. The back end can give a group any name. */
 const visible = (name = '') => (/[^\s\p{Default_Ignorable_Code_Point}]/u.test(name) ? name.replace(/\s+/gu, ' ').trim() : '');
-
-/** The fields of a group that is not hosted. */
-export const NOT_HOSTED = { isHosted: false, hosted: null, pinned: [], unseenPins: [], portrait: '', remark: '' };
 
 export class People {
   me = /** @type {Person} */ ({ id: '', name: '', portrait: '' });
@@ -49,11 +47,17 @@ export class People {
   former = '';
   /** Name of the user's conversation with themselves. */
   notes = '';
+  /** @type {import('./types.js').Proposal | null} */
+  proposal = null;
+  /** The proposed groups that the site is creating, by key. @type {Map<string, Promise<void>>} */
+  joining = new Map();
   #changed;
+  #hasMessages;
 
-  /** @param {() => void} changed */
-  constructor(changed) {
+  /** @param {() => void} changed @param {(key: string) => boolean} [hasMessages] */
+  constructor(changed, hasMessages = () => false) {
     this.#changed = changed;
+    this.#hasMessages = hasMessages;
   }
 
   // ---- users ----
@@ -166,6 +170,14 @@ export class People {
     this.#changed();
   }
 
+  /** Replaces the list of blocked users. @param {string[]} users */
+  setBlocks(users) {
+    const listed = new Set(users);
+    for (const user of new Set([...this.blocked, ...users])) {
+      if (this.blocked.has(user) !== listed.has(user)) this.setBlocked(user, listed.has(user));
+    }
+  }
+
   /** Whether the messages of this sender are hidden in this conversation. @param {{kind: number, from: string}} m */
   hidesSender(m) {
     return this.hidesBlocked && this.blocked.has(m.from) && (hasMembers(m) || m.kind === KIND.room);
@@ -209,18 +221,29 @@ export class People {
   /**
    * Takes the list of the user's groups and discussions.
    *
-   * @param {Iterable<{kind: number, target: string, name: string}>} groups
+   * @param {Iterable<{kind: number, target: string} & import('./types.js').GroupLabels>} groups
    * @param {boolean} [complete] the user is in no others
    */
   setGroups(groups, complete = true) {
     this.#groupsLoaded ||= complete;
-    if (complete) for (const group of this.#groups.values()) group.member = false;
-    for (const { kind, target, name } of groups) this.#merge(keyOf(kind, target), { name, member: true });
+    if (complete) for (const key of this.groupKeys()) this.#label(key, {}, false);
+    for (const group of groups) this.#label(keyOf(group.kind, group.target), group, true);
     this.#changed();
   }
 
-  /** @param {string} key @param {Partial<Group>} changes */
-  setGroup(key, changes) {
+  /** A former member keeps only the name. @param {string} key @param {import('./types.js').GroupLabels} labels @param {boolean} member */
+  #label(key, { name, subject, peer, remark }, member) {
+    const group = this.#merge(key, { name, member });
+    delete group.subject;
+    delete group.peer;
+    // Nodes of 0.4 tell the remark only with the settings of a hosted group.
+    if (!group.isHosted) delete group.remark;
+    this.#merge(key, { subject, peer, remark });
+  }
+
+  /** @param {string} key @param {Partial<Group>} changes @param {import('./types.js').GroupLabels} [labels] replace those of the group */
+  setGroup(key, changes, labels) {
+    if (labels) this.#label(key, labels, true);
     this.#merge(key, changes);
     this.#changed();
   }
@@ -230,6 +253,31 @@ export class People {
     const group = this.#groups.get(key) ?? { name: '', member: true, total: 0, capped: false, users: [], more: false, admin: '', open: true };
     for (const [name, value] of Object.entries(changes)) if (value !== undefined) Object.assign(group, { [name]: value });
     this.#groups.set(key, group);
+    return group;
+  }
+
+  /** @param {import('./types.js').Proposal | null} proposal */
+  propose(proposal) {
+    const shown = () => JSON.stringify([this.proposal, !this.proposal?.prepare]);
+    const before = shown();
+    this.proposal = proposal;
+    if (shown() !== before) this.#changed();
+  }
+
+  /** Whether the user's first message creates this group. That of a former member, who has its messages, does not. @param {string} key */
+  isProposed(key) {
+    const { proposal } = this;
+    return proposal?.key === key && Boolean(proposal.prepare) && !this.#groups.get(key)?.member && !this.#hasMessages(key);
+  }
+
+  /** What a group is about. @param {string} key */
+  subject(key) {
+    return this.#groups.get(key)?.subject ?? ((this.proposal?.key === key && this.proposal.subject) || undefined);
+  }
+
+  /** The one other user of a private chat or of a group with a subject, or ''. @param {{kind: number, target: string}} conversation */
+  partner({ kind, target }) {
+    return kind === KIND.private ? target : this.#groups.get(keyOf(kind, target))?.peer ?? '';
   }
 
   /** The app has no contacts, so there are no remarks, nicknames and hosted groups. */
@@ -249,7 +297,7 @@ export class People {
 
   /** The keys of the groups that the page shows as hosted ones. */
   hostedKeys() {
-    return [...this.#groups].filter(([, { isHosted, portrait, remark }]) => isHosted || portrait || remark).map(([key]) => key);
+    return [...this.#groups].filter(([, { isHosted, portrait }]) => isHosted || portrait).map(([key]) => key);
   }
 
   /** The keys of the groups and discussions of which the user is a member. */
@@ -264,7 +312,7 @@ export class People {
 
   /** Whether the user has left this group or discussion, or was removed. @param {{key: string, kind: number}} conversation */
   isFormer({ key, kind }) {
-    return hasMembers({ kind }) && this.#groupsLoaded && !this.#groups.get(key)?.member;
+    return hasMembers({ kind }) && this.#groupsLoaded && !this.#groups.get(key)?.member && !this.isProposed(key) && !this.joining.has(key);
   }
 
   /** Whether it has the user's notes to themselves. @param {{kind: number, target: string}} conversation */
@@ -273,18 +321,21 @@ export class People {
   }
 
   /**
-   * Name and picture of a conversation. `symbol` replaces the initials.
+   * Name and picture of a conversation. `symbol` replaces the initials. `about` is the title of its subject, unless that is its name.
    *
    * @param {{kind: number, target: string}} conversation
-   * @returns {Person & {symbol?: 'people' | 'room' | 'bookmark'}}
+   * @returns {Person & {symbol?: 'people' | 'room' | 'bookmark', about?: string}}
    */
   peer({ kind, target }) {
     if (this.isNotes({ kind, target })) return { id: target, name: this.notes, portrait: '', symbol: 'bookmark' };
     if (kind === KIND.private || kind === KIND.system) return this.person(target);
-    const group = this.#groups.get(keyOf(kind, target));
+    const key = keyOf(kind, target);
+    const group = this.#groups.get(key);
+    const title = visible(this.subject(key)?.title);
+    if (group?.peer) return { ...this.person(group.peer), about: title };
     const former = group?.member === false && group.lastName !== undefined && (group.lastName || this.former);
     const hasOpaqueId = kind === KIND.discussion || (kind === KIND.group && GENERATED_ID.test(target));
-    const name = visible(group?.remark) || visible(group?.name) || visible(former || '') || (hasOpaqueId && this.unnamed) || target;
-    return { id: target, name, portrait: group?.portrait ?? '', symbol: kind === KIND.room ? 'room' : 'people' };
+    const name = visible(group?.remark) || visible(group?.name) || title || visible(former || '') || (hasOpaqueId && this.unnamed) || target;
+    return { id: target, name, portrait: group?.portrait ?? '', symbol: kind === KIND.room ? 'room' : 'people', ...(title && title !== name && { about: title }) };
   }
 }

@@ -4,6 +4,9 @@
 
 /** @typedef {import('../../sdk/js/hosted.js').HostedGroup} HostedGroup */
 
+/** The fields of a group that is not hosted. */
+export const NOT_HOSTED = { isHosted: false, hosted: null, pinned: [], unseenPins: [], portrait: '', remark: '' };
+
 /** @param {HostedGroup} group @param {string} user a member @returns {import('../../sdk/js/hosted.js').Role} */
 export function roleOf(group, user) {
   if (user === group.owner) return 'owner';

@@ -40,7 +40,7 @@ export function takeSnapshot(store) {
     .filter((c) => c.last && c.kind !== KIND.room)
     .slice(0, CONVERSATIONS);
   const users = new Set([
-    ...listed.filter((c) => !hasMembers(c)).map((c) => c.target),
+    ...listed.map((c) => (hasMembers(c) ? people.partner(c) : c.target)).filter(Boolean),
     ...listed.flatMap((c) => (c.last ? usersIn(c.last) : [])),
   ]);
   let left = THREADS_SIZE;
@@ -58,7 +58,7 @@ export function takeSnapshot(store) {
       messages.unshift(message);
       for (const user of usersIn(item)) users.add(user);
     }
-    const { name, portrait, remark } = people.group(c.key) ?? {};
+    const { name, portrait, remark, subject, peer } = people.group(c.key) ?? {};
     return {
       ...c,
       draft: '',
@@ -68,6 +68,9 @@ export function takeSnapshot(store) {
       name,
       portrait,
       remark,
+      peer,
+      // The list needs no more of it.
+      subject: subject && { title: subject.title },
     };
   });
   const remarks = [...users]
@@ -118,12 +121,12 @@ export function restoreSnapshot(store, snapshot) {
   store.people.me = snapshot.me;
   store.people.remember(snapshot.people);
   store.people.setRemarks(new Map(snapshot.remarks));
-  for (const { messages, name, portrait, remark, last, ...c } of snapshot.conversations) {
+  for (const { messages, name, portrait, remark, subject, peer, last, ...c } of snapshot.conversations) {
     Object.assign(store.conversation(c.kind, c.target), c, { last: last && { ...last, cached: true } });
     // Snapshots of release 0.3 lack `to_users`.
     const doubt = !snapshot.hasAudiences && hasMembers(c) ? { isAudienceUnknown: true } : {};
     store.thread(c.key).items = messages.map((m) => ({ ...m, ...doubt, cached: true, seq: nextSeq() }));
-    if (name) store.people.setGroup(c.key, { name, portrait, remark });
+    if (name) store.people.setGroup(c.key, { name, portrait, remark, subject, peer });
   }
   return true;
 }

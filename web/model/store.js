@@ -9,7 +9,7 @@
  */
 
 import { isShown } from './content.js';
-import { emptyConversation, keyOf, KIND } from './conversation.js';
+import { emptyConversation, keyOf, KIND, parseKey } from './conversation.js';
 import { mentions } from './mentions.js';
 import { People } from './people.js';
 import { Rights } from './rights.js';
@@ -30,13 +30,15 @@ export const MAX_UNREAD = 1000;
 const READ = { unread: 0, partial: false, firstUnread: '', mention: '' };
 
 export class Store extends EventTarget {
-  people = new People(() => this.#changed('people'));
+  people = new People(() => this.#changed('people'), (key) => this.#hasMessages(key));
   /** Those of the current or last session. */
   rights = new Rights();
   conversations = /** @type {Map<string, Conversation>} */ (new Map());
   threads = /** @type {Map<string, Thread>} */ (new Map());
   /** Conversation key → what the other user is preparing. */
   typing = /** @type {Map<string, 'text' | 'voice'>} */ (new Map());
+  /** Conversation key → who is preparing a message. @type {Map<string, Set<string>>} */
+  #typists = new Map();
   /** Key of the open conversation, or ''. */
   open = '';
   /** Where the list continues on the server; '': all conversations are loaded. */
@@ -55,7 +57,26 @@ export class Store extends EventTarget {
     this.#changed('thread', key);
   }
 
+  /**
+   * Emits `outdated`, so that service/sync.js loads a part again.
+   *
+   * @param {import('./outdated.js').Outdated} outdated
+   */
+  outdate(...outdated) {
+    this.dispatchEvent(new CustomEvent('outdated', { detail: outdated }));
+  }
+
   // ---- conversations ----
+
+  /** @param {string} key */
+  #hasMessages(key) {
+    return Boolean(this.conversations.get(key)?.last);
+  }
+
+  /** From now on, the server decides the place of a conversation in the list, unless it has unsent messages. @param {Conversation} c */
+  #untouch(c) {
+    if (!this.threads.get(c.key)?.items.some((i) => i.state !== 'sent')) c.touched = 0;
+  }
 
   /**
    * Returns the conversation. Creates it if there is none.
@@ -75,17 +96,29 @@ export class Store extends EventTarget {
    * Takes a conversation from the server.
    *
    * @param {any} s a conversation of docs/protocol.md
+   * @param {boolean} [isQuiet] no event has changed the conversation during the request
    * @returns {boolean} false: a newer message has arrived meanwhile, so the unread count may be outdated
    */
-  mergeConversation(s) {
+  mergeConversation(s, isQuiet = false) {
     const c = this.conversation(s.kind, s.target);
-    const current = !c.last || c.last.cached || !s.last || c.last.id <= s.last.id;
+    const current = !c.last || c.last.cached || !s.last || c.last.id <= s.last.id || (isQuiet && c.last.stored !== false);
     if (current) c.last = s.last;
+    delete c.isUnlisted;
+    this.#untouch(c);
     if (s.peer_read > c.peerRead) c.peerRead = s.peer_read;
     Object.assign(c, { unread: s.unread, partial: s.unread_partial === true, firstUnread: s.first_unread ?? '' });
     Object.assign(c, { mention: s.mention ?? '', dnd: s.dnd === true, pinned: s.pinned === true });
     this.#bothChanged(c.key);
     return current;
+  }
+
+  /** The server's list does not have this conversation. It stays in that of the page while it is open or has a draft. @param {string} key */
+  unlist(key) {
+    const c = this.conversations.get(key);
+    if (!c) return;
+    this.#untouch(c);
+    Object.assign(c, READ, { isUnlisted: true });
+    this.#changed('list', key);
   }
 
   /** Empties the conversations of a snapshot that the server has not listed. */
@@ -127,7 +160,7 @@ export class Store extends EventTarget {
   list() {
     const time = (/** @type {Conversation} */ c) => Math.max(c.touched, c.last?.time ?? 0);
     return [...this.conversations.values()]
-      .filter((c) => c.last || c.draft || c.touched || c.key === this.open)
+      .filter((c) => (c.last && !c.isUnlisted) || c.draft || c.touched || c.key === this.open)
       .sort((a, b) => Number(b.pinned) - Number(a.pinned) || time(b) - time(a) || (a.key < b.key ? -1 : 1));
   }
 
@@ -233,7 +266,10 @@ export class Store extends EventTarget {
     t.loading = '';
     const c = this.conversations.get(key);
     const last = messages.at(-1);
-    if (c && last && !t.detached && isShown(last) && (!c.last || c.last.id <= last.id)) c.last = last;
+    if (c && last && !t.detached && isShown(last) && (!c.last || c.last.id <= last.id)) {
+      if (!c.last && c.kind !== KIND.room) this.outdate('conversation', key); // a hidden conversation has a history, too
+      c.last = last;
+    }
     if (newest) {
       // What has failed before the thread had messages belongs below them.
       for (const item of t.items) if (item.state === 'failed' && !t.detached) item.after ||= newestId(t);
@@ -269,7 +305,7 @@ export class Store extends EventTarget {
    */
   addMessage(m, seen) {
     const key = keyOf(m.kind, m.target);
-    if (!m.mine) this.setTyping(key, null);
+    if (!m.mine) this.setTyping(key, null, m.from);
     if (!isShown(m)) return '';
     const c = this.conversation(m.kind, m.target);
     const isNew = !c.last || m.id > c.last.id;
@@ -282,6 +318,7 @@ export class Store extends EventTarget {
     }
     if (isNew) {
       c.last = m;
+      delete c.isUnlisted;
       // The user has read what is above: the divider would separate read messages.
       if (m.mine || (seen && !c.unread)) t.divider = '';
     }
@@ -336,14 +373,16 @@ export class Store extends EventTarget {
     const item = t.items.find((i) => i.local === local);
     if (item) Object.assign(item, m, { state: 'sent', error: undefined });
     this.addMessage(m, true);
+    const c = this.conversations.get(key);
+    if (c?.last) this.#untouch(c); // the clock of the device can be wrong
   }
 
-  /** A message has failed, or is sent again. @param {string} key @param {string} local @param {'sending' | 'failed'} state @param {string} [error] */
-  setSending(key, local, state, error) {
+  /** A message has failed, or is sent again. @param {string} key @param {string} local @param {'sending' | 'failed'} state @param {string} [error] @param {string} [reason] */
+  setSending(key, local, state, error, reason) {
     const t = this.thread(key);
     const item = t.items.find((i) => i.local === local);
     if (!item || item.state === 'sent') return;
-    Object.assign(item, { state, error, after: newestId(t) });
+    Object.assign(item, { state, error, reason, after: newestId(t) });
     sortThread(t);
     this.#bothChanged(key);
   }
@@ -457,11 +496,26 @@ export class Store extends EventTarget {
     this.#bothChanged(key);
   }
 
-  /** @param {string} key @param {'text' | 'voice' | null} what */
-  setTyping(key, what) {
-    if ((this.typing.get(key) ?? null) === what) return;
-    if (what) this.typing.set(key, what);
-    else this.typing.delete(key);
-    this.#bothChanged(key);
+  /** The users who are preparing a message. @param {string} key */
+  typists(key) {
+    return [...(this.#typists.get(key) ?? [])];
+  }
+
+  /** @param {string} key @param {'text' | 'voice' | null} what @param {string} [user] without one, null ends the typing of all */
+  setTyping(key, what, user) {
+    const users = this.#typists.get(key) ?? new Set();
+    const before = `${this.typing.get(key)} ${users.size}`;
+    if (what) users.add(user ?? parseKey(key).target);
+    else if (user) users.delete(user);
+    else users.clear();
+
+    if (what) {
+      this.typing.set(key, what);
+      this.#typists.set(key, users);
+    } else if (!users.size) {
+      this.typing.delete(key);
+      this.#typists.delete(key);
+    }
+    if (before !== `${this.typing.get(key)} ${users.size}`) this.#bothChanged(key);
   }
 }

@@ -47,6 +47,7 @@
  * @property {boolean} [isQuoteGone] it is not sent yet, and the message that it has quoted was recalled or removed
  * @property {boolean} [isAudienceUnknown] it may be for some members only, so it must not be copied
  * @property {string} [error] error code
+ * @property {string} [reason] the words with which the back end has refused it
  * @property {string} [after] only for failed messages: id of the message below which it is shown
  * @property {any} [again] content of a recalled message of the user, who can edit it
  * @property {Readers} [readers]
@@ -71,6 +72,7 @@
  * @property {string} peerDelivered id of the newest message that a device of the other user has received
  * @property {string} draft
  * @property {number} touched ms; orders conversations without messages
+ * @property {boolean} [isUnlisted] the server's list does not have it, for example because the user has hidden it
  * @property {number} [slowMode] seconds between two messages of a user; only chatrooms
  * @property {boolean} [isMuted] the server has refused a message because the user is muted here
  * @property {number} [wroteAt] ms; when the user's wait in the slow mode has begun
@@ -95,6 +97,19 @@
 
 /** @typedef {{id: string, name: string, portrait: string}} Person */
 
+/** @typedef {{title: string, text?: string, picture?: string, link?: string}} Subject what a group is about */
+
+/**
+ * What the site says about a group that may not exist yet.
+ *
+ * @typedef {object} Proposal
+ * @property {string} key
+ * @property {Subject | null} [subject] is shown until the node has one
+ * @property {(() => unknown) | null} [prepare] creates the group, and makes the user a member
+ */
+
+/** @typedef {{name?: string, subject?: Subject, peer?: string, remark?: string}} GroupLabels how the node describes a group to a member */
+
 /**
  * A group, discussion or chatroom. `users` contains the members that are loaded.
  *
@@ -111,7 +126,9 @@
  * @property {boolean} [isHosted]
  * @property {import('../../sdk/js/hosted.js').HostedGroup | null} [hosted] the settings of a hosted group, as of when it was last open
  * @property {string} [portrait] only hosted groups
- * @property {string} [remark] the user's own name for a hosted group
+ * @property {string} [remark] the user's own name for the group
+ * @property {Subject} [subject]
+ * @property {string} [peer] the other member, if the group has a subject and two members
  * @property {Message[]} [pinned] the pinned messages of a hosted group, newest pin first
  * @property {string[]} [unseenPins] ids of the pinned messages that the user does not see
  */
@@ -154,14 +171,14 @@
  *   users(ids: string[], options?: {newChat?: boolean}): Promise<Map<string, Person & {reused?: number}>>,
  *   searchUsers(text: string, options?: {limit?: number, after?: string}): Promise<{users: Person[], more: boolean, next?: string}>,
  *   watch(users: string[]): Promise<Set<string>>,
- *   groups(): Promise<{kind: number, target: string, name: string}[]>,
+ *   groups(): Promise<({kind: number, target: string} & GroupLabels)[]>,
  *   createGroup(name: string, users: string[]): Promise<{kind: number, target: string}>,
  *   addMembers(kind: number, target: string, users: string[]): Promise<unknown>,
  *   removeMembers(kind: number, target: string, users: string[]): Promise<unknown>,
  *   leaveGroup(kind: number, target: string): Promise<unknown>,
  *   setGroup(kind: number, target: string, settings: {name?: string, open?: boolean}): Promise<unknown>,
  *   members(kind: number, target: string, options?: {after?: string, limit?: number}):
- *     Promise<{users: string[], more: boolean, total?: number, total_capped?: boolean, name?: string, admin?: string, open?: boolean, reused?: number}>,
+ *     Promise<{users: string[], more: boolean, total?: number, total_capped?: boolean, admin?: string, open?: boolean, reused?: number} & GroupLabels>,
  *   readers(kind: number, target: string, id: string): Promise<Readers>,
  *   joinRoom(target: string, options?: {count?: number, create?: boolean}): Promise<{messages: Message[], total: number, more?: boolean, slow_mode?: number}>,
  *   leaveRoom(target: string): Promise<unknown>,

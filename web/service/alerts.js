@@ -11,6 +11,8 @@ const ANSWER = 'hongyan.notifications';
 const PAUSE = 1500;
 /** How long the user waits for Web Push, ms. */
 const PUSH_PATIENCE = 5000;
+/** The tabs of a browser show the notification for a message within this time, ms. */
+const TABS_WAIT = 10_000;
 /** The notes of the sound: Hz, and start in seconds. */
 const NOTES = [
   [880, 0],
@@ -22,6 +24,21 @@ const NOTES = [
  * @property {string} worker address of the service worker for Web Push; '': there is none
  * @property {string} scope is part of the key of the user's answer
  */
+
+/** Whether no other tab has asked for this name recently. @param {string} name @returns {Promise<boolean>} */
+function isFirstTab(name) {
+  return new Promise((answer) => {
+    const hold = (/** @type {Lock | null} */ lock) => {
+      answer(lock !== null);
+      return lock && new Promise((release) => setTimeout(release, TABS_WAIT));
+    };
+    // Browsers refuse locks where they block the storage.
+    const request = navigator.locks?.request(`hongyan.notified ${name}`, { ifAvailable: true }, hold);
+    Promise.resolve(request)
+      .catch(() => {})
+      .then(() => answer(true));
+  });
+}
 
 export class Alerts {
   /** @type {AudioContext | undefined} */
@@ -130,17 +147,19 @@ export class Alerts {
   }
 
   /**
-   * Shows a notification. It replaces that of the same conversation, also from another tab or from Web Push.
+   * Shows a notification. It replaces that of the same conversation, also from another tab or from Web Push. Of these, one alerts the user.
    *
    * @param {{key: string, kind: number, target: string, last: {id: string} | null}} conversation
    * @param {string} title
    * @param {string} body
    * @param {() => void} clicked
    */
-  notify({ key, kind, target, last }, title, body, clicked) {
+  async notify({ key, kind, target, last }, title, body, clicked) {
     if (!this.enabled) return;
     const { worker, scope } = this.notifying;
-    const options = { body, tag: worker ? key : `${key}${scope} ${this.client.user}` };
+    const tag = worker ? key : `${key}${scope} ${this.client.user}`;
+    const isPushed = this.client.pushEnabled && document.hidden;
+    const options = { body, tag, renotify: !isPushed && (await isFirstTab(`${tag} ${last?.id}`)) };
     try {
       const notification = new Notification(title, options);
       notification.onclick = () => {

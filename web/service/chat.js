@@ -3,11 +3,14 @@
  */
 
 import { sendOptions } from '../../sdk/js/message.js';
-import { code } from '../errors.js';
+import { code, reasonOf } from '../errors.js';
 import { isId } from '../format.js';
 import { isShown } from '../model/content.js';
 import { hasMembers, keyOf, KIND, parseKey } from '../model/conversation.js';
 import { hasAllUnread, oldestId } from '../model/thread.js';
+import { admit } from './admission.js';
+import { List } from './list.js';
+import { Typing } from './typing.js';
 
 /** @typedef {import('../../sdk/js/message.js').SendOptions} SendOptions */
 /** @typedef {import('../model/types.js').Item} Item */
@@ -28,44 +31,37 @@ const MAX_OPENED = 3000;
 const MESSAGE_ID = /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
 /** Precedes the ids of all messages. */
 const FIRST_ID = '0'.repeat(26);
-/** Conversations per request, and how many are loaded until the user asks for more. */
-const LIST_PAGE = 200;
-const LIST_STEP = 1000;
-/** Shortest time between two typing indicators, and how long one is displayed, ms. */
-const TYPING_EVERY = 4000;
-const TYPING_SHOWN = 7000;
+/** A thread that is being loaded is checked after this time, ms. */
+const PATIENCE = 500;
 /** If the server has not stored a message after this time, the connection is checked, ms. */
 const SLOW = 3000;
 /** The time grows by what the waiting messages need on a slow line, characters per ms (32 kbit/s). */
 const SLOW_LINE = 4;
-/** Unread counts are requested this long after the event that made them uncertain, ms. */
-const RECOUNT = 100;
 
 /**
  * Emits `arrived` (`{message, key}`) for new messages from others, `sent` when the server has stored a message, and `slow` when it
  * takes long.
  */
 export class Chat extends EventTarget {
-  /** Runs while no further typing indicator is sent. @type {ReturnType<typeof setTimeout> | undefined} */
-  #typingPause;
   /** Characters of the messages that are being sent. */
   #uploading = 0;
-  /** @type {Map<string, ReturnType<typeof setTimeout>>} */
-  #typingTimers = new Map();
   /** Conversations that the user has read, but the server does not know it yet: key → message id. @type {Map<string, string>} */
   #unreported = new Map();
   /** @type {Set<string>} keys with a `read` request in flight */
   #reporting = new Set();
-  /** @type {Map<string, ReturnType<typeof setTimeout>>} */
-  #recounts = new Map();
+  /** Keys of the conversations that are loaded again when the server knows what was read. @type {Set<string>} */
+  #postponed = new Set();
   /** Key → number of the newest call of `#loadNewest`. Earlier ones stop. @type {Map<string, number>} */
   #loads = new Map();
-  /** Keys of the groups whose history the server has refused, because the user was not a member. @type {Set<string>} */
-  #refused = new Set();
+  /** Keys of the groups that have too many members for a list of readers. @type {Set<string>} */
+  #large = new Set();
   #loadingNewer = false;
   /** Number of the newest call of `reach`. */
   #reaches = 0;
-  #started = false;
+  /** Whether the conversations were loaded once. */
+  isStarted = false;
+  /** Whether the session still receives what it has missed. */
+  isCatchingUp = false;
   /** The only conversation is opened before its unread count is known. @type {Promise<void> | undefined} */
   #counted;
   /** Key of the only conversation that is shown; '': all. */
@@ -82,32 +78,27 @@ export class Chat extends EventTarget {
     this.client = client;
     this.store = store;
     this.attention = attention;
+    this.list = new List(client, store, (key) => this.#unreported.has(key) && Boolean(this.#postponed.add(key)));
+    this.typing = new Typing(client, store);
     const on = (/** @type {string} */ name, /** @type {(detail: any) => void} */ f) =>
       client.addEventListener(name, (e) => f(/** @type {CustomEvent} */ (e).detail));
     on('message', (m) => this.#message(m));
     on('sent', (m) => store.addMessage(m, true));
     on('receipt', (r) => store.receipt(r));
-    on('read', (r) => this.#recount(keyOf(r.kind, r.target)));
     on('gap', (g) => this.reloadThread(keyOf(g.kind, g.target)));
-    on('setting', (s) => store.setSettings(keyOf(s.kind, s.target), s));
+    on('setting', (s) => store.setSettings(store.conversation(s.kind, s.target).key, s));
     on('recall', (r) => {
       const key = keyOf(r.kind, r.target);
       if (r.delete) store.deleteMessage(key, r.id);
       else store.recall(key, r.id, r.admin === true);
-      if (r.delete || store.conversations.get(key)?.unread) this.#recount(key); // recalled messages do not count
-    });
-    on('amended', (a) => {
-      const key = keyOf(a.kind, a.target);
-      const mayMoveMention = a.what === 'edit' && hasMembers(a) && store.conversations.get(key)?.unread;
-      if (a.what === 'hide' || a.what === 'clear' || mayMoveMention) this.#recount(key);
     });
     on('room', (r) => r.missed && this.reloadThread(keyOf(KIND.room, r.target)));
-    on('group_changed', (g) => this.#retryRefused(keyOf(g.kind, g.target)));
     // The hint does not say what has changed. If a mute goes on, the next refusal shows it again.
     on('group_changed', (g) => store.setMuted(keyOf(g.kind, g.target), false));
-    on('live', () => [...this.#refused].forEach((key) => this.#retryRefused(key)));
+    on('live', () => (this.isCatchingUp = false));
     on('reset', () => this.reload());
     on('state', (s) => {
+      this.isCatchingUp = s.state === 'connected';
       if (s.state === 'connected') this.#reconnected();
       else for (const key of [...store.typing.keys()]) store.setTyping(key, null);
     });
@@ -126,64 +117,73 @@ export class Chat extends EventTarget {
 
   /** Loads the conversations that are shown, and the blocked users. */
   async refresh() {
-    const blocks = this.client.blocks();
+    const blocks = this.loadBlocks();
     blocks.catch(() => {}); // awaited below, unless the list fails first
-    const listed = this.only ? this.#loadOnly() : this.loadConversations();
+    const listed = this.loadList();
     if (this.only) this.#counted = listed.catch(() => {});
     await listed;
     this.store.dropCached();
-    for (const user of await blocks) this.store.people.setBlocked(user, true);
-    this.#started = true;
+    await blocks;
+    this.isStarted = true;
   }
 
-  async #loadOnly() {
-    const { kind, target } = parseKey(this.only);
-    const found = kind !== KIND.room && (await this.client.conversation(kind, target, { preview: true }));
-    if (found && !this.store.mergeConversation(found)) this.#recount(keyOf(kind, target));
+  /** Loads the conversations that are shown. */
+  loadList() {
+    return this.only ? this.list.loadOne(this.only) : this.list.load();
   }
 
-  /** Loads the newest conversations, or older ones. @param {string} [before] `nextConversations` of the store */
-  async loadConversations(before) {
-    let loaded = 0;
-    do {
-      const { conversations, more, next } = await this.client.conversations({ limit: LIST_PAGE, before, preview: true });
-      for (const c of conversations) if (!this.store.mergeConversation(c)) this.#recount(keyOf(c.kind, c.target));
-      loaded += conversations.length;
-      before = more ? next : undefined;
-    } while (before && loaded < LIST_STEP);
-    this.store.setNextConversations(before ?? '');
+  async loadBlocks() {
+    this.store.people.setBlocks(await this.client.blocks());
   }
 
-  /**
-   * Requests the unread count of a conversation, after something that cannot be counted here.
-   *
-   * @param {string} key
-   */
-  #recount(key) {
-    if (this.#recounts.has(key)) return;
-    this.#recounts.set(key, setTimeout(async () => {
-      this.#recounts.delete(key);
-      const c = this.store.conversations.get(key);
-      if (!c || c.kind === KIND.room) return;
-      const newest = c.last?.id;
-      const answer = await this.client.conversation(c.kind, c.target, { preview: true }).catch(() => undefined);
-      if (this.#unreported.has(key)) return; // the count is requested again when the server knows what was read
-      if (answer === null) this.store.markRead(key); // it is not in the list any more
-      else if (answer && !this.store.mergeConversation(answer) && c.last?.id !== newest) this.#recount(key);
-    }, RECOUNT));
+  /** Loads older conversations. @param {string} [before] `nextConversations` of the store */
+  loadConversations(before) {
+    return this.list.load(before);
   }
 
   /** Replaces the messages of a conversation, because some are missing or outdated. @param {string} key */
   reloadThread(key) {
     this.#loads.set(key, (this.#loads.get(key) ?? 0) + 1);
     this.store.forgetThread(key);
-    this.#recount(key);
+    this.store.outdate('conversation', key);
     if (key === this.store.open) this.#loadNewest(key);
   }
 
-  /** The user may have become a member, and can then read the history. @param {string} key */
-  #retryRefused(key) {
-    if (this.#refused.delete(key)) this.reloadThread(key);
+  /**
+   * Compares a loaded thread with the newest page of the history, and corrects it in place. No entry tells when a membership, a
+   * setting or the retention changes which messages the user can read.
+   *
+   * @param {string} key
+   */
+  async checkThread(key) {
+    const { store } = this;
+    const { kind, target } = parseKey(key);
+    const t = store.threads.get(key);
+    if (!t || t.detached || kind === KIND.room) return;
+    if (t.loading === 'busy') return store.outdate('thread', key, PATIENCE);
+    if (!t.loaded) return;
+
+    const stored = () => t.items.filter((i) => i.state === 'sent' && !i.unfinished && i.stored !== false).map((i) => i.id);
+    const shown = new Set(stored());
+    const turn = this.#loads.get(key);
+    /** @type {{messages: Message[], more: boolean}} */
+    const { messages, more } = await this.client.history(kind, target, { limit: PAGE })
+      .catch((e) => (code(e) === 'not_member' ? { messages: [], more: false } : Promise.reject(e)));
+    if (this.#loads.get(key) !== turn || store.threads.get(key) !== t || !t.loaded || t.detached) return;
+    if (/** @type {string} */ (t.loading) === 'busy') return store.outdate('thread', key, PATIENCE);
+
+    const ids = new Set(messages.map((m) => m.id));
+    const first = more ? messages[0]?.id ?? '~' : '';
+    const gone = new Set([...shown].filter((id) => id >= first && !ids.has(id)));
+    const known = new Set([...shown, ...stored()]);
+    const missing = messages.filter((m) => !known.has(m.id) && isShown(m));
+    const hasHole = more && missing.length > 0 && !messages.some((m) => known.has(m.id));
+    if (hasHole) return this.reloadThread(key);
+
+    const hasOlder = [...shown].some((id) => id < first);
+    if (gone.size) store.amend(key, (m) => (gone.has(m.id) ? null : m));
+    if (missing.length || (more !== t.more && !hasOlder)) store.addHistory(key, missing, hasOlder ? t.more : more);
+    if (gone.size || missing.length) store.outdate('conversation', key);
   }
 
   /** Replaces all that the server has sent. */
@@ -206,23 +206,18 @@ export class Chat extends EventTarget {
     const key = keyOf(m.kind, m.target);
     if (m.kind === KIND.room && !this.store.conversations.has(key)) return; // the user has left the chatroom
     if (m.status) {
-      if (m.type === 'RC:TypSts' && m.kind === KIND.private && !m.mine) this.#showTyping(key, m.content?.typingContentType);
+      if (m.type === 'RC:TypSts') this.typing.show(m);
       return;
     }
-    const attention = key === this.store.open ? this.attention() : 'away';
-    const notLoaded = this.store.nextConversations !== '' && !this.store.conversations.has(key);
+    // The user has not watched a missed message arrive.
+    const attention = key === this.store.open && !this.isCatchingUp ? this.attention() : 'away';
+    const c = this.store.conversations.get(key);
+    // Only the server knows the settings and the count of a conversation that is not in the list.
+    const isUnknown = this.list.isLoaded && (!c?.last || c.isUnlisted) && m.stored !== false && isShown(m);
     const what = this.store.addMessage(m, attention === 'reading');
-    if (what === 'late' || notLoaded) this.#recount(key);
-    if (attention === 'reading') this.markRead();
-    else if (attention === 'away' && key === this.store.open) this.store.placeDivider(key);
-    if (what === 'new' && this.#started) this.dispatchEvent(new CustomEvent('arrived', { detail: { message: m, key } }));
-  }
-
-  /** @param {string} key @param {unknown} what */
-  #showTyping(key, what) {
-    clearTimeout(this.#typingTimers.get(key));
-    this.store.setTyping(key, what === 'RC:VcMsg' || what === 'RC:HQVCMsg' ? 'voice' : 'text');
-    this.#typingTimers.set(key, setTimeout(() => this.store.setTyping(key, null), TYPING_SHOWN));
+    if (what === 'late' || isUnknown) this.store.outdate('conversation', key);
+    if (attention === 'away' && key === this.store.open) this.store.placeDivider(key);
+    if (what === 'new' && this.isStarted) this.dispatchEvent(new CustomEvent('arrived', { detail: { message: m, key } }));
   }
 
   // ---- opening and reading ----
@@ -262,7 +257,6 @@ export class Chat extends EventTarget {
     } catch (e) {
       if (code(e) !== 'not_member') return this.store.setLoading(key, 'failed');
       // Former members cannot read the history on every server.
-      if (hasMembers(c)) this.#refused.add(key);
       this.store.addHistory(key, [], false, true);
     }
   }
@@ -383,7 +377,8 @@ export class Chat extends EventTarget {
     }
     if (this.#unreported.get(key) !== id) return void this.#reportRead(key);
     this.#unreported.delete(key);
-    if (c.unread) this.#recount(key); // the server has marked as read what has arrived during the request
+    // The server has also marked as read what has arrived during the request.
+    if (this.#postponed.delete(key) || c.unread) this.store.outdate('conversation', key);
   }
 
   // ---- sending ----
@@ -406,8 +401,7 @@ export class Chat extends EventTarget {
     const c = this.store.conversations.get(key);
     if (!c) return null;
     this.leavePast(key);
-    clearTimeout(this.#typingPause);
-    this.#typingPause = undefined;
+    this.typing.endPause();
     const mentioned = content?.mentionedInfo ? { mentioned: true } : {};
     const audience = Array.isArray(options.to) ? { to_users: options.to } : {};
     return this.store.addPending({ kind: c.kind, target: c.target, type, content, options: { ...mentioned, ...options }, ...mentioned, ...audience, local: String(++this.#sent), time: Date.now() });
@@ -424,6 +418,11 @@ export class Chat extends EventTarget {
     if (item) this.#deliver(key, item, result);
   }
 
+  /** What a message has to wait for, if its group does not exist yet. @param {string} key */
+  admit(key) {
+    return admit(this.client, this.store, key);
+  }
+
   /** @param {Item} item */
   retry(item) {
     const key = keyOf(item.kind, item.target);
@@ -437,6 +436,8 @@ export class Chat extends EventTarget {
     this.#uploading += size;
     const slow = setTimeout(() => this.dispatchEvent(new Event('slow')), SLOW + this.#uploading / SLOW_LINE);
     try {
+      const admission = !result && this.admit(key);
+      if (admission) await admission;
       const sent = await (result ?? this.client.send({ kind, target, type, content, ...options }));
       if (sent.dropped) this.store.setSending(key, local, 'failed', 'dropped');
       else {
@@ -446,7 +447,7 @@ export class Chat extends EventTarget {
         this.dispatchEvent(new Event('sent'));
       }
     } catch (e) {
-      this.store.setSending(key, local, 'failed', code(e));
+      this.store.setSending(key, local, 'failed', code(e), reasonOf(e));
       this.noteMute(key, e);
       if (code(e) === 'slow_mode') this.#slowDown(key, /** @type {{retryAfter?: number}} */ (e).retryAfter);
     } finally {
@@ -469,12 +470,7 @@ export class Chat extends EventTarget {
 
   /** Sends a typing indicator, at most one every few seconds. @param {string} [what] class of the message that the user prepares */
   sendTyping(what = 'RC:TxtMsg') {
-    const c = this.store.conversations.get(this.store.open);
-    if (c?.kind !== KIND.private || this.client.state !== 'connected' || this.#typingPause) return;
-    if (this.store.people.blocked.has(c.target) || this.store.people.isNotes(c) || !this.store.rights.mayWrite(c)) return;
-    this.#typingPause = setTimeout(() => (this.#typingPause = undefined), TYPING_EVERY);
-    this.client.send({ kind: c.kind, target: c.target, type: 'RC:TypSts', content: { typingContentType: what, data: '' }, status: true })
-      .catch(() => {}); // not repeated
+    this.typing.send(what);
   }
 
   /** @param {Item} item */
@@ -489,6 +485,7 @@ export class Chat extends EventTarget {
   async setBlocked(user, blocked) {
     await (blocked ? this.client.block(user) : this.client.unblock(user));
     this.store.people.setBlocked(user, blocked);
+    this.store.outdate('blocks'); // a request that has begun earlier may still be answered
   }
 
   /** @param {string} key @param {{dnd?: boolean, pinned?: boolean}} settings */
@@ -514,7 +511,14 @@ export class Chat extends EventTarget {
     this.store.setReaders(keyOf(item.kind, item.target), item.id, readers);
   }
 
+  /** Loads the readers of the user's newest message in a group, until everybody has read it. @param {string} key */
+  async loadNewestReaders(key) {
+    const item = this.store.threads.get(key)?.items.findLast((i) => i.mine && i.state === 'sent' && !i.recalled);
+    if (!item || this.#large.has(key) || (item.readers?.total && item.readers.users.length >= item.readers.total)) return;
+    await this.loadReaders(item).catch((e) => ['not_supported', 'bad_frame'].includes(code(e)) && this.#large.add(key));
+  }
+
   stop() {
-    for (const timer of [...this.#typingTimers.values(), ...this.#recounts.values(), this.#typingPause]) clearTimeout(timer);
+    this.typing.stop();
   }
 }

@@ -1,9 +1,8 @@
 /**
- * Groups and discussions: members, names, and what their members or the back end change.
+ * Groups and discussions: their members, and what the user changes.
  */
 
-import { hasMembers, keyOf, KIND, parseKey } from '../model/conversation.js';
-import { pauseAfterHint, pauseFor, throttled } from './throttle.js';
+import { hasMembers, KIND } from '../model/conversation.js';
 
 /** Members per request. */
 const PAGE = 300;
@@ -11,19 +10,11 @@ const PAGE = 300;
 const MAX_PAGE = 1000;
 /** Members that are loaded for mentions and for the list of readers: those of the largest discussion. */
 const MOST = 3000;
-/** Pause between the hints that count for the groups of which the page has only the names, ms. */
-const LIST_PAUSE = 10_000;
 
 /** Emits `replaced` with the key of a group if the page has messages of an earlier group with its id. */
 export class Groups extends EventTarget {
   /** @type {Map<string, Promise<void>>} running calls of `loadManyMembers`, by key */
   #loading = new Map();
-  /** A group has changed. Loads again what the page has of it. */
-  outdate = throttled((key) => this.#reload(key), (key) => pauseFor(this.store.people.group(key)?.total));
-  #hintMembers = throttled(this.outdate, (key) => pauseAfterHint(this.store.people.group(key)?.total));
-  #hintList = throttled(() => this.names.loadGroups(), () => LIST_PAUSE);
-  /** Keys of the groups whose members were loaded in an earlier session. @type {Set<string>} */
-  #stale = new Set();
 
   /**
    * @param {import('../model/types.js').Client} client
@@ -35,48 +26,13 @@ export class Groups extends EventTarget {
     this.client = client;
     this.store = store;
     this.names = names;
-    client.addEventListener('message', (e) => this.#announced(/** @type {CustomEvent} */ (e).detail));
-    client.addEventListener('group_changed', (e) => this.#hinted(/** @type {CustomEvent} */ (e).detail));
-    client.addEventListener('live', () => this.#caughtUp());
-    store.addEventListener('change', () => {
-      if (this.#stale.delete(store.open)) this.outdate(store.open);
-    });
   }
 
-  /** @param {{kind: number, target: string}} group it has changed */
-  #hinted({ kind, target }) {
-    const key = keyOf(kind, target);
-    if (this.#needsMembers(key)) this.#hintMembers(key);
-    else this.#hintList(''); // one request has the names of all groups
-  }
-
-  /** The server does not store its hints, so any group can have changed between two sessions. */
-  #caughtUp() {
-    const { conversations, open } = this.store;
-    this.#stale = new Set([...conversations.keys()].filter((key) => key !== open && this.#needsMembers(key)));
-    this.#reload(open);
-  }
-
-  /** Whether it is a group that is open, or whose members the page has loaded. @param {string} key */
-  #needsMembers(key) {
-    return hasMembers(parseKey(key)) && (key === this.store.open || Boolean(this.store.people.group(key)?.total));
-  }
-
-  /** A message can announce a change of a group. @param {import('../model/types.js').Message} m */
-  #announced(m) {
-    const key = keyOf(m.kind, m.target);
-    // The server API adds members without a notice. Any message of a former group is a sign of that.
-    if (m.type !== 'RC:DizNtf' && m.type !== 'RC:GrpNtf' && !this.store.people.isFormer({ key, kind: m.kind })) return;
-    this.outdate(key);
-  }
-
-  /** @param {string} key */
-  #reload(key) {
-    this.names.loadGroups(); // the name, and whether the user is still a member
-    if (!this.#needsMembers(key)) return;
+  /** Loads again as many members as the page has. @param {string} key */
+  reloadMembers(key) {
     const loaded = this.store.people.group(key)?.users.length ?? 0;
     const pages = Math.max(1, Math.ceil(loaded / PAGE));
-    this.loadMembers(key, { limit: Math.min(MAX_PAGE, pages * PAGE) }).catch(() => {});
+    return this.loadMembers(key, { limit: Math.min(MAX_PAGE, pages * PAGE) });
   }
 
   /**
@@ -108,7 +64,7 @@ export class Groups extends EventTarget {
     const isEarlier = this.store.threads.get(key)?.items.some((item) => item.state === 'sent' && item.time < reused);
     if (isEarlier) this.dispatchEvent(new CustomEvent('replaced', { detail: key }));
     const all = [...known, ...users];
-    this.store.people.setGroup(key, { users: all, more, total: total ?? all.length, capped: capped === true, name: name || undefined, admin, open, member: true });
+    this.store.people.setGroup(key, { users: all, more, total: total ?? all.length, capped: capped === true, admin, open }, { ...info, name: name || undefined });
     await this.names.load(users);
   }
 

@@ -7,10 +7,10 @@
 
 import { code } from '../errors.js';
 import { isId } from '../format.js';
-import { usersIn } from '../model/content.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
-import { NOT_HOSTED } from '../model/people.js';
-import { pauseFor, throttled } from './throttle.js';
+import { pauseFor } from '../model/outdated.js';
+import { NOT_HOSTED } from '../model/roles.js';
+import { throttled } from './throttle.js';
 
 /** @typedef {import('../../sdk/js/hosted.js').HostedGroup} HostedGroup */
 
@@ -54,8 +54,10 @@ export class HostedGroups {
    * @param {import('../../sdk/js/hosted.js').Hosted} api
    * @param {import('../model/store.js').Store} store
    * @param {import('./names.js').Names} names
+   * @param {typeof import('../model/content.js').usersIn} usersIn
    */
-  constructor(api, store, names) {
+  constructor(api, store, names, usersIn) {
+    this.usersIn = usersIn;
     this.api = api;
     this.store = store;
     this.names = names;
@@ -216,19 +218,19 @@ export class HostedGroups {
     const { people } = this.store;
     const old = people.group(key);
     if (old?.isHosted) this.names.loadGroups(); // the user is probably no longer a member
-    if (old?.isHosted || old?.portrait || old?.remark) people.setGroup(key, NOT_HOSTED);
+    if (old?.isHosted || old?.portrait) people.setGroup(key, NOT_HOSTED);
   }
 
   /** The users whose names the page shows for this group. @param {string} key */
   #inView(key) {
     const { conversations, threads, open, people } = this.store;
     const last = conversations.get(key)?.last;
-    const users = last ? usersIn(last) : [];
+    const users = last ? this.usersIn(last) : [];
     if (key === open) {
       const { users: members = [], pinned = [] } = people.group(key) ?? {};
       users.push(
         people.me.id,
-        ...[...(threads.get(key)?.items ?? []), ...pinned].flatMap(usersIn),
+        ...[...(threads.get(key)?.items ?? []), ...pinned].flatMap(this.usersIn),
         ...members.slice(0, BATCH),
       );
     }
@@ -272,7 +274,7 @@ export class HostedGroups {
       const messages = ids.length ? await this.api.pins(parseKey(key).target) : [];
       const pinned = /** @type {import('../model/types.js').Message[]} */ (messages).filter((m) => !m.recalled);
       people.setGroup(key, { pinned, unseenPins: ids.filter((id) => !messages.some((m) => m.id === id)) });
-      this.names.load(pinned.flatMap(usersIn));
+      this.names.load(pinned.flatMap(this.usersIn));
     } catch (e) {
       if (UNAVAILABLE.has(code(e))) return;
       state.pins = false;

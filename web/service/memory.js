@@ -69,11 +69,12 @@ export class Memory {
     }
   }
 
-  /** The texts of a conversation that the SDK does not keep: refused ones, and those to a chatroom. @param {string} key */
+  /** The texts of a conversation that the SDK does not keep: refused ones, those to a chatroom, and those that wait for their group. @param {string} key */
   #unsent(key) {
     const items = this.store.threads.get(key)?.items ?? [];
+    const isVolatile = parseKey(key).kind === KIND.room || this.store.people.joining.has(key);
     return items
-      .filter(({ state, kind }) => state === 'failed' || (state === 'sending' && kind === KIND.room))
+      .filter(({ state }) => state === 'failed' || (state === 'sending' && isVolatile))
       .filter((item) => textOf(item) !== undefined);
   }
 

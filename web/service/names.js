@@ -5,6 +5,8 @@
 import { isId } from '../format.js';
 import { describe, reactors, usersIn } from '../model/content.js';
 import { hasMembers, keyOf, KIND } from '../model/conversation.js';
+import { pauseFor } from '../model/outdated.js';
+import { throttled } from './throttle.js';
 
 /** Maximum number of users per request. */
 const BATCH = 100;
@@ -14,6 +16,8 @@ const FRESH = 14_000;
 const LISTED = 30;
 /** The names of so many former senders in chatrooms are kept. */
 const MAX_PASSERS_BY = 1000;
+/** In a chatroom with more people, the names of new senders are requested together, after a pause. */
+const CROWD = 250;
 /** How long a list waits for the names of the application, ms. */
 const SUPPLY_WAIT = 1000;
 
@@ -43,6 +47,9 @@ export class Names extends EventTarget {
   #passersBy = new Set();
   /** The user for whose name `#introduce` was last called, or ''. */
   #introduced = '';
+  /** The users whom the messages of chatrooms name. @type {Set<string>} */
+  #inRooms = new Set();
+  #loadCrowd = throttled(() => this.#loadPassersBy(this.#inRooms), (key) => pauseFor(this.store.people.group(key)?.total) * (1 + Math.random() / 4));
   #queued = false;
   /** @type {Promise<void> | undefined} */
   #loadingGroups;
@@ -74,8 +81,10 @@ export class Names extends EventTarget {
     const users = new Set();
     const inRooms = new Set();
     let newGroup = false;
+    let crowded = '';
     for (const c of store.conversations.values()) {
-      if (c.kind === KIND.private || c.kind === KIND.system) users.add(c.target);
+      users.add(c.kind === KIND.system ? c.target : store.people.partner(c));
+      if (c.kind === KIND.room && (store.people.group(c.key)?.total ?? 0) > CROWD) crowded = c.key;
       if (c.last) for (const user of usersIn(c.last)) (c.kind === KIND.room ? inRooms : users).add(user);
       if (hasMembers(c) && !this.#requestedGroups.has(c.key)) {
         this.#requestedGroups.add(c.key);
@@ -88,9 +97,11 @@ export class Names extends EventTarget {
     if (newGroup) this.loadGroups();
     if (!this.#loadingGroups) this.#nameFormerGroups();
     this.load(users);
-    this.#loadPassersBy(inRooms);
+    this.#inRooms = inRooms;
+    if (!crowded) this.#loadPassersBy(inRooms);
+    else if (this.#unknown(inRooms).length) this.#loadCrowd(crowded);
     this.#introduce();
-    this.renew();
+    if (store.conversations.get(store.open)?.kind !== KIND.room) this.renew();
   }
 
   /** Whether the server may leave out this user's name, although the user exists: the two have not written to each other. @param {string} id */
@@ -138,19 +149,19 @@ export class Names extends EventTarget {
     }
   }
 
-  /** Requests the names in the open conversation again, if they are old. @param {{listed?: boolean}} [options] `listed`: also those in the list */
-  renew({ listed = false } = {}) {
-    const { conversations, threads, open } = this.store;
+  /** Requests the names in the open conversation again, if they are old. @param {{listed?: boolean, age?: number}} [options] `listed`: also those in the list */
+  renew({ listed = false, age = FRESH } = {}) {
+    const { conversations, threads, open, people } = this.store;
     const c = conversations.get(open);
     const senders = threads.get(open)?.items.slice(LISTED - BATCH).map((item) => item.from) ?? [];
-    const peers = listed ? this.store.list().slice(0, LISTED).map((one) => (one.kind === KIND.private ? one.target : one.last?.from ?? '')) : [];
-    this.renewUsers(new Set([...(c?.kind === KIND.private ? [c.target] : senders), ...peers]));
+    const peers = listed ? this.store.list().slice(0, LISTED).map((one) => people.partner(one) || (one.last?.from ?? '')) : [];
+    return this.renewUsers(new Set([c ? people.partner(c) : '', ...senders, ...peers]), age);
   }
 
-  /** Requests the names of these users again, if they are old. @param {Iterable<string>} users */
-  renewUsers(users) {
+  /** Requests the names of these users again, if they are old. @param {Iterable<string>} users @param {number} [age] ms */
+  renewUsers(users, age = FRESH) {
     const { people } = this.store;
-    const stale = [...users].filter((id) => id !== people.me.id && isId(id) && Date.now() - (this.#asked.get(id) ?? 0) > FRESH);
+    const stale = [...users].filter((id) => id !== people.me.id && isId(id) && Math.abs(Date.now() - (this.#asked.get(id) ?? 0)) >= age);
     return this.#loadAll(stale);
   }
 

@@ -2,7 +2,7 @@
  * Subscribes to the online status of the users in the open conversation and in the newest ones.
  */
 
-import { keyOf, KIND } from '../model/conversation.js';
+import { hasMembers } from '../model/conversation.js';
 
 /** Maximum number of users in a subscription. */
 const MAX_USERS = 200;
@@ -26,13 +26,13 @@ export class Presence {
     client.addEventListener('presence', (e) => {
       const { user, online } = /** @type {CustomEvent} */ (e).detail;
       store.people.presence(user, online);
-      if (!online) store.setTyping(keyOf(KIND.private, user), null);
+      if (!online) for (const key of [...store.typing.keys()]) store.setTyping(key, null, user);
     });
     client.addEventListener('state', (e) => {
       if (/** @type {CustomEvent} */ (e).detail.state === 'connected') this.#later();
     });
     store.addEventListener('change', (e) => {
-      if (/** @type {CustomEvent} */ (e).detail.part === 'list') this.#later();
+      if (/** @type {CustomEvent} */ (e).detail.part !== 'thread') this.#later();
     });
   }
 
@@ -44,12 +44,13 @@ export class Presence {
   }
 
   async #subscribe() {
-    const chats = this.store.list().filter((c) => c.kind === KIND.private);
+    const { people } = this.store;
+    const chats = this.store.list().filter((c) => people.partner(c));
     const open = chats.findIndex((c) => c.key === this.store.open);
     if (open >= MAX_USERS) chats[MAX_USERS - 1] = chats[open];
-    const users = chats.slice(0, MAX_USERS).map((c) => c.target);
-    const hasWritten = (/** @type {import('../model/types.js').Conversation} */ c) => c.last?.mine === false || this.#writers.has(c.target);
-    if (this.store.rights.forbids('lookup')) this.#writers = new Set(chats.slice(0, MAX_USERS).filter(hasWritten).map((c) => c.target));
+    const users = [...new Set(chats.slice(0, MAX_USERS).map((c) => people.partner(c)))];
+    const hasWritten = (/** @type {import('../model/types.js').Conversation} */ c) => hasMembers(c) || c.last?.mine === false || this.#writers.has(c.target);
+    if (this.store.rights.forbids('lookup')) this.#writers = new Set(chats.slice(0, MAX_USERS).filter(hasWritten).map((c) => people.partner(c)));
     const key = [...users, ...this.#writers].sort().join('\n');
     if (key === this.#subscribed || !this.store.rights.mayWatch || this.client.state !== 'connected') return;
     this.#subscribed = key;

@@ -3,7 +3,7 @@
  */
 
 import { code } from '../errors.js';
-import { keyOf, KIND } from '../model/conversation.js';
+import { keyOf, KIND, parseKey } from '../model/conversation.js';
 import { ROOMS } from './stored.js';
 
 /** Messages that are loaded when the user joins. */
@@ -59,10 +59,11 @@ export class Rooms extends EventTarget {
     this.store.removeConversation(keyOf(KIND.room, target));
   }
 
-  /** Updates the number of members. @param {string} target */
-  async count(target) {
-    const { total } = await this.client.roomInfo(target, { limit: 0 });
-    this.store.people.setGroup(keyOf(KIND.room, target), { total });
+  /** Updates the number of members. @param {string} key */
+  async count(key) {
+    if (key !== this.store.open) return;
+    const { total } = await this.client.roomInfo(parseKey(key).target, { limit: 0 });
+    this.store.people.setGroup(key, { total });
   }
 
   /** Loads the members who have joined last. @param {string} target @returns {Promise<string[]>} */

@@ -1,17 +1,6 @@
 /**
- * Combines the changes of a group, so that a burst of them causes few requests.
+ * Combines calls, so that a burst of them causes few requests.
  */
-
-/** Shortest and longest pause, ms. */
-const SHORTEST = 250;
-const LONGEST = 3000;
-const LONGEST_AFTER_HINT = 30_000;
-
-/** The server counts the members for each answer, so a larger group gets a longer pause: 1 ms per member. @param {number} [members] */
-export const pauseFor = (members = 0) => Math.min(LONGEST, Math.max(SHORTEST, members));
-
-/** The pause after `group_changed`, which all members can get each second: 10 ms per member. @param {number} [members] */
-export const pauseAfterHint = (members = 0) => Math.min(LONGEST_AFTER_HINT, Math.max(SHORTEST, 10 * members));
 
 /**
  * Returns a function that calls `run` at once. Further calls with the same key during the pause lead to one more run after it.

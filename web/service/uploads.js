@@ -150,6 +150,8 @@ export class Uploads {
     this.#queue = this.#queue.then(async () => {
       try {
         signal.throwIfAborted();
+        const admission = this.chat.admit(key);
+        if (admission) await admission.then(() => signal.throwIfAborted());
         const uploaded = await run({ onProgress, signal });
         const content = item.isQuoteGone ? withoutQuote({ ...item, content: uploaded }).content : uploaded;
         signal.throwIfAborted();

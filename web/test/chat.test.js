@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Chat } from '../service/chat.js';
 import { annsStore, error, FakeClient, groupMessage, message, settle } from './support/client.js';
+import { servicesOf } from './support/services.js';
 
 const BO = '1:bo';
 
@@ -10,7 +11,7 @@ async function started(t, attention = () => 'reading') {
   t.mock.timers.enable({ apis: ['setTimeout', 'Date'], now: 1_000_000 });
   const client = new FakeClient();
   const store = annsStore();
-  const chat = new Chat(client, store, attention);
+  const { chat } = servicesOf(client, store, { attention });
   client.conversationsOnServer = [{ kind: 1, target: 'bo', unread: 2, last: message(3) }];
   await chat.start('token');
   return { client, store, chat };
@@ -54,6 +55,8 @@ test('a message is read if the user sees it in the focused window', async (t) =>
   await settle();
   chat.markRead();
   client.emit('message', message(4));
+  assert.equal(store.unread, 1, 'it is not drawn yet');
+  chat.markRead();
   await settle();
   assert.deepEqual(client.requests('read').at(-1), [1, 'bo', 'm004']);
   assert.equal(store.unread, 0);

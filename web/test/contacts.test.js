@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { tables } from '../i18n.js';
 import { Texts, translate } from '../language.js';
-import { preview } from '../model/content.js';
+import { preview, usersIn } from '../model/content.js';
 import { findJoinLink, joinAddress } from '../model/join-link.js';
 import { matching } from '../model/mentions.js';
 import { canRemove, canRename, hasNewAnnouncement } from '../model/roles.js';
@@ -232,7 +232,7 @@ function hostedGroups(groups) {
     pins: answer('pins', () => [groupMessage(1)]),
   };
   const names = { load() {}, loadGroups: () => asked.push('groups') };
-  return { store, asked, hosted: new HostedGroups(api, store, names) };
+  return { store, asked, hosted: new HostedGroups(api, store, names, usersIn) };
 }
 
 test('only the open group is requested, once, and again after a hint', async () => {

@@ -2,23 +2,19 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Chat } from '../service/chat.js';
-import { Groups } from '../service/groups.js';
-import { Names } from '../service/names.js';
 import { annsStore, error, FakeClient, groupMessage, settle } from './support/client.js';
+import { pass as passMs, servicesOf } from './support/services.js';
 
 const CLUB = { kind: 3, target: 'club' };
 const KEY = '3:club';
 
 /** Ann's page, and the club as the server has it. */
 async function start(t, users) {
-  t.mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+  t.mock.timers.enable({ apis: ['setTimeout', 'Date'], now: 1_000_000 });
   const club = { name: 'Old', users };
   const client = new FakeClient();
   const store = annsStore();
-  const names = new Names(client, store);
-  const groups = new Groups(client, store, names);
-  const chat = new Chat(client, store, () => 'away');
+  const { names, groups, chat } = servicesOf(client, store);
   const forMembers = (answer) => (club.users.includes('ann') ? answer : error('not_member'));
   client.answers.groups = () => (club.users.includes('ann') ? [{ ...CLUB, name: club.name }] : []);
   client.answers.history = () => forMembers({ messages: [groupMessage(1)], more: false });
@@ -35,11 +31,7 @@ async function start(t, users) {
   store.touch(KEY, 1);
   await settle();
 
-  async function pass(seconds) {
-    await settle();
-    t.mock.timers.tick(seconds * 1000);
-    await settle();
-  }
+  const pass = (seconds) => passMs(t, seconds * 1000, 250);
   function change(fields, event = 'group_changed') {
     Object.assign(club, fields);
     client.emit(event, event === 'live' ? {} : CLUB);

@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describe } from '../model/content.js';
-import { Chat } from '../service/chat.js';
 import { Connection } from '../service/connection.js';
 import { Groups } from '../service/groups.js';
 import { Names } from '../service/names.js';
 import { Presence } from '../service/presence.js';
 import { Search } from '../service/search.js';
 import { annsStore, FakeClient, message, settle } from './support/client.js';
+import { servicesOf } from './support/services.js';
 
 const BO = '1:bo';
 const range = (from, to) => Array.from({ length: to - from + 1 }, (_, i) => from + i);
@@ -18,7 +18,7 @@ const range = (from, to) => Array.from({ length: to - from + 1 }, (_, i) => from
 async function withHistory(t, conversation) {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const [client, store] = [new FakeClient(), annsStore()];
-  const chat = new Chat(client, store, () => 'away');
+  const { chat } = servicesOf(client, store);
   client.conversationsOnServer = [{ kind: 1, target: 'bo', last: message(500), ...conversation }];
   client.answers.history = (_kind, _target, { before = 'z' }) => {
     const older = range(1, 500)

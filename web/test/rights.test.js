@@ -172,6 +172,7 @@ test('a session that may only read sends no read mark and watches nobody', async
     store.addHistory(store.conversation(1, 'bo').key, [], false, true);
     store.setOpen('1:bo');
     client.emit('message', message(1));
+    chat.markRead();
     chat.sendTyping();
     t.mock.timers.tick(50);
     await settle();

@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Chat } from '../service/chat.js';
 import { Connection, PATIENCE } from '../service/connection.js';
 import { Groups } from '../service/groups.js';
 import { Names } from '../service/names.js';
 import { Presence } from '../service/presence.js';
-import { Refresher } from '../service/refresher.js';
 import { Rooms } from '../service/rooms.js';
 import { Search } from '../service/search.js';
 import { annsStore, error, FakeClient, groupMessage, message, settle } from './support/client.js';
+import { pass, servicesOf } from './support/services.js';
 
 function services() {
   const client = new FakeClient();
@@ -82,8 +81,9 @@ test('members are loaded in pages', async () => {
   assert.equal(store.people.name('cy'), 'CY');
 });
 
-test('a removed member can no longer write', async () => {
-  const { client, store } = services();
+test('a removed member can no longer write', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const { client, store } = servicesOf(new FakeClient(), annsStore());
   client.answers.groups = [{ kind: 2, target: 'd-1', name: 'Trip' }];
   const notice = (n, type, extension) => groupMessage(n, { kind: 2, target: 'd-1', type: 'RC:DizNtf', counted: false, content: { type, extension } });
   store.addMessage(notice(1, 1, 'ann'), false);
@@ -93,7 +93,7 @@ test('a removed member can no longer write', async () => {
   client.answers.groups = [];
   store.addMessage(notice(2, 4, 'ann'), false);
   client.emit('message', notice(2, 4, 'ann'));
-  await settle();
+  await pass(t, 1);
   assert.equal(store.people.isFormer(c), true);
   assert.equal(store.people.peer(c).name, 'Trip', 'the name stays');
 });
@@ -108,8 +108,7 @@ test('a user who leaves a group no longer sees it', async () => {
 
 test('who has read the newest message in a group is requested when somebody writes, until everybody has', async (t) => {
   t.mock.timers.enable({ apis: ['setInterval', 'setTimeout'] });
-  const { client, store, groups } = services();
-  const chat = new Chat(client, store, () => 'reading');
+  const { client, store, chat, sync } = servicesOf(new FakeClient(), annsStore());
   let readers = { users: [], total: 2 };
   client.answers.readers = () => readers;
   client.answers.members = { users: ['ann', 'bo', 'cy'], more: false, total: 3 };
@@ -117,24 +116,21 @@ test('who has read the newest message in a group is requested when somebody writ
   await chat.start('token');
   store.addMessage(groupMessage(1, { mine: true, from: 'ann' }), true);
   await settle();
-  const refresher = new Refresher({ store, chat, groups, rooms: /** @type {any} */ (null), visible: () => true });
-  refresher.start();
+  sync.start();
   client.pages.push({ messages: [groupMessage(1, { mine: true, from: 'ann' })], more: false });
   chat.openConversation('3:club');
-  await settle();
+  await pass(t, 1);
   const item = store.thread('3:club').items[0];
   assert.deepEqual(item.readers, { users: [], total: 2 });
   readers = { users: ['bo'], total: 2 };
   client.emit('message', groupMessage(2));
-  await settle();
+  await pass(t, 1);
   assert.equal(item.readers.users.length, 1);
   readers = { users: ['bo', 'cy'], total: 2 }; // a read mark that the server has delayed
-  t.mock.timers.tick(3000);
-  await settle();
+  await pass(t, 3050);
   assert.equal(item.readers.users.length, 2);
   const requests = client.requests('readers').length;
-  t.mock.timers.tick(60_000);
-  await settle();
+  await pass(t, 60_000, 1000);
   assert.equal(client.requests('readers').length, requests);
 });
 

@@ -10,7 +10,7 @@ import { Links } from '../../view/links.js';
 const texts = new Texts('en');
 
 /** As much of a `Ui` as needs no document. */
-export const ui = { texts, t: texts.t, links: new Links(), has: () => true };
+export const ui = { texts, t: texts.t, links: new Links(), has: () => true, site: { greeting: '', isCompact: false, messageActions: () => [], conversationActions: () => [] } };
 
 /** What the rows of a thread ask, for a session without limits. */
 export const rowActions = {
@@ -27,6 +27,7 @@ export class FakeClient extends EventTarget {
   /** Results and errors by method name; others resolve without a value. */
   answers = {
     connect: { user: 'ann', name: 'Ann', portrait: '' },
+    profile: { name: 'Ann', portrait: '', editable: [] },
     blocks: [], groups: [], users: (ids) => new Map(ids.map((id) => [id, { id, name: id.toUpperCase(), portrait: '' }])),
     watch: (users) => new Set(users),
     conversations: () => ({ conversations: this.conversationsOnServer, more: false }),
@@ -40,7 +41,7 @@ export class FakeClient extends EventTarget {
     super();
     const methods = ['connect', 'disconnect', 'conversations', 'conversation', 'removeConversation', 'setConversation', 'blocks', 'block', 'unblock', 'users',
       'searchUsers', 'watch', 'groups', 'createGroup', 'addMembers', 'removeMembers', 'leaveGroup', 'setGroup', 'members', 'readers', 'read', 'recall', 'history',
-      'send', 'joinRoom', 'leaveRoom', 'roomInfo'];
+      'send', 'joinRoom', 'leaveRoom', 'roomInfo', 'profile'];
     for (const name of methods) {
       this[name] = async (...args) => {
         this.asked.push([name, ...args]);

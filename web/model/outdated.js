@@ -1,0 +1,119 @@
+/**
+ * Which parts of the page's state an event makes outdated. Pure. service/sync.js loads these parts again.
+ */
+
+import { hasMembers, keyOf, KIND, parseKey } from './conversation.js';
+
+/**
+ * @typedef {'list' | 'groups' | 'blocks' | 'profile' | 'names' | 'conversation' | 'thread' | 'members' | 'readers' | 'viewers'} Part
+ *   the first five exist once, and the others for each conversation
+ * @typedef {[part: Part, key?: string, pause?: number]} Outdated `pause`: the shortest time since the last load of this part, ms
+ * @typedef {object} Situation
+ * @property {import('./store.js').Store} store
+ * @property {string} only key of the only conversation that is shown, or ''
+ * @typedef {(situation: Situation, detail: any) => (Outdated | false)[]} Rule
+ */
+
+/** Pause for what rarely changes, and for all that the viewers of a large chatroom request, ms. */
+const RARELY = 60_000;
+/** Pause for a group whose size is not known, and for names, ms. */
+const SOON = 10_000;
+/** Shortest and longest pause for what the user expects at once, ms. */
+const SHORTEST = 250;
+const LONGEST = 3000;
+
+/** More members cause more requests, so a larger group gets a longer pause: 1 ms per member. @param {number} [members] */
+export const pauseFor = (members = 0) => Math.min(LONGEST, Math.max(SHORTEST, members));
+
+/** @param {Situation} situation @param {string} key @returns {number} 0: not known */
+const sizeOf = ({ store }, key) => store.people.group(key)?.total ?? 0;
+
+/** @param {string} key */
+const isRoom = (key) => parseKey(key).kind === KIND.room;
+
+/** @param {string} key */
+const isGroup = (key) => hasMembers(parseKey(key));
+
+/** All that depends on the members and settings of a group. @param {Situation} situation @param {string} key @param {number} pause @returns {ReturnType<Rule>} */
+function group(situation, key, pause) {
+  const { open, conversations } = situation.store;
+  return [
+    ['groups', '', pause],
+    ['conversation', key, conversations.get(key)?.unread ? Math.min(pause, LONGEST) : pause],
+    (key === open || sizeOf(situation, key) > 0) && ['members', key, pause],
+    key === open && ['thread', key, pause],
+  ];
+}
+
+/** @type {Rule} */
+const conversation = (_, { kind, target }) => [['conversation', keyOf(kind, target)]];
+
+/** The readers of the user's newest message in a group, or the number of people in a chatroom. @type {Rule} */
+function audience(situation) {
+  const { open } = situation.store;
+  return [
+    isGroup(open) && ['readers', open],
+    isRoom(open) && ['viewers', open, Math.min(RARELY, 60 * sizeOf(situation, open))],
+  ];
+}
+
+/** What no frame announces. @param {Situation} situation @param {number} namesPause @param {number} pause @returns {ReturnType<Rule>} */
+const unannounced = ({ store }, namesPause, pause) => [
+  ['names', '', isRoom(store.open) ? RARELY : namesPause],
+  pause < Infinity && ['profile', '', pause],
+  pause < Infinity && ['blocks', '', pause],
+];
+
+/** By event of the SDK. @type {Record<string, Rule>} */
+export const AFTER_EVENT = {
+  read: conversation,
+  recall(situation, recall) {
+    const { unread } = situation.store.conversations.get(keyOf(recall.kind, recall.target)) ?? {};
+    return recall.delete || unread ? conversation(situation, recall) : [];
+  },
+  amended(situation, amendment) {
+    const { what, kind, target } = amendment;
+    const mayMoveMention =
+      what === 'edit' && hasMembers(amendment) && situation.store.conversations.get(keyOf(kind, target))?.unread;
+    return what === 'hide' || what === 'clear' || mayMoveMention ? conversation(situation, amendment) : [];
+  },
+  message(situation, { kind, target, type }) {
+    const key = keyOf(kind, target);
+    // Older nodes add members without a hint. Any message of a former group is a sign of that.
+    const isSign = type === 'RC:DizNtf' || type === 'RC:GrpNtf' || situation.store.people.isFormer({ key, kind });
+    return isSign && isGroup(key) ? group(situation, key, pauseFor(sizeOf(situation, key))) : [];
+  },
+  changed(situation, { what, target }) {
+    const key = keyOf(KIND.group, target);
+    const size = sizeOf(situation, key);
+    return what === 'group' && size ? group(situation, key, pauseFor(size)) : [];
+  },
+  // All members can get this hint each second.
+  group_changed(situation, { kind, target }) {
+    const key = keyOf(kind, target);
+    const size = sizeOf(situation, key);
+    const isWatched = size > 0 || key === situation.store.open;
+    return group(situation, key, isWatched ? Math.min(RARELY / 2, Math.max(SHORTEST, 10 * size)) : SOON);
+  },
+  // The node does not store hints and settings for a device without a session.
+  live: ({ store: { open }, only }) => [
+    ['list'],
+    ['blocks'],
+    ['profile'],
+    !isRoom(only) && ['groups'],
+    isGroup(open) && ['members', open],
+    ['thread', open],
+  ],
+};
+
+/** By event of the page. @type {Record<'opened' | 'audience' | 'focus' | 'tick', Rule>} */
+export const AFTER_USE = {
+  // Threads and members are not kept up to date while their conversation is closed.
+  opened: ({ store: { open, threads, people } }) => [
+    threads.get(open)?.loaded === true && ['thread', open],
+    isGroup(open) && !people.isProposed(open) && ['members', open],
+  ],
+  audience,
+  focus: (situation) => unannounced(situation, SOON, isRoom(situation.only) ? RARELY : 0),
+  tick: (situation) => unannounced(situation, 0, isRoom(situation.only) ? Infinity : RARELY),
+};

@@ -1,0 +1,46 @@
+/**
+ * Lets the site create a proposed group before the user's first message, and waits until the user's node knows the membership.
+ * The node that the site's back end calls can be ahead of it.
+ */
+
+import { code } from '../errors.js';
+import { parseKey } from '../model/conversation.js';
+
+/** The pauses between the requests for the membership, ms. After the last one, the message fails with `not_member`. */
+const PAUSES = [100, 200, 400, 800, 1500, 3000, 4000];
+
+/**
+ * @param {import('../model/types.js').Client} client
+ * @param {import('../model/store.js').Store} store
+ * @param {string} key
+ * @returns {Promise<void> | undefined} what a message to this conversation has to wait for. Messages share it, and so keep their order
+ */
+export function admit(client, store, key) {
+  const { people } = store;
+  const prepare = people.isProposed(key) && people.proposal?.prepare;
+  if (prepare && !people.joining.has(key)) {
+    const joining = join(client, store, key, prepare).finally(() => people.joining.delete(key));
+    people.joining.set(key, joining);
+  }
+  return people.joining.get(key);
+}
+
+/** @param {import('../model/types.js').Client} client @param {import('../model/store.js').Store} store @param {string} key @param {() => unknown} prepare */
+async function join(client, store, key, prepare) {
+  const { kind, target } = parseKey(key);
+  await prepare();
+
+  for (let attempt = 0; ; attempt++) {
+    try {
+      await client.members(kind, target, { limit: 1 });
+      break;
+    } catch (e) {
+      if (code(e) !== 'not_member' || attempt === PAUSES.length) throw e;
+      await new Promise((resolve) => setTimeout(resolve, PAUSES[attempt]));
+    }
+  }
+
+  store.people.setGroup(key, { member: true });
+  for (const part of /** @type {const} */ (['members', 'thread'])) store.outdate(part, key);
+  store.outdate('groups');
+}

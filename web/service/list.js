@@ -1,0 +1,88 @@
+/**
+ * Loads the list of conversations, or one of its entries.
+ *
+ * An answer can be older than an event that has arrived during its request. That conversation is then marked as outdated.
+ */
+
+import { keyOf, KIND, parseKey } from '../model/conversation.js';
+
+/** Conversations per request, and how many are loaded until the user asks for more. */
+const PAGE = 200;
+const STEP = 1000;
+
+/** What events change in a conversation. @param {import('../model/types.js').Conversation | undefined} c */
+const stampOf = (c) => c && [c.last?.id, c.last?.edited, c.last?.recalled, c.unread, c.dnd, c.pinned].join();
+
+/** Whether its last message is one that the node has sent and keeps. @param {import('../model/types.js').Conversation} c */
+const isReceived = ({ last }) => last !== null && !last.cached && last.stored !== false;
+
+export class List {
+  /** Whether the node has answered once. */
+  isLoaded = false;
+
+  /**
+   * @param {import('../model/types.js').Client} client
+   * @param {import('../model/store.js').Store} store
+   * @param {(key: string) => boolean} postpones whether an answer is of no use yet. The caller then loads the conversation later
+   */
+  constructor(client, store, postpones) {
+    this.client = client;
+    this.store = store;
+    this.postpones = postpones;
+  }
+
+  /** Loads the newest conversations, or older ones. @param {string} [before] `nextConversations` of the store */
+  async load(before) {
+    const { store } = this;
+    const stamps = new Map([...store.conversations.values()].filter(isReceived).map((c) => [c.key, stampOf(c)]));
+    const isFirstPage = !before;
+    const listed = new Set();
+
+    let loaded = 0;
+    do {
+      const { conversations, more, next } = await this.client.conversations({ limit: PAGE, before, preview: true });
+      for (const entry of conversations) {
+        const key = keyOf(entry.kind, entry.target);
+        listed.add(key);
+        this.#take(key, entry, stamps.get(key));
+      }
+      loaded += conversations.length;
+      before = more ? next : undefined;
+    } while (before && loaded < STEP);
+    store.setNextConversations(before ?? '');
+
+    this.isLoaded = true;
+
+    // A missing one may be hidden, or may have moved up during the requests.
+    for (const c of isFirstPage ? store.conversations.values() : []) {
+      const isExpected = isReceived(c) && !c.isUnlisted && c.last && c.last.id > (before ?? '');
+      if (isExpected && !listed.has(c.key)) store.outdate('conversation', c.key);
+    }
+  }
+
+  /** @param {string} key */
+  async loadOne(key) {
+    const { kind, target } = parseKey(key);
+    if (kind === KIND.room) return;
+    const stamp = stampOf(this.store.conversations.get(key));
+    this.#take(key, await this.client.conversation(kind, target, { preview: true }), stamp);
+    this.isLoaded = true;
+  }
+
+  /**
+   * @param {string} key
+   * @param {any} entry a conversation of docs/protocol.md; null: the list does not have it
+   * @param {string | undefined} requested the stamp of the conversation when the request began
+   */
+  #take(key, entry, requested) {
+    const { store } = this;
+    if (this.postpones(key)) return;
+    const stamp = () => stampOf(store.conversations.get(key));
+    const received = stamp();
+    const isQuiet = received === requested;
+
+    if (!entry) return isQuiet ? store.unlist(key) : store.outdate('conversation', key);
+    const isCurrent = store.mergeConversation(entry, isQuiet);
+    if (!isQuiet && (!isCurrent || (requested && stamp() !== received))) store.outdate('conversation', key);
+  }
+}

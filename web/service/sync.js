@@ -1,0 +1,160 @@
+/**
+ * Keeps the store equal to the node's state, by loading again each part that is outdated. model/outdated.js says which parts an event
+ * outdates, and services add others with `store.outdate`.
+ *
+ * Invariants: a part has one request at a time; a part that is outdated during its request is loaded once more; a request that
+ * fails for a temporary reason is repeated.
+ */
+
+import { code } from '../errors.js';
+import { AFTER_EVENT, AFTER_USE } from '../model/outdated.js';
+
+/** @typedef {import('../model/outdated.js').Part} Part */
+
+/**
+ * @typedef {object} Job
+ * @property {number} loadedAt when its last request began, ms
+ * @property {number} dueAt when its next request begins, ms; Infinity: the part is up to date
+ * @property {ReturnType<typeof setTimeout>} [timer]
+ * @property {Promise<unknown>} [request]
+ */
+
+/** Distance between the events `tick`, ms. */
+const TICK = 15_000;
+/** Nodes combine the read marks of some seconds. So the readers are requested again this long after a message, ms. */
+const AGAIN = 3000;
+/** The entries of this time lead to one request for a conversation, ms. */
+const GATHER = 100;
+/** Pause after one of these errors, ms. */
+const RETRY = 3000;
+const TEMPORARY = ['network', 'timeout', 'busy', 'rate_limited', 'internal'];
+
+export class Sync {
+  /** By part and key. @type {Map<string, Job>} */
+  #jobs = new Map();
+  /** @type {Record<Part, (key: string) => unknown>} */
+  #loaders;
+  /** @type {ReturnType<typeof setInterval> | undefined} */
+  #ticks;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #again;
+  #isStopped = false;
+  /** The open conversation, and whether its messages are loaded. */
+  #open = '';
+  #isLoaded = false;
+
+  /**
+   * @param {Pick<import('../page.js').Page, 'client' | 'store' | 'chat' | 'names' | 'groups' | 'rooms' | 'profile'>} services
+   * @param {object} screen
+   * @param {() => boolean} screen.showsChat whether the user sees any part of the chat
+   * @param {() => boolean} screen.showsThread whether the user sees the open conversation
+   * @param {number} [pace] multiplies the pauses. It differs between pages, so that the members of a group do not ask all at once
+   */
+  constructor({ client, store, chat, names, groups, rooms, profile }, screen, pace = 1 + Math.random() / 4) {
+    this.client = client;
+    this.store = store;
+    this.chat = chat;
+    this.screen = screen;
+    this.pace = pace;
+    this.#loaders = {
+      list: () => chat.isStarted && chat.loadList(),
+      blocks: () => chat.isStarted && chat.loadBlocks(),
+      profile: () => chat.isStarted && profile.load(),
+      groups: () => names.loadGroups(),
+      names: () => names.renew({ listed: !chat.only, age: 0 }),
+      conversation: (key) => (!chat.only || key === chat.only) && chat.list.loadOne(key),
+      thread: (key) => chat.checkThread(key),
+      members: (key) => groups.reloadMembers(key),
+      readers: (key) => screen.showsThread() && chat.loadNewestReaders(key),
+      viewers: (key) => screen.showsThread() && rooms.count(key),
+    };
+
+    const detailOf = (/** @type {Event} */ e) => /** @type {CustomEvent} */ (e).detail;
+    for (const [name, rule] of Object.entries(AFTER_EVENT))
+      client.addEventListener(name, (e) => this.#apply(rule, detailOf(e)));
+    store.addEventListener('outdated', (e) => this.#outdate(detailOf(e)));
+    store.addEventListener('change', () => this.#followOpen());
+    // The sender of a message has read the earlier ones.
+    chat.addEventListener('arrived', (e) => detailOf(e).key === store.open && this.#written());
+    chat.addEventListener('sent', () => this.#written());
+    names.addEventListener('erased', () => chat.reload());
+    groups.addEventListener('replaced', (e) => chat.reloadThread(detailOf(e)));
+  }
+
+  /** Begins to request periodically what no frame announces. */
+  start() {
+    this.#ticks = setInterval(() => {
+      this.#use('tick');
+      this.#use('audience');
+    }, TICK);
+  }
+
+  /** The user may come back from another tab or device. */
+  focused() {
+    this.#use('focus');
+  }
+
+  stop() {
+    this.#isStopped = true;
+    clearInterval(this.#ticks);
+    clearTimeout(this.#again);
+    for (const { timer } of this.#jobs.values()) clearTimeout(timer);
+  }
+
+  #followOpen() {
+    const { open, threads } = this.store;
+    const isLoaded = threads.get(open)?.loaded === true;
+    const isOther = open !== this.#open;
+    const hasAppeared = isLoaded && (isOther || !this.#isLoaded);
+    this.#open = open;
+    this.#isLoaded = isLoaded;
+    if (isOther) this.#apply(AFTER_USE.opened);
+    if (hasAppeared) this.#apply(AFTER_USE.audience);
+  }
+
+  #written() {
+    this.#use('audience');
+    clearTimeout(this.#again);
+    this.#again = setTimeout(() => this.#use('audience'), AGAIN);
+  }
+
+  /** A hidden or disconnected chat does not poll. @param {keyof typeof AFTER_USE} name */
+  #use(name) {
+    if (this.screen.showsChat() && this.client.state === 'connected') this.#apply(AFTER_USE[name]);
+  }
+
+  /** @param {import('../model/outdated.js').Rule} rule @param {unknown} [detail] of the event */
+  #apply(rule, detail) {
+    const parts = rule({ store: this.store, only: this.chat.only }, detail);
+    for (const outdated of parts) if (outdated) this.#outdate(outdated);
+  }
+
+  /** @param {import('../model/outdated.js').Outdated} outdated */
+  #outdate([part, key = '', pause = 0]) {
+    const id = `${part} ${key}`;
+    const job = this.#jobs.get(id) ?? { loadedAt: 0, dueAt: Infinity };
+    this.#jobs.set(id, job);
+
+    const now = Date.now();
+    const elapsed = job.loadedAt ? Math.abs(now - job.loadedAt) : Infinity; // the clock can be set back
+    const delay = Math.max(part === 'conversation' ? GATHER : 0, pause * this.pace - elapsed);
+    if (this.#isStopped || now + delay >= job.dueAt) return;
+
+    job.dueAt = now + delay;
+    clearTimeout(job.timer);
+    job.timer = setTimeout(() => (job.request = this.#load(job, part, key)), delay);
+  }
+
+  /** @param {Job} job @param {Part} part @param {string} key */
+  async #load(job, part, key) {
+    await job.request;
+    if (this.#isStopped) return;
+    job.dueAt = Infinity;
+    job.loadedAt = Date.now();
+    try {
+      await this.#loaders[part](key);
+    } catch (e) {
+      if (TEMPORARY.includes(code(e))) this.#outdate([part, key, RETRY]);
+    }
+  }
+}

@@ -1,0 +1,171 @@
+/** How changes from outside reach the page, and how many requests that takes. tests/services/page-state.test.js has random ones. */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Reading } from '../reading.js';
+import { annsStore, error, FakeClient, groupMessage, message, settle } from './support/client.js';
+import { pass, servicesOf } from './support/services.js';
+
+const BO = '1:bo';
+const CLUB = { kind: 3, target: 'club' };
+
+/** Ann's page, with an unread message from Bo and one in the club. */
+async function started(t, options) {
+  t.mock.timers.enable({ apis: ['setTimeout', 'setInterval', 'Date'], now: 1_000_000 });
+  const page = servicesOf(new FakeClient(), annsStore(), options);
+  const { client, store, chat, sync } = page;
+  client.conversationsOnServer = [
+    { ...CLUB, unread: 1, last: groupMessage(2) },
+    { kind: 1, target: 'bo', unread: 1, last: message(1) },
+  ];
+  client.answers.groups = [{ ...CLUB, name: 'Club' }];
+  await chat.start('token');
+  sync.start();
+  await pass(t, 200);
+  return { ...page, listed: () => store.list().map(({ key }) => key) };
+}
+
+test('a chat that is hidden on another device leaves the list, until it has a new message', async (t) => {
+  const { client, listed } = await started(t);
+  const hidden = client.conversationsOnServer.pop();
+  client.emit('read', { kind: 1, target: 'bo', removed: true });
+  await pass(t, 200);
+  assert.deepEqual(listed(), ['3:club']);
+
+  client.conversationsOnServer.push({ ...hidden, last: message(3) });
+  client.emit('message', message(3));
+  await pass(t, 200);
+  assert.deepEqual(listed(), [BO, '3:club']);
+});
+
+test('a hidden chat keeps its row while it has a draft', async (t) => {
+  const { client, store, listed } = await started(t);
+  store.setDraft(BO, 'Dear Bo');
+  client.conversationsOnServer.pop();
+  client.emit('read', { kind: 1, target: 'bo', removed: true });
+  await pass(t, 200);
+  assert.deepEqual([listed(), store.unread], [['3:club', BO], 1]);
+});
+
+test('the unread messages of a group no longer count when the user is removed', async (t) => {
+  const { client, store } = await started(t);
+  assert.equal(store.unread, 2);
+  client.conversationsOnServer.shift();
+  client.answers.groups = [];
+  client.emit('group_changed', CLUB);
+  await pass(t, 200);
+  assert.equal(store.unread, 1);
+});
+
+test('a new session loads the settings and blocks that have changed without it', async (t) => {
+  const { client, store } = await started(t);
+  store.people.setBlocked('cy', true);
+  client.conversationsOnServer[0].dnd = true;
+  client.answers.blocks = ['di'];
+  client.emit('live', {});
+  await pass(t, 200);
+  assert.deepEqual([store.unread, [...store.people.blocked]], [1, ['di']]);
+});
+
+test('a request that has failed for a temporary reason is repeated, and no other', async (t) => {
+  const { client } = await started(t);
+  for (const [code, requests] of Object.entries({ not_allowed: 1, busy: 3 })) {
+    client.asked = [];
+    client.answers.conversation = error(code);
+    client.emit('read', CLUB);
+    await pass(t, 7000);
+    assert.equal(client.requests('conversation').length, requests, code);
+  }
+});
+
+test('an answer that is older than an event does not last', async (t) => {
+  const { client, store } = await started(t);
+  const { conversation } = client.answers;
+  client.answers.conversation = (kind, target) => {
+    const older = { ...conversation(kind, target) };
+    client.answers.conversation = conversation;
+    client.conversationsOnServer[0].pinned = true;
+    client.emit('setting', { ...CLUB, pinned: true });
+    return older;
+  };
+  client.emit('read', CLUB);
+  await pass(t, 500);
+  assert.equal(store.conversations.get('3:club').pinned, true);
+});
+
+test('a hidden chat does not poll', async (t) => {
+  let isVisible = false;
+  const { client } = await started(t, { isVisible: () => isVisible });
+  client.asked = [];
+  await pass(t, 60_000, 1000);
+  assert.deepEqual(client.asked, []);
+  isVisible = true;
+  await pass(t, 16_000, 1000);
+  assert.deepEqual(client.asked.map(([name]) => name).sort(), ['blocks', 'profile', 'users']);
+});
+
+test('missed messages get the divider, and are not read before all are there', async (t) => {
+  const { client, store, chat } = await started(t, { attention: () => 'reading' });
+  const page = { client, store, chat, host: { isVisible: () => true }, thread: { hasShownAll: true } };
+  const reading = Object.assign(new Reading(page), { attention: () => 'reading' });
+  client.pages.push({ messages: [message(1)], more: false });
+  chat.openConversation(BO);
+  await settle();
+  reading.read();
+  await settle();
+  store.clearDivider(BO);
+
+  client.emit('state', { state: 'waiting' });
+  client.emit('state', { state: 'connected' });
+  for (const n of [10, 11, 12]) {
+    client.emit('message', message(n));
+    reading.read();
+  }
+  const read = () => client.requests('read').map(([, , id]) => id);
+  assert.deepEqual([store.thread(BO).divider, read()], ['m010', ['m001']]);
+
+  client.emit('live', {});
+  page.thread.hasShownAll = false;
+  reading.read();
+  assert.deepEqual(read(), ['m001'], 'the user has not scrolled down');
+  page.thread.hasShownAll = true;
+  reading.read();
+  assert.deepEqual(read(), ['m001', 'm012']);
+});
+
+test('a viewer of a large chatroom makes few requests', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'setInterval', 'Date'], now: 1_000_000 });
+  const { client, store, chat, rooms, sync } = servicesOf(new FakeClient(), annsStore());
+  client.answers.joinRoom = { messages: [], total: 10_000 };
+  client.answers.roomInfo = { total: 10_001 };
+  chat.only = '4:show';
+  await chat.start('token');
+  chat.openConversation(await rooms.join('show'));
+  sync.start();
+  await pass(t, 1000);
+
+  client.asked = [];
+  for (let n = 1; n <= 450; n++) {
+    client.emit('message', message(n, { kind: 4, target: 'show', from: `fan${n}` }));
+    await pass(t, 333, 333);
+  }
+  await pass(t, 4000, 500);
+  const { users, ...others } = Object.fromEntries(client.asked.map(([name]) => [name, client.requests(name).length]));
+  assert.deepEqual(others, { roomInfo: 2 });
+  assert.ok(users <= 55, `${users} requests for names in 150 s`);
+  assert.deepEqual([store.people.name('fan450'), store.people.group('4:show').total], ['FAN450', 10_001]);
+});
+
+test('a failed message has the words with which the back end has refused it', async (t) => {
+  const { client, store, chat } = await started(t);
+  client.answers.send = Object.assign(error('not_allowed'), { reason: 'Slow mode: wait 8 seconds' });
+  chat.send('RC:TxtMsg', { content: 'Hello' }, BO);
+  await settle();
+  const [item] = store.thread(BO).items;
+  assert.deepEqual([item.error, item.reason], ['not_allowed', 'Slow mode: wait 8 seconds']);
+
+  client.answers.send = error('blocked');
+  chat.retry(item);
+  await settle();
+  assert.deepEqual([item.error, item.reason], ['blocked', '']);
+});
