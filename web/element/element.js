@@ -10,15 +10,20 @@ import { code } from '../errors.js';
 import { findJoinLink } from '../model/join-link.js';
 import { parts } from '../parts.js';
 import { ADDRESS_NAMES, addressOf, keyFrom } from './address.js';
+import { isOn, joinPageOf, lookOf, watchLanguage } from './attributes.js';
+import { recall, remember } from './remember.js';
 import { Session } from './session.js';
 import { addStyle, Shell } from './shell.js';
 import { countUnread } from './unread.js';
+import { warn } from './warn.js';
 
 /**
+ * @typedef {import('./types.js').Actions} Actions
  * @typedef {import('./types.js').Address} Address
  * @typedef {import('./types.js').Events} Events
  * @typedef {import('./types.js').Message} Message
  * @typedef {import('./types.js').Renderer} Renderer
+ * @typedef {import('./types.js').Subject} Subject
  * @typedef {import('./types.js').User} User
  * @typedef {import('./session.js').Failure} Failure
  */
@@ -39,7 +44,11 @@ import { countUnread } from './unread.js';
  */
 
 /** A page can set these before the element is defined. */
-const PROPERTIES = ['token', 'getToken', 'getUsers', 'renderers'];
+const PROPERTIES = ['token', 'getToken', 'getUsers', 'renderers', 'subject', 'prepare', 'actions'];
+/** Those that are no attributes, by the name that they would have. */
+const ONLY_PROPERTIES = new Map(PROPERTIES.slice(1).map((name) => [name.toLowerCase(), name]));
+/** An element that the page has told nothing about the user warns after this time, ms. */
+const LOGIN_PATIENCE = 5000;
 /** With this share of the chat on the screen, its messages count as seen. */
 const SEEN = 0.3;
 
@@ -67,6 +76,9 @@ export class HongyanChat extends Base {
     'disable',
     'label',
     'room-title',
+    'greeting',
+    'layout',
+    ...ONLY_PROPERTIES.keys(),
   ];
 
   /** @type {string | null} */
@@ -77,6 +89,18 @@ export class HongyanChat extends Base {
   #getUsers = null;
   /** @type {Record<string, Renderer>} */
   #renderers = {};
+  /** As the page has set them: site.js checks them. @type {Subject | null} */
+  #subject = null;
+  /** @type {((conversation: Address) => unknown) | null} */
+  #prepare = null;
+  /** @type {Actions | null} */
+  #actions = null;
+  /** Whether the page has set `token` or `getToken`, if only to null. */
+  #knowsLogin = false;
+  /** Aborts when the element leaves the document. @type {AbortController | null} */
+  #presence = null;
+  /** What the last page had open, until the chat is shown. @type {import('./remember.js').OpenChat | null | undefined} */
+  #recalled;
 
   #shell = new Shell(this.attachShadow({ mode: 'open' }), {
     toggle: () => (this.#isExpanded ? this.close() : this.open().catch(() => {})),
@@ -133,7 +157,9 @@ export class HongyanChat extends Base {
 
   set token(token) {
     const value = token?.trim() ?? null;
-    if (value === this.#token) return;
+    this.#knowsLogin = true;
+    // With `getToken`, there is a session although the token is null.
+    if (value === this.#token && value !== null) return;
     this.#token = value;
     const session = this.#run?.session;
     if (!value || !session?.accepts(value)) this.#end();
@@ -148,6 +174,7 @@ export class HongyanChat extends Base {
 
   set getToken(callback) {
     const isFirst = !this.#getToken;
+    this.#knowsLogin = true;
     this.#getToken = callback ?? null;
     if (!callback && !this.#token) this.#end();
     else if (callback && isFirst && this.#state === 'failed') this.#retry();
@@ -172,6 +199,36 @@ export class HongyanChat extends Base {
 
   set renderers(table) {
     this.#renderers = table ?? {};
+    this.#later();
+  }
+
+  /** What the group in the attribute `group` is about, until the node has a subject for it. */
+  get subject() {
+    return this.#subject;
+  }
+
+  set subject(subject) {
+    this.#subject = subject ?? null;
+    this.#later();
+  }
+
+  /** Has the back end create that group. It is called before the first message of a user who is no member. */
+  get prepare() {
+    return this.#prepare;
+  }
+
+  set prepare(callback) {
+    this.#prepare = callback ?? null;
+    this.#later();
+  }
+
+  /** The site's own entries in the menus of messages and conversations. */
+  get actions() {
+    return this.#actions;
+  }
+
+  set actions(actions) {
+    this.#actions = actions ?? null;
     this.#later();
   }
 
@@ -298,6 +355,8 @@ export class HongyanChat extends Base {
   attributeChangedCallback(name, old, value) {
     if (name === 'token') this.token = value;
     if (value === old) return;
+    if (ONLY_PROPERTIES.has(name) && value !== null)
+      warn('bad_value', `${ONLY_PROPERTIES.get(name)} is a property, not an attribute. In React, set it through a ref`);
     if (name === 'url') this.#end();
     if (ADDRESS_NAMES.includes(name)) this.#only = keyFrom((one) => this.getAttribute(one));
     this.#later();
@@ -309,7 +368,48 @@ export class HongyanChat extends Base {
     this.#isQueued = true;
   }
 
+  /** Listens to the window only while the element is in the document. */
+  #followPresence() {
+    if (this.isConnected === Boolean(this.#presence)) return;
+    this.#presence?.abort();
+    this.#presence = this.isConnected ? new AbortController() : null;
+    if (!this.#presence) return;
+    const { signal } = this.#presence;
+
+    watchLanguage(() => this.#later(), signal);
+    addEventListener('pageshow', ({ persisted }) => persisted && this.#recall(), { signal });
+    const timer = setTimeout(() => {
+      if (!this.#knowsLogin)
+        warn('no_token', 'neither token nor getToken is set. If React hydrates the page, set them through a ref');
+    }, LOGIN_PATIENCE);
+    signal.addEventListener('abort', () => clearTimeout(timer));
+    this.#recall();
+  }
+
+  /** Opens or closes a floating chat as the visitor has left it on the last page. It does not take the focus. */
+  #recall() {
+    const recalled = recall(this);
+    if (recalled === undefined) return;
+    this.#recalled = recalled;
+    this.#expand(recalled !== null);
+    if (this.#run?.chat) this.#reopen(this.#run.chat);
+  }
+
+  /** @param {import('./interface.js').Interface} chat */
+  #reopen(chat) {
+    const recalled = this.#recalled;
+    this.#recalled = undefined;
+    if (recalled?.user === this.user && !this.#opening?.key) chat.reopen(recalled.key);
+    this.#remember();
+  }
+
+  #remember() {
+    const open = this.#recalled ?? { key: this.#open, user: this.user ?? '' };
+    remember(this, this.#isExpanded ? open : null);
+  }
+
   #update() {
+    this.#followPresence();
     this.#isQueued = false;
     // A variable of a template was empty. The whole list could show what the page should not.
     const lacksId = !this.#only && ADDRESS_NAMES.some((name) => this.hasAttribute(name));
@@ -318,12 +418,14 @@ export class HongyanChat extends Base {
       this.#changed('failed', { code: 'no_conversation', message: 'the id of the conversation is empty' });
     else if (this.isConnected && !this.#run) this.#begin(this.#token ?? '');
     const run = this.#run;
+    // An element with one conversation shows and counts no other one.
+    run?.session.link.driver.keepPush(this.#only !== '');
     const isWanted = !this.#isFloating || this.#isExpanded;
     if (run && isWanted) parts.element().catch(() => {}); // while the session begins
     if (run?.who && isWanted && !this.#fault) this.#load(run).catch(() => {});
     if (run?.recount && !run.counting.signal.aborted) run.recount();
     const isOther = run?.chat && run.entered !== this.#only;
-    run?.chat?.configure(this.#settings);
+    run?.chat?.configure(this.#only);
     if (isOther) this.#fault = null;
     this.#draw();
     if (isOther) this.#enterRooms(run);
@@ -354,6 +456,7 @@ export class HongyanChat extends Base {
       session.link.addEventListener('message', ({ detail }) => detail.status || this.#emit('message', detail));
       // Only the chat can keep a refused text.
       session.link.addEventListener('unsent', () => this.#chat().catch(() => {}));
+      session.link.driver.keepPush(this.#only !== '');
       session.connect(token, isFresh);
     } catch (e) {
       this.#changed('failed', {
@@ -450,16 +553,17 @@ export class HongyanChat extends Base {
         roomEnded: (reason) =>
           this.#reportFault(run, 'room_failed', errorOf(reason, 'the user is no longer in the chatroom')),
         renew: () => session.renew(),
-        joinPage: () => this.#joinPage,
+        joinPage: () => joinPageOf(this),
         supply: (ids) => this.#getUsers?.(ids) ?? [],
       },
     });
-    chat.configure(this.#settings);
+    chat.configure(this.#only);
     await chat.start();
     if (signal.aborted) return;
     run.chat = chat;
-    chat.configure(this.#settings);
+    chat.configure(this.#only);
     this.#draw();
+    this.#reopen(chat);
     run.entered = '';
     if (this.#only) this.#enterRooms(run);
   }
@@ -489,6 +593,7 @@ export class HongyanChat extends Base {
     }
     if (open === this.#open) return;
     this.#open = open;
+    this.#remember();
     this.#emit('conversation', addressOf(open));
   }
 
@@ -504,6 +609,7 @@ export class HongyanChat extends Base {
   #expand(expanded) {
     if (!this.#isFloating || expanded === this.#isExpanded) return;
     this.#isExpanded = expanded;
+    this.#remember();
     if (!expanded) this.#run?.chat?.hide();
     this.#later();
     this.#draw();
@@ -513,31 +619,11 @@ export class HongyanChat extends Base {
   // ---- drawing and events ----
 
   get #isFloating() {
-    return (this.getAttribute('floating') ?? 'false') !== 'false';
-  }
-
-  /** The attribute `join-url` as an absolute address, or ''. */
-  get #joinPage() {
-    const link = Object.assign(document.createElement('a'), { href: this.getAttribute('join-url') ?? '' });
-    return this.getAttribute('join-url') ? link.href.split('#')[0] : '';
-  }
-
-  /** @returns {import('./interface.js').Settings} */
-  get #settings() {
-    const language = this.closest('[lang]')?.getAttribute('lang') || navigator.language;
-    const theme = this.getAttribute('theme');
-    return {
-      lang: /^zh\b|^zh_/iu.test(language) ? 'zh' : 'en',
-      theme: theme === 'dark' || theme === 'auto' ? theme : 'light',
-      disable: this.getAttribute('disable') ?? '',
-      only: this.#only,
-      roomTitle: this.getAttribute('room-title') ?? '',
-      renderers: this.#renderers,
-    };
+    return isOn(this, 'floating');
   }
 
   #draw() {
-    const { lang, theme } = this.#settings;
+    const { lang, theme } = lookOf(this);
     const run = this.#run;
     // A chat that is shown reports a lost connection itself.
     const failure = this.#fault ?? (run?.chat && this.#failure?.code === 'network' ? null : this.#failure);
@@ -569,7 +655,7 @@ export class HongyanChat extends Base {
 
   /** A failure can be known before the scripts after the element have added their listeners. @param {Failure} failure */
   #report(failure) {
-    console.warn(`hongyan-chat: ${failure.code}: ${failure.message}`);
+    warn(failure.code, failure.message);
     const emit = () => this.#emit('error', failure);
     const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
     if (document.readyState === 'complete' || navigation?.domContentLoadedEventStart) emit();

@@ -3,26 +3,24 @@
  */
 
 import { Texts } from '../language.js';
-import { KIND, parseKey } from '../model/conversation.js';
+import { keyOf, KIND, parseKey } from '../model/conversation.js';
 import { Page } from '../page.js';
 import { local, session } from '../storage.js';
 import sheet from '../styles.css';
 import { h } from '../view/dom.js';
 import { player } from '../view/player.js';
 import { Ui } from '../view/ui.js';
+import { addressOf } from './address.js';
+import { lookOf } from './attributes.js';
 import { Renderers } from './renderers.js';
+import { menuEntries, Site } from './site.js';
+import { warn } from './warn.js';
 
 /**
- * @typedef {object} Settings
- * @property {'en' | 'zh'} lang
- * @property {import('../view/ui.js').Theme} theme
- * @property {string} disable
- * @property {string} only key of the only conversation, or ''
- * @property {string} roomTitle its name, if it is a chatroom
- * @property {Record<string, import('./types.js').Renderer>} renderers
+ * @typedef {HTMLElement & {renderers: Record<string, import('./types.js').Renderer>, subject: unknown, prepare: unknown, actions: unknown}} ChatElement
  *
  * @typedef {object} Place
- * @property {Element} element
+ * @property {ChatElement} element
  * @property {HTMLElement} parent
  * @property {import('../../sdk/js/link.js').Link} link
  * @property {{user: string, name: string, portrait: string}} who
@@ -39,6 +37,10 @@ export class Interface {
   #drawn = '';
   /** Key of the conversation that was checked last. */
   #checked = '';
+  /** What the site has last added to it. */
+  #fitted = '';
+  #site = new Site();
+  #element;
 
   /** @param {Place} place */
   constructor({ element, parent, link, owner, who, signal, host }) {
@@ -46,6 +48,7 @@ export class Interface {
     const scope = ` element ${link.url} ${encodeURIComponent(owner)}`;
     const frame = h('div', { class: 'frame', tabindex: -1 });
     parent.append(frame);
+    this.#element = element;
     this.ui = new Ui({ frame, texts: new Texts('en'), preferences: local.part(scope), signal });
     this.ui.renderers = new Renderers(element, frame, signal);
     this.page = new Page(this.ui, link, {
@@ -62,13 +65,18 @@ export class Interface {
     });
   }
 
-  /** @param {Settings} settings */
-  configure({ lang, theme, disable, only, roomTitle, renderers }) {
+  /** Applies the attributes and properties of the element. @param {string} only key of the only conversation, or '' */
+  configure(only) {
     const { ui, page } = this;
+    const { renderers } = this.#element;
+    const { lang, theme } = lookOf(this.#element);
+    const disable = this.#element.getAttribute('disable') ?? '';
+    const roomTitle = this.#element.getAttribute('room-title') ?? '';
     ui.disabled = new Set(disable.split(/[\s,]+/u));
     ui.renderers?.use(renderers);
     ui.setTheme(theme);
     ui.texts.use(lang);
+    this.#fit(only);
     page.showOnly(only);
     this.#checkReceiver(only);
     const { people } = page.store;
@@ -80,6 +88,24 @@ export class Interface {
     this.#drawn = drawn;
   }
 
+  /** Passes on what the site adds to the chat. @param {string} only */
+  #fit(only) {
+    const { ui, page } = this;
+    const element = this.#element;
+    page.store.people.propose(this.#site.proposal(only, element));
+
+    const { message, conversation } = this.#site.actions(element.actions);
+    ui.site.greeting = element.getAttribute('greeting') ?? '';
+    ui.site.isCompact = this.#site.isCompact(element.getAttribute('layout'));
+    ui.site.messageActions = (item) =>
+      menuEntries(message, [{ ...item }, addressOf(keyOf(item.kind, item.target))], ui.toast);
+    ui.site.conversationActions = (key) => menuEntries(conversation, [addressOf(key)], ui.toast);
+
+    const fitted = JSON.stringify([ui.site.greeting, ui.site.isCompact, message.length, conversation.length]);
+    if (fitted !== this.#fitted) page.redraw();
+    this.#fitted = fitted;
+  }
+
   /** Warns the developer of an id such as "undefined". It is no error, because a user can be registered later. @param {string} key */
   async #checkReceiver(key) {
     const { kind, target } = parseKey(key);
@@ -88,9 +114,7 @@ export class Interface {
     this.#checked = key;
     const found = await this.page.client.users([target]).catch(() => null);
     if (found && !found.has(target))
-      console.warn(
-        `hongyan-chat: unknown_user: no user ${JSON.stringify(target)} is registered, so nobody may read this chat`,
-      );
+      warn('unknown_user', `no user ${JSON.stringify(target)} is registered, so nobody may read this chat`);
   }
 
   /** @returns {Promise<void>} resolves when the chat is shown */
@@ -134,6 +158,12 @@ export class Interface {
     page.open(page.actions.conversation(key).key, 'none');
   }
 
+  /** Shows the conversation of the last page, if the list has it. @param {string} key */
+  reopen(key) {
+    const { page } = this;
+    if (!page.only && key !== page.store.open) page.open(key, 'none');
+  }
+
   /** The chat is closed, or a notice has replaced it. It must neither record nor play unseen. */
   hide() {
     this.ui.closeMenu?.();
@@ -155,7 +185,8 @@ export class Interface {
     const { signal } = this.ui;
     const addressed = { ...message, ...parseKey(key) };
     if (addressed.kind === KIND.room) await this.#enter(key);
-    const result = client.send(addressed);
+    const admitted = chat.admit(key);
+    const result = admitted ? admitted.then(() => client.send(addressed)) : client.send(addressed);
     this.#checkReceiver(key);
     const isStored = !('status' in message && message.status) && !('stored' in message && message.stored === false);
     if (isStored && typeof message.type === 'string' && message.content !== undefined)

@@ -3,6 +3,7 @@
  */
 
 /** @typedef {import('../../sdk/js/message.js').Message} Message */
+/** @typedef {import('../../sdk/js/client.js').Subject} Subject */
 
 /**
  * A function that the attribute `disable` can switch off.
@@ -16,7 +17,7 @@
 /**
  * The attributes, for frameworks that check them.
  *
- * @typedef {Address & {url?: string, token?: string, floating?: boolean, lang?: string, theme?: 'light' | 'dark' | 'auto', disable?: string, label?: string, 'join-url'?: string, 'room-title'?: string}} Attributes
+ * @typedef {Address & {url?: string, token?: string, floating?: boolean, remember?: boolean, greeting?: string, layout?: 'default' | 'compact', lang?: string, theme?: 'light' | 'dark' | 'auto', disable?: string, label?: string, 'join-url'?: string, 'room-title'?: string}} Attributes
  */
 
 /** @typedef {{id: string, name?: string, portrait?: string}} User */
@@ -28,6 +29,26 @@
  * @property {(message: Message) => Node | string | null} render null: the chat draws it
  * @property {(message: Message) => string} [preview] returns a one-line summary for the list of chats, quotes and notifications
  */
+
+/**
+ * The site's own entry in the menu of a message.
+ *
+ * @typedef {object} MessageAction
+ * @property {string} label
+ * @property {(message: Message, conversation: Address) => unknown} run
+ * @property {(message: Message, conversation: Address) => unknown} [shows] returns whether the menu has the entry; default: always
+ */
+
+/**
+ * The site's own entry in the menu of a conversation.
+ *
+ * @typedef {object} ConversationAction
+ * @property {string} label
+ * @property {(conversation: Address) => unknown} run
+ * @property {(conversation: Address) => unknown} [shows] returns whether the menu has the entry; default: always
+ */
+
+/** @typedef {{message?: MessageAction[], conversation?: ConversationAction[]}} Actions */
 
 /** @typedef {'idle' | 'connecting' | 'connected' | 'waiting' | 'failed'} State */
 

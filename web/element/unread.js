@@ -6,7 +6,17 @@ import { KIND, parseKey } from '../model/conversation.js';
 
 /** Events within this time lead to one request, ms. */
 const DELAY = 250;
-const EVENTS = /** @type {const} */ (['message', 'read', 'recall', 'amended', 'gap', 'setting', 'reset', 'live']);
+const EVENTS = /** @type {const} */ ([
+  'message',
+  'read',
+  'recall',
+  'amended',
+  'gap',
+  'setting',
+  'group_changed',
+  'reset',
+  'live',
+]);
 
 /**
  * @param {import('../../sdk/js/link.js').Link} link

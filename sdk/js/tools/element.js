@@ -28,7 +28,7 @@ const styles = {
 const DECLARATIONS = `import type { HongyanChat } from './web/element/element.js';
 
 export { HongyanChat } from './web/element/element.js';
-export type { Address, Attributes, Events, Feature, Message, Renderer, State, User } from './web/element/types.js';
+export type { Actions, Address, Attributes, ConversationAction, Events, Feature, Message, MessageAction, Renderer, State, Subject, User } from './web/element/types.js';
 
 declare global {
   interface HTMLElementTagNameMap {

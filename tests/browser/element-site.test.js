@@ -1,0 +1,189 @@
+/** `<hongyan-chat>` as a part of a site: logins, several pages, subjects, and the site's own entries. */
+
+import assert from 'node:assert/strict';
+import { describe } from 'node:test';
+import { text } from '../../sdk/js/test/support/clients.js';
+import { jwt } from '../../sdk/js/test/support/jwt.js';
+import { act, connect, publish, useChatPage } from './support/chat-page.js';
+import { it } from './support/it.js';
+import { Person } from './support/person.js';
+import { Visitor } from './support/site.js';
+import { until } from '../support/wait.js';
+
+useChatPage();
+
+const token = (user) => Person.server.token(user, user[0].toUpperCase() + user.slice(1));
+const say = (from, to, words) => publish(from, to, 'RC:TxtMsg', { content: words });
+
+/** Opens a page whose warnings are in `warnings`, and whose frames of the type `visibility` are in `visibility`. */
+async function visit(t, body, options) {
+  const head = `<script>
+    Object.assign(window, { warnings: [], visibility: [] });
+    console.warn = (line) => warnings.push(line);
+    const { send } = WebSocket.prototype;
+    WebSocket.prototype.send = function (data) {
+      for (const { t, visible } of [JSON.parse(data)].flat()) if (t === 'visibility') visibility.push(visible);
+      send.call(this, data);
+    };
+  </script>`;
+  const visitor = await Visitor.of(t, body, { head, ...options });
+  visitor.warnings = () => visitor.page.evaluate('warnings');
+  return visitor;
+}
+
+describe('the element in a site', () => {
+  it('warns if nothing logs it in, and ends the session of `getToken` when the token is set to null', async (t) => {
+    const [ann, cy] = await Promise.all(['ann', 'cy'].map(token));
+    await say('bo', 'ann', 'only for Ann');
+    const visitor = await visit(t, '<hongyan-chat subject="[object Object]"></hongyan-chat>');
+    const { page } = visitor;
+    await page.clock.install();
+    await page.reload();
+    await page.getByText('You are not logged in.').waitFor();
+    await page.clock.runFor(5000);
+    assert.deepEqual(await visitor.warnings(), [
+      'hongyan-chat: bad_value: subject is a property, not an attribute. In React, set it through a ref',
+      'hongyan-chat: no_token: neither token nor getToken is set. If React hydrates the page, set them through a ref',
+    ]);
+
+    await visitor.run((chat, first) => void (chat.getToken = () => first), ann);
+    await page.getByText('only for Ann').waitFor();
+    const isShown = await visitor.run((chat, second) => {
+      Object.assign(chat, { token: null, getToken: () => second });
+      return chat.shadowRoot.textContent.includes('only for Ann');
+    }, cy);
+    assert.equal(isShown, false);
+    await visitor.event('ready', { user: 'cy' });
+
+    await page.evaluate("document.documentElement.lang = 'zh'");
+    await page.getByRole('region', { name: '聊天', exact: true }).waitFor();
+    await visitor.leave();
+  });
+
+  it('stays open with its conversation on the next page, and holds back push notifications only with its list', async (t) => {
+    await Promise.all([token('shop'), say('shop', 'di', 'It has shipped')]);
+    const di = await visit(t, `<hongyan-chat token="${await token('di')}" floating remember></hongyan-chat>`);
+    const { page } = di;
+    const visibility = () => page.evaluate('visibility.join()');
+    await di.event('ready');
+    await di.run((chat) => chat.setAttribute('with', 'shop'));
+    await until(async () => (await visibility()) === 'false', 'the element does not count as seeing all messages');
+    await page.getByRole('button', { name: /^Chat/ }).click();
+    await di.message('It has shipped').waitFor();
+
+    await page.goto(`${page.url()}next`);
+    await di.message('It has shipped').waitFor();
+    assert.equal(await page.evaluate('document.activeElement.localName'), 'body', 'it does not take the focus');
+    assert.equal(await visibility(), '');
+    await di.event('unread', { total: 0 });
+
+    await di.run((chat) => chat.close());
+    await page.reload();
+    await di.event('ready');
+    assert.equal(await page.locator('.shell-button').getAttribute('aria-expanded'), 'false');
+
+    await Person.server.api('group/create', { userId: 'di', groupId: 'ticket', groupName: 'Ticket' });
+    const question = {
+      fromUserId: 'shop',
+      toGroupId: 'ticket',
+      objectName: 'RC:TxtMsg',
+      content: '{"content":"Help"}',
+    };
+    await Person.server.api('message/group/publish', question);
+    await di.event('unread', { total: 1 });
+    await Person.server.api('group/quit', { userId: 'di', groupId: 'ticket' });
+    await di.event('unread', { total: 0 });
+    await di.leave();
+  });
+
+  it("shows a subject before its group exists, prepares it for the first message, and has the site's actions", async (t) => {
+    const seller = await connect(t, 'seller');
+    const ed = await visit(
+      t,
+      `<hongyan-chat token="${await token('ed')}" group="bike" greeting="Ask <b>me</b>" layout="tiny"></hongyan-chat>`,
+      { expected: [/^Error/] },
+    );
+    const { page } = ed;
+    const prepared = [];
+    await page.exposeFunction('backEnd', async ({ group }) => {
+      if (prepared.push(group) === 1) return 503;
+      await Person.server.api('group/create', [
+        ['groupId', group],
+        ['groupName', 'Bike'],
+        ['userId', 'ed'],
+        ['userId', 'seller'],
+      ]);
+      return 200;
+    });
+    await ed.run((chat) => {
+      const fail = () => {
+        throw new Error('It is <i>sold</i>');
+      };
+      chat.subject = { title: 'Road <i>bike</i>', text: 120, link: '/bikes/7', picture: 'javascript:alert(1)' };
+      chat.prepare = async (conversation) => new Response('', { status: await window.backEnd(conversation) });
+      chat.actions = {
+        message: [
+          { label: '<u>Save</u>', run: ({ content }, conversation) => (window.saved = [content, conversation]) },
+          { label: 'Not mine', run() {}, shows: ({ mine }) => !mine },
+          { label: 'Broken', run() {}, shows: fail },
+          { label: 'Without run' },
+        ],
+        conversation: [{ label: 'Buy', run: async () => fail(), shows: ({ group }) => group === 'bike' }],
+      };
+    });
+    const card = page.getByRole('link', { name: 'Road <i>bike</i>' });
+    assert.equal(await card.getAttribute('href'), `${page.url()}bikes/7`);
+    await page.getByText('Ask <b>me</b>').waitFor();
+    await page.locator('#input').waitFor();
+    await ed.inspect('element-subject');
+    assert.deepEqual(prepared, []);
+
+    assert.equal(await ed.run((chat) => chat.send('Is it sold?').catch((e) => e.code)), 'prepare_failed');
+    await ed.message('Is it sold?').getByRole('button', { name: 'Try again' }).click();
+    await until(() => seller.texts().includes('Is it sold?'), 'the message arrives');
+    await ed.run((chat) => chat.send('Hello?'));
+    assert.deepEqual(prepared, ['bike', 'bike']);
+
+    await act(ed.message('Is it sold?'), '<u>Save</u>');
+    assert.deepEqual(await page.evaluate('saved'), [{ content: 'Is it sold?' }, { group: 'bike' }]);
+    await ed.message('Is it sold?').locator('.bubble').click({ button: 'right' });
+    await page.getByRole('menuitem', { name: 'Save' }).waitFor();
+    assert.equal(await page.getByRole('menuitem', { name: /Not mine|Broken|Without run/ }).count(), 0);
+    await page.keyboard.press('Escape');
+    await page.locator('#options').click();
+    await page.getByRole('menuitem', { name: 'Buy' }).click();
+    await page.locator('#toast', { hasText: 'It is <i>sold</i>' }).waitFor();
+
+    assert.deepEqual((await ed.warnings()).map((line) => line.replace('hongyan-chat: ', '')).sort(), [
+      'bad_value: actions.message[3] needs a text as label, and functions as run and shows',
+      'bad_value: layout is "tiny", but must be "compact" or "default"',
+      'bad_value: subject.picture must be an HTTP or HTTPS address',
+      'bad_value: subject.text must be a string of at most 1000 characters',
+      'prepare_failed: prepare has failed: the response has the status 503',
+    ]);
+    await ed.leave();
+  });
+
+  it("shows a room in compact rows, and the site's child in place of the text field while it may only read", async (t) => {
+    const host = await connect(t, 'host');
+    await host.joinRoom('show');
+    await host.send(text('Welcome', 'show', { kind: 4 }));
+    const withRight = (right) => jwt(Person.server, 'flo', { name: 'Flo', scope: { rooms: { show: right } } });
+    const flo = await visit(
+      t,
+      `<hongyan-chat token="${withRight('read')}" room="show" layout="compact">
+        <a slot="read-only" href="/login">Log in to write</a>
+      </hongyan-chat>`,
+    );
+    const login = flo.page.getByRole('link', { name: 'Log in to write' });
+    await login.waitFor();
+    await flo.page.locator('.compact .message', { hasText: 'Welcome' }).waitFor();
+    await flo.inspect('element-compact');
+
+    await flo.run((chat, writer) => (chat.token = writer), withRight('write'));
+    await flo.say('Hello');
+    await until(() => host.texts().includes('Hello'), 'the message arrives');
+    assert.equal(await login.isVisible(), false);
+    await flo.leave();
+  });
+});

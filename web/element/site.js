@@ -1,0 +1,154 @@
+/**
+ * Checks what the site has set, and calls its functions. The chat gets only well-formed values.
+ *
+ * A bad value is left out, with a warning. Frameworks set the same value again and again, so each warning appears once.
+ */
+
+import { KIND, parseKey } from '../model/conversation.js';
+import { addressOf } from './address.js';
+import { warn } from './warn.js';
+
+/** @typedef {import('./types.js').Subject} Subject */
+/** @typedef {{label: string, run: Function, shows?: Function | null}} Action */
+
+/** The parts of a subject, and their most characters in `group/prepare`. */
+const SUBJECT_LIMITS = new Map([
+  ['title', 128],
+  ['text', 1000],
+  ['picture', 2048],
+  ['link', 2048],
+]);
+const MENUS = ['message', 'conversation'];
+/** Time for `prepare`, ms. */
+const TIMEOUT = 20_000;
+
+/** @param {string} text @returns {string} an absolute address; '': it is not one of the web */
+function absolute(text) {
+  const { protocol, href } = Object.assign(document.createElement('a'), { href: text });
+  return protocol === 'http:' || protocol === 'https:' ? href : '';
+}
+
+/** An exception of the site hides only this entry. @param {Action} action @param {object[]} about */
+function shows(action, about) {
+  try {
+    return !action.shows || action.shows(...about);
+  } catch (error) {
+    console.error(error);
+    return false;
+  }
+}
+
+/**
+ * @param {Action[]} actions
+ * @param {object[]} about the arguments of their functions
+ * @param {(text: string) => void} toast tells the user why an action has failed
+ */
+export function menuEntries(actions, about, toast) {
+  const run = async (/** @type {Action} */ action) => {
+    try {
+      await action.run(...about);
+    } catch (error) {
+      console.error(error);
+      toast(error instanceof Error ? error.message : String(error));
+    }
+  };
+  return actions
+    .filter((action) => shows(action, about))
+    .map((action) => ({ label: action.label, run: () => run(action) }));
+}
+
+/** @param {Function} prepare @param {string} key of the group @returns {Promise<void>} rejects with `prepare_failed` */
+async function callPrepare(prepare, key) {
+  let timer;
+  const late = new Promise((_, reject) => {
+    timer = setTimeout(reject, TIMEOUT, new Error('it has not returned in time'));
+  });
+  try {
+    const result = await Promise.race([late, (async () => prepare(addressOf(key)))()]);
+    // `fetch` resolves with any status.
+    if (result instanceof Response && !result.ok) throw new Error(`the response has the status ${result.status}`);
+  } catch (cause) {
+    const message = `prepare has failed: ${cause instanceof Error ? cause.message : cause}`;
+    warn('prepare_failed', message);
+    throw Object.assign(new Error(message, { cause }), { code: 'prepare_failed' });
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+export class Site {
+  /** @type {Set<string>} */
+  #warned = new Set();
+
+  /** @param {string} message @returns {undefined} */
+  #reject(message) {
+    if (!this.#warned.has(message)) warn('bad_value', message);
+    this.#warned.add(message);
+  }
+
+  /** @param {string | null} layout the attribute */
+  isCompact(layout) {
+    if (layout && layout !== 'compact' && layout !== 'default')
+      this.#reject(`layout is ${JSON.stringify(layout)}, but must be "compact" or "default"`);
+    return layout === 'compact';
+  }
+
+  /**
+   * What the chat shows of a group before it exists, and how it is created.
+   *
+   * @param {string} key of the only conversation, or ''
+   * @param {{subject: unknown, prepare: unknown}} properties
+   * @returns {{key: string, subject: Subject | undefined, prepare: (() => Promise<void>) | undefined} | null}
+   */
+  proposal(key, { subject, prepare }) {
+    if (parseKey(key).kind !== KIND.group) {
+      if (subject) this.#reject('subject has no effect without the attribute group');
+      return null;
+    }
+    if (prepare && typeof prepare !== 'function') this.#reject('prepare must be a function');
+    return {
+      key,
+      subject: subject ? this.#subject(subject) : undefined,
+      prepare: typeof prepare === 'function' ? () => callPrepare(prepare, key) : undefined,
+    };
+  }
+
+  /** @param {any} subject @returns {Subject | undefined} */
+  #subject(subject) {
+    const title = this.#part('title', subject.title);
+    if (!title) return this.#reject('subject must be an object with a title, such as { title: "Road bike" }');
+    const parts = Object.entries(subject).map(([name, value]) => [name, this.#part(name, value)]);
+    return { title, ...Object.fromEntries(parts.filter(([, value]) => value)) };
+  }
+
+  /** @param {string} name @param {unknown} value @returns {string | undefined} */
+  #part(name, value) {
+    const limit = SUBJECT_LIMITS.get(name);
+    if (!limit) return this.#reject(`subject.${name} is unknown: use title, text, picture and link`);
+    if ((value ?? '') === '') return undefined;
+    if (typeof value !== 'string' || [...value].length > limit)
+      return this.#reject(`subject.${name} must be a string of at most ${limit} characters`);
+    if (name === 'title' || name === 'text') return value.trim();
+    return absolute(value) || this.#reject(`subject.${name} must be an HTTP or HTTPS address`);
+  }
+
+  /** @param {any} actions the property @returns {{message: Action[], conversation: Action[]}} */
+  actions(actions) {
+    const table = actions ?? {};
+    if (typeof table !== 'object' || Object.keys(table).some((name) => !MENUS.includes(name)))
+      this.#reject('actions must be an object with the lists message and conversation');
+    const [message, conversation] = MENUS.map((name) => this.#menu(name, table[name] ?? []));
+    return { message, conversation };
+  }
+
+  /** @param {string} name @param {unknown} list @returns {Action[]} */
+  #menu(name, list) {
+    if (!Array.isArray(list)) return this.#reject(`actions.${name} must be an array`) ?? [];
+    return list.filter((action, index) => {
+      const hasLabel = typeof action?.label === 'string' && action.label.trim() !== '';
+      if (hasLabel && typeof action.run === 'function' && typeof (action.shows ?? action.run) === 'function')
+        return true;
+      return this.#reject(`actions.${name}[${index}] needs a text as label, and functions as run and shows`);
+    });
+  }
+}
