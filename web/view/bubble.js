@@ -109,8 +109,8 @@ function quoteOf(ui, row, people, actions) {
   const inner = [texts.name && h('cite', {}, texts.name, mark), h('span', {}, texts.words)];
   const id = row.what.quote?.id;
   return id
-    ? h('button', { type: 'button', class: 'quote', dir: 'auto', title: ui.t('quote.jump'), onclick: () => actions.jump(id) }, inner)
-    : h('blockquote', { class: 'quote', dir: 'auto' }, inner);
+    ? h('button', { type: 'button', class: 'quote', title: ui.t('quote.jump'), onclick: () => actions.jump(id) }, inner)
+    : h('blockquote', { class: 'quote' }, inner);
 }
 
 /**
@@ -138,7 +138,7 @@ function image(ui, { data, url }, view) {
   const broken = () => h('span', { class: 'broken' }, icon('image'), t('image.broken'));
   if (!src) return { kind: 'broken', body: h('div', {}, broken()) };
   const photo = () => {
-    const img = h('img', { src: src === url ? links.fileUrl(url) : src, alt: t('image.alt'), loading: 'lazy', decoding: 'async', referrerpolicy: 'no-referrer', onerror: () => {
+    const img = h('img', { src: src === url ? links.fileUrl(url) : src, alt: t('image.alt'), loading: src === url && 'lazy', decoding: 'async', referrerpolicy: 'no-referrer', onerror: () => {
       button.closest('.bubble')?.classList.replace('bubble-image', 'bubble-broken');
       button.replaceWith(broken());
     } });

@@ -1,13 +1,15 @@
 /**
  * The messages of the open conversation: renders their rows, keeps the scroll position, and handles the keyboard.
  *
- * Only the rows around the visible ones are in the page.
+ * Only the rows around the visible ones are in the page. The view follows the newest message, but never scrolls past an unread
+ * message that has not been on the screen.
  */
 
 import { isHidden } from '../model/blocked.js';
-import { countText, KIND } from '../model/conversation.js';
+import { countText } from '../model/conversation.js';
 import { around, rowsOf } from '../model/rows.js';
-import { firstUnread } from '../model/thread.js';
+import { dividerOf, newestId } from '../model/thread.js';
+import { Anchor } from './anchor.js';
 import { fill, focusIn, h, icon, morph } from './dom.js';
 import { replyGestures } from './gestures.js';
 import { isVeryTall } from './media.js';
@@ -22,6 +24,8 @@ import { actionsOf, createRow, signature, stateOf, updateBubble } from './messag
 const NEAR = 48;
 /** Distance to the beginning at which older messages are loaded, px. */
 const EARLY = 400;
+/** Room for the divider above the first unread message, px. */
+const DIVIDER = 64;
 /** Elements of all rows in the page: those of about 300 messages. */
 const ELEMENTS = 3600;
 /** Messages before and after the visible ones that are considered. */
@@ -31,13 +35,17 @@ const REACH = 500;
 const itemOf = (row) => ('item' in row ? row.item : undefined);
 /** @param {Element} li */
 const sizeOf = (li) => 1 + li.querySelectorAll('*').length;
+/** Changes with the messages of a thread. @param {import('../model/types.js').Thread} [thread] */
+const versionOf = (thread) => thread?.loaded && `${thread.key} ${thread.items.length} ${newestId(thread)}`;
 
 /**
  * @typedef {object} ScrollActions
  * @property {() => void} older loads older messages
  * @property {() => void} newer loads the next messages below an older part of the history
  * @property {() => void} newest replaces such a part with the newest messages
- * @property {() => void} atEnd the user has scrolled to the end
+ * @property {() => void} atEnd the end has come into view
+ * @property {() => string} greeting precedes the first message
+ * @property {() => boolean} isWatched whether the user can see the messages arrive
  *
  * @typedef {ScrollActions & import('./message.js').MessageActions} ThreadActions
  */
@@ -46,16 +54,20 @@ export class ThreadView {
   /** @type {Map<string, Drawn>} */
   #drawn = new Map();
   #key = '';
-  /** Whether the view follows the newest message. */
-  stuck = true;
-  /** Whether the view has scrolled to the first new message. */
-  #placed = false;
+  /** The drawn messages, in their order. @type {import('./anchor.js').Message[]} */
+  #messages = [];
+  /** `versionOf` the drawn thread. @type {ReturnType<typeof versionOf>} */
+  #version;
+  #anchor;
   /** Whether the thread has messages above and below those in the page. */
   #above = false;
   #below = false;
-  /** The last scroll position, px. */
-  #top = 0;
-  #isHidden = false;
+  /** Id of the newest message that has been on the screen, or that the user has skipped. */
+  #passed = '';
+  /** Id of the first unread message after that, or ''. */
+  #unseen = '';
+  /** Whether the log had a height, and its thread was loaded, at the last change. */
+  #isPlaced = false;
 
   /**
    * @param {Ui} ui
@@ -71,48 +83,51 @@ export class ThreadView {
     this.head = byId('log-head', HTMLElement);
     this.rows = byId('rows', HTMLElement);
     this.pill = byId('pill', HTMLButtonElement);
+    this.#anchor = new Anchor(this.log, () => this.#messages);
     this.log.addEventListener('scroll', () => this.#scrolled(), { passive: true });
-    this.log.addEventListener('wheel', (e) => e.deltaY < 0 && !e.ctrlKey && this.log.scrollTop > 0 && (this.stuck = false), { passive: true });
+    // A growing message would otherwise end the scrolling before it has begun.
+    this.log.addEventListener('wheel', (e) => e.deltaY < 0 && !e.ctrlKey && this.isFollowing && this.log.scrollTop > 0 && this.#anchor.hold(), { passive: true });
     this.rows.addEventListener('load', ({ target }) => {
-      if (target instanceof HTMLImageElement) target.classList.toggle('tall', isVeryTall(target.naturalWidth, target.naturalHeight));
+      if (!(target instanceof HTMLImageElement)) return;
+      target.classList.toggle('tall', isVeryTall(target.naturalWidth, target.naturalHeight));
+      if (!this.#awaitsPictures) this.#resized();
     }, true);
     // Other targets are nodes of the application.
     this.log.addEventListener('keydown', (e) => this.log.contains(/** @type {Node} */ (e.target)) && this.#keydown(e));
     replyGestures(this.rows, (li) => this.#action([...this.#drawn.values()].find((drawn) => drawn.li === li)?.row, 'reply')?.run());
     this.pill.addEventListener('click', () => {
-      this.log.focus({ preventScroll: true }); // first, because it would end the scrolling
-      this.toEnd(true);
+      this.log.focus({ preventScroll: true });
+      this.toEnd();
     });
-    // Stays at the end when pictures are loaded or the window changes its size.
-    const observer = new ResizeObserver(() => {
-      const wasHidden = this.#isHidden;
-      this.#isHidden = this.log.clientHeight === 0;
-      if (this.#isHidden) return;
-      if (this.isAtEnd || (wasHidden && this.#placed)) this.restorePosition();
-      if (this.#placed) return;
-      this.render(); // it may have been hidden
-      actions.atEnd();
-    });
+    const observer = new ResizeObserver(() => this.#resized());
     observer.observe(this.rows);
     observer.observe(this.log);
     ui.signal.addEventListener('abort', () => observer.disconnect());
   }
 
-  /** Whether the user sees the newest message. */
+  /** Whether the view follows the newest message. */
+  get isFollowing() {
+    return !this.#anchor.place;
+  }
+
+  /** Whether the user sees the newest message that is drawn. */
   get isAtEnd() {
-    return this.stuck && this.#placed;
+    return this.isFollowing && this.#isPlaced;
   }
 
-  /** Scrolls to the first new message, as when a conversation is opened. */
-  placeAgain() {
-    this.#placed = false;
-    this.render();
+  /** Whether the user sees the newest message of the store, and the view has skipped no unread one by itself. */
+  get hasShownAll() {
+    return this.isAtEnd && this.#version === versionOf(this.store.threads.get(this.store.open)) && !this.#awaitsPictures;
   }
 
-  /** Browsers forget the position when an element is moved or hidden. */
+  /** Whether a thumbnail still lacks its height, so that it is not known what fits on the screen. */
+  get #awaitsPictures() {
+    return [...this.rows.querySelectorAll('img')].some((img) => !img.complete && img.matches('[src^="data:"]'));
+  }
+
+  /** Browsers forget the position when an element is moved. */
   restorePosition() {
-    if (this.stuck) this.toEnd();
-    else this.log.scrollTop = this.#top;
+    this.#anchor.restore();
   }
 
   /** Renders everything again, in another language. */
@@ -121,35 +136,32 @@ export class ThreadView {
     this.render();
   }
 
-  /** @param {string} [target] id of a message that has to be in the page */
-  render(target) {
+  render() {
     const key = this.store.open;
     const thread = this.store.threads.get(key);
     const conversation = this.store.conversations.get(key);
+    this.#track();
     if (key !== this.#key) {
       this.#key = key;
       this.#drawn.clear();
+      this.#messages = [];
       this.rows.replaceChildren();
-      this.stuck = true;
-      this.#placed = this.#above = this.#below = false;
+      this.#anchor.place = null;
+      this.#passed = this.#unseen = '';
+      this.#isPlaced = this.#above = this.#below = false;
     }
+    this.#version = versionOf(thread);
     if (!thread || !conversation) return;
-    const anchor = this.stuck ? null : this.#anchor();
-    const isPlacing = thread.loaded && !this.#placed && this.log.clientHeight > 0;
-    this.#reconcile(thread, conversation, target || (isPlacing ? thread.divider : anchor?.id) || '');
-    this.#drawHead(thread, conversation);
-    const anchored = anchor && this.#drawn.get(anchor.key)?.li;
-    if (isPlacing) this.#place(thread.divider);
-    else if (this.stuck) this.toEnd();
-    else if (anchored) this.#scrollBy(anchored.offsetTop - anchor.top, anchor.scrollTop);
-    this.#drawPill();
-    // A hidden log has no height, and would load the whole history.
-    if (thread.loaded && thread.more && !thread.loading && this.log.clientHeight > 0 && this.log.scrollHeight <= this.log.clientHeight + EARLY) this.actions.older();
-  }
 
-  /** Setting the position ends the momentum of a swipe, so it is left if it is right. @param {number} distance @param {number} from */
-  #scrollBy(distance, from) {
-    if (Math.abs(from + distance - this.log.scrollTop) >= 1) this.log.scrollTop = from + distance;
+    // The messages were replaced by newer ones.
+    const held = this.#anchor.place?.id;
+    if (held && thread.loaded && thread.more && thread.items[0]?.id > held) this.#anchor.place = null;
+
+    const unread = thread.loaded && dividerOf(thread, conversation);
+    this.#unseen = (unread && thread.items.find(({ id, mine }) => !mine && id >= unread && id > this.#passed)?.id) || '';
+    this.#reconcile(thread, conversation, this.#anchor.place?.id ?? this.#unseen);
+    this.#drawHead(thread, conversation);
+    this.#settle();
   }
 
   /**
@@ -176,8 +188,10 @@ export class ThreadView {
       this.#drawn.delete(key);
     }
     let at = this.rows.firstElementChild;
-    for (const { key } of shown) {
-      const { li } = /** @type {Drawn} */ (this.#drawn.get(key));
+    this.#messages = [];
+    for (const row of shown) {
+      const { li } = /** @type {Drawn} */ (this.#drawn.get(row.key));
+      if ('item' in row) this.#messages.push({ key: row.key, id: row.item.id, li });
       if (li === at) at = at.nextElementSibling;
       else this.rows.insertBefore(li, at);
     }
@@ -249,114 +263,121 @@ export class ThreadView {
   /** @param {import('../model/types.js').Thread} thread @param {import('../model/types.js').Conversation} c */
   #drawHead(thread, c) {
     const { t, texts, avatar } = this.ui;
-    const peer = this.store.people.peer(c);
+    const { people } = this.store;
+    const peer = people.peer(c);
+    const greeting = thread.more ? '' : this.actions.greeting();
     const state = thread.loading === 'failed' ? 'failed' : !thread.loaded || thread.loading ? 'loading'
-      : thread.items.length ? 'loaded' : 'empty';
-    const sign = `${state} ${peer.name} ${texts.lang}`;
+      : greeting ? 'greeting' : thread.items.length ? 'loaded' : 'empty';
+    const sign = `${state} ${peer.name} ${greeting} ${texts.lang}`;
     if (this.head.dataset.sign === sign) return;
     this.head.dataset.sign = sign;
     this.head.className = `log-head log-${state}`;
     if (state === 'failed') {
       fill(this.head, h('p', {}, t('thread.failed'), ' ', h('button', { type: 'button', class: 'link', onclick: () => this.actions.older() }, t('retry'))));
     } else if (state === 'loading') fill(this.head, h('span', { class: 'spinner', 'aria-hidden': 'true' }), h('p', { class: 'sr-only' }, t('thread.loading')));
+    else if (state === 'greeting') fill(this.head, h('p', { class: 'bubble' }, greeting));
     else if (state === 'empty') {
-      const text = this.store.people.isNotes(c) ? t('notes.empty') : c.kind === KIND.private ? t('thread.empty', { name: peer.name }) : t('thread.empty.group');
+      const text = people.isNotes(c) ? t('notes.empty') : people.partner(c) ? t('thread.empty', { name: peer.name }) : t('thread.empty.group');
       fill(this.head, avatar(peer, { size: 'large' }), h('p', {}, text));
     } else fill(this.head);
   }
 
   // ---- scrolling ----
 
-  /** Whether the newest `n` messages from others are in view. @param {number} n */
-  shows(n) {
-    const thread = this.store.threads.get(this.#key);
-    const id = thread && firstUnread(thread, n);
-    return !id || (this.#element(id)?.offsetTop ?? -1) >= this.log.scrollTop;
-  }
-
-  /** @param {string} id of a message */
-  #element(id) {
-    return [...this.#drawn.values()].find(({ row }) => itemOf(row)?.id === id)?.li;
-  }
-
-  /** The first visible message, which keeps its position when rows are added or removed above. */
-  #anchor() {
-    const { scrollTop } = this.log;
-    let first = null;
-    for (const [key, { li, row }] of this.#drawn) {
-      const item = itemOf(row);
-      const top = li.offsetTop;
-      if (item && top + li.offsetHeight > scrollTop && (!first || top < first.top)) first = { key, id: item.id, top, scrollTop };
-    }
-    return first;
-  }
-
-  /** Scrolls to the end, or to the first new message if it would not be visible there. @param {string} divider */
-  #place(divider) {
-    this.#isHidden = false;
-    this.#placed = true;
-    this.log.scrollTop = this.log.scrollHeight;
-    const li = divider && this.#drawn.get('divider')?.li;
-    this.stuck = !li || li.offsetTop >= this.log.scrollTop;
-    if (li && !this.stuck) this.log.scrollTop = li.offsetTop - 24;
-  }
-
   /** Scrolls to a message of the thread, and highlights it. @param {string} id */
   show(id) {
-    this.stuck = false;
-    this.render(id);
-    const li = this.#element(id);
-    // `scrollIntoView` would also scroll the elements around the log.
-    if (li) this.log.scrollTop = li.offsetTop - Math.max(0, this.log.clientHeight - li.offsetHeight) / 2;
-    li?.focus({ preventScroll: true });
-    li?.animate({ backgroundColor: ['rgb(39 106 126 / 35%)', 'transparent'] }, { duration: 1800, easing: 'ease-in' });
-    this.#scrolled();
+    this.#track();
+    const place = (this.#anchor.place = { key: '', id, offset: 0 });
+    this.render();
+    const li = this.#messages.find((one) => one.id === id)?.li;
+    if (!li) return;
+    this.#anchor.place = { ...place, offset: Math.max(0, this.log.clientHeight - li.offsetHeight) / 2 };
+    this.#anchor.restore();
+    this.#resized();
+    li.focus({ preventScroll: true });
+    li.animate({ backgroundColor: ['rgb(39 106 126 / 35%)', 'transparent'] }, { duration: 1800, easing: 'ease-in' });
   }
 
-  /** @param {boolean} [smooth] */
-  toEnd(smooth = false) {
-    if (this.store.threads.get(this.#key)?.detached) {
-      this.stuck = true;
-      return this.actions.newest();
-    }
-    if (this.#below) {
-      this.stuck = true;
-      this.render();
-      return this.actions.atEnd();
-    }
-    const calm = matchMedia('(prefers-reduced-motion: reduce)').matches;
-    this.log.scrollTo({ top: this.log.scrollHeight, behavior: smooth && !calm && !this.#above ? 'smooth' : 'instant' });
-    if (this.stuck) this.#top = this.log.scrollTop;
-    else if (!smooth) this.#scrolled();
+  /** The user has chosen to skip to the newest message. The next drawing shows it. */
+  follow() {
+    this.#anchor.track();
+    this.#anchor.place = null;
+    this.#pass(this.store.conversations.get(this.#key)?.last?.id);
+  }
+
+  toEnd() {
+    this.follow();
+    if (this.store.threads.get(this.#key)?.detached) return this.actions.newest();
+    this.render();
+    this.actions.atEnd();
+  }
+
+  /** @param {string} [id] */
+  #pass(id = '') {
+    if (id > this.#passed) this.#passed = id;
+  }
+
+  /** The id of the newest drawn message. */
+  get #newest() {
+    return this.#messages.findLast(({ id }) => id)?.id;
+  }
+
+  /** Whether the last row in the page is the newest message. */
+  get #hasEnd() {
+    return !this.#below && !this.store.threads.get(this.#key)?.detached;
+  }
+
+  /** Takes over what the user has scrolled. Small steps upwards leave the end, too: a growing message would pull the reader back. */
+  #track() {
+    const moved = this.#anchor.track();
+    if (moved <= 0 || this.#anchor.rest >= NEAR || !this.#hasEnd) return;
+    this.#anchor.place = null;
+    this.#pass(this.#newest);
+  }
+
+  /** Restores the position after the rows or their sizes have changed. */
+  #settle() {
+    const anchor = this.#anchor;
+    this.#isPlaced = this.log.clientHeight > 0 && Boolean(this.#version);
+    const stops = this.#isPlaced && this.isFollowing && this.#unseen > this.#passed;
+    if (stops) anchor.place = { key: '', id: this.#unseen, offset: DIVIDER };
+    anchor.restore();
+
+    if (this.#isPlaced && this.#hasEnd && anchor.rest < 2) anchor.place = null;
+    if (stops && !this.isFollowing) this.store.placeDivider(this.#key);
+    if (this.hasShownAll && this.actions.isWatched()) this.#pass(this.#newest);
+    this.#drawPill();
+    this.#loadMore();
+  }
+
+  #resized() {
+    this.#track();
+    this.#settle();
+    if (this.isAtEnd) this.actions.atEnd();
   }
 
   #scrolled() {
-    const { scrollTop, scrollHeight, clientHeight } = this.log;
-    if (!clientHeight || this.#isHidden) return; // Firefox reports a scroll before the observer learns of the size
-    const moved = scrollTop - this.#top;
-    this.#top = scrollTop;
-    const rest = scrollHeight - scrollTop - clientHeight;
-    const detached = this.store.threads.get(this.#key)?.detached;
-    if (detached && !this.#below && rest < EARLY) this.actions.newer();
-    // Small steps upwards leave the end, too. Otherwise, a growing message would pull the reader back after each.
-    const isNear = rest < 2 || (rest < NEAR && (moved > 0 || (moved === 0 && this.stuck)));
-    const end = isNear && !this.#below && !detached;
-    const came = end && !this.stuck;
-    this.stuck = end;
+    this.#track();
+    if (!this.#isPlaced) return;
+    if ((this.#above && this.log.scrollTop < EARLY) || (this.#below && this.#anchor.rest < EARLY)) this.render();
     this.#drawPill();
-    if (came) this.actions.atEnd();
-    if ((this.#above && scrollTop < EARLY) || (this.#below && rest < EARLY)) this.render();
-    else if (scrollTop < EARLY && this.#placed) {
-      const thread = this.store.threads.get(this.#key);
-      if (thread?.more && !thread.loading) this.actions.older();
-    }
+    this.#loadMore();
+    if (this.isAtEnd) this.actions.atEnd();
+  }
+
+  /** Loads the messages that the user is about to reach. A hidden log has no height, and would load the whole history. */
+  #loadMore() {
+    const thread = this.store.threads.get(this.#key);
+    if (!thread || !this.#isPlaced) return;
+    if (thread.detached && !this.#below && this.#anchor.rest < EARLY) this.actions.newer();
+    if (thread.more && !thread.loading && !this.#above && this.log.scrollTop < EARLY) this.actions.older();
   }
 
   #drawPill() {
     const { t, texts } = this.ui;
     const c = this.store.conversations.get(this.#key);
-    this.pill.hidden = this.stuck;
-    if (this.stuck) return;
+    this.pill.hidden = this.isFollowing;
+    if (this.isFollowing) return;
     const text = c?.unread ? t('thread.pill', { n: countText(c.unread) }) : '';
     this.pill.classList.toggle('counted', text !== '');
     if (this.pill.dataset.text === text + texts.lang) return;

@@ -1,0 +1,125 @@
+/** An open chat keeps its place, and only what was on the screen counts as read. */
+
+import assert from 'node:assert/strict';
+import { describe } from 'node:test';
+import { text } from '../../sdk/js/test/support/clients.js';
+import { connect, useChatPage } from './support/chat-page.js';
+import { it } from './support/it.js';
+import { Person } from './support/person.js';
+import { until } from '../support/wait.js';
+
+useChatPage();
+
+const UPRIGHT = { viewport: { width: 375, height: 667 } };
+const range = (length) => Array.from({ length }, (_, i) => i + 1);
+const unread = async (device, other) => (await device.conversation(1, other)).unread;
+
+/** Runs in the page: waits until it has handled its scroll events and changes of size. */
+const frames = () => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+
+/** The texts on the screen, and how far they are below the upper edge. */
+async function screen({ page }) {
+  await page.evaluate(frames);
+  return page
+    .locator('#log')
+    .evaluate((log) =>
+      [...log.querySelectorAll('.message:has(.text)')]
+        .filter(
+          (li) => li.offsetTop + li.offsetHeight > log.scrollTop && li.offsetTop < log.scrollTop + log.clientHeight,
+        )
+        .map((li) => ({ text: li.querySelector('.text').textContent, top: Math.round(li.offsetTop - log.scrollTop) })),
+    );
+}
+
+/** A picture of 480 × 360 pixels, in Base64. */
+const picture = ({ page }) =>
+  page.evaluate(
+    () => Object.assign(document.createElement('canvas'), { width: 480, height: 360 }).toDataURL().split(',')[1],
+  );
+
+describe('the place in a chat', () => {
+  it('stops at the first of the messages that were missed, and leaves them unread', async (t) => {
+    const [bo, phone] = [await connect(t, 'bo'), await connect(t, 'ann')];
+    await bo.send(text('good night', 'ann'));
+    const ann = await Person.login('Ann');
+    await ann.open('Bo');
+    await until(async () => (await unread(phone, 'bo')) === 0, 'the first message is read');
+
+    await ann.context.setOffline(true);
+    await ann.page.locator('#banner', { hasText: 'No connection' }).waitFor();
+    await Promise.all(range(40).map((n) => bo.send(text(`missed ${n}.`, 'ann'))));
+    await ann.context.setOffline(false);
+    await ann.message('missed 40.').waitFor();
+    await ann.page.locator('.divider + .message', { hasText: 'missed 1.' }).waitFor();
+    assert.ok((await screen(ann)).some((one) => one.text === 'missed 1.'));
+    assert.equal(await unread(phone, 'bo'), 40);
+
+    await ann.page.getByRole('button', { name: '40 new messages' }).click();
+    await until(async () => (await unread(phone, 'bo')) === 0, 'the user has gone to the end');
+    await ann.leave();
+  });
+
+  it('keeps the message and the unread count when a phone is turned', async (t) => {
+    const [di, phone] = [await connect(t, 'di'), await connect(t, 'cy')];
+    const words = 'This is a sentence of an ordinary length about our plans. '.repeat(3);
+    await Promise.all(range(60).map((n) => di.send(text(`${n}: ${words}`, 'cy'))));
+    const cy = await Person.login('Cy', UPRIGHT);
+    await cy.open('Di');
+    await cy.page.locator('.divider').waitFor();
+    await cy.message('40: ').evaluate((li) => (li.closest('#log').scrollTop = li.offsetTop + 20));
+    const before = await screen(cy);
+
+    await cy.page.setViewportSize({ width: 667, height: 375 });
+    assert.ok((await screen(cy)).some((one) => one.text.startsWith('41: ')));
+    await cy.page.setViewportSize(UPRIGHT.viewport);
+    assert.deepEqual(await screen(cy), before);
+    assert.equal(await unread(phone, 'di'), 60);
+    await cy.leave();
+  });
+
+  it('keeps the text in its place while photos above it load, and the end while the user types lines', async (t) => {
+    const device = await connect(t, 'eve');
+    const fay = await connect(t, 'fay');
+    const eve = await Person.login('Eve');
+    const { url } = await device.upload(new Blob([Buffer.from(await picture(eve), 'base64')]), { name: 'photo.png' });
+    let release;
+    const released = new Promise((resolve) => (release = resolve));
+    await eve.context.route('**/v1/files/**', (route) => released.then(() => route.continue()));
+    const photo = { kind: 1, target: 'fay', type: 'RC:GIFMsg', content: { remoteUrl: url } };
+    await Promise.all(range(70).map((n) => device.send(n > 40 && n < 44 ? photo : text(`text ${n}.`, 'fay'))));
+    await eve.open('Fay');
+    await eve.message('text 70.').waitFor();
+
+    await eve.page.locator('#input').fill('one\ntwo\nthree');
+    await eve.page.keyboard.type('!');
+    await fay.send(text('answer', 'eve'));
+    await eve.message('answer').waitFor();
+    assert.equal((await screen(eve)).at(-1).text, 'answer');
+    assert.equal(await eve.page.locator('#pill').isVisible(), false);
+
+    await eve.message('text 45.').evaluate((li) => (li.closest('#log').scrollTop = li.offsetTop));
+    const before = { text: 'text 45.', top: 0 };
+    await eve.message('text 30.').waitFor();
+    assert.deepEqual((await screen(eve))[0], before, 'older messages have come');
+    release();
+    await until(
+      () =>
+        eve.page.locator('.photo img').evaluateAll((all) => all.length === 3 && all.every((img) => img.naturalHeight)),
+      'the photos are loaded',
+    );
+    assert.deepEqual((await screen(eve))[0], before);
+    await eve.leave();
+  });
+
+  it('does not take unread photos for seen before they have their height', async (t) => {
+    const [hal, phone] = [await connect(t, 'hal'), await connect(t, 'gus')];
+    const gus = await Person.login('Gus');
+    const content = { content: await picture(gus) };
+    await Promise.all(range(6).map(() => hal.send({ kind: 1, target: 'gus', type: 'RC:ImgMsg', content })));
+    await gus.item('Hal').locator('.badge', { hasText: '6' }).waitFor();
+    await gus.open('Hal');
+    await gus.page.getByRole('button', { name: '6 new messages' }).waitFor();
+    assert.equal(await unread(phone, 'hal'), 6);
+    await gus.leave();
+  });
+});

@@ -1,0 +1,100 @@
+/**
+ * The scroll position of a thread: either its end, or a message and its distance from the upper edge.
+ *
+ * Only the user's scrolling and `hold` choose another message. After any other change, such as new rows, a loaded picture or another
+ * size, `restore` puts the same message at the same distance.
+ */
+
+/**
+ * @typedef {{key: string, id: string, li: HTMLElement}} Message a row in the page. `id` is '' until the server has stored it
+ *
+ * @typedef {object} Place
+ * @property {string} key of the row
+ * @property {string} id of its message. If that is removed, the next one takes the place
+ * @property {number} offset from the upper edge of the log to that of the row, px. Negative if the row begins above the screen
+ * @property {number} [height] of the row, and `width` of the log, when the place was chosen
+ * @property {number} [width]
+ */
+
+export class Anchor {
+  /** null: the end. @type {Place | null} */
+  place = null;
+  /** The scroll position that was last seen or set, px. null: the log was hidden, so the browser may have forgotten it. @type {number | null} */
+  #top = null;
+  /** The position that the place had then, px. It can be out of reach. */
+  #aim = 0;
+  #log;
+  #messages;
+
+  /** @param {HTMLElement} log @param {() => Message[]} messages those in the page, in their order */
+  constructor(log, messages) {
+    this.#log = log;
+    this.#messages = messages;
+  }
+
+  /** The distance to the end of the rows, px. */
+  get rest() {
+    const { scrollHeight, scrollTop, clientHeight } = this.#log;
+    return scrollHeight - scrollTop - clientHeight;
+  }
+
+  /** Takes over what the user has scrolled since the last call. @returns {number} the distance downwards, px */
+  track() {
+    const { scrollTop, clientHeight } = this.#log;
+    if (!clientHeight) this.#top = null;
+    if (this.#top === null) return 0;
+
+    const moved = scrollTop - this.#top;
+    // The browser moves the position up when the rows get shorter or the log higher.
+    const isClamped = moved < 0 && this.rest < 1;
+    if (Math.abs(moved) < 1 || isClamped) return 0;
+
+    this.#top = scrollTop;
+    if (this.place) this.#scrollTo(scrollTop + this.#wanted(this.place) - this.#aim);
+    this.hold();
+    return moved;
+  }
+
+  /** Chooses a message on the screen. One that begins there is preferred, because the row above it may still grow. */
+  hold() {
+    const { scrollTop, clientHeight, clientWidth } = this.#log;
+    const messages = this.#messages();
+    const at = messages.findIndex(({ li }) => li.offsetTop >= scrollTop);
+    const isNear = at >= 0 && messages[at].li.offsetTop < scrollTop + clientHeight / 3;
+    const chosen = messages.at(at < 0 ? -1 : isNear ? at : Math.max(0, at - 1));
+    if (!chosen) return;
+
+    const { key, id, li } = chosen;
+    this.#aim = scrollTop;
+    this.place = { key, id, offset: li.offsetTop - scrollTop, height: li.offsetHeight, width: clientWidth };
+  }
+
+  /** Scrolls to the place. */
+  restore() {
+    const { scrollHeight, clientHeight } = this.#log;
+    if (!clientHeight) {
+      this.#top = null;
+      return;
+    }
+
+    this.#aim = this.place ? this.#wanted(this.place) : scrollHeight - clientHeight;
+    this.#scrollTo(this.#aim);
+  }
+
+  /** The scroll position that shows a place. @param {Place} place */
+  #wanted({ key, id, offset, height, width }) {
+    const messages = this.#messages();
+    const found = messages.find((one) => one.key === key) ?? messages.find((one) => one.id >= id) ?? messages.at(-1);
+    if (!found) return this.#log.scrollTop;
+
+    // At another width, the text wraps differently. The same share of it stays above the screen.
+    const scale = offset < 0 && height && width !== this.#log.clientWidth ? found.li.offsetHeight / height : 1;
+    return found.li.offsetTop - offset * scale;
+  }
+
+  /** Setting the position ends the momentum of a swipe, so it is left if it is right. @param {number} top */
+  #scrollTo(top) {
+    if (Math.abs(top - this.#log.scrollTop) >= 1) this.#log.scrollTop = top;
+    this.#top = this.#log.scrollTop;
+  }
+}
