@@ -9,6 +9,8 @@ import { conversationEntries, penaltyEntries } from './moderation.js';
 import { parts } from './parts.js';
 import { confirm } from './view/dialogs.js';
 import { canWrite, hasCard, hasInfo } from './view/header.js';
+import { siteActions } from './view/menu.js';
+import { fullName } from './view/subject.js';
 
 /** @typedef {import('./model/types.js').Conversation} Conversation */
 
@@ -95,7 +97,7 @@ export class Actions {
   #choices(keys) {
     return [...new Set(keys)].map((key) => {
       const peer = this.store.people.peer(parseKey(key));
-      return { ...peer, id: key, peer };
+      return { ...peer, name: fullName(peer), id: key, peer };
     });
   }
 
@@ -231,10 +233,11 @@ export class Actions {
     const { t } = ui;
     const c = store.conversations.get(key);
     if (!c || !ui.has('options')) return [];
-    /** @type {import('./view/menu.js').Action[]} */
-    const actions = [];
+    const partner = store.people.partner(c);
+    const actions = siteActions(ui.site.conversationActions(key));
+    if (store.people.isProposed(key)) return [...actions, ...(this.page.settings?.alertActions() ?? [])];
     if (hasInfo(store, c)) actions.push({ label: t(c.kind === KIND.room ? 'room.info' : 'group.info'), icon: 'info', run: () => this.info(key) });
-    if (hasCard(store, c) && this.page.hasContacts) actions.push({ label: t('card'), icon: 'person', run: () => this.card(c.target) });
+    if (hasCard(store, c) && this.page.hasContacts) actions.push({ label: t('card'), icon: 'person', run: () => this.card(partner) });
     if (this.search.hasMessages && ui.has('search')) actions.push({ label: t('search.title'), icon: 'search', run: () => this.page.searchMessages({ key }) });
     actions.push({ label: t('gallery.title'), icon: 'image', run: () => this.#gallery(c) });
     if (only) actions.push(...(this.page.settings?.alertActions() ?? []));
@@ -243,10 +246,10 @@ export class Actions {
     const mayMark = store.rights.mayWrite(c);
     if (!only && mayMark) actions.push({ label: t(c.pinned ? 'setting.unpin' : 'setting.pin'), icon: 'pushpin', run: () => this.ui.attempt(chat.setSettings(key, { pinned: !c.pinned })) });
     if (mayMark) actions.push({ label: t(c.dnd ? 'setting.unmute' : 'setting.mute'), icon: c.dnd ? 'bell' : 'mute', run: () => this.ui.attempt(chat.setSettings(key, { dnd: !c.dnd })) });
-    if (c.kind === KIND.private && !store.people.isNotes(c) && store.rights.mayBlock) {
-      const blocked = store.people.blocked.has(c.target);
-      const label = blocked ? t('thread.unblock') : t('thread.block', { name: store.people.name(c.target) });
-      actions.push({ label, icon: 'block', danger: !blocked, run: () => this.block(c.target, !blocked) });
+    if (hasCard(store, c) && store.rights.mayBlock) {
+      const blocked = store.people.blocked.has(partner);
+      const label = blocked ? t('thread.unblock') : t('thread.block', { name: store.people.name(partner) });
+      actions.push({ label, icon: 'block', danger: !blocked, run: () => this.block(partner, !blocked) });
     }
     if (!mayMark) return actions;
     if (!only) actions.push({ label: t('list.remove'), icon: 'trash', danger: true, run: () => this.hide(key) });

@@ -7,6 +7,11 @@ export function code(e) {
   return e && typeof e === 'object' && 'code' in e && typeof e.code === 'string' ? e.code : 'unknown';
 }
 
+/** The words with which the application's back end has refused something, or ''. @param {unknown} e */
+export function reasonOf(e) {
+  return e && typeof e === 'object' && 'reason' in e && typeof e.reason === 'string' ? e.reason : '';
+}
+
 /** Whether the same request can succeed later. @param {unknown} e */
 export const isPassing = (e) => ['network', 'busy', 'not_supported'].includes(code(e));
 

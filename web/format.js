@@ -127,6 +127,9 @@ export function webAddress(value) {
   }
 }
 
+/** Whether a text has letters that are written from the right, or a character that changes the direction. @param {string} text */
+export const hasRightToLeft = (text) => /[\u0590-\u08ff\u200f\u202a-\u202e\u2067\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u.test(text);
+
 /** Whether text is nothing but one to three emoji, to be shown large. @param {string} text */
 export function isJumbo(text) {
   const clean = text.trim();

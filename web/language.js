@@ -2,6 +2,7 @@
  * The language of the page, and its texts with their parameters.
  */
 
+import { hasRightToLeft } from './format.js';
 import { tables } from './i18n.js';
 import { fillIn } from './wording.js';
 
@@ -18,6 +19,13 @@ export function translate(lang, key, params = {}) {
   const text = tables[lang][key];
   return text === undefined ? key : fillIn(lang, text, params);
 }
+
+/**
+ * Gives each parameter with right-to-left text a direction of its own, so that it does not reorder the sentence around it.
+ *
+ * @param {Record<string, string | number>} params
+ */
+const isolated = (params) => Object.fromEntries(Object.entries(params).map(([name, value]) => [name, hasRightToLeft(String(value)) ? `\u2068${value}\u2069` : value]));
 
 /** The language of one chat. Emits `change`. */
 export class Texts extends EventTarget {
@@ -51,7 +59,9 @@ export class Texts extends EventTarget {
   /** A text in the current language. */
   t = (/** @type {string} */ key, /** @type {Record<string, string | number>} */ params = {}) => {
     const added = this.#added[this.lang];
-    return Object.hasOwn(added, key) ? fillIn(this.lang, added[key], params) : translate(this.lang, key, params);
+    // A list of names can become the name of a group, which is stored.
+    const values = key.startsWith('names.') ? params : isolated(params);
+    return Object.hasOwn(added, key) ? fillIn(this.lang, added[key], values) : translate(this.lang, key, values);
   };
 
   /** A text in each language. @param {string} key */

@@ -4,6 +4,7 @@
 
 import { KIND } from '../model/conversation.js';
 import { markedPreview } from './preview.js';
+import { fullName } from './subject.js';
 
 /** How long the name of a new sender is awaited, ms. */
 const NAME_WAIT = 500;
@@ -27,11 +28,12 @@ async function announce(page, m, key) {
   const isMuted = c?.dnd && c.mention !== m.id && !(await page.contacts?.hosted.follows(key, m.from));
   if (!c || isMuted || ui.signal.aborted) return;
   if (ui.has('sound') && (key !== store.open || page.reading.attention() !== 'reading')) alerts.sound();
-  const group = m.kind === KIND.private || m.kind === KIND.system ? '' : store.people.peer(c).name;
+  const { name, about } = store.people.peer(c);
+  const group = m.kind === KIND.system || store.people.partner(c) ? about : name;
   ui.announce(
     ui.t(group ? 'arrived.group' : 'arrived', {
       name: store.people.name(m.from, key),
-      group,
+      group: group ?? '',
       text: markedPreview(ui, m, store.people),
     }),
   );
@@ -48,8 +50,9 @@ function notify(page, c) {
   if (!m || m.mine || m.recalled || people.blocked.has(m.from) || !c.unread || document.hasFocus() || ui.signal.aborted)
     return;
   const text = markedPreview(ui, m, people);
-  const body = m.from === c.target ? text : ui.t('list.from', { name: people.name(m.from, c.key), text });
-  page.alerts.notify(c, people.peer(c).name, body, () => {
+  const peer = people.peer(c);
+  const body = m.from === peer.id ? text : ui.t('list.from', { name: people.name(m.from, c.key), text });
+  page.alerts.notify(c, fullName(peer), body, () => {
     page.host.reveal();
     page.open(c.key, 'field');
   });

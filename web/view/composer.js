@@ -77,6 +77,7 @@ export class Composer {
     this.emoji = byId('emoji', HTMLButtonElement);
     this.record = byId('record', HTMLButtonElement);
     this.send = byId('send', HTMLButtonElement);
+    this.newline = byId('newline', HTMLButtonElement);
     this.recording = byId('recording', HTMLElement);
     this.mentions = new MentionList(ui, this.input, byId('emoji-place', HTMLElement), actions.members, actions.loadMembers);
     this.form.addEventListener('submit', (e) => {
@@ -103,6 +104,11 @@ export class Composer {
     this.emoji.addEventListener('click', () => ui.attempt(parts.emoji().then(({ toggleEmoji }) => {
       toggleEmoji(ui, byId('emoji-place', HTMLElement), this.emoji, (e) => this.insert(e));
     })));
+    this.newline.addEventListener('mousedown', (e) => e.preventDefault()); // the keyboard stays open
+    this.newline.addEventListener('click', () => {
+      this.insert('\n');
+      this.focus();
+    });
     this.record.addEventListener('click', () => this.#startRecording());
     byId('record-discard', HTMLButtonElement).addEventListener('click', () => this.#endRecording());
     byId('record-send', HTMLButtonElement).addEventListener('click', () => this.#sendRecording());
@@ -169,15 +175,20 @@ export class Composer {
     const { selectionStart, selectionEnd } = this.input;
     this.input.setRangeText(text, selectionStart, selectionEnd, 'end');
     this.input.dispatchEvent(new Event('input'));
+    if (this.input.selectionEnd === this.input.value.length) this.input.scrollTop = this.input.scrollHeight;
   }
 
   /** Fits the field to its text, and shows the button that belongs to it. */
   resize() {
     const el = this.input;
+    // A form that shrinks during the measurement would scroll the messages.
+    this.form.style.minHeight = `${this.form.offsetHeight}px`;
     el.style.height = 'auto';
     if (el.value && el.scrollHeight) el.style.height = `${Math.min(el.scrollHeight, 160)}px`;
     el.style.overflowY = el.value && el.scrollHeight > 160 ? 'auto' : 'hidden';
+    this.form.style.minHeight = '';
     const empty = !el.value.trim();
+    this.newline.hidden = empty;
     this.record.hidden = !empty || !this.ui.has('voice');
     this.send.hidden = !this.record.hidden;
   }

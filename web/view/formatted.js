@@ -4,6 +4,7 @@
  * The elements come from a fixed list, texts become text nodes, and the only attribute that a sender chooses is an http or https address.
  */
 
+import { hasRightToLeft } from '../format.js';
 import { parsePlain, plainText } from '../model/inline.js';
 import { parseMarkdown } from '../model/markdown.js';
 import { EVERYBODY, findMentions } from '../model/mentions.js';
@@ -23,9 +24,10 @@ import { outLink } from './links.js';
 export function formatted(ui, text, { markdown, growing, mentioned }, people) {
   const parts = markdown ? parseMarkdown(text, growing) : parsePlain(text);
   const drawText = withMentions(mentionable(ui, mentioned, people), people);
+  const classes = ['text', markdown && 'markdown', hasRightToLeft(text) && 'bidi'];
   return h(
     'div',
-    { class: markdown ? 'text markdown' : 'text', dir: 'auto' },
+    { class: classes.filter(Boolean).join(' '), dir: 'auto' },
     parts.flatMap((part) => draw(part, drawText)),
   );
 }

@@ -7,6 +7,7 @@ import { KIND } from '../model/conversation.js';
 import { confirm, dialog } from './dialogs.js';
 import { fill, h, icon, iconButton, isComposing } from './dom.js';
 import { totalText } from './header.js';
+import { fullName } from './subject.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Group} Group */
@@ -95,7 +96,7 @@ export class GroupInfo {
   #head(group) {
     const { t, avatar } = this.ui;
     const peer = this.store.people.peer(this.conversation);
-    const title = h('div', { class: 'info-name' }, h('h3', {}, peer.name),
+    const title = h('div', { class: 'info-name' }, h('h3', {}, fullName(peer)),
       this.isDiscussion && iconButton('compose', t('group.rename'), () => this.#rename(title, peer.name), { 'data-focus': 'rename' }));
     return h('div', { class: 'info-head' }, avatar(peer, { size: 'large' }), title,
       h('p', { class: 'hint' }, group.total ? totalText(this.ui, this.conversation.kind, group) : ''));

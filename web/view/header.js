@@ -1,9 +1,10 @@
 /**
- * The header of the open conversation, and the notice above the text field.
+ * The header of the open conversation with its subject, and the notice above the text field.
  */
 
 import { hasMembers, KIND } from '../model/conversation.js';
 import { fill, h, setText } from './dom.js';
+import { drawSubject } from './subject.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/store.js').Store} Store */
@@ -25,7 +26,7 @@ export function drawHeader(ui, store, actions) {
   byId('conversation', HTMLElement).hidden = !c;
   if (!c) return;
   const peer = store.people.peer(c);
-  const online = c.kind === KIND.private && store.people.isOnline(c.target);
+  const online = store.people.isOnline(store.people.partner(c));
   const head = byId('peer-avatar', HTMLElement);
   const onclick = hasInfo(store, c) ? actions.info : hasCard(store, c) && actions.card;
   const sign = JSON.stringify([peer, c.kind, online, Boolean(onclick), texts.lang]);
@@ -39,6 +40,7 @@ export function drawHeader(ui, store, actions) {
   status.classList.toggle('typing', store.typing.has(c.key));
   status.classList.toggle('on', online);
   setText(status, statusText(ui, store, c));
+  drawSubject(ui, store.people.subject(c.key));
   byId('log', HTMLElement).setAttribute('aria-label', t('thread.label', { name: peer.name }));
   const composer = byId('composer', HTMLElement);
   if (c.isMuted && composer.contains(ui.focused)) byId('log', HTMLElement).focus({ preventScroll: true });
@@ -50,23 +52,35 @@ export function drawHeader(ui, store, actions) {
 export const canWrite = (store, c) => c.kind !== KIND.system && !store.people.isFormer(c) && store.rights.mayWrite(c) && !c.isMuted;
 
 /** Whether there is a dialog with members. @param {Store} store @param {Conversation} c */
-export const hasInfo = (store, c) => c.kind === KIND.room || (hasMembers(c) && !store.people.isFormer(c));
+export const hasInfo = (store, c) => c.kind === KIND.room || (hasMembers(c) && !store.people.isFormer(c) && !store.people.isProposed(c.key));
 
 /** Whether it is with one other user. @param {Store} store @param {Conversation} c */
-export const hasCard = (store, c) => c.kind === KIND.private && !store.people.isNotes(c);
+export const hasCard = (store, c) => store.people.partner(c) !== '' && !store.people.isNotes(c);
 
 /** @param {Ui} ui @param {Store} store @param {Conversation} c */
-function statusText(ui, { people, typing, rights }, c) {
+function statusText(ui, store, c) {
   const { t } = ui;
-  const what = typing.get(c.key);
+  const { people, rights } = store;
+  const partner = people.partner(c);
   if (people.isNotes(c)) return t('notes.status');
-  if (what) return t(what === 'voice' ? 'typing.voice' : 'typing');
+  if (store.typing.has(c.key)) return typingText(ui, store, c);
+  if (people.isProposed(c.key)) return '';
   // The server reports strangers as offline.
   const isUnknown = people.away || rights.forbids('lookup');
-  if (c.kind === KIND.private) return people.isOnline(c.target) ? t('online') : isUnknown ? '' : t('offline');
+  if (partner) return people.isOnline(partner) ? t('online') : isUnknown ? '' : t('offline');
   if (c.kind === KIND.system) return t('system');
   const group = people.isFormer(c) ? undefined : people.group(c.key);
   return group?.total ? totalText(ui, c.kind, group) : t('group');
+}
+
+/** Who is typing or recording; '': nobody. @param {Ui} ui @param {Store} store @param {Conversation} c */
+export function typingText({ t }, store, c) {
+  const { people, typing } = store;
+  if (!typing.has(c.key)) return '';
+  const key = typing.get(c.key) === 'voice' ? 'typing.voice' : 'typing';
+  if (people.partner(c)) return t(key);
+  const users = store.typists(c.key);
+  return users.length > 1 ? t('typing.many', { n: users.length }) : t(`${key}.who`, { name: people.name(users[0], c.key) });
 }
 
 /** The number of members. @param {Ui} ui @param {number} kind @param {import('../model/types.js').Group} group */
@@ -80,17 +94,21 @@ function drawNotice(ui, { people, rights }, c, actions) {
   const { t, texts, byId } = ui;
   const notice = byId('notice', HTMLElement);
   const { name } = people.peer(c);
-  const blocked = c.kind === KIND.private && people.blocked.has(c.target);
+  const partner = people.partner(c);
+  const blocked = people.blocked.has(partner);
+  const isReader = !blocked && c.kind !== KIND.system && !people.isFormer(c) && !rights.mayWrite(c);
   const text = blocked ? t('thread.blocked', { name })
     : c.kind === KIND.system ? t('thread.readonly')
       : people.isFormer(c) ? t(c.last ? 'group.former' : 'error.not_member')
-        : rights.mayWrite(c) ? '' : t('thread.watching');
+        : isReader ? t('thread.watching') : '';
   const muted = !text && c.isMuted && t('thread.muted');
   notice.hidden = !text && !muted;
   const sign = `${c.key} ${text} ${muted} ${texts.lang}`;
   if (notice.dataset.sign === sign) return;
   notice.dataset.sign = sign;
   if (muted) return fill(notice, h('span', {}, muted), ' ', h('button', { type: 'button', class: 'link', onclick: actions.write }, t('thread.muted.write')));
+  // The application can replace this notice, for example with a link to its login.
+  if (isReader) return fill(notice, h('slot', { name: 'read-only' }, text));
   fill(notice, h('span', {}, text), blocked && rights.mayBlock && [' ',
-    h('button', { type: 'button', class: 'link', onclick: () => actions.unblock(c.target) }, t('thread.unblock'))]);
+    h('button', { type: 'button', class: 'link', onclick: () => actions.unblock(partner) }, t('thread.unblock'))]);
 }

@@ -127,6 +127,7 @@ function conversation(isPage) {
       ),
       button('options', 'more', 'thread.options', { 'aria-haspopup': 'menu', 'data-feature': 'options' }),
     ),
+    h('div', { id: 'about', class: 'about', hidden: true }),
     h(
       'div',
       { class: 'log-place' },
@@ -166,6 +167,7 @@ function composer() {
       button('photo', 'image', 'compose.photo', { 'data-feature': 'files' }),
       h('input', { id: 'file', type: 'file', multiple: true, hidden: true }),
       h('textarea', { id: 'input', rows: 1, dir: 'auto', enterkeyhint: 'send', 'data-t-placeholder': 'compose.hint' }),
+      button('newline', 'newline', 'compose.line', { hidden: true }),
       button('attach', 'clip', 'compose.file', { 'data-feature': 'files' }),
       button('record', 'mic', 'compose.voice'),
       button('send', 'send', 'compose.send', { type: 'submit', class: 'icon-button send', hidden: true }),

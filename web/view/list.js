@@ -9,9 +9,11 @@ import { fold } from '../model/fold.js';
 import { matching } from '../model/mentions.js';
 import { MAX_UNREAD } from '../model/store.js';
 import { fill, focusIn, h, icon, iconButton, isComposing } from './dom.js';
+import { typingText } from './header.js';
 import { openMenu, pressed } from './menu.js';
 import { progressIcon } from './message.js';
 import { markedPreview } from './preview.js';
+import { fullName } from './subject.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Conversation} Conversation */
@@ -41,7 +43,7 @@ import { markedPreview } from './preview.js';
  * @typedef {object} RowModel
  * @property {ReturnType<import('../model/people.js').People['peer']>} person
  * @property {boolean} current
- * @property {'text' | 'voice' | undefined} typing
+ * @property {string} typing
  * @property {number} unread
  * @property {boolean} partial
  * @property {boolean} dnd
@@ -50,6 +52,7 @@ import { markedPreview } from './preview.js';
  * @property {boolean} online
  * @property {boolean} blocked
  * @property {string} draft
+ * @property {string} sender what precedes the text in a group
  * @property {string} text
  * @property {import('../model/conversation.js').Progress | null} mark
  * @property {string} time
@@ -175,7 +178,7 @@ export class ListView {
     const rows = shown.slice(0, this.#most).map((c) => this.#row(c, now));
     if (this.store.nextConversations || shown.length > this.#most) rows.push(this.#moreRow());
     const groups = this.#query ? matching(this.store.people.groups(), this.#query).filter((g) => !shown.some((c) => c.key === g.key)) : [];
-    if (groups.length) rows.push(h('li', { class: 'list-title' }, t('new.groups')), ...groups.map((g) => this.#result(g.key, g, '', () => this.actions.start(g.key))));
+    if (groups.length) rows.push(h('li', { class: 'list-title' }, t('new.groups')), ...groups.map((g) => this.#result(g.key, g, g.about ?? '', () => this.actions.start(g.key))));
     if (found.length) rows.push(h('li', { class: 'list-title' }, t('list.people')), ...found.map((p) => this.#person(p)));
     if (found.length && this.actions.incomplete()) rows.push(h('li', { class: 'list-more hint' }, t('new.more')));
     if (this.#messages.length) rows.push(h('li', { class: 'list-title' }, t('search.messages')), ...this.#messages);
@@ -195,7 +198,7 @@ export class ListView {
 
   /** @param {Conversation} c */
   #name(c) {
-    return this.store.people.peer(c).name;
+    return fullName(this.store.people.peer(c));
   }
 
   #moreRow() {
@@ -230,7 +233,7 @@ export class ListView {
       h('button', { type: 'button', class: 'chat-open', tabindex: -1, onclick },
         avatar(person),
         h('span', { class: 'chat-text' },
-          h('span', { class: 'chat-name' }, person.name), h('span', { class: 'chat-line' }, line))));
+          h('span', { class: 'chat-name' }, person.name), h('span', { class: 'chat-line' }, h('bdi', {}, line)))));
   }
 
   /** @param {Person} person whom the search has found */
@@ -263,16 +266,18 @@ export class ListView {
     const { message, failed } = this.store.latest(c.key);
     const text = message ? markedPreview(this.ui, message, people) : '';
     const notice = !message || isNotice(message);
-    const withSender = !notice && !message.mine && (hasMembers(c) || c.kind === KIND.room);
+    const partner = people.partner(c);
+    const withSender = !notice && !message.mine && message.from !== partner && (hasMembers(c) || c.kind === KIND.room);
     const time = message?.time ?? c.touched;
     const current = c.key === this.store.open;
     return {
-      person: people.peer(c), current, typing: this.store.typing.get(c.key), unread: c.unread, partial: c.partial, dnd: c.dnd, pinned: c.pinned,
+      person: people.peer(c), current, typing: typingText(this.ui, this.store, c), unread: c.unread, partial: c.partial, dnd: c.dnd, pinned: c.pinned,
       mention: c.mention !== '' && c.unread > 0,
-      online: c.kind === KIND.private && people.isOnline(c.target),
-      blocked: c.kind === KIND.private && people.blocked.has(c.target),
+      online: people.isOnline(partner),
+      blocked: people.blocked.has(partner),
       draft: current ? '' : c.draft.trim().slice(0, 100),
-      text: withSender ? t('list.from', { name: people.name(message.from, c.key), text }) : text,
+      sender: withSender ? t('list.from', { name: people.name(message.from, c.key), text: '' }) : '',
+      text,
       mark: failed ? 'failed' : !notice && message.mine ? progress(c, message) : null,
       time: time ? listTime(time, now, texts.locale, { yesterday: t('yesterday') }) : '',
       full: time ? fullTime(time, texts.locale) : '',
@@ -289,7 +294,7 @@ export class ListView {
   /** @param {string} key @param {RowModel} m */
   #content(key, m) {
     const { t, avatar } = this.ui;
-    const { name } = m.person;
+    const { name, about } = m.person;
     const sign = (/** @type {keyof typeof import('./icons.js').drawings} */ symbol, /** @type {string} */ text) =>
       h('span', { class: 'chat-sign', title: text }, icon(symbol), h('span', { class: 'sr-only' }, `, ${text}`));
     const button = h('button', {
@@ -303,6 +308,7 @@ export class ListView {
         m.blocked && sign('block', t('blocked')),
         m.dnd && sign('mute', t('muted')),
         h('time', { class: 'chat-time', title: m.full }, m.time)),
+      about && h('span', { class: 'chat-about' }, about),
       h('span', { class: 'chat-bottom' },
         this.#line(m),
         m.pinned && sign('pushpin', t('pinned')),
@@ -311,7 +317,7 @@ export class ListView {
         m.unread > 0 && h('span', { class: m.dnd ? 'badge quiet' : 'badge' },
           h('span', { 'aria-hidden': 'true' }, m.partial && m.unread < MAX_UNREAD ? `${m.unread}+` : countText(m.unread)),
           h('span', { class: 'sr-only' }, `, ${t('unread', { n: countText(m.unread) })}`)))));
-    const options = iconButton('more', t('list.options', { name }), (e) => this.#menu(key, /** @type {Element} */ (e.currentTarget)),
+    const options = iconButton('more', t('list.options', { name: fullName(m.person) }), (e) => this.#menu(key, /** @type {Element} */ (e.currentTarget)),
       { tabindex: -1, class: 'icon-button chat-more', 'aria-haspopup': 'menu' });
     return [button, this.ui.has('options') && options];
   }
@@ -319,9 +325,9 @@ export class ListView {
   /** The second line of a row. @param {RowModel} m */
   #line(m) {
     const { t } = this.ui;
-    if (m.typing) return h('span', { class: 'chat-line typing' }, t(m.typing === 'voice' ? 'typing.voice' : 'typing'));
-    if (m.draft) return h('span', { class: 'chat-line' }, h('span', { class: 'draft' }, t('list.draft')), ' ', m.draft);
-    return h('span', { class: 'chat-line' }, m.mark && progressIcon(this.ui, m.mark), m.text);
+    if (m.typing) return h('span', { class: 'chat-line typing' }, h('span', {}, m.typing));
+    const before = m.draft ? h('span', { class: 'draft' }, `${t('list.draft')} `) : [m.mark && progressIcon(this.ui, m.mark), m.sender && h('span', { class: 'chat-sender' }, m.sender)];
+    return h('span', { class: 'chat-line' }, before, h('bdi', {}, m.draft || m.text));
   }
 
   /** @param {string} key @param {Element | {x: number, y: number}} anchor */

@@ -14,6 +14,9 @@ import { focusIn, h, icon } from './dom.js';
  * @property {() => void} run
  */
 
+/** The application's own entries of a menu. @param {{label: string, run(): void}[]} entries @returns {Action[]} */
+export const siteActions = (entries) => entries.map(({ label, run }) => ({ label, run, icon: 'next' }));
+
 /**
  * Opens a menu. The arrow keys select an action, Enter runs it. Escape, Tab and a click elsewhere close the menu.
  *

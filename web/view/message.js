@@ -10,7 +10,7 @@ import { textOf } from '../model/replies.js';
 import { bubbleBody, quoteTexts } from './bubble.js';
 import { copyText } from './clipboard.js';
 import { fill, h, icon, setText } from './dom.js';
-import { pressed } from './menu.js';
+import { pressed, siteActions } from './menu.js';
 import { drawReactions, OFFERED } from './reactions.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
@@ -65,7 +65,7 @@ export function signature(ui, row, people, actions) {
   const version = `${item.edited} ${content} ${Boolean(item.upload)} ${item.unfinished} ${item.to_users?.length} ${ui.renderers?.version(item)}`;
   const link = 'url' in what && links.fileUrl(what.url); // changes with the node
   const names = usersIn(item).flatMap((id) => [people.name(id, keyOf(item.kind, item.target)), ...people.publicNames(id)]);
-  return `${version} ${link} ${people.person(item.from).portrait} ${names.join()}`;
+  return `${version} ${link} ${ui.site.isCompact} ${people.partner(item)} ${people.person(item.from).portrait} ${names.join()}`;
 }
 
 /**
@@ -94,9 +94,9 @@ export function createRow(ui, row, people, actions) {
   const person = people.person(item.from, keyOf(item.kind, item.target));
   const { body, kind } = bubbleBody(ui, row, people, actions);
   const manyPeople = hasMembers(item) || item.kind === KIND.room;
-  const withName = manyPeople && !item.mine;
+  const withName = ui.site.isCompact || (manyPeople && !item.mine && !people.partner(item));
   const li = h('li', { class: `message ${item.mine ? 'mine' : 'theirs'}`, tabindex: -1 },
-    withName && senderFace(ui, person, actions.hasCards() && (() => actions.card(item))),
+    withName && !ui.site.isCompact && senderFace(ui, person, actions.hasCards() && (() => actions.card(item))),
     h('div', { class: 'message-main' },
       h('div', { class: `bubble bubble-${kind}` },
         h('span', { class: 'sr-only' }, `${item.mine ? t('you') : person.name}: `),
@@ -127,7 +127,7 @@ function senderFace({ t, avatar }, person, onclick) {
 export function stateOf(row, people) {
   if (row.as !== 'bubble') return '';
   const { item, first, last, newest, progress } = row;
-  return JSON.stringify([first, last, newest, progress, item.error, item.time, item.readers, item.upload, item.unfinished, item.reactions, reactors(item).map((id) => people.name(id))]);
+  return JSON.stringify([first, last, newest, progress, item.error, item.reason, item.time, item.readers, item.upload, item.unfinished, item.reactions, reactors(item).map((id) => people.name(id))]);
 }
 
 /** Updates what can change in a bubble: its place in the block, time, progress, reactions and readers. @param {Ui} ui @param {HTMLLIElement} li @param {Bubble} row @param {People} people @param {MessageActions} actions */
@@ -153,7 +153,7 @@ export function updateBubble(ui, li, row, people, actions) {
   const showAll = () => actions.reactors(item);
   if (reactions) drawReactions(ui, reactions, item, people, { toggle: (emoji) => (actions.canWrite() ? actions.react(item, emoji) : showAll()), showAll });
   if (progress === 'failed') {
-    fill(note, h('span', { role: 'alert' }, errorText(item.error ?? 'unknown')), ' ',
+    fill(note, h('span', { role: 'alert', dir: 'auto' }, item.reason || errorText(item.error ?? 'unknown')), ' ',
       needsFriend(item, actions) && [h('button', { type: 'button', class: 'link', onclick: () => actions.befriend(item) }, t('friend.ask')), ' '],
       h('button', { type: 'button', class: 'link', onclick: () => actions.retry(item) }, t('retry')));
   } else if (item.upload) {
@@ -219,7 +219,7 @@ export function actionsOf(ui, row, actions) {
   if (item.reactions?.length && ui.has('reactions')) add('reactions.show', 'smile', actions.reactors);
   if (canChange && ui.has('recall')) add('message.recall', 'undo', actions.recall, true);
   if (item.kind !== KIND.room && rights.mayWrite(item) && ui.has('delete')) add('message.remove', 'trash', actions.remove, true);
-  list.push(...actions.moderation(item));
+  list.push(...siteActions(ui.site.messageActions(item)), ...actions.moderation(item));
   if (canAmend && ui.has('reactions')) list.push(...OFFERED.map((emoji) => ({ label: emoji, run: () => actions.react(item, emoji) })));
   return list;
 }

@@ -63,7 +63,7 @@ const senderOf = ({ store }, item) => store.people.name(item.from, keyOf(item.ki
 /** The message that a dialog is about. @param {Page} page @param {Item} item */
 function subject(page, item) {
   const words = previewIn(page.ui, item, page.store.people);
-  return h('blockquote', { class: 'quote', dir: 'auto' }, h('cite', {}, senderOf(page, item)), h('span', {}, words));
+  return h('blockquote', { class: 'quote' }, h('cite', {}, senderOf(page, item)), h('span', {}, words));
 }
 
 /** A switch that is off. @param {string} label */

@@ -10,6 +10,7 @@ import { fold } from '../model/fold.js';
 import { dialog } from './dialogs.js';
 import { fill, h, icon, isComposing } from './dom.js';
 import { audienceMark } from './preview.js';
+import { fullName } from './subject.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
 
@@ -81,9 +82,7 @@ export class SearchView {
   /** A page of results, after the names in it are loaded. @param {import('../model/types.js').MessageQuery} query */
   async #find(query) {
     const found = await this.page.search.messages(query);
-    await this.page.names.load(
-      found.messages.flatMap((m) => (this.page.store.people.peer(m).symbol ? [m.from] : [m.from, m.target])),
-    );
+    await this.page.names.load(found.messages.flatMap((m) => [m.from, this.page.store.people.partner(m) || m.from]));
     return found;
   }
 
@@ -114,7 +113,7 @@ export class SearchView {
     const { people } = this.page.store;
     const peer = people.peer(m);
     const sender =
-      m.from !== m.target && t('list.from', { name: m.mine ? t('search.me') : people.name(m.from), text: '' });
+      m.from !== peer.id && t('list.from', { name: m.mine ? t('search.me') : people.name(m.from), text: '' });
     const parts = excerpt(this.#textOf(m), query).map(({ text, marked }) => (marked ? h('mark', {}, text) : text));
     return h(
       'li',
@@ -129,7 +128,7 @@ export class SearchView {
           h(
             'span',
             { class: 'chat-top' },
-            h('span', { class: 'chat-name' }, peer.name),
+            h('span', { class: 'chat-name' }, fullName(peer)),
             h(
               'time',
               { class: 'chat-time', title: fullTime(m.time, texts.locale) },
@@ -304,7 +303,7 @@ export class SearchView {
     this.#options(
       select,
       t('search.chat.all'),
-      [...keys].map((key) => [key, store.people.peer(parseKey(key)).name]),
+      [...keys].map((key) => [key, fullName(store.people.peer(parseKey(key)))]),
       chosen,
     );
   }
@@ -329,7 +328,7 @@ export class SearchView {
     };
     const c = key ? parseKey(key) : null;
     const isBetweenTwo = c && (people.isNotes(c) || !people.peer(c).symbol);
-    draw(isBetweenTwo ? [c.target] : people.others().map((person) => person.id), chosen);
+    draw(isBetweenTwo ? [people.partner(c) || c.target] : people.others().map((person) => person.id), chosen);
     if (!c || !hasMembers(c)) return;
     await groups
       .loadMembers(key)

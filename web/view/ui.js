@@ -5,7 +5,7 @@
  * nor variables of modules, and their listeners outside the frame end with `signal`.
  */
 
-import { code } from '../errors.js';
+import { code, reasonOf } from '../errors.js';
 import { hue, initials, webAddress } from '../format.js';
 import { Clicks } from './clicks.js';
 import { h, icon, setText } from './dom.js';
@@ -15,6 +15,12 @@ import { Links } from './links.js';
  * @typedef {'light' | 'dark' | 'auto'} Theme
  * @typedef {import('../element/types.js').Feature | 'any-file'} Feature `any-file`: other files than pictures, sound, video and PDF
  * @typedef {{id: string, name: string, portrait: string, symbol?: keyof typeof import('./icons.js').drawings}} Face
+ *
+ * @typedef {object} Site what the application around the element has chosen
+ * @property {string} greeting precedes the first message of the only conversation, or of those with a subject
+ * @property {boolean} isCompact messages are dense rows of name and text
+ * @property {(item: import('../model/types.js').Item) => {label: string, run(): void}[]} messageActions its entries in the menu of a message
+ * @property {(key: string) => {label: string, run(): void}[]} conversationActions those in the menu of a conversation
  */
 
 /** A narrower chat shows one pane at a time, px. The style sheets have the same value. */
@@ -35,6 +41,8 @@ export class Ui extends EventTarget {
   withheld = [];
   /** Draws the message classes of the application. @type {import('../element/renderers.js').Renderers | null} */
   renderers = null;
+  /** @type {Site} */
+  site = { greeting: '', isCompact: false, messageActions: () => [], conversationActions: () => [] };
   narrow = false;
   /** @type {Theme} */
   #theme = 'auto';
@@ -134,7 +142,7 @@ export class Ui extends EventTarget {
       el.setAttribute('placeholder', t(el.getAttribute('data-t-placeholder') ?? ''));
   }
 
-  explain = (/** @type {unknown} */ e) => this.errorText(code(e), e instanceof Error ? e.message : '');
+  explain = (/** @type {unknown} */ e) => reasonOf(e) || this.errorText(code(e), e instanceof Error ? e.message : '');
 
   /** Reports the error if an action fails. @type {<T>(action: Promise<T>) => Promise<T | void>} */
   attempt = (action) => action.catch((e) => this.toast(this.explain(e)));

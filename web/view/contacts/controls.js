@@ -2,7 +2,7 @@
  * The rows, fields and forms that the dialogs about contacts and groups share.
  */
 
-import { code } from '../../errors.js';
+import { code, reasonOf } from '../../errors.js';
 import { distinctId } from '../../format.js';
 import { dialog } from '../dialogs.js';
 import { fill, h, icon, isComposing, setText } from '../dom.js';
@@ -30,7 +30,7 @@ const REASONS = {
 /** @param {Ui} ui @param {unknown} e @param {Reasons} [reasons] */
 export function explain(ui, e, reasons = {}) {
   const key = { ...REASONS, ...reasons }[code(e)];
-  return key ? ui.t(key) : ui.explain(e);
+  return key && !reasonOf(e) ? ui.t(key) : ui.explain(e);
 }
 
 /** Reports the error if an action fails. @param {Ui} ui @param {Promise<unknown>} action @param {Reasons} [reasons] @returns {Promise<boolean>} whether it has succeeded */
