@@ -101,7 +101,7 @@ export class Names extends EventTarget {
     if (!crowded) this.#loadPassersBy(inRooms);
     else if (this.#unknown(inRooms).length) this.#loadCrowd(crowded);
     this.#introduce();
-    if (store.conversations.get(store.open)?.kind !== KIND.room) this.renew();
+    if (store.conversations.get(store.open)?.kind !== KIND.room) this.#renew();
   }
 
   /** Whether the server may leave out this user's name, although the user exists: the two have not written to each other. @param {string} id */
@@ -149,19 +149,26 @@ export class Names extends EventTarget {
     }
   }
 
-  /** Requests the names in the open conversation again, if they are old. @param {{listed?: boolean, age?: number}} [options] `listed`: also those in the list */
-  renew({ listed = false, age = FRESH } = {}) {
+  /** Any name may have changed. Those in view are requested now, and the others when they come into view. */
+  outdate() {
+    this.#asked.clear();
+    return this.#renew();
+  }
+
+  /** Requests the names in the open conversation and at the top of the list again, if they are old. */
+  #renew() {
     const { conversations, threads, open, people } = this.store;
     const c = conversations.get(open);
     const senders = threads.get(open)?.items.slice(LISTED - BATCH).map((item) => item.from) ?? [];
-    const peers = listed ? this.store.list().slice(0, LISTED).map((one) => people.partner(one) || (one.last?.from ?? '')) : [];
-    return this.renewUsers(new Set([c ? people.partner(c) : '', ...senders, ...peers]), age);
+    const listed = this.store.list().slice(0, LISTED).filter(({ kind }) => kind !== KIND.room);
+    const peers = [...listed, ...(c ? [c] : [])].flatMap((one) => [people.partner(one), one.last?.from ?? '']);
+    return this.renewUsers(new Set([...senders, ...peers]));
   }
 
-  /** Requests the names of these users again, if they are old. @param {Iterable<string>} users @param {number} [age] ms */
-  renewUsers(users, age = FRESH) {
+  /** Requests the names of these users again, if they are old. @param {Iterable<string>} users */
+  renewUsers(users) {
     const { people } = this.store;
-    const stale = [...users].filter((id) => id !== people.me.id && isId(id) && Math.abs(Date.now() - (this.#asked.get(id) ?? 0)) >= age);
+    const stale = [...users].filter((id) => id !== people.me.id && isId(id) && Date.now() - (this.#asked.get(id) ?? -Infinity) > FRESH);
     return this.#loadAll(stale);
   }
 

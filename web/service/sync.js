@@ -61,7 +61,7 @@ export class Sync {
       blocks: () => chat.isStarted && chat.loadBlocks(),
       profile: () => chat.isStarted && profile.load(),
       groups: () => names.loadGroups(),
-      names: () => names.renew({ listed: !chat.only, age: 0 }),
+      names: () => names.outdate(),
       conversation: (key) => (!chat.only || key === chat.only) && chat.list.loadOne(key),
       thread: (key) => chat.checkThread(key),
       members: (key) => groups.reloadMembers(key),
