@@ -6,7 +6,6 @@ import { beginning } from '../model/fields.js';
 import { hasNewAnnouncement } from '../model/roles.js';
 import { ANNOUNCEMENTS } from '../service/stored.js';
 import { fill, h, icon, iconButton } from './dom.js';
-import { markedPreview } from './preview.js';
 
 /** Groups for which the browser remembers the announcement that the user has seen. */
 const REMEMBERED = 200;
@@ -19,7 +18,8 @@ export class GroupBars {
    * @param {import('./ui.js').Ui} ui
    * @param {import('../model/store.js').Store} store
    * @param {import('../storage.js').SafeStorage} storage
-   * @param {{jump(id: string): void, pins(): void, announcement(): void}} actions the last two open dialogs
+   * @param {{jump(id: string): void, pins(): void, announcement(): void, preview(m: import('../model/types.js').Message): string}} actions
+   *   `pins` and `announcement` open dialogs
    */
   constructor(ui, store, storage, actions) {
     this.ui = ui;
@@ -45,7 +45,7 @@ export class GroupBars {
     const pin = hosted ? pinned[0] : undefined;
     const count = hosted ? pinned.length + unseenPins.length : 0;
     const text = pin
-      ? ui.t('list.from', { name: people.name(pin.from, open), text: markedPreview(ui, pin, people) })
+      ? ui.t('list.from', { name: people.name(pin.from, open), text: this.actions.preview(pin) })
       : ui.t('pins.unseen');
     const sign = JSON.stringify([open, announcement, pin?.id, text, count, ui.texts.lang]);
     if (sign === this.#drawn) return;
