@@ -24,5 +24,8 @@ export default [
     },
   },
   // These run in Node.js. Browser tests also contain functions that run in the page.
-  { files: ['scripts/**', 'tests/**', '**/test/**', 'examples/*bot*/**'], languageOptions: { globals: globals.node } },
+  {
+    files: ['scripts/**', 'tests/**', '**/test/**', 'examples/{*bot*,help-desk,live-room,shared}/**'],
+    languageOptions: { globals: globals.node },
+  },
 ];

@@ -79,7 +79,7 @@ missing_for_extended() {
     has faketime || echo faketime
     has systemd-analyze || echo systemd
     has objdump || echo binutils
-    # The examples of the tutorial, and tests/vendor.
+    # The examples, and tests/vendor.
     php -r 'exit(extension_loaded("curl") ? 0 : 1);' >/dev/null 2>&1 || echo php-cli php-curl
     python3 -m pip --version >/dev/null 2>&1 || echo python3-pip
     # It makes and decodes the voice messages of the browser tests.
@@ -163,7 +163,7 @@ npm_packages() {
 
 step_npm() {
     npm_packages sdk/js web/test tests/browser tests/vendor tests/services
-    [ -n "${TEST_ONLY_MAIN:-}" ] || npm_packages scripts/compare scripts/lint
+    [ -n "${TEST_ONLY_MAIN:-}" ] || npm_packages examples scripts/compare scripts/lint
 }
 
 step_shared_packages() {

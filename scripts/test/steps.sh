@@ -186,7 +186,7 @@ step_services_extended() {
 }
 
 step_browser_extended() {
-    npm_packages sdk/js tests/browser
+    npm_packages examples sdk/js tests/browser
     npm_tests tests/browser test:extended
 }
 
