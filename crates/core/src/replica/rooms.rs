@@ -38,6 +38,8 @@ struct Here {
     sessions: Vec<SessionId>,
     /// Whether the user stays a member while offline.
     stays: bool,
+    /// Until when the user is a member without a session.
+    awaited: Timestamp,
 }
 
 #[derive(Debug)]
@@ -46,12 +48,32 @@ struct Room {
     here: BTreeMap<Arc<str>, Here>,
     /// Members on other nodes, and when they joined.
     remote: BTreeMap<NodeId, BTreeMap<Arc<str>, Timestamp>>,
+    /// The number of members. Each counts once, also if on several nodes.
+    total: usize,
     rate: RoomRate,
 }
 
 impl Room {
     fn new(key: &GroupKey) -> Self {
-        Self { key: key.clone(), here: BTreeMap::new(), remote: BTreeMap::new(), rate: RoomRate::default() }
+        Self {
+            key: key.clone(),
+            here: BTreeMap::new(),
+            remote: BTreeMap::new(),
+            total: 0,
+            rate: RoomRate::default(),
+        }
+    }
+
+    fn has(&self, user: &str) -> bool {
+        self.here.contains_key(user) || self.remote.values().any(|all| all.contains_key(user))
+    }
+
+    /// Makes a change that can add or remove this user, and keeps `total` right.
+    fn change<T>(&mut self, user: &str, change: impl FnOnce(&mut Self) -> T) -> T {
+        self.total -= usize::from(self.has(user));
+        let result = change(self);
+        self.total += usize::from(self.has(user));
+        result
     }
 
     fn sessions(&self) -> impl Iterator<Item = SessionId> + '_ {
@@ -144,10 +166,17 @@ impl Rooms {
         entered.rooms.push(room);
         self.report(key, Some(&user), RoomEventKind::Joined);
         let of = self.all.entry(room).or_insert_with(|| Room::new(key));
-        let member = of.here.entry(user.clone());
-        let member = member.or_insert_with(|| Here { joined: at, sessions: Vec::new(), stays });
-        member.sessions.push(id);
-        member.stays = stays;
+        of.change(&user, |of| {
+            let member = of.here.entry(user.clone());
+            let member = member.or_insert_with(|| Here {
+                joined: at,
+                sessions: Vec::new(),
+                stays,
+                awaited: Timestamp::ZERO,
+            });
+            member.sessions.push(id);
+            member.stays = stays;
+        });
         self.changed.insert((key.clone(), user));
         true
     }
@@ -167,8 +196,11 @@ impl Rooms {
     pub fn close(&mut self, now: Timestamp, id: SessionId) {
         let Some(Entered { user, rooms }) = self.entered.remove(&id) else { return };
         for room in rooms {
-            if self.is_last(room, id, &user) {
-                self.absent.insert((now.plus(ABSENCE), room, user.clone()));
+            if self.is_last(room, id, &user)
+                && let Some(member) = self.all.get_mut(&room).and_then(|of| of.here.get_mut(&user))
+            {
+                member.awaited = now.plus(ABSENCE);
+                self.absent.insert((member.awaited, room, user.clone()));
             }
         }
     }
@@ -182,7 +214,7 @@ impl Rooms {
 
     fn remove(&mut self, room: ConversationId, user: &str, at: Timestamp, why: Option<RoomEventKind>) {
         let Some(of) = self.all.get_mut(&room) else { return };
-        if of.here.remove(user).is_some() {
+        if of.change(user, |of| of.here.remove(user)).is_some() {
             let key = of.key.clone();
             if let Some(why) = why {
                 self.report(&key, Some(user), why);
@@ -207,7 +239,9 @@ impl Rooms {
                 break;
             }
             let member = self.all.get(&room).and_then(|of| of.here.get(&user));
-            if member.is_some_and(|member| member.sessions.is_empty() && !member.stays) {
+            if member
+                .is_some_and(|member| member.sessions.is_empty() && !member.stays && member.awaited <= now)
+            {
                 self.remove(room, &user, at, Some(RoomEventKind::Absent));
             }
         }
@@ -254,12 +288,17 @@ impl Rooms {
 
     /// Number of members, and those who joined first or last.
     pub fn members(&self, room: ConversationId, limit: usize, newest: bool) -> (usize, Vec<Member>) {
+        let total = self.all.get(&room).map_or(0, |of| of.total);
+        if limit == 0 {
+            return (total, Vec::new());
+        }
+
         // A user can be on several nodes.
         let mut all: BTreeMap<&Arc<str>, Timestamp> = BTreeMap::new();
         for (user, joined) in self.all.get(&room).into_iter().flat_map(Room::members) {
             all.entry(user).and_modify(|known| *known = joined.min(*known)).or_insert(joined);
         }
-        let total = all.len();
+        debug_assert_eq!(total, all.len());
         let mut members: Vec<_> = all.into_iter().collect();
         let order = |a: &(&Arc<str>, Timestamp), b: &(&Arc<str>, Timestamp)| {
             let first = (a.1, a.0).cmp(&(b.1, b.0));
@@ -275,9 +314,7 @@ impl Rooms {
 
     /// Whether a user is in a room.
     pub fn is_member(&self, room: ConversationId, user: &str) -> bool {
-        let in_room =
-            |of: &Room| of.here.contains_key(user) || of.remote.values().any(|all| all.contains_key(user));
-        self.all.get(&room).is_some_and(in_room)
+        self.all.get(&room).is_some_and(|of| of.has(user))
     }
 
     /// Whether the room accepts another message of this sender and class, and counts it if so. Those of low priority share half of
@@ -486,15 +523,18 @@ impl Rooms {
             }
             let room = key.conversation();
             let of = self.all.entry(room).or_insert_with(|| Room::new(key));
-            let members = of.remote.entry(news.node).or_default();
-            match joined {
-                Some(joined) => {
-                    there.members += usize::from(members.insert(user.clone(), *joined).is_none());
-                    there.rooms.insert(room);
+            let is_empty = of.change(user, |of| {
+                let members = of.remote.entry(news.node).or_default();
+                match joined {
+                    Some(joined) => {
+                        there.members += usize::from(members.insert(user.clone(), *joined).is_none());
+                        there.rooms.insert(room);
+                    }
+                    None => there.members -= usize::from(members.remove(user).is_some()),
                 }
-                None => there.members -= usize::from(members.remove(user).is_some()),
-            }
-            if members.is_empty() {
+                members.is_empty()
+            });
+            if is_empty {
                 of.remote.remove(&news.node);
                 there.rooms.remove(&room);
                 dropped.push(room);
@@ -512,6 +552,7 @@ impl Rooms {
         for room in self.there.remove(&node).into_iter().flat_map(|there| there.rooms) {
             if let Some(of) = self.all.get_mut(&room) {
                 let members = of.remote.remove(&node).unwrap_or_default();
+                of.total -= members.keys().filter(|user| !of.has(user)).count();
                 gone.extend(members.into_keys().map(|user| (of.key.clone(), user)));
             }
             self.drop_if_empty(room);
