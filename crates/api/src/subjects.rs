@@ -52,6 +52,7 @@ pub fn of_conversations(services: &Arc<Services>) -> Vec<Subject> {
         "Groups" {
             groups: Create, Join, Quit, Dismiss, Rename;
             groups::sync: Sync;
+            groups::subjects: Prepare, Get;
             groups: Members, GroupsOf, SetHistory;
             conversations: SetRemark, RemoveRemark, Remark;
         }
@@ -94,7 +95,8 @@ pub fn of_messages(services: &Arc<Services>) -> Vec<Subject> {
             messages::templates: SendPrivate, SendSystem;
             broadcasts::calls: ToAll, ToOnline, Recall;
             messages::recall: Recall;
-            messages::queries: Private, Group, Room;
+            messages::queries: Private, Group, Room, One;
+            conversations::unread: Counts;
             message_logs::calls: Link, Delete;
         }
         "Changes of messages" {

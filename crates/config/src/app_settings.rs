@@ -71,6 +71,8 @@ pub static SETTINGS: &[AppSetting] = &[
     setting("webhooks.rooms", Type::Text),
     setting("webhooks.contacts", Type::Text),
     setting("webhooks.reports", Type::Text),
+    setting("webhooks.unread", Type::Text),
+    setting("webhooks.unread_delay", Type::Number),
     setting("webhooks.before_send", Type::Text),
     setting("webhooks.before_send_timeout", Type::Number),
     setting("webhooks.before_send_failure", Type::Choice(&["pass", "refuse"])),
@@ -228,6 +230,8 @@ fn table(app: &App) -> Table {
         let omitted = [
             ("contacts", "".into()),
             ("reports", "".into()),
+            ("unread", "".into()),
+            ("unread_delay", Value::Integer(app.webhooks.unread_delay.as_secs().cast_signed())),
             ("before_send_texts", Value::Boolean(false)),
             ("timeout", Value::Integer(app.webhooks.timeout.as_secs().cast_signed())),
             ("concurrency", app.webhooks.concurrency.into()),

@@ -69,7 +69,8 @@ impl App {
     /// The feature level that its settings need, because an older node would ignore them.
     #[must_use]
     pub fn level(&self) -> u32 {
-        if self.client_policy() != Policy::default() || !self.webhooks.reports.is_empty() {
+        let has_new_hook = !self.webhooks.reports.is_empty() || !self.webhooks.unread.is_empty();
+        if self.client_policy() != Policy::default() || has_new_hook {
             return rights::LEVEL;
         }
         if self.api_edition == 2 { Self::EDITION_2_LEVEL } else { 0 }

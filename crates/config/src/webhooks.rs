@@ -17,6 +17,10 @@ const TIMEOUTS: std::ops::RangeInclusive<Duration> = Duration::from_millis(100).
 const EVENT_TIMEOUT: Duration = Duration::from_secs(5);
 const EVENT_TIMEOUTS: std::ops::RangeInclusive<Duration> =
     Duration::from_millis(100)..=Duration::from_secs(60);
+/// The default of `unread_delay`, and its allowed values.
+const UNREAD_DELAY: Duration = Duration::from_secs(300);
+const UNREAD_DELAYS: std::ops::RangeInclusive<Duration> =
+    Duration::from_millis(100)..=hongyan_core::time::DAY;
 /// The default of `concurrency`, and its largest value.
 const CONCURRENCY: u32 = hongyan_core::follow::DEFAULT_CONCURRENCY as u32;
 const MAX_CONCURRENCY: u32 = 256;
@@ -54,12 +58,21 @@ pub enum Hook {
     Contacts,
     /// A user has reported a message.
     Reports,
+    /// A user has not read a message.
+    Unread,
 }
 
 impl Hook {
     /// All kinds.
-    pub const ALL: [Self; 6] =
-        [Self::Messages, Self::Presence, Self::Rooms, Self::BeforeSend, Self::Contacts, Self::Reports];
+    pub const ALL: [Self; 7] = [
+        Self::Messages,
+        Self::Presence,
+        Self::Rooms,
+        Self::BeforeSend,
+        Self::Contacts,
+        Self::Reports,
+        Self::Unread,
+    ];
 
     /// Its name in the configuration and in metrics.
     #[must_use]
@@ -71,6 +84,7 @@ impl Hook {
             Self::BeforeSend => "before_send",
             Self::Contacts => "contacts",
             Self::Reports => "reports",
+            Self::Unread => "unread",
         }
     }
 }
@@ -114,6 +128,12 @@ pub struct Settings {
     /// URL for [`Hook::Reports`].
     #[serde(skip_serializing_if = "String::is_empty")]
     pub reports: String,
+    /// URL for [`Hook::Unread`].
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub unread: String,
+    /// How long a message has to be unread for that, in seconds. 0.1..=86,400.
+    #[serde(with = "formats::seconds", skip_serializing_if = "is_default_unread_delay")]
+    pub unread_delay: Duration,
     /// URL for [`Hook::BeforeSend`].
     pub before_send: String,
     /// How long a message waits for the answer of `before_send`, in seconds. 0.1..=10.
@@ -147,6 +167,10 @@ fn is_default_timeout(timeout: &Duration) -> bool {
     *timeout == EVENT_TIMEOUT
 }
 
+fn is_default_unread_delay(delay: &Duration) -> bool {
+    *delay == UNREAD_DELAY
+}
+
 const fn is_default_concurrency(concurrency: &u32) -> bool {
     *concurrency == CONCURRENCY
 }
@@ -169,6 +193,8 @@ impl Default for Settings {
             rooms: String::new(),
             contacts: String::new(),
             reports: String::new(),
+            unread: String::new(),
+            unread_delay: UNREAD_DELAY,
             before_send: String::new(),
             before_send_timeout: Duration::from_secs(3),
             before_send_failure: OnFailure::Pass,
@@ -199,6 +225,7 @@ impl Settings {
             Hook::Rooms => &self.rooms,
             Hook::Contacts => &self.contacts,
             Hook::Reports => &self.reports,
+            Hook::Unread => &self.unread,
             Hook::BeforeSend => &self.before_send,
         };
         (!url.is_empty()).then_some(url.as_str())
@@ -214,6 +241,7 @@ impl Settings {
             "webhooks.before_send",
             "webhooks.contacts",
             "webhooks.reports",
+            "webhooks.unread",
         ];
         let why = "must be a URL such as https://example.com/hook: at most 2048 ASCII characters, without user, password and #";
         let invalid =
@@ -224,6 +252,9 @@ impl Settings {
         }
         if !EVENT_TIMEOUTS.contains(&self.timeout) {
             problems.push(("webhooks.timeout", "must be 0.1 to 60 seconds"));
+        }
+        if !UNREAD_DELAYS.contains(&self.unread_delay) {
+            problems.push(("webhooks.unread_delay", "must be 0.1 to 86400 seconds"));
         }
         if !(1..=MAX_CONCURRENCY).contains(&self.concurrency) {
             problems.push(("webhooks.concurrency", "must be 1 to 256"));

@@ -69,7 +69,9 @@ impl Access {
             && if self.open { is_member || at < changed } else { self.changes.was_member(at) }
     }
 
-    fn is_of_latest_group(&self) -> bool {
+    /// Whether the user is or was a member since the last dismissal.
+    #[must_use]
+    pub fn is_of_latest_group(&self) -> bool {
         self.changes.last().is_some_and(|(at, is_member)| is_member || at > self.dismissed)
     }
 

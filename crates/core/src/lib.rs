@@ -40,6 +40,7 @@ pub mod model;
 pub mod notification;
 pub mod read;
 mod refused;
+pub mod reminders;
 pub mod replica;
 pub mod reports;
 pub mod rights;

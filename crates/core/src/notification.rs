@@ -4,12 +4,15 @@
 //! that fact as muted, so [`Level::Always`] is a record instead. Only this module knows both.
 
 use crate::{
-    log::{ConversationSetting, Fact, FactKey, FactValue, Table},
-    model::{Conversation, Timestamp, UserKey},
-    read::{View, records},
+    account::Account,
+    contacts::groups,
+    log::{ConversationSetting, Fact, FactKey, FactValue, GroupKey, Table},
+    model::{Conversation, Flags, Kind, Message, Timestamp, UserKey, json},
+    read::{View, permissions, records},
     store::Result,
 };
 use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, sync::Arc};
 
 /// Which messages cause a notification. The numbers are RongCloud's.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,6 +48,86 @@ impl Mention {
     pub const fn any(self) -> bool {
         self.user || self.everybody
     }
+}
+
+/// Whom a message mentions.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Mentioned {
+    /// The ids of the users whom it names.
+    pub users: Vec<String>,
+    /// It mentions all members.
+    pub everybody: bool,
+}
+
+impl Mentioned {
+    /// Reads them from the content of a message.
+    #[must_use]
+    pub fn in_message(message: &Message) -> Self {
+        if !message.flags.has(Flags::MENTIONED) {
+            return Self::default();
+        }
+        let content = json::parse(message.content.json()).unwrap_or_default();
+        let info = &content["mentionedInfo"];
+        Self {
+            users: info["userIdList"].as_array().into_iter().flatten().map(json::scalar).collect(),
+            everybody: json::scalar(&info["type"]) == "1",
+        }
+    }
+
+    /// How they include a user.
+    #[must_use]
+    pub fn mention(&self, user: &str) -> Mention {
+        Mention { user: self.users.iter().any(|id| id == user), everybody: self.everybody }
+    }
+}
+
+/// Of which messages of a conversation a user wants to be told, by a push notification or by the back end.
+#[derive(Clone, Debug, Default)]
+pub struct Interest {
+    /// The user is banned, deactivated or removed.
+    pub is_denied: bool,
+    /// The level of the conversation, or that of its kind.
+    pub level: Level,
+    /// The members of the group to whose messages that level does not apply.
+    pub followed: BTreeMap<Arc<str>, Timestamp>,
+}
+
+impl Interest {
+    /// Reads it for a conversation, or for announcements.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn read(
+        view: View<'_>,
+        user: &UserKey,
+        conversation: Option<&Conversation>,
+        now: Timestamp,
+    ) -> Result<Self> {
+        let levels = conversation.map(|of| Levels::read(view, user, of)).transpose()?;
+        let level = levels.map(Levels::effective).unwrap_or_default();
+        let group = conversation.filter(|of| of.kind == Kind::Group && level.is_muted());
+        let group =
+            group.and_then(|of| user.sibling(&of.target).ok()).map(|key| GroupKey::new(Kind::Group, key));
+        Ok(Self {
+            is_denied: Account::read(view, user)?.denies(now).is_some(),
+            level,
+            followed: group.map(|group| groups::follows(view, &group, user)).transpose()?.unwrap_or_default(),
+        })
+    }
+
+    /// Whether the user's settings let a message of this sender and with this mention through.
+    #[must_use]
+    pub fn includes(&self, sender: &str, mention: Mention) -> bool {
+        self.level.notifies(mention) || self.followed.contains_key(sender)
+    }
+}
+
+/// Whether `user` has blocked the one who has written a message. What the back end sends in that one's name does not count.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn is_from_blocked(view: View<'_>, user: &UserKey, message: &Message) -> Result<bool> {
+    Ok(!message.flags.has(Flags::FROM_SERVER) && permissions::has_blocked(view, user, message.from.id())?)
 }
 
 impl From<i64> for Level {

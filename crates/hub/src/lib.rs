@@ -39,7 +39,7 @@ pub mod supervisor;
 mod tests;
 mod watch;
 
-pub use actions::{MAX_SLOW_MODE, RoomSettings};
+pub use actions::{MAX_SLOW_MODE, Preparation, Prepared, RoomSettings};
 pub use app_cache::AppCache;
 pub use contacts::{Author, EventListener};
 pub use driver::DriverEnd;

@@ -51,7 +51,10 @@ pub trait BackEnds: Send + Sync {
 /// Why a message may not be sent. The text is for its sender.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Rejected {
-    /// The back end has refused it, or has not answered and `before_send_failure` is `refuse`.
+    /// The back end has refused it with these words.
+    #[error("{0}")]
+    Explained(String),
+    /// The back end has refused it without any, or has not answered and `before_send_failure` is `refuse`.
     #[error("{0}")]
     Refused(String),
     /// It was not checked. The client can send it again.

@@ -2,12 +2,13 @@
 
 use super::{Call, check_length, page_size};
 use crate::error::{Code, Error, Result};
+use hongyan_config::console::Role;
 use hongyan_core::{
     account::Account,
     contacts::groups::{Group, MemberDetails},
     log::{GroupKey, GroupSetting, MemberSetting},
     model::{Conversation, Kind, Timestamp, UserKey},
-    read::{self, Named, View},
+    read::{self, Named, Subject, View},
     store::Result as StoreResult,
     text::fold,
 };
@@ -20,6 +21,11 @@ const MAX_USERS: usize = 1_000;
 /// Groups per read of the store, and the maximum number that a search examines for one page.
 const ROWS: usize = 500;
 const MAX_ROWS: usize = 10_000;
+
+/// A role that does not see messages sees only the title.
+fn describe_subject(subject: &Subject, role: &Role) -> Value {
+    if *role == Role::Read { json!({ "title": subject.title }) } else { subject.json() }
+}
 
 pub(super) fn describe(group: &Conversation, name: &str) -> Value {
     let kind = if group.kind == Kind::Discussion { "discussion" } else { "group" };
@@ -180,6 +186,7 @@ pub(super) async fn show(call: &Call, Show { group, after, limit }: Show) -> Res
         Ok(json!({
             "group": describe(&group.named(), &read::group_name(view, &group)?.unwrap_or_default()),
             "hosted": hosted.map(|hosted| super::hosted::describe(&hosted, &role)),
+            "subject": read::subject(view, &group)?.map(|subject| describe_subject(&subject, &role)),
             "isMuted": read::group_setting(view, &group, GroupSetting::Muted)?.is_some(),
             "members": members,
             "outsiders": outsiders.iter().take(MAX_OUTSIDERS).map(read::Penalties::json).collect::<Vec<_>>(),

@@ -1,6 +1,7 @@
 //! Settings of users' conversations: notifications, and their place in the list.
 
 pub(crate) mod tags;
+pub(crate) mod unread;
 
 use super::context::Context;
 use hongyan_core::{
@@ -118,7 +119,7 @@ impl Pin {
 // A user's own name for a group.
 
 call! {
-    /// Sets a user's own name for a group. Push notifications use it.
+    /// Sets a user's own name for a group. The chat page and push notifications use it.
     SetRemark("group/remarks/set") {
         /// The user.
         user: UserKey = "userId",

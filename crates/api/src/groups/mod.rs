@@ -4,6 +4,7 @@
 //! acts on the discussion or fails.
 
 pub(crate) mod mutes;
+pub(crate) mod subjects;
 pub(crate) mod sync;
 
 use super::context::Context;

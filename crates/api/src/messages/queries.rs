@@ -4,7 +4,7 @@ use crate::context::Context;
 use hongyan_core::{
     log::{GroupKey, Item},
     model::{Conversation, Flags, Kind, MessageId, Timestamp, UserKey},
-    read::{self, Direction, View},
+    read::{self, Direction, Shown, View},
     store::StoreError,
 };
 use hongyan_http_server::api::{
@@ -12,7 +12,7 @@ use hongyan_http_server::api::{
     error::ApiError,
     parameter::Number,
     reply::Fields,
-    sending::message_parameters::MessageUid,
+    sending::message_parameters::{ConversationType, MessageUid, StoredUid},
 };
 use serde_json::{Value, json};
 
@@ -179,5 +179,51 @@ call! {
 impl Room {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         self.period.query(&context, Kind::Chatroom).await
+    }
+}
+
+call! {
+    /// Returns one message as a user sees it, with its latest edit. `null` if the user cannot see it, has deleted it, or it was recalled.
+    One("message/get") {
+        /// The user.
+        user: UserKey = "userId",
+        /// The kind of the conversation: 1 private, 2 discussion, 3 group, 4 chatroom, 6 system.
+        kind: ConversationType = "conversationType",
+        /// The other user, the group, the chatroom, or the sender of system messages.
+        target: UserKey = "targetId",
+        /// The id of the message.
+        id: StoredUid = "messageUID",
+    }
+    response: r#"{"message":{"targetId":"bo","fromUserId":"ann","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","msgTime":1764000000000,"objectName":"RC:TxtMsg","content":"{\"content\":\"Hello\"}","expansion":false,"extraContent":""}}"#
+}
+
+impl One {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let Some(kind) = self.kind.0 else { return Ok(Fields::none().with("message", Value::Null)) };
+        let (conversation, now) = (context.conversation(kind, &self.target).await?, context.hub.now());
+        let message = context.hub.read(move |view| self.message(view, &conversation, now)).await?;
+        Ok(Fields::none().with("message", message))
+    }
+
+    fn message(
+        &self,
+        view: View<'_>,
+        of: &Conversation,
+        now: Timestamp,
+    ) -> Result<Option<Value>, StoreError> {
+        let mut access = None;
+        if !of.kind.is_between_two() {
+            access = read::readable(view, &GroupKey::new(of.kind, self.target.clone()), self.user.id(), now)?;
+            if access.is_none() {
+                return Ok(None);
+            }
+        }
+        let (conversation, reader) = (of.id(&self.user), view.reader(&self.user)?.within(access.as_ref()));
+
+        let Some(id) = read::message_id(view, self.user.app(), Some(conversation), &self.id.0)? else {
+            return Ok(None);
+        };
+        let item = Shown::new(view).message(conversation, reader, id)?;
+        Ok(item.and_then(|item| describe(&item, &of.target)))
     }
 }

@@ -144,6 +144,11 @@ impl Follower {
         }
     }
 
+    /// Changes the age at which items are handed out.
+    pub const fn set_delay(&mut self, delay: Duration) {
+        self.delay = delay;
+    }
+
     /// Plants a fault, for the simulator.
     #[cfg(test)]
     pub(crate) const fn plant(&mut self, fault: Option<Fault>) {

@@ -63,6 +63,8 @@ pub enum GroupSetting {
     SlowMode,
     /// Since this time, the chatroom is restricted to tokens that name it.
     NeedsToken,
+    /// What the group is about: a [`Subject`](crate::read::Subject) as JSON.
+    Subject,
 }
 
 /// A setting of a group for one user.
@@ -173,7 +175,7 @@ impl FactKey {
                 | Table::CLUSTER_IDS,
                 ..,
             ) => 4,
-            Self::Group(GroupSetting::SlowMode | GroupSetting::NeedsToken, _)
+            Self::Group(GroupSetting::SlowMode | GroupSetting::NeedsToken | GroupSetting::Subject, _)
             | Self::Record(Table::REPORTS, ..) => 5,
             Self::Record(table, ..) if table.is_of_contacts() => 3,
             Self::Record(..) => 2,

@@ -18,6 +18,16 @@ pub fn parse(text: impl AsRef<[u8]>) -> serde_json::Result<Value> {
     serde_json::from_slice(text.as_ref()).map(|Plain(value)| value)
 }
 
+/// A string or number as a text. Empty for other values.
+#[must_use]
+pub fn scalar(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.clone(),
+        Value::Number(number) => number.to_string(),
+        _ => String::new(),
+    }
+}
+
 /// A member of a JSON object as it was written. A [`Value`] would round long numbers.
 #[must_use]
 pub fn member<'a>(object: &'a str, name: &str) -> Option<&'a str> {

@@ -3,9 +3,10 @@
 use super::{
     View,
     directory::{ALL, list},
-    memberships::access,
+    memberships::{access, has_open_history},
 };
 use crate::{
+    access::Access,
     log::{
         ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting, Priority,
     },
@@ -116,6 +117,7 @@ pub fn all_settings(view: View<'_>, group: &GroupKey) -> Result<Vec<FactKey>> {
         G::Stopped,
         G::SlowMode,
         G::NeedsToken,
+        G::Subject,
     ] {
         let key = FactKey::Group(which, group.clone());
         keys.extend(setting(view, key.clone())?.map(|_| key));
@@ -330,6 +332,8 @@ pub struct Readers {
 
 /// The readers of each of these messages of a group. All have read an imported one. `None` if there are more than `max` members.
 ///
+/// With an open history, a member who has joined later counts once that member has read the message.
+///
 /// # Errors
 /// If the store cannot be read.
 pub fn readers(
@@ -344,6 +348,7 @@ pub fn readers(
     }
     let since = dismissed(view, group)?;
     let keys: Vec<_> = members.iter().map(|(id, _)| FactKey::ReadUpto(group.clone(), id.clone())).collect();
+    let open = has_open_history(view, group)?;
     let mut all = vec![Readers::default(); messages.len()];
     for ((id, joined), mark) in members.into_iter().zip(view.store.facts_of(&keys)?) {
         let Ok(user) = group.key.sibling(&id) else { continue };
@@ -353,17 +358,23 @@ pub fn readers(
         let access = needs_access.then(|| access(view, group, &id)).transpose()?;
         let reader = view.reader(&user)?;
         for (message, readers) in messages.iter().zip(&mut all) {
-            let reader = reader.within(access.as_ref().filter(|_| is_earlier(message)));
-            if message.message().is_none_or(|of| of.from == user) || !reader.sees(message) {
+            if message.message().is_none_or(|of| of.from == user) {
                 continue;
             }
-            readers.total += 1;
-            if message.is_imported() {
-                readers.users.push((id.clone(), message.at()));
-            } else if let Some(Fact { at, value: Some(FactValue::Vector(read)) }) = &mark
-                && read.covers(message.id)
-            {
-                readers.users.push((id.clone(), *at));
+            let read_at = match &mark {
+                _ if message.is_imported() => Some(message.at()),
+                Some(Fact { at, value: Some(FactValue::Vector(read)) }) if read.covers(message.id) => {
+                    Some(*at)
+                }
+                _ => None,
+            };
+
+            let open = open && read_at.is_some() && !message.is_imported();
+            let access =
+                access.clone().filter(|_| is_earlier(message)).map(|access| Access { open, ..access });
+            if reader.within(access.as_ref()).sees(message) {
+                readers.total += 1;
+                readers.users.extend(read_at.map(|at| (id.clone(), at)));
             }
         }
     }

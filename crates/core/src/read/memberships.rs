@@ -180,9 +180,13 @@ pub fn readable(view: View<'_>, group: &GroupKey, user: &str, now: Timestamp) ->
     if access.changes.is_empty() {
         return Ok(None);
     }
-    let open = group_setting(view, group, GroupSetting::OpenHistory)?.is_some()
-        || are_all_open(view, group.kind, &group.key)?;
-    Ok(Some(Access { open, ..access }))
+    Ok(Some(Access { open: has_open_history(view, group)?, ..access }))
+}
+
+/// Whether the members of a group can read the messages from before they joined.
+pub(super) fn has_open_history(view: View<'_>, group: &GroupKey) -> Result<bool> {
+    Ok(group_setting(view, group, GroupSetting::OpenHistory)?.is_some()
+        || are_all_open(view, group.kind, &group.key)?)
 }
 
 /// Sets [`Access::open`] of each group, as [`readable`] does for one.

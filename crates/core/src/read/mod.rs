@@ -28,6 +28,7 @@ mod rows;
 mod search;
 mod sent;
 mod shown;
+mod subjects;
 mod summaries;
 mod times;
 mod unread;
@@ -60,9 +61,10 @@ pub use penalties::{Penalties, penalties};
 pub use search::readable_groups;
 pub use sent::{SentPage, sent_by};
 pub use shown::{Shown, expired_until};
+pub use subjects::{Appearance, Subject, only_other_member, subject};
 pub use summaries::{all_summaries, marks};
 pub use times::direction_at;
-pub use unread::{MAX_UNREAD, Unread, unread};
+pub use unread::{MAX_UNREAD, Unread, has_unread_before, unread};
 
 use crate::{
     access::Reader,

@@ -44,23 +44,13 @@ pub fn has_blocked(view: View<'_>, user: &UserKey, other: &str) -> Result<bool> 
         .is_some_and(|fact| fact.value.is_some()))
 }
 
-/// Whether a group is a discussion of `user` and one other member, who has blocked `user`.
+/// Whether a group consists of `user` and one other member, who has blocked `user`.
 ///
 /// # Errors
 /// If the store cannot be read.
 pub fn is_blocked_in_pair(view: View<'_>, group: &GroupKey, user: &UserKey) -> Result<bool> {
-    if group.kind != Kind::Discussion {
-        return Ok(false);
-    }
-
-    let (mut members, has_more) = super::members(view, group, "", 2)?;
-    members.retain(|(id, _)| **id != *user.id());
-    match &members[..] {
-        [(id, _)] if !has_more => {
-            user.sibling(id).map_or(Ok(false), |other| has_blocked(view, &other, user.id()))
-        }
-        _ => Ok(false),
-    }
+    let other = super::only_other_member(view, group, user)?.and_then(|id| user.sibling(&id).ok());
+    other.map_or(Ok(false), |other| has_blocked(view, &other, user.id()))
 }
 
 /// Whether a user is muted in private conversations or in all groups at `now`. Such a user cannot reach others in new ways either.

@@ -59,21 +59,37 @@ pub(super) fn count_unread(
     Ok(count(view, conversation, reader, read)?.unread)
 }
 
+/// Whether one of the unread messages before the id `before` is `wanted`.
+///
+/// # Errors
+/// If the store cannot be read, or `wanted` fails.
+pub fn has_unread_before(
+    view: View<'_>,
+    conversation: ConversationId,
+    reader: Reader<'_>,
+    read: &Vector,
+    before: MessageId,
+    wanted: &dyn Fn(&Row) -> Result<bool>,
+) -> Result<bool> {
+    let finds = |counter: Counter<'_>| {
+        let mut answers = counter.rows.iter().filter(|row| row.message < before).map(wanted);
+        answers.find(|answer| !matches!(answer, Ok(false))).unwrap_or(Ok(false))
+    };
+
+    // It is usually the previous message, so a long run of unread ones is not counted for each of them.
+    let mut nearest = Counter::new(view, conversation, reader, read);
+    let mut rows = Rows::new(view, conversation, *reader.ids().start()..=before, true);
+    nearest.add(&rows.next()?.unwrap_or_default())?;
+    Ok(finds(nearest)? || finds(count(view, conversation, reader, read)?)?)
+}
+
 fn count<'a>(
     view: View<'a>,
     conversation: ConversationId,
     reader: Reader<'a>,
     read: &'a Vector,
 ) -> Result<Counter<'a>> {
-    let mut counter = Counter {
-        view,
-        conversation,
-        amendments: None,
-        reader,
-        read,
-        unread: Unread::default(),
-        rows: Vec::new(),
-    };
+    let mut counter = Counter::new(view, conversation, reader, read);
     // A short conversation needs only this read.
     let mut rows = Rows::new(view, conversation, reader.ids(), true);
     let first = rows.next()?.unwrap_or_default();
@@ -127,7 +143,19 @@ struct Counter<'a> {
     rows: Vec<Row>,
 }
 
-impl Counter<'_> {
+impl<'a> Counter<'a> {
+    fn new(view: View<'a>, conversation: ConversationId, reader: Reader<'a>, read: &'a Vector) -> Self {
+        Self {
+            view,
+            conversation,
+            amendments: None,
+            reader,
+            read,
+            unread: Unread::default(),
+            rows: Vec::new(),
+        }
+    }
+
     /// Counts a page of messages, newest first. A message is unread only if all its copies are.
     fn add(&mut self, page: &[HistoryRow]) -> Result<()> {
         for copies in copies(page) {

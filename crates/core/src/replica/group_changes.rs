@@ -1,13 +1,16 @@
-//! Tells the connected members of a group that its name, members or mutes have changed.
+//! Tells the connected members of a group that its name, subject, members or mutes have changed.
 //!
 //! This follows from the stored facts, so it does not depend on who has made the change, or at which node.
 
 use super::{Effect, Turn, sessions::Sessions};
 use crate::{
-    log::{Body, FactKey, GroupKey, Hint, Item, MemberSetting, Table},
-    model::{Kind, Timestamp},
+    log::{Audience, Body, FactKey, GroupKey, Hint, Item, MemberSetting, Table},
+    model::{Kind, Timestamp, UserId, UserKey},
 };
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 /// The changes within this time are announced together.
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -17,11 +20,20 @@ const INTERVAL: Duration = Duration::from_secs(1);
 pub(super) struct GroupChanges {
     /// The time of the earliest change of each group that has connected members.
     groups: BTreeMap<GroupKey, Timestamp>,
+    /// The groups for which a connected user's own name has changed. Only that user learns of it.
+    remarks: BTreeSet<(UserKey, GroupKey)>,
     announced: Timestamp,
 }
 
 impl GroupChanges {
     pub fn stored(&mut self, item: &Item, sessions: &Sessions) {
+        if let Body::Fact(FactKey::Member(MemberSetting::Remark, group, user), _) = &item.body
+            && let Ok(user) = group.key.sibling(user)
+            && sessions.users.contains_key(&UserId::of(&user))
+        {
+            self.remarks.insert((user, group.clone()));
+        }
+
         let Some(group) = changed_group(&item.body).filter(|group| group.kind != Kind::Chatroom) else {
             return;
         };
@@ -32,12 +44,18 @@ impl GroupChanges {
     }
 
     pub fn announce(&mut self, turn: &mut Turn, sessions: &Sessions) {
-        if self.groups.is_empty() || turn.steady.since(self.announced) < INTERVAL {
+        if self.groups.is_empty() && self.remarks.is_empty() || turn.steady.since(self.announced) < INTERVAL {
             return;
         }
         self.announced = turn.steady;
         for (group, at) in std::mem::take(&mut self.groups) {
             turn.push(Effect::GroupChanged(sessions.of_members(&group, at), group.named()));
+        }
+        for (user, group) in std::mem::take(&mut self.remarks) {
+            turn.push(Effect::GroupChanged(
+                sessions.audience(&Audience::User(user), turn.now),
+                group.named(),
+            ));
         }
     }
 }

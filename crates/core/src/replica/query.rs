@@ -197,8 +197,10 @@ pub struct MessageState {
     pub is_stranger: bool,
     /// The sender is muted in the group, or in private conversations.
     pub muted: bool,
-    /// The only other member of the discussion has blocked the sender. This counts only in a public app.
+    /// The only other member of a discussion, or of a group with a subject, has blocked the sender.
     pub is_blocked_in_pair: bool,
+    /// The group has a subject.
+    pub has_subject: bool,
     /// Messages of the chatroom's members are discarded.
     pub stopped: bool,
     /// The interval of the chatroom's slow mode. Zero if it has none.
@@ -354,7 +356,7 @@ fn message(
     friends_only: bool,
 ) -> Result<MessageState> {
     let (mut blocked, mut muted, mut stopped) = (false, false, false);
-    let (mut is_stranger, mut is_blocked_in_pair) = (false, false);
+    let (mut is_stranger, mut is_blocked_in_pair, mut has_subject) = (false, false, false);
     let mut slow_mode = Duration::ZERO;
     if let Ok(to) = from.sibling(to) {
         match kind {
@@ -369,7 +371,9 @@ fn message(
             Kind::Group | Kind::Discussion | Kind::Chatroom => {
                 let group = GroupKey::new(kind, to);
                 muted = read::is_muted(view, &group, from, now)?;
-                is_blocked_in_pair = read::permissions::is_blocked_in_pair(view, &group, from)?;
+                has_subject = read::subject(view, &group)?.is_some();
+                is_blocked_in_pair = (has_subject || kind == Kind::Discussion)
+                    && read::permissions::is_blocked_in_pair(view, &group, from)?;
                 stopped = read::group_setting(view, &group, GroupSetting::Stopped)?.is_some();
                 if kind == Kind::Chatroom {
                     slow_mode = read::slow_mode(view, &group)?;
@@ -384,6 +388,7 @@ fn message(
         blocked,
         is_stranger,
         is_blocked_in_pair,
+        has_subject,
         muted,
         stopped,
         slow_mode,

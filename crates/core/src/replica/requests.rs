@@ -270,6 +270,8 @@ impl Replica {
             && !state.is_stranger
             && !state.muted
             && !state.stopped
+            // A block can stop such a group, and the cache would not notice.
+            && !state.has_subject
             && state.slow_mode.is_zero();
         let finished = std::mem::replace(&mut session.lookup, Lookup::Done(state));
 

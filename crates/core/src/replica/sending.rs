@@ -138,7 +138,10 @@ impl Replica {
 
         match state? {
             MessageState { blocked: true, .. } => Some(Refused::Blocked { to: to.clone() }),
-            MessageState { is_blocked_in_pair: true, .. } if self.policy(caller).is_public => {
+            // Without the policy, a discussion ignores blocks. The back end always does.
+            MessageState { is_blocked_in_pair: true, has_subject, .. }
+                if self.policy(caller).is_public || *has_subject && matches!(caller, Caller::Session(..)) =>
+            {
                 Some(Refused::Blocked { to: to.clone() })
             }
             MessageState { is_stranger: true, .. } => Some(Refused::strangers(to)),

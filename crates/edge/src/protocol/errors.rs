@@ -19,13 +19,16 @@ pub struct ClientError {
     pub retry_after: Option<u64>,
     /// The server's time, if the client's was wrong.
     pub time: Option<Timestamp>,
+    /// Whether the app's back end has written `message` for its user. Such errors do not travel between nodes.
+    #[serde(skip)]
+    pub is_of_app: bool,
 }
 
 impl ClientError {
     /// An error.
     #[must_use]
     pub fn new(code: Code, message: impl Into<String>) -> Self {
-        Self { code, message: message.into(), retry_after: None, time: None }
+        Self { code, message: message.into(), retry_after: None, time: None, is_of_app: false }
     }
 
     /// A field is invalid. `why` continues the sentence that begins with its name.

@@ -14,8 +14,8 @@ use hongyan_core::{
     model::{Content, Conversation, DeviceId, Message, MessageId, Push, Timestamp, UserKey},
     notification::Level,
     read::{
-        Attribute, Entry, FindFrom, HistoryPage, ListPage, Listed, Member, Named, NotResumed, Profile,
-        Unread, UsersPage,
+        Appearance, Attribute, Entry, FindFrom, HistoryPage, ListPage, Listed, Member, Named, NotResumed,
+        Profile, Unread, UsersPage,
     },
     replica::{Answer, Piece, RoomEnd},
 };
@@ -480,7 +480,7 @@ pub enum Response {
     /// To [`ClientRequest::Search`].
     Searched(Found),
     /// To [`ClientRequest::Groups`], and whether there are more.
-    Groups(Vec<Named>, bool),
+    Groups(Vec<(Named, Appearance)>, bool),
     /// To [`ClientRequest::Members`].
     Members {
         /// Their ids.
@@ -493,6 +493,8 @@ pub enum Response {
         total_capped: bool,
         /// The name of the group.
         name: Arc<str>,
+        /// How it appears to this user.
+        appearance: Box<Appearance>,
         /// The admin of a discussion, and whether all members can invite others.
         admin: Option<(Arc<str>, bool)>,
         /// When an earlier group with this id was last dismissed.

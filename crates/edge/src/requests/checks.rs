@@ -159,6 +159,9 @@ async fn check(session: &Session, r: u64, message: &mut Outgoing) -> Result<(), 
 
 pub(crate) fn refusal(why: &Rejected) -> ClientError {
     match why {
+        Rejected::Explained(reason) => {
+            ClientError { is_of_app: true, ..ClientError::new(Code::NotAllowed, reason) }
+        }
         Rejected::Refused(reason) => ClientError::new(Code::NotAllowed, reason),
         Rejected::Busy => ClientError::new(Code::Busy, why.to_string()).retry_after(RETRY_AFTER),
     }

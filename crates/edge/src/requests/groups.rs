@@ -14,7 +14,7 @@ use hongyan_core::{
     log::{ConversationSetting, FactKey, FactValue, GroupKey, Item},
     model::{Conversation, Kind, MessageId, Timestamp, UserId, UserKey},
     notification::{Level, Levels},
-    read::{self, FindFrom, Readers, names},
+    read::{self, Appearance, FindFrom, Readers, names},
     replica::{Answer, Refused, Request},
 };
 use std::{collections::BTreeSet, sync::Arc};
@@ -253,6 +253,11 @@ async fn join_or_leave(session: &Arc<Session>, key: &GroupKey, users: &[UserKey]
                 "this is the id of a discussion, which users join by invitation",
             ));
         }
+        // Its history is open, and its id easy to guess.
+        let group = key.clone();
+        if session.hub.read(move |view| read::subject(view, &group)).await?.is_some() {
+            return Err(managed_by_application());
+        }
         call(session, vec![(user.clone(), Request::MayJoin)]).await?;
         // Only the back end protects an imported member against a withdrawal.
         let (group, id) = (key.conversation(), user.clone());
@@ -272,15 +277,23 @@ pub(crate) async fn groups(
     limit: Option<usize>,
 ) -> Result {
     let user = session.client.user.clone();
-    let page = session.hub.read(move |view| match limit {
-        Some(limit) => read::groups_after(view, &user, after.as_ref(), limit),
-        None => Ok((read::groups(view, &user)?, false)),
+    let page = session.hub.read(move |view| {
+        let (groups, more) = match limit {
+            Some(limit) => read::groups_after(view, &user, after.as_ref(), limit)?,
+            None => (read::groups(view, &user)?, false),
+        };
+        // Stored ids are valid, so the fallback is never used.
+        let key = |of: &Conversation| {
+            GroupKey::new(of.kind, user.sibling(&of.target).unwrap_or_else(|_| user.clone()))
+        };
+        let keys: Vec<_> = groups.iter().map(|(group, _)| key(group)).collect();
+        Ok((groups.into_iter().zip(Appearance::read(view, &user, &keys)?).collect::<Vec<_>>(), more))
     });
     let (mut groups, mut more) = page.await?;
     // A larger response could end the session.
     let mut room = session.edge.config.limits.outbox.saturating_mul(if limit.is_some() { 1 } else { 3 });
-    let too_many = groups.iter().position(|(group, name)| {
-        room = room.saturating_sub(GROUP_BYTES + group.target.len() + name.len());
+    let too_many = groups.iter().position(|((group, name), appearance)| {
+        room = room.saturating_sub(GROUP_BYTES + group.target.len() + name.len() + appearance.size());
         room == 0
     });
     if let Some(count) = too_many {
@@ -316,10 +329,11 @@ pub(crate) async fn members(
             }
         };
         let name = read::group_name(view, &key)?.unwrap_or_default();
+        let appearance = Box::new(Appearance::read(view, &user, std::slice::from_ref(&key))?.remove(0));
         let admin = discussion.map(|of| (of.admin().cloned().unwrap_or_default(), of.open));
         let users = members.into_iter().map(|(user, _)| user).collect();
         let dismissed = Some(read::dismissed(view, &key)?).filter(|at| *at > Timestamp::ZERO);
-        Ok(Some(Response::Members { users, more, total, total_capped, name, admin, dismissed }))
+        Ok(Some(Response::Members { users, more, total, total_capped, name, appearance, admin, dismissed }))
     });
     page.await?.ok_or_else(not_member)
 }

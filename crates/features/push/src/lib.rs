@@ -189,7 +189,7 @@ impl Push {
         let read = async {
             self.registered.first().await;
             let (sender, batches) = mpsc::channel(1);
-            let feed = follow::feed(&self.hub, READER, self.delay, self.hub.readers().begin(), sender);
+            let feed = follow::feed(&self.hub, READER, || self.delay, self.hub.readers().begin(), sender);
             tokio::join!(feed, self.consume(batches));
         };
         tokio::join!(self.registered.run(&self.hub), self.ended.run(&self.hub), read);

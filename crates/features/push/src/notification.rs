@@ -3,8 +3,8 @@
 use super::{Registration, providers::base64};
 use hongyan_core::{
     log::{Item, ItemId},
-    model::{ClassTexts, Content, Conversation, Flags, Kind, Message, MessageId, Timestamp},
-    notification::Mention,
+    model::{ClassTexts, Content, Conversation, Flags, Kind, Message, MessageId, Timestamp, json::scalar},
+    notification::{Mention, Mentioned},
 };
 use hongyan_support::text::shorten;
 use serde::{Deserialize, Serialize};
@@ -71,15 +71,6 @@ pub struct Digest {
     for_mentioned: String,
 }
 
-/// A JSON string or number as a text.
-fn scalar(value: &Value) -> String {
-    match value {
-        Value::String(text) => text.clone(),
-        Value::Number(number) => number.to_string(),
-        _ => String::new(),
-    }
-}
-
 impl Digest {
     /// The digest of an item, if it is a message that causes notifications.
     #[must_use]
@@ -102,6 +93,7 @@ impl Digest {
             let mut texts = members.iter().map(|member| scalar(&content[member]));
             texts.find(|text| !text.trim().is_empty()).unwrap_or_default()
         };
+        let Mentioned { users: mentioned, everybody } = Mentioned::in_message(message);
         let nobody = Value::Null;
         let info = if message.flags.has(Flags::MENTIONED) { &content["mentionedInfo"] } else { &nobody };
         Some(Self {
@@ -113,8 +105,8 @@ impl Digest {
             text: shorten(&text, BODY[0]),
             name: shorten(&scalar(&content["user"]["name"]), TITLE),
             data: push.data,
-            everybody: scalar(&info["type"]) == "1",
-            mentioned: info["userIdList"].as_array().into_iter().flatten().map(scalar).collect(),
+            everybody,
+            mentioned,
             for_mentioned: shorten(&scalar(&info["mentionedContent"]), BODY[0]),
         })
     }

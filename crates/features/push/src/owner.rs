@@ -14,7 +14,7 @@ use hongyan_core::{
     access::Reader,
     log::{FactKey, GroupKey, MemberSetting, Table, Vector},
     model::{Conversation, ConversationId, Flags, MessageId, Timestamp, UserId, UserKey},
-    notification::{Levels, Mention},
+    notification::{Levels, Mention, is_from_blocked},
     read::{
         self, Shown, View,
         records::{self, Record},
@@ -54,8 +54,7 @@ fn unblocked<'a>(
     let mut kept = Vec::with_capacity(digests.len());
     for digest in digests {
         let message = &digest.message;
-        let is_exempt = message.kind.is_between_two() || message.flags.has(Flags::FROM_SERVER);
-        if is_exempt || !read::permissions::has_blocked(view, user, message.from.id())? {
+        if message.kind.is_between_two() || !is_from_blocked(view, user, message)? {
             kept.push(digest);
         }
     }

@@ -2,25 +2,17 @@
 
 use super::{Outcome, QuietHours};
 use hongyan_core::{
-    account::Account,
-    contacts::groups,
-    model::{Conversation, Kind, Timestamp, UserKey},
-    notification::{Level, Levels, Mention},
+    model::{Conversation, Timestamp, UserKey},
+    notification::{Interest, Level, Mention},
     read::View,
     store::StoreError,
 };
-use std::{collections::BTreeMap, sync::Arc};
 
 /// What restricts a user's notifications at one time.
 pub(super) struct Restrictions {
-    /// Also if the user is deactivated or removed.
-    banned: bool,
+    interest: Interest,
     /// The level of the quiet hours. [`Level::Unset`] outside of them.
     quiet: Level,
-    /// The level of the conversation, or that of its kind.
-    level: Level,
-    /// The members of the group to whose messages that level does not apply.
-    followed: BTreeMap<Arc<str>, Timestamp>,
 }
 
 impl Restrictions {
@@ -31,18 +23,12 @@ impl Restrictions {
         (now, utc_offset): (Timestamp, i64),
     ) -> Result<Self, StoreError> {
         let quiet = QuietHours::read(view, user)?;
-        let levels = conversation.map(|of| Levels::read(view, user, of)).transpose()?;
-        let level = levels.map(Levels::effective).unwrap_or_default();
-        let group = conversation.filter(|of| of.kind == Kind::Group && level.is_muted());
-        let group = group.and_then(|of| super::owner::group(user, of));
         Ok(Self {
-            followed: group.map(|group| groups::follows(view, &group, user)).transpose()?.unwrap_or_default(),
-            banned: Account::read(view, user)?.denies(now).is_some(),
+            interest: Interest::read(view, user, conversation, now)?,
             quiet: quiet
                 .filter(|quiet| quiet.contains(now, utc_offset))
                 .map(|quiet| quiet.level)
                 .unwrap_or_default(),
-            level,
         })
     }
 
@@ -54,12 +40,12 @@ impl Restrictions {
         messages: &mut Vec<T>,
         describe: impl Fn(&T) -> (&str, Mention),
     ) -> Result<(), Outcome> {
-        if self.banned {
+        if self.interest.is_denied {
             return Err(Outcome::Banned);
         }
         messages.retain(|message| {
             let (sender, mention) = describe(message);
-            self.level.notifies(mention) || self.followed.contains_key(sender)
+            self.interest.includes(sender, mention)
         });
         if messages.is_empty() {
             return Err(Outcome::Muted);
@@ -84,8 +70,9 @@ mod tests {
 
     #[test]
     fn a_ban_is_reported_before_a_mute_and_a_mute_before_quiet_hours() {
-        let refusal = |banned, level, quiet| {
-            Restrictions { banned, quiet, level, followed: BTreeMap::new() }.refusal("ann", USER)
+        let refusal = |is_denied, level, quiet| {
+            Restrictions { interest: Interest { is_denied, level, ..Interest::default() }, quiet }
+                .refusal("ann", USER)
         };
         assert_eq!(refusal(true, Level::Never, Level::Never), Some(Outcome::Banned));
         assert_eq!(refusal(false, Level::Never, Level::Never), Some(Outcome::Muted));
@@ -96,10 +83,8 @@ mod tests {
     #[test]
     fn a_message_has_to_pass_both_the_conversations_level_and_that_of_quiet_hours() {
         let restrictions = Restrictions {
-            banned: false,
+            interest: Interest { level: Level::Mentions, ..Interest::default() },
             quiet: Level::UserMentions,
-            level: Level::Mentions,
-            followed: BTreeMap::new(),
         };
         let mut messages = vec![NOBODY, EVERYBODY, USER];
         assert_eq!(restrictions.retain(&mut messages, |mention| ("ann", *mention)), Ok(()));

@@ -55,11 +55,11 @@ impl Webhooks {
         read: Vector,
         heads: Vec<Seq>,
     ) -> Result<(), NotRegistered> {
-        let count = heads.len();
+        let (count, hook) = (heads.len(), endpoint.hook);
         let waiting = self.hub.read(move |view| {
             let mut waiting = Vec::new();
             view.each_item(&heads, |item| {
-                waiting.extend(Event::of_item(item.clone()).map(|event| (event.lane as u64, item.id)));
+                waiting.extend(Event::of_item(item.clone(), hook).map(|event| (event.lane as u64, item.id)));
             })?;
             Ok(waiting)
         });

@@ -5,6 +5,7 @@ use hongyan_core::{
     model::{Content, json},
     replica::Outgoing,
 };
+use hongyan_interfaces::webhooks::Rejected;
 use serde_json::Value;
 
 /// Longest reason for a refusal, in characters, and longest text of a notification, in bytes.
@@ -34,9 +35,11 @@ impl Answer {
     }
 
     /// What the sender of a refused message is told.
-    pub fn reason(&self) -> String {
-        let reason = self.text("extra").map(|extra| extra.chars().take(MAX_REASON).collect());
-        reason.unwrap_or_else(|| "the application has refused the message".into())
+    pub fn rejection(&self) -> Rejected {
+        match self.text("extra") {
+            Some(extra) => Rejected::Explained(extra.chars().take(MAX_REASON).collect()),
+            None => Rejected::Refused("the application has refused the message".into()),
+        }
     }
 
     /// Makes the changes that the answer asks for, or says why one is invalid.
@@ -123,12 +126,12 @@ mod tests {
     #[test]
     fn a_refusal_has_a_reason_of_limited_length() {
         assert_eq!(
-            answer(&json!({"pass": 0, "extra": "雁".repeat(2_000)})).reason(),
-            "雁".repeat(MAX_REASON)
+            answer(&json!({"pass": 0, "extra": "雁".repeat(2_000)})).rejection(),
+            Rejected::Explained("雁".repeat(MAX_REASON))
         );
         assert_eq!(
-            answer(&json!({"pass": 0, "extra": ""})).reason(),
-            "the application has refused the message"
+            answer(&json!({"pass": 0, "extra": ""})).rejection(),
+            Rejected::Refused("the application has refused the message".into())
         );
     }
 

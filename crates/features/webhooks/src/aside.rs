@@ -3,7 +3,7 @@
 //! The record of a message only refers to it. A recall or retention therefore removes the content.
 //!
 //! The name of a record is the id of its event. If a client has used that id in several conversations, the names of the further records
-//! also contain their conversation.
+//! also contain their conversation. So do all names for the webhook `unread`, which can set the same message aside.
 
 use super::{
     Webhooks,
@@ -11,11 +11,12 @@ use super::{
     events::{self, Event, Source},
     reader_name,
     request::Payload,
+    unread,
 };
 use hongyan_config::webhooks::{Hook, Lists};
 use hongyan_core::{
     log::{Item, Table},
-    model::{ConversationId, MessageId, UserKey},
+    model::{ConversationId, MessageId, Timestamp, UserKey},
     read::{
         self, View,
         records::{self, Record},
@@ -129,6 +130,7 @@ impl Webhooks {
         let mut record = SetAside { webhook, reason, conversation: None, report: None, body: None };
         match &event.source {
             Source::Message(item) => record.conversation = Some(item.concerned().conversation),
+            Source::Unread(conversation) => record.conversation = Some(*conversation),
             Source::Report(name) => record.report = Some(name.clone()),
             Source::Json(body) => record.body = Some(body.clone()),
         }
@@ -139,7 +141,7 @@ impl Webhooks {
                 Err(_) => sleep(5 * SECOND).await,
             }
         };
-        if matches!(webhook, Hook::Messages | Hook::Reports) {
+        if matches!(webhook, Hook::Messages | Hook::Reports | Hook::Unread) {
             endpoint.retry_later(name, 0);
         }
     }
@@ -154,6 +156,9 @@ impl Webhooks {
         let _naming = endpoint.naming.lock().await;
         let owner = UserKey::of_app(&endpoint.app);
         let name = match (owner.clone(), record.conversation) {
+            (_, Some(conversation)) if record.webhook == Hook::Unread => {
+                format!("{id}{}_unread", events::conversation_suffix(conversation))
+            }
             (owner, Some(conversation)) => {
                 self.hub.read(move |view| find(view, &owner, id, conversation)).await?.0
             }
@@ -187,11 +192,15 @@ impl Webhooks {
         self.remove_erased_among(vec![(owner.clone(), name.into())])
             .await
             .map_err(|error| error.to_string())?;
-        let lists = self.lists(app);
-        let found = self.hub.read(move |view| load(view, &owner, &of, lists)).await;
+        let (lists, now) = (self.lists(app), self.hub.now());
+        let found = self.hub.read(move |view| load(view, &owner, &of, lists, now)).await;
         let Some((hook, payload)) = found.map_err(|error| error.to_string())? else { return Ok(false) };
-        let payload = payload.ok_or("the message was deleted")?;
-        self.post(app, hook, &payload).await.map_err(|failure| failure.text)?;
+        match payload {
+            Some(payload) => self.post(app, hook, &payload).await.map_err(|failure| failure.text)?,
+            // The message has been read meanwhile.
+            None if hook == Hook::Unread => {}
+            None => return Err("the message was deleted".into()),
+        }
         self.discard(app, name).await?;
         Ok(true)
     }
@@ -301,10 +310,14 @@ fn load(
     owner: &UserKey,
     name: &str,
     lists: Lists,
+    now: Timestamp,
 ) -> Result<Option<(Hook, Option<Payload>)>, StoreError> {
     let record = records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, owner, name)?;
     let (Some(record), Ok(id)) = (record, event_id(name)) else { return Ok(None) };
     let payload = match (record.conversation, record.report) {
+        (Some(conversation), _) if record.webhook == Hook::Unread => {
+            unread::payload(view, owner.app(), conversation, id, now)?
+        }
         (Some(conversation), _) => {
             read::message(view, conversation, id, |_| true)?.map(|item| events::stored(&item, lists))
         }

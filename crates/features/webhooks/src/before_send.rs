@@ -72,7 +72,7 @@ impl Webhooks {
                 endpoint.record(Some(&Failure::new(&why)));
                 Rejected::Refused(format!("the application's server has replaced the message, but {why}"))
             }),
-            Ok(answer) => Err(Rejected::Refused(answer.reason())),
+            Ok(answer) => Err(answer.rejection()),
             Err(_) => match app.webhooks.before_send_failure {
                 OnFailure::Pass => Ok(()),
                 OnFailure::Refuse => {

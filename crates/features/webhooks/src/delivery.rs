@@ -7,6 +7,7 @@ use super::{
     events::{self, Event, Source},
     reader_name,
     request::{Failure, Payload},
+    unread,
     waiting::{Memory, Waiting},
 };
 use futures_util::{StreamExt as _, stream::FuturesUnordered};
@@ -14,8 +15,10 @@ use hongyan_config::webhooks::Hook;
 use hongyan_core::{
     log::{Body, Item, Vector},
     model::{Flags, Timestamp, UserId},
-    reports,
-    store::Seq,
+    read::View,
+    reminders, reports,
+    store::{Seq, StoreError},
+    time::DAY,
 };
 use hongyan_hub::follow::{self, Attempt, Batch, Begin, Ended, Schedule};
 use std::{
@@ -104,11 +107,19 @@ impl Webhooks {
             let switch = hongyan_hub::apps::cluster::record_key(&endpoint.app);
             let begin = follow::begin_at(&self.hub, &name, switch).await.unwrap_or(begin);
             tokio::join!(
-                follow::feed(&self.hub, &name, Duration::ZERO, begin, sender),
+                follow::feed(&self.hub, &name, || self.delay(endpoint), begin, sender),
                 self.retry_set_aside(endpoint)
             );
         };
         tokio::join!(read, self.deliver(endpoint, inbox, batches));
+    }
+
+    /// The age at which a message causes an event.
+    fn delay(&self, endpoint: &Endpoint) -> Duration {
+        if endpoint.hook != Hook::Unread {
+            return Duration::ZERO;
+        }
+        self.apps.now().get(&endpoint.app).map_or(DAY, |app| app.webhooks.unread_delay)
     }
 
     /// Adds the events of a batch.
@@ -132,7 +143,7 @@ impl Webhooks {
             let id = item.id;
             backlog.read.add(id);
             if has_event(&item, endpoint, with_server)
-                && let Some(event) = Event::of_item(item)
+                && let Some(event) = Event::of_item(item, endpoint.hook)
                 && !backlog.ahead.iter().any(|ahead| ahead.covers(event.lane, id))
             {
                 endpoint.waiting.fetch_add(1, Ordering::Relaxed);
@@ -224,33 +235,48 @@ impl Webhooks {
     /// Whether this node must not send for now, because it may lack a revocation or an erasure.
     fn must_hold(&self, endpoint: &Endpoint) -> bool {
         self.hub.is_suspended()
-            || matches!(endpoint.hook, Hook::Messages | Hook::Reports) && self.hub.may_lack_erasures()
+            || matches!(endpoint.hook, Hook::Messages | Hook::Reports | Hook::Unread)
+                && self.hub.may_lack_erasures()
     }
 
     /// Reads an event again. `None` if its item was deleted.
-    async fn load(&self, seq: Seq) -> Option<Event> {
+    async fn load(&self, seq: Seq, hook: Hook) -> Option<Event> {
         loop {
             match self.hub.read(move |view| view.store.items(&[seq])).await {
-                Ok(mut items) => return items.pop().flatten().and_then(Event::of_item),
+                Ok(mut items) => return items.pop().flatten().and_then(|item| Event::of_item(item, hook)),
                 Err(_) => sleep(HELD).await,
             }
         }
     }
 
-    /// What is sent for an event. `None` if it is a report that has ended.
+    /// What is sent for an event. `None` if it is a report that has ended, or nobody needs a reminder.
     async fn payload(&self, endpoint: &Endpoint, event: &Event) -> Option<Payload> {
         match &event.source {
             Source::Message(item) => {
                 Some(events::of_stored(item, &self.hub.erasing(), self.lists(&endpoint.app)))
             }
             Source::Json(body) => Some(events::of_json(event.id, body)),
-            Source::Report(name) => loop {
+            Source::Report(name) => {
                 let (app, id, name) = (endpoint.app.clone(), event.id, name.clone());
-                match self.hub.read(move |view| events::of_report(view, &app, id, &name)).await {
-                    Ok(payload) => break payload,
-                    Err(_) => sleep(HELD).await,
-                }
-            },
+                self.read_payload(move |view| events::of_report(view, &app, id, &name)).await
+            }
+            &Source::Unread(conversation) => {
+                let (app, id, now) = (endpoint.app.clone(), event.id, self.hub.now());
+                self.read_payload(move |view| unread::payload(view, &app, conversation, id, now)).await
+            }
+        }
+    }
+
+    /// Repeats a read until it succeeds.
+    async fn read_payload(
+        &self,
+        read: impl FnOnce(View<'_>) -> Result<Option<Payload>, StoreError> + Clone + Send + 'static,
+    ) -> Option<Payload> {
+        loop {
+            match self.hub.read(read.clone()).await {
+                Ok(payload) => return payload,
+                Err(_) => sleep(HELD).await,
+            }
         }
     }
 
@@ -263,7 +289,7 @@ impl Webhooks {
     ) -> (u128, Attempt, Option<(Event, String)>) {
         let event = match event {
             Ok(event) => Some(event),
-            Err(seq) => self.load(seq).await,
+            Err(seq) => self.load(seq, endpoint.hook).await,
         };
         let Some(event) = event else { return (lane, Attempt::Obsolete, None) };
 
@@ -311,6 +337,9 @@ fn has_event(item: &Item, endpoint: &Endpoint, with_server: bool) -> bool {
     match (&item.body, endpoint.hook) {
         (Body::Message(message), Hook::Messages) => {
             *message.from.app() == *endpoint.app && (with_server || !message.flags.has(Flags::FROM_SERVER))
+        }
+        (Body::Message(message), Hook::Unread) => {
+            *message.from.app() == *endpoint.app && reminders::concerns(message)
         }
         (Body::Event(event), Hook::Contacts | Hook::Reports) => {
             event.app == endpoint.app && (*event.name == *reports::EVENT) == (endpoint.hook == Hook::Reports)

@@ -2,7 +2,7 @@
 
 use super::request::Payload;
 use bytes::Bytes;
-use hongyan_config::webhooks::{Lists, Settings};
+use hongyan_config::webhooks::{Hook, Lists, Settings};
 use hongyan_core::{
     log::{self, Body, Item},
     model::{Content, ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey},
@@ -42,6 +42,8 @@ pub(super) enum Source {
     Json(Arc<str>),
     /// The name of a report. It is read when it is sent, so that the queue keeps no text beyond an erasure.
     Report(Arc<str>),
+    /// The conversation of a message that may be unread. Who has not read it is decided before each attempt.
+    Unread(ConversationId),
 }
 
 impl Event {
@@ -77,7 +79,7 @@ impl Event {
     }
 
     /// The event of an item, unless it has none.
-    pub fn of_item(item: Arc<Item>) -> Option<Self> {
+    pub fn of_item(item: Arc<Item>, hook: Hook) -> Option<Self> {
         let about = *item.concerned();
         if let Body::Event(event) = &item.body {
             let is_report = *event.name == *reports::EVENT;
@@ -85,7 +87,9 @@ impl Event {
         }
         // What the back end sends in a user's name has a payer of its own.
         let payer = about.user.0 ^ u128::from(item.message()?.flags.has(Flags::FROM_SERVER));
-        Some(Self { id: about.message, lane: about.conversation.0, payer, source: Source::Message(item) })
+        let source =
+            if hook == Hook::Unread { Source::Unread(about.conversation) } else { Source::Message(item) };
+        Some(Self { id: about.message, lane: about.conversation.0, payer, source })
     }
 
     /// Reports do not wait for each other.
@@ -116,6 +120,7 @@ impl Event {
         match &self.source {
             Source::Message(item) => item.bytes().len(),
             Source::Json(text) | Source::Report(text) => text.len(),
+            Source::Unread(_) => 0,
         }
     }
 }

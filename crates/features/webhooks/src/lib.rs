@@ -7,10 +7,11 @@
 //! | `waiting`, `ahead` | keep the backlog of one conversation from delaying the others |
 //! | `aside`, `erasure` | events that a receiver keeps refusing, and their removal with their user |
 //! | `presence` | events of sessions, including those of lost nodes |
+//! | `unread` | events of messages that stay unread |
 //! | `before_send`, `answer` | the check of a message |
 //! | `status`, `trial` | what operators see, and their test requests |
 //!
-//! The log is the queue of `messages`, `contacts` and `reports`. The events of `presence` and `rooms` wait in memory.
+//! The log is the queue of `messages`, `contacts`, `reports` and `unread`. The events of `presence` and `rooms` wait in memory.
 
 mod ahead;
 mod answer;
@@ -26,6 +27,7 @@ mod presence;
 mod request;
 mod status;
 mod trial;
+mod unread;
 mod waiting;
 
 pub use aside::{Listed, Outcome};
@@ -151,7 +153,9 @@ impl Webhooks {
     /// Waits until the events in memory are sent, and other nodes know that the sessions have ended. For a shutdown.
     pub async fn finish(&self, deadline: Instant) {
         let deadline = deadline.min(Instant::now() + LAST_EVENTS);
-        let is_waiting = |endpoint: &Arc<Endpoint>| endpoint.hook != Hook::Messages && endpoint.waiting() > 0;
+        let is_waiting = |endpoint: &Arc<Endpoint>| {
+            !matches!(endpoint.hook, Hook::Messages | Hook::Unread) && endpoint.waiting() > 0
+        };
         while (self.all().iter().any(is_waiting) || !self.sessions.is_reported()) && Instant::now() < deadline
         {
             sleep(Duration::from_millis(5)).await;
@@ -319,6 +323,7 @@ fn reader_name(app: &str, hook: Hook) -> Option<String> {
         Hook::Messages => Some(format!("webhook/{app}")),
         Hook::Contacts => Some(format!("contacts/{app}")),
         Hook::Reports => Some(format!("reports/{app}")),
+        Hook::Unread => Some(format!("unread/{app}")),
         Hook::Presence | Hook::Rooms | Hook::BeforeSend => None,
     }
 }

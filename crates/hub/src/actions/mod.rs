@@ -11,7 +11,9 @@ mod joins;
 mod members;
 mod moderation;
 mod reports;
+mod subjects;
 mod users;
 
 pub(crate) use joins::Joins;
 pub use moderation::{MAX_SLOW_MODE, RoomSettings};
+pub use subjects::{Preparation, Prepared};

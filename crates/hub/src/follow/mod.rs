@@ -23,6 +23,8 @@ use tokio::{
 
 /// Pause at the end of the log, so that a busy node reads many items at a time.
 const PAUSE: Duration = Duration::from_millis(5);
+/// A reader with a delay pauses for a tenth of it, but for at most this time.
+const MAX_PAUSE: Duration = Duration::from_secs(5);
 /// How often a reader looks for absent authors, and repeats a read that has failed.
 const CHECK: Duration = Duration::from_secs(1);
 /// How often a reader checks whether the node is ready, or whether a position is due.
@@ -71,13 +73,19 @@ where
             ticket.finish();
         }
     };
-    tokio::join!(feed(&hub, name, delay, hub.readers().begin(), sender), consume);
+    tokio::join!(feed(&hub, name, move || delay, hub.readers().begin(), sender), consume);
 }
 
 /// Runs the reader `name` for a consumer that works on several batches at a time. Never returns.
 ///
-/// The first time, the reader starts at `begin`.
-pub async fn feed(hub: &Hub, name: &str, delay: Duration, begin: Begin, batches: mpsc::Sender<Batch>) {
+/// The first time, the reader starts at `begin`. The `delay` can change.
+pub async fn feed(
+    hub: &Hub,
+    name: &str,
+    delay: impl Fn() -> Duration + Send,
+    begin: Begin,
+    batches: mpsc::Sender<Batch>,
+) {
     ready(hub).await;
     let positions = loop {
         match positions(hub, name).await {
@@ -85,8 +93,8 @@ pub async fn feed(hub: &Hub, name: &str, delay: Duration, begin: Begin, batches:
             None => sleep(CHECK).await,
         }
     };
-    let reader = hub.readers().add(name, Follower::new(hub.node(), delay, &positions, &begin));
-    tokio::join!(read(hub, &reader, PAUSE.max(delay / 10), batches), save(hub, &reader));
+    let reader = hub.readers().add(name, Follower::new(hub.node(), delay(), &positions, &begin));
+    tokio::join!(read(hub, &reader, delay, batches), save(hub, &reader));
 }
 
 /// The first position of the new reader `name`, which the fact `switch` has enabled. `None` if the reader is not new, or there is no such fact.
@@ -143,7 +151,12 @@ async fn positions(hub: &Hub, name: &str) -> Option<Positions> {
 }
 
 /// Reads the log as fast as the consumer takes batches.
-async fn read(hub: &Hub, reader: &Arc<Reader>, pause: Duration, batches: mpsc::Sender<Batch>) {
+async fn read(
+    hub: &Hub,
+    reader: &Arc<Reader>,
+    delay: impl Fn() -> Duration + Send,
+    batches: mpsc::Sender<Batch>,
+) {
     let (mut log, started) = (hub.readers().log(), Instant::now());
     let mut next_check = started;
     while let Ok(permit) = batches.reserve().await {
@@ -156,6 +169,9 @@ async fn read(hub: &Hub, reader: &Arc<Reader>, pause: Duration, batches: mpsc::S
                 reader.follower.lock().take_over(&positions);
             }
         }
+        let delay = delay();
+        let pause = (delay / 10).clamp(PAUSE, MAX_PAUSE);
+        reader.follower.lock().set_delay(delay);
         let scan = reader.follower.lock().scan(hub.now());
         let page = match scan.skip(end.seq, &end.vector) {
             Some(page) => Ok(page),

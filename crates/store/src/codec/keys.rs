@@ -164,7 +164,7 @@ pub(crate) fn read_fact_key(key: &[u8]) -> Decoded<FactKey> {
 }
 
 /// All settings, at the positions of their numbers.
-pub(super) const GROUP_SETTINGS: [GroupSetting; 13] = [
+pub(super) const GROUP_SETTINGS: [GroupSetting; 14] = [
     GroupSetting::Name,
     GroupSetting::Muted,
     GroupSetting::InvitationsClosed,
@@ -178,6 +178,7 @@ pub(super) const GROUP_SETTINGS: [GroupSetting; 13] = [
     GroupSetting::Dismissed,
     GroupSetting::SlowMode,
     GroupSetting::NeedsToken,
+    GroupSetting::Subject,
 ];
 pub(super) const MEMBER_SETTINGS: [MemberSetting; 5] = [
     MemberSetting::Muted,

@@ -125,7 +125,10 @@ impl Sessions {
                 self.check_again(UserId::of(user), *kind, None);
                 self.check_again(UserId::of(user), Kind::Discussion, None);
             }
-            FactKey::Group(GroupSetting::Muted | GroupSetting::Stopped | GroupSetting::SlowMode, group) => {
+            FactKey::Group(
+                GroupSetting::Muted | GroupSetting::Stopped | GroupSetting::SlowMode | GroupSetting::Subject,
+                group,
+            ) => {
                 for user in self.connected(group, rooms) {
                     self.check_again(user, group.kind, Some(group.key.id()));
                 }

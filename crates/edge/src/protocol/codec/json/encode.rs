@@ -8,7 +8,7 @@ use crate::protocol::{Node, Response, ServerFrame, Welcome, errors::ClientError}
 use hongyan_core::{
     log::{Body, ConversationSetting, Hint, Item, RecallMarks},
     model::{Conversation, Flags, Kind, Message, MessageId, Origin, Push, PushOptions, Timestamp, UserKey},
-    read::{Attribute, Entry, Gap, Listed, NotResumed, Profile},
+    read::{Appearance, Attribute, Entry, Gap, Listed, NotResumed, Profile},
     replica::{Answer, RoomEnd},
     rights::{Rights, Rule},
 };
@@ -270,19 +270,20 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
 
         // Groups and discussions.
         Response::Groups(groups, more) => {
-            list(object.key("groups"), groups, |out, (group, name)| {
-                Object::begin(out).conversation(group).text("name", name).end();
+            list(object.key("groups"), groups, |out, ((group, name), of)| {
+                appearance(Object::begin(out).conversation(group).text("name", name), of).end();
             });
             let last = groups.last().filter(|_| *more);
-            next(object, last.map(|(group, _)| format!("{}:{}", group.kind.number(), group.target)));
+            next(object, last.map(|((group, _), _)| format!("{}:{}", group.kind.number(), group.target)));
         }
-        Response::Members { users, more, total, total_capped, name, admin, dismissed } => {
+        Response::Members { users, more, total, total_capped, name, appearance: of, admin, dismissed } => {
             object
                 .texts("users", users)
                 .bool("more", *more)
                 .number("total", *total as u64)
                 .flag("total_capped", *total_capped)
                 .text("name", name);
+            appearance(object, of);
             if let Some(at) = dismissed {
                 object.number("reused", at.millis());
             }
@@ -324,6 +325,18 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
 }
 
 /// Whether a list continues, and where.
+fn appearance<'o, 'a>(object: &'o mut Object<'a>, of: &Appearance) -> &'o mut Object<'a> {
+    if let Some(subject) = &of.subject {
+        object.key("subject").extend(subject.json().to_string().bytes());
+    }
+    for (key, text) in [("peer", &of.peer), ("remark", &of.remark)] {
+        if let Some(text) = text {
+            object.text(key, text);
+        }
+    }
+    object
+}
+
 fn next(object: &mut Object<'_>, next: Option<impl ToString>) {
     object.bool("more", next.is_some());
     if let Some(next) = next {
@@ -357,6 +370,9 @@ pub(super) fn error(out: &mut Vec<u8>, r: Option<u64>, error: &ClientError) {
         object.number("r", r);
     }
     object.text("code", error.code.word()).text("msg", &error.message);
+    if error.is_of_app {
+        object.text("reason", &error.message);
+    }
     if let Some(wait) = error.retry_after {
         object.number("retry_after", wait);
     }

@@ -1,0 +1,67 @@
+//! The unread messages of a user.
+
+use crate::context::Context;
+use hongyan_core::{
+    model::{MessageId, UserKey},
+    read::{self, ListRequest, Listed},
+};
+use hongyan_http_server::api::{
+    call::{Outcome, call},
+    error::ApiError,
+    reply::Fields,
+    sending::message_parameters::MessageUid,
+};
+use serde_json::{Value, json};
+
+/// Conversations that one call looks at, read or not, and the size of their newest messages in bytes.
+const PAGE: usize = 1_000;
+const PAGE_BYTES: usize = 16 << 20;
+
+call! {
+    /// Counts the unread messages of a user, as the user's own list does. `total` covers all conversations, muted ones included. Counts end
+    /// at 1,000.
+    Counts("user/unread/query") {
+        /// The user.
+        user: UserKey = "userId",
+        /// A call looks at the 1,000 newest conversations, and lists those with unread messages. If there are more, the response has
+        /// `pageToken`. Repeat the call with it to get the rest.
+        token: Option<MessageUid> = "pageToken",
+    }
+    response: r#"{"total":2,"conversations":[{"conversationType":1,"targetId":"ann","unread":2,"isMuted":0,"firstUnreadUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","lastMessageUID":"01KBK3Z2C4N7V1D8F6HJT3B9QM"}]}"#
+}
+
+impl Counts {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let before = self.token.map_or(Some(MessageId::MAX), |token| token.0);
+        let before =
+            before.ok_or_else(|| ApiError::parameter("pageToken", "is not that of an earlier page"))?;
+
+        let request = ListRequest { before, limit: PAGE, bytes: PAGE_BYTES, preview: true };
+        let read = context.hub.read(move |view| {
+            Ok((
+                read::all_unread(view, &self.user)?,
+                read::conversation_page(view, &self.user, request, &mut None)?,
+            ))
+        });
+        let (total, page) = read.await?;
+
+        let conversations: Vec<_> =
+            page.listed.iter().filter(|listed| listed.unread > 0).map(describe).collect();
+        let fields = Fields::none().with("total", total.count).with("conversations", conversations);
+        Ok(match page.next {
+            Some(next) => fields.with("pageToken", next.to_string()),
+            None => fields,
+        })
+    }
+}
+
+fn describe(listed: &Listed) -> Value {
+    json!({
+        "conversationType": listed.conversation.kind.number(),
+        "targetId": listed.conversation.target,
+        "unread": listed.unread,
+        "isMuted": u8::from(listed.do_not_disturb),
+        "firstUnreadUID": listed.first_unread.map(|id| id.to_string()),
+        "lastMessageUID": listed.last.as_ref().map(|item| item.concerned().message.to_string()),
+    })
+}

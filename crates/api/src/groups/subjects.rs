@@ -1,0 +1,108 @@
+//! Groups about a thing, such as an article or a ticket.
+
+use super::GroupName;
+use crate::context::Context;
+use hongyan_core::{
+    model::UserKey,
+    read::{self, Subject},
+};
+use hongyan_http_server::api::{
+    call::{Outcome, call},
+    error::ApiError,
+    parameter::{Parameter, Schema, Text, Users},
+    params::Params,
+    reply::Fields,
+};
+use hongyan_hub::{Author, Preparation};
+use std::sync::Arc;
+
+type AddressText = Text<2_048>;
+
+/// An absolute HTTP or HTTPS address.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Address(Arc<str>);
+
+impl Parameter for Address {
+    fn schema() -> Schema {
+        AddressText::schema()
+    }
+
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let Some(Text(text)) = AddressText::find(params, app, name)?.filter(|text| !text.0.is_empty()) else {
+            return Ok(None);
+        };
+        // A browser would read `https:item` as a path of the page.
+        let has_scheme = text.split_once("://").is_some_and(|(scheme, _)| {
+            ["http", "https"].iter().any(|known| scheme.eq_ignore_ascii_case(known))
+        });
+        if !has_scheme || url::Url::parse(&text).is_err() {
+            return Err(ApiError::parameter(name, "must be an address that begins with http:// or https://"));
+        }
+        Ok(Some(Self(text)))
+    }
+}
+
+call! {
+    /// Gives a group its members and a subject, which clients show above its messages. A new group gets an open history. The call can be
+    /// repeated: it writes only what has changed, and does not add those again who have left or were removed. `leftUserIds` lists them.
+    Prepare("group/prepare") {
+        /// The id of the group in your application. It cannot be a hosted group.
+        group: UserKey = "groupId",
+        /// The members. Others stay.
+        users: Users<1_000> = "userId",
+        /// The name of the thing.
+        title: Text<128> = "title",
+        /// A description, such as the price. Default: none.
+        text: Option<Text<1_000>> = "text",
+        /// The HTTP or HTTPS address of a picture. Default: none.
+        picture: Option<Address> = "picture",
+        /// The HTTP or HTTPS address of the thing's page. Default: none.
+        link: Option<Address> = "link",
+        /// The name of the group, for notifications and clients that show no subject. Default: the title, unless the group was renamed.
+        name: Option<GroupName> = "groupName",
+    }
+    response: r#"{"memberCount":2,"leftUserIds":[]}"#
+}
+
+impl Prepare {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        if self.title.0.trim().is_empty() {
+            return Err(ApiError::missing("title"));
+        }
+        let subject = Subject {
+            title: self.title.0,
+            text: self.text.map(|text| text.0).filter(|text| !text.is_empty()),
+            picture: self.picture.map(|address| address.0),
+            link: self.link.map(|address| address.0),
+        };
+        let wanted = Preparation {
+            group: context.only_group(self.group).await?,
+            users: self.users.0,
+            subject,
+            name: self.name.map(|name| name.0).filter(|name| !name.is_empty()),
+        };
+
+        let (author, max) = (Author::silent(&context.app.key), context.options.max_members);
+        let prepared = context.retry(|| context.hub.prepare_group(&author, &wanted, max)).await?;
+
+        let left: Vec<_> = prepared.left.iter().map(UserKey::id).collect();
+        Ok(Fields::none().with("memberCount", prepared.members).with("leftUserIds", left))
+    }
+}
+
+call! {
+    /// Returns the subject of a group. `null` if it has none.
+    Get("group/subject/get") {
+        /// The group.
+        group: UserKey = "groupId",
+    }
+    response: r#"{"subject":{"title":"Road bike","text":"€ 450","link":"https://example.com/items/7"}}"#
+}
+
+impl Get {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let group = context.only_group(self.group).await?;
+        let subject = context.hub.read(move |view| read::subject(view, &group)).await?;
+        Ok(Fields::none().with("subject", subject.as_ref().map(Subject::json)))
+    }
+}

@@ -1,0 +1,105 @@
+//! What a group is about, and how it appears to one of its members.
+
+use super::{View, group_setting, members};
+use crate::{
+    log::{Fact, FactKey, GroupKey, GroupSetting, MemberSetting},
+    model::{Kind, Timestamp, UserKey},
+    store::Result,
+};
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+/// The thing that a group is about, such as an article or a ticket. Only the back end sets it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Subject {
+    /// Its name.
+    pub title: Arc<str>,
+    /// A description, such as the price.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub text: Option<Arc<str>>,
+    /// The HTTP or HTTPS address of a picture.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub picture: Option<Arc<str>>,
+    /// The HTTP or HTTPS address of its page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub link: Option<Arc<str>>,
+}
+
+impl Subject {
+    /// The value of its fact, which is also its form for clients and back ends.
+    #[must_use]
+    pub fn json(&self) -> serde_json::Value {
+        serde_json::json!(self)
+    }
+
+    fn of(fact: &Fact) -> Option<Self> {
+        serde_json::from_str(fact.text()?).ok()
+    }
+}
+
+/// The subject of a group.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn subject(view: View<'_>, group: &GroupKey) -> Result<Option<Subject>> {
+    if group.kind != Kind::Group {
+        return Ok(None);
+    }
+    Ok(group_setting(view, group, GroupSetting::Subject)?.as_ref().and_then(Subject::of))
+}
+
+/// The other member, if a group consists of `user` and one other.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn only_other_member(view: View<'_>, group: &GroupKey, user: &UserKey) -> Result<Option<Arc<str>>> {
+    let (mut members, has_more) = members(view, group, "", 2)?;
+    members.retain(|(id, _)| **id != *user.id());
+    Ok(members.pop().filter(|_| members.is_empty() && !has_more).map(|(id, _)| id))
+}
+
+/// How a group appears to one of its members, besides its name.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Appearance {
+    /// What it is about.
+    pub subject: Option<Subject>,
+    /// The other member, if it has a subject and two members.
+    pub peer: Option<Arc<str>>,
+    /// The member's own name for it.
+    pub remark: Option<Arc<str>>,
+}
+
+impl Appearance {
+    /// That of each group. `user` has to be a member.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn read(view: View<'_>, user: &UserKey, groups: &[GroupKey]) -> Result<Vec<Self>> {
+        let keys = |group: &GroupKey| {
+            [
+                FactKey::Group(GroupSetting::Dismissed, group.clone()),
+                FactKey::Group(GroupSetting::Subject, group.clone()),
+                FactKey::Member(MemberSetting::Remark, group.clone(), user.id().into()),
+            ]
+        };
+        let mut facts = view.store.facts_of(&groups.iter().flat_map(keys).collect::<Vec<_>>())?.into_iter();
+
+        let mut all = Vec::new();
+        for group in groups {
+            let dismissed = facts.next().flatten().map_or(Timestamp::ZERO, |fact| fact.at);
+            let mut current = || facts.next().flatten().filter(|fact| fact.at >= dismissed);
+            let subject = current().as_ref().and_then(Subject::of);
+            let remark = current().and_then(|fact| fact.text().cloned()).filter(|text| !text.is_empty());
+            let peer = if subject.is_some() { only_other_member(view, group, user)? } else { None };
+            all.push(Self { subject, peer, remark });
+        }
+        Ok(all)
+    }
+
+    /// The size of its texts, in bytes.
+    #[must_use]
+    pub fn size(&self) -> usize {
+        let subject = self.subject.as_ref().map_or(0, |subject| subject.json().to_string().len());
+        subject + self.peer.iter().chain(&self.remark).map(|text| text.len()).sum::<usize>()
+    }
+}

@@ -1,0 +1,64 @@
+//! The body of the webhook `unread`. [`reminders`] decides whom it lists.
+
+use super::{events::conversation_suffix, reader_name, request::Payload};
+use hongyan_config::webhooks::Hook;
+use hongyan_core::{
+    log::GroupKey,
+    model::{ConversationId, MessageId, Timestamp, UserId},
+    read::{self, View},
+    reminders::{self, Reminder},
+    store::StoreError,
+};
+use serde_json::{Value, json};
+
+/// The request for a message, with an entry for each user. `None` if nobody needs a reminder.
+pub(super) fn payload(
+    view: View<'_>,
+    app: &str,
+    conversation: ConversationId,
+    message: MessageId,
+    now: Timestamp,
+) -> Result<Option<Payload>, StoreError> {
+    let hook = reader_name(app, Hook::Unread).unwrap_or_default();
+    let id = format!("unread_{message}{}", conversation_suffix(conversation));
+
+    let mut entries = Vec::new();
+    for reminder in reminders::of(view, &hook, conversation, message, now)? {
+        entries.extend(entry(view, &id, &reminder, now)?);
+    }
+    Ok((!entries.is_empty()).then(|| Payload { id, body: Value::from(entries).to_string().into() }))
+}
+
+fn entry(
+    view: View<'_>,
+    request: &str,
+    reminder: &Reminder,
+    now: Timestamp,
+) -> Result<Option<Value>, StoreError> {
+    let Reminder { user, conversation, unread, message: item } = reminder;
+    let (Some(message), Ok(target)) = (item.message(), user.sibling(&conversation.target)) else {
+        return Ok(None);
+    };
+    let id = item.concerned().message;
+
+    let mut entry = json!({
+        "event": "conversation.unread",
+        "id": format!("{request}_{:016x}", UserId::of(user).short()),
+        "userId": user.id(),
+        "conversationType": conversation.kind.number(),
+        "targetId": conversation.target,
+        "unread": unread,
+        "message": {
+            "messageUID": id.to_string(),
+            "fromUserId": message.from.id(),
+            "objectName": message.class,
+            "content": message.content.text(),
+            "sentTime": id.time().millis(),
+        },
+        "time": now.millis(),
+    });
+    if let Some(subject) = read::subject(view, &GroupKey::new(conversation.kind, target))? {
+        entry["subject"] = subject.json();
+    }
+    Ok(Some(entry))
+}

@@ -1,0 +1,103 @@
+//! Gives a group its members and a subject.
+
+use crate::{Author, Hub, NotRegistered};
+use hongyan_core::{
+    contacts::groups::Group,
+    log::{FactKey, FactValue, GroupKey, GroupSetting},
+    model::{Timestamp, UserKey},
+    read::{self, Subject, View},
+    replica::Refused,
+    store::StoreError,
+};
+use std::sync::Arc;
+
+/// What a group should have.
+#[derive(Clone, Debug)]
+pub struct Preparation {
+    /// The group.
+    pub group: GroupKey,
+    /// Its members. Those who have left it are not added again.
+    pub users: Vec<UserKey>,
+    /// Its subject.
+    pub subject: Subject,
+    /// Its name. Without one, the name follows the title, until the group is renamed.
+    pub name: Option<Arc<str>>,
+}
+
+/// The result of a [`Preparation`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Prepared {
+    /// The number of members.
+    pub members: usize,
+    /// The users who were not added, because they have left.
+    pub left: Vec<UserKey>,
+}
+
+/// What a group lacks.
+#[derive(Default)]
+struct Missing {
+    facts: Vec<(FactKey, Option<FactValue>)>,
+    new: Vec<UserKey>,
+    left: Vec<UserKey>,
+}
+
+impl Preparation {
+    /// `None` for a hosted group.
+    fn missing(&self, view: View<'_>, now: Timestamp) -> Result<Option<Missing>, StoreError> {
+        let Self { group, users, subject, name } = self;
+        if Group::read(view, group)?.is_some() {
+            return Ok(None);
+        }
+
+        let mut missing = Missing::default();
+        let mut set = |which, value| missing.facts.push((FactKey::Group(which, group.clone()), Some(value)));
+        let old_subject = read::subject(view, group)?;
+        if old_subject.as_ref() != Some(subject) {
+            set(GroupSetting::Subject, FactValue::Text(subject.json().to_string().into()));
+        }
+
+        let old_name = read::group_name(view, group)?;
+        let follows_title = old_name.is_none() || old_name == old_subject.map(|old| old.title);
+        let name = name.clone().or_else(|| follows_title.then(|| subject.title.clone()));
+        if let Some(name) = name.filter(|name| Some(name) != old_name.as_ref()) {
+            set(GroupSetting::Name, FactValue::Text(name));
+        }
+
+        // The messages of an existing group were written for its members alone.
+        if !read::group_exists(view, group)? {
+            set(GroupSetting::OpenHistory, FactValue::Time(now));
+        }
+
+        for user in users {
+            let access = read::access(view, group, user.id())?;
+            if !access.is_of_latest_group() {
+                missing.new.push(user.clone());
+            } else if access.left().is_some() {
+                missing.left.push(user.clone());
+            }
+        }
+        Ok(Some(missing))
+    }
+}
+
+impl Hub {
+    /// Writes what the group lacks, so a repetition writes nothing. The group can have `max` members.
+    pub async fn prepare_group(
+        &self,
+        author: &Author,
+        wanted: &Preparation,
+        max: usize,
+    ) -> Result<Prepared, NotRegistered> {
+        let (of, now) = (wanted.clone(), self.now());
+        let missing = self.read(move |view| of.missing(view, now)).await?;
+        let Missing { facts, new, left } =
+            missing.ok_or(Refused::NotAllowed("a hosted group cannot have a subject"))?;
+
+        // First, so that no member sees the group without its subject.
+        self.require_level(FactKey::Group(GroupSetting::Subject, wanted.group.clone()).level()).await?;
+        self.set(facts).await?;
+
+        let members = self.add_members(author, &wanted.group, &new, max).await?;
+        Ok(Prepared { members, left })
+    }
+}
