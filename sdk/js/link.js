@@ -34,7 +34,7 @@ export const VERSION = '0.5.0';
 export class Link extends Emitter {
   /** @type {{target: EventTarget, welcomed: () => void} | null} */
   #client = null;
-  /** Events that a later client cannot learn otherwise: failed messages of earlier pages, and the newest text of each open stream. @type {Map<unknown, [string, unknown]>} */
+  /** Events that a later client cannot learn otherwise: failed messages of earlier pages, the newest text of each open stream, and `live`. @type {Map<unknown, [string, unknown]>} */
   #kept = new Map();
 
   /** @param {Options} [options] */
@@ -102,6 +102,8 @@ export class Link extends Emitter {
   /** @param {string} name @param {any} detail */
   #emit(name, detail) {
     if (!this.#client && (name === 'unsent' || name === 'stream')) this.#kept.set(detail.id ?? detail, [name, detail]);
+    if (!this.#client && name === 'live') this.#kept.set(name, [name, detail]);
+    if (name === 'state') this.#kept.delete('live');
     if (name === 'message') this.#kept.delete(detail.id);
     for (const target of [this.#client?.target, this]) target?.dispatchEvent(new CustomEvent(name, { detail }));
   }
