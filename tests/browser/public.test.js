@@ -12,7 +12,7 @@ import { Visitor } from './support/site.js';
 import { until } from '../support/wait.js';
 
 const [GROUP, ROOM] = [3, 4];
-const STORE_NOTHING = 'hello ack ping blocks groups profile users history room_join room_info'.split(' ');
+const STORE_NOTHING = 'hello ack ping visibility blocks groups profile users history room_join room_info'.split(' ');
 
 useChatPage([], (server) => server.command('app', 'set', server.key, 'policy=public'));
 
