@@ -60,6 +60,7 @@ config=$SITE_DATA/hongyan.toml
 listen = "$node_address"
 admin_listen = "127.0.0.1:0"
 data = "$SITE_DATA/node"
+sessions = { drain_timeout = 0 }
 
 [[apps]]
 key = "$HY_KEY"

@@ -16,8 +16,7 @@ const TEXTS = {
     video: 'Your video goes here',
     chat: 'Live chat',
     signInToWrite: 'Sign in as Bo to write',
-    moderator: 'moderator',
-    member: 'member',
+    moderator: '(moderator)',
   },
   zh: {
     site: '直播间',
@@ -25,8 +24,7 @@ const TEXTS = {
     video: '这里播放你的视频',
     chat: '直播聊天',
     signInToWrite: '以 Bo 的身份登录后发言',
-    moderator: '管理员',
-    member: '会员',
+    moderator: '（管理员）',
   },
 };
 
