@@ -1,0 +1,51 @@
+<?php
+// The routes of a pretend marketplace. Its chat is in `chat/`.
+
+require __DIR__ . '/site.php';
+require __DIR__ . '/mail.php';
+require __DIR__ . '/chat/conversations.php';
+
+switch ($_SERVER['REQUEST_METHOD'] . ' ' . parse_url($_SERVER['REQUEST_URI'], PHP_URL_PATH)) {
+    case 'GET /':
+        show_page('listings');
+        break;
+    case 'GET /listing':
+        show_page('listing', requested_listing());
+        break;
+    case 'GET /inbox':
+        show_page(current_user() ? 'inbox' : 'sign-in');
+        break;
+    case 'GET /mail':
+        show_page(current_user() ? 'mail' : 'sign-in');
+        break;
+    case 'POST /sign-in':
+        sign_in($_POST['account'] ?? null);
+        header('Location: /', true, 303);
+        break;
+
+    case 'POST /chat/token':
+        send('text/plain', chat_token(current_user() ?? refuse(401)));
+        break;
+    case 'POST /chat/prepare':
+        // The session names the buyer, and the listing its seller. So nobody can enter the conversation of others.
+        $buyer = current_user() ?? refuse(401);
+        $listing = requested_listing();
+        can_buy($buyer, $listing) or refuse(403);
+        prepare_chat($listing, $buyer);
+        break;
+    case 'POST /chat/unread':
+        mail_unread(file_get_contents('php://input'));
+        break;
+
+    case 'GET /picture':
+        send('image/svg+xml', picture(requested_listing()));
+        break;
+    case 'GET /site.css':
+        send('text/css', file_get_contents(__DIR__ . '/../shared/site.css'));
+        break;
+    case 'GET /post.js':
+        send('text/javascript', file_get_contents(__DIR__ . '/../shared/post.js'));
+        break;
+    default:
+        refuse(404);
+}

@@ -1,0 +1,4 @@
+<main>
+  <h1><?= t('inbox') ?></h1>
+  <?php require __DIR__ . '/../chat/element.php' ?>
+</main>

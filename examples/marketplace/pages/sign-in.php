@@ -1,0 +1,3 @@
+<main>
+  <h1><?= t('signInFirst') ?></h1>
+</main>
