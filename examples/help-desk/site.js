@@ -1,0 +1,48 @@
+/** A pretend shop with help articles, and a page for its agents. Its chat is in `chat/`. */
+
+import { listen, pretendSite } from '../shared/pretend-site.js';
+import { startAssistant } from './chat/assistant.js';
+import { chatToken, createGroup, registerStaff } from './chat/groups.js';
+import { hasModel } from './model.js';
+import { AGENTS } from './staff.js';
+import { TEXTS } from './texts.js';
+import { Ticket, tickets } from './tickets.js';
+
+/** @param {string} role @returns {import('express').RequestHandler} */
+function only(role) {
+  return ({ user }, response, next) => (user.role === role ? next() : response.sendStatus(403));
+}
+
+const site = pretendSite(import.meta.dirname, AGENTS, TEXTS);
+
+site.get('/', ({ user, texts, query }, response) => {
+  if (user.role === 'agent') return response.render('tickets');
+
+  const article = Object.hasOwn(texts.articles, String(query.article)) ? query.article : 'shipping';
+  const greeting = hasModel ? `${texts.greeting} ${texts.askForAgent}` : texts.greeting;
+  response.render('article', { article: texts.articles[article], ticket: new Ticket(user, texts), greeting });
+});
+
+site.post('/chat/token', chatToken);
+
+// The ticket comes from the session, so nobody can enter that of another visitor.
+site.post('/tickets', only('visitor'), async ({ user, texts }, response) => {
+  const ticket = new Ticket(user, texts);
+  ticket.save();
+  await createGroup(ticket);
+  response.end();
+});
+
+site.post('/tickets/:id/take', only('agent'), async ({ user, texts, params }, response) => {
+  if (await tickets.get(params.id)?.take(user)) response.end();
+  else response.status(409).type('text').send(texts.notWaiting);
+});
+
+site.post('/tickets/:id/close', only('agent'), async ({ user, texts, params }, response) => {
+  if (await tickets.get(params.id)?.close(user)) response.end();
+  else response.status(409).type('text').send(texts.notYours);
+});
+
+await registerStaff();
+await startAssistant(tickets);
+listen(site);

@@ -1,0 +1,105 @@
+/**
+ * The site's tickets and their routing. Each visitor has one ticket, and its holder says who answers:
+ *
+ *     assistant ──hand over──▶ queue ──take──▶ an agent ──close──▶ assistant
+ *
+ * The steps of a ticket run one after the other, so only one of two agents can take it. A repeated step has no effect.
+ */
+
+import { setStaff } from './chat/groups.js';
+import { askModel, hasModel } from './model.js';
+import { AGENTS, ASSISTANT } from './staff.js';
+
+const QUEUE = Symbol('queue');
+const ASKS_FOR_AGENT = /\b(agent|human|person)\b|人工/i;
+
+/** Stands in for a table of your database. @type {Map<string, Ticket>} */
+export const tickets = new Map();
+
+export class Ticket {
+  /** @type {{id: string} | typeof QUEUE} */
+  #holder = ASSISTANT;
+  #lastStep = Promise.resolve();
+  /** The id of the last question that the model has got. */
+  #lastQuestion = '';
+
+  /**
+   * @param {{id: string, name: string}} visitor
+   * @param {Record<string, any>} texts in the visitor's language
+   */
+  constructor(visitor, texts) {
+    this.id = `ticket-${visitor.id}`;
+    this.title = `${texts.ticket} ${visitor.id.slice(-4)}`;
+    this.visitor = visitor;
+    this.texts = texts;
+  }
+
+  /** Stores the ticket, unless the visitor has one. */
+  save() {
+    if (!tickets.has(this.id)) tickets.set(this.id, this);
+  }
+
+  /**
+   * Reacts to a message of the visitor: the model answers, or the agents get the ticket.
+   *
+   * @param {string} text
+   * @param {object} chat
+   * @param {() => Promise<{id: string, from: string, text: string}[]>} chat.recentTexts
+   * @param {(pieces: AsyncIterable<string>) => Promise<void>} chat.stream
+   */
+  answer(text, { recentTexts, stream }) {
+    return this.#inTurn(async () => {
+      if (this.#holder !== ASSISTANT) return;
+      if (!hasModel || !text || ASKS_FOR_AGENT.test(text)) return this.#handOver();
+
+      try {
+        // One answer covers all messages that have arrived meanwhile.
+        const messages = await recentTexts();
+        const question = messages.findLast(({ from }) => from === this.visitor.id);
+        if (!question || question.id === this.#lastQuestion) return;
+        this.#lastQuestion = question.id;
+
+        const turns = messages.map(({ from, text }) => ({ role: from === question.from ? 'user' : 'assistant', text }));
+        await stream(askModel(Object.values(this.texts.articles), turns));
+      } catch (error) {
+        console.error(`The assistant cannot answer ${this.id}: ${error.message}`);
+        await this.#handOver();
+      }
+    });
+  }
+
+  /** Returns whether the agent has the ticket afterwards. @param {{id: string, name: string}} agent */
+  take(agent) {
+    return this.#inTurn(async () => {
+      if (this.#holder === QUEUE) await this.#moveTo(agent, this.texts.taken.replace('{name}', agent.name));
+      return this.#holder === agent;
+    });
+  }
+
+  /** Returns whether the ticket is closed afterwards. @param {{id: string}} agent */
+  close(agent) {
+    return this.#inTurn(async () => {
+      if (this.#holder === agent) await this.#moveTo(ASSISTANT, this.texts.closed);
+      return this.#holder === ASSISTANT;
+    });
+  }
+
+  #handOver() {
+    return this.#moveTo(QUEUE, this.texts.handedOver);
+  }
+
+  /** If the chat fails, the holder stays, and the step can be repeated. @param {{id: string} | typeof QUEUE} holder @param {string} notice */
+  async #moveTo(holder, notice) {
+    const staff = holder === QUEUE ? AGENTS : [holder];
+    const ids = staff.map(({ id }) => id);
+    await setStaff(this.id, ids, notice);
+    this.#holder = holder;
+  }
+
+  /** @template T @param {() => Promise<T>} step */
+  #inTurn(step) {
+    const result = this.#lastStep.then(step);
+    this.#lastStep = result.catch(() => {});
+    return result;
+  }
+}
