@@ -1,0 +1,242 @@
+/** The marketplace, the help desk and the live room, each started with the command of its guide. */
+
+import assert from 'node:assert/strict';
+import { createHmac } from 'node:crypto';
+import { EventEmitter, once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { after, afterEach, before, describe } from 'node:test';
+import { client, text } from '../../../sdk/js/test/support/clients.js';
+import { needs } from '../../support/needs.js';
+import { passes, until } from '../../support/wait.js';
+import { launch } from '../support/browser.js';
+import { act } from '../support/chat-page.js';
+import { agree, shows } from '../support/contacts.js';
+import { ExampleSite, claimsOf, mockModel } from '../support/example-site.js';
+import { it } from '../support/it.js';
+import { PHONE, Person } from '../support/person.js';
+
+const GROUP = 3;
+
+before(async () => (Person.browser = await launch()));
+afterEach(() => Promise.all(Person.browser.contexts().map((context) => context.close())));
+after(() => Person.browser?.close());
+
+const tokenOf = async (session) => (await session.post('/chat/token')).text;
+const statusOf = async (session, path) => (await session.post(path)).status;
+
+async function membersOf(site, groupId) {
+  const { users } = await site.node.api('group/user/query', { groupId });
+  return users.map(({ id }) => id.replace(/^visitor-.*/, 'visitor')).sort();
+}
+
+/** The SDK with the token that the site gives to this session. */
+async function connect(t, site, session) {
+  const one = client({ url: site.node.origin });
+  t.after(() => one.disconnect());
+  await one.connect(await tokenOf(session));
+  return one;
+}
+
+describe('the live room', () => {
+  let site;
+  before(async () => (site = await ExampleSite.start('live-room')));
+  after(() => site?.drain());
+
+  it('a visitor watches, signs in and writes in slow mode, and a moderator deletes the message', async () => {
+    const [visitor, ann] = await Promise.all([site.visit('/', undefined, PHONE), site.visit('/', 'ann')]);
+    await ann.say('Welcome');
+    await visitor.message('Welcome').waitFor();
+    assert.equal(await visitor.page.locator('#input').isVisible(), false);
+
+    await visitor.page.getByRole('button', { name: 'Sign in as Bo to write' }).click();
+    await visitor.say('Buy followers');
+    await visitor.page.locator('#slow', { hasText: 'you can write again' }).waitFor();
+
+    await act(ann.message('Buy followers'), 'Delete for everyone');
+    await agree(ann);
+    await visitor.message('Buy followers').waitFor({ state: 'detached' });
+    await Promise.all([visitor.leave(), ann.leave()]);
+  });
+
+  it('the role decides what a token allows', async () => {
+    const scopeOf = async (account) => claimsOf(await tokenOf(await site.session(account))).scope;
+    assert.deepEqual(await scopeOf(), { rooms: { show: 'read' } });
+    assert.deepEqual(await scopeOf('bo'), { rooms: { show: 'write' } });
+    assert.deepEqual(await scopeOf('ann'), { rooms: { show: 'moderate' } });
+    assert.equal((await fetch(`${site.origin}/chat/token`, { method: 'POST' })).status, 403);
+  });
+
+  it('the command leaves neither a server nor data', async () => {
+    assert.ok(existsSync(site.config));
+    await site.drain();
+    assert.equal(existsSync(site.config), false);
+    await assert.rejects(fetch(site.origin));
+    await assert.rejects(fetch(site.node.origin));
+  });
+});
+
+describe('the marketplace', { skip: needs('php') }, () => {
+  let site;
+  before(async () => (site = await ExampleSite.start('marketplace', { MAIL_DELAY: '0.1' })));
+  after(() => site?.drain());
+
+  it('a buyer asks about a listing, and the seller gets a mail and answers', async () => {
+    const question = '<b>Is it new?</b>';
+    const ann = await site.visit('/listing?listing=1', 'ann', PHONE);
+    await ann.page.getByText('Do you have a question about this item?').waitFor();
+    assert.deepEqual(await membersOf(site, 'listing-1-ann'), []);
+
+    await ann.say(question);
+    await ann.page.locator('#peer-name', { hasText: 'Bo' }).waitFor();
+
+    const bo = await site.visit('/mail', 'bo');
+    await until(async () => (await bo.page.reload()) && bo.page.locator('article').count(), 'Bo has a mail');
+    await shows(bo.page.locator('article b'), ['Ann has written to you about “Road bike”']);
+    await shows(bo.page.locator('article pre'), [question]);
+
+    await bo.page.getByRole('link', { name: 'Messages (1)' }).click();
+    await bo.page.locator('.chat-item', { hasText: 'Ann' }).filter({ hasText: 'Road bike' }).click();
+    await bo.say('Almost');
+    await ann.message('Almost').waitFor();
+    await Promise.all([ann.leave(), bo.leave()]);
+  });
+
+  it('only a buyer who has signed in begins a conversation, and only about a listing', async (t) => {
+    const [nobody, bo, cy] = await Promise.all([site.session(), site.session('bo'), site.session('cy')]);
+    assert.equal(await statusOf(nobody, '/chat/token'), 401);
+    assert.equal(await statusOf(nobody, '/chat/prepare?listing=2'), 401);
+    assert.equal(await statusOf(bo, '/chat/prepare?listing=2'), 403);
+    assert.equal(await statusOf(cy, '/chat/prepare?listing=9'), 404);
+    assert.equal(await statusOf(cy, '/chat/prepare?listing=2'), 200);
+    assert.deepEqual(await membersOf(site, 'listing-2-cy'), ['bo', 'cy']);
+
+    await assert.rejects((await connect(t, site, cy)).send(text('Hello', 'ann')), { code: 'out_of_scope' });
+  });
+
+  it('only a signed and recent event causes a mail, and a repeated one no second mail', async () => {
+    async function deliver(id, content, { secret = site.node.secret, age = 0 } = {}) {
+      const message = { fromUserId: 'ann', content: JSON.stringify({ content }) };
+      const body = JSON.stringify([{ id, userId: 'cy', subject: { title: 'Camera' }, message }]);
+      const time = Math.floor(Date.now() / 1000) - age;
+      const signature = createHmac('sha256', secret).update(`${id}.${time}.${body}`).digest('base64');
+      const headers = { 'webhook-id': id, 'webhook-timestamp': time, 'webhook-signature': `v1,old v1,${signature}` };
+      return (await fetch(`${site.origin}/chat/unread`, { method: 'POST', headers, body })).status;
+    }
+
+    assert.equal(await deliver('1', 'Wrong secret', { secret: 'another' }), 401);
+    assert.equal(await deliver('2', 'Too old', { age: 600 }), 401);
+    assert.equal(await deliver('3', 'First'), 200);
+    assert.equal(await deliver('3', 'Repeated'), 200);
+    assert.equal(await deliver('4', { not: 'a text' }), 200);
+
+    const page = await (await site.session('cy')).get('/mail');
+    const texts = [...page.text.matchAll(/<pre>(.*)<\/pre>/g)].map(([, words]) => words);
+    assert.deepEqual(texts.sort(), ['', 'First']);
+  });
+});
+
+describe('the help desk', () => {
+  const reader = new EventEmitter();
+  const requests = [];
+  let model;
+  let site;
+
+  async function* answer(request) {
+    requests.push(request);
+    if (request.messages.at(-1).content !== 'When does it arrive?') throw new Error('the model is down');
+    yield 'Within three';
+    await once(reader, 'has seen the beginning');
+    yield ' working days.';
+  }
+
+  before(async () => {
+    model = await mockModel(answer);
+    site = await ExampleSite.start('help-desk', { MODEL_URL: model.url, MODEL: 'small', MODEL_KEY: 'key' });
+  });
+  after(() => Promise.all([site?.drain(), model?.stop()]));
+
+  const hasMembers = (desk, ticket, members) =>
+    until(passes(async () => assert.deepEqual(await membersOf(desk, ticket), members)));
+
+  async function choose({ page }, name) {
+    await page.locator('#options').click();
+    await page.getByRole('menuitem', { name }).click();
+  }
+
+  /** A visitor without a browser writes. Returns the visitor's session and ticket. */
+  async function ask(t, desk, question) {
+    const session = await desk.session();
+    const visitor = await connect(t, desk, session);
+    const ticket = `ticket-${visitor.user}`;
+    assert.equal(await statusOf(session, '/tickets'), 200);
+    await visitor.send(text(question, ticket, { kind: GROUP }));
+    return { session, ticket };
+  }
+
+  it('the assistant streams an answer and hands over, and an agent takes and closes the ticket', async () => {
+    const [visitor, ann] = await Promise.all([site.visit('/'), site.visit('/', 'ann')]);
+    const ticket = await visitor.page.locator('hongyan-chat').getAttribute('group');
+    await visitor.page.locator('hongyan-chat [part=button]').click();
+    await visitor.page.getByText('Hello! How can we help?').waitFor();
+    assert.deepEqual(await membersOf(site, ticket), []);
+
+    await visitor.say('When does it arrive?');
+    await visitor.message('Within three').waitFor();
+    reader.emit('has seen the beginning');
+    await visitor.message('Within three working days.').waitFor();
+
+    await visitor.page.getByRole('link', { name: 'Returns' }).click();
+    await visitor.page.getByRole('heading', { name: 'Returns' }).waitFor();
+    await visitor.say('An agent, please');
+    await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
+
+    await ann.page.locator('.chat-item', { hasText: 'Ticket' }).click();
+    await ann.message('When does it arrive?').waitFor();
+    await choose(ann, 'Take this ticket');
+    await hasMembers(site, ticket, ['ann', 'visitor']);
+    await ann.say('How can I help?');
+    await visitor.message('How can I help?').waitFor();
+
+    await choose(ann, 'Close this ticket');
+    await visitor.message('This ticket is closed.').waitFor();
+    await hasMembers(site, ticket, ['assistant', 'visitor']);
+
+    const [{ path, headers, model: name, messages }, ...further] = requests;
+    assert.deepEqual([path, headers.authorization, name], ['/v1/chat/completions', 'Bearer key', 'small']);
+    assert.match(messages[0].content, /three working days/);
+    assert.deepEqual(further, []);
+    await Promise.all([visitor.leave(), ann.leave()]);
+  });
+
+  it('if the model fails, the agents get the ticket. One of them takes it, and only that one closes it', async (t) => {
+    const { session: visitor, ticket } = await ask(t, site, 'Is anybody there?');
+    await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
+
+    const [take, close] = [`/tickets/${ticket}/take`, `/tickets/${ticket}/close`];
+    const agents = await Promise.all([site.session('ann'), site.session('bo')]);
+    assert.equal(await statusOf(visitor, take), 403);
+    assert.equal(await statusOf(visitor, close), 403);
+    assert.equal(await statusOf(agents[0], '/tickets'), 403);
+    assert.equal(await statusOf(agents[0], '/tickets/unknown/take'), 409);
+
+    const statuses = await Promise.all(agents.map((agent) => statusOf(agent, take)));
+    assert.deepEqual(statuses.toSorted(), [200, 409]);
+    const [winner, loser] = statuses[0] === 200 ? agents : agents.toReversed();
+    assert.equal(await statusOf(visitor, '/tickets'), 200);
+    assert.deepEqual(await membersOf(site, ticket), [statuses[0] === 200 ? 'ann' : 'bo', 'visitor']);
+
+    assert.equal(await statusOf(loser, close), 409);
+    assert.equal(await statusOf(winner, close), 200);
+    assert.equal(await statusOf(winner, close), 200);
+    assert.deepEqual(await membersOf(site, ticket), ['assistant', 'visitor']);
+  });
+
+  it('without a model, the agents get each ticket', async (t) => {
+    const plain = await ExampleSite.start('help-desk');
+    t.after(() => plain.drain());
+
+    const { ticket } = await ask(t, plain, 'When does it arrive?');
+    await hasMembers(plain, ticket, ['ann', 'bo', 'visitor']);
+    assert.doesNotMatch(plain.log, /cannot answer/);
+  });
+});

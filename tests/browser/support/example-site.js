@@ -1,0 +1,94 @@
+/** Runs an example site with the command of its guide, and visits it. Set `Person.browser` first. */
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { KEEP_ALIVE, NodeProcess, binary } from '../../support/node-process.js';
+import { freePort } from '../../support/ports.js';
+import { CONNECTION_ERRORS, collectErrors, newPage } from './browser.js';
+import { DESK, Person } from './person.js';
+import { Server } from './server.js';
+
+const RUN = join(import.meta.dirname, '../../../examples/run.sh');
+
+export class ExampleSite extends NodeProcess {
+  /** Only for calls of the server API. The command runs the node. */
+  node = new Server();
+
+  /** @param {string} name @param {Record<string, string>} [settings] environment variables */
+  static async start(name, settings = {}) {
+    const site = new ExampleSite();
+    const ports = { PORT: await freePort(), HY_PORT: await freePort() };
+    const env = { PATH: process.env.PATH, HY_PROGRAM: binary, HONGYAN_SESSIONS_HELLO_TIMEOUT: KEEP_ALIVE };
+    site.launch(RUN, [name], { env: { ...env, ...ports, ...settings } });
+    try {
+      site.origin = await site.started(() => /^Open (.*)\/$/m.exec(site.log)?.[1]);
+    } catch (error) {
+      await site.drain();
+      throw error;
+    }
+
+    site.config = join(/log: +(.*)/.exec(site.log)[1], '../hongyan.toml');
+    const [, secret] = /^secret = "(.*)"/m.exec(readFileSync(site.config, 'utf8'));
+    Object.assign(site.node, { origin: `http://127.0.0.1:${ports.HY_PORT}`, key: name, secret });
+    return site;
+  }
+
+  /** Opens a page in a new browser profile, signed in to `account` if there is one. */
+  async visit(path, account, device = DESK) {
+    const person = new Person();
+    person.name = account ?? 'the visitor';
+    person.page = await newPage(Person.browser, { locale: 'en-GB', ...device });
+    person.context = person.page.context();
+    person.faults = collectErrors(person.page, CONNECTION_ERRORS);
+
+    if (account) {
+      const { cookies } = await this.session(account);
+      await person.context.addCookies([...cookies].map(([name, value]) => ({ name, value, url: this.origin })));
+    }
+    await person.page.goto(this.origin + path);
+    return person;
+  }
+
+  /** A session without a browser, signed in to `account` if there is one. */
+  async session(account) {
+    const cookies = new Map();
+    const request = async (method, path, body) => {
+      const cookie = [...cookies].map((pair) => pair.join('=')).join('; ');
+      const response = await fetch(this.origin + path, { method, body, headers: { cookie }, redirect: 'manual' });
+      for (const line of response.headers.getSetCookie()) cookies.set(.../^(.*?)=(.*?);/.exec(line).slice(1));
+      return { status: response.status, text: await response.text() };
+    };
+
+    await request('GET', '/');
+    if (account) assert.equal((await request('POST', '/sign-in', new URLSearchParams({ account }))).status, 303);
+    return { cookies, get: (path) => request('GET', path), post: (path) => request('POST', path) };
+  }
+}
+
+/** The claims of a JWT. @param {string} token */
+export const claimsOf = (token) => JSON.parse(Buffer.from(token.split('.')[1], 'base64url'));
+
+/**
+ * Stands in for a language model at an OpenAI-compatible address.
+ *
+ * @param {(request: object) => AsyncIterable<string>} answer yields the pieces. If it throws before the first, the status is 500
+ */
+export async function mockModel(answer) {
+  const server = createServer(async (request, response) => {
+    response.setHeader('content-type', 'text/event-stream');
+    try {
+      for await (const content of answer({ path: request.url, headers: request.headers, ...(await json(request)) }))
+        response.write(`data: ${JSON.stringify({ choices: [{ delta: { content } }] })}\n\n`);
+      response.end('data: [DONE]\n\n');
+    } catch {
+      response.statusCode = 500;
+      response.end();
+    }
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return { url: `http://127.0.0.1:${server.address().port}/v1`, stop: () => server.close().closeAllConnections() };
+}
