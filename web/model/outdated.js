@@ -22,6 +22,9 @@ const SOON = 10_000;
 const SHORTEST = 250;
 const LONGEST = 3000;
 
+/** Conversations at the top of the list that count as in view. */
+const IN_VIEW = 30;
+
 /** More members cause more requests, so a larger group gets a longer pause: 1 ms per member. @param {number} [members] */
 export const pauseFor = (members = 0) => Math.min(LONGEST, Math.max(SHORTEST, members));
 
@@ -58,11 +61,19 @@ function audience(situation) {
 }
 
 /** What no frame announces. @param {Situation} situation @param {number} namesPause @param {number} pause @returns {ReturnType<Rule>} */
-const unannounced = ({ store }, namesPause, pause) => [
-  ['names', '', isRoom(store.open) ? RARELY : namesPause],
-  pause < Infinity && ['profile', '', pause],
-  pause < Infinity && ['blocks', '', pause],
-];
+function unannounced({ store }, namesPause, pause) {
+  /** @type {ReturnType<Rule>} */
+  const parts = [['names', '', isRoom(store.open) ? RARELY : namesPause]];
+  if (pause === Infinity) return parts;
+
+  parts.push(['profile', '', pause], ['blocks', '', pause]);
+  // A former member is not told when a message is recalled or edited.
+  for (const c of store.list().slice(0, IN_VIEW)) {
+    if (store.people.isFormer(c))
+      parts.push(['conversation', c.key, pause], c.key === store.open && ['thread', c.key, pause]);
+  }
+  return parts;
+}
 
 /** By event of the SDK. @type {Record<string, Rule>} */
 export const AFTER_EVENT = {

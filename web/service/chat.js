@@ -7,6 +7,7 @@ import { code, reasonOf } from '../errors.js';
 import { isId } from '../format.js';
 import { isShown } from '../model/content.js';
 import { hasMembers, keyOf, KIND, parseKey } from '../model/conversation.js';
+import { correctionsOf, versionsOf } from '../model/corrections.js';
 import { hasAllUnread, oldestId } from '../model/thread.js';
 import { admit } from './admission.js';
 import { List } from './list.js';
@@ -163,27 +164,18 @@ export class Chat extends EventTarget {
     if (t.loading === 'busy') return store.outdate('thread', key, PATIENCE);
     if (!t.loaded) return;
 
-    const stored = () => t.items.filter((i) => i.state === 'sent' && !i.unfinished && i.stored !== false).map((i) => i.id);
-    const shown = new Set(stored());
+    const versions = versionsOf(t);
     const turn = this.#loads.get(key);
-    /** @type {{messages: Message[], more: boolean}} */
-    const { messages, more } = await this.client.history(kind, target, { limit: PAGE })
+    const page = await this.client.history(kind, target, { limit: PAGE })
       .catch((e) => (code(e) === 'not_member' ? { messages: [], more: false } : Promise.reject(e)));
     if (this.#loads.get(key) !== turn || store.threads.get(key) !== t || !t.loaded || t.detached) return;
     if (/** @type {string} */ (t.loading) === 'busy') return store.outdate('thread', key, PATIENCE);
 
-    const ids = new Set(messages.map((m) => m.id));
-    const first = more ? messages[0]?.id ?? '~' : '';
-    const gone = new Set([...shown].filter((id) => id >= first && !ids.has(id)));
-    const known = new Set([...shown, ...stored()]);
-    const missing = messages.filter((m) => !known.has(m.id) && isShown(m));
-    const hasHole = more && missing.length > 0 && !messages.some((m) => known.has(m.id));
+    const { changed, missing, hasHole, more } = correctionsOf(t, versions, page);
     if (hasHole) return this.reloadThread(key);
-
-    const hasOlder = [...shown].some((id) => id < first);
-    if (gone.size) store.amend(key, (m) => (gone.has(m.id) ? null : m));
-    if (missing.length || (more !== t.more && !hasOlder)) store.addHistory(key, missing, hasOlder ? t.more : more);
-    if (gone.size || missing.length) store.outdate('conversation', key);
+    if (changed.size) store.amend(key, (m) => (changed.has(m.id) ? changed.get(m.id) ?? null : m));
+    if (missing.length || more !== t.more) store.addHistory(key, missing, more);
+    if (changed.size || missing.length) store.outdate('conversation', key);
   }
 
   /** Replaces all that the server has sent. */

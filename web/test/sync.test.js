@@ -93,6 +93,28 @@ test('an answer that is older than an event does not last', async (t) => {
   assert.equal(store.conversations.get('3:club').pinned, true);
 });
 
+test('a former member sees a recall and an edit when the window gets the focus', async (t) => {
+  const { client, store, chat, sync } = await started(t);
+  client.answers.history = { messages: [groupMessage(1), groupMessage(2)], more: false };
+  chat.openConversation('3:club');
+  client.answers.groups = [];
+  client.answers.members = error('not_member');
+  client.emit('group_changed', CLUB);
+  await pass(t, 1000);
+
+  const changes = [
+    { recalled: true, content: {} },
+    { edited: 5, content: { content: 'new' } },
+  ];
+  client.answers.history = { messages: changes.map((change, i) => groupMessage(i + 1, change)), more: false };
+  sync.focused();
+  await pass(t, 200);
+  assert.deepEqual(
+    store.thread('3:club').items.map(({ content }) => content),
+    [{}, { content: 'new' }],
+  );
+});
+
 test('a hidden chat does not poll', async (t) => {
   let isVisible = false;
   const { client } = await started(t, { isVisible: () => isVisible });
