@@ -101,13 +101,15 @@ describe('the place in a chat', () => {
     const before = { text: 'text 45.', top: 0 };
     await eve.message('text 30.').waitFor();
     assert.deepEqual((await screen(eve))[0], before, 'older messages have come');
+    await eve.page.locator('#log').evaluate((log) => (log.scrollTop -= 300));
+    const lower = await screen(eve);
     release();
     await until(
-      () =>
-        eve.page.locator('.photo img').evaluateAll((all) => all.length === 3 && all.every((img) => img.naturalHeight)),
+      () => eve.page.locator('.photo img').evaluateAll((all) => all.some((img) => img.naturalHeight)),
       'the photos are loaded',
     );
-    assert.deepEqual((await screen(eve))[0], before);
+    const place = (texts) => texts.find((one) => one.text === before.text).top;
+    assert.equal(place(await screen(eve)), place(lower));
     await eve.leave();
   });
 

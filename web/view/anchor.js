@@ -16,6 +16,9 @@
  * @property {number} [width]
  */
 
+/** Whether a row has a photo whose height is not known yet. @param {HTMLElement} li */
+const isLoading = (li) => [...li.querySelectorAll('img')].some((img) => !img.complete && img.matches('.bubble img'));
+
 export class Anchor {
   /** null: the end. @type {Place | null} */
   place = null;
@@ -51,17 +54,23 @@ export class Anchor {
 
     this.#top = scrollTop;
     if (this.place) this.#scrollTo(scrollTop + this.#wanted(this.place) - this.#aim);
-    this.hold();
+    this.hold(moved < 0);
     return moved;
   }
 
-  /** Chooses a message on the screen. One that begins there is preferred, because the row above it may still grow. */
-  hold() {
+  /**
+   * Chooses a message on the screen. One that begins near the upper edge is preferred, because the row above it may still grow.
+   *
+   * @param {boolean} [isUpwards] the user has scrolled up, and so has already seen what is below the photos that are loading
+   */
+  hold(isUpwards = false) {
     const { scrollTop, clientHeight, clientWidth } = this.#log;
     const messages = this.#messages();
-    const at = messages.findIndex(({ li }) => li.offsetTop >= scrollTop);
-    const isNear = at >= 0 && messages[at].li.offsetTop < scrollTop + clientHeight / 3;
-    const chosen = messages.at(at < 0 ? -1 : isNear ? at : Math.max(0, at - 1));
+    const beginning = messages.filter(({ li }) => li.offsetTop >= scrollTop && li.offsetTop < scrollTop + clientHeight);
+    const loading = isUpwards ? beginning.findLastIndex(({ li }) => isLoading(li)) : -1;
+    const first = beginning[loading + 1];
+    const isPreferred = first && (loading >= 0 || first.li.offsetTop < scrollTop + clientHeight / 3);
+    const chosen = isPreferred ? first : (messages.findLast(({ li }) => li.offsetTop < scrollTop) ?? messages[0]);
     if (!chosen) return;
 
     const { key, id, li } = chosen;

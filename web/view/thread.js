@@ -12,6 +12,7 @@ import { dividerOf, newestId } from '../model/thread.js';
 import { Anchor } from './anchor.js';
 import { fill, focusIn, h, icon, morph } from './dom.js';
 import { replyGestures } from './gestures.js';
+import { drawLogHead } from './log-head.js';
 import { isVeryTall } from './media.js';
 import { openMenu, pressed } from './menu.js';
 import { actionsOf, createRow, signature, stateOf, updateBubble } from './message.js';
@@ -43,7 +44,7 @@ const versionOf = (thread) => thread?.loaded && `${thread.key} ${thread.items.le
  * @property {() => void} older loads older messages
  * @property {() => void} newer loads the next messages below an older part of the history
  * @property {() => void} newest replaces such a part with the newest messages
- * @property {() => void} atEnd the end has come into view
+ * @property {() => void} atEnd the end may have come into view
  * @property {() => string} greeting precedes the first message
  * @property {() => boolean} isWatched whether the user can see the messages arrive
  *
@@ -80,7 +81,6 @@ export class ThreadView {
     this.store = store;
     this.actions = actions;
     this.log = byId('log', HTMLElement);
-    this.head = byId('log-head', HTMLElement);
     this.rows = byId('rows', HTMLElement);
     this.pill = byId('pill', HTMLButtonElement);
     this.#anchor = new Anchor(this.log, () => this.#messages);
@@ -160,7 +160,7 @@ export class ThreadView {
     const unread = thread.loaded && dividerOf(thread, conversation);
     this.#unseen = (unread && thread.items.find(({ id, mine }) => !mine && id >= unread && id > this.#passed)?.id) || '';
     this.#reconcile(thread, conversation, this.#anchor.place?.id ?? this.#unseen);
-    this.#drawHead(thread, conversation);
+    drawLogHead(this.ui, this.store.people, conversation, thread, this.actions);
     this.#settle();
   }
 
@@ -260,28 +260,6 @@ export class ThreadView {
     if (drawn) openMenu(this.ui, anchor, actionsOf(this.ui, drawn.row, this.actions), t('message.actions'), drawn.li);
   }
 
-  /** @param {import('../model/types.js').Thread} thread @param {import('../model/types.js').Conversation} c */
-  #drawHead(thread, c) {
-    const { t, texts, avatar } = this.ui;
-    const { people } = this.store;
-    const peer = people.peer(c);
-    const greeting = thread.more ? '' : this.actions.greeting();
-    const state = thread.loading === 'failed' ? 'failed' : !thread.loaded || thread.loading ? 'loading'
-      : greeting ? 'greeting' : thread.items.length ? 'loaded' : 'empty';
-    const sign = `${state} ${peer.name} ${greeting} ${texts.lang}`;
-    if (this.head.dataset.sign === sign) return;
-    this.head.dataset.sign = sign;
-    this.head.className = `log-head log-${state}`;
-    if (state === 'failed') {
-      fill(this.head, h('p', {}, t('thread.failed'), ' ', h('button', { type: 'button', class: 'link', onclick: () => this.actions.older() }, t('retry'))));
-    } else if (state === 'loading') fill(this.head, h('span', { class: 'spinner', 'aria-hidden': 'true' }), h('p', { class: 'sr-only' }, t('thread.loading')));
-    else if (state === 'greeting') fill(this.head, h('p', { class: 'bubble' }, greeting));
-    else if (state === 'empty') {
-      const text = people.isNotes(c) ? t('notes.empty') : people.partner(c) ? t('thread.empty', { name: peer.name }) : t('thread.empty.group');
-      fill(this.head, avatar(peer, { size: 'large' }), h('p', {}, text));
-    } else fill(this.head);
-  }
-
   // ---- scrolling ----
 
   /** Scrolls to a message of the thread, and highlights it. @param {string} id */
@@ -292,8 +270,8 @@ export class ThreadView {
     const li = this.#messages.find((one) => one.id === id)?.li;
     if (!li) return;
     this.#anchor.place = { ...place, offset: Math.max(0, this.log.clientHeight - li.offsetHeight) / 2 };
-    this.#anchor.restore();
-    this.#resized();
+    this.#settle();
+    this.actions.atEnd();
     li.focus({ preventScroll: true });
     li.animate({ backgroundColor: ['rgb(39 106 126 / 35%)', 'transparent'] }, { duration: 1800, easing: 'ease-in' });
   }
@@ -358,7 +336,6 @@ export class ThreadView {
 
   #scrolled() {
     this.#track();
-    if (!this.#isPlaced) return;
     if ((this.#above && this.log.scrollTop < EARLY) || (this.#below && this.#anchor.rest < EARLY)) this.render();
     this.#drawPill();
     this.#loadMore();

@@ -48,10 +48,12 @@ describe('in a host page, the element', () => {
     const old = 'const { from } = Array; Array.from = (list) => from(list ?? [])';
     const body = `${await chat('ann', 'with="bo"')}<p style="height: 3000px"></p><script>${lenis}\n;new Lenis({ autoRaf: true });${old}</script>`;
     const { page } = await Visitor.of(t, body);
-    // A chat that opens with unread messages shows the first of them, not its end.
+    // A chat that gets more than a screenful at once shows the first message, not its end.
     await page.locator('.log-empty').waitFor();
-    for (let n = 0; n < 5; n++) await say('bo', 'ann', `${'line\n'.repeat(8)}end ${n}`);
-    await page.locator('#rows').getByText('end 4').waitFor();
+    for (let n = 0; n < 5; n++) {
+      await say('bo', 'ann', `${'line\n'.repeat(8)}end ${n}`);
+      await page.locator('#rows').getByText(`end ${n}`).waitFor();
+    }
     const log = page.locator('#log');
     const top = () => log.evaluate((element) => element.scrollTop);
     await log.hover();
