@@ -52,8 +52,9 @@ describe('the chat page', () => {
     await una.say('Or a scooter');
     await una.say('Hello all');
     await until(() => [vic, wes].every((one) => one.texts().includes('Hello all')), 'both have the last message');
-    assert.deepEqual(vic.texts(), ['Good idea', 'A red one', 'Or a scooter', 'Hello all']);
-    assert.deepEqual(wes.texts(), ['Hello all']);
+    assert.deepEqual(vic.texts().filter(Boolean), ['Good idea', 'A red one', 'Or a scooter', 'Hello all']);
+    assert.deepEqual(wes.texts().filter(Boolean), ['Hello all']);
+    assert.ok(wes.texts().length <= 2, 'only the message to all has a typing indicator');
     await una.leave();
   });
 

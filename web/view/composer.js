@@ -89,7 +89,7 @@ export class Composer {
       this.resize();
       if (this.#aside !== null) return;
       this.actions.draft(this.#key, this.input.value, this.mentions.chosen);
-      if (this.input.value.trim()) this.actions.typing('RC:TxtMsg');
+      if (this.input.value.trim()) this.#typing('RC:TxtMsg');
     });
     this.input.addEventListener('paste', (e) => this.#files(e, e.clipboardData));
     for (const [id, accept] of [['photo', 'image/*,video/*'], ['attach', '']]) {
@@ -160,6 +160,11 @@ export class Composer {
     byId('subject', HTMLElement).hidden = !subject;
     setText(byId('subject-title', HTMLElement), subject ? subject.title || this.ui.t('message.directed') : '');
     setText(byId('subject-text', HTMLElement), subject?.preview ?? '');
+  }
+
+  /** All members would see the indicator, so a message for some of them has none. @param {string} what */
+  #typing(what) {
+    if (!this.#subject?.options?.to) this.actions.typing(what);
   }
 
   get isEditing() {
@@ -329,7 +334,7 @@ export class Composer {
     });
     this.#ticker = setInterval(() => {
       draw();
-      this.actions.typing('RC:VcMsg');
+      this.#typing('RC:VcMsg');
     }, 200);
     byId('record-send', HTMLButtonElement).focus();
   }
