@@ -160,6 +160,22 @@ describe('the chat fits the site', () => {
     const card = page.locator('#about a');
     assert.equal(await card.textContent(), `${things.bike}€120`);
     assert.equal(await card.getAttribute('href'), 'https://shop.example/bike');
+
+    const content = JSON.stringify({ content: 'Pay only here' });
+    await Person.server.token('bot', 'Bot');
+    await Person.server.api('message/group/publish', {
+      fromUserId: 'bot',
+      toGroupId: 'bike',
+      objectName: 'RC:TxtMsg',
+      content,
+    });
+    await hal.message('Pay only here').locator('.message-name', { hasText: 'Bot' }).waitFor();
+    assert.equal(await page.locator('.message-name').count(), 1, 'only a third person has a name');
+    await hal.say('Not yet');
+    await hal.marked('Not yet', 'Sent');
+    await ida.read(GROUP, 'bike');
+    await hal.marked('Not yet', 'Read');
+    assert.equal(await page.locator('.readers').count(), 0);
     await inspect(hal, 'subject-desk');
 
     await page.locator('#options').click();

@@ -40,7 +40,7 @@ export function drawHeader(ui, store, actions) {
   status.classList.toggle('typing', store.typing.has(c.key));
   status.classList.toggle('on', online);
   setText(status, statusText(ui, store, c));
-  drawSubject(ui, store.people.subject(c.key));
+  drawSubject(ui, store.people.subject(c.key), ui.has('header') ? peer.name : '');
   byId('log', HTMLElement).setAttribute('aria-label', t('thread.label', { name: peer.name }));
   const composer = byId('composer', HTMLElement);
   if (c.isMuted && composer.contains(ui.focused)) byId('log', HTMLElement).focus({ preventScroll: true });

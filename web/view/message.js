@@ -94,7 +94,7 @@ export function createRow(ui, row, people, actions) {
   const person = people.person(item.from, keyOf(item.kind, item.target));
   const { body, kind } = bubbleBody(ui, row, people, actions);
   const manyPeople = hasMembers(item) || item.kind === KIND.room;
-  const withName = ui.site.isCompact || (manyPeople && !item.mine && !people.partner(item));
+  const withName = ui.site.isCompact || (manyPeople && !item.mine && item.from !== people.partner(item));
   const li = h('li', { class: `message ${item.mine ? 'mine' : 'theirs'}`, tabindex: -1 },
     withName && !ui.site.isCompact && senderFace(ui, person, actions.hasCards() && (() => actions.card(item))),
     h('div', { class: 'message-main' },
@@ -158,7 +158,7 @@ export function updateBubble(ui, li, row, people, actions) {
       h('button', { type: 'button', class: 'link', onclick: () => actions.retry(item) }, t('retry')));
   } else if (item.upload) {
     drawUpload(ui, note, item.upload, () => actions.drop(item));
-  } else if (row.newest && item.readers?.total) {
+  } else if (row.newest && item.readers?.total && !people.partner(item)) {
     fill(note, h('button', { type: 'button', class: 'readers', tabindex: -1, onclick: () => actions.readers(item) }, readersText(ui, item.readers)));
   } else fill(note);
 }

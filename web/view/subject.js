@@ -9,11 +9,15 @@ import { outLink } from './links.js';
 /** The name of a conversation in one line: the person and the thing. @param {{name: string, about?: string}} peer */
 export const fullName = ({ name, about }) => (about ? `${name} · ${about}` : name);
 
-/** @param {import('./ui.js').Ui} ui @param {{title: string, text?: string, picture?: string, link?: string} | undefined} subject */
-export function drawSubject(ui, subject) {
+/**
+ * @param {import('./ui.js').Ui} ui
+ * @param {{title: string, text?: string, picture?: string, link?: string} | undefined} subject
+ * @param {string} heading the name in the header. A card that would only repeat it is left out
+ */
+export function drawSubject(ui, subject, heading) {
   const place = ui.byId('about', HTMLElement);
   const sign = JSON.stringify(subject) ?? '';
-  place.hidden = !subject;
+  place.hidden = !subject || (subject.title === heading && !subject.text && !subject.picture && !subject.link);
   if (place.dataset.sign === sign) return;
   place.dataset.sign = sign;
   if (!subject) return fill(place);
