@@ -155,6 +155,17 @@ describe('the console', () => {
     await admin.sees('Clear the texts of a group');
   });
 
+  it('a group shows its subject as text', async () => {
+    const subject = { title: 'Road bike', text: '<b>Almost</b> new', link: 'https://shop.example/7' };
+    await demo.server.api('group/prepare', { groupId: 'bike', userId: 'p30', ...subject });
+    await admin.open('Groups');
+    await admin.press('Road bike');
+    await admin.sees(subject.text);
+    await admin.sees(subject.link);
+    assert.equal(await admin.page.locator('a[href*="shop.example"]').count(), 0);
+    await admin.inspect('console-subject');
+  });
+
   it('a report leads to a recall, a mute and the settings of the chatroom', async (t) => {
     await admin.open('Apps');
     await admin.page.getByLabel('Users can report messages').selectOption('On');

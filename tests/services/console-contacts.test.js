@@ -109,6 +109,17 @@ test('a hosted group shows its roles, nicknames and texts, and the role read get
   assert.match(await east.commands.run('group', 'show', '--app', app, '--group', 'shown'), /ann.*owner[^]*bo.*manager/);
 });
 
+test('a group shows its subject, of which the role read gets only the title', async () => {
+  const subject = { title: 'Road bike', text: 'Almost new', link: 'https://example.com/items/7' };
+  await backend.call('group/create', { groupId: 'bike', groupName: 'Bike', userId: 'ann' });
+  assert.equal((await show('bike')).subject, null);
+
+  await backend.call('group/prepare', { groupId: 'bike', userId: 'ann', ...subject });
+
+  assert.deepEqual((await show('bike')).subject, subject);
+  assert.deepEqual((await reader.call('groups.show', { app, group: 'bike' })).subject, { title: 'Road bike' });
+});
+
 test('a transfer and a change of managers reach the other node, and need members', async () => {
   const group = 'passed';
   await create(group);

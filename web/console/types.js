@@ -52,6 +52,7 @@
  * @typedef {{id: string, label: string, via: string, created: number}} Device
  * @typedef {{id: string, name: string, link?: string, isNew?: boolean, error?: {code: string, reason?: string, message: string}}} Invitation
  * @typedef {{id: string, kind: string, name: string}} Group
+ * @typedef {{title: string, text?: string, picture?: string, link?: string}} Subject
  * @typedef {{id: string, name: string, joined: number, mutedUntil?: number, isRemoved: boolean, role: string | null, nickname: string}} Member
  * @typedef {{join: string, invite: string, consent: boolean, remove: string, edit: string, member_edit: string}} Permissions
  * @typedef {{owner: string | null, managers: string[], created: number, introduction: string, announcement: string, portrait: string, permissions: Permissions}} Hosted
@@ -141,7 +142,7 @@
  *   'users.export': {items: object[], next?: unknown},
  *   'push.test': {results: {service: string, device: string, accepted: boolean, gone: boolean, answer: string}[]},
  *   'groups.list': {groups: Group[], next?: unknown},
- *   'groups.show': {group: Group, isMuted: boolean, hosted: Hosted | null, members: Member[], outsiders?: Penalties[], next?: unknown},
+ *   'groups.show': {group: Group, isMuted: boolean, hosted: Hosted | null, subject?: Subject | null, members: Member[], outsiders?: Penalties[], next?: unknown},
  *   'rooms.list': {rooms: Room[], next?: unknown},
  *   'rooms.show': RoomDetails,
  *   'rooms.messages': {messages: Message[], next?: unknown},

@@ -1,9 +1,10 @@
 /**
- * One group: its members, their roles and mutes.
+ * One group: its subject, its members, their roles and mutes.
  */
 
 import { t, term } from '../language.js';
 import { linesOf } from '../model/lists.js';
+import { written } from '../parts/content.js';
 import { operation } from '../parts/dialog.js';
 import { actions, backLink, badge, bdi, card, code, facts, heading, hint, time } from '../parts/layout.js';
 import { localTable, pagedTable } from '../parts/pages.js';
@@ -17,7 +18,7 @@ import { groupButtons, hostedFacts, permissionsCard, roleButtons, roleCells, tex
 /** @param {View} view */
 export async function groupView(view) {
   const first = await view.call('groups.show', { group: view.params.id });
-  const { group, isMuted, hosted } = first;
+  const { group, isMuted, hosted, subject } = first;
   /** @param {unknown} after */
   async function load(after) {
     const { members, next } = after === undefined ? first : await view.call('groups.show', { group: group.id, after });
@@ -52,11 +53,30 @@ export async function groupView(view) {
       ]),
       groupButtons(view, group, hosted),
     ),
+    subject && subjectCard(subject),
     hosted && textsCard(view, group, hosted),
     hosted && permissionsCard(hosted),
     card(t('members'), members),
     outsidersCard(view, group, Boolean(hosted), first.outsiders ?? []),
   ];
+}
+
+/**
+ * The picture is not loaded and the link is text, because their hosts would learn the administrator's address.
+ *
+ * @param {import('../types.js').Subject} subject
+ */
+function subjectCard({ title, text = '', picture, link }) {
+  return card(
+    t('subject'),
+    hint(t('subject.help')),
+    facts([
+      [t('subject.title'), bdi(title)],
+      [t('subject.description'), written(text)],
+      [t('subject.picture'), picture && code(picture)],
+      [t('subject.link'), link && code(link)],
+    ]),
+  );
 }
 
 /**
