@@ -13,9 +13,9 @@ const READS = {
     qryMsgReadCntBatch qryPMsg qryRLBatch qryRelationFilter qryRelationR qrySMsg qryUnpush queryChrmI s3Url stcUrl`,
   api: `conversation/{attribute,notification,type/notification}/get entrust/{group,joined/group}/query
     entrust/group/{member,member/specific,profile,remarkname}/query entrust/group/member/followed/get file/query
-    friend/{check,get,permission/get} group/{ban,user,user/ban/whitelist}/query group/{remarks/get,user/gag/list}
-    message/{expansion/query,history} {sensitiveword,wordfilter}/list tag/conversation/get
-    user/{blacklist,block,blocklist,deactivate,group,profile,profile/batch,whitelist,whitesetting}/query
+    friend/{check,get,permission/get} group/{ban,user,user/ban/whitelist}/query group/{remarks/get,subject/get,user/gag/list}
+    message/{expansion/query,get,history} {sensitiveword,wordfilter}/list tag/conversation/get
+    user/{blacklist,block,blocklist,deactivate,group,profile,profile/batch,unread,whitelist,whitesetting}/query
     user/{blockPushPeriod,conversation/tag,remarks,tags}/get user/{chat/fb/querylist,checkOnline,export,info,query}
     v3/message/{chatroom,group,private}/query chatroom/{ban/check,get,query,user/exist,users/exist}
     chatroom/{ban,entry,keepalive,message/priority,user,user/ban,user/ban/whitelist,user/whitelist,whitelist}/query
@@ -30,7 +30,7 @@ const READS = {
 const ALONE = {
   frame: 'group_create hosted_link hosted_pin react report',
   console: 'reports.close',
-  api: `group/history/set group/user/ban/whitelist/{add,rollback} message/{history/delete,online/broadcast}
+  api: `group/{history/set,prepare} group/user/ban/whitelist/{add,rollback} message/{history/delete,online/broadcast}
     user/{chat/fb/set,profile/clean,token/expire,whitelist/add,whitelist/remove,whitesetting/set}`,
 };
 

@@ -9,6 +9,7 @@ import { settled } from '../../support/admin.js';
 import { needs } from '../../support/needs.js';
 import { until } from '../../support/wait.js';
 import { postgres } from '../support/postgres.js';
+import { SHORT_DELAY, entriesOf, holdNext, summarise } from '../support/unread.js';
 import { Users, oldClient } from '../support/users.js';
 import { KEY, Nodes, Receiver, never } from '../support/webhooks.js';
 
@@ -19,8 +20,9 @@ async function setUp(t, names, settings) {
     receiver.stop();
   });
   // A node forwards `presence` events to the user's owner node. If that node is lost, the event waits for the whole timeout.
-  // So the timeout is short, except in tests of `messages`, where a timeout would repeat an event that they count.
-  const webhooks = { ...receiver.hooks(...names), ...(!names.includes('messages') && { timeout: 5 }) };
+  // So the timeout is short, except in tests of `messages` and `unread`, where a timeout would repeat an event that they count.
+  const countsEvents = names.includes('messages') || names.includes('unread');
+  const webhooks = { ...receiver.hooks(...names), unread_delay: SHORT_DELAY, ...(!countsEvents && { timeout: 5 }) };
   return { receiver, nodes: await group.start(3, webhooks, { 'sessions.drain_timeout': 20, ...(await settings?.()) }) };
 }
 
@@ -73,7 +75,7 @@ async function stored(nodes, node) {
   return ids;
 }
 
-describe('webhooks of a cluster', { concurrency: 4 }, () => {
+describe('webhooks of a cluster', { concurrency: 5 }, () => {
   for (const store of ['files', 'PostgreSQL']) {
     const skip = store === 'PostgreSQL' && needs('postgres');
     test(`with ${store}, each message has one event, and at least one after failures`, { skip }, async (t) => {
@@ -146,6 +148,38 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
     receiver.answer = () => 200;
     await east.start();
     await until(() => receiver.texts().includes('waits'));
+  });
+
+  test('an unread conversation has one event from all nodes together, and a lost node leaves it to another', async (t) => {
+    const { receiver, nodes } = await setUp(t, ['unread']);
+    const [east, west, north] = nodes;
+    const users = new Users();
+    t.after(() => users.disconnect());
+    const reported = () => entriesOf(receiver.accepted).map(summarise);
+    await until(async () => (await Promise.all(nodes.map((node) => node.status()))).every(({ level }) => level >= 5));
+    await settled(...nodes);
+
+    for (const node of nodes) {
+      await node.publish('ann', 'bo', `through ${node.name}`);
+      await settled(...nodes);
+    }
+    assert.deepEqual(reported(), ['bo: through east']);
+
+    const bo = await users.connect(north, 'bo');
+    await bo.read(1, 'ann', (await bo.history(1, 'ann')).messages.at(-1).id);
+    await until(async () => (await east.api('user/unread/query', { userId: 'bo' })).total === 0);
+    const held = holdNext(receiver);
+    await east.publish('ann', 'bo', 'taken over');
+    const lost = await held.arrival();
+    for (const node of [west, north])
+      await until(async () => (await node.api('user/unread/query', { userId: 'bo' })).total === 1);
+    await east.stop();
+    held.fail();
+
+    await until(() => reported().includes('bo: taken over'));
+    await settled(west, north);
+    assert.deepEqual(reported(), ['bo: through east', 'bo: taken over']);
+    assert.equal(entriesOf(receiver.accepted)[1].id, lost.event.id);
   });
 
   test('owners send the events of sessions, and end those of a lost node', async (t) => {

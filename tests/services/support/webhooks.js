@@ -48,7 +48,7 @@ export class Receiver {
     const url = new URL(path, 'http://receiver');
     const event =
       headers['content-type'] === 'application/json'
-        ? JSON.parse(body)[0]
+        ? (JSON.parse(body)[0] ?? {})
         : Object.fromEntries(new URLSearchParams(body));
     const text = event.content?.startsWith('{') ? JSON.parse(event.content).content : event.content;
     const request = { hook: url.pathname.slice(1), url, headers, body, event, text };
