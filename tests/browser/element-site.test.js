@@ -46,7 +46,9 @@ describe('the element in a site', () => {
       'hongyan-chat: no_token: neither token nor getToken is set. If React hydrates the page, set them through a ref',
     ]);
 
-    await visitor.run((chat, first) => void (chat.getToken = () => first), ann);
+    await visitor.run((chat) => void (chat.getToken = async () => new Response('Bad Gateway', { status: 502 })));
+    await visitor.event('error', { code: 'token_failed' });
+    await visitor.run((chat, first) => void (chat.getToken = async () => new Response(first)), ann);
     await page.getByText('only for Ann').waitFor();
     const isShown = await visitor.run((chat, second) => {
       Object.assign(chat, { token: null, getToken: () => second });
@@ -54,6 +56,8 @@ describe('the element in a site', () => {
     }, cy);
     assert.equal(isShown, false);
     await visitor.event('ready', { user: 'cy' });
+    await page.getByText('No chats yet').waitFor();
+    await visitor.event('unread', { total: 0 });
 
     await page.evaluate("document.documentElement.lang = 'zh'");
     await page.getByRole('region', { name: '聊天', exact: true }).waitFor();
@@ -107,9 +111,9 @@ describe('the element in a site', () => {
     const prepared = [];
     await page.exposeFunction('backEnd', async ({ group }) => {
       if (prepared.push(group) === 1) return 503;
-      await Person.server.api('group/create', [
+      await Person.server.api('group/prepare', [
         ['groupId', group],
-        ['groupName', 'Bike'],
+        ['title', 'Red road bike'],
         ['userId', 'ed'],
         ['userId', 'seller'],
       ]);
@@ -128,7 +132,14 @@ describe('the element in a site', () => {
           { label: 'Broken', run() {}, shows: fail },
           { label: 'Without run' },
         ],
-        conversation: [{ label: 'Buy', run: async () => fail(), shows: ({ group }) => group === 'bike' }],
+        conversation: [
+          { label: 'Buy', run: async () => fail(), shows: ({ group }) => group === 'bike' },
+          { label: 'Reserve', run: async () => new Response('It is reserved', { status: 409 }) },
+          {
+            label: 'Offer',
+            run: () => new Response('<h1>Down</h1>', { status: 502, headers: { 'content-type': 'text/html' } }),
+          },
+        ],
       };
     });
     const card = page.getByRole('link', { name: 'Road <i>bike</i>' });
@@ -143,6 +154,9 @@ describe('the element in a site', () => {
     await until(() => seller.texts().includes('Is it sold?'), 'the message arrives');
     await ed.run((chat) => chat.send('Hello?'));
     assert.deepEqual(prepared, ['bike', 'bike']);
+    await page.locator('#about', { hasText: 'Red road bike' }).waitFor();
+    const [{ subject, peer }] = await seller.groups();
+    assert.deepEqual([subject, peer], [{ title: 'Red road bike' }, 'ed']);
 
     await act(ed.message('Is it sold?'), '<u>Save</u>');
     assert.deepEqual(await page.evaluate('saved'), [{ content: 'Is it sold?' }, { group: 'bike' }]);
@@ -150,9 +164,15 @@ describe('the element in a site', () => {
     await page.getByRole('menuitem', { name: 'Save' }).waitFor();
     assert.equal(await page.getByRole('menuitem', { name: /Not mine|Broken|Without run/ }).count(), 0);
     await page.keyboard.press('Escape');
-    await page.locator('#options').click();
-    await page.getByRole('menuitem', { name: 'Buy' }).click();
-    await page.locator('#toast', { hasText: 'It is <i>sold</i>' }).waitFor();
+    for (const [name, hasText] of Object.entries({
+      Buy: 'It is <i>sold</i>',
+      Reserve: 'It is reserved',
+      Offer: 'HTTP 502',
+    })) {
+      await page.locator('#options').click();
+      await page.getByRole('menuitem', { name }).click();
+      await page.locator('#toast', { hasText }).waitFor();
+    }
 
     assert.deepEqual((await ed.warnings()).map((line) => line.replace('hongyan-chat: ', '')).sort(), [
       'bad_value: actions.message[3] needs a text as label, and functions as run and shows',

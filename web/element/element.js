@@ -83,7 +83,7 @@ export class HongyanChat extends Base {
 
   /** @type {string | null} */
   #token = null;
-  /** @type {(() => string | Promise<string>) | null} */
+  /** @type {import('./types.js').GetToken | null} */
   #getToken = null;
   /** @type {((ids: string[]) => User[] | Promise<User[]>) | null} */
   #getUsers = null;

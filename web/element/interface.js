@@ -98,8 +98,8 @@ export class Interface {
     ui.site.greeting = element.getAttribute('greeting') ?? '';
     ui.site.isCompact = this.#site.isCompact(element.getAttribute('layout'));
     ui.site.messageActions = (item) =>
-      menuEntries(message, [{ ...item }, addressOf(keyOf(item.kind, item.target))], ui.toast);
-    ui.site.conversationActions = (key) => menuEntries(conversation, [addressOf(key)], ui.toast);
+      menuEntries(message, [{ ...item }, addressOf(keyOf(item.kind, item.target))], ui);
+    ui.site.conversationActions = (key) => menuEntries(conversation, [addressOf(key)], ui);
 
     const fitted = JSON.stringify([ui.site.greeting, ui.site.isCompact, message.length, conversation.length]);
     if (fitted !== this.#fitted) page.redraw();

@@ -12,7 +12,7 @@ import { code, needsNewToken } from '../errors.js';
  * @typedef {{code: string, message: string}} Failure
  *
  * @typedef {object} Owner
- * @property {() => (() => string | Promise<string>) | null} getToken returns the application's callback
+ * @property {() => import('./types.js').GetToken | null} getToken returns the application's callback
  * @property {(who: {user: string, name: string, portrait: string}) => void} connected
  * @property {() => void} revoked there is a session again, after the node has ended the last one before its time
  * @property {(token: string) => void} replaced the callback has returned the token of another user
@@ -153,7 +153,9 @@ export class Session {
   }
 
   async #ask() {
-    const token = await this.owner.getToken()?.();
+    const answer = await this.owner.getToken()?.();
+    if (answer instanceof Response && !answer.ok) throw new Error(`the response has the status ${answer.status}`);
+    const token = answer instanceof Response ? await answer.text() : answer;
     if (typeof token !== 'string' || !token.trim()) throw new Error('it has to return the token as a string');
     return token.trim();
   }

@@ -5,6 +5,7 @@
  */
 
 import { KIND, parseKey } from '../model/conversation.js';
+import { beginning } from '../model/fields.js';
 import { addressOf } from './address.js';
 import { warn } from './warn.js';
 
@@ -19,6 +20,8 @@ const SUBJECT_LIMITS = new Map([
   ['link', 2048],
 ]);
 const MENUS = ['message', 'conversation'];
+/** The user sees this many characters of a response that refuses an action. */
+const MAX_REFUSAL = 300;
 /** Time for `prepare`, ms. */
 const TIMEOUT = 20_000;
 
@@ -26,6 +29,12 @@ const TIMEOUT = 20_000;
 function absolute(text) {
   const { protocol, href } = Object.assign(document.createElement('a'), { href: text });
   return protocol === 'http:' || protocol === 'https:' ? href : '';
+}
+
+/** The beginning of a body, or '' if it is no plain text, such as the error page of a proxy. @param {Response} response */
+async function plainText(response) {
+  const isPlain = response.headers.get('content-type')?.startsWith('text/plain');
+  return isPlain ? beginning((await response.text()).trim(), MAX_REFUSAL) : '';
 }
 
 /** An exception of the site hides only this entry. @param {Action} action @param {object[]} about */
@@ -41,15 +50,17 @@ function shows(action, about) {
 /**
  * @param {Action[]} actions
  * @param {object[]} about the arguments of their functions
- * @param {(text: string) => void} toast tells the user why an action has failed
+ * @param {import('../view/ui.js').Ui} ui tells the user why an action has failed
  */
-export function menuEntries(actions, about, toast) {
+export function menuEntries(actions, about, ui) {
   const run = async (/** @type {Action} */ action) => {
     try {
-      await action.run(...about);
+      const result = await action.run(...about);
+      if (result instanceof Response && !result.ok)
+        ui.toast((await plainText(result)) || ui.errorText('', `HTTP ${result.status}`));
     } catch (error) {
       console.error(error);
-      toast(error instanceof Error ? error.message : String(error));
+      ui.toast(error instanceof Error ? error.message : String(error));
     }
   };
   return actions

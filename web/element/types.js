@@ -20,6 +20,8 @@
  * @typedef {Address & {url?: string, token?: string, floating?: boolean, remember?: boolean, greeting?: string, layout?: 'default' | 'compact', lang?: string, theme?: 'light' | 'dark' | 'auto', disable?: string, label?: string, 'join-url'?: string, 'room-title'?: string}} Attributes
  */
 
+/** Returns a token, or a response whose body is one. @typedef {() => string | Response | Promise<string | Response>} GetToken */
+
 /** @typedef {{id: string, name?: string, portrait?: string}} User */
 
 /**
