@@ -5,7 +5,7 @@ import { createRoot } from 'react-dom/client';
 
 // React passes `onunread` to the event `unread`, and `getToken` to the property of this name.
 type Listeners = { [K in keyof Events as `on${K}`]?: (event: CustomEvent<Events[K]>) => void };
-type Properties = Partial<Pick<HongyanChat, 'getToken' | 'getUsers' | 'renderers'>>;
+type Properties = Partial<Pick<HongyanChat, 'getToken' | 'getUsers' | 'renderers' | 'subject' | 'prepare' | 'actions'>>;
 
 declare module 'react' {
   namespace JSX {

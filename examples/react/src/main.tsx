@@ -3,10 +3,12 @@ import { createRoot } from 'react-dom/client';
 import { type Login, useChat } from './useChat';
 
 function Chat({ login }: { login: Login }) {
-  const { messages, state, error, send } = useChat(login);
+  const [peer, setPeer] = useState(login.peer);
+  const { messages, state, error, send } = useChat({ ...login, peer });
   return (
     <>
       <p role="status">{error || state}</p>
+      <label>Chat with <input name="peer" defaultValue={peer} onBlur={({ target }) => setPeer(target.value || peer)} /></label>
       <ul>
         {messages.map((message) => (
           <li key={message.id}>{`${message.from}: ${message.content.content}`}</li>

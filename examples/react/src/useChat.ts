@@ -1,5 +1,5 @@
 import { Hongyan, type Message, type State } from 'hongyan';
-import { useEffect, useRef, useState } from 'react';
+import { useEffect, useMemo, useState } from 'react';
 
 const PRIVATE = 1;
 
@@ -12,43 +12,44 @@ export interface Login {
 
 /** The private conversation with `peer`. */
 export function useChat({ url, token, peer }: Login) {
-  const client = useRef<Hongyan>(null);
+  const client = useMemo(() => new Hongyan({ url }), [url]);
   const [messages, setMessages] = useState<Message[]>([]);
   const [state, setState] = useState<State>('idle');
   const [error, setError] = useState('');
 
   // History and events can overlap, and messages can arrive late.
   function add(...added: Message[]) {
-    const wanted = added.filter((m) => m.kind === PRIVATE && m.target === peer && m.type === 'RC:TxtMsg');
+    const wanted = added.filter((m) => m.kind === PRIVATE && m.type === 'RC:TxtMsg');
     setMessages((known) => [...new Map([...known, ...wanted].map((m) => [m.id, m])).values()].sort((a, b) => (a.id < b.id ? -1 : 1)));
   }
 
+  // The session outlasts a new peer and a new token, so that messages that wait for the network are still sent.
+  useEffect(() => () => void client.disconnect({ keepUnsent: true }), [client]);
+
   useEffect(() => {
-    const current = (client.current = new Hongyan({ url }));
     const end = new AbortController();
     const { signal } = end;
-    current.addEventListener('state', ({ detail }) => setState(detail.state), { signal });
-    current.addEventListener('message', ({ detail }) => add(detail), { signal });
-    current.addEventListener('sent', ({ detail }) => add(detail), { signal });
-    current.addEventListener('recall', ({ detail }) => setMessages((known) => known.filter((m) => m.id !== detail.id)), { signal });
-    current.addEventListener('kick', ({ detail }) => setError(detail.message), { signal });
-    current
+    client.addEventListener('state', ({ detail }) => setState(detail.state), { signal });
+    client.addEventListener('message', ({ detail }) => add(detail), { signal });
+    client.addEventListener('sent', ({ detail }) => add(detail), { signal });
+    client.addEventListener('recall', ({ detail }) => setMessages((known) => known.filter((m) => m.id !== detail.id)), { signal });
+    client.addEventListener('kick', ({ detail }) => setError(detail.message), { signal });
+    client
       .connect(token)
-      .then(() => current.history(PRIVATE, peer))
+      .then(() => client.history(PRIVATE, peer))
       .then((page) => signal.aborted || add(...page.messages.filter((m) => !m.recalled)))
       .catch((cause: Error) => signal.aborted || setError(cause.message));
     return () => {
       end.abort();
-      void current.disconnect();
       setMessages([]);
     };
-  }, [url, token, peer]);
+  }, [client, token, peer]);
 
   function send(text: string) {
-    client.current
-      ?.send({ kind: PRIVATE, target: peer, type: 'RC:TxtMsg', content: { content: text } })
+    client
+      .send({ kind: PRIVATE, target: peer, type: 'RC:TxtMsg', content: { content: text } })
       .then(add, (cause: Error) => setError(cause.message));
   }
 
-  return { messages, state, error, send };
+  return { messages: messages.filter((m) => m.target === peer), state, error, send };
 }

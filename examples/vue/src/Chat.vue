@@ -32,7 +32,7 @@ client.addEventListener('message', ({ detail }) => add(detail));
 client.addEventListener('sent', ({ detail }) => add(detail));
 client.addEventListener('recall', ({ detail }) => byId.delete(detail.id));
 client.connect(token).then(() => client.history(PRIVATE, peer)).then((page) => page.messages.forEach(add), report);
-onUnmounted(() => client.disconnect());
+onUnmounted(() => client.disconnect({ keepUnsent: true }));
 </script>
 
 <template>

@@ -45,6 +45,12 @@ function install(name) {
   return installed[name];
 }
 
+const built = {};
+/** Builds an example once, and returns the directory of its pages. */
+function build(directory) {
+  return (built[directory] ??= run(directory, 'npm', 'run', 'build').then(() => join(directory, 'dist')));
+}
+
 /** A web server for a single-page application: unknown paths return the start page. */
 async function site(t, directory) {
   const server = createServer(async ({ url }, response) => {
@@ -87,11 +93,10 @@ after(async () => {
 for (const name of ['react', 'vue']) {
   it(`the ${name} example shows history, sends and receives`, async (t) => {
     const directory = await install(name);
-    await run(directory, 'npm', 'run', 'build');
     const peer = await connect(t, `${name}-peer`);
     const token = await node.token(name);
     await peer.send(text('earlier', name));
-    const page = await site(t, join(directory, 'dist'));
+    const page = await site(t, await build(directory));
     for (const [field, value] of Object.entries({ url: node.url, token, peer: peer.user }))
       await page.locator(`[name=${field}]`).fill(value);
     await page.click('button');
@@ -118,6 +123,26 @@ for (const name of ['react', 'vue']) {
   });
 }
 
+it('the react example sends a message that waits for the network, although the user has gone to another chat', async (t) => {
+  const directory = await install('react');
+  const peer = await connect(t, 'waiting-peer');
+  const page = await site(t, await build(directory));
+  let isOnline = false;
+  await page.routeWebSocket('**/v1/ws', (socket) => (isOnline ? socket.connectToServer() : socket.close()));
+  await page.route(`${node.url}/**`, (route) => route.abort());
+  await page.reload();
+  for (const [field, value] of Object.entries({ url: node.url, token: await node.token('roamer'), peer: peer.user }))
+    await page.locator(`[name=${field}]`).fill(value);
+  await page.click('button');
+
+  await page.locator('[name=text]').fill('on my way');
+  await page.click('button');
+  await page.locator('[name=peer]').fill('somebody-else');
+  await page.locator('[name=peer]').blur();
+  isOnline = true;
+  await until(() => peer.texts().includes('on my way'), 'the message arrives');
+});
+
 it('the declarations type methods and events, and reject mistakes', async () => {
   const directory = await install('react');
   await writeFile(
@@ -125,7 +150,7 @@ it('the declarations type methods and events, and reject mistakes', async () => 
     `
     import { Hongyan, HongyanError, type Options } from 'hongyan';
     import { Hongyan as Minified } from 'hongyan/hongyan.min.js';
-    import type { Renderer } from 'hongyan/chat.js';
+    import type { Actions, Renderer, Subject } from 'hongyan/chat.js';
     const options: Options = { url: 'https://im.example.com', node: 'home' };
     const client: Hongyan = new Minified(options);
     client.addEventListener('presence', ({ detail }) => detail.online satisfies boolean);
@@ -136,6 +161,15 @@ it('the declarations type methods and events, and reject mistakes', async () => 
     chat.addEventListener('unread', ({ detail }) => detail.total satisfies number);
     chat.renderers = { 'app:Order': { render: ({ content }) => String(content.id) } satisfies Renderer };
     (await chat.send('hi', { with: 'bo' })).id satisfies string;
+    chat.subject = { title: 'Road bike', link: '/bikes/7' } satisfies Subject;
+    chat.prepare = ({ group }) => fetch('/chats/' + group);
+    chat.actions = { message: [{ label: 'Save', run: ({ id }, { group }) => id + group, shows: ({ mine }) => mine }] } satisfies Actions;
+    (await client.groups())[0].subject?.title satisfies string | undefined;
+    (await client.members(3, 'bike')).peer satisfies string | undefined;
+    // @ts-expect-error
+    chat.subject = { text: 'no title' };
+    // @ts-expect-error
+    chat.actions = { conversation: [{ label: 'Close' }] };
     // @ts-expect-error
     chat.open({ user: 'bo' });
     // @ts-expect-error
