@@ -47,9 +47,10 @@ export class Profile extends EventTarget {
   /** @param {{name: string, portrait: string, editable: string[]}} profile */
   #take({ name, portrait, editable }) {
     const { people } = this.store;
-    const me = { id: people.me.id, name: name || people.me.id, portrait };
+    // A user who is not registered yet has only the name and the picture of the token.
+    const me = name ? { id: people.me.id, name, portrait } : { ...people.me, portrait: portrait || people.me.portrait };
     this.#editable = editable;
-    if (me.name === people.me.name && portrait === people.me.portrait) return;
+    if (me.name === people.me.name && me.portrait === people.me.portrait) return;
     people.me = me;
     this.dispatchEvent(new Event('change'));
   }

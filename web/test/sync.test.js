@@ -115,6 +115,13 @@ test('a former member sees a recall and an edit when the window gets the focus',
   );
 });
 
+test('a user who is not registered yet keeps the name of the token', async (t) => {
+  const { client, store, profile } = await started(t);
+  client.answers.profile = { name: '', portrait: '', editable: [] };
+  await profile.load();
+  assert.equal(store.people.me.name, 'Ann');
+});
+
 test('a hidden chat does not poll', async (t) => {
   let isVisible = false;
   const { client } = await started(t, { isVisible: () => isVisible });
