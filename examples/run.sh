@@ -11,11 +11,15 @@ set -euo pipefail
 examples=$(cd "$(dirname "$0")" && pwd)
 export PORT=${PORT:-8000}
 export SITE_URL=http://127.0.0.1:$PORT
-node_address=127.0.0.1:${HY_PORT:-8001}
+HY_PORT=${HY_PORT:-8001}
 
 fail() {
     echo "$@" >&2
     exit 1
+}
+
+is_listening() {
+    (: <"/dev/tcp/127.0.0.1/$1") 2>/dev/null
 }
 
 webhooks='{}'
@@ -33,6 +37,9 @@ help-desk | live-room)
 esac
 
 command -v "${site[0]}" >/dev/null || fail "This example needs the program ${site[0]}. Install it first."
+if is_listening "$PORT"; then fail "Port $PORT is in use. Choose another one with the variable PORT."; fi
+if is_listening "$HY_PORT"; then fail "Port $HY_PORT is in use. Choose another one with the variable HY_PORT."; fi
+
 if [ "${site[0]}" = node ] && ! [ "$examples/node_modules/.package-lock.json" -nt "$examples/package-lock.json" ]; then
     (cd "$examples" && npm ci --no-audit --no-fund)
 fi
@@ -53,11 +60,11 @@ trap stop EXIT
 trap exit INT TERM
 
 HY_SECRET=$(od -An -N24 -tx1 /dev/urandom | tr -d ' \n')
-export SITE_DATA HY_SECRET HY_KEY=$1 HY_URL=http://$node_address
+export SITE_DATA HY_SECRET HY_KEY=$1 HY_URL=http://127.0.0.1:$HY_PORT
 
 config=$SITE_DATA/hongyan.toml
 (umask 077 && cat >"$config") <<TOML
-listen = "$node_address"
+listen = "127.0.0.1:$HY_PORT"
 admin_listen = "127.0.0.1:0"
 data = "$SITE_DATA/node"
 sessions = { drain_timeout = 0 }
@@ -78,7 +85,7 @@ until console=$("$HY_PROGRAM" console --config "$config" 2>/dev/null); do
 done
 
 "${site[@]}" &
-until (: <"/dev/tcp/127.0.0.1/$PORT") 2>/dev/null; do
+until is_listening "$PORT"; do
     kill -0 $! 2>/dev/null || fail "The site has not started."
     sleep 0.1
 done

@@ -66,6 +66,11 @@ describe('the live room', () => {
     assert.equal((await fetch(`${site.origin}/chat/token`, { method: 'POST' })).status, 403);
   });
 
+  it('the command refuses a port that is in use', async () => {
+    const PORT = new URL(site.origin).port;
+    await assert.rejects(ExampleSite.start('live-room', { PORT }), /Choose another one with the variable PORT/);
+  });
+
   it('the command leaves neither a server nor data', async () => {
     assert.ok(existsSync(site.config));
     await site.drain();
