@@ -10,6 +10,7 @@ const MAX_ANSWER_TOKENS = 300;
 const MAX_ANSWER_MS = 120_000;
 
 export const hasModel = Boolean(MODEL_URL);
+const openai = hasModel ? new OpenAI({ baseURL: MODEL_URL, apiKey: MODEL_KEY, maxRetries: 0 }) : null;
 
 /**
  * Yields the answer piece by piece. Throws if the model fails, takes too long, or says nothing.
@@ -23,7 +24,6 @@ export async function* askModel(articles, conversation) {
   const turns = conversation.map(({ role, text }) => ({ role, content: text.slice(0, MAX_MESSAGE_CHARACTERS) }));
   const messages = [{ role: 'system', content: instructions }, ...turns];
 
-  const openai = new OpenAI({ baseURL: MODEL_URL, apiKey: MODEL_KEY, maxRetries: 0 });
   const signal = AbortSignal.timeout(MAX_ANSWER_MS);
   const request = { model: MODEL, messages, max_tokens: MAX_ANSWER_TOKENS, stream: true };
 

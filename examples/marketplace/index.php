@@ -43,9 +43,6 @@ switch ($_SERVER['REQUEST_METHOD'] . ' ' . parse_url($_SERVER['REQUEST_URI'], PH
     case 'GET /site.css':
         send('text/css', file_get_contents(__DIR__ . '/../shared/site.css'));
         break;
-    case 'GET /post.js':
-        send('text/javascript', file_get_contents(__DIR__ . '/../shared/post.js'));
-        break;
     default:
         refuse(404);
 }

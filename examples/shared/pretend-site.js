@@ -30,7 +30,6 @@ export function pretendSite(directory, accounts, texts) {
   // Otherwise, Express shows visitors the details of errors.
   site.set('env', 'production');
   site.get('/site.css', (request, response) => response.sendFile('site.css', { root: import.meta.dirname }));
-  site.get('/post.js', (request, response) => response.sendFile('post.js', { root: import.meta.dirname }));
 
   // With SameSite, a POST from another site has no session.
   site.use(cookieSession({ secret: randomBytes(32).toString('hex'), sameSite: 'lax' }));

@@ -6,12 +6,10 @@
 <?php endif ?>
 <script type="module" src="<?= html(getenv('HY_URL')) ?>/sdk/chat.js"></script>
 <script type="module">
-  import { post } from '/post.js';
-
   const chat = document.querySelector('hongyan-chat');
   <?php if ($listing): ?>
     chat.subject = <?= json_encode(summary($listing), JSON_HEX_TAG) ?>;
-    chat.prepare = () => post('/chat/prepare?listing=<?= (int) $listing['id'] ?>');
+    chat.prepare = () => fetch('/chat/prepare?listing=<?= (int) $listing['id'] ?>', { method: 'POST' });
   <?php endif ?>
-  chat.getToken = () => post('/chat/token');
+  chat.getToken = () => fetch('/chat/token', { method: 'POST' });
 </script>
