@@ -14,6 +14,9 @@ export const parseKey = (key) => ({ kind: parseInt(key, 10), target: key.slice(k
 /** Whether the conversation has members: a group or a discussion. @param {{kind: number}} conversation */
 export const hasMembers = ({ kind }) => kind === KIND.discussion || kind === KIND.group;
 
+/** Whether a message announces a change of its group or discussion. @param {{type: string}} m */
+export const announcesChange = ({ type }) => type === 'RC:GrpNtf' || type === 'RC:DizNtf';
+
 /** @param {number} kind @param {string} target @returns {import('./types.js').Conversation} */
 export function emptyConversation(kind, target) {
   return {

@@ -2,7 +2,7 @@
  * Which parts of the page's state an event makes outdated. Pure. service/sync.js loads these parts again.
  */
 
-import { hasMembers, keyOf, KIND, parseKey } from './conversation.js';
+import { announcesChange, hasMembers, keyOf, KIND, parseKey } from './conversation.js';
 
 /**
  * @typedef {'list' | 'groups' | 'blocks' | 'profile' | 'names' | 'conversation' | 'thread' | 'members' | 'readers' | 'viewers'} Part
@@ -91,7 +91,7 @@ export const AFTER_EVENT = {
   message(situation, { kind, target, type }) {
     const key = keyOf(kind, target);
     // Older nodes add members without a hint. Any message of a former group is a sign of that.
-    const isSign = type === 'RC:DizNtf' || type === 'RC:GrpNtf' || situation.store.people.isFormer({ key, kind });
+    const isSign = announcesChange({ type }) || situation.store.people.isFormer({ key, kind });
     return isSign && isGroup(key) ? group(situation, key, pauseFor(sizeOf(situation, key))) : [];
   },
   changed(situation, { what, target }) {

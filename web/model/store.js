@@ -9,7 +9,7 @@
  */
 
 import { isShown } from './content.js';
-import { emptyConversation, keyOf, KIND, parseKey } from './conversation.js';
+import { announcesChange, emptyConversation, keyOf, KIND, parseKey } from './conversation.js';
 import { mentions } from './mentions.js';
 import { People } from './people.js';
 import { Rights } from './rights.js';
@@ -156,11 +156,24 @@ export class Store extends EventTarget {
     return n;
   }
 
+  /** The server does not list a former group. It stays while it shows the notice that has ended the membership. @param {Conversation} c */
+  #isListed(c) {
+    if (!c.last) return false;
+    return !c.isUnlisted || (announcesChange(c.last) && this.people.isFormer(c) && c.hidden !== c.last.id);
+  }
+
+  /** The user has removed a conversation from the list on another device. @param {string} key */
+  noteHidden(key) {
+    const c = this.conversations.get(key);
+    if (c) c.hidden = c.last?.id;
+    this.#changed('list', key);
+  }
+
   /** Conversations with content: pinned ones first, then the newest. @returns {Conversation[]} */
   list() {
     const time = (/** @type {Conversation} */ c) => Math.max(c.touched, c.last?.time ?? 0);
     return [...this.conversations.values()]
-      .filter((c) => (c.last && !c.isUnlisted) || c.draft || c.touched || c.key === this.open)
+      .filter((c) => this.#isListed(c) || c.draft || c.touched || c.key === this.open)
       .sort((a, b) => Number(b.pinned) - Number(a.pinned) || time(b) - time(a) || (a.key < b.key ? -1 : 1));
   }
 

@@ -73,6 +73,7 @@
  * @property {string} draft
  * @property {number} touched ms; orders conversations without messages
  * @property {boolean} [isUnlisted] the server's list does not have it, for example because the user has hidden it
+ * @property {string} [hidden] id of its last message when another device removed it from the list
  * @property {number} [slowMode] seconds between two messages of a user; only chatrooms
  * @property {boolean} [isMuted] the server has refused a message because the user is muted here
  * @property {number} [wroteAt] ms; when the user's wait in the slow mode has begun

@@ -86,6 +86,7 @@ export class Chat extends EventTarget {
     on('message', (m) => this.#message(m));
     on('sent', (m) => store.addMessage(m, true));
     on('receipt', (r) => store.receipt(r));
+    on('read', (r) => r.removed && store.noteHidden(keyOf(r.kind, r.target)));
     on('gap', (g) => this.reloadThread(keyOf(g.kind, g.target)));
     on('setting', (s) => store.setSettings(store.conversation(s.kind, s.target).key, s));
     on('recall', (r) => {

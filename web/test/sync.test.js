@@ -57,6 +57,19 @@ test('the unread messages of a group no longer count when the user is removed', 
   assert.equal(store.unread, 1);
 });
 
+test('a former group stays in the list with the notice of its end, until it is hidden', async (t) => {
+  const { client, store, listed } = await started(t);
+  client.conversationsOnServer.shift();
+  client.answers.groups = [];
+  const content = { operatorUserId: 'bo', operation: 'Dismiss' };
+  client.emit('message', groupMessage(3, { type: 'RC:GrpNtf', origin: 'server', counted: false, content }));
+  await pass(t, 500);
+  assert.deepEqual([listed(), store.unread], [['3:club', BO], 1]);
+
+  client.emit('read', { ...CLUB, removed: true });
+  assert.deepEqual(listed(), [BO]);
+});
+
 test('a new session loads the settings and blocks that have changed without it', async (t) => {
   const { client, store } = await started(t);
   store.people.setBlocked('cy', true);

@@ -4,7 +4,7 @@ import { Hongyan } from '../../../sdk/js/hongyan.js';
 import { memoryStorage } from '../../../sdk/js/storage.js';
 import { QUICK } from '../../../sdk/js/test/support/clients.js';
 import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
-import { hasMembers, parseKey } from '../../../web/model/conversation.js';
+import { announcesChange, hasMembers, parseKey } from '../../../web/model/conversation.js';
 import { Store } from '../../../web/model/store.js';
 import { servicesOf } from '../../../web/test/support/services.js';
 
@@ -70,16 +70,17 @@ export function viewOf({ store }, messages) {
   const { people, open } = store;
   const c = store.conversations.get(open);
   const group = c && !people.isFormer(c) && people.group(open);
+  const hasEnded = (one) => people.isFormer(one) && one.last && announcesChange(one.last);
   const thread = store.threads.get(open);
   return {
     me: people.me,
     unread: store.unread,
     blocked: [...people.blocked].sort(),
     groups: people.groupKeys().sort(),
-    // The open conversation has a row in any case. It counts here if the row stays when it is closed.
+    // Two rows do not depend on the node's list: that of the open conversation, and that with the notice of a membership's end.
     list: store
       .list()
-      .filter((one) => one !== c || (c.last && !c.isUnlisted))
+      .filter((one) => (one.last && !one.isUnlisted) || !(one === c || hasEnded(one)))
       .map((one) => rowView(one, store)),
     members: group ? { total: group.total, users: group.users } : null,
     thread: thread && {
