@@ -3,7 +3,7 @@
 use super::{View, group_setting, members};
 use crate::{
     log::{Fact, FactKey, GroupKey, GroupSetting, MemberSetting},
-    model::{Kind, Timestamp, UserKey},
+    model::{Kind, Timestamp, UserId, UserKey},
     store::Result,
 };
 use serde::{Deserialize, Serialize};
@@ -84,12 +84,16 @@ impl Appearance {
         };
         let mut facts = view.store.facts_of(&groups.iter().flat_map(keys).collect::<Vec<_>>())?.into_iter();
 
+        // The remarks of an erased user are removed a little later.
+        let erased = view.store.erasure(UserId::of(user))?;
+
         let mut all = Vec::new();
         for group in groups {
             let dismissed = facts.next().flatten().map_or(Timestamp::ZERO, |fact| fact.at);
             let mut current = || facts.next().flatten().filter(|fact| fact.at >= dismissed);
             let subject = current().as_ref().and_then(Subject::of);
-            let remark = current().and_then(|fact| fact.text().cloned()).filter(|text| !text.is_empty());
+            let remark = current().filter(|fact| Some(fact.at) > erased);
+            let remark = remark.and_then(|fact| fact.text().cloned()).filter(|text| !text.is_empty());
             let peer = if subject.is_some() { only_other_member(view, group, user)? } else { None };
             all.push(Self { subject, peer, remark });
         }
