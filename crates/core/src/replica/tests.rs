@@ -4,6 +4,7 @@ mod facts;
 mod hostile_peer;
 mod levels;
 mod order;
+mod room_members;
 mod rooms;
 mod runs;
 mod shared_store;

@@ -24,7 +24,7 @@ mod node;
 mod planted;
 mod readers;
 mod repairs;
-mod rng;
+pub(crate) mod rng;
 mod scenarios;
 mod snapshots;
 mod trouble;
