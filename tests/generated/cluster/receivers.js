@@ -11,6 +11,8 @@ export class Receivers {
   contacts = [];
   /** The entries that the webhook `reports` has received. */
   reports = [];
+  /** The entries that the webhook `unread` has received. */
+  unread = [];
   /** The marks that each push key has received. */
   notifications = new Map();
 
@@ -25,6 +27,10 @@ export class Receivers {
     },
     '/reports': (body) => {
       this.reports.push(...JSON.parse(body));
+      return {};
+    },
+    '/unread': (body) => {
+      this.unread.push(...JSON.parse(body));
       return {};
     },
     '/before_send': (body) => ({ pass: new URLSearchParams(body).get('content')?.includes(WORDS.vetoed) ? 0 : 1 }),
@@ -59,6 +65,8 @@ export class Receivers {
     return {
       contacts: `${this.url}/contacts`,
       reports: `${this.url}/reports`,
+      unread: `${this.url}/unread`,
+      unread_delay: 0.5,
       ...(messages && { messages: `${this.url}/messages` }),
       ...(beforeSend && {
         before_send: `${this.url}/before_send`,

@@ -2,6 +2,7 @@
 
 import { Field, clearing, forgetting } from './fields.js';
 import { MAYBE, NO, YES, and, is, not, or, truth } from './logic.js';
+import { openHistory } from './subjects.js';
 
 const RANKS = ['owner', 'managers', 'members'];
 /** For each permission, its name in the server API, and its values in the order of their numbers there. The first is the default. */
@@ -231,6 +232,7 @@ export function joining(model, account, conversation, joins = YES) {
   if (joins !== NO) {
     conversation.ids.add(account.id);
     model.admitToPending(account, conversation);
+    if (conversation.isPrepared) openHistory(model, account, conversation);
   }
   const membership = model.membership(account, conversation);
   const isNew = membership.isShared ? not(membership.value) : MAYBE;

@@ -50,6 +50,8 @@ export class Conversation {
   barred = new Map();
   /** Who has created it, if it is a hosted group: `client` or `back end`. */
   hostedBy;
+  /** Whether the back end has tried to give it a subject, and with that an open history. */
+  isPrepared = false;
   /** The links to a hosted group, old ones too. Each has its `code`, and the account `by` which it was made. */
   links = [];
   /** The steps that have changed a hosted group, or tried to. */
@@ -94,8 +96,8 @@ export class Message {
   hidden = new Map();
   /** Whether the back end has forbidden edits and expansions by clients. */
   isLocked = false;
-  /** Whether it is only for some members. */
-  isDirected = false;
+  /** The accounts that its sender has chosen, if it is only for some members. */
+  receivers;
   /** Whether it is from another service. */
   isImported = false;
   /** Whether all nodes have it. */
@@ -109,6 +111,10 @@ export class Message {
 
   constructor(step, from, conversation, node) {
     Object.assign(this, { from, conversation, node, steps: [step] });
+  }
+
+  get isDirected() {
+    return Boolean(this.receivers);
   }
 
   share() {

@@ -3,6 +3,7 @@
 import { MAYBE, NO, YES, and, not, or, truth } from './logic.js';
 import { WORDS } from './markers.js';
 import { KIND } from './model.js';
+import { hasSubject } from './subjects.js';
 
 /**
  * @typedef {object} Rule
@@ -68,15 +69,18 @@ export function writingRules(model, node, from, conversation) {
   ];
 }
 
-/** In a public app, a block also stops a discussion of two. */
+/** A block also stops a group of two that has a subject, and in a public app a discussion of two. */
 function pairRule(model, node, from, conversation) {
   const reason = 'the only other member has blocked';
-  if (!model.policy.isPublic || conversation.kind !== KIND.discussion) return rule(reason, NO);
+  const isPublicDiscussion = model.policy.isPublic && conversation.kind === KIND.discussion;
+  const obeysBlocks = or(truth(isPublicDiscussion), hasSubject(model, conversation, node));
+  if (obeysBlocks === NO) return rule(reason, NO);
 
   const others = model.accounts.filter((account) => account !== from);
   const isIn = (account) => model.membership(account, conversation).at(node);
   const isAlone = (one) => and(isIn(one), ...others.filter((other) => other !== one).map((other) => not(isIn(other))));
-  return rule(reason, or(...others.map((one) => and(isAlone(one), model.fact('blocks', one, from).at(node)))));
+  const isBlocked = or(...others.map((one) => and(isAlone(one), model.fact('blocks', one, from).at(node))));
+  return rule(reason, and(obeysBlocks, isBlocked));
 }
 
 /** In a public app, a directed message omits the receivers who have blocked its sender. */

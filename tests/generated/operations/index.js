@@ -33,6 +33,7 @@ import { MODERATION } from './moderation.js';
 import { REQUESTS } from './requests.js';
 import { RULES, setWord } from './rules.js';
 import { STREAMS } from './streams.js';
+import { SUBJECTS, prepareGroup } from './subjects.js';
 
 export { keepWriting } from './messages.js';
 
@@ -42,6 +43,7 @@ export const OPERATIONS = [
   ...CHANGES,
   ...STREAMS,
   ...MEMBERS,
+  ...SUBJECTS,
   ...RULES,
   ...ACCOUNTS,
   ...FILES,
@@ -102,4 +104,6 @@ export async function populate(step, hooks) {
     );
   }
   await createHosted(step, { node: step.node() }, random.pick(model.accounts));
+  step.subject = random.pick(model.accounts);
+  await prepareGroup(step);
 }

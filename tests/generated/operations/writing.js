@@ -82,7 +82,7 @@ export async function store(step, text, { node, only, byClient, isOrdinary }, re
       byClient,
       hasEvent,
       blocks: new Map(blocks.map(([account, fact]) => [account, fact.step])),
-      isDirected: Boolean(only),
+      receivers: only,
       isPending: outcome.done === MAYBE,
     });
     message.id ??= outcome.body?.id;

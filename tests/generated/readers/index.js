@@ -21,6 +21,8 @@ import { MODERATION } from './moderation.js';
 import { NODES } from './nodes.js';
 import { RECEIVERS } from './receivers.js';
 import { SESSIONS } from './sessions.js';
+import { SUBJECTS } from './subjects.js';
+import { UNREAD } from './unread.js';
 
 /** @type {Reader[]} */
 export const READERS = [
@@ -28,8 +30,10 @@ export const READERS = [
   ...CLIENTS,
   ...CONTACTS,
   ...HOSTED,
+  ...SUBJECTS,
   ...AGREEMENT,
   ...BACK_END,
+  ...UNREAD,
   ...MODERATION,
   ...FILES,
   ...RECEIVERS,
