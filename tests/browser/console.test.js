@@ -163,6 +163,7 @@ describe('the console', () => {
     await admin.sees(subject.text);
     await admin.sees(subject.link);
     assert.equal(await admin.page.locator('a[href*="shop.example"]').count(), 0);
+    assert.equal(await admin.page.getByRole('button', { name: 'Choose an owner' }).count(), 0);
     await admin.inspect('console-subject');
   });
 

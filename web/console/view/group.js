@@ -51,7 +51,7 @@ export async function groupView(view) {
         [t('column.state'), isMuted ? badge('warn', t('group.muted')) : badge('good', t('user.active'))],
         ...(hosted ? hostedFacts(view, hosted, first.members) : []),
       ]),
-      groupButtons(view, group, hosted),
+      groupButtons(view, group, !hosted && !subject),
     ),
     subject && subjectCard(subject),
     hosted && textsCard(view, group, hosted),

@@ -30,8 +30,8 @@ export function hostedFacts(view, { owner, managers, created }, members) {
   ];
 }
 
-/** The buttons that concern the whole group. @param {View} view @param {Group} group @param {Hosted | null} hosted */
-export function groupButtons(view, group, hosted) {
+/** The buttons that concern the whole group. @param {View} view @param {Group} group @param {boolean} canGetOwner */
+export function groupButtons(view, group, canGetOwner) {
   const target = fullName(group);
   const fields = () => userField(view, t('groups.member'), 'user', { required: true });
   function done() {
@@ -42,7 +42,7 @@ export function groupButtons(view, group, hosted) {
   if (group.kind === 'discussion')
     return actions(operation(view, 'groups.dismiss', { key: 'groups.dismiss-discussion', ...dismissal }));
   return actions(
-    !hosted &&
+    canGetOwner &&
       operation(view, 'groups.transfer', {
         key: 'groups.host',
         target,
