@@ -257,6 +257,18 @@ site.test('hosted groups and discussions cannot have a subject', CONTACTS, async
   assert.deepEqual(await site.position(), before);
 });
 
+site.test('a group with a subject cannot become a hosted one', CONTACTS, async (app) => {
+  await app.register('ann', 'bo');
+  await prepare(app);
+  const before = await site.position();
+
+  await assert.rejects(app.operate('groups.transfer', { group: 'bike', user: 'ann' }), /cannot have an owner/);
+  const imported = { groupId: 'bike', name: 'Bike', owner: 'ann' };
+  await app.backend.refused('entrust/group/import', imported, /cannot have an owner/);
+
+  assert.deepEqual(await site.position(), before);
+});
+
 site.test('only a group with a subject and two members has a peer', {}, async (app) => {
   const ann = await app.connect('ann');
   const peer = async () => (await appearance(ann)).peer;
