@@ -49,8 +49,8 @@ describe('the live room', () => {
     assert.equal(await visitor.page.locator('#input').isVisible(), false);
 
     await visitor.page.getByRole('button', { name: 'Sign in as Bo to write' }).click();
+    await visitor.page.getByText('Slow mode: one message every 5 s').waitFor();
     await visitor.say('Buy followers');
-    await visitor.page.locator('#slow', { hasText: 'you can write again' }).waitFor();
 
     await act(ann.message('Buy followers'), 'Delete for everyone');
     await agree(ann);
