@@ -4,7 +4,7 @@
 //! that fact as muted, so [`Level::Always`] is a record instead. Only this module knows both.
 
 use crate::{
-    account::Account,
+    account::{self, Account},
     contacts::groups,
     log::{ConversationSetting, Fact, FactKey, FactValue, GroupKey, Table},
     model::{Conversation, Flags, Kind, Message, Timestamp, UserKey, json},
@@ -113,6 +113,33 @@ impl Interest {
             level,
             followed: group.map(|group| groups::follows(view, &group, user)).transpose()?.unwrap_or_default(),
         })
+    }
+
+    /// The times at which a user's interest in the messages of `sender` in a conversation has last changed, for each reason.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn changes(
+        view: View<'_>,
+        user: &UserKey,
+        of: &Conversation,
+        sender: &str,
+    ) -> Result<Vec<Timestamp>> {
+        let keys = [
+            FactKey::Banned(user.clone()),
+            account::deactivation(user),
+            FactKey::Blocked(user.clone(), sender.into()),
+            FactKey::Conversation(
+                ConversationSetting::DoNotDisturb,
+                user.clone(),
+                of.kind,
+                of.target.clone(),
+            ),
+            kind_key(user, of.kind.number()),
+        ];
+        let facts = view.store.facts_of(&keys)?;
+        let end_of_ban = facts.first().and_then(|ban| ban.as_ref()?.time());
+        Ok(facts.iter().flatten().map(|fact| fact.at).chain(end_of_ban).collect())
     }
 
     /// Whether the user's settings let a message of this sender and with this mention through.

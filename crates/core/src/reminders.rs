@@ -5,17 +5,32 @@
 
 use crate::{
     access::Reader,
+    account::Account,
     follow::{self, Progress},
-    log::{GroupKey, Item, ItemId},
+    log::{GroupKey, Item},
     model::{Conversation, ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey},
     notification::{self, Interest, Mentioned},
     read::{self, Shown, View},
     store::{Result, Row},
 };
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// Larger groups are not reported.
 pub const MAX_MEMBERS: usize = 100;
+
+/// An answer of the receiver is looked for among this many messages.
+const RECENT: usize = 32;
+
+/// The webhook that asks.
+#[derive(Clone, Copy, Debug)]
+pub struct Asker<'a> {
+    /// The name of its log reader.
+    pub reader: &'a str,
+    /// The age at which it gets a message.
+    pub delay: Duration,
+    /// The time of the question.
+    pub now: Timestamp,
+}
 
 /// A user who has not read a message.
 #[derive(Clone, Debug, PartialEq)]
@@ -38,16 +53,15 @@ pub fn concerns(message: &Message) -> bool {
         && !message.flags.has(Flags::RECALLED)
 }
 
-/// The reminders that a message causes at the time `now`. `hook` is the name of the log reader that asks.
+/// The reminders that a message causes.
 ///
 /// # Errors
 /// If the store cannot be read.
 pub fn of(
     view: View<'_>,
-    hook: &str,
+    asker: Asker<'_>,
     conversation: ConversationId,
     id: MessageId,
-    now: Timestamp,
 ) -> Result<Vec<Reminder>> {
     let item = read::message(view, conversation, id, |_| true)?;
     let Some(message) = item.as_deref().and_then(Item::message).filter(|message| concerns(message)) else {
@@ -60,9 +74,9 @@ pub fn of(
         let access = group(message).map(|group| read::access(view, &group, user.id())).transpose()?;
         let receiver = Receiver {
             view,
-            hook,
+            asker,
             reader: view.reader(&user)?.within(access.as_ref()),
-            interest: Interest::read(view, &user, Some(&conversation), now)?,
+            interest: Interest::read(view, &user, Some(&conversation), asker.now)?,
         };
         reminders.extend(receiver.reminder(conversation, id)?);
     }
@@ -88,7 +102,7 @@ fn receivers(view: View<'_>, message: &Message) -> Result<Vec<UserKey>> {
 
 struct Receiver<'a> {
     view: View<'a>,
-    hook: &'a str,
+    asker: Asker<'a>,
     reader: Reader<'a>,
     interest: Interest,
 }
@@ -104,7 +118,9 @@ impl Receiver<'_> {
         if marks.covers(message.id) || !self.deserves_reminder(&message)? {
             return Ok(None);
         }
-        if read::has_unread_before(view, of, reader, &marks, id, &|row| self.has_reminded(row))? {
+        if read::has_unread_before(view, of, reader, &marks, &message, &|row| {
+            self.has_reminded(row, &message)
+        })? {
             return Ok(None);
         }
 
@@ -112,17 +128,38 @@ impl Receiver<'_> {
         Ok((unread > 0).then(|| Reminder { user: user.clone(), conversation, unread, message }))
     }
 
-    /// Whether an earlier unread message has had its own reminder, as far as the present settings tell.
-    fn has_reminded(&self, row: &Row) -> Result<bool> {
-        if !self.is_after_hook(row.item)? {
+    /// Whether an unread message before `later` has had a reminder that still stands.
+    fn has_reminded(&self, row: &Row, later: &Item) -> Result<bool> {
+        if follow::progress(self.view, self.asker.reader, row.item)? == Progress::NotRead {
             return Ok(false);
         }
-        let message = Shown::new(self.view).message(row.conversation, self.reader, row.message)?;
-        message.map_or(Ok(false), |message| self.deserves_reminder(&message))
+        let Some(earlier) = Shown::new(self.view).message(row.conversation, self.reader, row.message)? else {
+            return Ok(false);
+        };
+        Ok(self.deserves_reminder(&earlier)?
+            && !self.has_changed(&earlier, later)?
+            && !self.has_answered(&earlier, later)?)
     }
 
-    fn is_after_hook(&self, item: ItemId) -> Result<bool> {
-        Ok(follow::progress(self.view, self.hook, item)? != Progress::NotRead)
+    /// Whether the user has joined, lifted a mute or the like between the turns of two messages. The first may then have had no reminder.
+    fn has_changed(&self, earlier: &Item, later: &Item) -> Result<bool> {
+        let Some(message) = earlier.message() else { return Ok(false) };
+        let user = self.reader.user();
+        let mut changes = Interest::changes(self.view, user, &message.conversation(user), message.from.id())?;
+        changes.extend(self.reader.group().and_then(|access| access.changes.joined()));
+
+        let between = earlier.at().plus(self.asker.delay)..later.at().plus(self.asker.delay);
+        Ok(changes.iter().any(|at| between.contains(at)))
+    }
+
+    /// Whether the user has written between two messages. An answer through the back end sets no read mark.
+    fn has_answered(&self, earlier: &Item, later: &Item) -> Result<bool> {
+        let (first, last) = (earlier.concerned(), later.concerned());
+        let ids = first.message.min(last.message)..=last.message;
+        let rows = self.view.store.messages(last.conversation, ids, true, self.view.end.seq, RECENT)?;
+        Ok(rows
+            .iter()
+            .any(|(_, row)| self.reader.has_sent(row) && (earlier.at()..later.at()).contains(&row.at)))
     }
 
     fn deserves_reminder(&self, item: &Item) -> Result<bool> {
@@ -131,7 +168,13 @@ impl Receiver<'_> {
         Ok(!self.interest.is_denied
             && self.interest.includes(message.from.id(), Mentioned::in_message(message).mention(user.id()))
             && !notification::is_from_blocked(self.view, user, message)?
-            // The text of an erased user is removed a little later.
-            && self.view.store.erasure(UserId::of(&message.from))? < Some(message.at))
+            && !self.is_sender_barred(message)?)
+    }
+
+    fn is_sender_barred(&self, message: &Message) -> Result<bool> {
+        // The text of an erased user is removed a little later.
+        let is_erased = self.view.store.erasure(UserId::of(&message.from))? >= Some(message.at);
+        let is_denied = Account::read(self.view, &message.from)?.denies(self.asker.now).is_some();
+        Ok(is_erased || is_denied && !message.flags.has(Flags::FROM_SERVER))
     }
 }

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     access::Reader,
-    log::Vector,
+    log::{Item, Vector},
     model::{Clock, ConversationId, Flags, MessageId},
     store::{Checkpoint, HistoryRow, Result, Row, Seq, What},
 };
@@ -59,7 +59,7 @@ pub(super) fn count_unread(
     Ok(count(view, conversation, reader, read)?.unread)
 }
 
-/// Whether one of the unread messages before the id `before` is `wanted`.
+/// Whether one of the unread messages that were accepted before `later` is `wanted`.
 ///
 /// # Errors
 /// If the store cannot be read, or `wanted` fails.
@@ -68,11 +68,14 @@ pub fn has_unread_before(
     conversation: ConversationId,
     reader: Reader<'_>,
     read: &Vector,
-    before: MessageId,
+    later: &Item,
     wanted: &dyn Fn(&Row) -> Result<bool>,
 ) -> Result<bool> {
+    // A sender chooses the time in an id, but not this one.
+    let before = later.concerned().message;
+    let is_earlier = |row: &&Row| row.message != before && (row.at, row.message) < (later.at(), before);
     let finds = |counter: Counter<'_>| {
-        let mut answers = counter.rows.iter().filter(|row| row.message < before).map(wanted);
+        let mut answers = counter.rows.iter().filter(is_earlier).map(wanted);
         answers.find(|answer| !matches!(answer, Ok(false))).unwrap_or(Ok(false))
     };
 

@@ -192,8 +192,9 @@ impl Webhooks {
         self.remove_erased_among(vec![(owner.clone(), name.into())])
             .await
             .map_err(|error| error.to_string())?;
-        let (lists, now) = (self.lists(app), self.hub.now());
-        let found = self.hub.read(move |view| load(view, &owner, &of, lists, now)).await;
+        let lists = self.lists(app);
+        let times = (self.hub.now(), self.delay(app, Hook::Unread));
+        let found = self.hub.read(move |view| load(view, &owner, &of, lists, times)).await;
         let Some((hook, payload)) = found.map_err(|error| error.to_string())? else { return Ok(false) };
         match payload {
             Some(payload) => self.post(app, hook, &payload).await.map_err(|failure| failure.text)?,
@@ -310,13 +311,13 @@ fn load(
     owner: &UserKey,
     name: &str,
     lists: Lists,
-    now: Timestamp,
+    times: (Timestamp, Duration),
 ) -> Result<Option<(Hook, Option<Payload>)>, StoreError> {
     let record = records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, owner, name)?;
     let (Some(record), Ok(id)) = (record, event_id(name)) else { return Ok(None) };
     let payload = match (record.conversation, record.report) {
         (Some(conversation), _) if record.webhook == Hook::Unread => {
-            unread::payload(view, owner.app(), conversation, id, now)?
+            unread::payload(view, owner.app(), conversation, id, times)?
         }
         (Some(conversation), _) => {
             read::message(view, conversation, id, |_| true)?.map(|item| events::stored(&item, lists))

@@ -107,7 +107,7 @@ impl Webhooks {
             let switch = hongyan_hub::apps::cluster::record_key(&endpoint.app);
             let begin = follow::begin_at(&self.hub, &name, switch).await.unwrap_or(begin);
             tokio::join!(
-                follow::feed(&self.hub, &name, || self.delay(endpoint), begin, sender),
+                follow::feed(&self.hub, &name, || self.delay(&endpoint.app, endpoint.hook), begin, sender),
                 self.retry_set_aside(endpoint)
             );
         };
@@ -115,11 +115,11 @@ impl Webhooks {
     }
 
     /// The age at which a message causes an event.
-    fn delay(&self, endpoint: &Endpoint) -> Duration {
-        if endpoint.hook != Hook::Unread {
+    pub(super) fn delay(&self, app: &str, hook: Hook) -> Duration {
+        if hook != Hook::Unread {
             return Duration::ZERO;
         }
-        self.apps.now().get(&endpoint.app).map_or(DAY, |app| app.webhooks.unread_delay)
+        self.apps.now().get(app).map_or(DAY, |app| app.webhooks.unread_delay)
     }
 
     /// Adds the events of a batch.
@@ -261,8 +261,9 @@ impl Webhooks {
                 self.read_payload(move |view| events::of_report(view, &app, id, &name)).await
             }
             &Source::Unread(conversation) => {
-                let (app, id, now) = (endpoint.app.clone(), event.id, self.hub.now());
-                self.read_payload(move |view| unread::payload(view, &app, conversation, id, now)).await
+                let (app, id) = (endpoint.app.clone(), event.id);
+                let times = (self.hub.now(), self.delay(&app, endpoint.hook));
+                self.read_payload(move |view| unread::payload(view, &app, conversation, id, times)).await
             }
         }
     }

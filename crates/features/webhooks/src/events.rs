@@ -199,6 +199,10 @@ fn receivers(only: &[Arc<str>], lists: Lists) -> impl Iterator<Item = (&'static 
     values.into_iter().map(|value| ("groupUserIds", value))
 }
 
+pub(super) const fn source(message: &Message) -> &'static str {
+    if message.flags.has(Flags::FROM_SERVER) { "Server" } else { CLIENT }
+}
+
 fn message_form(id: MessageId, message: &Message, lists: Lists) -> String {
     let (uid, mut form) = (id.to_string(), Serializer::new(String::new()));
     form.append_pair("fromUserId", message.from.id())
@@ -211,7 +215,7 @@ fn message_form(id: MessageId, message: &Message, lists: Lists) -> String {
         .append_pair("msgUID", &uid)
         .append_pair("originalMsgUID", &uid)
         .append_pair("sensitiveType", "0")
-        .append_pair("source", if message.flags.has(Flags::FROM_SERVER) { "Server" } else { CLIENT })
+        .append_pair("source", source(message))
         .append_pair("busChannel", "")
         .extend_pairs(message.push_texts())
         .extend_pairs(receivers(&message.only, lists));

@@ -1,15 +1,20 @@
 //! The body of the webhook `unread`. [`reminders`] decides whom it lists.
 
-use super::{events::conversation_suffix, reader_name, request::Payload};
+use super::{
+    events::{self, conversation_suffix},
+    reader_name,
+    request::Payload,
+};
 use hongyan_config::webhooks::Hook;
 use hongyan_core::{
     log::GroupKey,
     model::{ConversationId, MessageId, Timestamp, UserId},
     read::{self, View},
-    reminders::{self, Reminder},
+    reminders::{self, Asker, Reminder},
     store::StoreError,
 };
 use serde_json::{Value, json};
+use std::time::Duration;
 
 /// The request for a message, with an entry for each user. `None` if nobody needs a reminder.
 pub(super) fn payload(
@@ -17,13 +22,13 @@ pub(super) fn payload(
     app: &str,
     conversation: ConversationId,
     message: MessageId,
-    now: Timestamp,
+    (now, delay): (Timestamp, Duration),
 ) -> Result<Option<Payload>, StoreError> {
-    let hook = reader_name(app, Hook::Unread).unwrap_or_default();
+    let reader = reader_name(app, Hook::Unread).unwrap_or_default();
     let id = format!("unread_{message}{}", conversation_suffix(conversation));
 
     let mut entries = Vec::new();
-    for reminder in reminders::of(view, &hook, conversation, message, now)? {
+    for reminder in reminders::of(view, Asker { reader: &reader, delay, now }, conversation, message)? {
         entries.extend(entry(view, &id, &reminder, now)?);
     }
     Ok((!entries.is_empty()).then(|| Payload { id, body: Value::from(entries).to_string().into() }))
@@ -51,6 +56,7 @@ fn entry(
         "message": {
             "messageUID": id.to_string(),
             "fromUserId": message.from.id(),
+            "source": events::source(message),
             "objectName": message.class,
             "content": message.content.text(),
             "sentTime": id.time().millis(),
