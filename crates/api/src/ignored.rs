@@ -65,5 +65,9 @@ pub const IGNORED: &[Ignored] = &[
         paths: &["message/private/publish_template", "message/system/publish_template"],
         why: "Messages from templates have no such option.",
     },
-    Ignored { names: &["verifyBlacklist"], paths: &[GROUP_STATUS], why: "Blocks do not apply to groups." },
+    Ignored {
+        names: &["verifyBlacklist"],
+        paths: &[GROUP_STATUS],
+        why: "Blocks do not apply to the status messages of groups.",
+    },
 ];

@@ -50,7 +50,7 @@ call! {
         group: UserKey = "groupId",
         /// The members. Others stay.
         users: Users<1_000> = "userId",
-        /// The name of the thing.
+        /// The name of the thing, in one line.
         title: Text<128> = "title",
         /// A description, such as the price. Default: none.
         text: Option<Text<1_000>> = "text",
@@ -68,6 +68,10 @@ impl Prepare {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         if self.title.0.trim().is_empty() {
             return Err(ApiError::missing("title"));
+        }
+        // Sites put it into the headers of mails.
+        if self.title.0.contains(char::is_control) {
+            return Err(ApiError::parameter("title", "must be one line, without control characters"));
         }
         let subject = Subject {
             title: self.title.0,

@@ -11,8 +11,10 @@ pub(crate) mod templates;
 
 use super::context::Context;
 use hongyan_core::{
-    log::GroupSetting,
+    log::{GroupKey, GroupSetting},
     model::{Kind, UserKey},
+    read::{self, View},
+    store::StoreError,
 };
 use hongyan_http_server::api::{
     call::{Outcome, call},
@@ -77,6 +79,8 @@ call! {
         /// Only these members receive the message and see it in the history. Allowed for one group. Default: all members. An
         /// empty list is an error.
         receivers: Receivers = "toUserId",
+        /// Whether a group with a subject is omitted if its only other member has blocked the sender. Default: 0.
+        obeys_blocks: Option<bool> = "verifyBlacklist",
     }
     response: r#"{"messageUIDs":[{"groupId":"club","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}]}"#
 }
@@ -84,9 +88,25 @@ call! {
 impl SendGroup {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let kind = context.meant_kind("toGroupId", Kind::Group, &self.to.0).await?;
-        let batch = direct(self.message.batch(kind, self.from, self.to.0), self.receivers)?;
+        let mut batch = direct(self.message.batch(kind, self.from, self.to.0), self.receivers)?;
+        if self.obeys_blocks == Some(true) {
+            batch = context.hub.read(move |view| without_blockers(view, batch)).await?;
+        }
         self.expansion.send(batch, &context).await
     }
+}
+
+/// Omits the groups with a subject in which a block stops the sender.
+fn without_blockers(view: View<'_>, mut batch: Batch) -> Result<Batch, StoreError> {
+    for id in std::mem::take(&mut batch.to) {
+        let group = GroupKey::new(batch.kind, id);
+        if read::subject(view, &group)?.is_none()
+            || !read::permissions::is_blocked_in_pair(view, &group, &batch.from)?
+        {
+            batch.to.push(group.key);
+        }
+    }
+    Ok(batch)
 }
 
 /// Restricts a message to some members of its group.

@@ -44,13 +44,15 @@ pub fn has_blocked(view: View<'_>, user: &UserKey, other: &str) -> Result<bool> 
         .is_some_and(|fact| fact.value.is_some()))
 }
 
-/// Whether a group consists of `user` and one other member, who has blocked `user`.
+/// Whether a group consists of `user` and one other member, who has blocked `user` or is deactivated.
 ///
 /// # Errors
 /// If the store cannot be read.
 pub fn is_blocked_in_pair(view: View<'_>, group: &GroupKey, user: &UserKey) -> Result<bool> {
     let other = super::only_other_member(view, group, user)?.and_then(|id| user.sibling(&id).ok());
-    other.map_or(Ok(false), |other| has_blocked(view, &other, user.id()))
+    let Some(other) = other else { return Ok(false) };
+    let keys = [FactKey::Blocked(other.clone(), user.id().into()), deactivation(&other)];
+    Ok(view.store.facts_of(&keys)?.iter().flatten().any(|fact| fact.value.is_some()))
 }
 
 /// Whether a user is muted in private conversations or in all groups at `now`. Such a user cannot reach others in new ways either.

@@ -42,16 +42,22 @@ struct Missing {
 }
 
 impl Preparation {
-    /// `None` for a hosted group.
-    fn missing(&self, view: View<'_>, now: Timestamp) -> Result<Option<Missing>, StoreError> {
+    fn missing(&self, view: View<'_>, now: Timestamp) -> Result<Missing, Refused> {
         let Self { group, users, subject, name } = self;
         if Group::read(view, group)?.is_some() {
-            return Ok(None);
+            return Err(Refused::NotAllowed("a hosted group cannot have a subject"));
+        }
+
+        // Users may be able to join a group without a subject, and its id is easy to guess.
+        let old_subject = read::subject(view, group)?;
+        if old_subject.is_none() && self.has_other_members(view)? {
+            return Err(Refused::NotAllowed(
+                "the group exists without a subject, and has members whom userId does not list",
+            ));
         }
 
         let mut missing = Missing::default();
         let mut set = |which, value| missing.facts.push((FactKey::Group(which, group.clone()), Some(value)));
-        let old_subject = read::subject(view, group)?;
         if old_subject.as_ref() != Some(subject) {
             set(GroupSetting::Subject, FactValue::Text(subject.json().to_string().into()));
         }
@@ -76,7 +82,12 @@ impl Preparation {
                 missing.left.push(user.clone());
             }
         }
-        Ok(Some(missing))
+        Ok(missing)
+    }
+
+    fn has_other_members(&self, view: View<'_>) -> Result<bool, StoreError> {
+        let (members, has_more) = read::members(view, &self.group, "", self.users.len())?;
+        Ok(has_more || members.iter().any(|(id, _)| self.users.iter().all(|user| user.id() != &**id)))
     }
 }
 
@@ -89,9 +100,7 @@ impl Hub {
         max: usize,
     ) -> Result<Prepared, NotRegistered> {
         let (of, now) = (wanted.clone(), self.now());
-        let missing = self.read(move |view| of.missing(view, now)).await?;
-        let Missing { facts, new, left } =
-            missing.ok_or(Refused::NotAllowed("a hosted group cannot have a subject"))?;
+        let Missing { facts, new, left } = self.read(move |view| Ok(of.missing(view, now))).await??;
 
         // First, so that no member sees the group without its subject.
         self.require_level(FactKey::Group(GroupSetting::Subject, wanted.group.clone()).level()).await?;
