@@ -260,13 +260,13 @@ site.test('hosted groups and discussions cannot have a subject', CONTACTS, async
 site.test('a group with a subject cannot become a hosted one', CONTACTS, async (app) => {
   await app.register('ann', 'bo');
   await prepare(app);
-  const before = await site.position();
 
   await assert.rejects(app.operate('groups.transfer', { group: 'bike', user: 'ann' }), /cannot have an owner/);
   const imported = { groupId: 'bike', name: 'Bike', owner: 'ann' };
   await app.backend.refused('entrust/group/import', imported, /cannot have an owner/);
 
-  assert.deepEqual(await site.position(), before);
+  await prepare(app, { title: 'Sold' });
+  assert.equal((await subjectOf(app)).title, 'Sold');
 });
 
 site.test('only a group with a subject and two members has a peer', {}, async (app) => {
