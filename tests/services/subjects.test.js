@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { until } from '../support/wait.js';
 import { CONTACTS, PUBLIC, Site, group, vendorText } from './support/apps.js';
-import { readAll } from './support/unread.js';
 import { received, say, texts } from './support/wire.js';
 
 const site = new Site({ count: 2, settings: { 'groups.client_join': true } });
@@ -151,9 +150,19 @@ site.test('later members read the history of a new group, but not that of an exi
   for (const where of [BIKE, group('club')]) await ann.say(where, 'early');
 
   await prepare(app, { userId: 'cy' });
-  await prepare(app, { groupId: 'club', userId: 'cy' });
+  await prepare(app, { groupId: 'club', userId: ['ann', 'cy'] });
 
   assert.deepEqual([await texts(cy, BIKE), await texts(cy, group('club'))], [['early'], []]);
+});
+
+site.test('a user who has joined the id of a later group does not get into its conversation', {}, async (app) => {
+  const eve = await app.connect('eve');
+  await eve.ok({ t: 'group_add', ...BIKE, users: ['eve'], name: 'Bike' });
+
+  const fields = { groupId: 'bike', userId: ['ann', 'bo'], ...SUBJECT };
+  await app.backend.refused('group/prepare', fields, /members whom userId does not list/);
+
+  assert.deepEqual([await memberIds(app), await subjectOf(app)], [['eve'], null]);
 });
 
 site.test('a history that the back end has closed stays closed', {}, async (app) => {
@@ -229,7 +238,12 @@ site.test('bad values are refused, and nothing is written', {}, async (app) => {
       `${longest}x`,
     ],
   ];
-  const bad = { title: ['', ' ', '车'.repeat(129)], text: ['车'.repeat(1_001)], link: addresses, picture: addresses };
+  const bad = {
+    title: ['', ' ', 'two\nlines', '车'.repeat(129)],
+    text: ['车'.repeat(1_001)],
+    link: addresses,
+    picture: addresses,
+  };
   const before = await site.position();
 
   for (const [name, values] of Object.entries(bad)) {
@@ -325,6 +339,28 @@ site.test("a block by the peer also stops typing, edits, reactions and RongCloud
   assert.doesNotMatch(await received(bo.device), /AFTER/);
 });
 
+site.test("with verifyBlacklist, the back end obeys the peer's block", {}, async (app) => {
+  const bo = await app.connect('bo');
+  await prepare(app);
+  await app.createGroup('club', ['ann', 'bo']);
+  const fields = { fromUserId: 'ann', toGroupId: ['bike', 'club'], objectName: 'RC:TxtMsg', verifyBlacklist: 1 };
+  const publish = (content) => app.call('message/group/publish', { ...fields, content: { content } });
+
+  await publish('before');
+  await bo.ok({ t: 'block', user: 'ann' });
+  await publish('after');
+
+  assert.deepEqual([await texts(bo, BIKE), await texts(bo, group('club'))], [['before'], ['before', 'after']]);
+});
+
+site.test('a message to a deactivated peer is refused', {}, async (app) => {
+  const [ann] = await app.users('ann', 'bo');
+  await app.call('user/deactivate', { userId: 'bo' });
+  await prepare(app);
+
+  assert.equal(await ann.outcome(say(BIKE, 'hello')), 'blocked');
+});
+
 site.test('only its user gets a remark, in a group with or without a subject', {}, async (app) => {
   const [ann, bo] = await app.users('ann', 'bo');
   const remarks = async () => [(await appearance(ann)).remark, (await appearance(bo)).remark];
@@ -364,28 +400,4 @@ site.test('a change of the subject, the peer or the remark is announced', [{}, {
     await until(() => hints.includes('bike'), `the hint of ${change}`);
   };
   await Promise.all(Object.values(CHANGES).map((change, index) => announce(change, apps[index])));
-});
-
-site.test('a later member of a group with an open history counts among the readers after reading', {}, async (app) => {
-  const visitor = await app.connect('visitor');
-  const ask = async (target, open) => {
-    await app.createGroup(target, ['visitor', 'bot']);
-    await app.call('group/history/set', { groupId: target, open });
-    const { id } = await visitor.say(group(target), 'A person, please');
-    await app.call('group/join', { groupId: target, userId: 'amy' });
-    await app.publish('bot', group(target), 'Amy takes over');
-    return async () => {
-      await site.settled();
-      const { users, total } = await visitor.ok({ t: 'readers', ...group(target), id });
-      return { users, total };
-    };
-  };
-  const [readersOfOpen, readersOfClosed] = [await ask('open', 1), await ask('closed', 0)];
-  assert.deepEqual(await readersOfOpen(), { users: [], total: 1 });
-
-  for (const target of ['open', 'closed']) await readAll(app, 'amy', group(target));
-
-  await until(async () => (await readersOfOpen()).users.includes('amy'), 'Amy is a reader');
-  assert.deepEqual(await readersOfOpen(), { users: ['amy'], total: 2 });
-  assert.deepEqual(await readersOfClosed(), { users: [], total: 1 });
 });

@@ -1,6 +1,7 @@
-/** What a back end can ask about a user's messages: `user/unread/query` and `message/get`. */
+/** What a back end can ask about a user's messages: `user/unread/query` and `message/get`. And who has read a message. */
 
 import assert from 'node:assert/strict';
+import { until } from '../support/wait.js';
 import { Site, group, room } from './support/apps.js';
 import { readAll, recall } from './support/unread.js';
 import { newId, say, to } from './support/wire.js';
@@ -242,4 +243,28 @@ site.test('a message that is in no history is null', {}, async (app) => {
     const { id } = await ann.ok(say(to('bo'), 'fleeting', fields));
     assert.equal(await get(app, 'bo', to('ann'), id), null, JSON.stringify(fields));
   }
+});
+
+site.test('a later member of a group with an open history counts among the readers after reading', {}, async (app) => {
+  const visitor = await app.connect('visitor');
+  const ask = async (target, open) => {
+    await app.createGroup(target, ['visitor', 'bot']);
+    await app.call('group/history/set', { groupId: target, open });
+    const { id } = await visitor.say(group(target), 'A person, please');
+    await app.call('group/join', { groupId: target, userId: 'amy' });
+    await app.publish('bot', group(target), 'Amy takes over');
+    return async () => {
+      await site.settled();
+      const { users, total } = await visitor.ok({ t: 'readers', ...group(target), id });
+      return { users, total };
+    };
+  };
+  const [readersOfOpen, readersOfClosed] = [await ask('open', 1), await ask('closed', 0)];
+  assert.deepEqual(await readersOfOpen(), { users: [], total: 1 });
+
+  for (const target of ['open', 'closed']) await readAll(app, 'amy', group(target));
+
+  await until(async () => (await readersOfOpen()).users.includes('amy'), 'Amy is a reader');
+  assert.deepEqual(await readersOfOpen(), { users: ['amy'], total: 2 });
+  assert.deepEqual(await readersOfClosed(), { users: [], total: 1 });
 });

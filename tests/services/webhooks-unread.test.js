@@ -7,7 +7,7 @@ import { Site, group, room } from './support/apps.js';
 import { succeeds } from './support/features.js';
 import { file, line } from './support/migrate.js';
 import { SHORT_DELAY, entriesOf, holdNext, readAll, recall, summarise } from './support/unread.js';
-import { to } from './support/wire.js';
+import { newId, to } from './support/wire.js';
 
 const site = new Site();
 const { receiver } = site;
@@ -52,6 +52,7 @@ site.test(
       objectName: 'RC:TxtMsg',
       content: '{"content":"还在吗？"}',
       sentTime,
+      source: 'Server',
     };
     assert.deepEqual(entry, { event: 'conversation.unread', ...where, unread: 1, subject, message });
     assert.deepEqual([more, others], [[], []]);
@@ -66,6 +67,7 @@ site.test('a conversation has one event until the user reads it, and then anothe
   for (const text of ['first', 'second']) await ann.say(to('bo'), text);
   const [first, ...more] = entriesOf(await newRequests());
   assert.deepEqual([summarise(first), more], ['bo: first', []]);
+  assert.equal(first.message.source, 'Websocket');
   assert.deepEqual([first.conversationType, first.targetId, first.subject], [1, 'ann', undefined]);
 
   await ann.say(to('bo'), 'third');
@@ -93,6 +95,58 @@ site.test('a recalled or deleted message does not count as the oldest', HOOK, as
   await ann.say(to('bo'), 'third');
   assert.deepEqual(await reported(), ['bo: third']);
 });
+
+site.test('messages with older ids cause no further events', HOOK, async (app) => {
+  const ann = await app.connect('ann');
+
+  for (const seconds of [0, 10, 20])
+    await ann.say(to('bo'), `${seconds} s ago`, { id: newId(Date.now() - seconds * 1_000) });
+
+  assert.deepEqual(await reported(), ['bo: 0 s ago']);
+});
+
+/** What happens before a first message of Ann, and between it and a second one. Bo reads neither. */
+const NEW_STARTS = {
+  unmuted: [({ app }) => setLevel(app, 'bo', CLUB, 5), ({ app }) => setLevel(app, 'bo', CLUB, 0)],
+  unblocked: [({ bo }) => bo.ok({ t: 'block', user: 'ann' }), ({ bo }) => bo.ok({ t: 'unblock', user: 'ann' })],
+  unbanned: [
+    ({ app }) => app.call('user/block', { userId: 'bo', minute: 60 }),
+    ({ app }) => app.call('user/unblock', { userId: 'bo' }),
+  ],
+  'joined again': [
+    () => {},
+    async ({ app }) => {
+      await app.call('group/quit', { groupId: 'club', userId: 'bo' });
+      await app.call('group/join', { groupId: 'club', userId: 'bo' });
+    },
+  ],
+  // As with an answer by mail, which sets no read mark.
+  answered: [() => {}, ({ app }) => app.publish('bo', CLUB, 'answer')],
+};
+
+site.test(
+  'an unread message does not suppress the next one after a change that concerns its user',
+  Object.keys(NEW_STARTS).map(() => HOOK),
+  async (...apps) => {
+    const scenes = [];
+    for (const [index, [name, [before, between]]] of Object.entries(NEW_STARTS).entries()) {
+      const app = apps[index];
+      const [ann, bo] = await app.users('ann', 'bo');
+      await app.createGroup('club', ['ann', 'bo']);
+      await before({ app, bo });
+      await ann.say(CLUB, 'first');
+      scenes.push({ app, ann, bo, name, between });
+    }
+    await site.settled();
+
+    for (const scene of scenes) await scene.between(scene);
+    await newRequests();
+    for (const { ann, name } of scenes) for (const text of [name, 'third']) await ann.say(CLUB, text);
+
+    const toBo = (await reported()).filter((entry) => entry.startsWith('bo:'));
+    assert.deepEqual(toBo, scenes.map(({ name }) => `bo: ${name}`).sort());
+  },
+);
 
 site.test('one request lists the members for whom a message is the oldest unread one', HOOK, async (app) => {
   const ann = await app.connect('ann');
@@ -210,6 +264,8 @@ const REASONS = {
   'the user is removed': ({ app }) => app.operate('users.remove', { user: 'bo' }),
   'the user is deactivated': ({ app }) => app.call('user/deactivate', { userId: 'bo' }),
   'the user is erased': ({ app }) => app.call('user/erase', { userId: 'bo' }),
+  'the sender is banned': ({ app }) => app.call('user/block', { userId: 'ann', minute: 60 }),
+  'the sender is removed': ({ app }) => app.operate('users.remove', { user: 'ann' }),
   'the sender is erased': ({ app }) => app.call('user/erase', { userId: 'ann' }),
 };
 const REASONS_OF_GROUPS = {
