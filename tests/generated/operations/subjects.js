@@ -1,10 +1,10 @@
 /** Groups with a subject. Other operations write to them, and change their members. */
 
 import { joining } from '../model/hosted.js';
-import { MAYBE, NO, YES, truth } from '../model/logic.js';
+import { MAYBE, NO, YES, and, not, or, truth } from '../model/logic.js';
 import { KIND } from '../model/model.js';
-import { absence } from '../model/rules.js';
-import { SUBJECT_PARTS, subjectField } from '../model/subjects.js';
+import { absence, rule } from '../model/rules.js';
+import { SUBJECT_PARTS, hasSubject, subjectField } from '../model/subjects.js';
 import { act, anyValue, setting } from './acting.js';
 
 const GROUPS = ['bike', 'ticket'];
@@ -15,6 +15,13 @@ const wasMember = (model, account, group) => model.fact('was prepared', account,
 /** Whether `node` knows that the account has left. An erasure counts as leaving, also for the next user of the id. */
 function hasLeft(model, node, account, group) {
   return wasMember(model, account, group).at(node) === YES && model.membership(account, group).at(node) === NO;
+}
+
+/** A group gets its first subject only if the call lists all its members. */
+function intruderRule(model, node, group, accounts) {
+  const others = model.accounts.filter((account) => !accounts.includes(account));
+  const hasOthers = or(...others.map((account) => model.membership(account, group).at(node)));
+  return rule('is for a group with other members', and(not(hasSubject(model, group, node)), hasOthers));
 }
 
 /** The changes if the call adds the account. Its answer says whether it does. */
@@ -52,7 +59,7 @@ export async function prepareGroup(step) {
   const { outcome } = await act(step, caller, {
     api: ['group/prepare', { groupId: group.target, userId: accounts.map(String), title: 'Thing', [part]: value }],
     input,
-    rules: [absence(model, caller.node, accounts)],
+    rules: [absence(model, caller.node, accounts), intruderRule(model, caller.node, group, accounts)],
     changes: () => [setting(input), ...others.flatMap((account) => adding(model, account, group))],
   });
   if (!outcome.isOk) return;

@@ -84,35 +84,29 @@ function checkIds(check, entries) {
   }
 }
 
-/** The first message that `sender` has written to `account`, if the test knows it, and nothing has ever stood in the way of its event. */
-function firstRemindable(model, sender, account) {
+/** Whether no block, level, ban or erasure has ever stood in the way of events for the messages of `sender` to `account`. */
+function isUnhindered(model, sender, account) {
   const settings = [model.fact('blocks', account, sender), ...model.facts('level', account)];
-  if (sender.previous || account.previous || account.user.wasBarred || settings.some(({ step }) => step))
-    return undefined;
-
-  const isToAccount = ({ kind, ids }) => kind === KIND.private && ids.has(account.id);
-  const messages = model.messages.filter(
-    ({ from, conversation, isImported, body }) =>
-      from === sender && isToAccount(conversation) && !isImported && body?.accepted !== NO,
-  );
-  if (messages.some(({ id }) => !id)) return undefined;
-  return messages.toSorted((a, b) => (a.id < b.id ? -1 : 1))[0];
+  const wasBarred = [sender, account].some(({ previous, user }) => previous || user.wasBarred);
+  return !wasBarred && !settings.some(({ step }) => step);
 }
 
-/** A first message that is still unread has always been the oldest unread one, so it has an event, whatever has failed. */
+/** If all messages of a private chat are still unread, the earliest has an event, whatever has failed. */
 async function checkDue(check, account, entries) {
   const { model } = check;
-  for (const { conversationType, targetId, firstUnreadUID } of (await countUnread(check, account)).conversations) {
+  for (const { conversationType, targetId, unread } of (await countUnread(check, account)).conversations) {
     const sender = conversationType === KIND.private && model.account(targetId);
-    const first = sender && firstRemindable(model, sender, account);
-    if (!first || first.id !== firstUnreadUID) continue;
+    if (!sender || !isUnhindered(model, sender, account)) continue;
 
-    const isReported = entries.some(({ userId, message }) => userId === account.id && message.messageUID === first.id);
-    check.expect(isReported, 'lacks an event', () => ({
-      subject: first.id,
-      detail: `for ${account}`,
-      steps: first.steps,
-    }));
+    const isToAccount = ({ kind, ids }) => kind === KIND.private && ids.has(account.id);
+    const messages = model.messages.filter(
+      ({ from, conversation, body }) => from === sender && isToAccount(conversation) && body?.accepted !== NO,
+    );
+    if (unread < messages.length || messages.every(({ isImported }) => isImported)) continue;
+
+    const isReported = entries.some((entry) => entry.userId === account.id && entry.targetId === targetId);
+    const steps = messages.flatMap((message) => message.steps);
+    check.expect(isReported, 'lacks an event', () => ({ subject: `${sender} to ${account}`, steps }));
   }
 }
 
