@@ -6,11 +6,13 @@
  * The steps of a ticket run one after the other, so only one of two agents can take it. A repeated step has no effect.
  */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { setStaff } from './chat/groups.js';
 import { askModel, hasModel } from './model.js';
 import { AGENTS, ASSISTANT } from './staff.js';
 
 const QUEUE = Symbol('queue');
+const RETRY_MS = 5_000;
 const ASKS_FOR_AGENT = /\b(agent|human|person)\b|人工/i;
 
 /** Stands in for a table of your database. @type {Map<string, Ticket>} */
@@ -84,8 +86,16 @@ export class Ticket {
     });
   }
 
-  #handOver() {
-    return this.#moveTo(QUEUE, this.texts.handedOver);
+  /** Nobody else would repeat this step, so it goes on until the chat works again. */
+  async #handOver() {
+    for (;;) {
+      try {
+        return await this.#moveTo(QUEUE, this.texts.handedOver);
+      } catch (error) {
+        console.error(`Cannot hand ${this.id} over yet: ${error.message}`);
+        await sleep(RETRY_MS);
+      }
+    }
   }
 
   /** If the chat fails, the holder stays, and the step can be repeated. @param {{id: string} | typeof QUEUE} holder @param {string} notice */
