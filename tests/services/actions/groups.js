@@ -251,7 +251,7 @@ export const GROUPS = [
       entrust('remarkname/set', { userId: 'bo', remarkName: 'Mine' }),
       older('remarks/set', { userId: 'bo', remark: 'Mine' }),
     ],
-    effects: { remark: 'Mine', frames: ONLY_BO },
+    effects: { remark: 'Mine', frames: { ...ONLY_BO, group_changed: 'bo' } },
   },
   {
     action: 'remove the remark for a group',
@@ -261,7 +261,7 @@ export const GROUPS = [
       entrust('remarkname/delete', { userId: 'bo' }),
       older('remarks/del', { userId: 'bo' }),
     ],
-    effects: { remark: '', frames: ONLY_BO },
+    effects: { remark: '', frames: { ...ONLY_BO, group_changed: 'bo' } },
   },
   {
     action: 'follow a member',
