@@ -318,13 +318,15 @@ describe('fair queues with thousands of events', { concurrency: 2 }, () => {
     const subscriptions = [];
     for (const user of members) subscriptions.push(await absent(node, service, user));
     const zed = await absent(node, service, 'zed');
-    const groups = numbered('group', 8);
+    // The flood goes on while bo's message is stored, so it has to be long enough for a busy machine.
+    const groups = numbered('group', 16);
     for (const groupId of groups) await backend.call('group/create', { groupId, groupName: groupId, userId: members });
     await Promise.all(groups.map((group) => publish(node, 'ann', { group }, 'flood')));
     await until(() => subscriptions.some(({ requests }) => requests.length > 0));
     await publish(node, 'bo', 'zed', 'hello');
     await until(() => zed.requests.length > 0);
-    const earlier = subscriptions.flatMap(({ requests }) => requests).length;
+    const isEarlier = ({ at }) => at <= zed.requests[0].at;
+    const earlier = subscriptions.flatMap(({ requests }) => requests).filter(isEarlier).length;
     assert.ok(earlier < (members.length * groups.length) / 2, `${earlier} of ann's notifications come first`);
   });
 
