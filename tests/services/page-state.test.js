@@ -47,13 +47,12 @@ async function worldOf(t, seed) {
       assert.equal(answer.code, 200, `${path}: ${JSON.stringify(answer)}`);
       return answer;
     },
-    prepare: (groupId) =>
-      w.api('group/prepare', [
-        ['groupId', groupId],
-        ['userId', ann],
-        ['userId', others[0]],
-        ['title', w.word()],
-      ]),
+    /** A group gets its first subject only if the call lists all its members. */
+    async prepare(groupId) {
+      const { users } = await w.api('group/user/query', { groupId });
+      const members = [ann, others[0], ...users.map(({ id }) => id)].map((id) => ['userId', id]);
+      return w.api('group/prepare', [['groupId', groupId], ['title', w.word()], ...members]);
+    },
     /** No frame tells of this change. The page asks when the user returns to it. */
     async unannounced(change) {
       await change;
