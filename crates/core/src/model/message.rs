@@ -112,6 +112,12 @@ impl RecalledAs {
         self.0 & mark.0 != 0
     }
 
+    /// Whether it has all marks of `other`.
+    #[must_use]
+    pub const fn includes(self, other: Self) -> bool {
+        self.0 & other.0 == other.0
+    }
+
     /// The marks of both.
     #[must_use]
     pub const fn and(self, other: Self) -> Self {

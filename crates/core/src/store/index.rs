@@ -131,7 +131,8 @@ impl Indexer {
 
             // A blank item was recalled on another node, and has overtaken its recall.
             let mut recalled = planner.is_recalled(item)?;
-            if !recalled && item.is_blank() && !item.is_imported() && !self.has(Fault::IgnoreBlank) {
+            let is_blank = item.is_blank() && !item.is_imported() && !self.has(Fault::IgnoreBlank);
+            if is_blank && (!recalled || planner.has_new_marks(item)?) {
                 planner.await_recall(state.seq, item)?;
                 recalled = true;
             }

@@ -59,6 +59,23 @@ impl<'a> Planner<'a> {
         Ok(RecalledAs(noted.unwrap_or_default() as u8))
     }
 
+    /// Whether a blank item has marks of a recall that has not arrived.
+    pub fn has_new_marks(&self, item: &Item) -> Result<bool> {
+        Ok(!self.recalled_as(item.concerned().recall_key())?.includes(item.recalled_as()))
+    }
+
+    /// The marks of the blank item that waits for its recall under this note.
+    fn awaited_marks(&self, note: &Note) -> Result<RecalledAs> {
+        let in_batch = self.changes.iter().rev().find_map(|change| match change {
+            Change::Note(of, seq) if of == note => Some(*seq),
+            _ => None,
+        });
+        let Some(seq) = in_batch.map_or_else(|| self.tables.note(note), Ok)? else {
+            return Ok(RecalledAs::default());
+        };
+        Ok(self.stored(seq)?.map(|item| item.recalled_as()).unwrap_or_default())
+    }
+
     /// Adds the changes for an item. The last one writes the item itself.
     pub fn add_item(
         &mut self,
@@ -136,8 +153,13 @@ impl<'a> Planner<'a> {
         second: MessageId,
         mut row: Row,
     ) -> Result<()> {
-        self.recall(about, recall.marks.into())?;
-        self.changes.push(Change::Note(Note::awaited_recall(about.recall_key()), None));
+        let marks = RecalledAs::from(recall.marks);
+        self.recall(about, marks)?;
+        // With further marks, another recall has blanked the item. That one may be lost.
+        let awaited = Note::awaited_recall(about.recall_key());
+        if marks.includes(self.awaited_marks(&awaited)?) {
+            self.changes.push(Change::Note(awaited, None));
+        }
 
         row.what = What::Recall;
         row.flags = Flags::default().with(Flags::DIRECTED, !recall.only.is_empty());
