@@ -139,7 +139,7 @@ async fn send_message(
     let pending = start(&link, to.clone(), up, is_status, random).await?;
     let outcome = async move {
         let sent = finish(pending, to.kind).await;
-        // The user has read the messages, even if the receipt is refused. The outcome is that of the receipt.
+        // Set the read mark even if the receipt is refused. A failure to set it is not reported.
         if let Some((read_until, newest)) = read {
             let _ = Box::pin(mark_read(&link, to.clone(), read_until, newest, false)).await;
         }

@@ -27,7 +27,7 @@ function intruderRule(model, node, group, accounts) {
 /** The changes if the call adds the account. Its answer says whether it does. */
 function adding(model, account, group) {
   const isAdded = ({ body }) => truth(!body?.leftUserIds?.includes(account.id));
-  // A node that lacks the latest change can take the account for a member, and write nothing.
+  // A node that has not received the latest leave still counts the account as a member, so it writes no join.
   const joins = model.membership(account, group).isShared ? YES : MAYBE;
   const changes = [
     ...joining(model, account, group).map(([fact]) => [fact, joins]),

@@ -64,7 +64,7 @@ impl<'a> Planner<'a> {
         Ok(!self.recalled_as(item.concerned().recall_key())?.includes(item.recalled_as()))
     }
 
-    /// The marks of the blank item that waits for its recall under this note.
+    /// The recall marks of the item to which `note` points. Empty if the note does not exist.
     fn awaited_marks(&self, note: &Note) -> Result<RecalledAs> {
         let in_batch = self.changes.iter().rev().find_map(|change| match change {
             Change::Note(of, seq) if of == note => Some(*seq),
@@ -155,7 +155,7 @@ impl<'a> Planner<'a> {
     ) -> Result<()> {
         let marks = RecalledAs::from(recall.marks);
         self.recall(about, marks)?;
-        // With further marks, another recall has blanked the item. That one may be lost.
+        // Marks that this recall lacks come from another one, which may be lost. The note then stays.
         let awaited = Note::awaited_recall(about.recall_key());
         if marks.includes(self.awaited_marks(&awaited)?) {
             self.changes.push(Change::Note(awaited, None));
