@@ -101,7 +101,7 @@ fn without_blockers(view: View<'_>, mut batch: Batch) -> Result<Batch, StoreErro
     for id in std::mem::take(&mut batch.to) {
         let group = GroupKey::new(batch.kind, id);
         if read::subject(view, &group)?.is_none()
-            || !read::permissions::is_blocked_in_pair(view, &group, &batch.from)?
+            || read::permissions::blocker_in_pair(view, &group, &batch.from)?.is_none()
         {
             batch.to.push(group.key);
         }

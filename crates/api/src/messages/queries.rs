@@ -2,8 +2,9 @@
 
 use crate::context::Context;
 use hongyan_core::{
-    log::{GroupKey, Item},
-    model::{Conversation, Flags, Kind, MessageId, Timestamp, UserKey},
+    access::Reader,
+    log::Item,
+    model::{ConversationId, Flags, Kind, MessageId, Timestamp, UserKey},
     read::{self, Direction, Shown, View},
     store::StoreError,
 };
@@ -58,8 +59,13 @@ impl Period {
         if self.token.as_ref().is_some_and(|token| token.0.is_none()) {
             return Err(ApiError::parameter("pageToken", "is not that of an earlier page"));
         }
-        let kind = context.conversation(kind, &self.target).await?.kind;
-        let (messages, next) = context.hub.read(move |view| self.messages(view, kind, now)).await?;
+        let of = context.conversation(kind, &self.target).await?;
+        let read = context.hub.read(move |view| {
+            read::as_reader(view, &self.user, &of, now, |reader| {
+                self.messages(view, of.id(&self.user), reader)
+            })
+        });
+        let (messages, next) = read.await?.unwrap_or_default();
         let page = Fields::none().with("data", messages);
         Ok(match next {
             Some(next) => page.with("pageToken", next.to_string()),
@@ -67,16 +73,12 @@ impl Period {
         })
     }
 
-    fn messages(&self, view: View<'_>, kind: Kind, now: Timestamp) -> Result<Page, StoreError> {
-        let mut access = None;
-        if !kind.is_between_two() {
-            access = read::readable(view, &GroupKey::new(kind, self.target.clone()), self.user.id(), now)?;
-            if access.is_none() {
-                return Ok(Page::default());
-            }
-        }
-        let reader = view.reader(&self.user)?.within(access.as_ref());
-        let conversation = Conversation { kind, target: self.target.id().into() }.id(&self.user);
+    fn messages(
+        &self,
+        view: View<'_>,
+        conversation: ConversationId,
+        reader: Reader<'_>,
+    ) -> Result<Page, StoreError> {
         let (start, end, is_backward) = (self.start.0, self.end.0, self.end.0 <= self.start.0);
         let is_after_start = self.include_start.unwrap_or(false) == is_backward;
         let boundary = MessageId::at(Timestamp::from_millis(start + u64::from(is_after_start)));
@@ -200,30 +202,26 @@ call! {
 impl One {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let Some(kind) = self.kind.0 else { return Ok(Fields::none().with("message", Value::Null)) };
-        let (conversation, now) = (context.conversation(kind, &self.target).await?, context.hub.now());
-        let message = context.hub.read(move |view| self.message(view, &conversation, now)).await?;
-        Ok(Fields::none().with("message", message))
+        let of = context.conversation(kind, &self.target).await?;
+        let now = context.hub.now();
+        let read = context.hub.read(move |view| {
+            read::as_reader(view, &self.user, &of, now, |reader| {
+                self.message(view, of.id(&self.user), reader)
+            })
+        });
+        Ok(Fields::none().with("message", read.await?.flatten()))
     }
 
     fn message(
         &self,
         view: View<'_>,
-        of: &Conversation,
-        now: Timestamp,
+        conversation: ConversationId,
+        reader: Reader<'_>,
     ) -> Result<Option<Value>, StoreError> {
-        let mut access = None;
-        if !of.kind.is_between_two() {
-            access = read::readable(view, &GroupKey::new(of.kind, self.target.clone()), self.user.id(), now)?;
-            if access.is_none() {
-                return Ok(None);
-            }
-        }
-        let (conversation, reader) = (of.id(&self.user), view.reader(&self.user)?.within(access.as_ref()));
-
         let Some(id) = read::message_id(view, self.user.app(), Some(conversation), &self.id.0)? else {
             return Ok(None);
         };
         let item = Shown::new(view).message(conversation, reader, id)?;
-        Ok(item.and_then(|item| describe(&item, &of.target)))
+        Ok(item.and_then(|item| describe(&item, self.target.id())))
     }
 }

@@ -21,6 +21,13 @@ impl GroupKey {
         Self { kind, key }
     }
 
+    /// The group that `user` names as `conversation`. `None` for a conversation of two users, and for an invalid id.
+    #[must_use]
+    pub fn named_by(user: &UserKey, conversation: &Conversation) -> Option<Self> {
+        let key = user.sibling(&conversation.target).ok().filter(|_| !conversation.kind.is_between_two());
+        key.map(|key| Self::new(conversation.kind, key))
+    }
+
     /// The id of its conversation.
     #[must_use]
     pub fn conversation(&self) -> ConversationId {

@@ -7,7 +7,7 @@
 use super::View;
 use crate::{
     access::Reader,
-    log::{GroupKey, Item},
+    log::Item,
     model::{Conversation, ConversationId, Flags, Message, MessageId, Timestamp, UserKey},
     store::{HistoryRow, Result, Row},
 };
@@ -88,17 +88,8 @@ pub fn seen_message(
     id: MessageId,
     now: Timestamp,
 ) -> Result<Option<Arc<Item>>> {
-    let mut access = None;
-    if !conversation.kind.is_between_two() {
-        let Ok(group) = user.sibling(&conversation.target) else { return Ok(None) };
-        access = super::readable(view, &GroupKey::new(conversation.kind, group), user.id(), now)?;
-        if access.is_none() {
-            return Ok(None);
-        }
-    }
-
-    let reader = view.reader(user)?.within(access.as_ref());
-    message(view, conversation.id(user), id, |item| reader.sees(item))
+    let read = |reader: Reader<'_>| message(view, conversation.id(user), id, |item| reader.sees(item));
+    Ok(super::as_reader(view, user, conversation, now, read)?.flatten())
 }
 
 /// The only members who see any copy of a message. Empty, for all members, if one copy is not directed or the list would be too long

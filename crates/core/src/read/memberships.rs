@@ -7,7 +7,7 @@ use super::{
     groups::{dismissed, group_setting, member_setting},
 };
 use crate::{
-    access::Access,
+    access::{Access, Reader},
     log::{Changes, Fact, FactKey, GroupKey, GroupSetting, MemberSetting},
     model::{Conversation, ConversationId, Kind, Timestamp, UserKey},
     store::{GroupOf, Result},
@@ -181,6 +181,26 @@ pub fn readable(view: View<'_>, group: &GroupKey, user: &str, now: Timestamp) ->
         return Ok(None);
     }
     Ok(Some(Access { open: has_open_history(view, group)?, ..access }))
+}
+
+/// Calls `read` with a user as the reader of a conversation's history. `None` if the user [cannot read it](readable).
+///
+/// # Errors
+/// If the store cannot be read, or `read` fails.
+pub fn as_reader<T>(
+    view: View<'_>,
+    user: &UserKey,
+    conversation: &Conversation,
+    now: Timestamp,
+    read: impl FnOnce(Reader<'_>) -> Result<T>,
+) -> Result<Option<T>> {
+    if conversation.kind.is_between_two() {
+        return read(view.reader(user)?).map(Some);
+    }
+
+    let Some(group) = GroupKey::named_by(user, conversation) else { return Ok(None) };
+    let Some(access) = readable(view, &group, user.id(), now)? else { return Ok(None) };
+    read(view.reader(user)?.within(Some(&access))).map(Some)
 }
 
 /// Whether the members of a group can read the messages from before they joined.

@@ -9,6 +9,7 @@ use crate::{
     store::Result,
     time::HOUR,
 };
+use std::sync::Arc;
 
 /// Whether `to` refuses the private messages of `from`, and whether `from` is muted in private conversations at `now`.
 ///
@@ -44,15 +45,16 @@ pub fn has_blocked(view: View<'_>, user: &UserKey, other: &str) -> Result<bool> 
         .is_some_and(|fact| fact.value.is_some()))
 }
 
-/// Whether a group consists of `user` and one other member, who has blocked `user` or is deactivated.
+/// The only other member of a group of `user`, if that member has blocked `user` or is deactivated.
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn is_blocked_in_pair(view: View<'_>, group: &GroupKey, user: &UserKey) -> Result<bool> {
+pub fn blocker_in_pair(view: View<'_>, group: &GroupKey, user: &UserKey) -> Result<Option<Arc<str>>> {
     let other = super::only_other_member(view, group, user)?.and_then(|id| user.sibling(&id).ok());
-    let Some(other) = other else { return Ok(false) };
+    let Some(other) = other else { return Ok(None) };
     let keys = [FactKey::Blocked(other.clone(), user.id().into()), deactivation(&other)];
-    Ok(view.store.facts_of(&keys)?.iter().flatten().any(|fact| fact.value.is_some()))
+    let is_blocked = view.store.facts_of(&keys)?.iter().flatten().any(|fact| fact.value.is_some());
+    Ok(is_blocked.then(|| other.id().into()))
 }
 
 /// Whether a user is muted in private conversations or in all groups at `now`. Such a user cannot reach others in new ways either.

@@ -197,8 +197,8 @@ pub struct MessageState {
     pub is_stranger: bool,
     /// The sender is muted in the group, or in private conversations.
     pub muted: bool,
-    /// The only other member of a discussion, or of a group with a subject, has blocked the sender.
-    pub is_blocked_in_pair: bool,
+    /// The only other member of a discussion, or of a group with a subject, if that member has blocked the sender.
+    pub blocker_in_pair: Option<Arc<str>>,
     /// The group has a subject.
     pub has_subject: bool,
     /// Messages of the chatroom's members are discarded.
@@ -356,7 +356,8 @@ fn message(
     friends_only: bool,
 ) -> Result<MessageState> {
     let (mut blocked, mut muted, mut stopped) = (false, false, false);
-    let (mut is_stranger, mut is_blocked_in_pair, mut has_subject) = (false, false, false);
+    let (mut is_stranger, mut has_subject) = (false, false);
+    let mut blocker_in_pair = None;
     let mut slow_mode = Duration::ZERO;
     if let Ok(to) = from.sibling(to) {
         match kind {
@@ -372,8 +373,9 @@ fn message(
                 let group = GroupKey::new(kind, to);
                 muted = read::is_muted(view, &group, from, now)?;
                 has_subject = read::subject(view, &group)?.is_some();
-                is_blocked_in_pair = (has_subject || kind == Kind::Discussion)
-                    && read::permissions::is_blocked_in_pair(view, &group, from)?;
+                if has_subject || kind == Kind::Discussion {
+                    blocker_in_pair = read::permissions::blocker_in_pair(view, &group, from)?;
+                }
                 stopped = read::group_setting(view, &group, GroupSetting::Stopped)?.is_some();
                 if kind == Kind::Chatroom {
                     slow_mode = read::slow_mode(view, &group)?;
@@ -387,7 +389,7 @@ fn message(
     let mut state = MessageState {
         blocked,
         is_stranger,
-        is_blocked_in_pair,
+        blocker_in_pair,
         has_subject,
         muted,
         stopped,

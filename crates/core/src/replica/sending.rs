@@ -139,10 +139,10 @@ impl Replica {
         match state? {
             MessageState { blocked: true, .. } => Some(Refused::Blocked { to: to.clone() }),
             // Without the policy, a discussion ignores blocks. The back end always does.
-            MessageState { is_blocked_in_pair: true, has_subject, .. }
+            MessageState { blocker_in_pair: Some(blocker), has_subject, .. }
                 if self.policy(caller).is_public || *has_subject && matches!(caller, Caller::Session(..)) =>
             {
-                Some(Refused::Blocked { to: to.clone() })
+                Some(Refused::Blocked { to: blocker.clone() })
             }
             MessageState { is_stranger: true, .. } => Some(Refused::strangers(to)),
             // A back end that asks for blocks does not ask for private mutes.

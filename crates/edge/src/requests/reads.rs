@@ -9,7 +9,7 @@ use crate::{
     session::{Session, kept::KeptOrder},
 };
 use hongyan_core::{
-    log::{FactKey, GroupKey},
+    log::FactKey,
     model::{Conversation, MessageId, Timestamp, UserKey},
     read::{self, Direction, HistoryPage, ListRequest, View, acquaintances::Tie},
     replica::{Answer, Caller, Input, Request},
@@ -116,17 +116,9 @@ pub fn history_page(
     (limit, bytes): (usize, usize),
     now: Timestamp,
 ) -> Result<Option<HistoryPage>, StoreError> {
-    let member = match (conversation.kind.is_between_two(), user.sibling(&conversation.target)) {
-        (true, _) => None,
-        (false, Ok(key)) => {
-            let group = GroupKey::new(conversation.kind, key);
-            let Some(member) = read::readable(view, &group, user.id(), now)? else { return Ok(None) };
-            Some(member)
-        }
-        (false, Err(_)) => return Ok(None),
-    };
-    let reader = view.reader(user)?.within(member.as_ref());
-    read::history(view, conversation.id(user), reader, direction, limit, bytes).map(Some)
+    read::as_reader(view, user, conversation, now, |reader| {
+        read::history(view, conversation.id(user), reader, direction, limit, bytes)
+    })
 }
 
 pub(crate) async fn history_at(

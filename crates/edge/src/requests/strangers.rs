@@ -163,8 +163,12 @@ pub(super) async fn drop_blockers(session: &Session, message: &mut Outgoing) -> 
 
 /// In a public app, refuses a change of a discussion whose only other member has blocked the user.
 pub(super) async fn check_pair(session: &Session, discussion: &GroupKey) -> Result {
+    if !session.rights().policy().is_public {
+        return Ok(());
+    }
     let (key, user) = (discussion.clone(), session.client.user.clone());
-    let is_blocked = session.rights().policy().is_public
-        && session.hub.read(move |view| permissions::is_blocked_in_pair(view, &key, &user)).await?;
-    if is_blocked { Err((&Refused::Blocked { to: discussion.key.id().into() }).into()) } else { Ok(()) }
+    match session.hub.read(move |view| permissions::blocker_in_pair(view, &key, &user)).await? {
+        Some(to) => Err((&Refused::Blocked { to }).into()),
+        None => Ok(()),
+    }
 }

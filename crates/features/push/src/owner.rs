@@ -226,7 +226,7 @@ impl Push {
             return Ok(Err(Outcome::Unregistered));
         }
 
-        let group = group(user, &conversation);
+        let group = GroupKey::named_by(user, &conversation);
         let access = group.as_ref().map(|group| read::access(view, group, user.id())).transpose()?;
         let reader = view.reader(user)?.within(access.as_ref());
         digests.retain(|digest| reader.sees_message(&digest.message));
@@ -340,12 +340,6 @@ pub(super) fn is_recalled(
 ) -> Result<bool, StoreError> {
     let stored = read::message(view, conversation, id, |_| true)?;
     Ok(stored.is_some_and(|item| item.message().is_some_and(|of| of.flags.has(Flags::RECALLED))))
-}
-
-/// `None` for a conversation of two users.
-pub(super) fn group(user: &UserKey, conversation: &Conversation) -> Option<GroupKey> {
-    let key = user.sibling(&conversation.target).ok().filter(|_| !conversation.kind.is_between_two());
-    key.map(|key| GroupKey::new(conversation.kind, key))
 }
 
 pub(super) fn tag(conversation: &Conversation) -> String {

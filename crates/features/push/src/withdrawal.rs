@@ -17,7 +17,7 @@ use super::{
 };
 use futures_util::future::join_all;
 use hongyan_core::{
-    log::{Item, ItemId},
+    log::{GroupKey, Item, ItemId},
     model::{NodeId, UserId},
     notification::Mention,
     read::{self, View},
@@ -153,7 +153,7 @@ impl Push {
         else {
             return Ok(None);
         };
-        let access = owner::group(&user, &conversation)
+        let access = GroupKey::named_by(&user, &conversation)
             .map(|group| read::access(view, &group, user.id()))
             .transpose()?;
         let reader = view.reader(&user)?.within(access.as_ref());

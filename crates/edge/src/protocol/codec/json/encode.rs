@@ -324,7 +324,6 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
     }
 }
 
-/// Whether a list continues, and where.
 fn appearance<'o, 'a>(object: &'o mut Object<'a>, of: &Appearance) -> &'o mut Object<'a> {
     if let Some(subject) = &of.subject {
         object.key("subject").extend(subject.json().to_string().bytes());
@@ -337,6 +336,7 @@ fn appearance<'o, 'a>(object: &'o mut Object<'a>, of: &Appearance) -> &'o mut Ob
     object
 }
 
+/// Whether a list continues, and where.
 fn next(object: &mut Object<'_>, next: Option<impl ToString>) {
     object.bool("more", next.is_some());
     if let Some(next) = next {
