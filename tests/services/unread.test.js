@@ -24,7 +24,7 @@ async function summary(app, user) {
   const listed = (await user.ok({ t: 'conversations' })).conversations.filter(({ unread }) => unread > 0);
   const byTarget = Object.fromEntries(conversations.map(({ targetId, unread }) => [targetId, unread]));
   assert.deepEqual(byTarget, Object.fromEntries(listed.map(({ target, unread }) => [target, unread])));
-  assert.equal(total, (await user.ok({ t: 'unread' })).unread);
+  assert.equal(total, (await user.ok({ t: 'unread', muted: false })).unread);
   return { total, ...byTarget };
 }
 
@@ -58,7 +58,7 @@ site.test('the counts list each conversation with unread messages, newest first'
     entry(1, 'ann', 2, 0, first, second),
   ];
   const newestFirst = expected.toSorted((a, b) => (a.lastMessageUID < b.lastMessageUID ? 1 : -1));
-  assert.deepEqual(await counts(app, 'bo'), { total: 4, conversations: newestFirst, pageToken: undefined });
+  assert.deepEqual(await counts(app, 'bo'), { total: 3, conversations: newestFirst, pageToken: undefined });
   assert.deepEqual(await summary(app, ann), { total: 0 });
   assert.deepEqual(await counts(app, 'unknown'), { total: 0, conversations: [], pageToken: undefined });
   assert.deepEqual(await site.position(), before, 'asking marks nothing as read');

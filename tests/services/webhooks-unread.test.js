@@ -148,6 +148,22 @@ site.test(
   },
 );
 
+site.test('a message that had no event because its sender was banned suppresses none', HOOK, async (app) => {
+  const [ann, eve] = await app.users('ann', 'eve');
+  await app.createGroup('club', ['ann', 'bo', 'eve']);
+  const held = holdNext(receiver);
+  await eve.say(CLUB, 'spam');
+  await held.arrival();
+  await app.call('user/block', { userId: 'eve', minute: 60 });
+  held.fail();
+  assert.deepEqual(await reported(), []);
+
+  await app.call('user/unblock', { userId: 'eve' });
+  for (const text of ['second', 'third']) await ann.say(CLUB, text);
+
+  assert.deepEqual((await reported()).sort(), ['bo: second', 'eve: second']);
+});
+
 site.test('one request lists the members for whom a message is the oldest unread one', HOOK, async (app) => {
   const ann = await app.connect('ann');
   await app.createGroup('club', ['ann', 'bo', 'cy', 'di']);

@@ -64,6 +64,17 @@ impl Account {
         })
     }
 
+    /// When the admission of a user has last changed, for each reason.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn changes(view: View<'_>, user: &UserKey) -> Result<Vec<Timestamp>> {
+        let facts =
+            view.store.facts_of(&[FactKey::Banned(user.clone()), deactivation(user), removal(user)])?;
+        let end_of_ban = facts.first().and_then(|ban| ban.as_ref()?.time());
+        Ok(facts.iter().flatten().map(|fact| fact.at).chain(end_of_ban).collect())
+    }
+
     /// Whether the user is deactivated or removed. Unlike a ban, this does not end by itself.
     #[must_use]
     pub const fn is_gone(&self) -> bool {

@@ -4,7 +4,7 @@
 //! that fact as muted, so [`Level::Always`] is a record instead. Only this module knows both.
 
 use crate::{
-    account::{self, Account},
+    account::Account,
     contacts::groups,
     log::{ConversationSetting, Fact, FactKey, FactValue, GroupKey, Table},
     model::{Conversation, Flags, Kind, Message, Timestamp, UserKey, json},
@@ -106,8 +106,7 @@ impl Interest {
         let levels = conversation.map(|of| Levels::read(view, user, of)).transpose()?;
         let level = levels.map(Levels::effective).unwrap_or_default();
         let group = conversation.filter(|of| of.kind == Kind::Group && level.is_muted());
-        let group =
-            group.and_then(|of| user.sibling(&of.target).ok()).map(|key| GroupKey::new(Kind::Group, key));
+        let group = group.and_then(|of| GroupKey::named_by(user, of));
         Ok(Self {
             is_denied: Account::read(view, user)?.denies(now).is_some(),
             level,
@@ -126,8 +125,6 @@ impl Interest {
         sender: &str,
     ) -> Result<Vec<Timestamp>> {
         let keys = [
-            FactKey::Banned(user.clone()),
-            account::deactivation(user),
             FactKey::Blocked(user.clone(), sender.into()),
             FactKey::Conversation(
                 ConversationSetting::DoNotDisturb,
@@ -137,9 +134,9 @@ impl Interest {
             ),
             kind_key(user, of.kind.number()),
         ];
-        let facts = view.store.facts_of(&keys)?;
-        let end_of_ban = facts.first().and_then(|ban| ban.as_ref()?.time());
-        Ok(facts.iter().flatten().map(|fact| fact.at).chain(end_of_ban).collect())
+        let mut changes = Account::changes(view, user)?;
+        changes.extend(view.store.facts_of(&keys)?.iter().flatten().map(|fact| fact.at));
+        Ok(changes)
     }
 
     /// Whether the user's settings let a message of this sender and with this mention through.

@@ -68,10 +68,11 @@ pub fn of(
         return Ok(Vec::new());
     };
 
+    let group = GroupKey::named_by(&message.from, &message.conversation(&message.from));
     let mut reminders = Vec::new();
-    for user in receivers(view, message)?.into_iter().filter(|user| *user != message.from) {
+    for user in receivers(view, message, group.as_ref())?.into_iter().filter(|user| *user != message.from) {
         let conversation = message.conversation(&user);
-        let access = group(message).map(|group| read::access(view, &group, user.id())).transpose()?;
+        let access = group.as_ref().map(|group| read::access(view, group, user.id())).transpose()?;
         let receiver = Receiver {
             view,
             asker,
@@ -83,16 +84,11 @@ pub fn of(
     Ok(reminders)
 }
 
-fn group(message: &Message) -> Option<GroupKey> {
-    let key = message.from.sibling(&message.to).ok().filter(|_| !message.kind.is_between_two());
-    key.map(|key| GroupKey::new(message.kind, key))
-}
-
 /// The receiver of a private message, or the current members of a small group.
-fn receivers(view: View<'_>, message: &Message) -> Result<Vec<UserKey>> {
-    let ids = match group(message) {
+fn receivers(view: View<'_>, message: &Message, group: Option<&GroupKey>) -> Result<Vec<UserKey>> {
+    let ids = match group {
         None => vec![message.to.clone()],
-        Some(group) => match read::members(view, &group, "", MAX_MEMBERS)? {
+        Some(group) => match read::members(view, group, "", MAX_MEMBERS)? {
             (members, false) => members.into_iter().map(|(id, _)| id).collect(),
             (_, true) => Vec::new(),
         },
@@ -141,11 +137,12 @@ impl Receiver<'_> {
             && !self.has_answered(&earlier, later)?)
     }
 
-    /// Whether the user has joined, lifted a mute or the like between the turns of two messages. The first may then have had no reminder.
+    /// Whether the user has joined, or a mute, block or ban has ended, between the turns of two messages. The first may then have had no reminder.
     fn has_changed(&self, earlier: &Item, later: &Item) -> Result<bool> {
         let Some(message) = earlier.message() else { return Ok(false) };
         let user = self.reader.user();
         let mut changes = Interest::changes(self.view, user, &message.conversation(user), message.from.id())?;
+        changes.extend(Account::changes(self.view, &message.from)?);
         changes.extend(self.reader.group().and_then(|access| access.changes.joined()));
 
         let between = earlier.at().plus(self.asker.delay)..later.at().plus(self.asker.delay);

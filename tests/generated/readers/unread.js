@@ -26,7 +26,7 @@ async function checkCounts(check, account, session) {
   const pages = await allPages(check, session, { t: 'conversations', preview: true });
   const listed = pages.flatMap((page) => page.conversations).filter(({ unread }) => unread > 0);
   const own = [
-    check.need(await session.ask({ t: 'unread' }), 'unread').unread,
+    check.need(await session.ask({ t: 'unread', muted: false }), 'unread').unread,
     listed.map((one) => [one.kind, one.target, one.unread, one.first_unread]),
   ];
   const found = [

@@ -18,8 +18,8 @@ const PAGE: usize = 1_000;
 const PAGE_BYTES: usize = 16 << 20;
 
 call! {
-    /// Counts the unread messages of a user, as the user's own list does. `total` covers all conversations, muted ones included. Counts end
-    /// at 1,000.
+    /// Counts the unread messages of a user, as the user's own list does. `total` omits muted conversations, like the badge of the chat.
+    /// Counts end at 1,000.
     Counts("user/unread/query") {
         /// The user.
         user: UserKey = "userId",
@@ -39,7 +39,7 @@ impl Counts {
         let request = ListRequest { before, limit: PAGE, bytes: PAGE_BYTES, preview: true };
         let read = context.hub.read(move |view| {
             Ok((
-                read::all_unread(view, &self.user)?,
+                read::unmuted_unread(view, &self.user)?,
                 read::conversation_page(view, &self.user, request, &mut None)?,
             ))
         });
