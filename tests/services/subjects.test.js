@@ -5,7 +5,8 @@ import { until } from '../support/wait.js';
 import { CONTACTS, PUBLIC, Site, group, vendorText } from './support/apps.js';
 import { received, say, texts } from './support/wire.js';
 
-const site = new Site({ count: 2, settings: { 'groups.client_join': true } });
+const site = new Site({ count: 2 });
+const joinable = new Site({ settings: { 'groups.client_join': true } });
 
 const BIKE = group('bike');
 const SUBJECT = {
@@ -119,7 +120,7 @@ site.test('a group that all have left stays empty', {}, async (app) => {
   assert.deepEqual({ memberCount, leftUserIds }, { memberCount: 0, leftUserIds: ['ann', 'bo'] });
 });
 
-site.test('former members and strangers get no later subject, and cannot join', {}, async (app) => {
+site.test('former members and strangers get no later subject', {}, async (app) => {
   const [ann, bo, eve] = await app.users('ann', 'bo', 'eve');
   await prepare(app);
   await ann.say(BIKE, 'before');
@@ -136,11 +137,29 @@ site.test('former members and strangers get no later subject, and cannot join', 
   assert.doesNotMatch(await received(bo.device), /LATER/);
   assert.doesNotMatch(await received(eve.device), /LATER|Road/);
   assert.deepEqual(await texts(bo, BIKE), ['before']);
+});
 
-  assert.equal(await bo.outcome({ t: 'group_add', ...BIKE, users: ['bo'] }), 'not_allowed');
-  assert.equal(await eve.outcome({ t: 'group_add', ...BIKE, users: ['eve'] }), 'not_allowed');
+const joining = (id, where = BIKE) => ({ t: 'group_add', ...where, users: [id], name: 'Mine' });
+
+joinable.test('nobody joins the group, neither before nor after it is prepared', PUBLIC, async (app) => {
+  const [bo, eve] = await app.users('bo', 'eve');
+  assert.equal(await eve.outcome(joining('eve')), 'not_allowed');
+
+  await prepare(app);
+  await app.call('group/quit', { groupId: 'bike', userId: 'bo' });
+  assert.equal(await bo.outcome(joining('bo')), 'not_allowed');
+  assert.equal(await eve.outcome(joining('eve')), 'not_allowed');
+
   await app.createGroup('club', ['ann']);
-  assert.equal(await eve.outcome({ t: 'group_add', ...group('club'), users: ['eve'] }), 'ok');
+  assert.equal(await eve.outcome(joining('eve', group('club'))), 'ok');
+});
+
+joinable.test('an app whose users create groups by joining them cannot prepare one', {}, async (app) => {
+  const fields = { groupId: 'bike', userId: ['ann', 'bo'], ...SUBJECT };
+  await app.backend.refused('group/prepare', fields, /groups\.client_join/);
+
+  assert.equal(await subjectOf(app), null);
+  assert.equal(await (await app.connect('eve')).outcome(joining('eve')), 'ok');
 });
 
 site.test('later members read the history of a new group, but not that of an existing one', {}, async (app) => {
@@ -155,9 +174,8 @@ site.test('later members read the history of a new group, but not that of an exi
   assert.deepEqual([await texts(cy, BIKE), await texts(cy, group('club'))], [['early'], []]);
 });
 
-site.test('a user who has joined the id of a later group does not get into its conversation', {}, async (app) => {
-  const eve = await app.connect('eve');
-  await eve.ok({ t: 'group_add', ...BIKE, users: ['eve'], name: 'Bike' });
+site.test('an earlier member of the group does not get into its conversation unnoticed', {}, async (app) => {
+  await app.createGroup('bike', ['eve']);
 
   const fields = { groupId: 'bike', userId: ['ann', 'bo'], ...SUBJECT };
   await app.backend.refused('group/prepare', fields, /members whom userId does not list/);
@@ -358,7 +376,8 @@ site.test('a message to a deactivated peer is refused', {}, async (app) => {
   await app.call('user/deactivate', { userId: 'bo' });
   await prepare(app);
 
-  assert.equal(await ann.outcome(say(BIKE, 'hello')), 'blocked');
+  const { code, msg } = await ann.ask(say(BIKE, 'hello'));
+  assert.deepEqual([code, msg], ['blocked', 'bo has blocked the sender']);
 });
 
 site.test('only its user gets a remark, in a group with or without a subject', {}, async (app) => {

@@ -46,6 +46,8 @@ export class Cluster {
     for (const node of this.nodes) {
       const seeds = this.nodes.filter((other) => other !== node).map((other) => `127.0.0.1:${other.ports.advertised}`);
       const settings = {
+        // Without the policy, this setting and `group/prepare` exclude each other.
+        'groups.client_join': policy.isPublic,
         'mesh.seeds': seeds,
         'mesh.certs': certs,
         'push.gateway_url': this.receivers.url,

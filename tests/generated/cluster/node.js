@@ -20,7 +20,6 @@ const SETTINGS = {
   'limits.sessions_per_user': 1000,
   'sessions.drain_timeout': 2,
   'groups.room_rate': 100_000,
-  'groups.client_join': true,
   'groups.user_search': true,
   'groups.sample': false,
   'api.timezone': 0,

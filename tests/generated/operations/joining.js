@@ -132,6 +132,7 @@ export const JOINING = [
   ...forCallers({
     name: 'add oneself to a hosted group',
     weights: [0.7, 0],
+    fits: (policy) => policy.isPublic,
     choose: inHostedGroup((roles, account) => not(roles.member(account))),
     run(step, caller, group) {
       const { model, subject } = step;

@@ -5,6 +5,7 @@ use crate::context::Context;
 use hongyan_core::{
     model::UserKey,
     read::{self, Subject},
+    replica::Refused,
 };
 use hongyan_http_server::api::{
     call::{Outcome, call},
@@ -66,6 +67,11 @@ call! {
 
 impl Prepare {
     pub(crate) async fn run(self, context: Context) -> Outcome {
+        if context.options.client_join && !context.app.policy.is_public {
+            let why = "with groups.client_join, anybody could join a group just before it gets its subject. \
+                       Turn that setting off, or give the app policy = \"public\"";
+            return Err(Refused::NotAllowed(why).into());
+        }
         if self.title.0.trim().is_empty() {
             return Err(ApiError::missing("title"));
         }

@@ -243,21 +243,7 @@ async fn join_or_leave(session: &Arc<Session>, key: &GroupKey, users: &[UserKey]
     }
     let author = hongyan_hub::Author::silent(user.app());
     if joined {
-        // Such a group could hide a discussion from the back end, also one that the user creates later.
-        let is_reserved =
-            key.key.id().strip_prefix(DISCUSSION_PREFIX).is_some_and(|id| id.parse::<MessageId>().is_ok());
-        let group = key.clone();
-        if is_reserved && !session.hub.read(move |view| read::group_exists(view, &group)).await? {
-            return Err(ClientError::new(
-                Code::NotAllowed,
-                "this is the id of a discussion, which users join by invitation",
-            ));
-        }
-        // Its history is open, and its id easy to guess.
-        let group = key.clone();
-        if session.hub.read(move |view| read::subject(view, &group)).await?.is_some() {
-            return Err(managed_by_application());
-        }
+        check_joinable(session, key).await?;
         call(session, vec![(user.clone(), Request::MayJoin)]).await?;
         // Only the back end protects an imported member against a withdrawal.
         let (group, id) = (key.conversation(), user.clone());
@@ -268,6 +254,29 @@ async fn join_or_leave(session: &Arc<Session>, key: &GroupKey, users: &[UserKey]
         session.hub.remove_members(&author, key, users).await?;
     }
     Ok(Response::Answer(Answer::Done))
+}
+
+/// Fails if users cannot join this group without an owner by themselves.
+async fn check_joinable(session: &Session, key: &GroupKey) -> Result<()> {
+    // One read: `group/prepare` writes the subject first, so its group never exists without one.
+    let group = key.clone();
+    let read =
+        session.hub.read(move |view| Ok((read::group_exists(view, &group)?, read::subject(view, &group)?)));
+    let (exists, subject) = read.await?;
+
+    // The history of a group with a subject is open, and its id is easy to guess, even before the group exists.
+    if subject.is_some() || !exists && session.rights().policy().is_public {
+        return Err(managed_by_application());
+    }
+
+    // A new group could hide a discussion from the back end, also one that the user creates later.
+    let is_reserved =
+        key.key.id().strip_prefix(DISCUSSION_PREFIX).is_some_and(|id| id.parse::<MessageId>().is_ok());
+    if is_reserved && !exists {
+        let why = "this is the id of a discussion, which users join by invitation";
+        return Err(ClientError::new(Code::NotAllowed, why));
+    }
+    Ok(())
 }
 
 /// A page of the user's groups, or all of them without a `limit`.

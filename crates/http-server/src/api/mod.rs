@@ -83,6 +83,8 @@ pub struct Options {
     pub max_content: usize,
     /// Largest number of members of a group. Default: 100,000.
     pub max_members: usize,
+    /// Whether clients can join groups by themselves. Default: no.
+    pub client_join: bool,
     /// What the node adds to the apps' settings of contacts. Default: they are off unless an app turns them on.
     pub contacts: Mode,
 }
@@ -97,6 +99,7 @@ impl Default for Options {
             body_timeout: Duration::from_secs(30),
             max_content: params::MAX_CONTENT,
             max_members: 100_000,
+            client_join: false,
             contacts: Mode::of(&Config::default()),
         }
     }
@@ -109,6 +112,7 @@ impl Options {
         Self {
             max_content: config.limits.content,
             max_members: config.groups.max_members,
+            client_join: config.groups.client_join,
             contacts: Mode::of(config),
             ..Self::of(&config.api, &config.tokens)
         }

@@ -48,7 +48,7 @@ impl Preparation {
             return Err(Refused::NotAllowed("a hosted group cannot have a subject"));
         }
 
-        // Users may be able to join a group without a subject, and its id is easy to guess.
+        // Users may have joined the group by themselves while it had no subject.
         let old_subject = read::subject(view, group)?;
         if old_subject.is_none() && self.has_other_members(view)? {
             return Err(Refused::NotAllowed(
