@@ -122,7 +122,7 @@ impl Replica {
             Request::EnterRoomEverywhere(room) => self.enter_room_everywhere(turn, user, room)?,
             Request::LeaveRoom(session, room) => {
                 let at = self.clock.tick(turn.now);
-                self.rooms.leave(*session, room, at);
+                self.rooms.leave(*session, user.id(), room, at);
                 Answer::Done
             }
             Request::RoomMembers { room, limit, newest } => {

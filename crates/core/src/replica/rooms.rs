@@ -181,14 +181,14 @@ impl Rooms {
         true
     }
 
-    /// A session leaves a room. `at` is the time of the hybrid clock, here and below.
-    pub fn leave(&mut self, id: SessionId, key: &GroupKey, at: Timestamp) {
+    /// A session of `user` leaves a room. It may have ended since it has asked. `at` is the time of the hybrid clock, here and below.
+    pub fn leave(&mut self, id: SessionId, user: &str, key: &GroupKey, at: Timestamp) {
         let room = key.conversation();
-        let Some(entered) = self.entered.get_mut(&id) else { return };
-        entered.rooms.retain(|of| *of != room);
-        let user = entered.user.clone();
-        if self.is_last(room, id, &user) {
-            self.remove(room, &user, at, Some(RoomEventKind::Left));
+        if let Some(entered) = self.entered.get_mut(&id) {
+            entered.rooms.retain(|of| *of != room);
+        }
+        if self.is_last(room, id, user) {
+            self.remove(room, user, at, Some(RoomEventKind::Left));
         }
     }
 

@@ -33,7 +33,7 @@ fn the_total_counts_each_member_once_after_any_changes_at_any_nodes() {
 
             match rng.below(8) {
                 0 | 1 => _ = rooms.enter(session, id, &show(), false, now),
-                2 => rooms.leave(session, &show(), now),
+                2 => rooms.leave(session, id, &show(), now),
                 3 => rooms.close(now, session),
                 4 => _ = rooms.forget(node),
                 _ => {
@@ -71,4 +71,18 @@ fn a_member_stays_for_30_seconds_after_the_latest_session() {
     assert_eq!(total(&rooms), 1);
     rooms.tick(at(59), at(59));
     assert_eq!(total(&rooms), 0);
+}
+
+#[test]
+fn a_member_can_leave_in_the_last_request_of_a_session() {
+    let mut rooms = Rooms::new(HERE, 30);
+    for session in [SessionId(1), SessionId(2)] {
+        rooms.enter(session, "ann", &show(), false, START);
+    }
+
+    for (session, remaining) in [(SessionId(1), 1), (SessionId(2), 0)] {
+        rooms.close(START, session);
+        rooms.leave(session, "ann", &show(), START);
+        assert_eq!(total(&rooms), remaining);
+    }
 }
