@@ -13,7 +13,7 @@ import { AGENTS, ASSISTANT } from './staff.js';
 
 const QUEUE = Symbol('queue');
 const RETRY_MS = 5_000;
-const ASKS_FOR_AGENT = /\b(agent|human|person)\b|人工/i;
+const ASKS_FOR_AGENT = /\b(agent|human|a (real )?person)\b|人工(?!智能)/i;
 
 /** Stands in for a table of your database. @type {Map<string, Ticket>} */
 export const tickets = new Map();

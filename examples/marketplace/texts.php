@@ -14,6 +14,7 @@ const TEXTS = [
         'mail' => 'Mail',
         'aboutMail' => 'A real site would send these mails.',
         'mailSubject' => '%s has written to you about “%s”',
+        'noText' => '[A picture or a file]',
         'answer' => 'Read and answer',
     ],
     'zh' => [
@@ -29,6 +30,7 @@ const TEXTS = [
         'mail' => '邮件',
         'aboutMail' => '真实的网站会把这些邮件发送出去。',
         'mailSubject' => '%s 就“%s”给你发来了消息',
+        'noText' => '[图片或文件]',
         'answer' => '查看并回复',
     ],
 ];

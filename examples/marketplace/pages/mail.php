@@ -5,7 +5,7 @@
     <?php foreach (mails($user) as $mail): ?>
       <article class="card">
         <b><?= t('mailSubject', $mail['from'], $mail['about']) ?></b>
-        <pre><?= html($mail['text']) ?></pre>
+        <pre><?= $mail['text'] === '' ? t('noText') : html($mail['text']) ?></pre>
         <a href="/inbox"><?= t('answer') ?></a>
       </article>
     <?php endforeach ?>

@@ -136,7 +136,7 @@ describe('the marketplace', { skip: needs('php') }, () => {
 
     const page = await (await site.session('cy')).get('/mail');
     const texts = [...page.text.matchAll(/<pre>(.*)<\/pre>/g)].map(([, words]) => words);
-    assert.deepEqual(texts.sort(), ['', 'First']);
+    assert.deepEqual(texts.sort(), ['First', '[A picture or a file]']);
   });
 });
 
