@@ -117,7 +117,7 @@ export class Actions {
     const mayWrite = (/** @type {string} */ target) => rights.mayWrite({ kind: KIND.private, target });
     const mayJoin = page.hasContacts && rights.mayJoinGroups;
     const isHosted = mayJoin && page.sdk.contacts.settings?.create_groups;
-    this.withDialogs((dialogs) => dialogs.newChat(ui, this.#source, {
+    this.withDialogs((dialogs) => dialogs.newChat(ui, rights.mayFindPeople ? this.#source : null, {
       write: (user) => this.write(user),
       mayWrite,
       notes: mayWrite(people.me.id) ? () => this.write(people.me.id) : undefined,

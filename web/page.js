@@ -256,7 +256,7 @@ export class Page {
   stop() {
     this.#stopped = true;
     this.memory.keepUnsent();
-    for (const service of [this.sync, this.presence, this.changes, this.uploads, this.chat, this.contacts?.hosted]) service?.stop();
+    for (const service of [this.sync, this.presence, this.changes, this.uploads, this.chat, this.rooms, this.contacts?.hosted]) service?.stop();
     this.alerts.withdraw(() => true);
   }
 
@@ -291,11 +291,11 @@ export class Page {
       newer: () => chat.loadNewer(),
       newest: () => chat.leavePast(),
       atEnd: () => this.reading.read(),
-      isWatched: () => this.reading.isInView() && !chat.isCatchingUp,
+      isWatched: () => this.reading.showsArrivals() && !chat.isCatchingUp,
       greeting: () => (this.only || store.people.subject(store.open) ? ui.site.greeting : ''),
       ...messageActions(this),
     });
-    store.isFollowing = () => this.thread?.isFollowing ?? true;
+    store.heldId = () => this.thread?.heldId ?? null;
     this.settings = new SettingsView(ui, this.alerts, this.profile, this.host.showDevices, () => actions.ownCard());
     const slowMode = (this.slowMode = new SlowMode(ui, store));
     this.composer = new Composer(ui, {

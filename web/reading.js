@@ -8,6 +8,8 @@ const LOOK = 500;
 export class Reading {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #looking;
+  /** Whether the lower edge of the messages is in the window. The page around an element can push it out. */
+  #showsEdge = false;
 
   /** @param {import('./page.js').Page} page */
   constructor(page) {
@@ -20,6 +22,13 @@ export class Reading {
     this.page.client.addEventListener('live', () => this.read(), { signal });
     addEventListener('blur', () => this.#away(), { signal });
     document.addEventListener('visibilitychange', () => (document.hidden ? this.#away() : this.read()), { signal });
+
+    const observer = new IntersectionObserver((entries) => {
+      this.#showsEdge = entries.at(-1)?.isIntersecting === true;
+      this.read();
+    });
+    observer.observe(this.page.ui.byId('log-end', HTMLElement));
+    signal.addEventListener('abort', () => observer.disconnect());
   }
 
   /** Whether any part of the open conversation is on the screen. */
@@ -28,9 +37,14 @@ export class Reading {
     return !document.hidden && host.isVisible() && (!ui.narrow || root.dataset.screen === 'thread');
   }
 
+  /** Whether the place at which new messages appear is on the screen. */
+  showsArrivals() {
+    return this.#showsEdge && this.isInView();
+  }
+
   /** @returns {import('./service/chat.js').Attention} */
   attention() {
-    if (!this.isInView() || !this.page.thread?.isAtEnd) return 'away';
+    if (!this.showsArrivals() || !this.page.thread?.isAtEnd) return 'away';
     return document.hasFocus() ? 'reading' : 'visible';
   }
 

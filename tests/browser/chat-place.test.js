@@ -59,6 +59,28 @@ describe('the place in a chat', () => {
     await ann.leave();
   });
 
+  it('keeps the message that the user reads when a group has got more than a device receives', async (t) => {
+    const [kim, phone] = [await connect(t, 'kim'), await connect(t, 'jo')];
+    const { kind, target } = await kim.createGroup('Trip', ['jo']);
+    const write = (word, count) =>
+      Promise.all(range(count).map((n) => kim.send(text(`${word} ${n}.`, target, { kind }))));
+    await write('old', 30);
+    await phone.read(kind, target, (await phone.conversation(kind, target)).last.id);
+    const jo = await Person.login('Jo');
+    await jo.open('Trip');
+    await jo.message('old 5.').evaluate((li) => (li.closest('#log').scrollTop = li.offsetTop));
+    const [before] = await screen(jo);
+
+    await jo.context.setOffline(true);
+    await jo.page.locator('#banner', { hasText: 'No connection' }).waitFor();
+    await write('missed', 60);
+    await jo.context.setOffline(false);
+    await jo.page.getByRole('button', { name: '60 new messages' }).waitFor();
+    await jo.page.locator('.divider + .message', { hasText: 'missed 1.' }).waitFor();
+    assert.deepEqual((await screen(jo))[0], before);
+    await jo.leave();
+  });
+
   it('keeps the message and the unread count when a phone is turned', async (t) => {
     const [di, phone] = [await connect(t, 'di'), await connect(t, 'cy')];
     const words = 'This is a sentence of an ordinary length about our plans. '.repeat(3);

@@ -15,14 +15,17 @@ useChatPage();
 const token = (user) => Person.server.token(user, user[0].toUpperCase() + user.slice(1));
 const say = (from, to, words) => publish(from, to, 'RC:TxtMsg', { content: words });
 
-/** Opens a page whose warnings are in `warnings`, and whose frames of the type `visibility` are in `visibility`. */
+/** Opens a page that records its `warnings`, the types of the frames that it has `sent`, and its reports of `visibility`. */
 async function visit(t, body, options) {
   const head = `<script>
-    Object.assign(window, { warnings: [], visibility: [] });
+    Object.assign(window, { warnings: [], sent: [], visibility: [] });
     console.warn = (line) => warnings.push(line);
     const { send } = WebSocket.prototype;
     WebSocket.prototype.send = function (data) {
-      for (const { t, visible } of [JSON.parse(data)].flat()) if (t === 'visibility') visibility.push(visible);
+      for (const { t, visible } of [JSON.parse(data)].flat()) {
+        sent.push(t);
+        if (t === 'visibility') visibility.push(visible);
+      }
       send.call(this, data);
     };
   </script>`;
@@ -184,6 +187,33 @@ describe('the element in a site', () => {
     await ed.leave();
   });
 
+  it("leaves unread what arrives below the window's edge, and what a bot streams while the chat is closed", async (t) => {
+    const [bot, phone] = [await connect(t, 'bot'), await connect(t, 'gil')];
+    const unread = async () => (await phone.conversation(1, 'bot'))?.unread;
+    const above = '<div style="height: 45vh"></div>';
+    const gil = await visit(t, `${above}<hongyan-chat token="${await token('gil')}" with="bot"></hongyan-chat>`);
+    await gil.page.locator('#input').waitFor();
+    await bot.send(text('below the edge', 'gil'));
+    await gil.page.locator('.divider + .message', { hasText: 'below the edge' }).waitFor();
+    assert.equal(await unread(), 1);
+    await gil.page.evaluate('scrollTo(0, document.body.scrollHeight)');
+    await until(async () => (await unread()) === 0, 'the message is read');
+
+    await gil.run((chat) => chat.toggleAttribute('floating'));
+    await gil.run((chat) => chat.open());
+    const answer = bot.stream({ kind: 1, target: 'gil' });
+    answer.append('First');
+    await gil.message('First').waitFor();
+    await gil.run((chat) => chat.close());
+    answer.append('\n\nA further line.'.repeat(60));
+    await answer.finish();
+    await gil.event('unread', { total: 1 });
+    await gil.run((chat) => chat.open());
+    await gil.page.getByRole('button', { name: '1 new message' }).waitFor();
+    assert.equal(await unread(), 1);
+    await gil.leave();
+  });
+
   it("shows a room in compact rows, and the site's child in place of the text field while it may only read", async (t) => {
     const host = await connect(t, 'host');
     await host.joinRoom('show');
@@ -204,6 +234,10 @@ describe('the element in a site', () => {
     await flo.say('Hello');
     await until(() => host.texts().includes('Hello'), 'the message arrives');
     assert.equal(await login.isVisible(), false);
+
+    await flo.run((chat) => (chat.token = null));
+    assert.equal(await flo.page.evaluate("sent.includes('room_leave')"), true);
+    await until(async () => (await host.roomInfo('show')).total === 1, 'only the host is in the room');
     await flo.leave();
   });
 });

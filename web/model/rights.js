@@ -72,6 +72,16 @@ export class Rights {
     return !this.#scope || Object.keys(this.#scope.rooms).length > 0;
   }
 
+  /** Whether the user can begin a chat with anybody whom a search finds. */
+  get mayFindPeople() {
+    return this.grants('contacts') || this.#scope?.private === true;
+  }
+
+  /** Whether the user can see who is in a chatroom. @param {Place} room */
+  mayListPeople(room) {
+    return !this.forbids('open_rooms') || this.moderates(room);
+  }
+
   /** Whether the user can create hosted groups, join them, and invite to them. */
   get mayJoinGroups() {
     return this.grants('contacts') && this.grants('groups');
@@ -125,7 +135,7 @@ export class Rights {
 
   /** The functions of the chat that the session cannot use anywhere. @returns {import('../view/ui.js').Feature[]} */
   get withheld() {
-    const mayBegin = this.grants('contacts') || this.#scope?.private === true || this.mayEnterRooms;
+    const mayBegin = this.mayFindPeople || this.mayEnterRooms;
     /** @type {[import('../view/ui.js').Feature, boolean][]} */
     const features = [
       ['new-chat', mayBegin],

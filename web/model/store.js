@@ -43,8 +43,8 @@ export class Store extends EventTarget {
   open = '';
   /** Where the list continues on the server; '': all conversations are loaded. */
   nextConversations = '';
-  /** Whether the view follows the newest message of the open conversation. @type {() => boolean} */
-  isFollowing = () => true;
+  /** The message of the open conversation at which the view stays. null: it follows the newest one. @type {() => string | null} */
+  heldId = () => null;
 
   /** @param {'list' | 'thread' | 'people'} part @param {string} [key] */
   #changed(part, key = '') {
@@ -108,6 +108,8 @@ export class Store extends EventTarget {
     if (s.peer_read > c.peerRead) c.peerRead = s.peer_read;
     Object.assign(c, { unread: s.unread, partial: s.unread_partial === true, firstUnread: s.first_unread ?? '' });
     Object.assign(c, { mention: s.mention ?? '', dnd: s.dnd === true, pinned: s.pinned === true });
+    // Another device may have read the first of the messages below the divider.
+    if (c.unread && this.threads.get(c.key)?.divider) this.placeDivider(c.key);
     this.#bothChanged(c.key);
     return current;
   }
@@ -350,7 +352,7 @@ export class Store extends EventTarget {
     const isOpen = t.key === this.open;
     // A page that is being loaded has to adjoin the oldest message.
     if (t.loading === 'busy' || t.detached) return;
-    if (isOpen && !this.isFollowing()) {
+    if (isOpen && this.heldId() !== null) {
       if (t.items.length > MAX_OPEN) t.detached = newestId(t);
       return;
     }

@@ -28,6 +28,7 @@ export function admit(client, store, key) {
 /** @param {import('../model/types.js').Client} client @param {import('../model/store.js').Store} store @param {string} key @param {() => unknown} prepare */
 async function join(client, store, key, prepare) {
   const { kind, target } = parseKey(key);
+  await connection(client);
   await prepare();
 
   for (let attempt = 0; ; attempt++) {
@@ -43,4 +44,10 @@ async function join(client, store, key, prepare) {
   store.people.setGroup(key, { member: true });
   for (const part of /** @type {const} */ (['members', 'thread'])) store.outdate(part, key);
   store.outdate('groups');
+}
+
+/** Waits while the client tries to connect, because the site is then out of reach, too. @param {import('../model/types.js').Client} client */
+async function connection(client) {
+  while (client.state === 'connecting' || client.state === 'waiting')
+    await new Promise((resolve) => client.addEventListener('state', resolve, { once: true }));
 }

@@ -63,7 +63,7 @@ export class Chat extends EventTarget {
   isStarted = false;
   /** Whether the session still receives what it has missed. */
   isCatchingUp = false;
-  /** The only conversation is opened before its unread count is known. @type {Promise<void> | undefined} */
+  /** The requests for unread counts that are missing or too low. A thread is not loaded without its count. @type {Promise<unknown> | undefined} */
   #counted;
   /** Key of the only conversation that is shown; '': all. */
   only = '';
@@ -122,11 +122,19 @@ export class Chat extends EventTarget {
     const blocks = this.loadBlocks();
     blocks.catch(() => {}); // awaited below, unless the list fails first
     const listed = this.loadList();
-    if (this.only) this.#counted = listed.catch(() => {});
+    this.#awaitCount(listed);
     await listed;
     this.store.dropCached();
     await blocks;
     this.isStarted = true;
+  }
+
+  /** @param {Promise<unknown>} request */
+  #awaitCount(request) {
+    const counted = Promise.allSettled([this.#counted, request]).then(() => {
+      if (this.#counted === counted) this.#counted = undefined;
+    });
+    this.#counted = counted;
   }
 
   /** Loads the conversations that are shown. */
@@ -145,10 +153,18 @@ export class Chat extends EventTarget {
 
   /** Replaces the messages of a conversation, because some are missing or outdated. @param {string} key */
   reloadThread(key) {
+    const held = this.#heldId();
     this.#loads.set(key, (this.#loads.get(key) ?? 0) + 1);
     this.store.forgetThread(key);
     this.store.outdate('conversation', key);
-    if (key === this.store.open) this.#loadNewest(key);
+    if (key !== this.store.open) return;
+    this.#awaitCount(this.list.loadOne(key));
+    this.#loadNewest(key, held);
+  }
+
+  /** The message that the user is reading, unless it is in an older part of the history. */
+  #heldId() {
+    return (!this.store.threads.get(this.store.open)?.detached && this.store.heldId()) || '';
   }
 
   /**
@@ -182,9 +198,10 @@ export class Chat extends EventTarget {
   /** Replaces all that the server has sent. */
   reload() {
     if (!this.store.people.me.id) return; // `start` loads everything
+    const held = this.#heldId();
     this.store.forget();
     this.refresh().catch(() => {});
-    if (this.store.open) this.#loadNewest(this.store.open);
+    if (this.store.open) this.#loadNewest(this.store.open, held);
   }
 
   #reconnected() {
@@ -226,14 +243,19 @@ export class Chat extends EventTarget {
     else if (!t.loaded && t.loading !== 'busy') this.#loadNewest(key);
   }
 
-  /** Loads the newest messages, back to the first unread one. Each page is shown when it arrives. @param {string} key */
-  async #loadNewest(key) {
+  /**
+   * Loads the newest messages, back to the first unread one. Each page is shown when it arrives.
+   *
+   * @param {string} key
+   * @param {string} [held] id of a message that the thread also has to reach
+   */
+  async #loadNewest(key, held = '') {
     const c = this.store.conversations.get(key);
     if (!c) return;
     const turn = (this.#loads.get(key) ?? 0) + 1;
     this.#loads.set(key, turn);
     const t = this.store.thread(key);
-    const limit = Math.min(MAX_PAGE, Math.max(PAGE, c.unread + 5));
+    const limit = held ? MAX_PAGE : Math.min(MAX_PAGE, Math.max(PAGE, c.unread + 5));
     try {
       for (let before, loaded = 0; ; ) {
         this.store.setLoading(key, 'busy');
@@ -244,7 +266,8 @@ export class Chat extends EventTarget {
         loaded += messages.length;
         before = messages[0]?.id;
         this.store.addHistory(key, messages, more);
-        if (!before || loaded >= MAX_OPENED || hasAllUnread(t, c)) return this.store.addHistory(key, [], more, true);
+        const hasHeld = !held || !more || before <= held;
+        if (!before || loaded >= MAX_OPENED || (hasHeld && hasAllUnread(t, c))) return this.store.addHistory(key, [], more, true);
         if (key !== this.store.open) return this.store.forgetThread(key);
       }
     } catch (e) {

@@ -59,6 +59,12 @@ export class Rooms extends EventTarget {
     this.store.removeConversation(keyOf(KIND.room, target));
   }
 
+  /** Leaves all rooms before the session ends. The server would otherwise count the user for another 30 s. */
+  stop() {
+    for (const { kind, target } of this.store.conversations.values())
+      if (kind === KIND.room) this.client.leaveRoom(target).catch(() => {});
+  }
+
   /** Updates the number of members. @param {string} key */
   async count(key) {
     if (key !== this.store.open) return;

@@ -36,7 +36,7 @@ test('a chatroom keeps its newest messages, the names of their senders, and what
 
 test('a reader of older messages keeps them, and the new ones wait on the server', () => {
   const store = inRoom();
-  store.isFollowing = () => false;
+  store.heldId = () => 'm001';
   for (let n = 1; n <= 4100; n++) store.addMessage(cheer(n), false);
   const { items, detached } = store.thread(ROOM);
   assert.deepEqual([items[0].from, items.length, detached], ['fan1', 4001, items.at(-1).id]);

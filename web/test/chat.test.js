@@ -184,6 +184,42 @@ test('after a gap, the open conversation is loaded again', async (t) => {
   assert.equal(store.thread(BO).more, true);
 });
 
+for (const [event, detail] of [['gap', { kind: 1, target: 'bo', missed: 5, since: 'm004' }], ['reset', {}]]) {
+  test(`after a ${event}, the thread reaches back to the first message that the server counts as unread`, async (t) => {
+    const { client, store, chat } = await started(t);
+    client.pages.push({ messages: [message(2), message(3)], more: false });
+    chat.openConversation(BO);
+    await settle();
+    chat.markRead();
+    await settle();
+
+    // The count arrives after the first page.
+    let count;
+    const counted = new Promise((resolve) => (count = resolve));
+    const entry = { kind: 1, target: 'bo', unread: 4, first_unread: 'm006', last: message(9) };
+    client.answers.conversation = () => counted.then(() => entry);
+    client.answers.conversations = () => counted.then(() => ({ conversations: [entry], more: false }));
+    client.pages.push({ messages: [message(8), message(9)], more: true }, { messages: [message(6), message(7)], more: true });
+    client.emit(event, detail);
+    await settle();
+    count();
+    await settle();
+
+    assert.equal(store.thread(BO).divider, 'm006');
+  });
+}
+
+test('the divider moves past the messages that another device has read', async (t) => {
+  const { client, store, chat } = await started(t);
+  client.pages.push({ messages: [message(2), message(3)], more: false });
+  chat.openConversation(BO);
+  await settle();
+  assert.equal(store.thread(BO).divider, 'm002');
+
+  store.mergeConversation({ kind: 1, target: 'bo', unread: 1, first_unread: 'm003', last: message(3) });
+  assert.equal(store.thread(BO).divider, 'm003');
+});
+
 test('new messages are announced once, and not those of the start', async (t) => {
   const { client, chat } = await started(t);
   const heard = [];

@@ -16,7 +16,7 @@ import { Search } from '../service/search.js';
 import { en } from '../texts/moderation-en.js';
 import { zh } from '../texts/moderation-zh.js';
 import { isMedia } from '../view/attachments.js';
-import { canWrite } from '../view/header.js';
+import { canWrite, hasInfo } from '../view/header.js';
 import { actionsOf } from '../view/message.js';
 import { annsStore, error, FakeClient, groupMessage, message, rowActions, settle, ui } from './support/client.js';
 
@@ -272,4 +272,10 @@ test('each refusal by a policy or a scope has a text, and the dialogs have their
 
   const parameters = (table) => Object.entries(table).map(([key, text]) => [key, new Set(text.match(/\{\w+/gu))]);
   assert.deepEqual(parameters(zh), parameters(en));
+});
+
+test('the people in a chatroom are offered only to those who may list them', () => {
+  const offers = (granted) => hasInfo(storeWith(granted), { kind: 4, target: 'show' });
+  const [member, moderator] = ['write', 'moderate'].map((show) => scoped({ rooms: { show } }));
+  assert.deepEqual([null, PUBLIC, member, moderator].map(offers), [true, false, false, true]);
 });

@@ -116,6 +116,21 @@ test('the first messages wait for one call of prepare and for the membership, an
   assert.deepEqual(people.subject(KEY), { title: 'Sold' });
 });
 
+test('a first message that is written offline waits for the connection before it calls prepare', async (t) => {
+  const prepare = t.mock.fn(async () => (node.group = { name: 'Bike' }));
+  const { client, chat, node, sent } = await opened(t, null, { prepare });
+  const become = (state) => client.emit('state', { state: (client.state = state) });
+  become('waiting');
+  chat.send('RC:TxtMsg', { content: 'Hello' });
+  become('connecting');
+  await pass(t, 1000);
+  assert.equal(prepare.mock.callCount(), 0);
+
+  become('connected');
+  await pass(t, 1000);
+  assert.deepEqual(sent(), ['Hello']);
+});
+
 test('the first file is uploaded after prepare', async (t) => {
   const { client, store, chat, node, sent } = await opened(t, null, { prepare: async () => {} });
   client.upload = t.mock.fn(async () => ({ url: 'https://files.example/1' }));

@@ -148,7 +148,6 @@ export class GroupInfo {
   #members({ users, total, more, admin, open }) {
     const { t } = this.ui;
     const { rights } = this.store;
-    if (this.isRoom && rights.forbids('open_rooms') && !rights.moderates(this.conversation)) return null;
     const isAdmin = admin === this.store.people.me.id;
     const sorted = [...users].sort((a, b) => Number(b === admin) - Number(a === admin));
     return h('section', {},

@@ -52,7 +52,10 @@ export function drawHeader(ui, store, actions) {
 export const canWrite = (store, c) => c.kind !== KIND.system && !store.people.isFormer(c) && store.rights.mayWrite(c) && !c.isMuted;
 
 /** Whether there is a dialog with members. @param {Store} store @param {Conversation} c */
-export const hasInfo = (store, c) => c.kind === KIND.room || (hasMembers(c) && !store.people.isFormer(c) && !store.people.isProposed(c.key));
+export function hasInfo({ people, rights }, c) {
+  if (c.kind === KIND.room) return rights.mayListPeople(c);
+  return hasMembers(c) && !people.isFormer(c) && !people.isProposed(c.key);
+}
 
 /** Whether it is with one other user. @param {Store} store @param {Conversation} c */
 export const hasCard = (store, c) => store.people.partner(c) !== '' && !store.people.isNotes(c);

@@ -137,6 +137,7 @@ function conversation(isPage) {
         h('div', { id: 'log-head', class: 'log-head' }),
         h('ol', { id: 'rows', class: 'rows' }),
       ),
+      h('div', { id: 'log-end', class: 'log-end' }),
       h('button', { type: 'button', id: 'pill', class: 'pill', hidden: true }),
     ),
     h('p', { id: 'notice', class: 'notice', hidden: true }),

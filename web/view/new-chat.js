@@ -23,7 +23,7 @@ const NAME_LENGTH = 60;
 
 /**
  * @param {Ui} ui
- * @param {PeopleSource} source
+ * @param {PeopleSource | null} source null: the user cannot begin chats with people
  * @param {{write(id: string): void, mayWrite(id: string): boolean, notes?(): void, group?(): void, groups(): void, room?(): void, link?(): void}} actions
  *   `write` opens the chat with a user; `link` joins a hosted group
  */
@@ -34,20 +34,20 @@ export function newChat(ui, source, actions) {
     el.close();
     action();
   };
-  const picker = new PeoplePicker(ui, {
+  const picker = source && new PeoplePicker(ui, {
     source,
     choose: (person) => then(() => actions.write(person.id))(),
     unknown: (id) => fitsId(id) && actions.mayWrite(id) && h('button', { type: 'button', class: 'link', onclick: then(() => actions.write(id)) }, t('new.anyway')),
   });
-  const el = dialog(ui, 'picker-dialog', t('new.title'), picker.element,
-    h('div', { class: 'starts' },
-      actions.group && h('button', { type: 'button', class: 'start', onclick: then(actions.group) }, icon('people'), t('new.group')),
-      h('button', { type: 'button', class: 'start', onclick: then(actions.groups) }, icon('list'), t('new.groups')),
-      actions.link && h('button', { type: 'button', class: 'start', onclick: then(actions.link) }, icon('link'), t('link.join')),
-      actions.room && h('button', { type: 'button', class: 'start', onclick: then(actions.room) }, icon('room'), t('new.room')),
-      actions.notes && h('button', { type: 'button', class: 'start', onclick: then(actions.notes) }, icon('bookmark'), t('notes'))));
-  picker.status.before(/** @type {Element} */ (el.element.querySelector('.starts')));
-  picker.input.focus();
+  const starts = h('div', { class: 'starts' },
+    actions.group && h('button', { type: 'button', class: 'start', onclick: then(actions.group) }, icon('people'), t('new.group')),
+    h('button', { type: 'button', class: 'start', onclick: then(actions.groups) }, icon('list'), t('new.groups')),
+    actions.link && h('button', { type: 'button', class: 'start', onclick: then(actions.link) }, icon('link'), t('link.join')),
+    actions.room && h('button', { type: 'button', class: 'start', onclick: then(actions.room) }, icon('room'), t('new.room')),
+    actions.notes && h('button', { type: 'button', class: 'start', onclick: then(actions.notes) }, icon('bookmark'), t('notes')));
+  const el = dialog(ui, 'picker-dialog', t('new.title'), picker?.element ?? starts);
+  picker?.status.before(starts);
+  picker?.input.focus();
 }
 
 /**

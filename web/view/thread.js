@@ -110,6 +110,11 @@ export class ThreadView {
     return !this.#anchor.place;
   }
 
+  /** The id of the message at which the view stays otherwise. */
+  get heldId() {
+    return this.#anchor.place?.id ?? null;
+  }
+
   /** Whether the user sees the newest message that is drawn. */
   get isAtEnd() {
     return this.isFollowing && this.#isPlaced;
@@ -154,8 +159,12 @@ export class ThreadView {
     if (!thread || !conversation) return;
 
     // The messages were replaced by newer ones.
-    const held = this.#anchor.place?.id;
+    const held = this.heldId;
     if (held && thread.loaded && thread.more && thread.items[0]?.id > held) this.#anchor.place = null;
+
+    // The user has seen only the beginning of a streamed message.
+    const wasGrowing = this.#messages.some(({ id, li }) => id <= this.#passed && li.matches('.unfinished'));
+    if (wasGrowing && !this.actions.isWatched()) this.#passed = '';
 
     const unread = thread.loaded && dividerOf(thread, conversation);
     this.#unseen = (unread && thread.items.find(({ id, mine }) => !mine && id >= unread && id > this.#passed)?.id) || '';
