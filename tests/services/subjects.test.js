@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { until } from '../support/wait.js';
 import { CONTACTS, PUBLIC, Site, group, vendorText } from './support/apps.js';
+import { succeeds } from './support/features.js';
 import { received, say, texts } from './support/wire.js';
 
 const site = new Site({ count: 2 });
@@ -141,17 +142,23 @@ site.test('former members and strangers get no later subject', {}, async (app) =
 
 const joining = (id, where = BIKE) => ({ t: 'group_add', ...where, users: [id], name: 'Mine' });
 
-joinable.test('nobody joins the group, neither before nor after it is prepared', PUBLIC, async (app) => {
+joinable.test('in a public app, nobody joins a group that has a subject or could get one', PUBLIC, async (app) => {
   const [bo, eve] = await app.users('bo', 'eve');
-  assert.equal(await eve.outcome(joining('eve')), 'not_allowed');
+  await app.createGroup('club', ['ann']);
+  assert.deepEqual(await eve.outcomes(joining('eve'), joining('eve', group('club'))), ['not_allowed', 'not_allowed']);
 
   await prepare(app);
-  await app.call('group/quit', { groupId: 'bike', userId: 'bo' });
+  await bo.ok({ t: 'group_remove', ...BIKE, users: ['bo'] });
   assert.equal(await bo.outcome(joining('bo')), 'not_allowed');
-  assert.equal(await eve.outcome(joining('eve')), 'not_allowed');
+});
 
-  await app.createGroup('club', ['ann']);
-  assert.equal(await eve.outcome(joining('eve', group('club'))), 'ok');
+joinable.test('a group with a subject stays closed when its app loses the policy', PUBLIC, async (app) => {
+  await prepare(app);
+  await succeeds(app.node, 'app', 'set', app.key, 'policy=trusted');
+  await until(async () => !(await app.connect('eve')).welcome.rights, 'the node has the new setting');
+
+  const eve = await app.connect('eve');
+  assert.deepEqual(await eve.outcomes(joining('eve'), joining('eve', group('club'))), ['not_allowed', 'ok']);
 });
 
 joinable.test('an app whose users create groups by joining them cannot prepare one', {}, async (app) => {

@@ -258,14 +258,17 @@ async fn join_or_leave(session: &Arc<Session>, key: &GroupKey, users: &[UserKey]
 
 /// Fails if users cannot join this group without an owner by themselves.
 async fn check_joinable(session: &Session, key: &GroupKey) -> Result<()> {
-    // One read: `group/prepare` writes the subject first, so its group never exists without one.
+    // `group/prepare` relies on this. Its ids are easy to guess, and no check could keep a join from racing with it.
+    if session.rights().policy().is_public {
+        let why = "under the policy public, only the application adds users to a group without an owner";
+        return Err(ClientError::new(Code::NotAllowed, why));
+    }
+
     let group = key.clone();
     let read =
         session.hub.read(move |view| Ok((read::group_exists(view, &group)?, read::subject(view, &group)?)));
     let (exists, subject) = read.await?;
-
-    // The history of a group with a subject is open, and its id is easy to guess, even before the group exists.
-    if subject.is_some() || !exists && session.rights().policy().is_public {
+    if subject.is_some() {
         return Err(managed_by_application());
     }
 
