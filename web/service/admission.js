@@ -50,4 +50,7 @@ async function join(client, store, key, prepare) {
 async function connection(client) {
   while (client.state === 'connecting' || client.state === 'waiting')
     await new Promise((resolve) => client.addEventListener('state', resolve, { once: true }));
+
+  // Another user may have logged in to the site.
+  if (client.state !== 'connected') throw Object.assign(new Error('the session has ended'), { code: 'closed' });
 }

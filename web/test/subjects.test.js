@@ -121,6 +121,11 @@ test('a first message that is written offline waits for the connection before it
   const { client, chat, node, sent } = await opened(t, null, { prepare });
   const become = (state) => client.emit('state', { state: (client.state = state) });
   become('waiting');
+  chat.send('RC:TxtMsg', { content: 'Of an ended session' });
+  become('closed');
+  await settle();
+
+  become('waiting');
   chat.send('RC:TxtMsg', { content: 'Hello' });
   become('connecting');
   await pass(t, 1000);
