@@ -81,6 +81,28 @@ describe('the place in a chat', () => {
     await jo.leave();
   });
 
+  it('opens at the first of several pages of unread messages, without showing the last ones before', async (t) => {
+    const max = await connect(t, 'max');
+    await connect(t, 'lu');
+    await Promise.all(range(120).map((n) => max.send(text(`unread ${n}.`, 'lu'))));
+    const lu = await Person.login('Lu');
+    await lu.item('Max').locator('.badge', { hasText: '120' }).waitFor();
+    await lu.page.locator('#rows').evaluate((rows) => {
+      new MutationObserver(() => (window.first ??= rows.querySelector('.text')?.textContent)).observe(rows, {
+        childList: true,
+      });
+      const { send } = WebSocket.prototype;
+      // The page draws between two pages of the history.
+      WebSocket.prototype.send = function (data) {
+        setTimeout(() => send.call(this, data), 100);
+      };
+    });
+    await lu.open('Max');
+    await lu.page.locator('.divider').waitFor();
+    assert.equal(await lu.page.evaluate('window.first'), 'unread 1.');
+    await lu.leave();
+  });
+
   it('keeps the message and the unread count when a phone is turned', async (t) => {
     const [di, phone] = [await connect(t, 'di'), await connect(t, 'cy')];
     const words = 'This is a sentence of an ordinary length about our plans. '.repeat(3);

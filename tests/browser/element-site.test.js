@@ -206,9 +206,10 @@ describe('the element in a site', () => {
     await gil.message('First').waitFor();
     await gil.run((chat) => chat.close());
     answer.append('\n\nA further line.'.repeat(60));
-    await answer.finish();
-    await gil.event('unread', { total: 1 });
+    await gil.page.locator('.unfinished', { hasText: 'A further line.' }).waitFor({ state: 'attached' });
     await gil.run((chat) => chat.open());
+    await gil.page.locator('#pill').waitFor();
+    await answer.finish();
     await gil.page.getByRole('button', { name: '1 new message' }).waitFor();
     assert.equal(await unread(), 1);
     await gil.leave();

@@ -106,10 +106,11 @@ export class Store extends EventTarget {
     delete c.isUnlisted;
     this.#untouch(c);
     if (s.peer_read > c.peerRead) c.peerRead = s.peer_read;
+    const hasUnread = c.unread > 0 || s.unread > 0;
     Object.assign(c, { unread: s.unread, partial: s.unread_partial === true, firstUnread: s.first_unread ?? '' });
     Object.assign(c, { mention: s.mention ?? '', dnd: s.dnd === true, pinned: s.pinned === true });
-    // Another device may have read the first of the messages below the divider.
-    if (c.unread && this.threads.get(c.key)?.divider) this.placeDivider(c.key);
+    // Another device may have read messages below the divider.
+    if (hasUnread && this.threads.get(c.key)?.divider) this.placeDivider(c.key);
     this.#bothChanged(c.key);
     return current;
   }

@@ -153,18 +153,24 @@ export class Chat extends EventTarget {
 
   /** Replaces the messages of a conversation, because some are missing or outdated. @param {string} key */
   reloadThread(key) {
-    const held = this.#heldId();
+    const loadAgain = this.#keepPlace();
     this.#loads.set(key, (this.#loads.get(key) ?? 0) + 1);
     this.store.forgetThread(key);
     this.store.outdate('conversation', key);
     if (key !== this.store.open) return;
     this.#awaitCount(this.list.loadOne(key));
-    this.#loadNewest(key, held);
+    loadAgain();
   }
 
-  /** The message that the user is reading, unless it is in an older part of the history. */
-  #heldId() {
-    return (!this.store.threads.get(this.store.open)?.detached && this.store.heldId()) || '';
+  /** Returns a function that loads the open thread again, with the message that the user is reading now. */
+  #keepPlace() {
+    const key = this.store.open;
+    const held = this.store.heldId() ?? '';
+    if (!held || !this.store.threads.get(key)?.detached) return () => this.#loadNewest(key, held);
+
+    return async () => {
+      if ((await this.reach(held).catch(() => 'gone')) === 'gone') this.#loadNewest(key);
+    };
   }
 
   /**
@@ -198,10 +204,10 @@ export class Chat extends EventTarget {
   /** Replaces all that the server has sent. */
   reload() {
     if (!this.store.people.me.id) return; // `start` loads everything
-    const held = this.#heldId();
+    const loadAgain = this.#keepPlace();
     this.store.forget();
     this.refresh().catch(() => {});
-    if (this.store.open) this.#loadNewest(this.store.open, held);
+    if (this.store.open) loadAgain();
   }
 
   #reconnected() {
@@ -244,7 +250,7 @@ export class Chat extends EventTarget {
   }
 
   /**
-   * Loads the newest messages, back to the first unread one. Each page is shown when it arrives.
+   * Loads the newest messages, back to the first unread one.
    *
    * @param {string} key
    * @param {string} [held] id of a message that the thread also has to reach

@@ -218,6 +218,24 @@ test('the divider moves past the messages that another device has read', async (
 
   store.mergeConversation({ kind: 1, target: 'bo', unread: 1, first_unread: 'm003', last: message(3) });
   assert.equal(store.thread(BO).divider, 'm003');
+  store.mergeConversation({ kind: 1, target: 'bo', unread: 0, last: message(3) });
+  assert.equal(store.thread(BO).divider, '');
+});
+
+test('after a gap, an older part of the history stays open', async (t) => {
+  const { client, store, chat } = await started(t);
+  const old = message(1, { id: '0'.repeat(25) + '1' });
+  const around = () => [{ messages: [], more: false }, { messages: [old], more: true }];
+  client.pages.push({ messages: [message(2), message(3)], more: true }, ...around());
+  chat.openConversation(BO);
+  await settle();
+  await chat.reach(old.id);
+  store.heldId = () => old.id;
+
+  client.pages.push(...around());
+  client.emit('gap', { kind: 1, target: 'bo', missed: 5, since: 'm004' });
+  await settle();
+  assert.deepEqual([store.thread(BO).items.map((i) => i.id), store.thread(BO).detached], [[old.id], old.id]);
 });
 
 test('new messages are announced once, and not those of the start', async (t) => {

@@ -58,12 +58,21 @@ export class Anchor {
     return moved;
   }
 
+  /** Stays at what is on the screen. @param {boolean} [isUpwards] see `choose` */
+  hold(isUpwards = false) {
+    const place = this.choose(isUpwards);
+    if (!place) return;
+    this.#aim = this.#log.scrollTop;
+    this.place = place;
+  }
+
   /**
    * Chooses a message on the screen. One that begins near the upper edge is preferred, because the row above it may still grow.
    *
    * @param {boolean} [isUpwards] the user has scrolled up, and so has already seen what is below the photos that are loading
+   * @returns {Place | null}
    */
-  hold(isUpwards = false) {
+  choose(isUpwards = false) {
     const { scrollTop, clientHeight, clientWidth } = this.#log;
     const messages = this.#messages();
     const beginning = messages.filter(({ li }) => li.offsetTop >= scrollTop && li.offsetTop < scrollTop + clientHeight);
@@ -71,11 +80,10 @@ export class Anchor {
     const first = beginning[loading + 1];
     const isPreferred = first && (loading >= 0 || first.li.offsetTop < scrollTop + clientHeight / 3);
     const chosen = isPreferred ? first : (messages.findLast(({ li }) => li.offsetTop < scrollTop) ?? messages[0]);
-    if (!chosen) return;
+    if (!chosen) return null;
 
     const { key, id, li } = chosen;
-    this.#aim = scrollTop;
-    this.place = { key, id, offset: li.offsetTop - scrollTop, height: li.offsetHeight, width: clientWidth };
+    return { key, id, offset: li.offsetTop - scrollTop, height: li.offsetHeight, width: clientWidth };
   }
 
   /** Scrolls to the place. */

@@ -8,7 +8,7 @@
 import { isHidden } from '../model/blocked.js';
 import { countText } from '../model/conversation.js';
 import { around, rowsOf } from '../model/rows.js';
-import { dividerOf, newestId } from '../model/thread.js';
+import { dividerOf, hasAllUnread, newestId } from '../model/thread.js';
 import { Anchor } from './anchor.js';
 import { fill, focusIn, h, icon, morph } from './dom.js';
 import { replyGestures } from './gestures.js';
@@ -67,6 +67,8 @@ export class ThreadView {
   #passed = '';
   /** Id of the first unread message after that, or ''. */
   #unseen = '';
+  /** Where the view was when the user last saw a streamed message that was not finished. @type {import('./anchor.js').Place | null} */
+  #beforeGrowth = null;
   /** Whether the log had a height, and its thread was loaded, at the last change. */
   #isPlaced = false;
 
@@ -151,7 +153,7 @@ export class ThreadView {
       this.#drawn.clear();
       this.#messages = [];
       this.rows.replaceChildren();
-      this.#anchor.place = null;
+      this.#anchor.place = this.#beforeGrowth = null;
       this.#passed = this.#unseen = '';
       this.#isPlaced = this.#above = this.#below = false;
     }
@@ -162,13 +164,11 @@ export class ThreadView {
     const held = this.heldId;
     if (held && thread.loaded && thread.more && thread.items[0]?.id > held) this.#anchor.place = null;
 
-    // The user has seen only the beginning of a streamed message.
-    const wasGrowing = this.#messages.some(({ id, li }) => id <= this.#passed && li.matches('.unfinished'));
-    if (wasGrowing && !this.actions.isWatched()) this.#passed = '';
-
     const unread = thread.loaded && dividerOf(thread, conversation);
     this.#unseen = (unread && thread.items.find(({ id, mine }) => !mine && id >= unread && id > this.#passed)?.id) || '';
-    this.#reconcile(thread, conversation, this.#anchor.place?.id ?? this.#unseen);
+    // The newest messages arrive first. If they were shown, the view would then jump back to the first unread one.
+    const isOpening = !thread.loaded && thread.loading !== 'failed' && !hasAllUnread(thread, conversation);
+    this.#reconcile(isOpening ? { ...thread, items: [] } : thread, conversation, this.heldId ?? this.#unseen);
     drawLogHead(this.ui, this.store.people, conversation, thread, this.actions);
     this.#settle();
   }
@@ -288,7 +288,7 @@ export class ThreadView {
   /** The user has chosen to skip to the newest message. The next drawing shows it. */
   follow() {
     this.#anchor.track();
-    this.#anchor.place = null;
+    this.#anchor.place = this.#beforeGrowth = null;
     this.#pass(this.store.conversations.get(this.#key)?.last?.id);
   }
 
@@ -326,15 +326,30 @@ export class ThreadView {
   #settle() {
     const anchor = this.#anchor;
     this.#isPlaced = this.log.clientHeight > 0 && Boolean(this.#version);
+    if (this.#isPlaced) this.#stopInStream();
     const stops = this.#isPlaced && this.isFollowing && this.#unseen > this.#passed;
     if (stops) anchor.place = { key: '', id: this.#unseen, offset: DIVIDER };
     anchor.restore();
 
     if (this.#isPlaced && this.#hasEnd && anchor.rest < 2) anchor.place = null;
     if (stops && !this.isFollowing) this.store.placeDivider(this.#key);
-    if (this.hasShownAll && this.actions.isWatched()) this.#pass(this.#newest);
+    if (this.hasShownAll && this.actions.isWatched()) {
+      this.#pass(this.#newest);
+      this.#beforeGrowth = this.rows.querySelector('.unfinished') && anchor.choose();
+    }
     this.#drawPill();
     this.#loadMore();
+  }
+
+  /** Stays in a streamed message if more than a screen has been added since the user saw it. */
+  #stopInStream() {
+    const anchor = this.#anchor;
+    if (this.isFollowing && this.#beforeGrowth) {
+      anchor.place = this.#beforeGrowth;
+      anchor.restore();
+      if (anchor.rest < this.log.clientHeight) anchor.place = null;
+    }
+    if (!this.isFollowing) this.#beforeGrowth = null;
   }
 
   #resized() {
