@@ -121,6 +121,26 @@ describe('the place in a chat', () => {
     await cy.leave();
   });
 
+  it("follows a streamed answer when a phone's keyboard opens", async (t) => {
+    const [bot, phone] = [await connect(t, 'bot'), await connect(t, 'ned')];
+    await bot.send(text('Ask me', 'ned'));
+    const ned = await Person.login('Ned', UPRIGHT);
+    await ned.open('Bot');
+    const answer = bot.stream({ kind: 1, target: 'ned' });
+    for (const n of range(4)) {
+      answer.append(`part ${n}.${'\n\nA line.'.repeat(6)}\n\n`);
+      await ned.message(`part ${n}.`).waitFor();
+      await screen(ned);
+    }
+
+    await ned.page.setViewportSize({ width: 375, height: 300 });
+    await screen(ned);
+    assert.equal(await ned.page.locator('#pill').isVisible(), false);
+    await answer.finish();
+    await until(async () => (await unread(phone, 'bot')) === 0, 'the answer is read');
+    await ned.leave();
+  });
+
   it('keeps the text in its place while photos above it load, and the end while the user types lines', async (t) => {
     const device = await connect(t, 'eve');
     const fay = await connect(t, 'fay');

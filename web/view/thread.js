@@ -8,7 +8,7 @@
 import { isHidden } from '../model/blocked.js';
 import { countText } from '../model/conversation.js';
 import { around, rowsOf } from '../model/rows.js';
-import { dividerOf, hasAllUnread, newestId } from '../model/thread.js';
+import { dividerOf, newestId } from '../model/thread.js';
 import { Anchor } from './anchor.js';
 import { fill, focusIn, h, icon, morph } from './dom.js';
 import { replyGestures } from './gestures.js';
@@ -37,7 +37,7 @@ const itemOf = (row) => ('item' in row ? row.item : undefined);
 /** @param {Element} li */
 const sizeOf = (li) => 1 + li.querySelectorAll('*').length;
 /** Changes with the messages of a thread. @param {import('../model/types.js').Thread} [thread] */
-const versionOf = (thread) => thread?.loaded && `${thread.key} ${thread.items.length} ${newestId(thread)}`;
+const versionOf = (thread) => thread?.loaded && `${thread.key} ${thread.items.length} ${newestId(thread)} ${thread.items.some((i) => i.unfinished)}`;
 
 /**
  * @typedef {object} ScrollActions
@@ -67,7 +67,11 @@ export class ThreadView {
   #passed = '';
   /** Id of the first unread message after that, or ''. */
   #unseen = '';
-  /** Where the view was when the user last saw a streamed message that was not finished. @type {import('./anchor.js').Place | null} */
+  /**
+   * The place and the height of the view when the user last saw a streamed message that was not finished.
+   *
+   * @type {{place: import('./anchor.js').Place | null, height: number} | null}
+   */
   #beforeGrowth = null;
   /** Whether the log had a height, and its thread was loaded, at the last change. */
   #isPlaced = false;
@@ -167,8 +171,9 @@ export class ThreadView {
     const unread = thread.loaded && dividerOf(thread, conversation);
     this.#unseen = (unread && thread.items.find(({ id, mine }) => !mine && id >= unread && id > this.#passed)?.id) || '';
     // The newest messages arrive first. If they were shown, the view would then jump back to the first unread one.
-    const isOpening = !thread.loaded && thread.loading !== 'failed' && !hasAllUnread(thread, conversation);
-    this.#reconcile(isOpening ? { ...thread, items: [] } : thread, conversation, this.heldId ?? this.#unseen);
+    const isOpening = !thread.loaded && thread.loading !== 'failed';
+    const items = isOpening ? thread.items.filter(({ cached, state }) => cached || state !== 'sent') : thread.items;
+    this.#reconcile({ ...thread, items }, conversation, this.heldId ?? this.#unseen);
     drawLogHead(this.ui, this.store.people, conversation, thread, this.actions);
     this.#settle();
   }
@@ -335,7 +340,7 @@ export class ThreadView {
     if (stops && !this.isFollowing) this.store.placeDivider(this.#key);
     if (this.hasShownAll && this.actions.isWatched()) {
       this.#pass(this.#newest);
-      this.#beforeGrowth = this.rows.querySelector('.unfinished') && anchor.choose();
+      this.#beforeGrowth = this.rows.querySelector('.unfinished') && { place: anchor.choose(), height: this.log.clientHeight };
     }
     this.#drawPill();
     this.#loadMore();
@@ -345,9 +350,10 @@ export class ThreadView {
   #stopInStream() {
     const anchor = this.#anchor;
     if (this.isFollowing && this.#beforeGrowth) {
-      anchor.place = this.#beforeGrowth;
+      anchor.place = this.#beforeGrowth.place;
       anchor.restore();
-      if (anchor.rest < this.log.clientHeight) anchor.place = null;
+      // The earlier height counts, because a keyboard that has opened since hides only what the user has seen.
+      if (anchor.rest < this.#beforeGrowth.height) anchor.place = null;
     }
     if (!this.isFollowing) this.#beforeGrowth = null;
   }
