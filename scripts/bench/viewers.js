@@ -31,6 +31,8 @@ const { few, many, arrival, seconds, rate, writers } = options({
 });
 const ROOM = 'show';
 const AWAY_MS = 3_000;
+/** Late messages keep this distance, because the room would discard a burst. */
+const MIN_GAP_MS = 100;
 /** The default rates of a session. All viewers have the same address. */
 const SETTINGS = {
   'limits.sends_per_second': 100,
@@ -59,7 +61,7 @@ class Writers {
   async write(start) {
     const answers = [];
     while (this.sent < (arrival + seconds) * rate) {
-      await sleepUntil(start + (this.sent * 1_000) / rate);
+      await sleepUntil(Math.max(start + (this.sent * 1_000) / rate, performance.now() + MIN_GAP_MS));
       answers.push(this.users[this.sent % writers].ok(say(room(ROOM), `${this.sent++}`)));
     }
     await Promise.all(answers);
@@ -127,6 +129,7 @@ async function measure(app, count) {
       'in all': cpuWhenEmpty - cpuBefore,
     },
     lateMs,
+    entryMs: Math.max(...viewers.map((viewer) => viewer.slowestEntry)),
     sent: chat.sent,
     requests: viewers.reduce((sum, viewer) => sum + viewer.requests, 0),
     missing: countMissing(),
@@ -165,6 +168,7 @@ for (const phase of Object.keys(results[0].cpu)) {
 }
 printFigure('messages', ({ sent }) => sent);
 printFigure('requests of viewers', ({ requests }) => requests);
+printFigure('slowest entry of a viewer, s', ({ entryMs }) => (entryMs / 1_000).toFixed(1));
 printFigure('end of the run behind its schedule, s', ({ lateMs }) => (Math.max(0, lateMs) / 1_000).toFixed(1));
 printFigure('messages that viewers lack', ({ missing }) => missing);
 printFigure('errors of viewers', ({ failures }) => failures.length);

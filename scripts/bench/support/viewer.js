@@ -26,6 +26,8 @@ export class Viewer {
   requests = 0;
   /** The codes of errors, and of sessions that the node has ended. @type {string[]} */
   failures = [];
+  /** The longest time that it has needed to enter the room, ms. */
+  slowestEntry = 0;
   /** The number of the first message that it has to get. */
   #first = Infinity;
   /** @type {Set<number>} */
@@ -81,10 +83,12 @@ export class Viewer {
 
   /** @param {number} count of the messages that it requests */
   async #enter(count) {
+    const began = performance.now();
     await this.#connect();
     this.#ask({ t: 'profile' });
     this.#ask({ t: 'blocks' });
     const { messages = [], total = 0 } = await this.#ask({ t: 'room_join', target: this.room, count });
+    this.slowestEntry = Math.max(this.slowestEntry, performance.now() - began);
     this.#total = total;
     this.#show(messages);
 
