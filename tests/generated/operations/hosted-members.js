@@ -194,7 +194,9 @@ export const HOSTED_MEMBERS = [
       if (roles.exists === NO && model.membership(subject, group).value !== NO) return undefined;
       if (!caller.device) return removeAsBackEnd(step, caller, group);
       const was = roles.member(subject);
-      const frame = step.random.chance(0.7)
+      // `group_remove` needs `groups.client_join`, which only the nodes of a public app have.
+      const isOwnRequest = step.random.chance(0.7) || !model.policy.isPublic;
+      const frame = isOwnRequest
         ? { t: 'hosted_leave', target: group.target }
         : { t: 'group_remove', ...group.address(), users: [subject.id] };
       return act(step, caller, {
