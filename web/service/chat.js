@@ -253,7 +253,7 @@ export class Chat extends EventTarget {
    * Loads the newest messages, back to the first unread one.
    *
    * @param {string} key
-   * @param {string} [held] id of a message that the thread also has to reach
+   * @param {string} [held] id of the message that the user is reading. Loading continues back to it
    */
   async #loadNewest(key, held = '') {
     const c = this.store.conversations.get(key);

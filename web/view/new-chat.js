@@ -23,7 +23,7 @@ const NAME_LENGTH = 60;
 
 /**
  * @param {Ui} ui
- * @param {PeopleSource | null} source null: the user cannot begin chats with people
+ * @param {PeopleSource | null} source finds users. If null, the dialog has no search field
  * @param {{write(id: string): void, mayWrite(id: string): boolean, notes?(): void, group?(): void, groups(): void, room?(): void, link?(): void}} actions
  *   `write` opens the chat with a user; `link` joins a hosted group
  */

@@ -137,7 +137,8 @@ impl Receiver<'_> {
             && !self.has_answered(&earlier, later)?)
     }
 
-    /// Whether the user has joined, or a mute, block or ban has ended, between the turns of two messages. The first may then have had no reminder.
+    /// Whether a membership, mute, block or ban has changed after the reminder for `earlier` was due, and before that for `later`.
+    /// If so, `earlier` may have had no reminder.
     fn has_changed(&self, earlier: &Item, later: &Item) -> Result<bool> {
         let Some(message) = earlier.message() else { return Ok(false) };
         let user = self.reader.user();

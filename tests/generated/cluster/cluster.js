@@ -46,7 +46,7 @@ export class Cluster {
     for (const node of this.nodes) {
       const seeds = this.nodes.filter((other) => other !== node).map((other) => `127.0.0.1:${other.ports.advertised}`);
       const settings = {
-        // Without the policy, this setting and `group/prepare` exclude each other.
+        // In a trusted app, this setting would make `group/prepare` fail.
         'groups.client_join': policy.isPublic,
         'mesh.seeds': seeds,
         'mesh.certs': certs,

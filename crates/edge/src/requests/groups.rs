@@ -258,7 +258,7 @@ async fn join_or_leave(session: &Arc<Session>, key: &GroupKey, users: &[UserKey]
 
 /// Fails if users cannot join this group without an owner by themselves.
 async fn check_joinable(session: &Session, key: &GroupKey) -> Result<()> {
-    // `group/prepare` relies on this. Its ids are easy to guess, and no check could keep a join from racing with it.
+    // Otherwise, a stranger could guess the id of a group, and join it while `group/prepare` gives it a subject.
     if session.rights().policy().is_public {
         let why = "under the policy public, only the application adds users to a group without an owner";
         return Err(ClientError::new(Code::NotAllowed, why));
