@@ -211,8 +211,10 @@ impl Agreement {
         *cost += time.min(COMPARE_TIMEOUT);
         asked.extend_horizon(&answer, horizon);
         let horizon = horizon.clone();
-        let judged = self
-            .timed(move |view| Ok((agreement::differences(view, &asked, &answer, &horizon)?, asked, answer)));
+        let wall = self.hub.now();
+        let judged = self.timed(move |view| {
+            Ok((agreement::differences(view, &asked, &answer, &horizon, wall)?, asked, answer))
+        });
         let ((found, asked, answer), time) = judged.await?;
         *cost += time;
 

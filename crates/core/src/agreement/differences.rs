@@ -45,9 +45,11 @@ impl Horizon {
         self.expired = self.expired.max(other.expired);
     }
 
-    fn covers(&self, entry: &Entry) -> bool {
-        !entry.id.series.facts
-            && (self.deleted.covers(entry.id) || entry.at < self.expired.plus(Clock::MAX_SKEW))
+    fn covers(&self, entry: &Entry, now: Timestamp) -> bool {
+        let has_expired = entry.at < self.expired.plus(Clock::MAX_SKEW);
+        // Retention counts from the time at which a node has stored a message. A timestamp from the future does not tell that time.
+        let has_unknown_age = self.expired > Timestamp::ZERO && entry.at.since(now) > Clock::MAX_SKEW;
+        !entry.id.series.facts && (self.deleted.covers(entry.id) || has_expired || has_unknown_age)
     }
 }
 
@@ -185,6 +187,7 @@ pub fn differences(
     asked: &Asked,
     answer: &Answer,
     horizon: &Horizon,
+    now: Timestamp,
 ) -> Result<Vec<Difference>> {
     let mut found = Vec::new();
     if answer.entries.is_empty() {
@@ -201,7 +204,7 @@ pub fn differences(
             (Form::Fact(fact), _) if view.store.fact(&fact.0)?.is_some_and(|ours| ours >= fact.1) => continue,
             (Form::Fact(_), _) => Lack::Fact,
             (Form::Blank, Some((seq, Form::Whole(_)))) => Lack::Recall(seq),
-            (Form::Whole(_) | Form::Blank, _) if horizon.covers(entry) => continue,
+            (Form::Whole(_) | Form::Blank, _) if horizon.covers(entry, now) => continue,
             (Form::Whole(_) | Form::Blank, Some((_, Form::Placeholder))) => Lack::Content,
             (Form::Whole(_) | Form::Blank, _) => Lack::Item,
         };

@@ -45,7 +45,7 @@ impl Comparer {
         if fault != Some(Fault::NoHorizon) {
             asked.extend_horizon(&answer, &mut self.horizon);
         }
-        let mut found = agreement::differences(own, &asked, &answer, &self.horizon).unwrap();
+        let mut found = agreement::differences(own, &asked, &answer, &self.horizon, now).unwrap();
         found.retain(|_| fault != Some(Fault::BlindComparison));
         comparison.record(now, &step, (&asked, &answer), &found, everything);
         comparison.save(own).unwrap();

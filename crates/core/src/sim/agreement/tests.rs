@@ -93,6 +93,25 @@ fn expired_items_and_superseded_facts_are_no_difference() {
 }
 
 #[test]
+fn a_longer_retention_does_not_make_a_difference_of_what_has_expired() {
+    for world in worlds() {
+        let [first, copy] = [world.nodes[0].store.clone(), MemoryStore::default()];
+        let items = world.nodes[0].log().into_iter().map(|(_, item)| item).collect();
+        let at = world.now.plus(Duration::from_secs(100_000));
+        copy.append(&Batch { at, items, ..Batch::default() }).unwrap();
+
+        while store::expire(&copy, at, u64::MAX, 100).unwrap() {}
+        assert!(
+            copy.log(0, u64::MAX, usize::MAX, usize::MAX)
+                .unwrap()
+                .iter()
+                .all(|(_, item)| item.message().is_none())
+        );
+        assert_eq!(lasting([&first, &copy], Timestamp::ZERO, None), [None, None]);
+    }
+}
+
+#[test]
 fn a_missing_or_changed_item_is_found() {
     for world in worlds() {
         let log = world.nodes[0].log();
