@@ -94,6 +94,67 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     await verify('groups', ['groupId,userId', 'club,ann', 'club,bo']);
   });
 
+  test('with --strict, a value that was cleared since the trial is listed, and then removed', async (t) => {
+    const { api, run } = await rehearsal(t);
+    const TABLES = {
+      users: [
+        [
+          { userId: 'ann', name: 'Ann', portraitUri: 'https://example.com/a.png' },
+          { userId: 'bo', name: 'Bo' },
+        ],
+        [{ userId: 'ann', name: '', portraitUri: null }, { userId: 'bo' }, { userId: 'bo', name: 'Bo' }],
+        'name, portraitUri',
+      ],
+      groups: [
+        ['groupId,userId,groupName,nickname', 'club,ann,Club,Annie', 'club,bo,Club,'],
+        ['groupId,userId,groupName,nickname', 'club,ann,,', 'club,bo,Club,'],
+        'nickname',
+      ],
+      profiles: [
+        [{ userId: 'ann', userProfile: { uniqueId: 'annie1', location: 'Oslo' }, userExtProfile: { team: 'A' } }],
+        [{ userId: 'ann', userProfile: { location: 'Oslo' }, userExtProfile: '' }],
+        'uniqueId, userExtProfile.team',
+      ],
+      friends: [
+        [{ userId: 'ann', targetId: 'bo', remarkName: 'B', friendExtProfile: { tag: 'x' } }],
+        ['userId,targetId,remarkName,friendExtProfile', 'ann,bo,,'],
+        'remarkName, friendExtProfile.tag',
+      ],
+      owners: [
+        [{ groupId: 'club', owner: 'ann', groupProfile: { announcement: 'Hi' }, permissions: { joinPerm: 1 } }],
+        [{ groupId: 'club', owner: 'ann', groupProfile: {}, permissions: { removePerm: 0 } }],
+        'groupProfile.announcement, permissions.join',
+      ],
+    };
+    for (const [kind, [trial, final, cleared]] of Object.entries(TABLES)) {
+      await run(kind, trial, [STRICT]);
+      await run(kind, final);
+      const { text } = await run(kind, final, [STRICT, '--verify'], 1);
+      assert.deepEqual(
+        [...text.matchAll(/an earlier import has set: (.*)/g)].map(([, names]) => names),
+        [cleared],
+      );
+
+      await run(kind, final, [STRICT]);
+      await run(kind, final, [STRICT, '--verify']);
+      assert.doesNotMatch((await run(kind, final, [STRICT])).text, /[1-9] imported/, kind);
+    }
+
+    const [group] = (await api.call('entrust/group/profile/query', { groupIds: 'club' })).profiles;
+    assert.deepEqual([group.name, group.permissions.joinPerm, group.groupProfile.announcement], ['Club', 0, undefined]);
+    assert.equal((await api.call('user/info', { userId: 'ann' })).userName, '');
+  });
+
+  test('with --strict, an absent column and a value that was set here stay', async (t) => {
+    const { api, run } = await rehearsal(t);
+    await run('users', ['userId,name', 'ann,Ann', 'bo,Bo'], [STRICT]);
+    await api.call('user/refresh', { userId: 'bo', name: 'Robert' });
+
+    await run('users', ['userId', 'ann'], [STRICT]);
+    await run('users', ['userId,name', 'bo,'], [STRICT]);
+    await run('users', ['userId,name', 'ann,Ann', 'bo,Robert'], [STRICT, '--verify']);
+  });
+
   test('a group gets its owner although a manager was erased', async (t) => {
     const { node, run, verify } = await rehearsal(t);
     await run('users', ['userId', 'ann', 'bo', 'cy']);

@@ -1,8 +1,8 @@
 //! The records of a hosted group that comes from another service.
 
 use super::{
-    Appointment, CREATED, Created, Edit, Group, MANAGER, OWNER, Permissions, key_of, lists, named,
-    roles::MAX_MANAGERS, text_value,
+    ATTRIBUTE, Appointment, CREATED, Created, Edit, Group, MANAGER, OWNER, Permissions, SEPARATOR, TextField,
+    key_of, lists, named, roles::MAX_MANAGERS, text_value,
 };
 use crate::{
     contacts::{Plan, Rules, Why, plan::encode},
@@ -13,9 +13,13 @@ use crate::{
     replica::Request,
     store::Result as StoreResult,
 };
+use std::sync::Arc;
 
 /// Imported records that are to be removed, with their times.
 pub type Withdrawal = Vec<(FactKey, Timestamp)>;
+
+/// A value that an import does not name: its name, its record, and what a new group has there.
+pub type Lacking = (String, FactKey, Option<FactValue>);
 
 /// The facts that make a group hosted, for an import to write unless they have changed here. None if the group has got an owner here.
 ///
@@ -101,6 +105,27 @@ impl Group {
 
     fn withdrawal<'a>(&self, names: impl IntoIterator<Item = &'a str>) -> Withdrawal {
         names.into_iter().filter_map(|name| Some((self.record(name), self.records.get(name)?.at))).collect()
+    }
+
+    /// The texts, attributes and permissions for which the `edit` of an import has no value.
+    #[must_use]
+    pub fn lacking_in(&self, edit: &Edit) -> [Vec<Lacking>; 3] {
+        let is_lacking = |text: Option<&Arc<str>>| text.is_none_or(|text| text.is_empty());
+        let texts = TextField::ALL.into_iter().filter(|field| is_lacking(edit.texts.get(field)));
+        let attributes = self.below(ATTRIBUTE).filter(|(key, _)| is_lacking(edit.attributes.get(*key)));
+
+        // A new import would give the others their defaults.
+        let permissions = Permissions::default()
+            .with(edit.permissions)
+            .records(Some(self.permissions.with(edit.permissions)));
+        let permission = |(name, default): (String, FactValue)| {
+            (name.rsplit(SEPARATOR).next().unwrap_or_default().to_owned(), self.record(&name), Some(default))
+        };
+        [
+            texts.map(|field| (field.name().to_owned(), self.record(field.name()), None)).collect(),
+            attributes.map(|(key, _)| (key.to_owned(), self.record(&named(ATTRIBUTE, key)), None)).collect(),
+            permissions.into_iter().map(permission).collect(),
+        ]
     }
 
     /// What makes it an ordinary group again. Empty if anything of it was changed here.

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
 
 /// The route on the admin address. The number changes with the encoding.
-pub const PATH: &str = "/migrate/3";
+pub const PATH: &str = "/migrate/4";
 /// Largest encoded batch, in bytes.
 pub const MAX_BYTES: usize = 16 << 20;
 
@@ -47,8 +47,8 @@ pub enum Task {
     Begin,
     /// Tell which of these users are [absent](Answer::absent).
     LookUp(Vec<String>),
-    /// Handle rows.
-    Rows(Rows),
+    /// Handle rows. For each, the columns in which an empty cell or a missing key removes what an earlier import has set.
+    Rows(Rows, Vec<Vec<String>>),
     /// List what only imports have made, after an [`Answer::next`]. The list of owners includes managers.
     List(What, Option<String>),
     /// Withdraw the given imported records, except those that were changed in Hongyan. Only [`Mode::Import`] writes.

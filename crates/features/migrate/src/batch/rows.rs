@@ -41,6 +41,8 @@ pub trait Row: Sized + Send {
     fn fields(&self) -> Vec<(&'static str, Field<'_>)>;
     /// What its import makes.
     fn made(&self) -> Vec<Made>;
+    /// The ids of what a column is about.
+    fn subject(&self, column: &str) -> [&str; 2];
 }
 
 /// A value of a row.
@@ -139,6 +141,10 @@ impl Row for User {
     fn made(&self) -> Vec<Made> {
         vec![Made::new(What::User, &self.id, "")]
     }
+
+    fn subject(&self, _: &str) -> [&str; 2] {
+        [&self.id, ""]
+    }
 }
 
 /// A member of a group.
@@ -182,6 +188,10 @@ impl Row for Member {
     fn made(&self) -> Vec<Made> {
         vec![Made::new(What::Membership, &self.group, &self.user)]
     }
+
+    fn subject(&self, column: &str) -> [&str; 2] {
+        [&self.group, if column == "groupName" { "" } else { &self.user }]
+    }
 }
 
 /// The profile of a user. JSON texts are those of the server API, and can be empty.
@@ -214,6 +224,10 @@ impl Row for Profile {
 
     fn made(&self) -> Vec<Made> {
         vec![Made::new(What::Profile, &self.user, "")]
+    }
+
+    fn subject(&self, _: &str) -> [&str; 2] {
+        [&self.user, ""]
     }
 }
 
@@ -254,6 +268,10 @@ impl Row for Friend {
 
     fn made(&self) -> Vec<Made> {
         vec![Made::new(What::Friendship, min(&self.user, &self.other), max(&self.user, &self.other))]
+    }
+
+    fn subject(&self, _: &str) -> [&str; 2] {
+        [&self.user, &self.other]
     }
 }
 
@@ -302,6 +320,10 @@ impl Row for Owner {
         let managers =
             self.managers.iter().chain([&self.owner]).map(|id| Made::new(What::Manager, &self.group, id));
         managers.chain([Made::new(What::Owner, &self.group, "")]).collect()
+    }
+
+    fn subject(&self, _: &str) -> [&str; 2] {
+        [&self.group, ""]
     }
 }
 
@@ -380,5 +402,9 @@ impl Row for Sent {
 
     fn made(&self) -> Vec<Made> {
         Vec::from_iter(self.recalled().ok().flatten().map(|(id, _)| Made::new(What::Recall, &id, "")))
+    }
+
+    fn subject(&self, _: &str) -> [&str; 2] {
+        [&self.id, ""]
     }
 }

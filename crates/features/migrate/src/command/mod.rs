@@ -7,6 +7,7 @@ mod outcomes;
 mod rejections;
 mod report;
 mod sending;
+mod stated;
 mod terminal;
 
 use crate::{
@@ -21,6 +22,7 @@ use connection::Connection;
 use examination::Examination;
 use hongyan_support::hints;
 use outcomes::Outcomes;
+use stated::Stated;
 use std::{net::SocketAddr, num::NonZeroU32, path::Path};
 use terminal::Terminal;
 use tokio::runtime::Handle;
@@ -131,7 +133,14 @@ impl Import<'_> {
         terminal.begin(name, None);
         let mut outcomes = Outcomes::new(self, terminal, name, columns);
         let result = Connection::open(self, terminal).map_err(Halt::Refused).and_then(|node| {
-            steps(&mut Run { import: self, terminal, node, outcomes: &mut outcomes, link: None })
+            steps(&mut Run {
+                import: self,
+                terminal,
+                node,
+                outcomes: &mut outcomes,
+                link: None,
+                stated: Stated::default(),
+            })
         });
         terminal.end();
         outcomes.finish(result.err())
@@ -145,6 +154,7 @@ struct Run<'a, 'b> {
     outcomes: &'b mut Outcomes<'a>,
     /// See [`Answer::link`](crate::batch::Answer::link).
     link: Option<(String, [u8; 32])>,
+    stated: Stated,
 }
 
 impl Run<'_, '_> {
@@ -161,7 +171,9 @@ impl Run<'_, '_> {
                     Entry::Row(row) => {
                         run.outcomes.show(&place, &row);
                         examination.add(&place, &row);
+                        run.stated.add(&row);
                     }
+                    Entry::Columns(names) => run.stated.columns.extend(names),
                     Entry::Decided(outcome @ Outcome::Failed(_)) if run.import.is_strict => {
                         is_refused = true;
                         run.outcomes.add(place, outcome)?;

@@ -71,7 +71,8 @@ impl<'a> Outcomes<'a> {
         }
     }
 
-    pub fn remember(&mut self, row: &impl Row) {
+    /// `stated`: the columns that are compared even if they are empty.
+    pub fn remember(&mut self, row: &impl Row, stated: &[String]) {
         let is_table = !self.columns.is_empty();
         if is_table || self.report.mode == Mode::Verify {
             self.in_input.extend(row.made().iter().map(|made| self.hasher.hash_one(made)));
@@ -81,7 +82,11 @@ impl<'a> Outcomes<'a> {
             let fields = row.fields();
             let has_value =
                 |column: &str| fields.iter().any(|(name, field)| *name == column && !field.is_empty());
-            for column in self.columns.iter().filter(|column| !has_value(column)) {
+            for column in self
+                .columns
+                .iter()
+                .filter(|column| !has_value(column) && !stated.iter().any(|name| name == *column))
+            {
                 *self.not_compared.entry(column).or_default() += 1;
             }
         }

@@ -74,23 +74,26 @@ impl Run<'_, '_> {
 
     fn send_batch<T: Row>(&mut self, entries: Entries<T>, is_examined: bool) -> Result<(), String> {
         let (mut rows, mut places) = (Vec::new(), Vec::new());
+        let mut stated = Vec::new();
         for (place, entry) in entries {
             match entry {
                 Entry::Row(row) => {
                     if !is_examined {
                         self.outcomes.show(&place, &row);
                     }
-                    self.outcomes.remember(&row);
+                    let columns = self.stated.of(&row);
+                    self.outcomes.remember(&row, &columns);
+                    stated.push(columns);
                     rows.push(row);
                     places.push((place, None));
                 }
                 Entry::Decided(outcome) => places.push((place, Some(outcome))),
                 Entry::Remark(text) if !is_examined => self.terminal.say(format_args!("{place}: {text}")),
-                Entry::Remark(_) | Entry::Doubt(..) => {}
+                Entry::Remark(_) | Entry::Doubt(..) | Entry::Columns(_) => {}
             }
         }
         let count = rows.len();
-        let answer = self.node.send(self.outcomes.report.mode, &Task::Rows(T::batch(rows)), count)?;
+        let answer = self.node.send(self.outcomes.report.mode, &Task::Rows(T::batch(rows), stated), count)?;
         self.outcomes.report.add_links(answer.files, answer.other_hosts);
         self.link = self.link.take().or(answer.link);
         let mut outcomes = answer.outcomes.into_iter().enumerate();

@@ -16,7 +16,7 @@ pub fn input(bytes: &[u8]) {
         rows::USERS.columns,
         &Options::default(),
         &mut |place, entry| {
-            if !matches!(entry, Entry::Remark(_) | Entry::Doubt(..)) {
+            if !matches!(entry, Entry::Remark(_) | Entry::Doubt(..) | Entry::Columns(_)) {
                 assert!(place.line == 0 || place.line > last);
                 last = place.line;
             }

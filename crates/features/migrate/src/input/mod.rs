@@ -72,6 +72,8 @@ pub enum Entry<T> {
     Remark(String),
     /// A doubt about the next row, and the value that causes it.
     Doubt(Doubt, String),
+    /// The columns of the import that the table has. Only with `--strict`.
+    Columns(Vec<&'static str>),
 }
 
 impl<T> Entry<T> {
@@ -82,6 +84,7 @@ impl<T> Entry<T> {
             Self::Decided(outcome) => Err(Entry::Decided(outcome)),
             Self::Remark(text) => Err(Entry::Remark(text)),
             Self::Doubt(doubt, value) => Err(Entry::Doubt(doubt, value)),
+            Self::Columns(names) => Err(Entry::Columns(names)),
         }
     }
 

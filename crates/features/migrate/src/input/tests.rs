@@ -19,7 +19,7 @@ fn read<T>(
         match entry {
             Entry::Row(row) => rows.push(row),
             Entry::Decided(outcome) => outcomes.push((place.line, outcome)),
-            Entry::Remark(_) | Entry::Doubt(..) => {}
+            Entry::Remark(_) | Entry::Doubt(..) | Entry::Columns(_) => {}
         }
         Ok(())
     })

@@ -20,10 +20,10 @@ use hongyan_hub::imported::OldToken;
 const LONG_AGO: Timestamp = Timestamp::from_millis(1_000);
 
 /// The outcome of each row. A difference also says what an import would do about it.
-pub(super) fn all<T>(
+pub(super) fn all<T: Clone>(
     view: View<'_>,
     rules: &Rules,
-    rows: Vec<T>,
+    rows: &[T],
     planner: Planner<T>,
     comparer: Comparer<T>,
 ) -> StoreResult<Vec<Outcome>> {
@@ -34,7 +34,7 @@ pub(super) fn all<T>(
     for (outcome, row) in outcomes.iter_mut().zip(rows) {
         if let Outcome::Missing(text) | Outcome::Different(text) = outcome {
             texts.push(text);
-            differing.push(row);
+            differing.push(row.clone());
         }
     }
     for (text, planned) in texts.into_iter().zip(planner(view, rules, &differing)?.outcomes) {

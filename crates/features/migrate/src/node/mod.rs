@@ -6,6 +6,7 @@ mod compare;
 mod contacts;
 mod files;
 mod groups;
+mod leftovers;
 mod messages;
 mod plan;
 mod seen;
@@ -14,7 +15,9 @@ mod tests;
 mod users;
 mod withdrawal;
 
-use crate::batch::{Answer, Made, Mode, Outcome, Rows, Sent, Settings, Task};
+use crate::batch::{
+    Answer, Friend, Made, Member, Mode, Outcome, Owner, Profile, Row, Rows, Sent, Settings, Task, User,
+};
 use files::Copier;
 use hongyan_config::Config;
 use hongyan_core::{
@@ -94,6 +97,13 @@ impl Chat {
 
 type Planner<T> = fn(View<'_>, &Rules, &[T]) -> StoreResult<Plan>;
 type Comparer<T> = fn(View<'_>, &Rules, &T) -> Result<(), Skipped>;
+type Steps<T> = (Planner<T>, Comparer<T>, leftovers::Finder<T>);
+
+const USERS: Steps<User> = (users::plan, compare::user, leftovers::of_user);
+const MEMBERS: Steps<Member> = (groups::plan, compare::member, leftovers::of_member);
+const PROFILES: Steps<Profile> = (contacts::of_profiles, compare::profile, leftovers::of_profile);
+const FRIENDS: Steps<Friend> = (contacts::of_friends, compare::friend, leftovers::of_friend);
+const OWNERS: Steps<Owner> = (contacts::of_owners, compare::owner, leftovers::of_owner);
 
 fn request(message: Message) -> (UserKey, Request) {
     (message.from.clone(), Request::Import(Box::new(message)))
@@ -133,7 +143,7 @@ impl Importer {
         }
         let takes_away = settings.is_complete || settings.moves_tokens;
         let is_due = settings.mode == Mode::Import
-            && (matches!(task, Task::Withdraw(_)) || settings.moves_tokens && matches!(task, Task::Rows(_)));
+            && (matches!(task, Task::Withdraw(_)) || settings.moves_tokens && matches!(task, Task::Rows(..)));
         if takes_away && !self.is_linked_to_all().await || is_due && !self.hear_from_all().await {
             let why = "--complete and --move-tokens need to know what was changed at all nodes, and one is not linked. See hongyan status";
             return Err(Error::Busy(why.into()));
@@ -204,34 +214,51 @@ impl Importer {
                 Ok(Answer { made, next, ..Answer::default() })
             }
             Task::Withdraw(made) => self.withdraw(rules, made).await,
-            Task::Rows(Rows::Users(rows)) => self.table(rules, rows, users::plan, compare::user).await,
-            Task::Rows(Rows::Members(rows)) => self.table(rules, rows, groups::plan, compare::member).await,
-            Task::Rows(Rows::Profiles(rows)) => {
-                self.table(rules, rows, contacts::of_profiles, compare::profile).await
-            }
-            Task::Rows(Rows::Friends(rows)) => {
-                self.table(rules, rows, contacts::of_friends, compare::friend).await
-            }
-            Task::Rows(Rows::Owners(rows)) => {
-                self.table(rules, rows, contacts::of_owners, compare::owner).await
-            }
-            Task::Rows(Rows::Messages(rows)) if rules.settings.mode == Mode::Verify => {
+            Task::Rows(Rows::Users(rows), stated) => self.table(rules, rows, stated, USERS).await,
+            Task::Rows(Rows::Members(rows), stated) => self.table(rules, rows, stated, MEMBERS).await,
+            Task::Rows(Rows::Profiles(rows), stated) => self.table(rules, rows, stated, PROFILES).await,
+            Task::Rows(Rows::Friends(rows), stated) => self.table(rules, rows, stated, FRIENDS).await,
+            Task::Rows(Rows::Owners(rows), stated) => self.table(rules, rows, stated, OWNERS).await,
+            Task::Rows(Rows::Messages(rows), _) if rules.settings.mode == Mode::Verify => {
                 self.verify_messages(rules, rows).await
             }
-            Task::Rows(Rows::Messages(rows)) => self.import_messages(rules, rows).await,
+            Task::Rows(Rows::Messages(rows), _) => self.import_messages(rules, rows).await,
         }
     }
 
-    async fn table<T: Send + 'static>(
+    /// Handles the values that the rows have, and then those that they lack.
+    async fn table<T: Row + Clone + Sync + 'static>(
         &self,
         rules: Arc<Rules>,
         rows: Vec<T>,
+        stated: Vec<Vec<String>>,
+        (planner, comparer, finder): Steps<T>,
+    ) -> Result<Answer, Refused> {
+        let rows: Arc<[T]> = rows.into();
+        let mode = rules.settings.mode;
+        let mut answer = self.values(rules.clone(), rows.clone(), planner, comparer).await?;
+
+        let found = self.hub.read(move |view| {
+            let requests = leftovers::settle(view, &rules, &rows, &stated, finder, &mut answer.outcomes)?;
+            Ok((answer, requests))
+        });
+        let (answer, requests) = found.await?;
+        if mode == Mode::Import {
+            self.write(requests).await?;
+        }
+        Ok(answer)
+    }
+
+    async fn values<T: Clone + Send + Sync + 'static>(
+        &self,
+        rules: Arc<Rules>,
+        rows: Arc<[T]>,
         planner: Planner<T>,
         comparer: Comparer<T>,
     ) -> Result<Answer, Refused> {
         if rules.settings.mode == Mode::Verify {
             let outcomes =
-                self.hub.read(move |view| compare::all(view, &rules, rows, planner, comparer)).await?;
+                self.hub.read(move |view| compare::all(view, &rules, &rows, planner, comparer)).await?;
             return Ok(Answer { outcomes, ..Answer::default() });
         }
         let (plan, rules, rows) =

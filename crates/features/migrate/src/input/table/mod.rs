@@ -122,6 +122,16 @@ impl Reader<'_> {
         (self.sink)(place, Entry::Row(cells))
     }
 
+    fn add_columns(&mut self, layout: &Layout) -> Result<(), Stopped> {
+        self.unread.add_columns(layout, self.columns);
+        // A file of rejected rows also has the columns that its table lacked.
+        if !self.options.is_strict || layout.is_of_rejected {
+            return Ok(());
+        }
+        let found = self.columns.iter().zip(&layout.positions).filter(|(_, at)| at.is_some());
+        self.pass(0, Entry::Columns(found.map(|(column, _)| column.names[0]).collect()))
+    }
+
     fn report_unread(&mut self) -> Result<(), Stopped> {
         const ADVICE: &str = "Read one with --column, select rows by it with --where, or confirm with --ignore that it does not matter";
         let Some(names) = self.unread.names() else { return Ok(()) };
@@ -211,7 +221,7 @@ impl Reader<'_> {
             if !object.keys().eq(&layout.names) {
                 layout = Layout::new(object.keys().cloned().collect(), self.columns, self.options);
                 lacking.retain(|name| layout.lacking.contains(name));
-                self.unread.add_columns(&layout, self.columns);
+                self.add_columns(&layout)?;
             }
             self.json_row(&line, &layout, &object.into_values().collect::<Vec<_>>())?;
         }
@@ -282,7 +292,7 @@ impl Reader<'_> {
         if layout.is_of_rejected {
             self.doubt(number, Cause::Rejected, rejected::ERROR, "this is its header".into())?;
         }
-        self.unread.add_columns(&layout, self.columns);
+        self.add_columns(&layout)?;
         Records::new(lines, separator).try_for_each(|record| self.csv_row(&record, separator, &layout))
     }
 
