@@ -1,7 +1,7 @@
 //! `hongyan invite`: register a user, and print a link that signs this user in once. Also the part of `hongyan check` about sign-in.
 
 use super::{UsageError, app, http, operator, output, token};
-use anyhow::{bail, ensure};
+use anyhow::{Context as _, bail, ensure};
 use clap::Args;
 use hongyan_config::{BaseUrl, Config};
 use hongyan_core::model::UserKey;
@@ -46,9 +46,9 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         Some(name) => token::register(config, app, id, name, None),
         None => token::register_if_new(config, app, id),
     });
-    if let Err(error) = registered {
-        bail!("an invitation needs the running node at {}: {error:#}", http::connect_address(config.listen));
-    }
+    let issued = registered.with_context(|| {
+        format!("an invitation needs the running node at {}", http::connect_address(config.listen))
+    })?;
     let base = given.or_else(|| BaseUrl::configured(config)).map_or_else(
         || {
             eprintln!(
@@ -59,14 +59,8 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         |base| base.to_string(),
     );
     operator::note_access(config, "users.invite", &user)?;
-    let now = hub::now();
-    Ok(output::line(&invitations::link(
-        &base,
-        &app.secret,
-        user,
-        now,
-        now.plus(Duration::from_secs(*expires)),
-    ))?)
+    let expires = hub::now().plus(Duration::from_secs(*expires));
+    Ok(output::line(&invitations::link(&base, &app.secret, user, issued, expires))?)
 }
 
 fn local_address(config: &Config) -> String {

@@ -8,7 +8,7 @@ use clap::Args;
 use hongyan_config::Config;
 use hongyan_store::{Finding, Options};
 use hongyan_upkeep as upkeep;
-use std::path::Path;
+use std::{path::Path, sync::Arc};
 
 const ACCEPTED: &str = "the loss is no longer reported";
 const REFILL: &str = "The node restarts and copies all data again as soon as a verified peer has all of its data. See: hongyan status";
@@ -25,9 +25,16 @@ pub(super) struct Arguments {
     /// Let the node replace its store with a copy from its peers, as soon as a verified one has all its data. Works while the node runs
     #[arg(long, conflicts_with_all = ["dry_run", "accept_loss"])]
     refill: bool,
+    /// Confirm that the clock is right, so that the node starts although it has stored timestamps in the future
+    #[arg(long, conflicts_with_all = ["dry_run", "accept_loss", "refill"])]
+    accept_clock: bool,
 }
 
 pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
+    if arguments.accept_clock {
+        return accept_clock(config);
+    }
+
     // A node with a database can lose its apps, too.
     let had_lost_file = arguments.accept_loss && upkeep::accept_loss(config)?;
     if !config.store.url.is_empty() {
@@ -97,6 +104,28 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         1 => bail!("1 file is damaged. Nothing was changed"),
         n => bail!("{n} files are damaged. Nothing was changed"),
     }
+}
+
+fn accept_clock(config: &Config) -> anyhow::Result<()> {
+    if config.store.url.is_empty() {
+        let store = config.store_directory();
+        ensure!(
+            store.exists(),
+            "{} does not exist. Set the data directory with --data or --config",
+            store.display()
+        );
+        ensure!(!hongyan_store::is_open(&store), "the node is running, so it has accepted its clock");
+    }
+
+    let storage = upkeep::Storage::open(config, &Arc::default())?;
+    let lead = upkeep::future::accept(&*storage.store(), hongyan_hub::now())?.as_secs();
+    let text = match lead {
+        0 => "no stored timestamp is in the future".into(),
+        _ => format!(
+            "The stored timestamps stay {lead} s in the future. The node can start now. Then see: hongyan status"
+        ),
+    };
+    Ok(output::advice(&text)?)
 }
 
 /// How to get the dropped data back from other nodes.

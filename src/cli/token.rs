@@ -42,17 +42,17 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         UserKey::new(&app.key, &arguments.user).map_err(|error| UsageError(format!("--user {error}")))?;
     let now = SystemTime::now().duration_since(UNIX_EPOCH).context("the system clock is before 1970")?;
     let now = Timestamp::from_millis(u64::try_from(now.as_millis())?);
-    if let Some(name) = &arguments.name {
-        register(config, app, &arguments.user, name, arguments.portrait.as_deref())?;
-    } else if let Err(error) = register_if_new(config, app, &arguments.user) {
-        note!(
-            "The token is valid, but others find its user only after a registration at a running node: {error:#}"
-        );
-    }
+    let issued = match &arguments.name {
+        Some(name) => register(config, app, &arguments.user, name, arguments.portrait.as_deref())?,
+        None => register_if_new(config, app, &arguments.user).unwrap_or_else(|error| {
+            note!("The token is valid, but others find its user only after a registration at a running node: {error:#}");
+            now
+        }),
+    };
     operator::note_access(config, "tokens.create", &user)?;
     let days = arguments.days.unwrap_or(config.tokens.lifetime);
     let expires = (days != 0).then(|| now.plus(time::DAY * days));
-    let claims = Claims { user, issued: now, expires };
+    let claims = Claims { user, issued, expires };
     output::line(&issue(&app.secret, &claims))?;
     Ok(())
 }
@@ -73,27 +73,30 @@ pub(super) fn select_app<'a>(apps: &'a [App], key: Option<&str>) -> anyhow::Resu
     Ok(app)
 }
 
-/// Registers a user with the id as name. Keeps the profile of a registered one.
-pub(super) fn register_if_new(config: &Config, app: &App, user: &str) -> anyhow::Result<()> {
+/// Registers a user with the id as name. Keeps the profile of a registered one. Returns the time of issue for a token.
+pub(super) fn register_if_new(config: &Config, app: &App, user: &str) -> anyhow::Result<Timestamp> {
     let address = http::connect_address(config.listen);
     // A signed request must not go to another program.
     local_node::ping(config).with_context(|| format!("no node at {address}"))?;
     let response = local_node::call(config, app, "/user/info.json", &[("userId", user)])?;
     match response.status {
-        200 => Ok(()),
+        // The node issues no token to a user who is deactivated or has no name.
+        200 => Ok(field(&response.body, "userName")
+            .and_then(|name| register(config, app, user, &name, None))
+            .unwrap_or_else(|_| hongyan_hub::now())),
         400 => register(config, app, user, user, None),
         status => bail!("the node at {address} responds: {status} {}", response.body.trim()),
     }
 }
 
-/// Registers the user through the server API of a running node (`user/getToken`).
+/// Registers the user through the server API of a running node (`user/getToken`). Returns the time of issue for a token.
 pub(super) fn register(
     config: &Config,
     app: &App,
     user: &str,
     name: &str,
     portrait: Option<&str>,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<Timestamp> {
     let address = http::connect_address(config.listen);
     let form = [("userId", user), ("name", name), ("portraitUri", portrait.unwrap_or_default())];
     let fields = if portrait.is_some() { &form[..] } else { &form[..2] };
@@ -103,7 +106,16 @@ pub(super) fn register(
     if response.status != 200 {
         bail!("cannot register the user at {address}: {} {}", response.status, response.body.trim());
     }
-    Ok(())
+
+    let token = field(&response.body, "token")?;
+    let claims = hongyan_core::token::unverified(&token).context("the node has returned no valid token")?;
+    Ok(claims.issued)
+}
+
+/// A text in the answer of the server API.
+fn field(body: &str, name: &str) -> anyhow::Result<String> {
+    let answer: serde_json::Value = serde_json::from_str(body)?;
+    answer[name].as_str().map(String::from).with_context(|| format!("the answer of the node has no {name}"))
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use super::peers::Peers;
 use crate::admin::access::AccessFile;
-use anyhow::{Context as _, anyhow, ensure};
+use anyhow::{Context as _, anyhow};
 use hongyan_config::{Config, MeshConfig};
 use hongyan_core::{log::Vector, model::NodeId, replica};
 use hongyan_hub::{
@@ -17,9 +17,6 @@ use hongyan_upkeep::{self as upkeep, Storage, Written};
 use std::{fs, sync::Arc};
 use tokio::net::TcpListener;
 use tracing::warn;
-
-/// Maximum number of seconds by which the clock can be behind the newest stored data.
-const MAX_CLOCK_LAG: u64 = 60;
 
 /// The apps of the configuration and of `apps.toml`. Those that the cluster stores are added later.
 pub(super) fn load_apps(config: &Config) -> anyhow::Result<SharedApps> {
@@ -39,23 +36,11 @@ pub(super) async fn open_store(config: &Config, metrics: &Arc<Metrics>) -> anyho
     let metrics = metrics.clone();
     blocking(config, move |config| {
         let storage = Storage::open(&config, &metrics)?;
-        check_clock(&storage)?;
+        upkeep::future::check(&*storage.store(), hongyan_hub::now())?;
         origin::claim(&config, &*storage.store())?;
         anyhow::Ok(storage)
     })
     .await
-}
-
-/// Fails if the clock is more than a minute behind the newest stored data. Item numbers and timestamps could be used twice. Blocks.
-fn check_clock(storage: &Storage) -> anyhow::Result<()> {
-    let last = storage.store().state()?.checkpoint.at;
-    let behind = last.since(hongyan_hub::now()).as_secs();
-    ensure!(
-        behind <= MAX_CLOCK_LAG,
-        "the clock of this machine is {behind} s behind the newest stored data. Correct the clock, then start the node again. \
-         If it is right, it was ahead before: see docs/operations.md#a-clock-is-wrong"
-    );
-    Ok(())
 }
 
 /// What the state of its store means for a node's place in its cluster.

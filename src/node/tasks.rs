@@ -82,6 +82,7 @@ impl Node {
             acme.tasks(tasks, self.reloaded.subscribe());
         }
 
+        tasks.spawn("watch_clock", &self.hub, hongyan_upkeep::future::run);
         let settings = self.config.retention.clone();
         tasks.spawn("retention", &self.hub, move |hub| retention::run(hub, settings.clone()));
     }

@@ -138,12 +138,12 @@ pub fn removal(user: &UserKey) -> FactKey {
     FactKey::Record(Table::REMOVED_USERS, UserKey::of_app(user.app()), user.id().into())
 }
 
-/// The facts that revoke all tokens and invitations of a user up to `now`, and end the user's sessions on all nodes.
+/// The facts that revoke the tokens and invitations of a user from `before` a time, and end the user's sessions on all nodes.
 ///
 /// Nodes store them in this order, so a device that connects again is refused.
 #[must_use]
-pub fn sign_out(user: &UserKey, now: Timestamp) -> [(FactKey, Option<FactValue>); 2] {
-    [(FactKey::TokensBefore(user.clone()), Some(FactValue::Time(now))), session_end(user)]
+pub fn sign_out(user: &UserKey, before: Timestamp) -> [(FactKey, Option<FactValue>); 2] {
+    [(FactKey::TokensBefore(user.clone()), Some(FactValue::Time(before))), session_end(user)]
 }
 
 /// The fact that makes all devices of a user connect again.

@@ -18,6 +18,7 @@
 //! A token has at most 178 bytes, or 238 characters.
 
 pub mod jwt;
+pub mod order;
 
 use crate::{
     model::{Timestamp, UserKey},
@@ -161,11 +162,11 @@ pub fn verify(
     }
 }
 
-/// The user whom a token names. It is not verified, so use this only for tokens from the store.
+/// The content of a token, without a check of its signature. Use this only for tokens from the store or from a node.
 #[must_use]
-pub fn named_user(text: &str) -> Option<UserKey> {
+pub fn unverified(text: &str) -> Option<Claims> {
     let bytes = URL_SAFE_NO_PAD.decode(text).ok()?;
-    parse(bytes.split_last_chunk::<SIGNATURE>()?.0).map(|claims| claims.user)
+    parse(bytes.split_last_chunk::<SIGNATURE>()?.0)
 }
 
 fn parse(signed: &[u8]) -> Option<Claims> {

@@ -136,6 +136,8 @@ pub struct HubStatus {
     pub held: Vec<NodeId>,
     /// Number of timestamps from other nodes that were more than 5 s ahead, because a clock is wrong.
     pub skewed: u64,
+    /// How far its timestamps are ahead of its wall clock.
+    pub clock_lead: Duration,
     /// The feature level of the cluster.
     pub level: u32,
     /// The nodes that keep it from rising: they run an older version, or are not linked.

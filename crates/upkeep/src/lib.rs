@@ -5,6 +5,7 @@
 //! | `decisions` | the rules of the other modules, as pure functions |
 //! | `storage` | opens the embedded store or the database |
 //! | `directory`, `cluster_files`, `inventory` | check the data directory for unfinished work and lost files |
+//! | `future` | decides about a start with timestamps that are later than the clock |
 //! | `scrub` | finds damage |
 //! | `healing`, `refill` | replace a damaged store with a copy from a peer |
 //! | `incomplete`, `written` | notice that a store or a database lacks items |
@@ -17,6 +18,7 @@ mod backups;
 pub mod cluster_files;
 mod decisions;
 mod directory;
+pub mod future;
 mod healing;
 pub mod incomplete;
 mod inventory;

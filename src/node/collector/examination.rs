@@ -11,7 +11,7 @@ use hongyan_core::{
 };
 use hongyan_hub::problems::{Kind, Problem};
 use hongyan_push::PushStatus;
-use hongyan_upkeep::incomplete;
+use hongyan_upkeep::{future, incomplete};
 use std::time::Instant;
 
 impl Collector {
@@ -33,7 +33,7 @@ impl Collector {
         found.extend(Kind::AppsDiffer.each(self.apps.problems(&self.node, |node| seen.names.get(node))));
         found.extend(Kind::PolicyIgnored.each(self.ignored_policies(status)));
         found.extend(Kind::Task.each(self.services.failures.problems(&self.node)));
-        found.extend(self.suspension_problem());
+        found.extend(self.suspension_problem().or_else(|| self.future_problem(seen)));
         found.extend(
             Kind::Clock
                 .each(self.clocks.iter().flat_map(|clocks| clocks.problems(|node| seen.names.get(node)))),
@@ -60,6 +60,17 @@ impl Collector {
             Suspension::WrongClock | Suspension::FutureTimestamps => Kind::Clock,
         };
         Some(Problem::new(kind, format!("{} serves nobody, because {why}. {}", self.node, why.remedy())))
+    }
+
+    /// A single node serves with timestamps in the future, and so do nodes whose clocks were all set back.
+    fn future_problem(&self, seen: &Seen) -> Option<Problem> {
+        let text = format!(
+            "the timestamps of {} are {} s ahead of its clock, so new messages have wrong times. If the clock is behind, correct it. \
+             If it is right, wait until the time has caught up, or restore a backup from before the clock was ahead",
+            self.node,
+            seen.hub.clock_lead.as_secs()
+        );
+        (seen.hub.clock_lead > future::MAX_LAG).then(|| Problem::new(Kind::Clock, text))
     }
 
     fn job_problems(&self, status: &Status) -> Vec<Problem> {
@@ -91,11 +102,12 @@ impl Collector {
         with_policy.map(|app| text(&app.key)).collect()
     }
 
-    /// Whether a problem only follows from damage or lost data, which is reported itself. Its usual advice would be wrong.
+    /// Whether a problem only follows from damage, lost data or a clone, which is reported itself. Its usual advice would be wrong.
     fn is_symptom(&self, problem: &Problem, seen: &Seen) -> bool {
         match problem.kind {
             Kind::Starting => self.upkeep.scrub.is_refilling(),
             Kind::Behind => !seen.hub.held.is_empty() || self.upkeep.scrub.is_damaged(),
+            Kind::NoLink | Kind::LinkRefused => self.hub.suspension() == Some(Suspension::NameInUse),
             Kind::StoreRefuses => self.hub.has_gap(),
             _ => false,
         }

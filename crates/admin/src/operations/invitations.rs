@@ -62,11 +62,13 @@ pub(super) async fn invite(
             true => Err(Error::field("the id", "is in the list more than once")),
             false => register(call, invited, existing, &mut row).await,
         };
-        match user {
-            Ok(user) => {
-                row["link"] =
-                    invitations::link(base.as_str(), &app.secret, user, call.hub.now(), expires).into();
-            }
+        let link = async {
+            let user = user?;
+            let issued = call.hub.issue_token(&user).await?.issued;
+            Ok::<_, Error>(invitations::link(base.as_str(), &app.secret, user, issued, expires))
+        };
+        match link.await {
+            Ok(link) => row["link"] = link.into(),
             Err(error) => row["error"] = json!(error),
         }
         row

@@ -70,13 +70,13 @@ impl Erasure {
     }
 
     async fn write_erasures(&self, users: &[UserKey]) -> Result<(), NotRegistered> {
-        let facts = |user: &UserKey| {
-            [
-                (FactKey::TokensBefore(user.clone()), Some(FactValue::Time(self.hub.now()))),
-                (FactKey::erasure(UserId::of(user)), Some(FactValue::Text("true".into()))),
-            ]
-        };
-        self.hub.set(users.iter().flat_map(facts).collect()).await
+        let mut facts = Vec::new();
+        for user in users {
+            let before = self.hub.after_all_tokens(user).await?;
+            facts.push((FactKey::TokensBefore(user.clone()), Some(FactValue::Time(before))));
+            facts.push((FactKey::erasure(UserId::of(user)), Some(FactValue::Text("true".into()))));
+        }
+        self.hub.set(facts).await
     }
 
     /// Removes what the erasure does not hide by itself.

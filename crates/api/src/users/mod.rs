@@ -10,11 +10,10 @@ pub(crate) mod registrations;
 
 use super::context::Context;
 use hongyan_core::{
-    log::{FactKey, FactValue},
     model::{Timestamp, UserKey},
     read::{self, Profile},
     replica::{Answer, Request},
-    token::{self, Claims},
+    token::{self, Claims, order::Issue},
 };
 use hongyan_http_server::api::{
     call::{Outcome, call},
@@ -48,8 +47,8 @@ impl GetToken {
         context.check_active(&self.user).await?;
         let portrait = self.portrait.map(|portrait| portrait.0);
         context.hub.register(&self.user, Some(self.name.0), portrait).await?;
-        let issued = context.hub.now();
-        let expires = context.options.token_lifetime.map(|lifetime| issued.plus(lifetime));
+        let Issue { created, issued } = context.hub.issue_token(&self.user).await?;
+        let expires = context.options.token_lifetime.map(|lifetime| created.plus(lifetime));
         let claims = Claims { user: self.user, issued, expires };
         let token = token::issue(context.app.secret.reveal(), &claims);
         Ok(Fields::none().with("userId", claims.user.id()).with("token", token))
@@ -150,19 +149,8 @@ call! {
 impl RevokeTokens {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         context.check_milliseconds("time", self.before.0).await?;
-        let before = Timestamp::from_millis(self.before.0).min(context.hub.now());
-        // An earlier time would make revoked tokens valid again.
-        let facts = context.hub.read(move |view| {
-            let mut facts = Vec::with_capacity(self.users.0.len());
-            for key in self.users.0.into_iter().map(FactKey::TokensBefore) {
-                let known = view.store.fact(&key)?.and_then(|fact| fact.time());
-                if known.is_none_or(|known| known < before) {
-                    facts.push((key, Some(FactValue::Time(before))));
-                }
-            }
-            Ok(facts)
-        });
-        context.set(facts.await?).await
+        let facts = context.hub.revocations(&self.users.0, Timestamp::from_millis(self.before.0)).await?;
+        context.set(facts).await
     }
 }
 

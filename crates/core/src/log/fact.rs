@@ -183,7 +183,7 @@ impl FactKey {
                 ..,
             ) => 4,
             Self::Group(GroupSetting::SlowMode | GroupSetting::NeedsToken | GroupSetting::Subject, _)
-            | Self::Record(Table::REPORTS, ..) => 5,
+            | Self::Record(Table::REPORTS | Table::LAST_TOKENS, ..) => 5,
             Self::Record(table, ..) if table.is_of_contacts() => 3,
             Self::Record(..) => 2,
             Self::Banned(_)

@@ -93,6 +93,8 @@ tables! {
     SIGN_OUTS = 121, Data::Shared;
     /// A user's logins from invitations, providers and other devices, by the hash that names a token in [`Self::SIGN_OUTS`].
     LOGINS = 122, Data::Personal("logins");
+    /// The [times](crate::token::order) of a user's last token or invitation. The record has no name.
+    LAST_TOKENS = 123, Data::Personal("lastToken");
     /// Imported tokens. The owner is the cluster, and the name is the token's hash. The value is encrypted with a key derived from the token.
     OLD_TOKENS = 130, Data::Shared;
     /// The files of a user's imported messages that were copied, by the hash of their old link.

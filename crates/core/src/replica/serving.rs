@@ -76,7 +76,9 @@ impl Suspension {
         match self {
             Self::Gap => "Replace its store",
             Self::Revocation => "Free disk space, or check its disk",
-            Self::NameInUse => "Stop the copy of this machine, or the other node with this name",
+            Self::NameInUse => {
+                "Two machines run as this node. Stop the other one, and wait until the peers have all data of this one. Then keep only one of the two"
+            }
             Self::WrongClock => "Correct its clock: timedatectl set-ntp true",
             Self::FutureTimestamps => {
                 "If its clock is behind, correct it. If the clock is right now, wait until the time has caught up, or run there: hongyan repair --refill"

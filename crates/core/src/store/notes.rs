@@ -122,6 +122,12 @@ impl Note {
         Self(vec![6, 2])
     }
 
+    /// The timestamps up to the time in the value may come from a clock that was ahead.
+    #[must_use]
+    pub fn future_accepted() -> Self {
+        Self(vec![6, 3])
+    }
+
     /// This store lacks an item of a peer for good. The value is the time at which the item was accepted.
     #[must_use]
     pub fn lacks(peer: NodeId, item: ItemId) -> Self {

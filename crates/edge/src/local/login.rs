@@ -77,7 +77,8 @@ pub async fn login(
         let is_chinese = languages.is_some_and(|languages| languages.starts_with("zh"));
         guide::add_member(&edge.hub, &user, name, is_chinese).await;
     }
-    let token = token::issue(&secret, &Claims { user, issued: edge.hub.now(), expires: None });
+    let issued = edge.hub.issue_token(&user).await?.issued;
+    let token = token::issue(&secret, &Claims { user, issued, expires: None });
     Ok(Json(json!({ "userId": id, "name": name, "token": token })).into_response())
 }
 

@@ -13,7 +13,7 @@ use hongyan_core::{
     model::{NodeId, Timestamp, UserKey},
     read,
     time::micros,
-    token::{self, Claims, TokenError},
+    token::{self, Claims, TokenError, order::DERIVED_WITHIN},
 };
 use hongyan_hub::{
     Hub,
@@ -29,9 +29,6 @@ const SERVICE: Service = Service::UseInvitation;
 const TIMEOUT: Duration = Duration::from_secs(3);
 /// For this time, the browser that has used an invitation can repeat its request.
 const REPEAT_WINDOW: Duration = Duration::from_secs(600);
-
-/// A token counts as issued at most this long after its invitation.
-const ISSUE_WINDOW: Duration = Duration::from_millis(10);
 
 /// Longest validity of an invitation, in seconds: 90 days.
 pub const MAX_VALIDITY: u64 = 90 * 86_400;
@@ -49,8 +46,8 @@ impl Use {
     ///
     /// It is just after that of the invitation, so a revocation also covers a use at a node that has not heard of it.
     fn issued(&self, invited: Timestamp) -> Timestamp {
-        let offset = Duration::from_micros(self.at.0 % micros(ISSUE_WINDOW / 2));
-        invited.plus(ISSUE_WINDOW - offset).min(self.at)
+        let offset = Duration::from_micros(self.at.0 % micros(DERIVED_WITHIN / 2));
+        invited.plus(DERIVED_WITHIN - offset).min(self.at.max(invited))
     }
 }
 

@@ -204,8 +204,8 @@ impl SignIn {
         };
         let portrait = portrait.filter(|_| !(account.has_portrait && app.profile.portrait));
         self.hub.register(&user, name, portrait).await?;
-        let now = self.hub.now();
-        let token = self.log_in(&user, now, now, Via::Provider, label).await?;
+        let times = self.hub.issue_token(&user).await?;
+        let token = self.log_in(&user, times.issued, times.created, Via::Provider, label).await?;
         Ok((user, token))
     }
 }

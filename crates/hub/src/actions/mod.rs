@@ -12,6 +12,7 @@ mod members;
 mod moderation;
 mod reports;
 mod subjects;
+mod tokens;
 mod users;
 
 pub(crate) use joins::Joins;

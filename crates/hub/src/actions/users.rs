@@ -62,20 +62,20 @@ impl Hub {
 
     /// Revokes all tokens and invitations of a user, and ends the user's sessions and push registrations on all nodes.
     pub async fn sign_out(&self, user: &UserKey) -> Result<(), NotRegistered> {
-        self.set_together(account::sign_out(user, self.now()).into()).await
+        self.set_together(account::sign_out(user, self.after_all_tokens(user).await?).into()).await
     }
 
     /// Signs a user out, and refuses the user from now on. It can be repeated after an error.
     pub async fn remove_user(&self, user: &UserKey) -> Result<(), NotRegistered> {
         let mut facts = vec![(account::removal(user), Some(FactValue::Text("true".into())))];
-        facts.extend(account::sign_out(user, self.now()));
+        facts.extend(account::sign_out(user, self.after_all_tokens(user).await?));
         self.set_together(facts).await?;
         self.hint_groups_of(user).await
     }
 
     /// Undoes [`Self::remove_user`]. Tokens that were issued until now stay invalid, even if their node did not know of the removal.
     pub async fn restore_user(&self, user: &UserKey) -> Result<(), NotRegistered> {
-        let mut facts = Vec::from(account::sign_out(user, self.now()));
+        let mut facts = Vec::from(account::sign_out(user, self.after_all_tokens(user).await?));
         facts.push((account::removal(user), None));
         self.set_together(facts).await?;
         self.hint_groups_of(user).await

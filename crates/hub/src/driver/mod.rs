@@ -382,6 +382,7 @@ impl Driver {
             refusing: self.replica.refusing_peers(),
             held: self.replica.held(),
             skewed: self.replica.skewed(),
+            clock_lead: self.replica.last_timestamp().since(crate::now()),
             level: self.replica.level(),
             outdated: self.replica.outdated(),
             forgotten: self.replica.forgotten(),

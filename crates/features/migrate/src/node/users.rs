@@ -88,7 +88,8 @@ fn add_token(
     if let Some(record) = plan.facts.get(&old.record()) {
         // Even if its app is disabled or it has expired.
         let stored = old.open(record).unwrap_or_default();
-        let Some(owner) = token::named_user(&stored).filter(|owner| owner != user) else {
+        let Some(owner) = token::unverified(&stored).map(|claims| claims.user).filter(|owner| owner != user)
+        else {
             plan.doubt();
             return Ok(());
         };

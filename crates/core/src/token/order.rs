@@ -1,0 +1,136 @@
+//! Orders the tokens and revocations of a user, even if a clock is or was wrong.
+//!
+//! A revocation ends the tokens from before a time. The store therefore has the time of each user's last token. A revocation is later than
+//! that token, and a new token is later than both.
+
+use crate::{
+    log::{Fact, FactKey, Table},
+    model::{Clock, Timestamp, UserKey},
+    read::{View, records},
+    store::Result,
+};
+use serde::{Deserialize, Serialize};
+use std::time::Duration;
+
+/// The tokens that are derived from an invitation or from another token count as issued at most this long before or after it.
+pub const DERIVED_WITHIN: Duration = Duration::from_millis(10);
+
+/// The times of a token or an invitation. The record of [`Table::LAST_TOKENS`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Issue {
+    /// The time by the clock of its node. Its lifetime begins here.
+    pub created: Timestamp,
+    /// Its time of issue, by which revocations know it. It is later than `created` only if clocks differ.
+    pub issued: Timestamp,
+}
+
+/// What a node knows of the tokens and revocations of a user.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Order {
+    last: Issue,
+    valid_from: Timestamp,
+}
+
+impl Order {
+    /// Reads it.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn read(view: View<'_>, user: &UserKey) -> Result<Self> {
+        let last = records::get(view, Table::LAST_TOKENS, user, "")?;
+        let revocation = view.store.fact(&FactKey::TokensBefore(user.clone()))?;
+        let valid_from = revocation.as_ref().and_then(Fact::time);
+        Ok(Self { last: last.unwrap_or_default(), valid_from: valid_from.unwrap_or_default() })
+    }
+
+    /// Tokens from before this time are revoked.
+    #[must_use]
+    pub const fn valid_from(&self) -> Timestamp {
+        self.valid_from
+    }
+
+    /// The times of a token that is created `now`.
+    #[must_use]
+    pub fn issue(&self, now: Timestamp) -> Issue {
+        let valid = if self.valid_from < now { now } else { self.valid_from.plus(DERIVED_WITHIN) };
+        Issue { created: now, issued: valid.max(self.last.issued.next()) }
+    }
+
+    /// The time for a revocation of all tokens that were created `before` a time. It never makes a revoked token valid again.
+    #[must_use]
+    pub fn revocation(&self, before: Timestamp, now: Timestamp) -> Timestamp {
+        let is_future = |at: Timestamp| at.since(now) > Clock::MAX_SKEW;
+        let Issue { created, issued } = self.last;
+        let covers_last = created < before || is_future(created);
+
+        let time = if covers_last && issued >= now {
+            issued.plus(DERIVED_WITHIN).next()
+        } else if covers_last {
+            before.min(now).max(issued.next())
+        } else if is_future(issued) {
+            // The earlier tokens have times in the future, too, so their age is unknown.
+            issued
+        } else {
+            before.min(now)
+        };
+        time.max(self.valid_from)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    const fn second(count: u64) -> Timestamp {
+        Timestamp::from_millis(count * 1_000)
+    }
+
+    fn issue(order: &mut Order, now: Timestamp) -> Timestamp {
+        order.last = order.issue(now);
+        order.last.issued
+    }
+
+    #[test]
+    fn with_right_clocks_the_times_are_those_of_the_clock() {
+        let mut order = Order::default();
+        assert_eq!(issue(&mut order, second(10)), second(10));
+        assert_eq!(order.revocation(second(5), second(20)), second(5));
+        assert_eq!(order.revocation(second(15), second(20)), second(15));
+
+        order.valid_from = order.revocation(Timestamp::MAX, second(20));
+        assert_eq!(order.valid_from, second(20));
+        assert_eq!(order.revocation(second(5), second(30)), second(20));
+        assert_eq!(issue(&mut order, second(30)), second(30));
+    }
+
+    #[test]
+    fn a_revocation_up_to_a_time_spares_the_token_that_was_created_after_it() {
+        let mut order = Order::default();
+        let from_the_future = issue(&mut order, second(9_000));
+        assert!(from_the_future < order.revocation(second(99), second(100)));
+
+        let new = issue(&mut order, second(200));
+        assert!((from_the_future.next()..=new).contains(&order.revocation(second(199), second(201))));
+    }
+
+    proptest! {
+        #[test]
+        fn a_token_is_valid_until_the_next_sign_out_whatever_the_clock_says(
+            steps in proptest::collection::vec((any::<bool>(), 1..50_u64), 1..30),
+        ) {
+            let mut order = Order::default();
+            let mut tokens = Vec::new();
+            for (signs_out, now) in steps {
+                if signs_out {
+                    order.valid_from = order.revocation(Timestamp::MAX, second(now));
+                    prop_assert!(tokens.iter().all(|issued| *issued < order.valid_from));
+                } else {
+                    let issued = issue(&mut order, second(now));
+                    prop_assert!(issued > order.valid_from && !tokens.contains(&issued));
+                    tokens.push(issued);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,90 @@
+/** What a clock that was ahead leaves behind on a single node: tokens and timestamps from the future. */
+
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { needs } from '../../support/needs.js';
+import { passes, until } from '../../support/wait.js';
+import { history } from '../support/backend.js';
+import { ownClock } from '../support/clock.js';
+import { exits, reports, serve, single } from '../support/joining.js';
+
+const WITH_CLOCK = { skip: needs('linux', 'faketime') };
+const YEARS_10 = 10 * 365 * 86_400;
+const AHEAD = /timestamps of local are \d+ s ahead of its clock/;
+
+/** A node that has registered `users` with the right time, and then runs with a clock that is ahead. */
+async function ahead(context, seconds, users = []) {
+  const one = await single(context);
+  await one.backend.register(users);
+  await one.stop();
+  const setAhead = ownClock(one);
+  setAhead(seconds);
+  await serve(one);
+  return { one, setAhead };
+}
+
+describe('a clock that was ahead', { concurrency: true }, () => {
+  test('each revocation ends the tokens of that time, and later tokens work', WITH_CLOCK, async (t) => {
+    const { one, setAhead } = await ahead(t, 8 * 3600, ['ann', 'bo', 'cy', 'dee']);
+    const { backend } = one;
+    const tokens = {
+      ann: await backend.token('ann'),
+      bo: await backend.token('bo'),
+      cy: (await one.succeeds('token', '--user', 'cy')).trim(),
+      dee: await backend.token('dee'),
+    };
+    setAhead(0);
+    await reports(one, AHEAD);
+
+    await one.succeeds('user', 'sign-out', '--user', 'ann');
+    await backend.call('user/token/expire', { userId: 'bo', time: Date.now() });
+    await one.succeeds('user', 'erase', '--user', 'cy', '--yes');
+    await backend.connect('dee', tokens.dee);
+    for (const user of ['ann', 'bo', 'cy']) {
+      await assert.rejects(backend.connect(user, tokens[user]), /revoked/, user);
+
+      const later = await backend.token(user);
+      await backend.connect(user, later);
+      await one.succeeds('user', 'sign-out', '--user', user);
+      await assert.rejects(backend.connect(user, later), /revoked/, user);
+    }
+  });
+
+  test('a node that has seen the correction starts again, and so does its backup', WITH_CLOCK, async (t) => {
+    const { one, setAhead } = await ahead(t, YEARS_10);
+    await one.backend.send('ann', 'bo', 'from the future');
+    setAhead(0);
+    await reports(one, AHEAD);
+    // For some seconds after a jump, the node answers that it is busy.
+    await until(
+      passes(() => one.backend.send('ann', 'bo', 'after the correction')),
+      'it accepts a message',
+    );
+    await one.succeeds('purge');
+    await one.succeeds('backup', one.path('copy'));
+
+    await one.stop();
+    await serve(one);
+    await one.stop();
+    rmSync(one.data, { recursive: true });
+    await one.succeeds('restore', 'copy');
+    await serve(one);
+    const texts = await history(await one.backend.connect('bo'), 1, 'ann');
+    assert.deepEqual(texts.sort(), ['after the correction', 'from the future']);
+  });
+
+  test('after a correction while it is stopped, the operator has to confirm the clock', WITH_CLOCK, async (t) => {
+    const { one, setAhead } = await ahead(t, 8 * 3600);
+    await one.backend.send('ann', 'bo', 'from the future');
+    await one.succeeds('purge');
+    await one.stop();
+    setAhead(0);
+
+    await exits(one.run('serve'), 1, /behind the newest stored data.*repair --accept-clock/);
+    await one.succeeds('repair', '--accept-clock');
+    await serve(one);
+    await reports(one, AHEAD);
+    assert.deepEqual(await history(await one.backend.connect('bo'), 1, 'ann'), ['from the future']);
+  });
+});
