@@ -236,7 +236,7 @@ fn create(arguments: &CreateArguments, config: &Config) -> anyhow::Result<()> {
     } else {
         format!("in {}", apps_file::path(&config.data).display())
     };
-    output::advice(&format!("App key     {}\nApp secret  {secret}", app.key))?;
+    output::line(&format!("App key     {}\nApp secret  {secret}", app.key))?;
     if arguments.policy.is_none() {
         note!(
             "The app trusts its users like colleagues. If anybody can sign up, run: hongyan app set {} policy=public",
@@ -272,7 +272,7 @@ fn rotate(arguments: &RotateArguments, config: &Config) -> anyhow::Result<()> {
         0 => "invalid, and so are its tokens".to_owned(),
         seconds => format!("valid for {seconds} s, and so are its tokens"),
     };
-    Ok(output::advice(&format!("App key     {}\nApp secret  {secret}\nOld secret  {old}", arguments.key))?)
+    Ok(output::line(&format!("App key     {}\nApp secret  {secret}\nOld secret  {old}", arguments.key))?)
 }
 
 fn list(show_secrets: bool, config: &Config) -> anyhow::Result<()> {

@@ -88,7 +88,7 @@ fn follow(address: SocketAddr, node: &str) -> anyhow::Result<Option<Drain>> {
                 }
                 if drain.done {
                     if terminal {
-                        output::advice("")?;
+                        output::line("")?;
                     }
                     return Ok(Some(drain));
                 }

@@ -39,6 +39,9 @@ pub(super) fn call(config: &Config, app: &App, path: &str, form: &[(&str, &str)]
     let Some((certificate, _)) = config.tls_files() else {
         return http::call(address, (&app.key, &app.secret), path, form);
     };
+    if !certificate.exists() {
+        return Err(io::Error::other("the node has no certificate yet. See: hongyan status"));
+    }
     let nonce = getrandom::u64().map_err(io::Error::other)?.to_string();
     let timestamp = (hongyan_hub::now().0 / 1_000).to_string();
     let signature = hex::encode(auth::signature(&app.secret, &nonce, &timestamp));

@@ -291,6 +291,10 @@ fn prepare_change(
         eprintln!("{line}");
     }
     if target != Target::Directory {
+        // Even a check can create directories in a store that was just restored.
+        if matches!(command, Command::Verify | Command::Repair(_)) {
+            owner::adopt(&config.data);
+        }
         return Ok(false);
     }
 

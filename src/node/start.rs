@@ -37,6 +37,7 @@ pub(super) async fn open_store(config: &Config, metrics: &Arc<Metrics>) -> anyho
     blocking(config, move |config| {
         let storage = Storage::open(&config, &metrics)?;
         upkeep::future::check(&*storage.store(), hongyan_hub::now())?;
+        upkeep::note_new_database(&config, &*storage.store())?;
         origin::claim(&config, &*storage.store())?;
         anyhow::Ok(storage)
     })

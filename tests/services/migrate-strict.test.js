@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { succeeds } from './support/features.js';
+import { file } from './support/migrate.js';
 import { COMPLETE, members, rehearsal, token } from './support/rehearsal.js';
 
 const STRICT = '--strict';
@@ -145,13 +146,25 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     assert.equal((await api.call('user/info', { userId: 'ann' })).userName, '');
   });
 
+  test('with --strict, a missing direction of a friendship loses its remark if the table is complete', async (t) => {
+    const { run } = await rehearsal(t);
+    await run('users', ['userId', 'ann', 'bo']);
+    const [header, ofAnn, ofBo] = ['userId,targetId,remarkName', 'ann,bo,B', 'bo,ann,A'];
+    await run('friends', [header, ofAnn, ofBo], [STRICT]);
+
+    await run('friends', [header, ofBo], [STRICT]);
+    assert.match((await run('friends', [header, ofBo], [STRICT, '--verify'], 1)).text, /the friend's remarkName/);
+    await run('friends', [header, ofBo], [STRICT, ...COMPLETE]);
+    await run('friends', [header, ofBo], [STRICT, '--verify']);
+  });
+
   test('with --strict, an absent column and a value that was set here stay', async (t) => {
-    const { api, run } = await rehearsal(t);
+    const { api, node, run } = await rehearsal(t);
     await run('users', ['userId,name', 'ann,Ann', 'bo,Bo'], [STRICT]);
     await api.call('user/refresh', { userId: 'bo', name: 'Robert' });
 
-    await run('users', ['userId', 'ann'], [STRICT]);
-    await run('users', ['userId,name', 'bo,'], [STRICT]);
+    await run('users', ['userId', 'ann'], [STRICT, file(node, ['userId,name', 'bo,'])]);
+    await run('profiles', [{ userId: 'ann', userProfile: { name: null } }], [STRICT]);
     await run('users', ['userId,name', 'ann,Ann', 'bo,Robert'], [STRICT, '--verify']);
   });
 

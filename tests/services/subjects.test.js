@@ -298,6 +298,18 @@ site.test('hosted groups and discussions cannot have a subject', CONTACTS, async
   assert.deepEqual(await site.position(), before);
 });
 
+site.test('of a subject and an owner that are given at once, one is refused', CONTACTS, async (app) => {
+  await app.register('ann', 'eve');
+  for (let round = 0; round < 20; round++) {
+    const groupId = `race-${round}`;
+    const calls = await Promise.allSettled([
+      app.call('group/prepare', { groupId, userId: 'ann', title: 'Bike' }),
+      app.createHosted(groupId, 'eve', []),
+    ]);
+    assert.deepEqual(calls.map(({ status }) => status).sort(), ['fulfilled', 'rejected']);
+  }
+});
+
 // A join at a node that has not heard of the dismissal would enter the new group.
 site.test('the id of a dismissed hosted group gets no subject', CONTACTS, async (app) => {
   await app.register('ann', 'bo');
@@ -327,6 +339,8 @@ site.test('a group with a subject cannot become a hosted one', CONTACTS, async (
     file(node, ['groupId,owner', 'bike,ann']),
   );
   assert.match(migration.text, /cannot have an owner/);
+  const joins = await node.command('migrate', 'groups', '--app', app.key, file(node, ['groupId,userId', 'bike,eve']));
+  assert.match(joins.text, /group with a subject/);
 
   await prepare(app, { title: 'Sold' });
   assert.equal((await subjectOf(app)).title, 'Sold');

@@ -112,7 +112,7 @@ impl Kind {
             Self::JobHeld => "Release the job, or restart the node.",
             Self::PolicyIgnored => "Upgrade the nodes that the text names, or keep clients away from them.",
             Self::Job => "Remove the cause that the text names. The node tries again by itself.",
-            Self::NameInUse => "Stop the copy of the machine, or the other node with this name.",
+            Self::NameInUse => "Let both machines send their data, one after the other. Then keep only one.",
             Self::Other => "Ask that node for its status, and read its log.",
         }
     }

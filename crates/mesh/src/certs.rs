@@ -57,7 +57,7 @@ pub enum CertsError {
         authority: bool,
     },
     /// The directory contains no authority.
-    #[error("{} is missing in {}; create the certificate authority first: hongyan certs init", missing, dir.display())]
+    #[error("{} is missing in {}. If you keep it elsewhere, put it back. Otherwise, create the certificate authority first: hongyan certs init", missing, dir.display())]
     NoAuthority {
         /// The directory.
         dir: PathBuf,

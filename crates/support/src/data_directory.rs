@@ -94,6 +94,8 @@ directory! {
         HAD_APPS, had_apps: PathBuf = "had-apps";
         /// Marks that a node has used a store here. It reveals the loss of the store.
         HAD_STORE, had_store: PathBuf = "had-store";
+        /// Marks that a single node has begun with an empty database, although it had a store. `hongyan repair --accept-loss` deletes it.
+        NEW_DATABASE, new_database: PathBuf = "new-database";
         /// Its modification time is that of the last attempt to replace the store with a copy from a peer.
         LAST_HEALING, last_healing: PathBuf = "healed";
         /// The old store of a node that heals, until the new one is verified.

@@ -2,6 +2,7 @@
 
 use crate::{blocking, cluster_files, decisions};
 use hongyan_config::{Config, apps_file};
+use hongyan_core::store::Store;
 use hongyan_support::disk;
 use parking_lot::Mutex;
 use std::{fs, io, path::Path, sync::Arc, time::Duration};
@@ -19,6 +20,16 @@ pub(super) fn note_new_store(config: &Config) -> io::Result<()> {
     disk::replace(&config.data_directory().store().replaces_lost(), &[])
 }
 
+/// Call this when a node has opened its store, and has not written to it yet.
+pub fn note_new_database(config: &Config, store: &dyn Store) -> anyhow::Result<()> {
+    let data = config.data_directory();
+    let is_single = !config.store.url.is_empty() && config.mesh.listen.is_none();
+    if is_single && data.had_store().exists() && store.state()?.seq == 0 {
+        disk::replace(&data.new_database(), &[])?;
+    }
+    Ok(())
+}
+
 /// Whether `apps.toml` is missing or empty, and had an app that the configuration does not have.
 pub fn has_lost_apps(config: &Config) -> bool {
     let data = config.data_directory();
@@ -29,6 +40,13 @@ pub fn has_lost_apps(config: &Config) -> bool {
 
 /// What is lost, with advice.
 pub fn lost_file(config: &Config) -> Option<String> {
+    if !config.store.url.is_empty() && config.data_directory().new_database().exists() {
+        return Some(String::from(
+            "the database of store.url was empty at a start, so the node has begun without its messages and bans. \
+             Correct store.url, or copy the old store with hongyan import. Then, or if that is intended, run: hongyan repair --accept-loss",
+        ));
+    }
+
     let (path, what) = if config.data_directory().store().replaces_lost().exists() {
         (
             config.store_directory(),
@@ -48,6 +66,7 @@ pub fn accept_loss(config: &Config) -> io::Result<bool> {
     if has_lost_apps(config) {
         disk::remove(&config.data_directory().had_apps())?;
     }
+    disk::remove(&config.data_directory().new_database())?;
     disk::remove(&config.data_directory().store().replaces_lost()).map(|()| was_reported)
 }
 
@@ -70,9 +89,7 @@ impl Inventory {
     /// Records what the data directory has, and returns what is wrong. Blocks.
     pub fn check(&self) -> Option<String> {
         let config = &self.config;
-        if config.store.url.is_empty() {
-            record(&config.data_directory().had_store(), "");
-        }
+        record(&config.data_directory().had_store(), "");
         let problem = if let Ok(apps) = apps_file::load(&config.data) {
             if !has_lost_apps(config) {
                 record(

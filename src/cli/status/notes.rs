@@ -22,7 +22,9 @@ pub(super) fn all(status: &Status) -> Vec<String> {
     }));
     let is_alive =
         |node: &str| status.is_linked(node) || status.nodes.iter().any(|p| p.node == node && p.member);
-    if let Some(absent) = status.backlog.iter().find(|backlog| !is_alive(&backlog.node)) {
+    // Healthy peers refuse a node that is suspended because of its name or its clock.
+    let absent = status.backlog.iter().find(|backlog| !is_alive(&backlog.node));
+    if let Some(absent) = absent.filter(|_| status.suspended.is_none()) {
         let command = if status.authority.is_some() { "node remove" } else { "forget" };
         notes.push(format!("If a node is gone for good, remove it: hongyan {command} {}", absent.node));
     }

@@ -4,7 +4,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { test } from 'node:test';
 import { needs } from '../../support/needs.js';
 import { history } from '../support/backend.js';
-import { exits, invite, machine, serve, single } from '../support/joining.js';
+import { exits, healthy, invite, machine, reports, serve, single } from '../support/joining.js';
 import { postgres } from '../support/postgres.js';
 
 const skip = needs('postgres');
@@ -57,4 +57,22 @@ test('no node starts after an import that has failed halfway', async (t) => {
   await exits(tryToServe(next), 1, /import has not finished/);
   await next.succeeds('import', source);
   await serve(next);
+});
+
+test('a single node reports a change of store.url that leaves its messages behind', { skip }, async (t) => {
+  const [one, other] = await Promise.all([single(t), machine(t, '', undefined)]);
+  await one.backend.send('ann', 'bo', 'in the files');
+  await one.stop();
+  one.configure(`store.url = "${await postgres(t)}"`);
+  await serve(one);
+  await reports(one, /database of store.url was empty at a start.*hongyan import/);
+  await one.succeeds('repair', '--accept-loss');
+  await healthy(one);
+
+  const setting = `store.url = "${await postgres(t)}"`;
+  other.configure(setting);
+  await healthy(await serve(other));
+  await other.stop();
+  other.write('hongyan.toml', other.read('hongyan.toml').replace(setting, ''));
+  await reports(await serve(other), /has begun without its messages/);
 });

@@ -64,7 +64,17 @@ describe('slips', { concurrency: 3 }, () => {
       await one.backend.send('ann', 'bo', 'as root');
       await one.succeeds('backup', one.path('backup'));
       await one.stop();
-      assert.equal(`${execFileSync('find', [one.data, '!', '-uid', '12345'])}`, '');
+      const ofOthers = () => `${execFileSync('find', [one.data, '!', '-uid', '12345'])}`;
+      assert.equal(ofOthers(), '');
+
+      for (const check of [['verify'], ['repair', '--dry-run']]) {
+        rmSync(one.data, { recursive: true });
+        mkdirSync(one.data, 0o700);
+        chownSync(one.data, 12_345, 0);
+        await one.succeeds('restore', 'backup');
+        await one.succeeds(...check);
+        assert.equal(ofOthers(), '', `${check}`);
+      }
 
       one.becomeUser(12_345);
       assert.deepEqual(await texts(await serve(one), token), ['as root']);

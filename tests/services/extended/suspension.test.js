@@ -45,12 +45,14 @@ describe('a suspension', { concurrency: true }, () => {
   test('a node that has written with a clock ahead serves again with a new store', WITH_CLOCK, async (t) => {
     const eu = await single(t);
     const us = await joined(t, eu, 'us-1');
-    await eu.backend.call('group/create', { userId: ['ann', 'bo'], groupId: 'club', groupName: 'Club' });
+    await eu.backend.call('group/create', { userId: ['ann', 'bo', 'fay'], groupId: 'club', groupName: 'Club' });
     await settled(eu, us);
 
     const setAhead = await bootAhead(us);
     await serves(us);
     await us.backend.send('ann', 'dee', 'from the future');
+    await us.backend.call('group/join', { userId: 'eve', groupId: 'club', groupName: 'Club' });
+    await us.backend.call('group/quit', { userId: 'fay', groupId: 'club' });
     setAhead(0);
     await isSuspended(us, /timestamps are in the future/);
     assert.equal(await readiness(eu), 200);
@@ -60,13 +62,16 @@ describe('a suspension', { concurrency: true }, () => {
     await us.logged('the store is healed');
     await serves(us);
     await seeEachOther(eu, us);
-    await us.backend.call('group/quit', { userId: 'bo', groupId: 'club' });
+    await us.backend.call('group/quit', { userId: ['bo', 'eve', 'fay'], groupId: 'club' });
     await us.backend.call('group/join', { userId: 'cy', groupId: 'club', groupName: 'Club' });
     await settled(eu, us);
 
     const message = { fromUserId: 'ann', toGroupId: 'club', objectName: 'RC:TxtMsg', content: { content: 'later' } };
     await eu.backend.call('message/group/publish', message);
     assert.deepEqual(await history(await eu.backend.connect('bo'), 3, 'club'), []);
+    assert.deepEqual(await history(await eu.backend.connect('fay'), 3, 'club'), []);
+    const { users } = await eu.backend.call('group/user/query', { groupId: 'club' });
+    assert.deepEqual(users.map(({ id }) => id).sort(), ['ann', 'cy']);
     assert.deepEqual(await history(await eu.backend.connect('cy'), 3, 'club'), ['later']);
     assert.deepEqual(await history(await us.backend.connect('dee'), 1, 'ann'), ['from the future']);
   });

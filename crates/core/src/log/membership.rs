@@ -92,6 +92,11 @@ impl Changes {
         leave.map_or(Timestamp::ZERO, |(at, _)| *at)
     }
 
+    /// The times at which a change that is made `now` has to be repeated, so that no change from a clock that was ahead undoes it.
+    pub fn repetitions(&self, now: Timestamp, joined: bool) -> impl Iterator<Item = Timestamp> + '_ {
+        self.iter().filter(move |change| change.0 > now && change.1 != joined).map(|(at, _)| at.next())
+    }
+
     /// When the user last joined. `None` if the user is not a member.
     #[must_use]
     pub fn joined(&self) -> Option<Timestamp> {
@@ -102,6 +107,18 @@ impl Changes {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_change_is_repeated_after_each_opposite_one_from_the_future() {
+        let changes = Changes(
+            [(10, true), (500, true), (600, false), (700, true)]
+                .map(|(at, joined)| (Timestamp(at), joined))
+                .into(),
+        );
+        assert!(changes.repetitions(Timestamp(20), false).eq([Timestamp(501), Timestamp(701)]));
+        assert!(changes.repetitions(Timestamp(20), true).eq([Timestamp(601)]));
+        assert_eq!(changes.repetitions(Timestamp(700), false).count(), 0);
+    }
 
     #[test]
     fn members_see_what_was_sent_between_join_and_leave_in_any_order_of_arrival() {

@@ -44,6 +44,7 @@ mod facts;
 #[cfg(test)]
 mod frame_tests;
 mod group_changes;
+mod options;
 mod periodic;
 mod presence;
 mod query;
@@ -73,6 +74,7 @@ pub use api::*;
 pub use backlog::Backlog;
 pub use cluster::{IMPORT_LEVEL, LEVEL};
 pub use event_pace::{FIRST_EVENT_TIME, Pace};
+pub use options::Options;
 pub(crate) use presence::select;
 pub use query::{Admission, Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage};
 pub use room_events::{RoomEvent, RoomEventKind};
@@ -108,56 +110,6 @@ use writer::Writer;
 /// Consecutive messages of a group are sent to each member together, up to this number. This saves a lookup of the session
 /// for each message.
 pub const MAX_RUN: usize = crate::small_in_tests(16, 3);
-
-/// Settings of a node.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Options {
-    /// The node.
-    pub node: NodeId,
-    /// Number of other nodes that start a new cluster together with this one. `None` if it will never have peers.
-    pub founders: Option<usize>,
-    /// Whether items are acknowledged only after another node has stored them, as long as one is linked.
-    pub replicated: bool,
-    /// Bytes of accepted items that may wait for the disk. Beyond that, requests are refused as busy.
-    pub pending: usize,
-    /// Bytes that a session may be sent before it acknowledges the first of them.
-    pub window: usize,
-    /// Messages per second that each chatroom accepts from its members.
-    pub room_rate: u32,
-    /// Identifies the store if other nodes use it, too.
-    pub store: Option<u64>,
-    /// When the files of the store were created, or zero. If that is after the node's last epoch began, they are a copy, such as a backup.
-    pub store_created: Timestamp,
-    /// Items that this node has written before, by a record outside the store. If the store lacks some, it has returned to an older state.
-    pub written: Vector,
-    /// Items of a store that this node has given up. It serves nobody until it has them again.
-    pub required: Vector,
-    /// Covers the items that a repair may have dropped. The vector of the store covers them, too.
-    pub doubtful: Vector,
-    /// A deliberate bug, for the simulator.
-    pub fault: Option<Fault>,
-}
-
-impl Options {
-    /// The settings of a node without peers.
-    #[must_use]
-    pub const fn alone(node: NodeId) -> Self {
-        Self {
-            node,
-            founders: None,
-            replicated: false,
-            pending: 32 << 20,
-            window: 1 << 20,
-            room_rate: 30,
-            store: None,
-            store_created: Timestamp::ZERO,
-            written: Vector::new(),
-            required: Vector::new(),
-            doubtful: Vector::new(),
-            fault: None,
-        }
-    }
-}
 
 /// The time of a batch of inputs, and the effects that the batch causes.
 #[derive(Debug, Default)]

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 #[non_exhaustive]
 pub enum StoreError {
     /// Another process uses the data directory.
-    #[error("{} is in use by another process. Use another data directory (--data)", path.display())]
+    #[error("{} is in use by another process. Stop that node, or use another data directory (--data)", path.display())]
     Locked {
         /// The directory.
         path: PathBuf,

@@ -6,10 +6,11 @@ use hongyan_core::{
         Plan, Rules,
         groups::{Group, Keep},
     },
-    discussion::Discussion,
+    discussion::{Discussion, Requests},
     log::{FactKey, FactValue, GroupKey, MemberSetting},
-    model::{Kind, Timestamp, UserKey},
+    model::{Clock, Kind, Timestamp, UserKey},
     replica::Request,
+    store::StoreError,
 };
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -43,6 +44,7 @@ impl Hub {
         joined: bool,
     ) -> Result<(), NotRegistered> {
         let each = BTreeSet::from_iter(users.to_vec());
+        let soon = self.now().plus(Clock::MAX_SKEW);
         let sorted = self.read(move |view| {
             let mut hosted = Vec::new();
             let mut changes = Vec::new();
@@ -53,8 +55,13 @@ impl Hub {
                 }
                 for user in &each {
                     let known = hongyan_core::read::access(view, &group, user.id())?.changes;
+                    // A leave from a clock that was ahead has not taken effect yet.
+                    let still_reads = !joined && known.was_member(soon);
                     // A later import would undo a withdrawal, but not a leave.
-                    if known.is_member() != joined || known.is_withdrawn() && !known.has_left_here() {
+                    if known.is_member() != joined
+                        || still_reads
+                        || known.is_withdrawn() && !known.has_left_here()
+                    {
                         changes.push((user.clone(), membership(&group, joined)));
                     } else if let Some(at) = known.confirmation() {
                         changes.push((user.clone(), Request::LeaveAt(group.clone(), at)));
@@ -89,6 +96,32 @@ impl Hub {
             }
         }
         Ok(self.write(changes).await?)
+    }
+
+    /// The [repetitions](hongyan_core::log::Changes::repetitions) of the joins and leaves among `requests`. With right clocks, there are none.
+    pub(crate) async fn repetitions(&self, requests: &[(UserKey, Request)]) -> Result<Requests, StoreError> {
+        let change = |(user, request): &(UserKey, Request)| {
+            let Request::Member { kind, group, joined } = request else { return None };
+            Some((user.clone(), GroupKey::new(*kind, user.sibling(group).ok()?), *joined))
+        };
+        let changes: Vec<_> = requests.iter().filter_map(change).collect();
+        if changes.is_empty() {
+            return Ok(Vec::new());
+        }
+
+        let now = self.now().plus(self.clock_lead().await.unwrap_or_default() + Clock::MAX_SKEW);
+        // Without the quota, because the caller may hold the lock of a group.
+        let read = self.inner.reads.run(None, move |view| {
+            let mut repetitions = Vec::new();
+            for (user, group, joined) in changes {
+                let request = if joined { Request::JoinAt } else { Request::LeaveAt };
+                let known = view.store.member(group.conversation(), user.id())?;
+                let times = known.repetitions(now, joined);
+                repetitions.extend(times.map(|at| (user.clone(), request(group.clone(), at))));
+            }
+            Ok(repetitions)
+        });
+        read.await
     }
 
     /// Adds members to a discussion or removes them, and tells its members.

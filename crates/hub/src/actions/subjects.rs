@@ -105,6 +105,8 @@ impl Hub {
         wanted: &Preparation,
         max: usize,
     ) -> Result<Prepared, NotRegistered> {
+        // The creation of a hosted group with this id takes the same lock.
+        let lock = self.lock([&wanted.group.key]).await;
         let (of, now) = (wanted.clone(), self.now());
         let Missing { facts, new, left, dismissed } =
             self.read(move |view| Ok(of.missing(view, now))).await??;
@@ -112,6 +114,7 @@ impl Hub {
         // First, so that no member sees the group without its subject.
         self.require_level(FactKey::Group(GroupSetting::Subject, wanted.group.clone()).level()).await?;
         self.set(facts).await?;
+        drop(lock);
 
         let members = self.add_members(author, &wanted.group, &new, max).await?;
 

@@ -13,6 +13,9 @@ pub const PATH: &str = "/migrate/4";
 /// Largest encoded batch, in bytes.
 pub const MAX_BYTES: usize = 16 << 20;
 
+/// Precedes the name of a column in [`Task::Rows`] if it concerns the other direction of a friendship.
+pub const REVERSE: &str = "the friend's ";
+
 /// What applies to all batches of an import.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Settings {

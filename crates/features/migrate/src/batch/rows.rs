@@ -208,7 +208,8 @@ pub struct Profile {
 impl Row for Profile {
     const NAME: &'static str = "profiles";
     const MAKES: What = What::Profile;
-    const DEPENDENCIES: &'static [(&'static [&'static str], &'static str)] = &[(&["userId"], "userProfile")];
+    const DEPENDENCIES: &'static [(&'static [&'static str], &'static str)] =
+        &[(&["userId"], "userProfile"), (&["userId"], "userExtProfile")];
 
     fn batch(rows: Vec<Self>) -> Rows {
         Rows::Profiles(rows)
@@ -250,7 +251,7 @@ impl Row for Friend {
     const NAME: &'static str = "friends";
     const MAKES: What = What::Friendship;
     const DEPENDENCIES: &'static [(&'static [&'static str], &'static str)] =
-        &[(&["userId", "targetId"], "remarkName")];
+        &[(&["userId", "targetId"], "remarkName"), (&["userId", "targetId"], "friendExtProfile")];
 
     fn batch(rows: Vec<Self>) -> Rows {
         Rows::Friends(rows)
@@ -297,7 +298,12 @@ pub struct Owner {
 impl Row for Owner {
     const NAME: &'static str = "owners";
     const MAKES: What = What::Owner;
-    const DEPENDENCIES: &'static [(&'static [&'static str], &'static str)] = &[(&["groupId"], "owner")];
+    const DEPENDENCIES: &'static [(&'static [&'static str], &'static str)] = &[
+        (&["groupId"], "owner"),
+        (&["groupId"], "groupProfile"),
+        (&["groupId"], "groupExtProfile"),
+        (&["groupId"], "permissions"),
+    ];
 
     fn batch(rows: Vec<Self>) -> Rows {
         Rows::Owners(rows)

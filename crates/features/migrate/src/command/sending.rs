@@ -81,7 +81,7 @@ impl Run<'_, '_> {
                     if !is_examined {
                         self.outcomes.show(&place, &row);
                     }
-                    let columns = self.stated.of(&row);
+                    let columns = self.stated.of(&place, &row);
                     self.outcomes.remember(&row, &columns);
                     stated.push(columns);
                     rows.push(row);

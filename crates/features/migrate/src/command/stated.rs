@@ -1,28 +1,38 @@
 //! Finds the columns in which a row of a strict import *states* the whole value, so that an empty cell or a missing key means "none".
 //!
-//! A row says nothing about a column that its table lacks, or for which another row about the same thing has another value.
+//! A row says nothing about a column that its file lacks, or for which another row about the same thing has another value.
 
-use crate::batch::{Field, Row};
+use crate::{
+    batch::{Field, REVERSE, Row, What},
+    input::Place,
+};
 use std::{
     collections::{BTreeSet, HashMap},
     hash::{BuildHasher as _, RandomState},
+    sync::Arc,
 };
 
 /// It keeps hashes, and no rows.
 #[derive(Default)]
 pub(super) struct Stated {
-    /// The columns of the table. Empty without `--strict`.
-    pub columns: BTreeSet<&'static str>,
+    /// The columns of each file. Empty without `--strict`.
+    columns: HashMap<Arc<str>, BTreeSet<&'static str>>,
     hasher: RandomState,
     /// The value of each column and subject. `None` if rows differ.
     values: HashMap<u64, Option<u64>>,
 }
 
 impl Stated {
+    /// A file has these columns. In JSON lines, one line with a key is enough.
+    pub fn add_columns(&mut self, place: &Place, names: Vec<&'static str>) {
+        self.columns.entry(place.file.clone()).or_default().extend(names);
+    }
+
     /// Examines a row.
-    pub fn add(&mut self, row: &impl Row) {
-        for (_, subject, value) in self.cells(row) {
+    pub fn add(&mut self, place: &Place, row: &impl Row) {
+        for (column, value) in self.texts(place, row) {
             if value.is_some() {
+                let subject = self.hasher.hash_one((column, row.subject(column)));
                 let known = self.values.entry(subject).or_insert(value);
                 *known = known.filter(|_| *known == value);
             }
@@ -30,25 +40,29 @@ impl Stated {
     }
 
     /// The columns that a row states, once all rows are examined.
-    pub fn of(&self, row: &impl Row) -> Vec<String> {
-        let is_stated = |subject, value: Option<u64>| {
-            self.values.get(&subject).is_none_or(|known| known.is_some() && *known == value)
-        };
-        let stated = self.cells(row).into_iter().filter(|(_, subject, value)| is_stated(*subject, *value));
-        stated.map(|(column, ..)| column.into()).collect()
+    pub fn of<T: Row>(&self, place: &Place, row: &T) -> Vec<String> {
+        let mut stated = Vec::new();
+        for (column, value) in self.texts(place, row) {
+            let known = |subject: [&str; 2]| self.values.get(&self.hasher.hash_one((column, subject)));
+            let [first, second] = row.subject(column);
+
+            if known([first, second]).is_none_or(|known| known.is_some() && *known == value) {
+                stated.push(column.into());
+            }
+            if T::MAKES == What::Friendship && known([second, first]).is_none() {
+                stated.push(format!("{REVERSE}{column}"));
+            }
+        }
+        stated
     }
 
-    /// For each text of a row: its column, the hash of what it is about, and that of its value.
-    fn cells(&self, row: &impl Row) -> Vec<(&'static str, u64, Option<u64>)> {
-        let cell = |(column, field): (&'static str, Field<'_>)| {
+    /// The columns with texts that the file of a row has, and the hashes of their values.
+    fn texts(&self, place: &Place, row: &impl Row) -> Vec<(&'static str, Option<u64>)> {
+        let Some(columns) = self.columns.get(&place.file) else { return Vec::new() };
+        let text = |(column, field): (&'static str, Field<'_>)| {
             let Field::Text(text) = field else { return None };
-            let value = (!text.is_empty()).then(|| self.hasher.hash_one(text));
-            Some((column, self.hasher.hash_one((column, row.subject(column))), value))
+            Some((column, (!text.is_empty()).then(|| self.hasher.hash_one(text))))
         };
-        row.fields()
-            .into_iter()
-            .filter(|(column, _)| self.columns.contains(column))
-            .filter_map(cell)
-            .collect()
+        row.fields().into_iter().filter(|(column, _)| columns.contains(column)).filter_map(text).collect()
     }
 }

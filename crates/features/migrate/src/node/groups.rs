@@ -21,6 +21,7 @@ use std::{
 struct Group {
     is_dismissed: bool,
     is_discussion: bool,
+    has_subject: bool,
     size: usize,
     /// The joins and leaves of the users in this batch.
     changes: HashMap<Arc<str>, Changes>,
@@ -46,6 +47,7 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: &[Member]) -> StoreResul
                 place.insert(Group {
                     is_dismissed: read::dismissed(view, &key)? > Timestamp::ZERO,
                     is_discussion: read::group_or_discussion(view, key.key.clone())?.kind == Kind::Discussion,
+                    has_subject: read::subject(view, &key)?.is_some(),
                     size: all.iter().filter(|(_, changes)| changes.is_member()).count(),
                     changes: all
                         .into_iter()
@@ -90,6 +92,9 @@ fn add_member(
     let changes = group.changes.entry(user.id().into()).or_default();
     if group.is_discussion {
         return Err("groupId is the id of a discussion".to_owned().into());
+    }
+    if group.has_subject {
+        return Err("groupId is the id of a group with a subject".to_owned().into());
     }
     // The last members of a dismissed group can still read it, so an import may correct their join times.
     // A withdrawn membership is not renewed: the id can now be that of another group.

@@ -6,7 +6,7 @@ use super::{
     Rules, Skipped, contacts,
     plan::{is_replaceable, replaced_time},
 };
-use crate::batch::{Friend, Member, Mode, Outcome, Owner, Profile, Row, User};
+use crate::batch::{Friend, Member, Mode, Outcome, Owner, Profile, REVERSE, Row, User};
 use hongyan_core::{
     contacts::{
         Attributes,
@@ -117,20 +117,9 @@ pub(super) fn of_member(search: &mut Search<'_>, row: &Member) -> Result<(), Ski
     Ok(search.remove("groupName", &row.name, FactKey::Group(GroupSetting::Name, group))?)
 }
 
+/// Name and picture stay, because the table of users can have set them.
 pub(super) fn of_profile(search: &mut Search<'_>, row: &Profile) -> Result<(), Skipped> {
     let user = search.rules.key("userId", &row.user)?;
-    // The table of users can have these two, so only an empty value removes them.
-    let given = vendor::members("userProfile", &row.profile)?;
-    for (name, key) in
-        [("name", FactKey::Name(user.clone())), ("portraitUri", FactKey::Portrait(user.clone()))]
-    {
-        let is_empty = given.get(name).is_some_and(|text| text.is_empty());
-        if let Some(fact) = search.imported("userProfile", is_empty, &key)? {
-            search.names.push(name.into());
-            search.replace(key, &fact, None);
-        }
-    }
-
     let key = Details::key(&user);
     let Some(known) = search.view.store.fact(&key)? else { return Ok(()) };
     let found: Details = records::value(&known).unwrap_or_default();
@@ -157,17 +146,35 @@ pub(super) fn of_profile(search: &mut Search<'_>, row: &Profile) -> Result<(), S
 pub(super) fn of_friend(search: &mut Search<'_>, row: &Friend) -> Result<(), Skipped> {
     let user = search.rules.key("userId", &row.user)?;
     let other = search.rules.key("targetId", &row.other)?;
-    search.remove("remarkName", &row.remark, friends::remark_key(&user, &other))?;
+    of_half(search, (&user, &other), row, "")?;
 
-    let key = friends::key(&user, &other);
-    let Some(known) = search.imported("friendExtProfile", true, &key)? else { return Ok(()) };
+    // Only a complete table says that the other direction has no row.
+    let settings = &search.rules.settings;
+    if settings.is_complete || settings.mode == Mode::Verify {
+        of_half(search, (&other, &user), &Friend::default(), REVERSE)?;
+    }
+    Ok(())
+}
+
+/// What `user` has attached to a friendship. `prefix` precedes the names of the columns.
+fn of_half(
+    search: &mut Search<'_>,
+    (user, other): (&UserKey, &UserKey),
+    row: &Friend,
+    prefix: &str,
+) -> Result<(), Skipped> {
+    search.remove(&format!("{prefix}remarkName"), &row.remark, friends::remark_key(user, other))?;
+
+    let column = format!("{prefix}friendExtProfile");
+    let key = friends::key(user, other);
+    let Some(known) = search.imported(&column, true, &key)? else { return Ok(()) };
     let Some(mut friend) = records::value::<friends::Friend>(&known) else { return Ok(()) };
     let wanted = vendor::members("friendExtProfile", &row.attributes)?;
     let (kept, lacking): (_, Attributes) =
         friend.attributes.into_iter().partition(|(key, _)| wanted.contains_key(key));
     if !lacking.is_empty() {
         friend.attributes = kept;
-        search.names.extend(lacking.keys().map(|key| format!("friendExtProfile.{}", key.escape_debug())));
+        search.names.extend(lacking.keys().map(|key| format!("{column}.{}", key.escape_debug())));
         search.replace(key, &known, Some(contacts::record(&friend)));
     }
     Ok(())

@@ -226,49 +226,39 @@ impl Importer {
         }
     }
 
-    /// Handles the values that the rows have, and then those that they lack.
-    async fn table<T: Row + Clone + Sync + 'static>(
+    async fn table<T: Row + Clone + 'static>(
         &self,
         rules: Arc<Rules>,
         rows: Vec<T>,
         stated: Vec<Vec<String>>,
         (planner, comparer, finder): Steps<T>,
     ) -> Result<Answer, Refused> {
-        let rows: Arc<[T]> = rows.into();
-        let mode = rules.settings.mode;
-        let mut answer = self.values(rules.clone(), rows.clone(), planner, comparer).await?;
-
-        let found = self.hub.read(move |view| {
-            let requests = leftovers::settle(view, &rules, &rows, &stated, finder, &mut answer.outcomes)?;
-            Ok((answer, requests))
-        });
-        let (answer, requests) = found.await?;
-        if mode == Mode::Import {
-            self.write(requests).await?;
-        }
-        Ok(answer)
-    }
-
-    async fn values<T: Clone + Send + Sync + 'static>(
-        &self,
-        rules: Arc<Rules>,
-        rows: Arc<[T]>,
-        planner: Planner<T>,
-        comparer: Comparer<T>,
-    ) -> Result<Answer, Refused> {
         if rules.settings.mode == Mode::Verify {
-            let outcomes =
-                self.hub.read(move |view| compare::all(view, &rules, &rows, planner, comparer)).await?;
-            return Ok(Answer { outcomes, ..Answer::default() });
+            let outcomes = self.hub.read(move |view| {
+                let mut outcomes = compare::all(view, &rules, &rows, planner, comparer)?;
+                leftovers::settle(view, &rules, &rows, &stated, finder, &mut outcomes)?;
+                Ok(outcomes)
+            });
+            return Ok(Answer { outcomes: outcomes.await?, ..Answer::default() });
         }
         let (plan, rules, rows) =
             self.hub.read(move |view| Ok((planner(view, &rules, &rows)?, rules, rows))).await?;
-        let Plan { outcomes, mut doubtful, requests, groups, .. } = plan;
+        let Plan { mut outcomes, mut doubtful, requests, groups, .. } = plan;
         let is_written = rules.settings.mode == Mode::Import;
         if is_written {
             self.write(requests).await?;
             self.hub.remove_dismissed(groups).await?;
         }
+
+        let found = self.hub.read(move |view| {
+            let removals = leftovers::settle(view, &rules, &rows, &stated, finder, &mut outcomes)?;
+            Ok((removals, outcomes, rules, rows))
+        });
+        let (removals, outcomes, rules, rows) = found.await?;
+        if is_written {
+            self.write(removals).await?;
+        }
+
         doubtful.retain(|at| {
             outcomes[*at] == Outcome::Present || is_written && outcomes[*at] == Outcome::Imported
         });
