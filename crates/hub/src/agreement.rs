@@ -6,7 +6,7 @@ use crate::{
 };
 use futures_util::future::join_all;
 use hongyan_core::{
-    agreement::{self, Answer, Comparison, Difference, Horizon, Lack, Question},
+    agreement::{self, Answer, Asked, Comparison, Difference, Horizon, Lack, Question, Range},
     log::Vector,
     model::{NodeId, Timestamp},
     read::View,
@@ -193,6 +193,26 @@ impl Agreement {
         nodes?.iter().try_fold(all, |agreed, node| Some(agreed.common(peers.get(node)?.comparison.agreed())))
     }
 
+    /// Asks a node about a range, and learns its horizon. `None` if a read or the call fails.
+    async fn exchange(
+        &self,
+        node: NodeId,
+        range: Range,
+        horizon: &mut Horizon,
+        cost: &mut Duration,
+    ) -> Option<(Asked, Answer)> {
+        let expired = self.expired();
+        let (asked, time) = self.timed(move |view| agreement::ask(view, &range, expired)).await?;
+        *cost += time;
+
+        let answered: Option<(Answer, Duration)> =
+            self.calls.call(node, COMPARE, &asked.question, COMPARE_TIMEOUT).await.ok()?;
+        let (answer, time) = answered.filter(|(answer, _)| answer.is_valid())?;
+        *cost += time.min(COMPARE_TIMEOUT);
+        asked.extend_horizon(&answer, horizon);
+        Some((asked, answer))
+    }
+
     /// Compares one range. `None` if there is none, or a read or the call fails.
     async fn step(&self, peer: &mut Peer, horizon: &mut Horizon, cost: &mut Duration) -> Option<()> {
         let id = peer.id;
@@ -200,23 +220,22 @@ impl Agreement {
             self.hub.inspect(move |replica| (replica.common_with(id), replica.everything())).await?;
         let now = follow::steady(self.started);
         let step = peer.comparison.next(now, common?)?;
-        let range = step.range.clone();
-        let expired = self.expired();
-        let (asked, time) = self.timed(move |view| agreement::ask(view, &range, expired)).await?;
-        *cost += time;
-
-        let answered: Option<(Answer, Duration)> =
-            self.calls.call(id, COMPARE, &asked.question, COMPARE_TIMEOUT).await.ok()?;
-        let (answer, time) = answered.filter(|(answer, _)| answer.is_valid())?;
-        *cost += time.min(COMPARE_TIMEOUT);
-        asked.extend_horizon(&answer, horizon);
-        let horizon = horizon.clone();
+        let (asked, answer) = self.exchange(id, step.range.clone(), horizon, cost).await?;
+        let known = horizon.clone();
         let wall = self.hub.now();
         let judged = self.timed(move |view| {
-            Ok((agreement::differences(view, &asked, &answer, &horizon, wall)?, asked, answer))
+            Ok((agreement::differences(view, &asked, &answer, &known, wall)?, asked, answer))
         });
         let ((found, asked, answer), time) = judged.await?;
         *cost += time;
+
+        // A third node may have deleted the item before this one copied from it. The next step then finds no difference.
+        if !found.is_empty() && peer.comparison.lasting().is_none() {
+            let others: Vec<_> = self.of_peers.lock().keys().copied().filter(|other| *other != id).collect();
+            for other in others {
+                self.exchange(other, Range::default(), horizon, cost).await;
+            }
+        }
 
         let lacked = peer.comparison.lacks();
         peer.comparison.record(now, &step, (&asked, &answer), &found, everything.as_ref());

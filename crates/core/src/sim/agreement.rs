@@ -7,7 +7,7 @@ use super::{
     world::{Failure, World},
 };
 use crate::{
-    agreement::{self, Comparison, Difference, Horizon, Lack},
+    agreement::{self, Comparison, Difference, Horizon, Lack, Range},
     discussion::Requests,
     log::{Body, Item, ItemId, Vector},
     model::{NodeId, Timestamp},
@@ -85,6 +85,9 @@ impl World {
         let views = [0, 1].map(|n| View { store: &nodes[n].store, end: &ends[n] });
         let found = comparer.step(peer, views, [now, self.trimmed], Some(&everything), self.fault);
         let is_lasting = comparer.peers[&peer].lasting().is_some();
+        if found.as_ref().is_some_and(|found| !found.is_empty()) && self.fault != Some(Fault::NoHorizon) {
+            self.learn_horizons(at, views[0], &mut comparer.horizon);
+        }
         let recalls = agreement::repeated_recalls(
             views[0],
             found.as_deref().filter(|_| is_lasting).unwrap_or_default(),
@@ -106,6 +109,16 @@ impl World {
             self.nodes[at].store.clean(&[Change::Note(Note::gap(), Some(1))]).unwrap();
         }
         Ok(found.is_some())
+    }
+
+    /// Asks all peers of the node `at` about an empty range.
+    fn learn_horizons(&self, at: usize, own: View<'_>, horizon: &mut Horizon) {
+        let replica = self.nodes[at].replica.as_ref().unwrap();
+        for peer in self.nodes.iter().filter(|peer| replica.common_with(peer.id).is_some()) {
+            let asked = agreement::ask(own, &Range::default(), self.trimmed).unwrap();
+            let theirs = View { store: &peer.store, end: &peer.end() };
+            asked.extend_horizon(&agreement::answer(theirs, &asked.question, self.trimmed).unwrap(), horizon);
+        }
     }
 
     fn repeat(&mut self, at: usize, recalls: Requests) {

@@ -185,7 +185,7 @@ fn clusters_satisfy_the_invariants_with_repairs() {
 
 #[test]
 fn clusters_satisfy_the_invariants_with_clocks() {
-    check_seeds(run_with_clocks, 10, &[1_801_001_950, 1_802_000_840]);
+    check_seeds(run_with_clocks, 10, &[1_801_001_950, 1_802_000_840, 1_803_170_360, 1_803_199_830]);
 }
 
 /// Runs every `step`-th seed, and the `fixed` ones.
