@@ -147,11 +147,12 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
   });
 
   test('with --strict, a missing direction of a friendship loses its remark if the table is complete', async (t) => {
-    const { run } = await rehearsal(t);
+    const { node, run } = await rehearsal(t);
     await run('users', ['userId', 'ann', 'bo']);
     const [header, ofAnn, ofBo] = ['userId,targetId,remarkName', 'ann,bo,B', 'bo,ann,A'];
     await run('friends', [header, ofAnn, ofBo], [STRICT]);
 
+    await run('friends', [header, ofBo], [STRICT, ...COMPLETE, file(node, ['userId,targetId', 'ann,bo'])]);
     await run('friends', [header, ofBo], [STRICT]);
     assert.match((await run('friends', [header, ofBo], [STRICT, '--verify'], 1)).text, /the friend's remarkName/);
     await run('friends', [header, ofBo], [STRICT, ...COMPLETE]);

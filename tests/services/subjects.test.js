@@ -300,14 +300,15 @@ site.test('hosted groups and discussions cannot have a subject', CONTACTS, async
 
 site.test('of a subject and an owner that are given at once, one is refused', CONTACTS, async (app) => {
   await app.register('ann', 'eve');
-  for (let round = 0; round < 20; round++) {
-    const groupId = `race-${round}`;
+  const race = async (groupId) => {
     const calls = await Promise.allSettled([
       app.call('group/prepare', { groupId, userId: 'ann', title: 'Bike' }),
       app.createHosted(groupId, 'eve', []),
     ]);
     assert.deepEqual(calls.map(({ status }) => status).sort(), ['fulfilled', 'rejected']);
-  }
+  };
+  await race('alone');
+  await Promise.all(Array.from({ length: 20 }, (_, n) => race(`race-${n}`)));
 });
 
 // A join at a node that has not heard of the dismissal would enter the new group.

@@ -181,10 +181,7 @@ impl Hub {
     }
 
     /// A notice or an event that is refused is no error, because the change holds without it.
-    pub(crate) async fn write(&self, mut requests: Requests) -> Result<(), Refused> {
-        let repetitions = self.repetitions(&requests).await?;
-        requests.extend(repetitions);
-
+    pub(crate) async fn write(&self, requests: Requests) -> Result<(), Refused> {
         for requests in requests.chunks(BATCH) {
             for ((_, request), answer) in requests.iter().zip(self.call_all(requests.to_vec()).await) {
                 match (request, answer) {

@@ -236,7 +236,10 @@ impl Hub {
     }
 
     /// Sends several requests at once. The answers have the same order.
-    pub fn call_all(&self, requests: Vec<(UserKey, Request)>) -> BoxFuture<'_, Vec<Result<Answer, Refused>>> {
+    pub fn call_all(
+        &self,
+        mut requests: Vec<(UserKey, Request)>,
+    ) -> BoxFuture<'_, Vec<Result<Answer, Refused>>> {
         Box::pin(async move {
             let count = requests.len();
             let busy = || (0..count).map(|_| Err(Refused::Busy(RETRY))).collect();
@@ -247,12 +250,21 @@ impl Hub {
                 return vec![Err(Refused::TokenRevoked); count];
             }
 
+            match self.repetitions(&requests).await {
+                Ok(repetitions) => requests.extend(repetitions),
+                Err(error) => return vec![Err(error.into()); count],
+            }
+
             let (caller, answers) = oneshot::channel();
             let call = Call { requests, caller, quota: self.quota.clone() };
             if self.inner.queue.send(Job::Call(call)).await.is_err() {
                 return busy();
             }
-            answers.await.unwrap_or_else(|_| busy())
+            let mut answers: Vec<_> = answers.await.unwrap_or_else(|_| busy());
+            match answers.split_off(count).into_iter().find(Result::is_err) {
+                Some(refusal) => vec![refusal; count],
+                None => answers,
+            }
         })
     }
 

@@ -9,7 +9,7 @@ use hongyan_core::{
     discussion::{Discussion, Requests},
     log::{FactKey, FactValue, GroupKey, MemberSetting},
     model::{Clock, Kind, Timestamp, UserKey},
-    replica::Request,
+    replica::{Refused, Request},
     store::StoreError,
 };
 use std::{collections::BTreeSet, sync::Arc};
@@ -29,10 +29,33 @@ impl Hub {
         group: &GroupKey,
         users: &[UserKey],
     ) -> Result<(), NotRegistered> {
+        self.end_future_leaves(group, users).await?;
         if group.kind == Kind::Discussion {
             return self.manage_discussion(group, users, false, usize::MAX).await;
         }
         self.set_members(author, vec![group.clone()], users, false).await
+    }
+
+    /// A user who has left with a clock that was ahead is no member, but still reads. Another leave ends that.
+    async fn end_future_leaves(&self, group: &GroupKey, users: &[UserKey]) -> Result<(), Refused> {
+        let (key, users) = (group.clone(), users.to_vec());
+        let now = self.beyond_own_time().await;
+        let leaves = self.read(move |view| {
+            let mut leaves = Vec::new();
+            for user in users {
+                let known = view.store.member(key.conversation(), user.id())?;
+                if !known.is_member() && known.was_member(now) {
+                    leaves.push((user, membership(&key, false)));
+                }
+            }
+            Ok(leaves)
+        });
+        self.write(leaves.await?).await
+    }
+
+    /// Later timestamps come from a clock that is or was ahead of this node's.
+    async fn beyond_own_time(&self) -> Timestamp {
+        self.now().plus(self.clock_lead().await.unwrap_or_default() + Clock::MAX_SKEW)
     }
 
     /// Makes users members of all these groups, or of none. The caller has checked that the groups have room.
@@ -44,7 +67,6 @@ impl Hub {
         joined: bool,
     ) -> Result<(), NotRegistered> {
         let each = BTreeSet::from_iter(users.to_vec());
-        let soon = self.now().plus(Clock::MAX_SKEW);
         let sorted = self.read(move |view| {
             let mut hosted = Vec::new();
             let mut changes = Vec::new();
@@ -55,13 +77,8 @@ impl Hub {
                 }
                 for user in &each {
                     let known = hongyan_core::read::access(view, &group, user.id())?.changes;
-                    // A leave from a clock that was ahead has not taken effect yet.
-                    let still_reads = !joined && known.was_member(soon);
                     // A later import would undo a withdrawal, but not a leave.
-                    if known.is_member() != joined
-                        || still_reads
-                        || known.is_withdrawn() && !known.has_left_here()
-                    {
+                    if known.is_member() != joined || known.is_withdrawn() && !known.has_left_here() {
                         changes.push((user.clone(), membership(&group, joined)));
                     } else if let Some(at) = known.confirmation() {
                         changes.push((user.clone(), Request::LeaveAt(group.clone(), at)));
@@ -109,7 +126,7 @@ impl Hub {
             return Ok(Vec::new());
         }
 
-        let now = self.now().plus(self.clock_lead().await.unwrap_or_default() + Clock::MAX_SKEW);
+        let now = self.beyond_own_time().await;
         // Without the quota, because the caller may hold the lock of a group.
         let read = self.inner.reads.run(None, move |view| {
             let mut repetitions = Vec::new();

@@ -1,6 +1,6 @@
 //! Gives a group its members and a subject.
 
-use crate::{Author, Hub, NotRegistered};
+use crate::{Author, Hub, NotRegistered, reads::Admission};
 use hongyan_core::{
     contacts::groups::was_hosted,
     log::{FactKey, FactValue, GroupKey, GroupSetting},
@@ -37,7 +37,8 @@ pub struct Prepared {
 #[derive(Default)]
 struct Missing {
     facts: Vec<(FactKey, Option<FactValue>)>,
-    new: Vec<UserKey>,
+    /// Those who have not left. Adding an imported member keeps a later import from withdrawing them.
+    members: Vec<UserKey>,
     left: Vec<UserKey>,
     /// When the group was last dismissed.
     dismissed: Timestamp,
@@ -82,11 +83,8 @@ impl Preparation {
 
         for user in users {
             let access = read::access(view, group, user.id())?;
-            if !access.is_of_latest_group() {
-                missing.new.push(user.clone());
-            } else if access.left().is_some() {
-                missing.left.push(user.clone());
-            }
+            let has_left = access.is_of_latest_group() && access.left().is_some();
+            if has_left { &mut missing.left } else { &mut missing.members }.push(user.clone());
         }
         Ok(missing)
     }
@@ -105,18 +103,22 @@ impl Hub {
         wanted: &Preparation,
         max: usize,
     ) -> Result<Prepared, NotRegistered> {
-        // The creation of a hosted group with this id takes the same lock.
-        let lock = self.lock([&wanted.group.key]).await;
-        let (of, now) = (wanted.clone(), self.now());
-        let Missing { facts, new, left, dismissed } =
-            self.read(move |view| Ok(of.missing(view, now))).await??;
+        let (dismissed, members, left) = {
+            // The creation of a hosted group with this id takes the same lock. Its holder must not wait for a quota.
+            let admission = Admission::of(self.quota.as_ref()).await;
+            let _lock = self.lock([&wanted.group.key]).await;
+            let (of, now) = (wanted.clone(), self.now());
+            let read = self.inner.reads.run_admitted(admission, move |view| Ok(of.missing(view, now)));
+            let Missing { facts, members, left, dismissed } = read.await??;
 
-        // First, so that no member sees the group without its subject.
-        self.require_level(FactKey::Group(GroupSetting::Subject, wanted.group.clone()).level()).await?;
-        self.set(facts).await?;
-        drop(lock);
+            // First, so that no member sees the group without its subject.
+            let hub = Self { quota: None, ..self.clone() };
+            hub.require_level(FactKey::Group(GroupSetting::Subject, wanted.group.clone()).level()).await?;
+            hub.set(facts).await?;
+            (dismissed, members, left)
+        };
 
-        let members = self.add_members(author, &wanted.group, &new, max).await?;
+        let members = self.add_members(author, &wanted.group, &members, max).await?;
 
         // A dismissal has arrived from another node, and may have ended what the first read has found.
         let group = wanted.group.clone();

@@ -171,7 +171,9 @@ impl Run<'_, '_> {
                     Entry::Row(row) => {
                         run.outcomes.show(&place, &row);
                         examination.add(&place, &row);
-                        run.stated.add(&place, &row);
+                        if run.import.is_strict {
+                            run.stated.add(&row);
+                        }
                     }
                     Entry::Columns(names) => run.stated.add_columns(&place, names),
                     Entry::Decided(outcome @ Outcome::Failed(_)) if run.import.is_strict => {

@@ -7,7 +7,7 @@ use crate::{
     input::Place,
 };
 use std::{
-    collections::{BTreeSet, HashMap},
+    collections::{BTreeSet, HashMap, HashSet},
     hash::{BuildHasher as _, RandomState},
     sync::Arc,
 };
@@ -20,6 +20,8 @@ pub(super) struct Stated {
     hasher: RandomState,
     /// The value of each column and subject. `None` if rows differ.
     values: HashMap<u64, Option<u64>>,
+    /// The directions of friendships that have a row.
+    directions: HashSet<u64>,
 }
 
 impl Stated {
@@ -29,40 +31,44 @@ impl Stated {
     }
 
     /// Examines a row.
-    pub fn add(&mut self, place: &Place, row: &impl Row) {
-        for (column, value) in self.texts(place, row) {
+    pub fn add<T: Row>(&mut self, row: &T) {
+        for (column, value) in self.texts(row) {
             if value.is_some() {
                 let subject = self.hasher.hash_one((column, row.subject(column)));
                 let known = self.values.entry(subject).or_insert(value);
                 *known = known.filter(|_| *known == value);
             }
         }
+        if T::MAKES == What::Friendship {
+            self.directions.insert(self.hasher.hash_one(row.subject("")));
+        }
     }
 
     /// The columns that a row states, once all rows are examined.
     pub fn of<T: Row>(&self, place: &Place, row: &T) -> Vec<String> {
+        let Some(columns) = self.columns.get(&place.file) else { return Vec::new() };
         let mut stated = Vec::new();
-        for (column, value) in self.texts(place, row) {
-            let known = |subject: [&str; 2]| self.values.get(&self.hasher.hash_one((column, subject)));
-            let [first, second] = row.subject(column);
-
-            if known([first, second]).is_none_or(|known| known.is_some() && *known == value) {
+        for (column, value) in self.texts(row).into_iter().filter(|(column, _)| columns.contains(column)) {
+            let subject @ [first, second] = row.subject(column);
+            let known = self.values.get(&self.hasher.hash_one((column, subject)));
+            if known.is_none_or(|known| known.is_some() && *known == value) {
                 stated.push(column.into());
             }
-            if T::MAKES == What::Friendship && known([second, first]).is_none() {
+            if T::MAKES == What::Friendship
+                && !self.directions.contains(&self.hasher.hash_one([second, first]))
+            {
                 stated.push(format!("{REVERSE}{column}"));
             }
         }
         stated
     }
 
-    /// The columns with texts that the file of a row has, and the hashes of their values.
-    fn texts(&self, place: &Place, row: &impl Row) -> Vec<(&'static str, Option<u64>)> {
-        let Some(columns) = self.columns.get(&place.file) else { return Vec::new() };
+    /// The columns of a row that hold texts, and the hashes of their values.
+    fn texts(&self, row: &impl Row) -> Vec<(&'static str, Option<u64>)> {
         let text = |(column, field): (&'static str, Field<'_>)| {
             let Field::Text(text) = field else { return None };
             Some((column, (!text.is_empty()).then(|| self.hasher.hash_one(text))))
         };
-        row.fields().into_iter().filter(|(column, _)| columns.contains(column)).filter_map(text).collect()
+        row.fields().into_iter().filter_map(text).collect()
     }
 }
