@@ -311,6 +311,17 @@ site.test('of a subject and an owner that are given at once, one is refused', CO
   await Promise.all(Array.from({ length: 20 }, (_, n) => race(`race-${n}`)));
 });
 
+site.test('a repetition does not undo a removal at the same moment', {}, async (app) => {
+  await app.register('ann', 'bo');
+  for (let round = 0; round < 10; round++) {
+    const groupId = `again-${round}`;
+    const repeat = () => app.call('group/prepare', { groupId, userId: ['ann', 'bo'], title: 'Bike' });
+    await repeat();
+    await Promise.all([app.call('group/quit', { groupId, userId: 'bo' }), ...Array.from({ length: 5 }, repeat)]);
+    assert.deepEqual((await repeat()).leftUserIds, ['bo']);
+  }
+});
+
 // A join at a node that has not heard of the dismissal would enter the new group.
 site.test('the id of a dismissed hosted group gets no subject', CONTACTS, async (app) => {
   await app.register('ann', 'bo');

@@ -6,7 +6,7 @@ use hongyan_core::{
     log::{FactKey, FactValue, GroupKey, GroupSetting},
     model::{Timestamp, UserKey},
     read::{self, Subject, View},
-    replica::Refused,
+    replica::{Refused, Request},
     store::StoreError,
 };
 use std::{sync::Arc, time::Duration};
@@ -37,8 +37,9 @@ pub struct Prepared {
 #[derive(Default)]
 struct Missing {
     facts: Vec<(FactKey, Option<FactValue>)>,
-    /// Those who have not left. Adding an imported member keeps a later import from withdrawing them.
-    members: Vec<UserKey>,
+    new: Vec<UserKey>,
+    /// They keep a later import from withdrawing the members that an earlier one has added.
+    confirmations: Vec<(UserKey, Request)>,
     left: Vec<UserKey>,
     /// When the group was last dismissed.
     dismissed: Timestamp,
@@ -83,8 +84,13 @@ impl Preparation {
 
         for user in users {
             let access = read::access(view, group, user.id())?;
-            let has_left = access.is_of_latest_group() && access.left().is_some();
-            if has_left { &mut missing.left } else { &mut missing.members }.push(user.clone());
+            if !access.is_of_latest_group() {
+                missing.new.push(user.clone());
+            } else if access.left().is_some() {
+                missing.left.push(user.clone());
+            } else if let Some(at) = access.changes.confirmation() {
+                missing.confirmations.push((user.clone(), Request::LeaveAt(group.clone(), at)));
+            }
         }
         Ok(missing)
     }
@@ -103,22 +109,23 @@ impl Hub {
         wanted: &Preparation,
         max: usize,
     ) -> Result<Prepared, NotRegistered> {
-        let (dismissed, members, left) = {
+        let (dismissed, new, left) = {
             // The creation of a hosted group with this id takes the same lock. Its holder must not wait for a quota.
             let admission = Admission::of(self.quota.as_ref()).await;
             let _lock = self.lock([&wanted.group.key]).await;
             let (of, now) = (wanted.clone(), self.now());
             let read = self.inner.reads.run_admitted(admission, move |view| Ok(of.missing(view, now)));
-            let Missing { facts, members, left, dismissed } = read.await??;
+            let Missing { facts, new, confirmations, left, dismissed } = read.await??;
 
             // First, so that no member sees the group without its subject.
             let hub = Self { quota: None, ..self.clone() };
             hub.require_level(FactKey::Group(GroupSetting::Subject, wanted.group.clone()).level()).await?;
             hub.set(facts).await?;
-            (dismissed, members, left)
+            hub.write(confirmations).await?;
+            (dismissed, new, left)
         };
 
-        let members = self.add_members(author, &wanted.group, &members, max).await?;
+        let members = self.add_members(author, &wanted.group, &new, max).await?;
 
         // A dismissal has arrived from another node, and may have ended what the first read has found.
         let group = wanted.group.clone();
