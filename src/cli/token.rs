@@ -73,7 +73,7 @@ pub(super) fn select_app<'a>(apps: &'a [App], key: Option<&str>) -> anyhow::Resu
     Ok(app)
 }
 
-/// Registers a user with the id as name. Keeps the profile of a registered one. Returns the time of issue for a token.
+/// Registers a user with the id as name. Keeps the profile of a registered one. Returns the same time as `register`.
 pub(super) fn register_if_new(config: &Config, app: &App, user: &str) -> anyhow::Result<Timestamp> {
     let address = http::connect_address(config.listen);
     // A signed request must not go to another program.
@@ -89,7 +89,9 @@ pub(super) fn register_if_new(config: &Config, app: &App, user: &str) -> anyhow:
     }
 }
 
-/// Registers the user through the server API of a running node (`user/getToken`). Returns the time of issue for a token.
+/// Registers the user through the server API of a running node (`user/getToken`).
+///
+/// Returns the time of issue of the token that the node has created. The command signs its own token with that time.
 pub(super) fn register(
     config: &Config,
     app: &App,

@@ -32,7 +32,7 @@ pub fn accept(store: &dyn Store, now: Timestamp) -> Result<Duration> {
     let state = store.state()?;
     let newest = state.latest.max(state.checkpoint.at);
 
-    // Each new item moves the timestamps by a microsecond, so the note is renewed only now and then.
+    // The newest timestamp grows with every item. To save writes, the note is updated only when it is 30 s behind.
     if newest.since(now.max(accepted(store)?)) > MAX_LAG / 2 {
         store.clean(&[Change::Note(Note::future_accepted(), Some(newest.0))])?;
     }

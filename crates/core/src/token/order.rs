@@ -1,4 +1,4 @@
-//! Orders the tokens and revocations of a user, even if a clock is or was wrong.
+//! Chooses the timestamps of a user's tokens and revocations, so that a wrong clock cannot change their order.
 //!
 //! A revocation ends the tokens from before a time. The store therefore has the time of each user's last token. A revocation is later than
 //! that token, and a new token is later than both.

@@ -36,7 +36,7 @@ impl Hub {
         self.set_members(author, vec![group.clone()], users, false).await
     }
 
-    /// A user who has left with a clock that was ahead is no member, but still reads. Another leave ends that.
+    /// Writes a leave for each user whose last leave has a timestamp in the future. Until then, such a user would still get messages.
     async fn end_future_leaves(&self, group: &GroupKey, users: &[UserKey]) -> Result<(), Refused> {
         let (key, users) = (group.clone(), users.to_vec());
         let now = self.beyond_own_time().await;
@@ -53,7 +53,7 @@ impl Hub {
         self.write(leaves.await?).await
     }
 
-    /// Later timestamps come from a clock that is or was ahead of this node's.
+    /// The latest timestamp that this node considers plausible. A later one comes from a clock that was ahead.
     async fn beyond_own_time(&self) -> Timestamp {
         self.now().plus(self.clock_lead().await.unwrap_or_default() + Clock::MAX_SKEW)
     }

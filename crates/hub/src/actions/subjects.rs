@@ -38,7 +38,7 @@ pub struct Prepared {
 struct Missing {
     facts: Vec<(FactKey, Option<FactValue>)>,
     new: Vec<UserKey>,
-    /// They keep a later import from withdrawing the members that an earlier one has added.
+    /// Requests that confirm imported members, so that a later import does not withdraw them.
     confirmations: Vec<(UserKey, Request)>,
     left: Vec<UserKey>,
     /// When the group was last dismissed.

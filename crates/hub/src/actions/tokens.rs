@@ -20,7 +20,7 @@ impl Hub {
     pub async fn issue_token(&self, user: &UserKey) -> Result<Issue> {
         let issue = self.token_order(user).await?.issue(self.now());
 
-        // Only a wrong clock makes the record necessary. So users also log in if the store is full, or a node is of release 0.4.
+        // A failed write must not prevent the login, for example on a full disk. The record matters only if a clock is wrong.
         let record = self.set_record(Table::LAST_TOKENS, user, "", Some(&issue));
         let _ = tokio::time::timeout(RECORD_TIME, record).await;
         Ok(issue)

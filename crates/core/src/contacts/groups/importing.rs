@@ -18,7 +18,7 @@ use std::sync::Arc;
 /// Imported records that are to be removed, with their times.
 pub type Withdrawal = Vec<(FactKey, Timestamp)>;
 
-/// A value that an import does not name: its name, its record, and what a new group has there.
+/// A setting that an imported row omits: its name, the key of its record, and its default value.
 pub type Lacking = (String, FactKey, Option<FactValue>);
 
 /// The facts that make a group hosted, for an import to write unless they have changed here. None if the group has got an owner here.
@@ -107,14 +107,14 @@ impl Group {
         names.into_iter().filter_map(|name| Some((self.record(name), self.records.get(name)?.at))).collect()
     }
 
-    /// The texts, attributes and permissions for which the `edit` of an import has no value.
+    /// Returns the settings that an imported row omits, as three lists: texts, attributes and permissions.
     #[must_use]
     pub fn lacking_in(&self, edit: &Edit) -> [Vec<Lacking>; 3] {
         let is_lacking = |text: Option<&Arc<str>>| text.is_none_or(|text| text.is_empty());
         let texts = TextField::ALL.into_iter().filter(|field| is_lacking(edit.texts.get(field)));
         let attributes = self.below(ATTRIBUTE).filter(|(key, _)| is_lacking(edit.attributes.get(*key)));
 
-        // A new import would give the others their defaults.
+        // Only omitted permissions that differ from their defaults are listed.
         let permissions = Permissions::default()
             .with(edit.permissions)
             .records(Some(self.permissions.with(edit.permissions)));

@@ -1,6 +1,7 @@
-//! Finds the columns in which a row of a strict import *states* the whole value, so that an empty cell or a missing key means "none".
+//! Decides where an empty cell or a missing JSON key removes a value in a strict import.
 //!
-//! A row says nothing about a column that its file lacks, or for which another row about the same thing has another value.
+//! A row *states* a column if its cell has the complete value. For example, an empty `name` then means that the user has no name.
+//! A row does not state a column that its file lacks. Nor does it if another row with the same id has a different, non-empty value.
 
 use crate::{
     batch::{Field, REVERSE, Row, What},
@@ -12,7 +13,7 @@ use std::{
     sync::Arc,
 };
 
-/// It keeps hashes, and no rows.
+/// What the examination of a table has found. It keeps only hashes, to save memory.
 #[derive(Default)]
 pub(super) struct Stated {
     /// The columns of each file. Empty without `--strict`.
@@ -63,7 +64,7 @@ impl Stated {
         stated
     }
 
-    /// The columns of a row that hold texts, and the hashes of their values.
+    /// Returns the name of each text column, and the hash of its cell. An empty cell has `None`.
     fn texts(&self, row: &impl Row) -> Vec<(&'static str, Option<u64>)> {
         let text = |(column, field): (&'static str, Field<'_>)| {
             let Field::Text(text) = field else { return None };
