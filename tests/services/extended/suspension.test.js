@@ -46,6 +46,9 @@ describe('a suspension', { concurrency: true }, () => {
     const eu = await single(t);
     const us = await joined(t, eu, 'us-1');
     await eu.backend.call('group/create', { userId: ['ann', 'bo', 'fay'], groupId: 'club', groupName: 'Club' });
+    await eu.succeeds('app', 'set', 'test', 'contacts.enabled=on');
+    await eu.backend.register(['ann', 'bo', 'fay']);
+    await eu.backend.call('entrust/group/create', { groupId: 'team', name: 'Team', owner: 'ann', userIds: 'bo,fay' });
     await settled(eu, us);
 
     const setAhead = await bootAhead(us);
@@ -53,6 +56,7 @@ describe('a suspension', { concurrency: true }, () => {
     await us.backend.send('ann', 'dee', 'from the future');
     await us.backend.call('group/join', { userId: 'eve', groupId: 'club', groupName: 'Club' });
     await us.backend.call('group/quit', { userId: 'fay', groupId: 'club' });
+    await us.backend.call('entrust/group/member/kick', { userIds: 'fay', groupId: 'team' });
     setAhead(0);
     await isSuspended(us, /timestamps are in the future/);
     assert.equal(await readiness(eu), 200);
@@ -63,11 +67,15 @@ describe('a suspension', { concurrency: true }, () => {
     await serves(us);
     await seeEachOther(eu, us);
     await us.backend.call('group/quit', { userId: ['bo', 'eve', 'fay'], groupId: 'club' });
+    await us.backend.call('entrust/group/member/kick', { userIds: 'fay', groupId: 'team' });
     await us.backend.call('group/join', { userId: 'cy', groupId: 'club', groupName: 'Club' });
     await settled(eu, us);
 
     const message = { fromUserId: 'ann', toGroupId: 'club', objectName: 'RC:TxtMsg', content: { content: 'later' } };
     await eu.backend.call('message/group/publish', message);
+    await eu.backend.call('message/group/publish', { ...message, toGroupId: 'team' });
+    assert.ok((await history(await eu.backend.connect('bo'), 3, 'team')).includes('later'));
+    assert.ok(!(await history(await eu.backend.connect('fay'), 3, 'team')).includes('later'));
     assert.deepEqual(await history(await eu.backend.connect('bo'), 3, 'club'), []);
     assert.deepEqual(await history(await eu.backend.connect('fay'), 3, 'club'), []);
     const { users } = await eu.backend.call('group/user/query', { groupId: 'club' });

@@ -98,11 +98,10 @@ impl Plan {
     ) -> Result<Option<Self>, StoreError> {
         let present = read::groups(view, user)?.into_iter().filter(|(group, _)| group.kind == Kind::Group);
         let mut unwanted: BTreeSet<Arc<str>> = present.map(|(group, _)| group.target).collect();
-        // A later import would undo a withdrawal, but not a leave.
-        let mut withdrawn = view.store.former_groups(user, None, usize::MAX)?;
-        withdrawn.retain(|of| of.changes.is_withdrawn() && !of.changes.has_left_here());
-        withdrawn.retain(|of| !wanted.iter().any(|(group, _)| *group.id() == *of.group));
-        unwanted.extend(withdrawn.into_iter().map(|of| of.group));
+        let mut former = view.store.former_groups(user, None, usize::MAX)?;
+        former.retain(|of| of.kind == Kind::Group && of.changes.needs_leave(now));
+        former.retain(|of| !wanted.iter().any(|(group, _)| *group.id() == *of.group));
+        unwanted.extend(former.into_iter().map(|of| of.group));
         let mut plan = Self::default();
         for (group, name) in wanted {
             let key = group_key(group.clone());

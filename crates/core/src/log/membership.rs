@@ -2,7 +2,7 @@
 
 mod imported;
 
-use crate::model::{ConversationId, Kind, Timestamp, UserKey};
+use crate::model::{Clock, ConversationId, Kind, Timestamp, UserKey};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -94,7 +94,18 @@ impl Changes {
 
     /// The times at which a change that is made `now` has to be repeated, so that no change from a clock that was ahead undoes it.
     pub fn repetitions(&self, now: Timestamp, joined: bool) -> impl Iterator<Item = Timestamp> + '_ {
-        self.iter().filter(move |change| change.0 > now && change.1 != joined).map(|(at, _)| at.next())
+        let opposite = self.iter().filter(move |change| change.0 > now && change.1 != joined);
+        // An opposite change directly after another one is a repetition itself. Only the last of such a run needs an answer.
+        opposite.map(|(at, _)| at.next()).filter(|next| !self.iter().any(|(at, _)| at == *next))
+    }
+
+    /// Whether a removal has to write a leave although the user is no member.
+    ///
+    /// A later import would undo a withdrawal, but not a leave. And a leave from a clock that was ahead has not ended the delivery yet.
+    #[must_use]
+    pub fn needs_leave(&self, now: Timestamp) -> bool {
+        let has_left_in_future = !self.is_member() && self.was_member(now.plus(Clock::MAX_SKEW));
+        has_left_in_future || self.is_withdrawn() && !self.has_left_here()
     }
 
     /// When the user last joined. `None` if the user is not a member.
@@ -118,6 +129,31 @@ mod tests {
         assert!(changes.repetitions(Timestamp(20), false).eq([Timestamp(501), Timestamp(701)]));
         assert!(changes.repetitions(Timestamp(20), true).eq([Timestamp(601)]));
         assert_eq!(changes.repetitions(Timestamp(700), false).count(), 0);
+    }
+
+    #[test]
+    fn each_further_change_is_repeated_only_once() {
+        let mut changes = Changes(vec![(Timestamp(500), true)]);
+        for (now, joined) in (20..30).map(|now| (Timestamp(now), now % 2 == 1)) {
+            let repetitions: Vec<_> = changes.repetitions(now, joined).collect();
+            assert_eq!(repetitions.len(), 1);
+
+            changes.add(now, joined);
+            changes.add(repetitions[0], joined);
+            assert_eq!((changes.was_member(Timestamp(100)), changes.is_member()), (joined, joined));
+        }
+    }
+
+    #[test]
+    fn a_former_member_needs_another_leave_only_while_the_first_is_in_the_future() {
+        let second = |count: u64| Timestamp::from_millis(count * 1_000);
+        let mut changes = Changes(vec![(second(10), true), (second(500), false)]);
+        assert!(changes.needs_leave(second(20)));
+        assert!(!changes.needs_leave(second(496)));
+
+        changes.add(second(20), false);
+        assert!(!changes.needs_leave(second(20)));
+        assert!(!Changes::always().needs_leave(second(20)));
     }
 
     #[test]

@@ -9,7 +9,7 @@ use hongyan_core::{
     discussion::{Discussion, Requests},
     log::{FactKey, FactValue, GroupKey, MemberSetting},
     model::{Clock, Kind, Timestamp, UserKey},
-    replica::{Refused, Request},
+    replica::Request,
     store::StoreError,
 };
 use std::{collections::BTreeSet, sync::Arc};
@@ -29,33 +29,10 @@ impl Hub {
         group: &GroupKey,
         users: &[UserKey],
     ) -> Result<(), NotRegistered> {
-        self.end_future_leaves(group, users).await?;
         if group.kind == Kind::Discussion {
             return self.manage_discussion(group, users, false, usize::MAX).await;
         }
         self.set_members(author, vec![group.clone()], users, false).await
-    }
-
-    /// Writes a leave for each user whose last leave has a timestamp in the future. Until then, such a user would still get messages.
-    async fn end_future_leaves(&self, group: &GroupKey, users: &[UserKey]) -> Result<(), Refused> {
-        let (key, users) = (group.clone(), users.to_vec());
-        let now = self.beyond_own_time().await;
-        let leaves = self.read(move |view| {
-            let mut leaves = Vec::new();
-            for user in users {
-                let known = view.store.member(key.conversation(), user.id())?;
-                if !known.is_member() && known.was_member(now) {
-                    leaves.push((user, membership(&key, false)));
-                }
-            }
-            Ok(leaves)
-        });
-        self.write(leaves.await?).await
-    }
-
-    /// The latest timestamp that this node considers plausible. A later one comes from a clock that was ahead.
-    async fn beyond_own_time(&self) -> Timestamp {
-        self.now().plus(self.clock_lead().await.unwrap_or_default() + Clock::MAX_SKEW)
     }
 
     /// Makes users members of all these groups, or of none. The caller has checked that the groups have room.
@@ -67,6 +44,7 @@ impl Hub {
         joined: bool,
     ) -> Result<(), NotRegistered> {
         let each = BTreeSet::from_iter(users.to_vec());
+        let now = self.now();
         let sorted = self.read(move |view| {
             let mut hosted = Vec::new();
             let mut changes = Vec::new();
@@ -77,8 +55,7 @@ impl Hub {
                 }
                 for user in &each {
                     let known = hongyan_core::read::access(view, &group, user.id())?.changes;
-                    // A later import would undo a withdrawal, but not a leave.
-                    if known.is_member() != joined || known.is_withdrawn() && !known.has_left_here() {
+                    if known.is_member() != joined || known.needs_leave(now) {
                         changes.push((user.clone(), membership(&group, joined)));
                     } else if let Some(at) = known.confirmation() {
                         changes.push((user.clone(), Request::LeaveAt(group.clone(), at)));
@@ -126,7 +103,8 @@ impl Hub {
             return Ok(Vec::new());
         }
 
-        let now = self.beyond_own_time().await;
+        // A later timestamp comes from a clock that was ahead.
+        let now = self.now().plus(self.clock_lead().await.unwrap_or_default() + Clock::MAX_SKEW);
         // Without the quota, because the caller may hold the lock of a group.
         let read = self.inner.reads.run(None, move |view| {
             let mut repetitions = Vec::new();
@@ -149,9 +127,21 @@ impl Hub {
         joined: bool,
         max: usize,
     ) -> Result<(), NotRegistered> {
-        let key = key.clone();
-        let discussion = self.read(move |view| Discussion::read(view, key)).await?;
-        Ok(self.write(discussion.manage(users, joined, max, self.new_id())?).await?)
+        let (key, now) = (key.clone(), self.now());
+        let removed = if joined { Vec::new() } else { users.to_vec() };
+        let read = self.read(move |view| {
+            let mut leaves = Vec::new();
+            for user in removed {
+                if view.store.member(key.conversation(), user.id())?.needs_leave(now) {
+                    leaves.push((user, membership(&key, false)));
+                }
+            }
+            Ok((Discussion::read(view, key)?, leaves))
+        });
+        let (discussion, mut requests) = read.await?;
+
+        requests.extend(discussion.manage(users, joined, max, self.new_id())?);
+        Ok(self.write(requests).await?)
     }
 
     /// Mutes users in a group until a time. `None` lifts their mutes.

@@ -179,14 +179,6 @@ impl Plan<'_> {
         Ok(())
     }
 
-    pub(super) fn confirm_withdrawal(&mut self, group: &Group, user: &UserKey) -> StoreResult<()> {
-        let changes = self.view.store.member(group.key.conversation(), user.id())?;
-        if changes.is_withdrawn() && !changes.has_left_here() {
-            self.exit(&group.key, user);
-        }
-        Ok(())
-    }
-
     pub(super) fn confirm_manager(&mut self, group: &Group, user: &UserKey) -> Result<(), Refused> {
         let name = named(MANAGER, user.id());
         match group.records.get(&*name).filter(|fact| fact.is_imported() && !self.is_full()) {

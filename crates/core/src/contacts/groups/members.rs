@@ -187,7 +187,9 @@ impl Plan<'_> {
                 Some(_) => members.push(user.clone()),
                 None => {
                     self.bar_if_ever_member(group, user)?;
-                    self.confirm_withdrawal(group, user)?;
+                    if self.view.store.member(group.key.conversation(), user.id())?.needs_leave(self.now) {
+                        self.exit(&group.key, user);
+                    }
                 }
             }
         }
