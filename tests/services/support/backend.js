@@ -13,6 +13,8 @@ export const SETTINGS = { HONGYAN_GROUPS_SAMPLE: 'false', HONGYAN_LIMITS_SENDS_P
 
 export class Backend {
   clients = [];
+  /** The header `Timestamp`. */
+  timestamp = '1700000000';
 
   /** `node` has a `url`. `app` is `key:secret`; default: the app of the test nodes. */
   constructor(node, app = environment.HONGYAN_APPS) {
@@ -22,8 +24,8 @@ export class Backend {
 
   /** Sends a JSON body, or a form if `fields` are `URLSearchParams`. Returns the response's body with its `status`. */
   async try(path, fields = {}, method = 'POST') {
-    const signature = createHash('sha1').update(`${this.secret}71700000000`).digest('hex');
-    const headers = { 'App-Key': this.key, Nonce: '7', Timestamp: '1700000000', Signature: signature };
+    const signature = createHash('sha1').update(`${this.secret}7${this.timestamp}`).digest('hex');
+    const headers = { 'App-Key': this.key, Nonce: '7', Timestamp: this.timestamp, Signature: signature };
     // The first release reads JSON only with this header.
     if (method === 'POST' && !(fields instanceof URLSearchParams)) headers['Content-Type'] = 'application/json';
     const url = `${this.node.url}/${path}.json`;

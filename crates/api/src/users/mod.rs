@@ -140,7 +140,7 @@ call! {
     RevokeTokens("user/token/expire") {
         /// The users.
         users: Users<20> = "userId",
-        /// The time, in milliseconds since 1970. A time in the future counts as now.
+        /// The time, in milliseconds since 1970. A time in the future counts as now. So does the time of the header `Timestamp`, if the node's clock is more than a minute ahead of it.
         before: Number<0, { Timestamp::MAX.millis() }> = "time",
     }
     response: r#"{}"#
@@ -149,7 +149,9 @@ call! {
 impl RevokeTokens {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         context.check_milliseconds("time", self.before.0).await?;
-        let facts = context.hub.revocations(&self.users.0, Timestamp::from_millis(self.before.0)).await?;
+        let named = Timestamp::from_millis(self.before.0);
+        let before = token::order::by_own_clock(named, context.signed_at, context.hub.now());
+        let facts = context.hub.revocations(&self.users.0, before).await?;
         context.set(facts).await
     }
 }

@@ -37,9 +37,7 @@ pub fn admit<'a>(
     now: Timestamp,
     skew: Option<Duration>,
 ) -> Result<&'a App, ApiError> {
-    let is_prefixed = headers.contains_key(PREFIXED[0]) && !headers.contains_key(PLAIN[0]);
-    let names = if is_prefixed { PREFIXED } else { PLAIN };
-    let [key, nonce, timestamp, given] = names.map(|name| {
+    let [key, nonce, timestamp, given] = names(headers).map(|name| {
         headers
             .get(name)
             .and_then(|value| std::str::from_utf8(value.as_bytes()).ok())
@@ -66,6 +64,18 @@ pub fn admit<'a>(
     Ok(app)
 }
 
+/// The names that a request uses for the four headers.
+fn names(headers: &HeaderMap) -> [&'static str; 4] {
+    let is_prefixed = headers.contains_key(PREFIXED[0]) && !headers.contains_key(PLAIN[0]);
+    if is_prefixed { PREFIXED } else { PLAIN }
+}
+
+/// When a request was signed, by the clock of the back end. `None` if its timestamp is not a number.
+pub(super) fn signed_at(headers: &HeaderMap) -> Option<Timestamp> {
+    let [_, _, timestamp, _] = names(headers);
+    parse_time(headers.get(timestamp)?.to_str().ok()?)
+}
+
 /// The signature of a request.
 #[must_use]
 pub fn signature(secret: &str, nonce: &str, timestamp: &str) -> [u8; 20] {
@@ -82,11 +92,15 @@ fn decode(text: &str) -> Option<[u8; 20]> {
 }
 
 /// Timestamps with eleven or more digits are in milliseconds, others in seconds.
+fn parse_time(timestamp: &str) -> Option<Timestamp> {
+    let number: u64 = timestamp.parse().ok()?;
+    Some(Timestamp::from_millis(if timestamp.len() >= 11 { number } else { number.saturating_mul(1_000) }))
+}
+
 fn check_age(timestamp: &str, now: Timestamp, skew: Duration) -> Result<(), ApiError> {
     let wrong = |what: &str| ApiError::new(Code::Signature, format!("the timestamp {what}."));
-    let number: u64 = timestamp.parse().map_err(|_| wrong("is not a number"))?;
-    let millis = if timestamp.len() >= 11 { number } else { number.saturating_mul(1_000) };
-    if u128::from(millis.abs_diff(now.millis())) > skew.as_millis() {
+    let signed = parse_time(timestamp).ok_or_else(|| wrong("is not a number"))?;
+    if u128::from(signed.millis().abs_diff(now.millis())) > skew.as_millis() {
         return Err(wrong("is too far from this server's clock"));
     }
     Ok(())

@@ -230,6 +230,8 @@ pub struct Context {
     pub base: hongyan_config::BaseUrl,
     /// The app that calls.
     pub app: App,
+    /// The header `Timestamp`. Some back ends set it only once, when they start.
+    pub signed_at: Option<hongyan_core::model::Timestamp>,
     /// Recent calls with `msgRandom`.
     pub repeats: Arc<Repeats>,
     pub(super) unread: Option<Arc<(Parts, Mutex<Body>)>>,

@@ -221,6 +221,7 @@ impl Api {
             base: crate::public::Caller::of(&parts.extensions).base,
             options: options.clone(),
             app,
+            signed_at: auth::signed_at(&parts.headers),
             repeats: self.repeats.clone(),
             unread,
         };
