@@ -25,7 +25,7 @@ pub(super) struct Arguments {
     /// Let the node replace its store with a copy from its peers, as soon as a verified one has all its data. Works while the node runs
     #[arg(long, conflicts_with_all = ["dry_run", "accept_loss"])]
     refill: bool,
-    /// Confirm that the clock is right, so that the node starts although it has stored timestamps in the future
+    /// Confirm that the clock is right, although stored timestamps are in the future, or the node last ran more than a week ago
     #[arg(long, conflicts_with_all = ["dry_run", "accept_loss", "refill"])]
     accept_clock: bool,
 }
@@ -114,12 +114,17 @@ fn accept_clock(config: &Config) -> anyhow::Result<()> {
             "{} does not exist. Set the data directory with --data or --config",
             store.display()
         );
-        ensure!(!hongyan_store::is_open(&store), "the node is running, so it has accepted its clock");
+        ensure!(!hongyan_store::is_open(&store), "the node is running. Stop it first");
     }
 
     let storage = upkeep::Storage::open(config, &Arc::default())?;
-    let lead = upkeep::future::accept(&*storage.store(), hongyan_hub::now())?.as_secs();
+    let now = hongyan_hub::now();
+    let has_leapt = upkeep::leaps::accept(&*storage.store(), now)?;
+    let lead = upkeep::future::accept(&*storage.store(), now)?.as_secs();
     let text = match lead {
+        0 if has_leapt => {
+            "The node accepts this time, and deletes what has expired by it. Start it now".into()
+        }
         0 => "no stored timestamp is in the future".into(),
         _ => format!(
             "The stored timestamps stay {lead} s in the future. The node can start now. Then see: hongyan status"

@@ -41,7 +41,7 @@ use hongyan_config::{self as config, Config};
 use hongyan_http_server::tls::Tls;
 use hongyan_hub::{DriverEnd, Hub, metrics::Metrics, peer_calls::PeerCalls, supervisor::Supervisor};
 use hongyan_support::listen;
-use hongyan_upkeep::{Storage, Written, retention};
+use hongyan_upkeep::{Storage, Written, leaps, retention};
 use running::Cause;
 use start::{Beginning, MeshParts};
 use std::{net::SocketAddr, sync::Arc};
@@ -107,6 +107,8 @@ impl Node {
         let tracker = TaskTracker::new();
         let options = start::hub_options(&config, &store, beginning, mesh.as_ref(), written.as_deref())?;
         let (hub, driver_end) = Hub::start(store.store(), options, metrics.clone(), &tracker).await?;
+        // After a failure, the job `watch_clock` tries again.
+        let _ = leaps::look(&hub).await;
         retention::hide_expired(&hub, &config.retention).await;
 
         let calls = mesh.as_ref().map(|mesh| PeerCalls::new(mesh.handle())).unwrap_or_default();

@@ -200,7 +200,7 @@ impl Audit {
             follow::ready(&self.hub).await;
             let is_first =
                 self.hub.workers().await.is_some_and(|nodes| nodes.iter().min() == Some(&self.hub.node()));
-            if !is_first || self.retention.is_zero() {
+            if !is_first || self.retention.is_zero() || self.hub.check_clock(self.hub.now()).is_err() {
                 job.recover();
                 continue;
             }

@@ -21,6 +21,7 @@ mod driver;
 pub mod follow;
 pub mod imported;
 pub mod jobs;
+pub mod leaps;
 pub mod metrics;
 mod observers;
 pub mod peer_calls;
@@ -108,6 +109,8 @@ struct Inner {
     next_session: AtomicU64,
     /// Time in the last result of [`Hub::new_id`], in milliseconds since 1970.
     last_id: AtomicU64,
+    /// See [`leaps`].
+    plausible_time: AtomicU64,
     metrics: Arc<Metrics>,
     ready: Arc<AtomicBool>,
     closed: AtomicBool,
@@ -199,6 +202,7 @@ impl Hub {
                 watchers: driver.watchers.clone(),
                 next_session: AtomicU64::new(1),
                 last_id: AtomicU64::new(0),
+                plausible_time: AtomicU64::new(u64::MAX),
                 metrics,
                 ready: driver.ready.clone(),
                 closed: AtomicBool::new(false),

@@ -3,12 +3,13 @@
 //! At a start, they usually mean that the clock is behind, so the node refuses to start. If the clock was ahead instead, a note in the store
 //! says so. A node writes it when its clock is set back while it runs. Otherwise, the operator does, with `hongyan repair --accept-clock`.
 
+use crate::leaps;
 use anyhow::ensure;
 use hongyan_core::{
     model::Timestamp,
     store::{Change, Note, Result, Store},
 };
-use hongyan_hub::Hub;
+use hongyan_hub::{Hub, leaps::RENEWAL};
 use std::time::Duration;
 
 /// How far the clock may be behind the newest stored data.
@@ -43,16 +44,22 @@ fn accepted(store: &dyn Store) -> Result<Timestamp> {
     Ok(Timestamp(store.notes_of(&[Note::future_accepted()])?.pop().flatten().unwrap_or_default()))
 }
 
-/// Accepts the timestamps of a running node whose clock was set back. Never returns.
+/// Accepts the timestamps of a running node whose clock was set back, and looks for [leaps]. Never returns.
 pub async fn run(hub: Hub) {
     let job = hub.jobs().register("watch_clock");
+    let mut plausible = Timestamp::ZERO;
+    let mut has_leapt = false;
     loop {
         let run = job.due(INTERVAL).await;
         let now = hub.now();
-        let result = match hub.clock_lead().await {
+        let mut result = match hub.clock_lead().await {
             Some(lead) if lead > MAX_LAG / 2 => hub.read(move |view| accept(view.store, now).map(drop)).await,
             _ => Ok(()),
         };
+        if now.since(plausible) > RENEWAL || has_leapt {
+            result = result.and(leaps::look(&hub).await.map(|time| plausible = time));
+        }
+        has_leapt = hub.check_clock(now).is_err();
         run.finish(&result);
     }
 }

@@ -6,6 +6,7 @@
 //! | `storage` | opens the embedded store or the database |
 //! | `directory`, `cluster_files`, `inventory` | check the data directory for unfinished work and lost files |
 //! | `future` | decides about a start with timestamps that are later than the clock |
+//! | `leaps` | notices a clock that has leapt ahead |
 //! | `scrub` | finds damage |
 //! | `healing`, `refill` | replace a damaged store with a copy from a peer |
 //! | `incomplete`, `written` | notice that a store or a database lacks items |
@@ -22,6 +23,7 @@ pub mod future;
 mod healing;
 pub mod incomplete;
 mod inventory;
+pub mod leaps;
 mod metrics;
 mod purge;
 mod refill;

@@ -173,10 +173,15 @@ impl Purge {
         let everywhere = self.stored_everywhere().await;
         let now = hub.now();
         let expired = Expired::at(hub, now, &self.config.retention).await;
+        let leap = expired.and_then(|_| hub.check_clock(now).err());
+        let expired = expired.filter(|_| leap.is_none());
         blocking(&self.storage, move |storage| {
             anyhow::Ok(purge_store(&storage, now, expired, everywhere.as_ref())?)
         })
         .await?;
+        if let Some(leap) = leap {
+            anyhow::bail!("only expired messages are left: {leap}");
+        }
         self.job.recover();
         Ok(())
     }

@@ -37,7 +37,16 @@ pub async fn run(hub: Hub, settings: RetentionConfig) {
             continue;
         }
 
-        let expired = Expired::at(&hub, hub.now(), &settings).await;
+        let now = hub.now();
+        if let Err(leap) = hub.check_clock(now) {
+            // Superseded facts can wait without a report.
+            if !settings.messages.is_zero() {
+                run.finish(&Err::<(), _>(leap));
+            }
+            continue;
+        }
+
+        let expired = Expired::at(&hub, now, &settings).await;
         let result = delete_old_items(&hub, expired, periods).await;
         if let Err(error) = &result {
             tracing::error!(target: LOG, %error, "cannot delete old items. The node tries again later");

@@ -1,17 +1,19 @@
-/** What a clock that was ahead leaves behind on a single node: tokens and timestamps from the future. */
+/** What a clock that was ahead leaves behind on a single node: tokens and timestamps from the future. And what it must not delete. */
 
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { describe, test } from 'node:test';
+import { job } from '../../support/admin.js';
 import { needs } from '../../support/needs.js';
 import { passes, until } from '../../support/wait.js';
 import { history } from '../support/backend.js';
 import { ownClock } from '../support/clock.js';
-import { exits, reports, serve, single } from '../support/joining.js';
+import { exits, healthy, reports, serve, single } from '../support/joining.js';
 
 const WITH_CLOCK = { skip: needs('linux', 'faketime') };
 const YEARS_10 = 10 * 365 * 86_400;
 const AHEAD = /timestamps of local are \d+ s ahead of its clock/;
+const LEAP = /the clock is 365\d days later than when this node last ran/;
 
 /** A node that has registered `users` with the right time, and then runs with a clock that is ahead. */
 async function ahead(context, seconds, users = []) {
@@ -51,6 +53,18 @@ describe('a clock that was ahead', { concurrency: true }, () => {
     }
   });
 
+  test("user/token/expire with the back end's present time ends the tokens so far", WITH_CLOCK, async (t) => {
+    const { backend } = (await ahead(t, 8 * 3600)).one;
+    const token = await backend.token('ann');
+    backend.timestamp = String(Math.floor(Date.now() / 1000));
+
+    await backend.call('user/token/expire', { userId: 'ann', time: backend.timestamp * 1000 - 60_000 });
+    await backend.connect('ann', token);
+    await backend.call('user/token/expire', { userId: 'ann', time: backend.timestamp * 1000 + 999 });
+    await assert.rejects(backend.connect('ann', token), /revoked/);
+    await backend.connect('ann', await backend.token('ann'));
+  });
+
   test('a node that has seen the correction starts again, and so does its backup', WITH_CLOCK, async (t) => {
     const { one, setAhead } = await ahead(t, YEARS_10);
     await one.backend.send('ann', 'bo', 'from the future');
@@ -87,4 +101,62 @@ describe('a clock that was ahead', { concurrency: true }, () => {
     await reports(one, AHEAD);
     assert.deepEqual(await history(await one.backend.connect('bo'), 1, 'ann'), ['from the future']);
   });
+});
+
+describe('a clock that has leapt ahead', { concurrency: true }, () => {
+  /** A node with a message and a file that expire after 30 days, and then a start ten years later. */
+  async function leapt(context) {
+    const one = await single(context, 'retention.messages = 30\nfiles.retention = 30');
+    await one.backend.send('ann', 'bo', 'still needed');
+    const file = await (await one.backend.connect('ann')).upload(new Blob(['still needed']), { name: 'a.txt' });
+    await one.succeeds('purge');
+    await one.stop();
+
+    const setAhead = ownClock(one);
+    setAhead(YEARS_10);
+    await serve(one);
+    return { one, setAhead, file };
+  }
+
+  const runJobs = (one) =>
+    Promise.all(['retention', 'file_expiry', 'audit_expiry'].map(async (name) => (await job(one, name).run()).error));
+
+  /** Starts the node with the right time. Returns the messages and the status of the file. */
+  async function leftOver({ one, setAhead, file }) {
+    await one.stop();
+    setAhead(0);
+    await one.succeeds('repair', '--accept-clock');
+    await serve(one);
+    return [await history(await one.backend.connect('bo'), 1, 'ann'), (await fetch(file.url)).status];
+  }
+
+  test('nothing is deleted by it, and the status says so', WITH_CLOCK, async (t) => {
+    const setting = await leapt(t);
+    const { one } = setting;
+    await runJobs(one);
+    const purge = await one.run('purge');
+    const { problems } = await one.status();
+
+    assert.deepEqual(await leftOver(setting), [['still needed'], 200]);
+    assert.match(problems.join('\n'), LEAP);
+    await exits(purge, 1, LEAP);
+  });
+
+  const ACCEPTANCES = {
+    'the operator has confirmed it': (one) => one.succeeds('repair', '--accept-clock'),
+    'a week has passed': (_, setAhead) => setAhead(YEARS_10 + 8 * 86_400),
+  };
+  for (const [name, accept] of Object.entries(ACCEPTANCES)) {
+    test(`old data is deleted once ${name}`, WITH_CLOCK, async (t) => {
+      const setting = await leapt(t);
+      const { one, setAhead } = setting;
+      await one.stop();
+      await accept(one, setAhead);
+      await serve(one);
+
+      assert.deepEqual(await runJobs(one), [null, null, null]);
+      await healthy(one);
+      assert.deepEqual(await leftOver(setting), [[], 410]);
+    });
+  }
 });

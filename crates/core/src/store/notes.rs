@@ -128,6 +128,12 @@ impl Note {
         Self(vec![6, 3])
     }
 
+    /// The last time of the clock that was plausible, and the time that the clock showed when it was first seen far ahead of that.
+    #[must_use]
+    pub fn clock_seen() -> [Self; 2] {
+        [Self(vec![6, 4]), Self(vec![6, 5])]
+    }
+
     /// This store lacks an item of a peer for good. The value is the time at which the item was accepted.
     #[must_use]
     pub fn lacks(peer: NodeId, item: ItemId) -> Self {

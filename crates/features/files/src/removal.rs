@@ -180,6 +180,7 @@ impl Files {
             if self.wait_for_index().await.is_err() {
                 continue;
             }
+            let clock = self.hub.check_clock(self.hub.now());
             // One node is enough to remove a record. If two do, there is no harm.
             let linked = self.calls.linked();
             let removes =
@@ -187,15 +188,17 @@ impl Files {
             let ids = self.index.lock().select(|entry| match entry.state {
                 // Every node stops counting an upload that has ended.
                 State::Uploading => self.has_ended(entry.state, entry.at, entry.kept),
+                State::Complete if clock.is_err() => false,
                 State::Complete | State::Deleted => removes(entry.state, entry.at, entry.kept),
             });
 
-            let mut result = Ok(());
+            let leap = clock.err().filter(|_| !lifetimes.retention.is_zero());
+            let mut result = leap.map_or(Ok(()), |leap| Err(leap.to_string()));
             let mut deletions = stream::iter(ids).map(|id| self.expire(id)).buffer_unordered(PARALLEL);
             while let Some(deleted) = deletions.next().await {
                 if let Err(error) = deleted {
                     tracing::debug!(%error, "cannot delete an expired file");
-                    result = Err(error);
+                    result = Err(error.to_string());
                 }
             }
             run.finish(&result);

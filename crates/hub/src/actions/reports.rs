@@ -54,6 +54,10 @@ impl Hub {
 
     async fn close_ended_cases(&self) -> Result<(), NotRegistered> {
         let now = self.now();
+        if self.check_clock(now).is_err() {
+            return Ok(());
+        }
+
         let mut after: Option<(UserKey, Arc<str>)> = None;
         loop {
             let read = self.read(move |view| {

@@ -2,6 +2,7 @@
 
 pub mod directory;
 pub mod healing;
+pub mod leaps;
 pub mod purge;
 pub mod retention;
 pub mod schedule;

@@ -1,0 +1,46 @@
+//! A *leap* is a step of the clock by more than a week. A node cannot tell whether it was stopped for that long, or its clock is wrong.
+//!
+//! Everything that deletes by age asks [`Hub::check_clock`] first, so that a wrong clock deletes nothing.
+
+use crate::Hub;
+use hongyan_core::{model::Timestamp, time::DAY};
+use std::{sync::atomic::Ordering, time::Duration};
+
+/// The plausible time is renewed when it is this old.
+pub const RENEWAL: Duration = DAY;
+const LONGEST_STEP: Duration = DAY.saturating_mul(7).saturating_add(RENEWAL);
+
+/// The clock has leapt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "the clock is {days} days later than when this node last ran, so nothing is deleted by age for a week. If the clock is wrong, correct it \
+     and restart the node. If it is right, wait, or stop the node and run: hongyan repair --accept-clock"
+)]
+pub struct Leap {
+    days: u64,
+}
+
+impl Leap {
+    /// The leap from the last `plausible` time to `now`, if it is one.
+    #[must_use]
+    pub fn between(plausible: Timestamp, now: Timestamp) -> Option<Self> {
+        let step = now.since(plausible);
+        (step > LONGEST_STEP).then(|| Self { days: step.as_secs() / DAY.as_secs() })
+    }
+}
+
+impl Hub {
+    /// Sets the last time of the clock that was plausible. Until the first call, every time is.
+    pub fn set_plausible_time(&self, time: Timestamp) {
+        self.inner.plausible_time.store(time.0, Ordering::Relaxed);
+    }
+
+    /// Whether something may be deleted because it is old at the time `now`.
+    ///
+    /// # Errors
+    /// If the clock has leapt.
+    pub fn check_clock(&self, now: Timestamp) -> Result<(), Leap> {
+        let plausible = Timestamp(self.inner.plausible_time.load(Ordering::Relaxed));
+        Leap::between(plausible, now).map_or(Ok(()), Err)
+    }
+}

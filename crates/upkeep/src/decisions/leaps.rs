@@ -1,0 +1,69 @@
+//! When the time after a [leap](hongyan_hub::leaps) of the clock is accepted.
+
+use hongyan_core::{model::Timestamp, time::DAY};
+use hongyan_hub::leaps::{Leap, RENEWAL};
+use std::time::Duration;
+
+/// For how long an operator can correct the clock. Afterwards, the node accepts it.
+const GRACE: Duration = DAY.saturating_mul(7);
+
+/// What a node has seen of its clock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Seen {
+    /// The last plausible time. It never goes back, so the correction of a clock that was behind is no leap.
+    pub plausible: Timestamp,
+    /// The first time after a leap that is not accepted yet.
+    pub leapt: Option<Timestamp>,
+}
+
+impl Seen {
+    /// The state of a node that accepts this time.
+    pub const fn accepting(now: Timestamp) -> Self {
+        Self { plausible: now, leapt: None }
+    }
+
+    /// The state after the clock has shown `now`.
+    pub fn at(self, now: Timestamp) -> Self {
+        if Leap::between(self.plausible, now).is_none() {
+            let is_due = now.since(self.plausible) > RENEWAL;
+            return Self::accepting(if is_due { now } else { self.plausible });
+        }
+
+        let leapt = self.leapt.unwrap_or(now).min(now);
+        if now.since(leapt) > GRACE { Self::accepting(now) } else { Self { leapt: Some(leapt), ..self } }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn day(count: u32) -> Timestamp {
+        Timestamp::ZERO.plus(DAY * count)
+    }
+
+    /// The plausible time after a node has run on day 100, and then on these days.
+    fn after(days: &[u32]) -> Timestamp {
+        days.iter().fold(Seen::accepting(day(100)), |seen, count| seen.at(day(*count))).plausible
+    }
+
+    #[test]
+    fn a_stop_of_a_week_is_no_leap() {
+        assert_eq!(after(&[101]), day(100), "nothing has to be written");
+        assert_eq!(after(&[101, 108, 115]), day(115));
+        assert_eq!(after(&[3, 105]), day(105), "the clock was behind");
+    }
+
+    #[test]
+    fn a_leap_is_accepted_after_a_week() {
+        assert_eq!(after(&[500, 503, 507]), day(100));
+        assert_eq!(after(&[500, 508]), day(508));
+        assert_eq!(after(&[900, 500, 508]), day(508));
+    }
+
+    #[test]
+    fn a_correction_ends_the_leap_and_the_next_one_has_its_own_week() {
+        assert_eq!(after(&[500, 103]), day(103));
+        assert_eq!(after(&[500, 100, 900]), day(100));
+    }
+}
