@@ -1,6 +1,7 @@
 /** Groups about a thing: `group/prepare`, and how such a group appears to its members. */
 
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../support/wait.js';
 import { CONTACTS, PUBLIC, Site, group, vendorText } from './support/apps.js';
 import { succeeds } from './support/features.js';
@@ -183,6 +184,18 @@ site.test('later members read the history of a new group, but not that of an exi
   assert.deepEqual([await texts(cy, BIKE), await texts(cy, group('club'))], [['early'], []]);
 });
 
+site.test('a group without a name keeps its history closed after all its members have left', {}, async (app) => {
+  const [ann, cy] = await app.users('ann', 'cy');
+  await app.call('group/join', { groupId: 'bike', userId: 'ann' });
+  await ann.say(BIKE, 'early');
+  await app.call('group/quit', { groupId: 'bike', userId: 'ann' });
+
+  await prepare(app, { userId: 'cy' });
+  await cy.say(BIKE, 'later');
+
+  assert.deepEqual(await texts(cy, BIKE), ['later']);
+});
+
 site.test('an earlier member of the group does not get into its conversation unnoticed', {}, async (app) => {
   await app.createGroup('bike', ['eve']);
 
@@ -319,6 +332,37 @@ site.test('a repetition does not undo a removal at the same moment', {}, async (
     await repeat();
     await Promise.all([app.call('group/quit', { groupId, userId: 'bo' }), ...Array.from({ length: 5 }, repeat)]);
     assert.deepEqual((await repeat()).leftUserIds, ['bo']);
+  }
+});
+
+site.test('a slow call does not undo the removal of a member whom a quick one has added', {}, async (app) => {
+  const many = Array.from({ length: 900 }, (_, number) => `user-${number}`);
+  for (const groupId of ['first', 'second', 'third']) {
+    await prepare(app, { groupId, userId: 'ann' });
+    const slow = prepare(app, { groupId, userId: [...many, 'bo'] });
+    await sleep(10);
+    await prepare(app, { groupId });
+    await app.call('group/quit', { groupId, userId: 'bo' });
+    await slow;
+
+    assert.deepEqual((await prepare(app, { groupId })).leftUserIds, ['bo']);
+  }
+});
+
+site.test('a call beside a dismissal leaves no group, or a whole one', [{}, { api_edition: 2 }], async (...apps) => {
+  for (const app of apps) {
+    const [bo, cy] = await app.users('bo', 'cy');
+    for (let round = 0; round < 24; round++) {
+      const groupId = `race-${round}`;
+      await prepare(app, { groupId, userId: 'ann' });
+      const dismiss = () => app.call('group/dismiss', { groupId, userId: 'ann' });
+      await Promise.all([sleep(4).then(() => prepare(app, { groupId })), sleep(round / 2).then(dismiss)]);
+
+      await prepare(app, { groupId });
+      await bo.say(group(groupId), 'early');
+      await prepare(app, { groupId, userId: 'cy' });
+      assert.deepEqual(await texts(cy, group(groupId)), ['early']);
+    }
   }
 });
 

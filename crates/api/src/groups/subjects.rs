@@ -14,7 +14,7 @@ use hongyan_http_server::api::{
     params::Params,
     reply::Fields,
 };
-use hongyan_hub::{Author, Preparation};
+use hongyan_hub::Preparation;
 use std::sync::Arc;
 
 type AddressText = Text<2_048>;
@@ -92,8 +92,8 @@ impl Prepare {
             name: self.name.map(|name| name.0).filter(|name| !name.is_empty()),
         };
 
-        let (author, max) = (Author::silent(&context.app.key), context.options.max_members);
-        let prepared = context.retry(|| context.hub.prepare_group(&author, &wanted, max)).await?;
+        let max = context.options.max_members;
+        let prepared = context.retry(|| context.hub.prepare_group(&wanted, max)).await?;
 
         let left: Vec<_> = prepared.left.iter().map(UserKey::id).collect();
         Ok(Fields::none().with("memberCount", prepared.members).with("leftUserIds", left))

@@ -49,11 +49,19 @@ impl Hub {
                 .change_contacts(author, vec![group.key.clone()], move |plan| plan.dismiss_group(&key))
                 .await?);
         }
+
+        // The holder of a lock must not wait for a quota.
+        let hub = Self { quota: None, ..self.clone() };
+        let _locks = self.lock([&group.key]).await;
         if is_final {
-            self.require_level(dismissal::LEVEL).await?;
-            let _locks = self.lock([&group.key]).await;
-            return Self { quota: None, ..self.clone() }.dismiss_at_once(group, Vec::new()).await;
+            hub.require_level(dismissal::LEVEL).await?;
+            return hub.dismiss_at_once(group, Vec::new()).await;
         }
+        hub.dismiss_gradually(group).await
+    }
+
+    /// Removes the members page by page, and then writes the dismissal.
+    async fn dismiss_gradually(&self, group: &GroupKey) -> Result<(), NotRegistered> {
         let mut after = Some(Arc::<str>::default());
         while let Some(from) = after {
             let key = group.clone();

@@ -14,7 +14,7 @@ use std::{
     collections::{BTreeSet, HashMap},
     sync::Arc,
 };
-use tokio::sync::RwLock;
+use tokio::sync::{OwnedRwLockReadGuard, OwnedRwLockWriteGuard, RwLock};
 
 /// The number of users who are being added to a group, and the lock that their calls hold.
 type Joining = (usize, Arc<RwLock<()>>);
@@ -23,11 +23,21 @@ type Joining = (usize, Arc<RwLock<()>>);
 #[derive(Debug, Default)]
 pub(crate) struct Joins(Mutex<HashMap<GroupKey, Joining>>);
 
-/// Counts the users of one call until it is dropped.
-struct Reserved<'a> {
+/// Counts the users of one call, and holds its lock, until it is dropped.
+pub(super) struct Reserved<'a> {
     joins: &'a Joins,
     group: &'a GroupKey,
     users: usize,
+    shared: Option<OwnedRwLockReadGuard<()>>,
+    exclusive: Option<OwnedRwLockWriteGuard<()>>,
+}
+
+/// The number of members after `new` users have joined. Fails if that exceeds `max`.
+pub(super) const fn check_room(members: usize, new: usize, max: usize) -> Result<usize, Refused> {
+    if new > 0 && members + new > max {
+        return Err(Refused::Full { what: "members in a group (groups.max_members)", max });
+    }
+    Ok(members + new)
 }
 
 impl Drop for Reserved<'_> {
@@ -57,6 +67,22 @@ impl Hub {
             self.manage_discussion(group, users, true, max).await?;
             return Ok(self.count(group, &[]).await?.0);
         }
+
+        let (_reserved, members, new) = self.reserve(group, users, max).await?;
+        let members = check_room(members, new, max)?;
+        self.set_members(author, vec![group.clone()], users, true).await?;
+        Ok(members)
+    }
+
+    /// Waits until no other call can take the room that `users` need. Also returns their [count](Self::count).
+    ///
+    /// Call it before taking the [lock](Self::lock) of the group.
+    pub(super) async fn reserve<'a>(
+        &'a self,
+        group: &'a GroupKey,
+        users: &[UserKey],
+        max: usize,
+    ) -> Result<(Reserved<'a>, usize, usize), NotRegistered> {
         let joins = &self.inner.observers.joins;
         let (joining, lock) = {
             let mut groups = joins.0.lock();
@@ -64,21 +90,17 @@ impl Hub {
             entry.0 += users.len();
             entry.clone()
         };
-        let _reserved = Reserved { joins, group, users: users.len() };
-        let shared = lock.read().await;
-        let _exclusive;
+        let mut reserved = Reserved { joins, group, users: users.len(), shared: None, exclusive: None };
+        reserved.shared = Some(lock.clone().read_owned().await);
+
         let (mut members, mut new) = self.count(group, users).await?;
         // A call that is alone needs no lock, because later ones include its users in their count.
         if joining > users.len() && members + joining > max {
-            drop(shared);
-            _exclusive = lock.write().await;
+            reserved.shared = None;
+            reserved.exclusive = Some(lock.write_owned().await);
             (members, new) = self.count(group, users).await?;
         }
-        if new > 0 && members + new > max {
-            return Err(Refused::Full { what: "members in a group (groups.max_members)", max }.into());
-        }
-        self.set_members(author, vec![group.clone()], users, true).await?;
-        Ok(members + new)
+        Ok((reserved, members, new))
     }
 
     /// The number of a group's members, and of those among `users` who are none.

@@ -1,15 +1,18 @@
 //! Gives a group its members and a subject.
 
-use crate::{Author, Hub, NotRegistered, reads::Admission};
+use super::{joins::check_room, members::membership};
+use crate::{Hub, NotRegistered, reads::Admission};
 use hongyan_core::{
+    access::Access,
     contacts::groups::was_hosted,
+    discussion::Requests,
     log::{FactKey, FactValue, GroupKey, GroupSetting},
     model::{Timestamp, UserKey},
     read::{self, Subject, View},
     replica::{Refused, Request},
     store::StoreError,
 };
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 /// What a group should have.
 #[derive(Clone, Debug)]
@@ -34,20 +37,19 @@ pub struct Prepared {
 }
 
 /// What a group lacks.
-#[derive(Default)]
 struct Missing {
     facts: Vec<(FactKey, Option<FactValue>)>,
-    new: Vec<UserKey>,
-    /// Requests that confirm imported members, so that a later import does not withdraw them.
-    confirmations: Vec<(UserKey, Request)>,
-    left: Vec<UserKey>,
+    /// Joins, and requests that confirm imported members, so that a later import does not withdraw them.
+    joins: Requests,
+    /// The result once these are written.
+    prepared: Prepared,
     /// When the group was last dismissed.
     dismissed: Timestamp,
 }
 
 impl Preparation {
-    fn missing(&self, view: View<'_>, now: Timestamp) -> Result<Missing, Refused> {
-        let Self { group, users, subject, name } = self;
+    fn missing(&self, view: View<'_>, now: Timestamp, max: usize) -> Result<Missing, Refused> {
+        let Self { group, users, .. } = self;
 
         // A node that has not heard of the dismissal yet would still let users join.
         if was_hosted(view, group)? {
@@ -57,15 +59,46 @@ impl Preparation {
         }
 
         // Users may have joined the group by themselves while it had no subject.
-        let old_subject = read::subject(view, group)?;
-        if old_subject.is_none() && self.has_other_members(view)? {
+        let (members, _) = read::members(view, group, "", usize::MAX)?;
+        let listed: BTreeSet<_> = users.iter().map(UserKey::id).collect();
+        if members.iter().any(|(id, _)| !listed.contains(&**id)) && read::subject(view, group)?.is_none() {
             return Err(Refused::NotAllowed(
                 "the group exists without a subject, and has members whom userId does not list",
             ));
         }
 
-        let mut missing = Missing { dismissed: read::dismissed(view, group)?, ..Missing::default() };
-        let mut set = |which, value| missing.facts.push((FactKey::Group(which, group.clone()), Some(value)));
+        let (mut joins, mut confirmations, mut left) = (Vec::new(), Vec::new(), Vec::new());
+        for user in users {
+            let access = read::access(view, group, user.id())?;
+            if !access.is_of_latest_group() {
+                joins.push((user.clone(), membership(group, true)));
+            } else if access.left().is_some() {
+                left.push(user.clone());
+            } else if let Some(at) = access.changes.confirmation() {
+                confirmations.push((user.clone(), Request::LeaveAt(group.clone(), at)));
+            }
+        }
+
+        let members = check_room(members.len(), joins.len(), max)?;
+        joins.extend(confirmations);
+        Ok(Missing {
+            facts: self.missing_facts(view, now)?,
+            joins,
+            prepared: Prepared { members, left },
+            dismissed: read::dismissed(view, group)?,
+        })
+    }
+
+    fn missing_facts(
+        &self,
+        view: View<'_>,
+        now: Timestamp,
+    ) -> Result<Vec<(FactKey, Option<FactValue>)>, StoreError> {
+        let Self { group, subject, name, .. } = self;
+        let mut facts = Vec::new();
+        let mut set = |which, value| facts.push((FactKey::Group(which, group.clone()), Some(value)));
+
+        let old_subject = read::subject(view, group)?;
         if old_subject.as_ref() != Some(subject) {
             set(GroupSetting::Subject, FactValue::Text(subject.json().to_string().into()));
         }
@@ -77,61 +110,46 @@ impl Preparation {
             set(GroupSetting::Name, FactValue::Text(name));
         }
 
-        // The messages of an existing group were written for its members alone.
-        if !read::group_exists(view, group)? {
+        // The messages of an existing group were written for its members alone, even if all of them have left.
+        if old_name.is_none() && !has_had_members(view, group)? {
             set(GroupSetting::OpenHistory, FactValue::Time(now));
         }
-
-        for user in users {
-            let access = read::access(view, group, user.id())?;
-            if !access.is_of_latest_group() {
-                missing.new.push(user.clone());
-            } else if access.left().is_some() {
-                missing.left.push(user.clone());
-            } else if let Some(at) = access.changes.confirmation() {
-                missing.confirmations.push((user.clone(), Request::LeaveAt(group.clone(), at)));
-            }
-        }
-        Ok(missing)
+        Ok(facts)
     }
+}
 
-    fn has_other_members(&self, view: View<'_>) -> Result<bool, StoreError> {
-        let (members, has_more) = read::members(view, &self.group, "", self.users.len())?;
-        Ok(has_more || members.iter().any(|(id, _)| self.users.iter().all(|user| user.id() != &**id)))
-    }
+/// Whether anybody was a member of the group since its last dismissal.
+fn has_had_members(view: View<'_>, group: &GroupKey) -> Result<bool, StoreError> {
+    let dismissals = read::dismissals(view, group)?;
+    let all = view.store.members(group.conversation(), "", usize::MAX)?;
+    Ok(all.into_iter().any(|(_, changes)| Access::new(changes, &dismissals).is_of_latest_group()))
 }
 
 impl Hub {
     /// Writes what the group lacks, so a repetition writes nothing. The group can have `max` members.
-    pub async fn prepare_group(
-        &self,
-        author: &Author,
-        wanted: &Preparation,
-        max: usize,
-    ) -> Result<Prepared, NotRegistered> {
-        let (dismissed, new, left) = {
-            // The creation of a hosted group with this id takes the same lock. Its holder must not wait for a quota.
-            let admission = Admission::of(self.quota.as_ref()).await;
-            let _lock = self.lock([&wanted.group.key]).await;
-            let (of, now) = (wanted.clone(), self.now());
-            let read = self.inner.reads.run_admitted(admission, move |view| Ok(of.missing(view, now)));
-            let Missing { facts, new, confirmations, left, dismissed } = read.await??;
+    ///
+    /// It is one decision and one write under the lock of the group. So at this node, no other preparation, no dismissal and no creation of a
+    /// hosted group comes in between.
+    pub async fn prepare_group(&self, wanted: &Preparation, max: usize) -> Result<Prepared, NotRegistered> {
+        self.require_level(FactKey::Group(GroupSetting::Subject, wanted.group.clone()).level()).await?;
+        let _reserved = self.reserve(&wanted.group, &wanted.users, max).await?;
 
-            // First, so that no member sees the group without its subject.
-            let hub = Self { quota: None, ..self.clone() };
-            hub.require_level(FactKey::Group(GroupSetting::Subject, wanted.group.clone()).level()).await?;
-            hub.set(facts).await?;
-            hub.write(confirmations).await?;
-            (dismissed, new, left)
-        };
+        // The holder of a lock must not wait for a quota.
+        let admission = Admission::of(self.quota.as_ref()).await;
+        let hub = Self { quota: None, ..self.clone() };
+        let _lock = self.lock([&wanted.group.key]).await;
 
-        let members = self.add_members(author, &wanted.group, &new, max).await?;
+        let (of, now) = (wanted.clone(), self.now());
+        let read = self.inner.reads.run_admitted(admission, move |view| Ok(of.missing(view, now, max)));
+        let Missing { facts, joins, prepared, dismissed } = read.await??;
+        // The facts come first, so that no member sees the group without its subject.
+        hub.write([hub.requests_to_set(facts).await?, joins].concat()).await?;
 
         // A dismissal has arrived from another node, and may have ended what the first read has found.
         let group = wanted.group.clone();
-        if self.read(move |view| read::dismissed(view, &group)).await? != dismissed {
+        if hub.read(move |view| read::dismissed(view, &group)).await? != dismissed {
             return Err(Refused::Busy(Duration::ZERO).into());
         }
-        Ok(Prepared { members, left })
+        Ok(prepared)
     }
 }
