@@ -52,15 +52,27 @@ impl Index {
     }
 
     /// Our files in the directory.
-    fn files(&self) -> Vec<PathBuf> {
-        let paths = fs::read_dir(&self.directory).into_iter().flatten().flatten().map(|entry| entry.path());
-        paths.filter(|path| path.extension().is_some_and(|end| end == PART || end == UNFINISHED)).collect()
+    fn files(&self) -> io::Result<Vec<PathBuf>> {
+        if !self.directory.is_dir() {
+            return Ok(Vec::new());
+        }
+
+        let entries = fs::read_dir(&self.directory)?;
+        let mut paths = entries.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
+        paths.retain(|path| path.extension().is_some_and(|end| end == PART || end == UNFINISHED));
+        Ok(paths)
+    }
+
+    /// Where the files are.
+    #[must_use]
+    pub fn directory(&self) -> &Path {
+        &self.directory
     }
 
     /// Reads the headers of the files. Deletes those that are damaged, unfinished or merged into others.
     pub fn load(&self) {
         let mut found = Vec::new();
-        for path in self.files() {
+        for path in self.files().unwrap_or_default() {
             if let Ok(header) = Header::read(&path)
                 && path == self.path(header.span)
             {
@@ -82,7 +94,7 @@ impl Index {
     /// Deletes the files that belong to no part, and makes all deletions durable.
     ///
     /// # Errors
-    /// If a file cannot be deleted.
+    /// If the directory cannot be read, or a file cannot be deleted.
     pub fn remove_unused(&self) -> Result<()> {
         let used: BTreeSet<_> = self
             .parts()
@@ -90,7 +102,7 @@ impl Index {
             .filter(|part| matches!(part.place, Place::File(_)))
             .map(|part| self.path(part.span()))
             .collect();
-        self.files().iter().filter(|path| !used.contains(*path)).try_for_each(|path| remove(path))?;
+        self.files()?.iter().filter(|path| !used.contains(*path)).try_for_each(|path| remove(path))?;
         Ok(File::open(&self.directory).map_or(Ok(()), |directory| directory.sync_all())?)
     }
 

@@ -128,7 +128,7 @@ impl Files {
                 self.tell(Input::Done { file, succeeded: done.is_ok() });
             }
             Effect::Announce(files) => self.announce(files.into_iter().map(FileId).collect()).await,
-            // Errors are logged. The next start finds what is left.
+            // After an error, the job `file_expiry` tries again.
             Effect::Delete(file) => {
                 let _ = self.disk.remove(FileId(file)).await;
             }

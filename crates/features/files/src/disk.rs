@@ -56,6 +56,8 @@ pub(super) struct Disk {
     sealing: RwLock<()>,
     readings: Mutex<Readings>,
     started: Instant,
+    /// Why the bytes of a deleted file are still here.
+    pub failed_removal: Mutex<Option<String>>,
     /// Downloads in progress.
     pub downloads: Arc<AtomicUsize>,
 }
@@ -71,6 +73,7 @@ impl Disk {
             sealing: RwLock::new(()),
             readings: Mutex::default(),
             started: Instant::now(),
+            failed_removal: Mutex::default(),
             downloads: Arc::default(),
         }
     }
@@ -358,8 +361,14 @@ impl Disk {
     pub async fn remove(self: &Arc<Self>, id: FileId) -> Result<()> {
         self.read(move |disk| {
             disk.readings.lock().forget(id.0);
-            absent_is_ok(fs::remove_dir_all(disk.upload(id)))?;
-            Ok(absent_is_ok(fs::remove_file(disk.path(id)))?)
+            let remember = |path: &Path, removed| {
+                absent_is_ok(removed).inspect_err(|error| {
+                    *disk.failed_removal.lock() = Some(format!("cannot delete {}: {error}", path.display()));
+                })
+            };
+            let (upload, file) = (disk.upload(id), disk.path(id));
+            remember(&upload, fs::remove_dir_all(&upload))?;
+            Ok(remember(&file, fs::remove_file(&file))?)
         })
         .await
     }

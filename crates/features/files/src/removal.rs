@@ -201,8 +201,15 @@ impl Files {
                     result = Err(error.to_string());
                 }
             }
-            run.finish(&result);
+            run.finish(&self.repeat_removals().await.and(result));
         }
+    }
+
+    /// Deletes the bytes that an earlier deletion has left on the disk.
+    async fn repeat_removals(&self) -> std::result::Result<(), String> {
+        let Some(earlier) = self.disk.failed_removal.lock().take() else { return Ok(()) };
+        let swept = self.sweep_disk().await;
+        swept.map_err(|_| self.disk.failed_removal.lock().get_or_insert(earlier).clone())
     }
 
     async fn expire(&self, id: FileId) -> Result<()> {

@@ -6,7 +6,7 @@ use super::{
     document::{Searched, hash},
     pace::Pace,
 };
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use hongyan_core::{
     log::Item,
     model::Timestamp,
@@ -58,6 +58,8 @@ pub(super) struct Indexer {
     recorded: Seq,
     /// When the running purge began, and the position up to which it is done.
     purging: Option<(Timestamp, Seq)>,
+    /// Whether the last purge still has to delete the files that belong to no part.
+    has_unused: bool,
 }
 
 impl Indexer {
@@ -71,12 +73,13 @@ impl Indexer {
             purged: None,
             recorded: 0,
             purging: None,
+            has_unused: false,
         }
     }
 
     /// Whether there is something to do even if the log has not grown.
     pub fn is_due(&self, now: Timestamp) -> bool {
-        self.has_postponed || self.is_purge_due(now)
+        self.has_postponed || self.has_unused || self.is_purge_due(now)
     }
 
     /// Nodes that share a store also share the time of its purge, so the index has its own.
@@ -108,7 +111,11 @@ impl Indexer {
             return Ok(true);
         }
         // A merge could put what is not purged yet into a range that is.
-        Ok(is_purging || self.merge())
+        if is_purging || self.merge() {
+            return Ok(true);
+        }
+        // Last, so that its failure does not stop the other work.
+        self.finish_purge(view).map(|()| false)
     }
 
     /// Whether the log after a position is too short for a part.
@@ -140,7 +147,7 @@ impl Indexer {
                 return Ok(());
             }
         }
-        self.index.add(span, builder)?;
+        self.index.add(span, builder).with_context(|| self.cannot("write to"))?;
         self.pace.rest();
         Ok(())
     }
@@ -163,7 +170,7 @@ impl Indexer {
     pub fn purge(&mut self, view: View<'_>, now: Timestamp) -> Result<()> {
         self.purging = Some((now, 0));
         while self.continue_purge(view, now)? {}
-        Ok(())
+        self.finish_purge(view)
     }
 
     /// Purges the next part. Returns whether the purge continues.
@@ -175,11 +182,24 @@ impl Indexer {
             return Ok(true);
         }
         (self.purged, self.purging) = (Some(began), None);
-        self.index.remove_unused()?;
+        self.has_unused = true;
+        Ok(false)
+    }
+
+    /// Deletes the files that belong to no part, and then records the purge.
+    fn finish_purge(&mut self, view: View<'_>) -> Result<()> {
+        let Some(began) = self.purged.filter(|_| self.has_unused) else { return Ok(()) };
+        self.index.remove_unused().with_context(|| self.cannot("delete files in"))?;
+        self.has_unused = false;
+
         if std::mem::replace(&mut self.recorded, view.end.seq) != view.end.seq {
             self.index.set_purged(began.0);
         }
-        Ok(false)
+        Ok(())
+    }
+
+    fn cannot(&self, action: &str) -> String {
+        format!("cannot {action} {}", self.index.directory().display())
     }
 
     fn purge_part(&mut self, view: View<'_>, part: &Arc<Part>, is_patient: bool) -> Result<()> {

@@ -184,7 +184,10 @@ impl Search {
                 }
                 Err(error) => {
                     if job.status().error.is_none() {
-                        tracing::warn!(%error, "cannot update the search index. The node tries again");
+                        tracing::warn!(
+                            error = format!("{error:#}"),
+                            "cannot update the search index. The node tries again"
+                        );
                     }
                     pause = RETRY;
                 }
