@@ -9,7 +9,7 @@ use hongyan_config::{self as config, Config, Sources};
 use hongyan_core::store::copy;
 use hongyan_hub::{metrics::Metrics, now};
 use hongyan_membership::origin;
-use hongyan_upkeep::Storage;
+use hongyan_upkeep::{self as upkeep, Storage};
 use std::{path::PathBuf, sync::Arc};
 
 /// Progress is printed after this many items.
@@ -57,6 +57,8 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let metrics = Arc::new(Metrics::default());
     let from = Storage::open(&old, &metrics).context("cannot open the old store")?;
     origin::check_import(config, &old, &*from.store())?;
+    // A node with a database may have no data directory that it can write.
+    let _ = upkeep::begin_import(config);
     let to = Storage::open(config, &metrics).context("cannot open the new store")?;
     let (from, to) = (from.store(), to.store());
     let total = from.state()?.seq;
@@ -70,6 +72,8 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         })?;
         hongyan_files::import(&old.data, &config.data).context("cannot copy the uploaded files")
     })?;
+    upkeep::accept_store(config)?;
+
     if files > 0 {
         output::line(&format!("The new data directory has all {files} files of the old one."))?;
     }

@@ -154,6 +154,9 @@ pub(super) fn explain(error: Error) -> anyhow::Error {
                     ". The node writes the backup. With the systemd unit, it can write below /var/lib/hongyan-backup"
                 }
                 ErrorKind::NotFound => ". The directory for backups has to exist for the node",
+                ErrorKind::AlreadyExists => {
+                    ". Choose a new directory. If this one is an unfinished backup, delete it"
+                }
                 _ => "",
             };
             anyhow!("{}: {}{advice}", path.display(), hongyan_pem::describe_io(&error))

@@ -30,6 +30,22 @@ pub fn note_new_database(config: &Config, store: &dyn Store) -> anyhow::Result<(
     Ok(())
 }
 
+/// Call this before an import opens the new store. If it ends early, the node then reports that it begins without its messages.
+pub fn begin_import(config: &Config) -> io::Result<()> {
+    disk::create_directory(&config.data)?;
+    disk::replace(&config.data_directory().had_store(), &[])?;
+    if config.store.url.is_empty() && !hongyan_store::exists(&config.store_directory()) {
+        note_new_store(config)?;
+    }
+    Ok(())
+}
+
+/// Ends the report that the node has begun without its messages.
+pub fn accept_store(config: &Config) -> io::Result<()> {
+    disk::remove(&config.data_directory().new_database())?;
+    disk::remove(&config.data_directory().store().replaces_lost())
+}
+
 /// Whether `apps.toml` is missing or empty, and had an app that the configuration does not have.
 pub fn has_lost_apps(config: &Config) -> bool {
     let data = config.data_directory();
@@ -43,14 +59,14 @@ pub fn lost_file(config: &Config) -> Option<String> {
     if !config.store.url.is_empty() && config.data_directory().new_database().exists() {
         return Some(String::from(
             "the database of store.url was empty at a start, so the node has begun without its messages and bans. \
-             Correct store.url, or copy the old store with hongyan import. Then, or if that is intended, run: hongyan repair --accept-loss",
+             Copy the old store with hongyan import. If you correct store.url instead, or if that is intended, run: hongyan repair --accept-loss",
         ));
     }
 
     let (path, what) = if config.data_directory().store().replaces_lost().exists() {
         (
             config.store_directory(),
-            "it was missing at a start, so the node has begun without its messages and bans. Mount its disk, or restore a backup",
+            "it was missing at a start, so the node has begun without its messages and bans. Mount its disk, restore a backup, or finish an import",
         )
     } else if has_lost_apps(config) {
         (config.data_directory().apps(), "it had apps, and is now missing or empty. Copy it from a backup")
@@ -66,8 +82,7 @@ pub fn accept_loss(config: &Config) -> io::Result<bool> {
     if has_lost_apps(config) {
         disk::remove(&config.data_directory().had_apps())?;
     }
-    disk::remove(&config.data_directory().new_database())?;
-    disk::remove(&config.data_directory().store().replaces_lost()).map(|()| was_reported)
+    accept_store(config).map(|()| was_reported)
 }
 
 pub(super) struct Inventory {

@@ -38,7 +38,7 @@ pub use backups::{BEHIND, Backups};
 pub use directory::prepare;
 pub use healing::Healing;
 pub use incomplete::Incomplete;
-pub use inventory::{accept_loss, has_lost_apps, lost_file, note_new_database};
+pub use inventory::{accept_loss, accept_store, begin_import, has_lost_apps, lost_file, note_new_database};
 pub use purge::Purge;
 pub use refill::{Restart, is_refilling, old_vector, request as request_refill};
 pub use schedule::Schedule;

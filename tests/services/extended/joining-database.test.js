@@ -76,3 +76,18 @@ test('a single node reports a change of store.url that leaves its messages behin
   other.write('hongyan.toml', other.read('hongyan.toml').replace(setting, ''));
   await reports(await serve(other), /has begun without its messages/);
 });
+
+test('a single node reports an import that has ended early, until it is repeated', { skip }, async (t) => {
+  const [old, next] = await Promise.all([single(t), machine(t, '', undefined)]);
+  await old.backend.send('ann', 'bo', 'in the files');
+  await old.stop();
+  const source = next.write('old.toml', `data = "${old.data}"`);
+  next.configure(`store.url = "postgres://nobody@127.0.0.1:${next.link.at(-1)}/none"`);
+  await exits(next.run('import', source), 1, /cannot open the new store/);
+
+  next.configure(`store.url = "${await postgres(t)}"`);
+  await reports(await serve(next), /has begun without its messages/);
+  await next.stop();
+  await next.succeeds('import', source);
+  await healthy(await serve(next));
+});
