@@ -134,7 +134,7 @@ pub enum ConnectError {
     },
     /// The peer has broken the protocol several times within a minute.
     #[error(
-        "{0} has broken the protocol again and again and is refused for a minute; upgrade it or, if somebody else uses its key, replace all certificates"
+        "{0} has broken the protocol again and again and is refused for a minute; follow the advice of its own status. If there is none, upgrade it or, if somebody else uses its key, replace all certificates"
     )]
     Violations(String),
     /// An operator has removed one of the nodes.

@@ -57,7 +57,7 @@ impl Collector {
         let kind = match why {
             Suspension::Gap | Suspension::Revocation => return None,
             Suspension::NameInUse => Kind::NameInUse,
-            Suspension::WrongClock | Suspension::FutureTimestamps => Kind::Clock,
+            Suspension::WrongClock | Suspension::FutureTimestamps | Suspension::FutureNumbers => Kind::Clock,
         };
         Some(Problem::new(kind, format!("{} serves nobody, because {why}. {}", self.node, why.remedy())))
     }

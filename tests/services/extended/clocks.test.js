@@ -53,15 +53,22 @@ describe('a clock that was ahead', { concurrency: true }, () => {
     }
   });
 
-  test("user/token/expire with the back end's present time ends the tokens so far", WITH_CLOCK, async (t) => {
-    const { backend } = (await ahead(t, 8 * 3600)).one;
-    const token = await backend.token('ann');
-    backend.timestamp = String(Math.floor(Date.now() / 1000));
+  test("user/token/expire with the back end's present time ends the older tokens", WITH_CLOCK, async (t) => {
+    const { one, setAhead } = await ahead(t, 8 * 3600);
+    const { backend } = one;
+    const old = await backend.token('ann');
+    await one.stop();
+    setAhead(8 * 3600 + 60);
+    await serve(one);
 
-    await backend.call('user/token/expire', { userId: 'ann', time: backend.timestamp * 1000 - 60_000 });
-    await backend.connect('ann', token);
-    await backend.call('user/token/expire', { userId: 'ann', time: backend.timestamp * 1000 + 999 });
-    await assert.rejects(backend.connect('ann', token), /revoked/);
+    const expire = (time) => {
+      backend.timestamp = String(Math.floor(Date.now() / 1000));
+      return backend.call('user/token/expire', { userId: 'ann', time });
+    };
+    await expire(Date.now() - 600_000);
+    await backend.connect('ann', old);
+    await expire(Date.now());
+    await assert.rejects(backend.connect('ann', old), /revoked/);
     await backend.connect('ann', await backend.token('ann'));
   });
 

@@ -1,7 +1,7 @@
 /** A node that has reason to doubt its clock or its identity serves nobody. */
 
 import assert from 'node:assert/strict';
-import { cpSync, rmSync } from 'node:fs';
+import { cpSync, renameSync, rmSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { settled } from '../../support/admin.js';
 import { needs } from '../../support/needs.js';
@@ -32,11 +32,11 @@ async function isSuspended(one, reason) {
   await exits(one.run('status'), 1, reason);
 }
 
-/** Restarts a node with its clock 8 hours ahead. Returns the function that sets the clock. */
-async function bootAhead(one) {
+/** Restarts a node with its clock ahead. Returns the function that sets the clock. */
+async function bootAhead(one, seconds = HOURS_8) {
   await one.stop();
   const setAhead = ownClock(one);
-  setAhead(HOURS_8);
+  setAhead(seconds);
   await one.start();
   return setAhead;
 }
@@ -82,6 +82,30 @@ describe('a suspension', { concurrency: true }, () => {
     assert.deepEqual(users.map(({ id }) => id).sort(), ['ann', 'cy']);
     assert.deepEqual(await history(await eu.backend.connect('cy'), 3, 'club'), ['later']);
     assert.deepEqual(await history(await us.backend.connect('dee'), 1, 'ann'), ['from the future']);
+  });
+
+  test('a node that has started a year ahead needs a new store, and says so', WITH_CLOCK, async (t) => {
+    const eu = await single(t);
+    const us = await joined(t, eu, 'us-1');
+    await us.backend.send('ann', 'bo', 'before');
+    await settled(eu, us);
+
+    const setAhead = await bootAhead(us, 365 * 86_400);
+    await serves(us);
+    await us.backend.send('ann', 'bo', 'from the future');
+    await Promise.all([us.stop(), eu.stop()]);
+    setAhead(0);
+    await us.succeeds('repair', '--accept-clock');
+    await us.start();
+    await isSuspended(us, /other nodes refuse its data/);
+    await reports(us, /move db out of its data directory/);
+
+    await us.stop();
+    renameSync(`${us.data}/db`, us.path('old-db'));
+    await Promise.all([serve(eu), serve(us)]);
+    await us.backend.send('ann', 'bo', 'after');
+    await settled(eu, us);
+    assert.deepEqual((await history(await eu.backend.connect('bo'), 1, 'ann')).sort(), ['after', 'before']);
   });
 
   test('of three nodes, only the one with the wrong clock stops, until it is corrected', WITH_CLOCK, async (t) => {

@@ -42,6 +42,8 @@ pub(super) struct Evidence<'a> {
     pub lacks_revocation: bool,
     /// How far its timestamps are ahead of its wall clock.
     pub lead: Duration,
+    /// It has items whose numbers are so far in the future that its peers refuse it.
+    pub has_future_numbers: bool,
     /// The number of other nodes in its cluster, whether they run or not.
     pub others: usize,
     /// Its clocks are only those of these nodes.
@@ -61,16 +63,18 @@ pub enum Suspension {
     WrongClock,
     /// Its clock was set back. A removal from a group would take effect on other nodes only when their time has caught up.
     FutureTimestamps,
+    /// The same, after a start with a clock that was more than a day ahead. It cannot send its data to other nodes.
+    FutureNumbers,
 }
 
 impl Suspension {
     /// Whether the clock of the node is or was wrong.
     #[must_use]
     pub const fn is_of_clock(self) -> bool {
-        matches!(self, Self::WrongClock | Self::FutureTimestamps)
+        matches!(self, Self::WrongClock | Self::FutureTimestamps | Self::FutureNumbers)
     }
 
-    /// What the operator does. The node resumes by itself, except after a gap.
+    /// What the operator does. The node resumes by itself, unless it needs a new store.
     #[must_use]
     pub const fn remedy(self) -> &'static str {
         match self {
@@ -83,6 +87,9 @@ impl Suspension {
             Self::FutureTimestamps => {
                 "If its clock is behind, correct it. If the clock is right now, wait until the time has caught up, or run there: hongyan repair --refill"
             }
+            Self::FutureNumbers => {
+                "If its clock is behind, correct it. If the clock is right now and another node serves, stop this one, move db out of its data directory, and start it. What it has accepted with the wrong clock is then only in the old store"
+            }
         }
     }
 
@@ -93,7 +100,9 @@ impl Suspension {
             Self::Gap => "this node lacks data that another one has",
             Self::Revocation => "this node cannot write to its store",
             Self::NameInUse => "another process has the name of this node",
-            Self::WrongClock | Self::FutureTimestamps => "the clock of this node is or was wrong",
+            Self::WrongClock | Self::FutureTimestamps | Self::FutureNumbers => {
+                "the clock of this node is or was wrong"
+            }
         }
     }
 }
@@ -106,6 +115,7 @@ impl fmt::Display for Suspension {
             Self::NameInUse => "its peers are linked to another process with the same name",
             Self::WrongClock => "its clock differs by more than a minute from those of most nodes",
             Self::FutureTimestamps => "its clock was set back, so its timestamps are in the future",
+            Self::FutureNumbers => "it has started with a clock that was more than a day ahead, so the other nodes refuse its data",
         })
     }
 }
@@ -123,7 +133,11 @@ impl Evidence<'_> {
             return Some(Suspension::WrongClock);
         }
         if self.others > 0 && self.lead > MAX_LEAD && !self.were_all_set_back() {
-            return Some(Suspension::FutureTimestamps);
+            return Some(if self.has_future_numbers {
+                Suspension::FutureNumbers
+            } else {
+                Suspension::FutureTimestamps
+            });
         }
         self.lacks_revocation.then_some(Suspension::Revocation)
     }
@@ -163,8 +177,15 @@ mod tests {
         };
         let observations =
             &Observations { clocks: peers.iter().map(clock).collect(), ..Observations::default() };
-        Evidence { has_gap: false, lacks_revocation: false, lead: seconds(lead), others, observations }
-            .suspension()
+        Evidence {
+            has_gap: false,
+            lacks_revocation: false,
+            lead: seconds(lead),
+            has_future_numbers: false,
+            others,
+            observations,
+        }
+        .suspension()
     }
 
     #[test]
@@ -202,6 +223,7 @@ mod tests {
                 has_gap: false,
                 lacks_revocation: false,
                 lead: Duration::ZERO,
+                has_future_numbers: false,
                 others: 1,
                 observations,
             }

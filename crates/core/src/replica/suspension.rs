@@ -3,7 +3,11 @@
 //! A *suspended* node has started, but serves nobody: it ends all sessions, and accepts no items. It still exchanges items with its peers.
 //! [`serving`](super::serving) decides when.
 
-use super::{Fault, Kick, Observations, Replica, Suspension, Turn, serving::Evidence};
+use super::{
+    Fault, Kick, Observations, Replica, Suspension, Turn,
+    checks::is_ahead,
+    serving::{Evidence, MAX_LEAD},
+};
 use crate::{
     log::{Body, Fact, FactKey, MemberSetting, Table},
     model::{NodeId, Timestamp},
@@ -87,11 +91,14 @@ impl Replica {
 
         let is_stuck = self.suspension == Some(Suspension::Revocation) || self.writer.is_blocked();
         let last = if fault == Some(Fault::TrustOwnTimestamps) { Timestamp::ZERO } else { self.clock.last() };
+        let lead = last.max(turn.now).since(turn.now.min(turn.system));
         let evidence = Evidence {
             has_gap: self.writer.has_gap && fault != Some(Fault::ServeWithGap),
             lacks_revocation: is_stuck
                 && (!self.writer.revocations.is_empty() || self.replication.is_clogged(&self.writer)),
-            lead: last.max(turn.now).since(turn.now.min(turn.system)),
+            lead,
+            has_future_numbers: lead > MAX_LEAD
+                && self.writer.accepted().items().any(|item| is_ahead(turn, item)),
             others: self.others,
             observations: &self.observations,
         };

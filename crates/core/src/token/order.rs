@@ -8,7 +8,7 @@ use crate::{
     model::{Clock, Timestamp, UserKey},
     read::{View, records},
     store::Result,
-    time::{MINUTE, SECOND},
+    time::SECOND,
 };
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -18,12 +18,13 @@ pub const DERIVED_WITHIN: Duration = Duration::from_millis(10);
 
 /// A time that a back end has `named` in a call, by the clock of this node. The call was `signed` at a time of the back end's clock.
 ///
-/// If the two times are the same, the back end means "now". That matters if this node's clock is far ahead of the back end's.
+/// If the two times are about the same, the signature is new, and shows how far this node's clock is ahead. The first [`Clock::MAX_SKEW`] of
+/// that are ignored, because they may be the delay of the call. A token that was created just after `named` thus stays valid.
 #[must_use]
 pub fn by_own_clock(named: Timestamp, signed: Option<Timestamp>, now: Timestamp) -> Timestamp {
     // The time of a signature can be in whole seconds.
-    let means_now = signed.is_some_and(|signed| named.abs_diff(signed) <= 2 * SECOND);
-    if means_now && now.since(named) > MINUTE { now } else { named }
+    let signed = signed.filter(|signed| named.abs_diff(*signed) <= 2 * SECOND);
+    signed.map_or(named, |signed| named.plus(now.since(signed).saturating_sub(Clock::MAX_SKEW)))
 }
 
 /// The times of a token or an invitation. The record of [`Table::LAST_TOKENS`].
@@ -126,10 +127,12 @@ mod tests {
     }
 
     #[test]
-    fn the_present_time_of_a_back_end_that_is_far_behind_counts_as_now() {
+    fn the_present_time_of_a_back_end_that_is_behind_is_converted() {
         let decide = |named, signed, now| by_own_clock(second(named), Some(second(signed)), second(now));
-        assert_eq!(decide(1_001, 1_000, 9_000), second(9_000));
-        assert_eq!(decide(1_000, 1_000, 1_030), second(1_000), "the clocks agree");
+        assert_eq!(decide(1_001, 1_000, 9_000), second(8_996));
+        assert_eq!(decide(1_000, 1_000, 1_030), second(1_025));
+        assert_eq!(decide(1_000, 1_000, 1_004), second(1_000), "the clocks agree");
+        assert_eq!(decide(1_000, 1_000, 900), second(1_000), "the node is behind");
         assert_eq!(decide(900, 1_000, 9_000), second(900), "the call names an earlier time");
         assert_eq!(decide(5_000, 1_000, 9_000), second(5_000), "the back end reuses its signature");
         assert_eq!(by_own_clock(second(1_000), None, second(9_000)), second(1_000));

@@ -29,7 +29,9 @@ impl Seen {
             return Self::accepting(if is_due { now } else { self.plausible });
         }
 
-        let leapt = self.leapt.unwrap_or(now).min(now);
+        // A further leap, or a step back, begins a new period of grace.
+        let continues = |leapt: &Timestamp| *leapt <= now && Leap::between(leapt.plus(GRACE), now).is_none();
+        let leapt = self.leapt.filter(continues).unwrap_or(now);
         if now.since(leapt) > GRACE { Self::accepting(now) } else { Self { leapt: Some(leapt), ..self } }
     }
 }
@@ -59,6 +61,12 @@ mod tests {
         assert_eq!(after(&[500, 503, 507]), day(100));
         assert_eq!(after(&[500, 508]), day(508));
         assert_eq!(after(&[900, 500, 508]), day(508));
+    }
+
+    #[test]
+    fn a_further_leap_does_not_count_as_that_week() {
+        assert_eq!(after(&[110, 500]), day(100));
+        assert_eq!(after(&[110, 500, 508]), day(508));
     }
 
     #[test]
