@@ -246,6 +246,35 @@ test('the console and the command dismiss a discussion', async (t) => {
   }
 });
 
+test('a dismissal also removes those who are added to the discussion meanwhile', async (t) => {
+  const [eve] = await devices(t, 'eve');
+  const named = (prefix, length) => Array.from({ length }, (_, number) => `${prefix}-${number}`);
+  const late = named('late', 100);
+  await backend.register(late);
+  const { target } = await eve.ok({ t: 'group_create', name: 'Spam', users: ['bo'] });
+  await backend.call('group/join', { groupId: target, userId: named('early', 800) });
+
+  const dismissal = call('groups.dismiss', { group: target });
+  const added = [];
+  for (const user of late) {
+    const error = await call('groups.add', { group: target, users: [user] }).then(
+      () => null,
+      (error) => error,
+    );
+    if (error) {
+      assert.match(error.message, /unknown_group/);
+      break;
+    }
+    added.push(user);
+  }
+  await dismissal;
+
+  // The last call may have overlapped the end of the dismissal.
+  for (const user of added.slice(0, -1)) {
+    assert.ok(!ids((await call('groups.list', { user })).groups).includes(target), user);
+  }
+});
+
 const REMOVALS = {
   console: (group, user) => call('groups.remove', { group, users: [user] }),
   command: (group, user) => node.commands.run('group', 'remove', '--app', app, '--group', group, '--user', user),

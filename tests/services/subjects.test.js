@@ -1,6 +1,7 @@
 /** Groups about a thing: `group/prepare`, and how such a group appears to its members. */
 
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../support/wait.js';
 import { CONTACTS, PUBLIC, Site, group, vendorText } from './support/apps.js';
@@ -335,17 +336,23 @@ site.test('a repetition does not undo a removal at the same moment', {}, async (
   }
 });
 
-site.test('a slow call does not undo the removal of a member whom a quick one has added', {}, async (app) => {
+site.test('a slow call does not undo the removal of a member whom another call has added', {}, async (app) => {
   const many = Array.from({ length: 900 }, (_, number) => `user-${number}`);
-  for (const groupId of ['first', 'second', 'third']) {
-    await prepare(app, { groupId, userId: 'ann' });
-    const slow = prepare(app, { groupId, userId: [...many, 'bo'] });
-    await sleep(10);
-    await prepare(app, { groupId });
-    await app.call('group/quit', { groupId, userId: 'bo' });
-    await slow;
+  for (const adding of ['group/prepare', 'group/join', 'group/join', 'group/join']) {
+    const fields = { groupId: randomUUID(), ...SUBJECT };
+    await prepare(app, { ...fields, userId: 'ann' });
+    let isSlowDone = false;
+    const slow = prepare(app, { ...fields, userId: many }).finally(() => (isSlowDone = true));
 
-    assert.deepEqual((await prepare(app, { groupId })).leftUserIds, ['bo']);
+    const removed = [];
+    while (!isSlowDone) {
+      const userId = many[removed.length];
+      await app.call(adding, { ...fields, userId });
+      await app.call('group/quit', { ...fields, userId });
+      removed.push(userId);
+    }
+    await slow;
+    assert.deepEqual((await prepare(app, { ...fields, userId: removed })).leftUserIds.sort(), removed.sort());
   }
 });
 

@@ -71,10 +71,7 @@ impl Hub {
             self.write(users.map(|user| (user, membership(group, false))).collect()).await?;
         }
         self.end_group(group, false).await?;
-        if group.kind == Kind::Group {
-            self.remove_dismissed(vec![group.clone()]).await?;
-        }
-        Ok(())
+        self.remove_dismissed(vec![group.clone()]).await.map(drop)
     }
 
     /// Ends a chatroom, or a group without members. A later one with the same id has none of its messages and settings.

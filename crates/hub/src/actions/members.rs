@@ -43,6 +43,11 @@ impl Hub {
         users: &[UserKey],
         joined: bool,
     ) -> Result<(), NotRegistered> {
+        if !joined {
+            // A preparation in progress may have read that a user was never a member. Its join must not follow this leave.
+            drop(self.lock(groups.iter().map(|group| &group.key)).await);
+        }
+
         let each = BTreeSet::from_iter(users.to_vec());
         let now = self.now();
         let sorted = self.read(move |view| {
