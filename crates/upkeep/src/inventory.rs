@@ -63,7 +63,9 @@ pub fn lost_file(config: &Config) -> Option<String> {
         ));
     }
 
-    let (path, what) = if config.data_directory().store().replaces_lost().exists() {
+    let (path, what) = if config.store.url.is_empty()
+        && config.data_directory().store().replaces_lost().exists()
+    {
         (
             config.store_directory(),
             "it was missing at a start, so the node has begun without its messages and bans. Mount its disk, restore a backup, or finish an import",
