@@ -8,23 +8,26 @@ use crate::{
     model::{Clock, Timestamp, UserKey},
     read::{View, records},
     store::Result,
-    time::SECOND,
+    time::{SECOND, minutes},
 };
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
 /// The tokens that are derived from an invitation or from another token count as issued at most this long before or after it.
 pub const DERIVED_WITHIN: Duration = Duration::from_millis(10);
+/// A call may have waited this long in a queue. If it seems older, a clock is wrong.
+const LONGEST_DELAY: Duration = minutes(30);
 
 /// A time that a back end has `named` in a call, by the clock of this node. The call was `signed` at a time of the back end's clock.
 ///
-/// If the two times are about the same, the signature is new, and shows how far this node's clock is ahead. The first [`Clock::MAX_SKEW`] of
-/// that are ignored, because they may be the delay of the call. A token that was created just after `named` thus stays valid.
+/// If the two times are about the same, the signature is new, and shows how far this node's clock is ahead. [`Clock::MAX_SKEW`] is
+/// subtracted from that, so that a token which was created just after `named` stays valid.
 #[must_use]
 pub fn by_own_clock(named: Timestamp, signed: Option<Timestamp>, now: Timestamp) -> Timestamp {
     // The time of a signature can be in whole seconds.
     let signed = signed.filter(|signed| named.abs_diff(*signed) <= 2 * SECOND);
-    signed.map_or(named, |signed| named.plus(now.since(signed).saturating_sub(Clock::MAX_SKEW)))
+    let ahead = signed.map(|signed| now.since(signed)).filter(|ahead| *ahead > LONGEST_DELAY);
+    ahead.map_or(named, |ahead| named.plus(ahead - Clock::MAX_SKEW))
 }
 
 /// The times of a token or an invitation. The record of [`Table::LAST_TOKENS`].
@@ -127,11 +130,10 @@ mod tests {
     }
 
     #[test]
-    fn the_present_time_of_a_back_end_that_is_behind_is_converted() {
+    fn the_present_time_of_a_back_end_that_is_far_behind_is_converted() {
         let decide = |named, signed, now| by_own_clock(second(named), Some(second(signed)), second(now));
         assert_eq!(decide(1_001, 1_000, 9_000), second(8_996));
-        assert_eq!(decide(1_000, 1_000, 1_030), second(1_025));
-        assert_eq!(decide(1_000, 1_000, 1_004), second(1_000), "the clocks agree");
+        assert_eq!(decide(1_000, 1_000, 1_600), second(1_000), "the call is late");
         assert_eq!(decide(1_000, 1_000, 900), second(1_000), "the node is behind");
         assert_eq!(decide(900, 1_000, 9_000), second(900), "the call names an earlier time");
         assert_eq!(decide(5_000, 1_000, 9_000), second(5_000), "the back end reuses its signature");
