@@ -140,7 +140,7 @@ call! {
     RevokeTokens("user/token/expire") {
         /// The users.
         users: Users<20> = "userId",
-        /// The time, in milliseconds since 1970. A time in the future counts as now. If it is the time of the header `Timestamp`, and the node's clock is more than 30 minutes ahead of that, it counts as 5 s ago.
+        /// The time, in milliseconds since 1970. A time in the future counts as now. If it is the time of the header `Timestamp`, and the node's clock is more than 30 minutes ahead of that, it counts as 5 s ago. So sign a call again if you repeat it later.
         before: Number<0, { Timestamp::MAX.millis() }> = "time",
     }
     response: r#"{}"#

@@ -43,9 +43,9 @@ impl Hub {
         users: &[UserKey],
         joined: bool,
     ) -> Result<(), NotRegistered> {
-        if !joined {
-            // A preparation in progress may have read that a user was never a member. Its join must not follow this leave.
-            drop(self.lock(groups.iter().map(|group| &group.key)).await);
+        // A preparation in progress may have read that a user was never a member. Its join must not follow this leave.
+        for group in groups.iter().filter(|_| !joined) {
+            drop(self.lock([&group.key]).await);
         }
 
         let each = BTreeSet::from_iter(users.to_vec());
