@@ -30,7 +30,9 @@ pub fn note_new_database(config: &Config, store: &dyn Store) -> anyhow::Result<(
     Ok(())
 }
 
-/// Call this before an import opens the new store. If it ends early, the node then reports that it begins without its messages.
+/// Marks the data directory as one that should have a store. If the import ends early, the node reports the missing messages.
+///
+/// Call this before the import opens the new store.
 pub fn begin_import(config: &Config) -> io::Result<()> {
     disk::create_directory(&config.data)?;
     disk::replace(&config.data_directory().had_store(), &[])?;
@@ -40,10 +42,12 @@ pub fn begin_import(config: &Config) -> io::Result<()> {
     Ok(())
 }
 
-/// Ends the report that the node has begun without its messages.
+/// Removes the markers that make the node report a missing store.
 pub fn accept_store(config: &Config) -> io::Result<()> {
-    disk::remove(&config.data_directory().new_database())?;
-    disk::remove(&config.data_directory().store().replaces_lost())
+    let data = config.data_directory();
+    let markers = [data.new_database(), data.store().replaces_lost()];
+    // On a read-only file system, even the removal of a missing file fails.
+    markers.iter().filter(|marker| marker.exists()).try_for_each(|marker| disk::remove(marker))
 }
 
 /// Whether `apps.toml` is missing or empty, and had an app that the configuration does not have.

@@ -91,3 +91,15 @@ test('a single node reports an import that has ended early, until it is repeated
   await next.succeeds('import', source);
   await healthy(await serve(next));
 });
+
+const WITH_MOUNTS = { skip: skip || needs('linux', 'root') };
+
+test('an import into a database succeeds with a read-only data directory', WITH_MOUNTS, async (t) => {
+  const [old, next] = await Promise.all([single(t), machine(t, '', undefined)]);
+  await old.backend.send('ann', 'bo', 'in the files');
+  await old.stop();
+  next.configure(`store.url = "${await postgres(t)}"`);
+  next.wrapper = ['unshare', '--mount', 'sh', '-c', 'mkdir data && mount -t tmpfs -o ro none data && exec "$@"', 'sh'];
+
+  await exits(next.run('import', next.write('old.toml', `data = "${old.data}"`)), 0, /All messages have been copied/);
+});
