@@ -25,7 +25,7 @@ pub(super) struct Arguments {
     /// Let the node replace its store with a copy from its peers, as soon as a verified one has all its data. Works while the node runs
     #[arg(long, conflicts_with_all = ["dry_run", "accept_loss"])]
     refill: bool,
-    /// Confirm that the clock is right, although stored timestamps are in the future, or the node last ran more than a week ago
+    /// Confirm that the clock is right. Use it if stored timestamps are in the future, or after a stop of more than 8 days
     #[arg(long, conflicts_with_all = ["dry_run", "accept_loss", "refill"])]
     accept_clock: bool,
 }

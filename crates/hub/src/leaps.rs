@@ -1,6 +1,7 @@
-//! A *leap* is a step of the clock by more than a week. A node cannot tell whether it was stopped for that long, or its clock is wrong.
+//! Detects *leaps*: readings of the clock that are more than 8 days after the *plausible time*, the last reading that the node has accepted.
 //!
-//! Everything that deletes by age asks [`Hub::check_clock`] first, so that a wrong clock deletes nothing.
+//! A node cannot tell a long stop from a wrong clock. The jobs that delete old messages, files, reports and audit entries therefore call
+//! [`Hub::check_clock`] first.
 
 use crate::Hub;
 use hongyan_core::{model::Timestamp, time::DAY};
@@ -30,12 +31,12 @@ impl Leap {
 }
 
 impl Hub {
-    /// Sets the last time of the clock that was plausible. Until the first call, every time is.
+    /// Sets the plausible time. Until the first call, no reading counts as a leap.
     pub fn set_plausible_time(&self, time: Timestamp) {
         self.inner.plausible_time.store(time.0, Ordering::Relaxed);
     }
 
-    /// Whether something may be deleted because it is old at the time `now`.
+    /// Checks that `now` can be used to decide what has expired.
     ///
     /// # Errors
     /// If the clock has leapt.

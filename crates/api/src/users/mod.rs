@@ -140,7 +140,7 @@ call! {
     RevokeTokens("user/token/expire") {
         /// The users.
         users: Users<20> = "userId",
-        /// The time, in milliseconds since 1970. A time in the future counts as now. If it is the time of the header `Timestamp`, and the node's clock is more than 30 minutes ahead of that, it counts as 5 s ago. So sign a call again if you repeat it later.
+        /// The time, in milliseconds since 1970. A time in the future counts as now. If this time is within 2 s of the header `Timestamp`, and more than 30 minutes behind the node's clock, the node assumes that the clocks differ. It then revokes all tokens older than about 5 s. Sign a delayed call again to avoid that.
         before: Number<0, { Timestamp::MAX.millis() }> = "time",
     }
     response: r#"{}"#

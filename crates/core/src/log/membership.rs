@@ -95,13 +95,14 @@ impl Changes {
     /// The times at which a change that is made `now` has to be repeated, so that no change from a clock that was ahead undoes it.
     pub fn repetitions(&self, now: Timestamp, joined: bool) -> impl Iterator<Item = Timestamp> + '_ {
         let opposite = self.iter().filter(move |change| change.0 > now && change.1 != joined);
-        // An opposite change directly after another one is a repetition itself. Only the last of such a run needs an answer.
+        // If another change follows one microsecond later, the opposite change has been superseded already.
         opposite.map(|(at, _)| at.next()).filter(|next| !self.iter().any(|(at, _)| at == *next))
     }
 
-    /// Whether a removal has to write a leave although the user is no member.
+    /// Whether a removal has to write a leave although the user is not a member. There are two such cases:
     ///
-    /// A later import would undo a withdrawal, but not a leave. And a leave from a clock that was ahead has not ended the delivery yet.
+    /// * The user's last leave has a timestamp in the future. Until that time, the user still receives messages.
+    /// * Only an import has withdrawn the membership. Without a leave, a later import would restore it.
     #[must_use]
     pub fn needs_leave(&self, now: Timestamp) -> bool {
         let has_left_in_future = !self.is_member() && self.was_member(now.plus(Clock::MAX_SKEW));

@@ -128,7 +128,7 @@ impl Note {
         Self(vec![6, 3])
     }
 
-    /// The last time of the clock that was plausible, and the time that the clock showed when it was first seen far ahead of that.
+    /// Two readings of the clock: the last one that the node has accepted, and the first one after a leap ahead.
     #[must_use]
     pub fn clock_seen() -> [Self; 2] {
         [Self(vec![6, 4]), Self(vec![6, 5])]

@@ -18,10 +18,10 @@ pub const DERIVED_WITHIN: Duration = Duration::from_millis(10);
 /// A call may have waited this long in a queue. If it seems older, a clock is wrong.
 const LONGEST_DELAY: Duration = minutes(30);
 
-/// A time that a back end has `named` in a call, by the clock of this node. The call was `signed` at a time of the back end's clock.
+/// Converts the time `named` in a call from the back end's clock to this node's. `signed` is the call's header `Timestamp`.
 ///
-/// If the two times are about the same, the signature is new, and shows how far this node's clock is ahead. [`Clock::MAX_SKEW`] is
-/// subtracted from that, so that a token which was created just after `named` stays valid.
+/// Some back ends reuse that header, so it counts as their present time only if it is close to `named`. The result is [`Clock::MAX_SKEW`]
+/// earlier than the exact conversion, so that a token from just after `named` stays valid.
 #[must_use]
 pub fn by_own_clock(named: Timestamp, signed: Option<Timestamp>, now: Timestamp) -> Timestamp {
     // The time of a signature can be in whole seconds.

@@ -56,7 +56,7 @@ pub(super) struct Disk {
     sealing: RwLock<()>,
     readings: Mutex<Readings>,
     started: Instant,
-    /// Why the bytes of a deleted file are still here.
+    /// The error of the last failed deletion, until it is retried.
     pub failed_removal: Mutex<Option<String>>,
     /// Downloads in progress.
     pub downloads: Arc<AtomicUsize>,

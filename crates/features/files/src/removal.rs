@@ -205,7 +205,7 @@ impl Files {
         }
     }
 
-    /// Deletes the bytes that an earlier deletion has left on the disk.
+    /// Retries the deletions from the disk that have failed.
     async fn repeat_removals(&self) -> std::result::Result<(), String> {
         let Some(earlier) = self.disk.failed_removal.lock().take() else { return Ok(()) };
         let swept = self.sweep_disk().await;

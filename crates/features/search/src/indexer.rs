@@ -58,7 +58,7 @@ pub(super) struct Indexer {
     recorded: Seq,
     /// When the running purge began, and the position up to which it is done.
     purging: Option<(Timestamp, Seq)>,
-    /// Whether the last purge still has to delete the files that belong to no part.
+    /// Whether the last purge still has to delete the index files that are no longer in use.
     has_unused: bool,
 }
 
@@ -186,7 +186,7 @@ impl Indexer {
         Ok(false)
     }
 
-    /// Deletes the files that belong to no part, and then records the purge.
+    /// Deletes the index files that are no longer in use, and then stores the time of the purge.
     fn finish_purge(&mut self, view: View<'_>) -> Result<()> {
         let Some(began) = self.purged.filter(|_| self.has_unused) else { return Ok(()) };
         self.index.remove_unused().with_context(|| self.cannot("delete files in"))?;

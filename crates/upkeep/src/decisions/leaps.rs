@@ -1,18 +1,19 @@
-//! When the time after a [leap](hongyan_hub::leaps) of the clock is accepted.
+//! Decides when a node accepts its clock after a [leap](hongyan_hub::leaps).
 
 use hongyan_core::{model::Timestamp, time::DAY};
 use hongyan_hub::leaps::{Leap, RENEWAL};
 use std::time::Duration;
 
-/// For how long an operator can correct the clock. Afterwards, the node accepts it.
+/// The grace period in which an operator can correct the clock. Afterwards, the node accepts the new time.
 const GRACE: Duration = DAY.saturating_mul(7);
 
-/// What a node has seen of its clock.
+/// The readings of the clock that a node stores.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Seen {
-    /// The last plausible time. It never goes back, so the correction of a clock that was behind is no leap.
+    /// The latest reading that the node has accepted. An earlier reading does not lower it. Otherwise, correcting a clock that was behind
+    /// would look like a leap.
     pub plausible: Timestamp,
-    /// The first time after a leap that is not accepted yet.
+    /// The start of the grace period. `None` if the clock has not leapt.
     pub leapt: Option<Timestamp>,
 }
 
@@ -29,7 +30,7 @@ impl Seen {
             return Self::accepting(if is_due { now } else { self.plausible });
         }
 
-        // A further leap, or a step back, begins a new period of grace.
+        // A further leap, or a step back, restarts the grace period.
         let continues = |leapt: &Timestamp| *leapt <= now && Leap::between(leapt.plus(GRACE), now).is_none();
         let leapt = self.leapt.filter(continues).unwrap_or(now);
         if now.since(leapt) > GRACE { Self::accepting(now) } else { Self { leapt: Some(leapt), ..self } }
@@ -44,7 +45,7 @@ mod tests {
         Timestamp::ZERO.plus(DAY * count)
     }
 
-    /// The plausible time after a node has run on day 100, and then on these days.
+    /// Starts a node on day 100, lets it read the clock on each of `days`, and returns the last time that it has accepted.
     fn after(days: &[u32]) -> Timestamp {
         days.iter().fold(Seen::accepting(day(100)), |seen, count| seen.at(day(*count))).plausible
     }

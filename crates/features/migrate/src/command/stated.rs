@@ -1,7 +1,7 @@
 //! Decides where an empty cell or a missing JSON key removes a value in a strict import.
 //!
 //! A row *states* a column if its cell has the complete value. For example, an empty `name` then means that the user has no name.
-//! A row does not state a column that its file lacks. Nor does it if another row with the same id has a different, non-empty value.
+//! There are two exceptions: the file has no such column, or another row with the same id has a different, non-empty value in it.
 
 use crate::{
     batch::{Field, REVERSE, Row, What},
