@@ -74,11 +74,18 @@ pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> an
     runtime.shutdown_timeout(EXIT_TIMEOUT);
 
     // The threads have ended, so nothing uses the store any more.
-    let restart = result.as_ref().err().and_then(|error| error.downcast_ref::<Restart>());
-    match restart {
-        Some(restart) => start_again(restart, &config),
-        None => result,
+    let Err(error) = result else { return Ok(()) };
+    if let Some(restart) = error.downcast_ref::<Restart>() {
+        return start_again(restart, &config);
     }
+    if upkeep::derivation::request_after(&config, &error) {
+        warn!(
+            error = format!("{error:#}"),
+            "the node restarts, and derives the damaged table from its log again"
+        );
+        return start_again(&Restart::default(), &config);
+    }
+    Err(error)
 }
 
 /// Runs the node. The first SIGTERM or SIGINT drains it, and the second one ends the process immediately.

@@ -59,7 +59,9 @@ impl Node {
 
         let data = self.services.for_upkeep();
         let incomplete = Incomplete::new(&self.config, &self.hub, &self.services.calls);
-        let upkeep = Upkeep::new(&self.config, &data, &self.store, &incomplete, stop);
+        let restarted = lifecycle.clone();
+        let restart = Box::new(move || hongyan_membership::Lifecycle::restart(&*restarted));
+        let upkeep = Upkeep::new(&self.config, &data, &self.store, &incomplete, stop, restart);
 
         self.services.load().await?;
         let (api, documents) = self.services.server_api(api::Options::from_config(&self.config));

@@ -145,7 +145,7 @@ impl Node {
     ///
     /// # Errors
     /// If the store, the state machine or a background task has failed. [`Restart`] if the caller has to start the node again:
-    /// to replace its store, or to accept links.
+    /// to replace or repair its store, or to accept links.
     pub async fn run(mut self, stop: CancellationToken) -> anyhow::Result<()> {
         let assembly = self.assemble(&stop).await?;
         let mut running = self.start_tasks(assembly)?;

@@ -1,7 +1,7 @@
 /** The files of the search index: how they are built, replaced and purged. */
 
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { needs } from '../support/needs.js';
@@ -61,6 +61,26 @@ describe('the search index', { concurrency: 3 }, () => {
     await node.machine.succeeds('purge');
     assert.deepEqual(terms(), [true, false, false, false]);
     assert.deepEqual(await ann.find(KEPT), [KEPT]);
+  });
+
+  it('keeps the parts from which nothing was deleted, and remembers a recall over a restart', async (context) => {
+    const node = await SearchNode.start(context);
+    const ann = await node.user('ann');
+    await ann.send(text(KEPT));
+    await node.index();
+    const [untouched] = node.parts();
+    const recalled = await ann.send(text(RECALLED));
+    await node.index();
+    await ann.recall(recalled);
+    await node.index();
+    await node.stop();
+    await node.start();
+
+    const { ino } = statSync(untouched);
+    assert.equal(node.hasTerm(RECALLED), true);
+    await node.machine.succeeds('purge');
+    assert.deepEqual([node.hasTerm(KEPT), node.hasTerm(RECALLED)], [true, false]);
+    assert.equal(statSync(untouched).ino, ino);
   });
 
   it('loses expired content by itself', async (context) => {

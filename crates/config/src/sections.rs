@@ -286,7 +286,7 @@ pub struct StoreConfig {
     /// How often the node reads its store and its search index to find damage, in days. 0..=36,500, 0: never.
     #[serde(with = "formats::days")]
     pub scrub: Duration,
-    /// Whether a node with a damaged store copies it again from a verified peer by itself.
+    /// Whether a node with a damaged store repairs it by itself: from its log, or from a verified peer.
     pub heal: bool,
 }
 

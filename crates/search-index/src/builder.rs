@@ -1,7 +1,7 @@
 //! Builds the segment of a new part in memory.
 
 use crate::{
-    lists::DocumentId,
+    lists::{Bitmap, DocumentId, bitmap_len},
     segment::{Row, Writer},
     terms::{self, NONE, Term},
 };
@@ -29,7 +29,7 @@ pub struct Document {
 /// Collects documents for [`Index::add`](crate::Index::add).
 pub struct Builder {
     rows: Vec<Row>,
-    /// For each pair of ASCII characters, a bit for each document of the current group. Setting a bit needs neither a hash nor a branch.
+    /// For each pair of ASCII characters, a bit for each document of the current group. The bits of single characters follow from these.
     recent: Vec<u64>,
     /// For each such pair, the first id and the bits of each earlier group that has it.
     ascii: Vec<Vec<(DocumentId, u64)>>,
@@ -56,17 +56,21 @@ impl Builder {
         let id = self.rows.len();
         let entry = |term: Term| u64::from(term) << 32 | id as u64;
         self.others.extend(document.keys.iter().map(|key| entry(terms::of_key(*key))));
+
+        let recent = &mut self.recent[..ASCII * ASCII];
+        let bit = 1 << (id % GROUP);
         let mut previous = NONE;
         for character in document.text.chars() {
-            for first in [NONE, previous] {
-                if first.is_ascii() && character.is_ascii() {
-                    self.recent[first as usize * ASCII + character as usize] |= 1 << (id % GROUP);
-                } else if is_term(first, character) {
-                    self.others.push(entry(terms::of_pair(first, character)));
-                }
+            let first = std::mem::replace(&mut previous, character);
+            if first.is_ascii() && character.is_ascii() {
+                recent[first as usize * ASCII + character as usize] |= bit;
+                continue;
             }
-            previous = character;
+            for first in [NONE, first].into_iter().filter(|first| is_term(*first, character)) {
+                self.others.push(entry(terms::of_pair(first, character)));
+            }
         }
+
         self.rows.push(Row { seq: document.seq, time: document.time, at: document.at });
         if self.rows.len().is_multiple_of(GROUP) {
             self.end_group();
@@ -75,9 +79,15 @@ impl Builder {
 
     fn end_group(&mut self) {
         let first = (self.rows.len().saturating_sub(1) / GROUP * GROUP) as DocumentId;
-        for (bits, groups) in self.recent.iter_mut().zip(&mut self.ascii).filter(|(bits, _)| **bits != 0) {
-            groups.push((first, std::mem::take(bits)));
-            self.ascii_entries += 1;
+        // The pairs that begin with `NONE` come last. They stand for single characters.
+        for pair in (0..ASCII * ASCII).rev() {
+            let bits = self.recent[pair];
+            if bits != 0 {
+                self.recent[pair % ASCII] |= bits;
+                self.recent[pair] = 0;
+                self.ascii[pair].push((first, bits));
+                self.ascii_entries += 1;
+            }
         }
     }
 
@@ -103,6 +113,15 @@ impl Builder {
         let mut writer = Writer::new(&self.rows);
         let mut ids = Vec::new();
         for entries in self.others.chunk_by(|one, other| one >> 32 == other >> 32) {
+            let term = (entries[0] >> 32) as Term;
+            if let [entry] = entries
+                && let Some(pair) = (*entry as DocumentId as usize).checked_sub(documents)
+                && let Some(bitmap) = self.bitmap_if_frequent(pair)
+            {
+                writer.add_bitmap(term, &bitmap);
+                continue;
+            }
+
             ids.clear();
             for id in entries.iter().map(|entry| *entry as DocumentId) {
                 match (id as usize).checked_sub(documents) {
@@ -114,9 +133,24 @@ impl Builder {
                 ids.sort_unstable();
                 ids.dedup();
             }
-            writer.add((entries[0] >> 32) as Term, &ids);
+            writer.add(term, &ids);
         }
         writer
+    }
+
+    /// The documents of an ASCII pair, unless a list of their ids would be shorter.
+    fn bitmap_if_frequent(&self, pair: usize) -> Option<Bitmap> {
+        let documents = self.rows.len() as u32;
+        let count: u32 = self.ascii[pair].iter().map(|(_, bits)| bits.count_ones()).sum();
+        if (count as usize) < bitmap_len(documents) {
+            return None;
+        }
+
+        let mut bitmap = Bitmap::empty(documents);
+        for (first, bits) in &self.ascii[pair] {
+            bitmap.add_from(*first, &bits.to_le_bytes(), u64::BITS);
+        }
+        Some(bitmap)
     }
 
     fn add_ids(&self, pair: usize, ids: &mut Vec<DocumentId>) {

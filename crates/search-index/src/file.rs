@@ -14,7 +14,7 @@ use std::{
 };
 
 /// Ends with the version. Raise it when documents or their terms change: files of other versions are built again.
-const MAGIC: &[u8; 8] = b"hysrch\0\x03";
+const MAGIC: &[u8; 8] = b"hysrch\0\x04";
 const MAX_HEADER: u64 = 1 << 16;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

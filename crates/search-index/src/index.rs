@@ -18,7 +18,9 @@ use std::{
 };
 
 /// Parts are merged up to this size, in bytes. A merge needs two to three times as much memory.
-pub const MAX_PART: u64 = 32 << 20;
+const MAX_PART: u64 = 32 << 20;
+/// The numbers of parts that can be merged at once.
+const RUNS: [usize; 8] = [64, 32, 24, 16, 12, 8, 6, 4];
 /// Size of the index in memory if the directory cannot be written, in bytes.
 const MAX_MEMORY: u64 = 128 << 20;
 /// The extensions of parts, and of files that are being written.
@@ -151,20 +153,22 @@ impl Index {
         self.put(span, documents.finish())
     }
 
-    /// The adjacent parts that are most worth merging into one of at most `size` bytes. The largest is at most half of them, so a document is
-    /// merged only a few times.
+    /// The adjacent parts after a position that are most worth merging.
     #[must_use]
-    pub fn mergeable(&self, size: u64) -> Option<Vec<Arc<Part>>> {
-        let parts = self.parts();
+    pub fn mergeable(&self, after: u64) -> Option<Vec<Arc<Part>>> {
+        let mut parts = self.parts();
+        parts.retain(|part| part.span().after >= after && part.size() <= MAX_PART / 2);
         let total = |run: &[Arc<Part>]| run.iter().map(|part| part.size()).sum::<u64>();
         let is_worth = |run: &&[Arc<Part>]| {
             let total = total(run);
+            // The result is much larger than each of its parts, so a document is merged only two or three times.
+            let growth = if total > MAX_PART / 2 || run.len() == RUNS[0] { 2 } else { 8 };
             run.windows(2).all(|pair| pair[0].span().upto == pair[1].span().after)
-                && total <= size
-                && run.iter().all(|part| 2 * part.size() <= total)
+                && total <= MAX_PART
+                && run.iter().all(|part| growth * part.size() <= total)
         };
         let best = |count| parts.windows(count).filter(is_worth).min_by_key(|run| total(run));
-        [16, 12, 8, 6, 5, 4].into_iter().find_map(best).map(<[_]>::to_vec)
+        RUNS.into_iter().find_map(best).map(<[_]>::to_vec)
     }
 
     /// Replaces adjacent parts with one.
@@ -174,20 +178,16 @@ impl Index {
     pub fn merge(&self, parts: &[Arc<Part>]) -> Result<()> {
         let (Some(first), Some(end)) = (parts.first(), parts.last()) else { return Ok(()) };
         let last = parts.iter().rev().find_map(|part| part.span().last);
-        let (merged, _) = merge(parts, |_| true).inspect_err(|_| {
+        let merged = merge(parts, |_| true).inspect_err(|_| {
             parts.iter().filter(|part| part.verify().is_err()).for_each(|part| self.discard(part));
         })?;
         self.put(Span { after: first.span().after, upto: end.span().upto, last }, merged)
     }
 
-    /// Writes a part again with only the documents at these ascending positions. No trace of the others remains in it. If that fails, or
-    /// the part lacks one of the positions, it is discarded.
-    pub fn retain(&self, part: &Arc<Part>, seqs: &[u64]) {
-        let filter = || -> Result<()> {
-            let (kept, count) = merge(std::slice::from_ref(part), |seq| seqs.binary_search(&seq).is_ok())?;
-            if count == seqs.len() { self.put(part.span(), kept) } else { Err(Error::Damaged) }
-        };
-        if filter().is_err() {
+    /// Writes a part again without the documents at these positions. No trace of them remains in it. If that fails, it is discarded.
+    pub fn remove(&self, part: &Arc<Part>, seqs: &BTreeSet<u64>) {
+        let kept = merge(std::slice::from_ref(part), |seq| !seqs.contains(&seq));
+        if kept.and_then(|kept| self.put(part.span(), kept)).is_err() {
             self.discard(part);
         }
     }

@@ -19,7 +19,7 @@ mod terms;
 mod tests;
 
 pub use builder::{Builder, Document};
-pub use index::{Index, MAX_PART};
+pub use index::Index;
 pub use part::{Part, Span};
 pub use query::{Candidate, Query, Scope};
 

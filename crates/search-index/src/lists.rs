@@ -1,4 +1,4 @@
-//! The list of the documents that have a term. It is stored as LEB128 differences, or as a bitmap if that is not longer.
+//! The list of the documents that have a term. It is stored as LEB128 differences, or as a bitmap if that is hardly longer.
 
 /// The number of a document in its part.
 pub(crate) type DocumentId = u32;
@@ -7,7 +7,7 @@ pub(crate) type DocumentId = u32;
 #[derive(Clone)]
 pub(crate) struct Bitmap(Vec<u8>);
 
-fn bitmap_len(documents: u32) -> usize {
+pub(crate) fn bitmap_len(documents: u32) -> usize {
     documents.div_ceil(8) as usize
 }
 
@@ -116,6 +116,23 @@ impl Bitmap {
         } else {
             decode(list, documents, |id| self.insert(id));
         }
+    }
+
+    /// Adds an encoded list of a smaller part, whose first document gets the id `first`.
+    pub fn add_from(&mut self, first: DocumentId, list: &[u8], documents: u32) {
+        if list.len() != bitmap_len(documents) {
+            return decode(list, documents, |id| self.insert(first + id));
+        }
+        let mut bits = 0_u16;
+        for (byte, other) in self.0.iter_mut().skip(first as usize / 8).zip(list.iter().chain(&[0])) {
+            bits = bits >> 8 | u16::from(*other) << (first % 8);
+            *byte |= bits as u8;
+        }
+    }
+
+    /// The set as an encoded list.
+    pub fn as_list(&self) -> &[u8] {
+        &self.0
     }
 
     /// Keeps only the documents of an encoded list. This is fastest if the set has few.

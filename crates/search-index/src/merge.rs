@@ -2,7 +2,7 @@
 
 use crate::{
     Part, Result,
-    lists::{self, DocumentId},
+    lists::{self, Bitmap, DocumentId},
     segment::{List, Reader, Writer},
     terms::Term,
 };
@@ -28,6 +28,20 @@ impl Source<'_> {
         Ok(self.terms.last().map(|(term, _)| *term))
     }
 
+    /// The size of the list of `term` in bytes, if that is the next one.
+    fn list_len(&self, term: Term) -> usize {
+        self.terms.last().filter(|(next, _)| *next == term).map_or(0, |(_, list)| list.len())
+    }
+
+    /// If `term` is the next one, adds its documents to a bitmap. All documents have to be kept.
+    fn take_all(&mut self, term: Term, bitmap: &mut Bitmap) -> Result<()> {
+        let Some((_, list)) = self.terms.pop_if(|(next, _)| *next == term) else { return Ok(()) };
+        let first = self.ids.first().copied().flatten().unwrap_or_default();
+        let documents = self.reader.layout.documents;
+        bitmap.add_from(first, self.reader.list(list)?, documents);
+        Ok(())
+    }
+
     /// If `term` is the next one, appends the new ids of its documents.
     fn take(&mut self, term: Term, ids: &mut Vec<DocumentId>) -> Result<()> {
         let Some((_, list)) = self.terms.pop_if(|(next, _)| *next == term) else { return Ok(()) };
@@ -41,8 +55,8 @@ impl Source<'_> {
     }
 }
 
-/// The segment with the documents whose position in the log `is_kept`, and their number.
-pub(crate) fn merge(parts: &[Arc<Part>], is_kept: impl Fn(u64) -> bool) -> Result<(Writer, usize)> {
+/// The segment with the documents whose position in the log `is_kept`.
+pub(crate) fn merge(parts: &[Arc<Part>], is_kept: impl Fn(u64) -> bool) -> Result<Writer> {
     let mut sources = Vec::new();
     let mut rows = Vec::new();
     for part in parts {
@@ -56,7 +70,8 @@ pub(crate) fn merge(parts: &[Arc<Part>], is_kept: impl Fn(u64) -> bool) -> Resul
         sources.push(Source { reader, ids, next_bucket: 0, terms: Vec::new() });
     }
     let mut writer = Writer::new(&rows);
-    let documents = rows.len();
+    let documents = rows.len() as u32;
+    let keeps_all = rows.len() == sources.iter().map(|source| source.ids.len()).sum();
     drop(rows);
     let mut ids = Vec::new();
     loop {
@@ -64,7 +79,17 @@ pub(crate) fn merge(parts: &[Arc<Part>], is_kept: impl Fn(u64) -> bool) -> Resul
         for source in &mut sources {
             smallest = source.next_term()?.into_iter().chain(smallest).min();
         }
-        let Some(term) = smallest else { return Ok((writer, documents)) };
+        let Some(term) = smallest else { return Ok(writer) };
+
+        // Bitmaps are joined eight documents at a time.
+        let bytes: usize = sources.iter().map(|source| source.list_len(term)).sum();
+        if keeps_all && bytes >= lists::bitmap_len(documents) * 7 / 8 {
+            let mut bitmap = Bitmap::empty(documents);
+            sources.iter_mut().try_for_each(|source| source.take_all(term, &mut bitmap))?;
+            writer.add_bitmap(term, &bitmap);
+            continue;
+        }
+
         ids.clear();
         sources.iter_mut().try_for_each(|source| source.take(term, &mut ids))?;
         writer.add(term, &ids);

@@ -48,12 +48,6 @@ impl Part {
         self.header.span
     }
 
-    /// The number of its documents.
-    #[must_use]
-    pub const fn documents(&self) -> usize {
-        self.header.layout.documents as usize
-    }
-
     /// Its size in bytes.
     #[must_use]
     pub fn size(&self) -> u64 {

@@ -69,6 +69,24 @@ impl Part {
         found.dedup();
         Ok(found)
     }
+
+    /// The positions of the documents that are at most `seq`, or whose [`at`](crate::Document::at) is less than `at`.
+    ///
+    /// # Errors
+    /// If the part cannot be read. [Discard](crate::Index::discard) it then.
+    pub fn older(&self, seq: u64, at: u64) -> Result<Vec<u64>> {
+        let mut found = Vec::new();
+        if self.span().after >= seq && *self.header.layout.at.start() >= at {
+            return Ok(found);
+        }
+
+        let mut reader = self.reader()?;
+        for id in 0..reader.layout.documents {
+            let row = reader.row(id)?;
+            found.extend((row.seq <= seq || row.at < at).then_some(row.seq));
+        }
+        Ok(found)
+    }
 }
 
 /// A candidate is in one of these lists.

@@ -9,7 +9,7 @@
 
 use crate::{
     Error, Result,
-    lists::{self, DocumentId},
+    lists::{self, Bitmap, DocumentId},
     pages::Pages,
     terms::Term,
 };
@@ -100,6 +100,12 @@ impl Writer {
             lists::encode(ids, self.layout.documents, &mut self.bytes);
             self.terms.push((term, (self.bytes.len() - start) as u32));
         }
+    }
+
+    /// Like [`Self::add`], for a term that many documents have.
+    pub fn add_bitmap(&mut self, term: Term, documents: &Bitmap) {
+        self.bytes.extend_from_slice(documents.as_list());
+        self.terms.push((term, documents.as_list().len() as u32));
     }
 
     pub fn finish(self) -> Result<(Layout, Vec<u8>)> {

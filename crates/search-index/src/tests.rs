@@ -58,8 +58,8 @@ proptest! {
         check(&kept);
         index.merge(&index.parts()).unwrap();
         check(&kept);
-        kept.retain(|seq| seq % 2 == 0);
-        index.retain(&index.parts()[0], &kept);
+        let removed = kept.extract_if(.., |seq| *seq % 2 == 1).collect();
+        index.remove(&index.parts()[0], &removed);
         index.load();
         check(&kept);
     }
@@ -111,8 +111,28 @@ fn a_running_search_still_reads_a_part_that_was_replaced() {
     let first = index.parts().remove(0);
     index.merge(&index.parts()).unwrap();
     let merged = index.parts().remove(0);
-    index.retain(&merged, &[]);
+    index.remove(&merged, &(1..=2_000).collect());
     for part in [first, merged] {
         assert_eq!(part.candidates(&query("123")).unwrap()[0].seq, 123);
     }
+}
+
+#[test]
+fn a_document_is_merged_only_a_few_times_and_the_parts_stay_few() {
+    let directory = tempfile::tempdir().unwrap();
+    let index = Index::new(directory.path().into(), 0);
+    let mut merged_documents = 0;
+    for after in (0..500).map(|part| part * 40) {
+        let mut builder = Builder::default();
+        (after + 1..=after + 40).for_each(|seq| builder.add(&document(seq, &format!("message {seq}"))));
+        index.add(Span { after, upto: after + 40, last: None }, builder).unwrap();
+
+        while let Some(run) = index.mergeable(0) {
+            merged_documents += run[run.len() - 1].span().upto - run[0].span().after;
+            index.merge(&run).unwrap();
+        }
+        assert!(index.parts().len() < 40);
+    }
+    assert!(merged_documents < 3 * 20_000, "{merged_documents}");
+    assert_eq!(found(&index, "9999").unwrap().last(), Some(&19_998));
 }

@@ -65,6 +65,11 @@ impl Writer {
         *self.acks.record()
     }
 
+    /// Position of the last row in `log`.
+    pub(crate) const fn last_item(&self) -> Seq {
+        self.last_item
+    }
+
     /// Refuses all further writes.
     pub(crate) const fn fail(&mut self) {
         self.failed = true;

@@ -6,7 +6,7 @@
 use crate::{
     Embedded,
     append::Rows,
-    codec::{self, FACT_LOG, FACTS, GROUPS, LOG},
+    codec::{self, FACT_LOG, FACTS, GROUPS},
     space::Purpose,
 };
 use hongyan_core::{
@@ -14,6 +14,9 @@ use hongyan_core::{
     model::Timestamp,
     store::Result,
 };
+
+/// Key of a number in `meta`. It is 1 if each row of `log` has one version, or has a replacement.
+pub(crate) const SINGLE_VERSIONS_KEY: &[u8] = b"single versions";
 
 /// A kind of content with texts of users.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,10 +37,10 @@ impl Content {
         }
     }
 
-    /// `groups` has the list of names.
+    /// The keyspaces that a purge merges completely. `fact_log` has the replacements of messages, and `groups` the list of names.
     pub const fn keyspaces(self) -> &'static [usize] {
         match self {
-            Self::Messages => &[LOG],
+            Self::Messages => &[FACT_LOG],
             Self::Facts => &[FACT_LOG, FACTS, GROUPS],
         }
     }
@@ -58,16 +61,25 @@ impl Content {
 }
 
 impl Embedded {
+    fn read_mark(&self, key: &[u8]) -> Result<Option<u64>> {
+        let value = self.meta.get(key).map_err(|error| self.read_error(error))?;
+        let number = value.map(|value| codec::read_seq(&value)).transpose();
+        number.map_err(|error| self.malformed(&self.meta, error))
+    }
+
     pub(crate) fn needs_purge(&self, content: Content) -> Result<bool> {
-        let batch = |key| {
-            let value = self.meta.get(key).map_err(|error| self.read_error(error))?;
-            value
-                .map(|value| codec::read_seq(&value))
-                .transpose()
-                .map_err(|error| self.malformed(&self.meta, error))
-        };
-        let purged = batch(content.purged_key())?;
-        Ok(purged.is_none() || batch(content.deleted_key())? > purged)
+        let purged = self.read_mark(content.purged_key())?;
+        Ok(purged.is_none() || self.read_mark(content.deleted_key())? > purged)
+    }
+
+    /// Whether replacements name all deleted content in `log`. Up to format 7, a table can have a recalled text under its new value.
+    pub(crate) fn has_single_versions(&self) -> Result<bool> {
+        Ok(self.read_mark(SINGLE_VERSIONS_KEY)? == Some(1))
+    }
+
+    /// See [`Self::has_single_versions`].
+    pub(crate) fn set_single_versions(&self) -> Result<()> {
+        self.write_marks(|rows| rows.mark(SINGLE_VERSIONS_KEY, 1))
     }
 
     /// What was deleted up to this batch has left the files.
@@ -75,9 +87,12 @@ impl Embedded {
         self.write_marks(|rows| contents.iter().for_each(|content| rows.mark(content.purged_key(), batch)))
     }
 
-    /// Lets the next purge write everything again.
+    /// Lets the next purge look at everything again.
     pub(crate) fn forget_purges(&self) -> Result<()> {
-        self.write_marks(|rows| Content::ALL.into_iter().for_each(|content| rows.deletes(content)))
+        self.write_marks(|rows| {
+            Content::ALL.into_iter().for_each(|content| rows.deletes(content));
+            rows.mark(SINGLE_VERSIONS_KEY, 0);
+        })
     }
 
     fn write_marks(&self, add: impl FnOnce(&mut Rows<'_>)) -> Result<()> {

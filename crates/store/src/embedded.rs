@@ -13,7 +13,9 @@ use crate::{
     creation,
     damage::{Damage, explain, open_engine},
     error::io_error,
-    format, options,
+    format,
+    newest::NewestItems,
+    options,
     pending::{Ingester, Pending},
     repair,
     snapshot::SNAPSHOTS,
@@ -48,6 +50,7 @@ pub struct Embedded {
     pub(crate) keyspaces: [Keyspace; KEYSPACES.len()],
     pub(crate) meta: Keyspace,
     pub(crate) pending: Arc<Pending>,
+    pub(crate) newest: RwLock<NewestItems>,
     pub(crate) indexer: Indexer,
     pub(crate) space: Space,
     pub(crate) backpressure: Backpressure,
@@ -131,6 +134,7 @@ impl Embedded {
             keyspaces,
             meta,
             pending,
+            newest: RwLock::new(NewestItems::new(state.seq)),
             indexer: options.indexer,
             backpressure: Backpressure::new(options.memtable),
             memtable: options.memtable,
@@ -272,7 +276,9 @@ impl Store for Embedded {
     }
 
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
-        self.view().log(after, upto, limit, bytes)
+        let is_trimmed = after < self.state.read().trimmed;
+        let in_memory = if is_trimmed { None } else { self.newest.read().page(after, upto, limit, bytes) };
+        in_memory.map_or_else(|| self.view().log(after, upto, limit, bytes), Ok)
     }
 
     fn items(&self, seqs: &[Seq]) -> Result<Vec<Option<Arc<Item>>>> {

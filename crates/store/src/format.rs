@@ -33,8 +33,9 @@ const UPGRADES: &[Upgrade] = &[
     |_| Ok(()),
     // Format 7 has compressed tables, which an older version cannot read.
     options::compress_new_tables,
-    // Format 8 can contain the facts of feature level 5. An older version would ignore policies, and admit anybody to restricted chatrooms.
-    |_| Ok(()),
+    // Format 8 can contain the facts of feature level 5, and replacements. An older version would ignore policies, admit anybody to
+    // restricted chatrooms, and show recalled texts.
+    options::partition_new_indexes,
 ];
 
 /// The version that this program writes.

@@ -13,7 +13,7 @@
 //! | --- | --- |
 //! | `embedded`, `creation` | open the store |
 //! | `append`, `summaries`, `trim` | write |
-//! | `read`, `history` | read |
+//! | `read`, `history`, `newest` | read |
 //! | `pending` | rows of `history` and `inbox` that are not in tables yet |
 //! | `lists` | each user's groups, and users by name |
 //! | `codec` | keys and values as bytes |
@@ -42,6 +42,7 @@ mod journal;
 mod lists;
 mod loss;
 mod manifest;
+mod newest;
 mod options;
 mod outside;
 mod pending;
@@ -52,7 +53,6 @@ mod rebuild;
 mod reindex;
 mod repair;
 mod retired;
-mod rewriting;
 mod rotation;
 mod salvage;
 mod snapshot;
@@ -68,5 +68,6 @@ pub use manifest::Table;
 pub use options::Options;
 pub use outside::{check_format, exists, has_manifests, is_open};
 pub use postgres::{Inspection, Postgres, Schema};
-pub use repair::{RepairReport, inspect, inspect_backup, repair};
+pub use repair::{RepairReport, inspect, inspect_backup, repair, repair_derived};
+pub use salvage::is_derived_file;
 pub use space::{Standbys, Usage};

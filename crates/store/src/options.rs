@@ -1,10 +1,18 @@
 //! Settings of the store and of the engine.
 
-use crate::{codec::KEYSPACES, error::engine_error, manifest};
+use crate::{
+    codec::{HISTORY, INBOX, KEYSPACES, LOG},
+    error::engine_error,
+    manifest,
+    purge::EditFactory,
+};
 use fjall::{
     AbstractTree as _, CompressionType, Database, DatabaseBuilder, KeyspaceCreateOptions,
     compaction::Leveled,
-    config::{BlockSizePolicy, BloomConstructionPolicy, CompressionPolicy, FilterPolicy, FilterPolicyEntry},
+    config::{
+        BlockSizePolicy, BloomConstructionPolicy, CompressionPolicy, FilterPolicy, FilterPolicyEntry,
+        PartitioningPolicy,
+    },
 };
 use hongyan_core::store::{Indexer, Result};
 use lsm_tree::{SequenceNumberCounter, coding::Encode as _};
@@ -60,12 +68,22 @@ impl Options {
             .journal_compression(CompressionType::None)
             // Each append syncs the journal itself.
             .manual_journal_persist(true)
+            .with_compaction_filter_factories(Arc::new(|name| {
+                (name == KEYSPACES[LOG]).then(|| Arc::new(EditFactory) as _)
+            }))
     }
+}
+
+/// The keyspaces that grow with each message.
+const LARGE: [usize; 3] = [LOG, HISTORY, INBOX];
+
+fn is_large(name: &str) -> bool {
+    LARGE.iter().any(|index| KEYSPACES[*index] == name)
 }
 
 /// The size at which a memtable of this keyspace is full.
 pub(crate) fn memtable_size(name: &str, memtable: u64) -> u64 {
-    if matches!(name, "log" | "history" | "inbox") { memtable } else { memtable.min(8 << 20) }
+    if is_large(name) { memtable } else { memtable.min(8 << 20) }
 }
 
 /// How the tables of the large keyspaces are merged. Merging after eight tables instead of four saves merges, but a read has to search
@@ -76,10 +94,15 @@ pub(crate) fn merging() -> Arc<Leveled> {
 
 /// Settings with which a keyspace is created. The engine stores them.
 pub(crate) fn keyspace(name: &str, memtable: u64) -> KeyspaceCreateOptions {
-    let options = KeyspaceCreateOptions::default()
+    let mut options = KeyspaceCreateOptions::default()
         .max_memtable_size(memtable_size(name, memtable))
         .data_block_compression_policy(CompressionPolicy::all(CompressionType::Lz4))
         .index_block_compression_policy(CompressionPolicy::disabled());
+    if is_large(name) {
+        // Otherwise, the whole index of each table stays in memory, or is read for a single row.
+        options = options.index_block_partitioning_policy(PartitioningPolicy::all(true));
+    }
+
     match name {
         // Tables do not overlap, so the engine moves them to the last level without merging. Nearly all lookups are for rows
         // that exist, so filters would not help.
@@ -104,17 +127,33 @@ pub(crate) fn keyspace(name: &str, memtable: u64) -> KeyspaceCreateOptions {
     }
 }
 
-/// The key and value in the engine's list of keyspaces that turn on compression for one of [`KEYSPACES`].
-pub(crate) fn compression_row(keyspace: usize) -> (Vec<u8>, Vec<u8>) {
+/// A key and a value in the engine's list of keyspaces.
+type Setting = (Vec<u8>, Vec<u8>);
+
+/// The setting that gives a policy of one of [`KEYSPACES`] this value for all levels.
+fn policy(keyspace: usize, name: &str, value: &[u8]) -> Setting {
     let number = manifest::number_of(keyspace).to_be_bytes();
     // A policy with one entry applies to all levels.
-    let policy = [&[1][..], &CompressionType::Lz4.encode_into_vec()].concat();
-    ([&b"c"[..], &number, b"data_block_compression_policy"].concat(), policy)
+    ([b"c", &number[..], name.as_bytes()].concat(), [&[1], value].concat())
 }
 
-/// Turns on compression for the keyspaces of an existing store. The engine has no call for this, so it changes the engine's list of keyspaces
-/// (fjall 3.1, `meta_keyspace.rs`).
+/// The setting that turns on compression for one of [`KEYSPACES`].
+pub(crate) fn compression_row(keyspace: usize) -> Setting {
+    policy(keyspace, "data_block_compression_policy", &CompressionType::Lz4.encode_into_vec())
+}
+
+/// Turns on compression for the keyspaces of an existing store.
 pub(crate) fn compress_new_tables(store: &Path) -> Result<()> {
+    change_settings(store, (0..KEYSPACES.len()).map(compression_row))
+}
+
+/// Lets the large keyspaces of an existing store split the indexes of their tables into blocks.
+pub(crate) fn partition_new_indexes(store: &Path) -> Result<()> {
+    change_settings(store, LARGE.map(|keyspace| policy(keyspace, "index_block_partitioning_policy", &[1])))
+}
+
+/// The engine has no call for this, so it changes the engine's list of keyspaces (fjall 3.1, `meta_keyspace.rs`). Keys have to ascend.
+fn change_settings(store: &Path, settings: impl IntoIterator<Item = Setting>) -> Result<()> {
     let list = store.join("keyspaces/0");
     if !list.join("current").exists() {
         return Ok(());
@@ -124,8 +163,8 @@ pub(crate) fn compress_new_tables(store: &Path) -> Result<()> {
         let tree = lsm_tree::Config::new(&list, seqno.clone(), SequenceNumberCounter::default()).open()?;
         seqno.set(tree.get_highest_seqno().map_or(0, |highest| highest + 1));
         let mut table = tree.ingestion()?;
-        for (key, policy) in (0..KEYSPACES.len()).map(compression_row) {
-            table.write(key, policy)?;
+        for (key, value) in settings {
+            table.write(key, value)?;
         }
         table.finish()
     };
@@ -153,5 +192,22 @@ mod tests {
             compress_new_tables(directory.path()).unwrap();
             assert_eq!(compressed(), KEYSPACES.len());
         }
+    }
+
+    #[test]
+    fn the_large_keyspaces_of_an_old_store_get_partitioned_indexes() {
+        let directory = tempfile::tempdir().unwrap();
+        let partitioned = || {
+            let db = Database::builder(directory.path()).open().unwrap();
+            let mut names = [&["meta"][..], &KEYSPACES].concat();
+            names.retain(|name| {
+                let keyspace = db.keyspace(name, KeyspaceCreateOptions::default).unwrap();
+                keyspace.tree.tree_config().index_block_partitioning_policy[0]
+            });
+            names
+        };
+        assert_eq!(partitioned(), [""; 0]);
+        partition_new_indexes(directory.path()).unwrap();
+        assert_eq!(partitioned(), ["log", "history", "inbox"]);
     }
 }

@@ -33,7 +33,7 @@ pub(crate) struct View<'a> {
     pub(crate) store: &'a Embedded,
     snapshot: Snapshot,
     /// Rows of `log` up to here count as deleted.
-    trimmed: Seq,
+    pub(crate) trimmed: Seq,
 }
 
 impl Embedded {
@@ -115,11 +115,13 @@ impl View<'_> {
             return Ok(found);
         }
         let mut items = self.log_rows(LOG, after.max(self.trimmed) + 1, upto);
-        let mut facts = self.log_rows(FACT_LOG, after + 1, upto);
+        let mut facts = self
+            .log_rows(FACT_LOG, after + 1, upto)
+            .filter(|row| !row.as_ref().is_ok_and(|(seq, item)| self.is_trimmed(*seq, item)));
         let (mut item, mut fact) = (items.next().transpose()?, facts.next().transpose()?);
         while found.len() < limit && total <= bytes {
             if item.as_ref().zip(fact.as_ref()).is_some_and(|(item, fact)| item.0 == fact.0) {
-                // An upgrade has copied this fact, see `rebuild`.
+                // The item has a replacement, or an upgrade has copied this fact, see `rebuild`.
                 item = items.next().transpose()?;
             }
             let is_fact = match (&item, &fact) {
@@ -141,12 +143,24 @@ impl View<'_> {
     /// Reads items one by one. A scan is faster only if they are adjacent (36 instead of 53 µs for 20), and much slower if
     /// they are far apart, as in most conversations.
     pub(crate) fn items(&self, seqs: &[Seq]) -> Result<Vec<Option<Arc<Item>>>> {
-        let item = |seq: &Seq| {
-            let get = |keyspace| self.get(keyspace, &seq.to_be_bytes(), codec::read_log);
-            let item = if *seq > self.trimmed { get(LOG)? } else { None };
-            item.map_or_else(|| get(FACT_LOG), |item| Ok(Some(item).filter(|item| !is_placeholder(item))))
+        let item = |&seq: &Seq| {
+            let item = match self.log_row(FACT_LOG, seq)? {
+                None if seq > self.trimmed => self.log_row(LOG, seq)?,
+                item => item,
+            };
+            Ok(item.filter(|item| !is_placeholder(item) && !self.is_trimmed(seq, item)))
         };
         seqs.iter().map(item).collect()
+    }
+
+    /// A row of `log` or `fact_log`, even if it is trimmed.
+    pub(crate) fn log_row(&self, keyspace: usize, seq: Seq) -> Result<Option<Arc<Item>>> {
+        self.get(keyspace, &seq.to_be_bytes(), codec::read_log)
+    }
+
+    /// Whether a row counts as deleted. Trimming leaves replacements in `fact_log`.
+    fn is_trimmed(&self, seq: Seq, item: &Item) -> bool {
+        seq <= self.trimmed && !item.id.series.facts
     }
 
     pub(crate) fn checkpoint(&self, seq: Seq) -> Result<Checkpoint> {

@@ -8,6 +8,7 @@ use crate::{
     journal, manifest,
     space::Purpose,
 };
+use fjall::Keyspace;
 use hongyan_core::{
     log::{Body, Item},
     model::Timestamp,
@@ -88,7 +89,10 @@ impl Embedded {
         let keyspace = &self.keyspaces[index];
         let mut changes = Vec::new();
         for (key, value) in rows {
-            if !keyspace.contains_key(key).map_err(|error| self.read_error(error))? {
+            let has =
+                |keyspace: &Keyspace| keyspace.contains_key(key).map_err(|error| self.read_error(error));
+            // `log` can have the item of a replacement, and `fact_log` the replacement of an item.
+            if !has(&self.keyspaces[LOG])? && !has(&self.keyspaces[FACT_LOG])? {
                 let change =
                     codec::read_seq(key).and_then(|seq| Ok(Change::Log(seq, codec::read_log(value)?)));
                 changes.push(change.map_err(|error| self.malformed(keyspace, error))?);

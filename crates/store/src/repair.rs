@@ -157,7 +157,7 @@ fn add_damaged_tables(path: &Path, findings: &mut Vec<Finding>) {
 /// cannot be read or written.
 pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
     let mut report = RepairReport::default();
-    match repair_into(&mut report, path, options) {
+    match repair_into(&mut report, path, options, |_| true) {
         Ok(()) => Ok(report),
         Err(error) if report.findings.is_empty() || !loss::is_incomplete(path) => Err(error),
         Err(error) => Err(StoreError::Damaged {
@@ -166,6 +166,25 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
             advice: "Run it again, or restore a backup".into(),
         }),
     }
+}
+
+/// Like [`repair`], if only [derived files](crate::is_derived_file) are damaged. Nothing is lost, so their originals are deleted.
+///
+/// # Errors
+/// [`StoreError::Damaged`] if another file is damaged, which stays as it is. Otherwise, as for [`repair`].
+pub fn repair_derived(path: &Path, options: &Options) -> Result<Vec<Finding>> {
+    let mut report = RepairReport::default();
+    let is_derived =
+        |finding: &Finding| finding.fix == Fix::Derive || salvage::is_derived_file(&finding.file);
+    repair_into(&mut report, path, options, is_derived)?;
+
+    if let Some(originals) = &report.damaged {
+        disk::remove(originals).map_err(io_error(originals))?;
+        // This fails if it has the files of other repairs.
+        let _ = fs::remove_dir(path.join(DAMAGED));
+    }
+    report.findings.retain(|finding| finding.fix != Fix::Derive);
+    Ok(report.findings)
 }
 
 /// Indexing the log again needs this space, and comes after data is dropped.
@@ -177,7 +196,13 @@ fn require_space(path: &Path, options: &Options) -> Result<()> {
     Err(StoreError::Failed(format!("a repair needs {reserve} MiB of free disk space (store.reserve)")))
 }
 
-fn repair_into(report: &mut RepairReport, path: &Path, options: &Options) -> Result<()> {
+/// Fails at a finding for which `may_fix` is false.
+fn repair_into(
+    report: &mut RepairReport,
+    path: &Path,
+    options: &Options,
+    may_fix: fn(&Finding) -> bool,
+) -> Result<()> {
     for _ in 0..MAX_ROUNDS {
         let (mut acks, found) = open_existing(path)?;
         let mut check = check_all(path, &found, &accepted(path)?)?;
@@ -187,6 +212,9 @@ fn repair_into(report: &mut RepairReport, path: &Path, options: &Options) -> Res
                 Embedded::start(path.into(), options, acks, &check)?;
             }
             return Ok(());
+        }
+        if let Some(finding) = check.findings.iter().find(|finding| !may_fix(finding)) {
+            return Err(finding.error());
         }
         let lost_before = add_losses(&mut check.findings)?;
         if lost_before.is_some() {

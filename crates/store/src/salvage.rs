@@ -36,7 +36,7 @@ const TABLE: u64 = 64 << 20;
 const MAX_RANGES: usize = 5;
 
 /// Rows that are lost, between two that are not.
-struct Hole {
+pub(crate) struct Hole {
     after: Option<InternalValue>,
     before: Option<InternalValue>,
 }
@@ -67,7 +67,10 @@ fn rows_of(bytes: &[u8], header: &Header) -> Option<Vec<InternalValue>> {
 }
 
 /// Passes the readable rows of a table to `each`, in order. Returns where rows are lost.
-fn read_table(path: &Path, mut each: impl FnMut(InternalValue) -> io::Result<()>) -> io::Result<Vec<Hole>> {
+pub(crate) fn read_table(
+    path: &Path,
+    mut each: impl FnMut(InternalValue) -> io::Result<()>,
+) -> io::Result<Vec<Hole>> {
     let bytes = readable_bytes(path)?;
     let mut holes = Vec::new();
     let mut last: Option<InternalValue> = None;
@@ -101,6 +104,15 @@ fn read_table(path: &Path, mut each: impl FnMut(InternalValue) -> io::Result<()>
 /// Whether a repair derives all rows of the keyspace in `directory` from the log again.
 fn is_derived(directory: &Path) -> bool {
     manifest::index_of(directory).is_some_and(|index| !NOT_DERIVED.contains(&index))
+}
+
+/// Whether this is a table or a manifest whose rows a repair derives from the log again.
+#[must_use]
+pub fn is_derived_file(file: &Path) -> bool {
+    let mut directories = file.ancestors().skip(1).take(2);
+    directories.any(|directory| {
+        is_derived(directory) && directory.parent().is_some_and(|all| all.ends_with("keyspaces"))
+    })
 }
 
 /// What is lost with a damaged table of the keyspace in `directory`, and before which position of the log. `None`: nothing.

@@ -107,7 +107,7 @@ impl Embedded {
 
     /// Deletes the tables of `log` that contain only rows up to `trimmed`. The one with the last row stays, because that row
     /// shows which batches reached the tables.
-    fn drop_tables(&self, trimmed: Seq) -> Result<()> {
+    pub(crate) fn drop_tables(&self, trimmed: Seq) -> Result<()> {
         let tree = &self.keyspaces[LOG].tree;
         let last =
             tree.current_version().iter_tables().map(|table| table.metadata.key_range.max().clone()).max();

@@ -151,6 +151,8 @@ directory! {
         SCRUB, scrub: PathBuf = "scrub.json";
         /// The request of `hongyan repair --refill`.
         REFILL_REQUEST, refill_request: PathBuf = "refill";
+        /// Asks the next start to derive damaged tables from the log again.
+        DERIVE_REQUEST, derive_request: PathBuf = "derive";
         /// The version vector of a store that is being replaced. The new store has to reach it.
         COVERED, covered: PathBuf = "covered";
         /// Marks a store that a single node has created in place of a missing one.

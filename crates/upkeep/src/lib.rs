@@ -8,6 +8,7 @@
 //! | `future` | decides about a start with timestamps that are later than the clock |
 //! | `leaps` | notices a clock that has leapt ahead |
 //! | `scrub` | finds damage |
+//! | `derivation` | derives damaged tables from the log again |
 //! | `healing`, `refill` | replace a damaged store with a copy from a peer |
 //! | `incomplete`, `written` | notice that a store or a database lacks items |
 //! | `backups`, `schedule` | write backups, on request and regularly |
@@ -18,6 +19,7 @@
 mod backups;
 pub mod cluster_files;
 mod decisions;
+pub mod derivation;
 mod directory;
 pub mod future;
 mod healing;
@@ -94,18 +96,19 @@ pub struct Upkeep {
 }
 
 impl Upkeep {
-    /// `stop` begins the drain of the node.
+    /// `stop` begins the drain of the node. `restart` ends the node and starts it again.
     pub fn new(
         config: &Config,
         services: &Arc<Services>,
         storage: &Storage,
         incomplete: &Arc<Incomplete>,
         stop: &CancellationToken,
+        restart: Box<dyn Fn() + Send + Sync>,
     ) -> Arc<Self> {
         refill::keep_backups(config);
         let metrics: Arc<metrics::Metrics> = services.hub.metrics().add();
         let inventory = inventory::Inventory::new(config);
-        let scrub = Scrub::new(config, services, storage, incomplete, &inventory, &metrics);
+        let scrub = Scrub::new(config, services, storage, incomplete, &inventory, &metrics, restart);
         let backups = Backups::new(config, services, storage, &inventory);
         let schedule = config.backup.is_on().then(|| Schedule::new(config, &backups, &metrics));
         let store = storage.embedded().filter(|_| config.mesh.listen.is_some());

@@ -62,7 +62,7 @@ pub(super) fn finish(config: &Config) -> io::Result<()> {
     disk::remove(&old)
 }
 
-/// The error with which a node ends in order to heal, or to accept links. The caller ends its threads, calls [`Self::prepare`], and starts it again.
+/// The error with which a node ends in order to heal, to derive damaged tables, or to accept links. The caller ends its threads, calls [`Self::prepare`], and starts it again.
 #[derive(Debug, Default)]
 pub struct Restart {
     /// What the store has, if a verified peer has confirmed that it has all of it.

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a finding stays, also across restarts, until a later check of its file succeeds or the store no longer has that file.
 
-use super::{PAUSE_FACTOR, blocking, inventory::Inventory, metrics::Metrics, now, refill};
+use super::{PAUSE_FACTOR, blocking, derivation, inventory::Inventory, metrics::Metrics, now, refill};
 use crate::{
     Incomplete, Services, Storage,
     decisions::scrub::{self as decisions, Record, Tables},
@@ -10,6 +10,7 @@ use crate::{
 };
 use hongyan_backup::Damage;
 use hongyan_config::Config;
+use hongyan_core::store::{Space, Store as _};
 use hongyan_hub::jobs::PeriodicJob;
 use hongyan_store::{Embedded, Table};
 use hongyan_support::{disk, pace::Pace};
@@ -56,6 +57,8 @@ pub struct Scrub {
     job: PeriodicJob,
     /// The pace and the total bytes of the latest `hongyan verify`.
     verifying: Mutex<(Weak<Pace>, u64)>,
+    /// Ends the node, and starts it again.
+    restart: Box<dyn Fn() + Send + Sync>,
 }
 
 impl Scrub {
@@ -66,6 +69,7 @@ impl Scrub {
         incomplete: &Arc<Incomplete>,
         inventory: &Arc<Inventory>,
         metrics: &Arc<Metrics>,
+        restart: Box<dyn Fn() + Send + Sync>,
     ) -> Arc<Self> {
         let store = storage.embedded().cloned();
         let directory = if store.is_some() { config.store_directory() } else { config.data.clone() };
@@ -88,6 +92,7 @@ impl Scrub {
             is_refilling: AtomicBool::new(false),
             job: services.hub.jobs().register("scrub").lasting(config.store.scrub.max(LONGEST_SCRUB)),
             verifying: Mutex::default(),
+            restart,
         };
         this.publish();
         Arc::new(this)
@@ -266,7 +271,9 @@ impl Scrub {
         let mut next_check = Instant::now();
         loop {
             let met = store.take_damage();
-            let is_due = self.is_damaged() && Instant::now() >= next_check;
+            // A restart would interrupt `hongyan verify`.
+            let is_verifying = self.verifying.lock().0.strong_count() > 0;
+            let is_due = self.is_damaged() && Instant::now() >= next_check && !is_verifying;
             if is_due || !met.is_empty() {
                 let work = blocking(&state, move |(this, pace)| {
                     this.update(|record| met.into_iter().for_each(|damage| this.note_read(record, damage)));
@@ -275,10 +282,25 @@ impl Scrub {
                 // The findings stay.
                 let _ = work.await;
             }
-            if is_due {
+            if is_due && self.is_damaged() {
                 next_check = Instant::now() + AGAIN;
+                self.restart_to_derive(store);
             }
             sleep(TICK).await;
+        }
+    }
+
+    /// Restarts the node if that soon ends all its damage.
+    fn restart_to_derive(&self, store: &Embedded) {
+        let Ok(state) = store.state() else { return };
+        let is_derived = self.damage().iter().all(|damage| hongyan_store::is_derived_file(&damage.file));
+        let has_space = store.space() == Space::Free;
+
+        if decisions::restarts_to_derive(is_derived, has_space, state.seq - state.trimmed)
+            && derivation::request(&self.config)
+        {
+            tracing::warn!(target: LOG, "the node restarts, and derives the damaged tables from its log again");
+            (self.restart)();
         }
     }
 

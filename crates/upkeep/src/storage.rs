@@ -47,6 +47,7 @@ impl Storage {
         };
         metrics.disk_reserve.set(settings.reserve << 20);
         hongyan_backup::adopt(&config.data)?;
+        crate::derivation::carry_out(config, &options)?;
         let store = Embedded::open(config.store_directory(), &options)?;
         store.observe_commits(observe);
         Ok(Self::Embedded(Arc::new(store)))

@@ -26,17 +26,24 @@ export function withPlainBlocks(bytes) {
   return parts.length > 0 ? Buffer.concat([...parts, bytes.subarray(at)]) : bytes;
 }
 
+/** The numbers of the engine's directories for the log, and for what is derived from it. */
+const LOG = 2;
+export const DERIVED = { history: 3, inbox: 4, facts: 5, groups: 6, members: 7, recalls: 8 };
+
 /** The largest table of the log in a data directory or a backup. */
-export function logTable(data) {
-  const directory = join(data, 'db/keyspaces/2/tables');
+export const logTable = (data) => largestTable(data, LOG);
+
+/** The largest table of a keyspace. */
+export function largestTable(data, keyspace) {
+  const directory = join(data, `db/keyspaces/${keyspace}/tables`);
   const tables = readdirSync(directory).map((name) => join(directory, name));
   return tables.sort((one, other) => statSync(other).size - statSync(one).size)[0];
 }
 
-/** Flips a bit in the first third of a file, or flips it back. Returns the path. */
-export function flipBit(path) {
+/** Flips a bit of a file, by default after its first third, or flips it back. Returns the path. */
+export function flipBit(path, at = undefined) {
   const bytes = readFileSync(path);
-  bytes[Math.floor(bytes.length / 3)] ^= 1;
+  bytes[at ?? Math.floor(bytes.length / 3)] ^= 1;
   writeFileSync(path, bytes, { flag: 'r+' });
   return path;
 }

@@ -246,8 +246,8 @@ pub static KEYS: &[Key] = &[
         "How often the node reads its store and its search index to [find damage](damage.md). 0: only \
          after a failed read, and with `hongyan verify`"),
     key("store.heal", Kind::Bool,
-        "Whether a node with a damaged store [copies it again](damage.md#in-a-cluster) from a verified \
-         peer by itself. It restarts for that"),
+        "Whether a node with a damaged store repairs it by itself: [from its log](damage.md#derived-tables), or \
+         [from a verified peer](damage.md#in-a-cluster). It restarts for that"),
 
     key("backup.to", Kind::Path { empty: true },
         "Directory for [scheduled backups](backups.md). It has to exist. Empty: there are none"),

@@ -113,7 +113,7 @@ pub const MAX_DEPTH: usize = 100;
 
 /// Whether well-formed JSON is nested deeper than [`MAX_DEPTH`].
 fn is_deep(json: &[u8]) -> bool {
-    let opens = json.iter().filter(|byte| matches!(byte, b'{' | b'[')).count();
+    let opens = memchr::memchr2_iter(b'{', b'[', json).count();
     if opens <= MAX_DEPTH {
         return false;
     }
@@ -138,7 +138,7 @@ fn has_half_pair(json: &[u8]) -> bool {
         u16::from_str_radix(std::str::from_utf8(digits).ok()?, 16).ok()
     };
     let mut at = 0;
-    while let Some(next) = json.get(at..).and_then(|rest| rest.iter().position(|byte| *byte == b'\\')) {
+    while let Some(next) = json.get(at..).and_then(|rest| memchr::memchr(b'\\', rest)) {
         at += next;
         at += match (unit(at), unit(at + 6)) {
             (Some(0xd800..=0xdbff), Some(0xdc00..=0xdfff)) => 12,

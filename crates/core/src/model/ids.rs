@@ -193,6 +193,17 @@ pub type DeviceId = Arc<str>;
 pub struct MessageId(pub u128);
 
 const ALPHABET: &[u8; 32] = b"0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+/// The value of each character of [`ALPHABET`] in both cases. Other bytes have [`u8::MAX`].
+const DIGITS: [u8; 256] = {
+    let mut digits = [u8::MAX; 256];
+    let mut value = 0;
+    while value < ALPHABET.len() {
+        digits[ALPHABET[value] as usize] = value as u8;
+        digits[ALPHABET[value].to_ascii_lowercase() as usize] = value as u8;
+        value += 1;
+    }
+    digits
+};
 const TAIL: u128 = (1 << 80) - 1;
 
 impl MessageId {
@@ -232,7 +243,13 @@ impl MessageId {
     }
 
     fn digits(self) -> [u8; 26] {
-        std::array::from_fn(|i| ALPHABET[(self.0 >> (125 - 5 * i)) as usize & 31])
+        let mut digits = [0; 26];
+        let mut rest = self.0;
+        for digit in digits.iter_mut().rev() {
+            *digit = ALPHABET[rest as usize & 31];
+            rest >>= 5;
+        }
+        digits
     }
 
     /// Appends the 26 characters to `out`.
@@ -262,12 +279,11 @@ impl FromStr for MessageId {
         }
         let mut value = 0_u128;
         for (i, byte) in text.bytes().enumerate() {
-            let digit =
-                ALPHABET.iter().position(|&a| a == byte.to_ascii_uppercase()).ok_or(BadId::NotUlid)?;
-            if i == 0 && digit > 7 {
+            let digit = DIGITS[usize::from(byte)];
+            if digit == u8::MAX || i == 0 && digit > 7 {
                 return Err(BadId::NotUlid);
             }
-            value = value << 5 | digit as u128;
+            value = value << 5 | u128::from(digit);
         }
         Ok(Self(value))
     }

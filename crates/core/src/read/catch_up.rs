@@ -18,7 +18,7 @@ use crate::{
     hash::{Map, Set, map, set},
     log::{Body, GroupKey, Item, Vector},
     model::{Conversation, ConversationId, Flags, MessageId, Timestamp, UserId, UserKey},
-    store::{Checkpoint, HistoryRow, Result, Row, Seq, What},
+    store::{Checkpoint, HistoryRow, Result, Row, Seq, SkippingDamage, What},
     time::DAY,
 };
 use std::{cmp::Reverse, collections::BTreeSet, sync::Arc, time::Duration};
@@ -265,6 +265,8 @@ impl CatchUp {
         now: Timestamp,
         limits: GroupLimits,
     ) -> Result<(Self, Option<NotResumed>, Memberships)> {
+        let store = SkippingDamage { store: view.store };
+        let view = View { store: &store, ..view };
         let trimmed = view.store.state()?.trimmed;
         let Some(known) = known else {
             let start = view.last_checkpoint(|checkpoint| checkpoint.at <= now.minus(NEW_DEVICE))?;
@@ -296,6 +298,8 @@ impl CatchUp {
         after: Seq,
         limits: GroupLimits,
     ) -> Result<Self> {
+        let store = SkippingDamage { store: view.store };
+        let view = View { store: &store, ..view };
         // Only what was stored after `after` is missing.
         let checkpoint = Checkpoint { seq: after, ..view.store.checkpoint(after)? };
         Ok(Self::start(view, user, known, cursor, &checkpoint, None, limits)?.0)
@@ -429,6 +433,9 @@ impl CatchUp {
     /// # Errors
     /// If the store cannot be read.
     pub fn next(&mut self, view: View<'_>, limit: usize, bytes: usize) -> Result<Page> {
+        let store = SkippingDamage { store: view.store };
+        let view = View { store: &store, ..view };
+
         // All gaps come first, because a cursor that covers a later entry can cover their messages.
         let max_entries = limit.max(1);
         let gaps = self.gaps.drain(..self.gaps.len().min(max_entries));

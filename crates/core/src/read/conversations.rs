@@ -15,7 +15,7 @@ use crate::{
     access::{Access, Reader},
     log::{GroupKey, Item, Vector},
     model::{Conversation, ConversationId, Flags, Kind, MessageId, RecalledAs, UserKey},
-    store::{Result, Summary},
+    store::{Result, SkippingDamage, Summary},
 };
 use std::{cmp::Reverse, collections::BinaryHeap, sync::Arc};
 
@@ -280,6 +280,8 @@ pub fn conversation_page(
     request: ListRequest,
     order: &mut Option<Order>,
 ) -> Result<ListPage> {
+    let store = SkippingDamage { store: view.store };
+    let view = View { store: &store, ..view };
     let ListRequest { before, limit, bytes, preview } = request;
     let (lister, settings) = (Lister::new(view, user)?, settings(view, user)?);
     let (pinned, mut rest) = match order.take().filter(|of| of.before == before && !of.places.is_empty()) {
@@ -340,6 +342,8 @@ pub fn conversations(
 /// # Errors
 /// If the store cannot be read or written.
 pub fn conversation(view: View<'_>, user: &UserKey, which: &Conversation) -> Result<Option<Listed>> {
+    let store = SkippingDamage { store: view.store };
+    let view = View { store: &store, ..view };
     let lister = Lister::new(view, user)?;
     let place = Place { newest: MessageId::MAX, id: which.id(user), conversation: which.clone() };
     let found = lister.candidates(&[place])?.pop().flatten();
@@ -364,6 +368,8 @@ pub fn unmuted_unread(view: View<'_>, user: &UserKey) -> Result<Unread> {
 }
 
 fn sum_unread(view: View<'_>, user: &UserKey, counts: impl Fn(&Conversation) -> bool) -> Result<Unread> {
+    let store = SkippingDamage { store: view.store };
+    let view = View { store: &store, ..view };
     let (lister, mut places) = (Lister::new(view, user)?, Vec::new());
     lister.places(|place| places.extend(counts(&place.conversation).then_some(place)))?;
     // The newest conversations are the most likely to reach the limit.

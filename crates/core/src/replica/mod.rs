@@ -554,7 +554,7 @@ impl Replica {
             // The peer may know of a ban that this node cannot store or read.
             Frame::Status(_) if self.may_lack_erasures() => {}
             Frame::Status(message) => self.deliver_status(turn, &message),
-            Frame::Delivered { to, by, id } => self.sessions.delivered(turn, &to, &by, id),
+            Frame::Delivered { to, by, id } => self.sessions.delivered(turn, UserId::of(&to), &by, id),
             Frame::EnterRoom(user, room) => {
                 self.enter_room(turn, &user, &room);
             }

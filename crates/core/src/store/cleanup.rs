@@ -56,7 +56,10 @@ pub fn expire(store: &dyn Store, before: Timestamp, upto: Seq, limit: usize) -> 
 }
 
 /// The latest time up to which [`expire`] has deleted items.
-pub(crate) fn expired_before(store: &dyn Store) -> Result<Timestamp> {
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn expired_before(store: &dyn Store) -> Result<Timestamp> {
     Ok(Timestamp(store.notes_of(&[Note::expired()])?.pop().flatten().unwrap_or_default()))
 }
 

@@ -4,7 +4,7 @@
 
 use super::{
     Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Indexer, Note, Result, Row, Seq, State, Store,
-    Stored, Summary, SummaryChange, index::placeholder,
+    Stored, Summary, SummaryChange, forward, index::placeholder,
 };
 use crate::{
     hash::{Map, map},
@@ -200,14 +200,6 @@ impl Erasing {
             |notes: &[Note]| notes.iter().map(|note| Change::Note(note.clone(), Some(1))).collect::<Vec<_>>();
         notes.chunks(PAGE).try_for_each(|notes| self.store.clean(&done(notes)))
     }
-}
-
-macro_rules! forward {
-    ($($name:ident($($argument:ident: $kind:ty),*) -> $result:ty;)*) => {
-        $(fn $name(&self, $($argument: $kind),*) -> Result<$result> {
-            self.store.$name($($argument),*)
-        })*
-    };
 }
 
 impl Store for Erasing {

@@ -31,9 +31,9 @@ mod lists;
 mod memory;
 mod notes;
 mod rows;
+mod skipping;
 
-pub(crate) use cleanup::expired_before;
-pub use cleanup::{compact, expire, forget_attributes};
+pub use cleanup::{compact, expire, expired_before, forget_attributes};
 pub use copy::copy;
 pub use erasing::{Erasing, Swept};
 pub use error::{Result, StoreError};
@@ -43,6 +43,7 @@ pub use lists::{GroupOf, MAX_SEARCH_NAME, search_name};
 pub use memory::MemoryStore;
 pub use notes::Note;
 pub use rows::{HistoryRow, Newest, Row, Summary, SummaryChange, What};
+pub(crate) use skipping::SkippingDamage;
 
 use crate::{
     log::{Changes, Fact, FactKey, Item, Vector},
@@ -180,7 +181,7 @@ pub type Stored = (Seq, Arc<Item>);
 
 /// A store. Its methods block until the disk has answered.
 #[expect(clippy::missing_errors_doc, reason = "every method fails if the disk or the database does")]
-pub trait Store: Send + Sync + 'static {
+pub trait Store: Send + Sync {
     /// The end of the log, as the last call of [`append`](Self::append) has returned it.
     fn state(&self) -> Result<State>;
 
@@ -377,3 +378,13 @@ pub trait Store: Send + Sync + 'static {
 
 /// Maximum number of items read from a shared store per [`Store::append`]. Cached items do not count.
 pub const MAX_NEW: u64 = crate::small_in_tests(4_096, 8) as u64;
+
+/// Implements methods of [`Store`] by calling those of the field `store`.
+macro_rules! forward {
+    ($($name:ident($($argument:ident: $kind:ty),*) -> $result:ty;)*) => {
+        $(fn $name(&self, $($argument: $kind),*) -> Result<$result> {
+            self.store.$name($($argument),*)
+        })*
+    };
+}
+use forward;

@@ -9,14 +9,18 @@ use hongyan_core::{
     text::fold,
 };
 use hongyan_search_index::Document;
+use serde::Deserialize;
 use serde_json::value::RawValue;
 use std::{
+    borrow::Cow,
     collections::{BTreeMap, BTreeSet},
     sync::LazyLock,
 };
 
 /// An edit does not name the class of its message. It has this key instead, and all members that any class has.
 pub(super) const EDIT: u64 = 0;
+/// The only key of a [`Removal`].
+pub(super) const REMOVAL: u64 = 1;
 static ALL_MEMBERS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     let members: BTreeSet<_> = ClassTexts::all().flat_map(|texts| texts.searched).copied().collect();
     members.into_iter().collect()
@@ -27,11 +31,24 @@ fn members(class: &str) -> &'static [&'static str] {
     ClassTexts::of(class).searched
 }
 
+/// The name of a member. It is copied only if it has escapes.
+#[derive(Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+struct Name<'a>(#[serde(borrow)] Cow<'a, str>);
+
+/// The text of a JSON string without escapes.
+fn plain_string(json: &str) -> Option<&str> {
+    json.strip_prefix('"')?.strip_suffix('"').filter(|text| !text.contains('\\'))
+}
+
 /// Appends the texts in a JSON value, each on a line.
 fn collect(json: &str, members: &[&str], out: &mut String) {
-    if let Ok(object) = serde_json::from_str::<BTreeMap<String, &RawValue>>(json) {
-        for value in members.iter().filter_map(|name| object.get(*name)).map(|value| value.get()) {
-            if let Ok(text) = serde_json::from_str::<String>(value) {
+    if let Ok(object) = serde_json::from_str::<BTreeMap<Name<'_>, &RawValue>>(json) {
+        for value in
+            members.iter().filter_map(|name| object.get(&Name((*name).into()))).map(|value| value.get())
+        {
+            if let Some(text) = plain_string(value) {
+                out.push_str(text);
+            } else if let Ok(text) = serde_json::from_str::<String>(value) {
                 out.push_str(&text);
             } else if let Ok(lines) = serde_json::from_str::<Vec<String>>(value) {
                 out.push_str(&lines.join("\n"));
@@ -81,8 +98,10 @@ impl<'a> Searched<'a> {
 
     /// Its text, [folded](fold).
     pub fn text(&self) -> String {
-        let (members, mut text) = (self.class.map_or(&ALL_MEMBERS[..], members), String::new());
+        let members = self.class.map_or(&ALL_MEMBERS[..], members);
+        let mut text = String::new();
         if !members.is_empty() {
+            text.reserve(self.content.json().len());
             collect(std::str::from_utf8(self.content.json()).unwrap_or_default(), members, &mut text);
         }
         fold(&text)
@@ -92,15 +111,46 @@ impl<'a> Searched<'a> {
     pub fn document(&self, seq: Seq) -> Document {
         let about = self.item.concerned();
         let sender = self.item.erased_by().map_or(about.user, |(_, _, sender)| sender);
-        let mut keys = vec![
+        let mut keys = Vec::with_capacity(6);
+        keys.extend([
             conversation_key(about.conversation),
             sender_key(sender),
             self.class.map_or(EDIT, class_key),
-        ];
+        ]);
+        // An erasure covers an edit by its author.
+        keys.extend((about.user != sender).then(|| sender_key(about.user)));
         if self.is_between_two {
             keys.extend([Some(about.user), about.other].into_iter().flatten().map(user_key));
         }
         Document { seq, time: about.message.time().millis(), at: self.at.millis(), keys, text: self.text() }
+    }
+}
+
+/// An item that takes the content of earlier ones. The index lists it until a purge has removed their documents.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Removal {
+    /// A message was recalled. It has the [`Document::time`] of the message, unless that was imported: those copies can differ in it.
+    Recall(ConversationId, Option<u64>),
+    Erasure(UserId),
+}
+
+impl Removal {
+    /// `None` for other items.
+    pub fn of(item: &Item) -> Option<Self> {
+        let about = item.concerned();
+        let time = || about.message.old_id().is_none().then(|| about.message.time().millis());
+        match &item.body {
+            Body::Fact(key, _) => key.erases().map(Self::Erasure),
+            Body::Recall(_) => Some(Self::Recall(about.conversation, time())),
+            // A blank item that arrives before its recall has the same effect.
+            _ => item.is_blank().then(|| Self::Recall(about.conversation, time())),
+        }
+    }
+
+    /// What the index gets for such an item.
+    pub fn document(seq: Seq, item: &Item) -> Option<Document> {
+        let at = item.at().millis();
+        Self::of(item).map(|_| Document { seq, time: at, at, keys: vec![REMOVAL], text: String::new() })
     }
 }
 

@@ -1,20 +1,25 @@
 //! The background work on the index: fills gaps, newest first, merges parts, and removes what the store no longer has.
 //!
 //! The end of the log is indexed only when it has become too long to be read for each search, so an idle node writes nothing.
+//! New items are indexed without pauses, so the index keeps up with chat. Those from before the start give way to chat, see `pace`.
 
 use super::{
-    document::{Searched, hash},
+    document::{Removal, Searched, hash},
     pace::Pace,
+    purge::Purge,
 };
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result};
 use hongyan_core::{
     log::Item,
     model::Timestamp,
     read::View,
     store::{Result as StoreResult, Seq},
 };
-use hongyan_search_index::{Builder, Index, MAX_PART, Part, Span};
-use std::{sync::Arc, time::Duration};
+use hongyan_search_index::{Builder, Index, Span};
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 /// The end of the log is indexed when it has this many items or bytes.
 const MIN_ITEMS: u64 = 1_024;
@@ -22,14 +27,19 @@ const MIN_BYTES: usize = 1 << 20;
 /// Limits of a new part: its items, and the memory in which it is built, in bytes.
 const MAX_ITEMS: u64 = 32_768;
 const MAX_MEMORY: usize = 32 << 20;
-/// Limits of what is read between two pauses: items, and their size in bytes.
+/// Limits of what is read at a time: items, and their size in bytes.
 const PAGE: usize = 512;
 const PAGE_BYTES: usize = 256 << 10;
-/// A merge has no pauses. While chat is busy, parts are merged only up to this size in bytes, unless more than [`MAX_WAITING`] wait.
-const SMALL: u64 = 1 << 20;
-const MAX_WAITING: usize = 256;
-/// A purge makes no pauses after this time.
-const PATIENCE: Duration = Duration::from_secs(1_800);
+
+/// The result of a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Progress {
+    /// It has done something, and there may be more.
+    Worked,
+    /// Old messages wait until chat is less busy.
+    Paused,
+    Done,
+}
 
 fn last(seq: Seq, item: &Item) -> (Seq, u64) {
     // Encoding an id into memory cannot fail.
@@ -48,27 +58,26 @@ pub(super) struct Indexer {
     pace: Pace,
     /// The end of the log that is not indexed: after which position it begins, up to which one it was read, and its bytes so far.
     tail: (Seq, Seq, usize),
-    /// Whether a merge waits until chat is no longer busy.
-    has_postponed: bool,
+    /// The end of the log at the start.
+    old_end: Seq,
     /// `retention.purge`.
     every: Duration,
     /// When the last complete purge began. `None` until it is read from the index.
     purged: Option<Timestamp>,
     /// The end of the log when that time was last written.
     recorded: Seq,
-    /// When the running purge began, and the position up to which it is done.
-    purging: Option<(Timestamp, Seq)>,
+    purging: Option<Purge>,
     /// Whether the last purge still has to delete the index files that are no longer in use.
     has_unused: bool,
 }
 
 impl Indexer {
-    pub fn new(index: &Arc<Index>, pace: Pace, every: Duration) -> Self {
+    pub fn new(index: &Arc<Index>, pace: Pace, old_end: Seq, every: Duration) -> Self {
         Self {
             index: index.clone(),
             pace,
             tail: (0, 0, 0),
-            has_postponed: false,
+            old_end,
             every,
             purged: None,
             recorded: 0,
@@ -79,7 +88,7 @@ impl Indexer {
 
     /// Whether there is something to do even if the log has not grown.
     pub fn is_due(&self, now: Timestamp) -> bool {
-        self.has_postponed || self.has_unused || self.is_purge_due(now)
+        self.purging.is_some() || self.has_unused || self.is_purge_due(now)
     }
 
     /// Nodes that share a store also share the time of its purge, so the index has its own.
@@ -87,18 +96,29 @@ impl Indexer {
         !self.every.is_zero() && self.purged.is_none_or(|at| at.abs_diff(now) >= self.every)
     }
 
-    /// Does the next piece of work. Returns whether there may be more.
-    pub fn step(&mut self, view: View<'_>, trimmed: Seq, now: Timestamp) -> Result<bool> {
-        self.pace.begin();
-        self.has_postponed = false;
+    /// Does the next piece of work.
+    pub fn step(&mut self, view: View<'_>, trimmed: Seq, now: Timestamp) -> Result<Progress> {
         for part in self.index.parts().iter().take_while(|part| part.span().upto <= trimmed) {
             self.index.discard(part);
         }
+
         self.purged = self.purged.or_else(|| self.index.purged().map(Timestamp));
         if self.purging.is_none() && self.is_purge_due(now) {
-            self.purging = Some((now, 0));
+            self.begin_purge(view, now)?;
         }
-        let is_purging = self.continue_purge(view, now)?;
+        let is_purging = self.continue_purge(view)?;
+
+        let filled = self.fill_newest_gap(view, trimmed)?;
+        let has_merged = self.merge();
+        if is_purging || has_merged || filled == Progress::Worked {
+            return Ok(Progress::Worked);
+        }
+        // Last, so that its failure does not stop the other work.
+        self.finish_purge(view).map(|()| filled)
+    }
+
+    /// Adds a part, if one is due.
+    fn fill_newest_gap(&mut self, view: View<'_>, trimmed: Seq) -> Result<Progress> {
         let mut gaps = Index::gaps(&self.index.parts(), trimmed, view.end.seq);
         if let Some((after, upto)) = gaps.last().copied()
             && upto == view.end.seq
@@ -106,16 +126,18 @@ impl Indexer {
         {
             gaps.pop();
         }
-        if let Some((after, upto)) = gaps.pop() {
-            self.fill(view, after.max(upto.saturating_sub(MAX_ITEMS)), upto)?;
-            return Ok(true);
+        let Some((after, upto)) = gaps.pop() else { return Ok(Progress::Done) };
+
+        let is_old = upto <= self.old_end;
+        if is_old && !self.pace.admit() {
+            return Ok(Progress::Paused);
         }
-        // A merge could put what is not purged yet into a range that is.
-        if is_purging || self.merge() {
-            return Ok(true);
+        let began = Instant::now();
+        self.fill(view, after.max(upto.saturating_sub(MAX_ITEMS)), upto)?;
+        if is_old {
+            self.pace.record(began.elapsed());
         }
-        // Last, so that its failure does not stop the other work.
-        self.finish_purge(view).map(|()| false)
+        Ok(Progress::Worked)
     }
 
     /// Whether the log after a position is too short for a part.
@@ -131,63 +153,59 @@ impl Indexer {
     }
 
     /// Indexes a range of the log, or its beginning.
-    fn fill(&mut self, view: View<'_>, after: Seq, upto: Seq) -> Result<()> {
+    fn fill(&self, view: View<'_>, after: Seq, upto: Seq) -> Result<()> {
+        // Removals concern only the parts that exist already. Those that are built later do not get the removed content.
+        let needs_removals = self.index.parts().first().is_some_and(|part| part.span().after < after);
+
         let (mut builder, mut span) = (Builder::default(), Span { after, upto: after, last: None });
         while span.upto < upto && (span.upto == after || builder.memory() < MAX_MEMORY) {
             let page = view.store.log(span.upto, upto, PAGE, PAGE_BYTES)?;
             for (seq, item) in &page {
-                if let Some(searched) = Searched::of(item) {
-                    builder.add(&searched.document(*seq));
-                }
+                let document = match Searched::of(item) {
+                    Some(searched) => Some(searched.document(*seq)),
+                    None => Removal::document(*seq, item).filter(|_| needs_removals),
+                };
+                document.inspect(|document| builder.add(document));
             }
             span.last = page.last().map(|(seq, item)| last(*seq, item)).or(span.last);
             span.upto = page.last().map_or(upto, |(seq, _)| *seq);
-            self.pace.rest();
-            if self.pace.is_stopped() {
-                return Ok(());
-            }
         }
-        self.index.add(span, builder).with_context(|| self.cannot("write to"))?;
-        self.pace.rest();
-        Ok(())
+        self.index.add(span, builder).with_context(|| self.cannot("write to"))
     }
 
     /// Returns whether it has merged parts, or has discarded a damaged one.
-    fn merge(&mut self) -> bool {
-        let parts = self.index.parts();
-        let waiting = parts.iter().filter(|part| part.size() <= MAX_PART / 4).count();
-        let size = if self.pace.is_busy() && waiting <= MAX_WAITING { SMALL } else { MAX_PART };
-        self.has_postponed = size == SMALL;
-        let Some(run) = self.index.mergeable(size) else { return false };
+    fn merge(&self) -> bool {
+        // A merge could put what is not purged yet into a range that is.
+        let after = self.purging.as_ref().map_or(0, |purge| purge.upto);
+        let Some(run) = self.index.mergeable(after) else { return false };
+
         // Searches work without merges, and new parts report a full disk.
+        let discarded = self.index.discarded();
         let merged =
             self.index.merge(&run).inspect_err(|error| tracing::debug!(%error, "cannot merge search index"));
-        self.pace.rest();
-        merged.is_ok() || self.index.parts().len() < parts.len()
+        merged.is_ok() || self.index.discarded() > discarded
     }
 
-    /// Purges all parts at once.
-    pub fn purge(&mut self, view: View<'_>, now: Timestamp) -> Result<()> {
-        self.purging = Some((now, 0));
-        while self.continue_purge(view, now)? {}
-        self.finish_purge(view)
+    /// Begins a purge of what was deleted up to now. It replaces a running one.
+    pub fn begin_purge(&mut self, view: View<'_>, now: Timestamp) -> Result<()> {
+        self.purging = Some(Purge::begin(view, &self.index, now)?);
+        Ok(())
     }
 
     /// Purges the next part. Returns whether the purge continues.
-    fn continue_purge(&mut self, view: View<'_>, now: Timestamp) -> Result<bool> {
-        let Some((began, done)) = self.purging else { return Ok(false) };
-        if let Some(part) = self.index.parts().into_iter().find(|part| part.span().upto > done) {
-            self.purge_part(view, &part, now.since(began) < PATIENCE)?;
-            self.purging = Some((began, part.span().upto));
+    pub fn continue_purge(&mut self, view: View<'_>) -> Result<bool> {
+        let Some(purge) = &mut self.purging else { return Ok(false) };
+        if purge.advance(view, &self.index)? {
             return Ok(true);
         }
-        (self.purged, self.purging) = (Some(began), None);
+        self.purged = Some(purge.began);
+        self.purging = None;
         self.has_unused = true;
         Ok(false)
     }
 
     /// Deletes the index files that are no longer in use, and then stores the time of the purge.
-    fn finish_purge(&mut self, view: View<'_>) -> Result<()> {
+    pub fn finish_purge(&mut self, view: View<'_>) -> Result<()> {
         let Some(began) = self.purged.filter(|_| self.has_unused) else { return Ok(()) };
         self.index.remove_unused().with_context(|| self.cannot("delete files in"))?;
         self.has_unused = false;
@@ -200,23 +218,5 @@ impl Indexer {
 
     fn cannot(&self, action: &str) -> String {
         format!("cannot {action} {}", self.index.directory().display())
-    }
-
-    fn purge_part(&mut self, view: View<'_>, part: &Arc<Part>, is_patient: bool) -> Result<()> {
-        let (Span { mut after, upto, .. }, mut seqs) = (part.span(), Vec::new());
-        while after < upto {
-            let page = view.store.log(after, upto, PAGE, PAGE_BYTES)?;
-            seqs.extend(page.iter().filter(|(_, item)| Searched::of(item).is_some()).map(|(seq, _)| *seq));
-            after = page.last().map_or(upto, |(seq, _)| *seq);
-            if is_patient {
-                self.pace.rest();
-            }
-            ensure!(!self.pace.is_stopped(), "the node is shutting down");
-        }
-        if seqs.len() != part.documents() {
-            self.index.retain(part, &seqs);
-        }
-        self.pace.begin();
-        Ok(())
     }
 }

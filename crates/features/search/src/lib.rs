@@ -8,6 +8,7 @@ mod find;
 mod indexer;
 mod metrics;
 mod pace;
+mod purge;
 
 use hongyan_config::Config;
 use hongyan_core::{
@@ -20,7 +21,7 @@ use hongyan_interfaces::search::{Cursor, Found, SearchRequest, Searcher};
 
 use hongyan_search_index::Index;
 use hongyan_support::{disk, pace::Pace};
-use indexer::Indexer;
+use indexer::{Indexer, Progress};
 use parking_lot::Mutex;
 use std::{
     io,
@@ -33,6 +34,8 @@ use std::{
 const RESERVE: u64 = 64;
 /// Time between two checks whether there is something to do.
 const CHECK: Duration = Duration::from_secs(1);
+/// The same after work. The items that arrive in this time are still in the store's memory.
+const CHECK_BUSY: Duration = Duration::from_millis(100);
 /// Time until a step that has failed is repeated.
 const RETRY: Duration = Duration::from_secs(30);
 
@@ -44,9 +47,8 @@ pub struct Search {
     index: Arc<Index>,
     /// The end of the log at the start, until the index is loaded.
     unloaded: Mutex<Option<Seq>>,
-    /// Held during each step of the background work, and during a purge.
+    /// Held during each step of the background work, or of a purge.
     indexer: Mutex<Indexer>,
-    signals: Arc<pace::Signals>,
     /// The end of the log and the number of discarded parts, when the background work last had nothing left to do.
     done: Mutex<Option<(Seq, u64)>>,
 }
@@ -81,16 +83,14 @@ impl Search {
     pub fn new(config: &Config, hub: &Hub) -> Arc<Self> {
         let reserve = (config.store.reserve as u64 + RESERVE) << 20;
         let index = Arc::new(Index::new(config.data_directory().search(), reserve));
-        let signals = Arc::<pace::Signals>::default();
-        let pace = pace::Pace::new(hub, &signals);
+        let pace = pace::Pace::new(hub);
         Arc::new(Self {
             hub: hub.clone(),
             metrics: hub.metrics().add(),
             enabled: config.search.enabled,
             unloaded: Mutex::new(Some(hub.end())),
-            indexer: Mutex::new(Indexer::new(&index, pace, config.retention.purge)),
+            indexer: Mutex::new(Indexer::new(&index, pace, hub.end(), config.retention.purge)),
             index,
-            signals,
             done: Mutex::default(),
         })
     }
@@ -114,14 +114,23 @@ impl Search {
     /// # Errors
     /// If the store cannot be read, or a file cannot be deleted.
     pub async fn purge(self: &Arc<Self>) -> anyhow::Result<()> {
-        let (this, now) = (self.clone(), self.hub.now());
-        let purge = self.hub.read(move |view| {
+        let now = self.hub.now();
+        self.with_indexer(move |_, indexer, view| indexer.begin_purge(view, now)).await?;
+        while self.with_indexer(|_, indexer, view| indexer.continue_purge(view)).await? {}
+        self.with_indexer(|_, indexer, view| indexer.finish_purge(view)).await
+    }
+
+    /// Runs a step on a thread for reads.
+    async fn with_indexer<T: Send + 'static>(
+        self: &Arc<Self>,
+        step: impl FnOnce(&Self, &mut Indexer, View<'_>) -> anyhow::Result<T> + Send + 'static,
+    ) -> anyhow::Result<T> {
+        let this = self.clone();
+        let read = self.hub.read(move |view| {
             this.load(view)?;
-            let _hurry = this.signals.hurry();
-            let mut indexer = this.indexer.lock();
-            Ok(indexer.purge(view, now))
+            Ok(step(&this, &mut this.indexer.lock(), view))
         });
-        purge.await?
+        read.await?
     }
 
     /// The size of the index in bytes.
@@ -163,7 +172,6 @@ impl Search {
 
     /// Keeps the index up to date. Never returns.
     pub async fn run(self: Arc<Self>) {
-        let _running = self.signals.run();
         let job = self.hub.jobs().register("search_index").lasting(hongyan_core::time::DAY);
         let mut pause = Duration::ZERO;
         loop {
@@ -178,10 +186,9 @@ impl Search {
             *self.done.lock() = None;
             let result = self.catch_up().await;
             match &result {
-                Ok(state) => {
-                    *self.done.lock() = Some(*state);
-                    pause = if self.enabled { CHECK } else { Duration::MAX };
-                }
+                Ok(_) if !self.enabled => pause = Duration::MAX,
+                Ok(Progress::Done) => pause = CHECK,
+                Ok(Progress::Worked | Progress::Paused) => pause = CHECK_BUSY,
                 Err(error) => {
                     if job.status().error.is_none() {
                         tracing::warn!(
@@ -196,24 +203,28 @@ impl Search {
         }
     }
 
-    /// Works in steps until nothing is left to do. Returns the [state](Self::state) before the last step.
-    async fn catch_up(self: &Arc<Self>) -> anyhow::Result<(Seq, u64)> {
+    /// Works in steps until nothing can be done now. Returns [`Progress::Done`] if nothing had to be done.
+    async fn catch_up(self: &Arc<Self>) -> anyhow::Result<Progress> {
+        let mut result = Progress::Done;
         loop {
             let state = self.state();
-            let this = self.clone();
-            let step = self.hub.read(move |view| {
-                this.load(view)?;
-                Ok(if this.enabled { this.step(view) } else { Ok(false) })
-            });
-            let has_more = step.await??;
-            if !has_more {
-                return Ok(state);
+            match self.with_indexer(Self::step).await? {
+                Progress::Worked => result = Progress::Worked,
+                Progress::Paused => return Ok(Progress::Paused),
+                Progress::Done => {
+                    *self.done.lock() = Some(state);
+                    return Ok(result);
+                }
             }
         }
     }
 
-    /// Does a step of the background work, and updates the metrics. Returns whether there may be more to do.
-    fn step(&self, view: View<'_>) -> anyhow::Result<bool> {
+    /// Does a step of the background work, and updates the metrics.
+    fn step(&self, indexer: &mut Indexer, view: View<'_>) -> anyhow::Result<Progress> {
+        if !self.enabled {
+            return Ok(Progress::Done);
+        }
+
         let trimmed = view.store.state()?.trimmed;
         let measure = || {
             let (parts, metrics) = (self.index.parts(), &self.metrics);
@@ -222,8 +233,8 @@ impl Search {
             metrics.search_index_size.set(self.size() as usize);
         };
         measure();
-        let more = self.indexer.lock().step(view, trimmed, self.hub.now());
+        let progress = indexer.step(view, trimmed, self.hub.now());
         measure();
-        more
+        progress
     }
 }

@@ -11,7 +11,7 @@ use crate::{
         self, BATCH_KEY, BatchHeader, BatchId, FACT_LOG, GROUPS, KEYSPACES, LAST_BATCH_KEY, LOG, LastBatches,
         ListChange, MAX_KEY, NOTES, STATE_KEY,
     },
-    deleted::Content,
+    deleted::{Content, SINGLE_VERSIONS_KEY},
     embedded::malformed,
     lists, options,
     read::View,
@@ -23,7 +23,11 @@ use hongyan_core::{
     model::Timestamp,
     store::{Change, Result, Seq, State, StoreError},
 };
-use std::{borrow::Cow, sync::atomic::Ordering, time::Instant};
+use std::{
+    borrow::Cow,
+    sync::{Arc, atomic::Ordering},
+    time::Instant,
+};
 
 /// Rows that are written together.
 pub(crate) struct Rows<'a> {
@@ -32,6 +36,8 @@ pub(crate) struct Rows<'a> {
     rows: Vec<(usize, Slice, Option<Slice>)>,
     /// Changes of `history` and `inbox`, see [`crate::pending`].
     pending: Vec<ListChange>,
+    /// The items that are written or deleted, see [`crate::newest`].
+    items: Vec<(Seq, Option<Arc<Item>>)>,
     /// The batch header and the end of the log.
     meta: Vec<(&'static [u8], Slice)>,
     id: BatchId,
@@ -56,17 +62,22 @@ impl<'a> Rows<'a> {
         let id = writer.last.max_each(BatchId { number: writer.last.number + 1, at, seq });
         let header = codec::header_value(&BatchHeader { id, before: writer.last_batches });
 
-        Self {
+        let mut rows = Self {
             store,
             rows: Vec::new(),
             pending: Vec::with_capacity(capacity),
+            items: Vec::new(),
             meta: vec![(BATCH_KEY, Slice::from(&header[..]))],
             id,
             last_batches: writer.last_batches,
             last_item: writer.last_item,
             bytes: 0,
             buffers: Default::default(),
+        };
+        if id.number == 1 {
+            rows.mark(SINGLE_VERSIONS_KEY, 1);
         }
+        rows
     }
 
     /// Adds or replaces a row.
@@ -102,25 +113,26 @@ impl<'a> Rows<'a> {
         self.pending.push(change);
     }
 
-    /// Adds or replaces an item. Facts have a keyspace of their own.
+    /// Adds or replaces an item. `log` only gets rows at its end. Facts and replacements are in `fact_log`, see [`crate::purge`].
     fn log(&mut self, seq: Seq, item: &Item) {
+        if item.id.series.facts {
+            self.put_item(FACT_LOG, seq, item);
+        } else if seq <= self.last_item {
+            self.put_item(FACT_LOG, seq, item);
+            self.deletes(Content::Messages);
+        } else {
+            self.put_item(LOG, seq, item);
+            // After a restart, `check` finds the last batch in the tables by the last row of `log`.
+            self.last_item = seq;
+            self.last_batches[LOG] = self.id.number;
+        }
+    }
+
+    /// Adds or replaces a row of `log` or `fact_log`.
+    pub(crate) fn put_item(&mut self, keyspace: usize, seq: Seq, item: &Item) {
         let mut value = std::mem::take(&mut self.buffers.1);
         codec::log_value(&mut value, self.id.number, item);
-
-        if item.id.series.facts {
-            self.put(FACT_LOG, &seq.to_be_bytes(), &value);
-        } else {
-            self.put(LOG, &seq.to_be_bytes(), &value);
-            if seq <= self.last_item {
-                self.deletes(Content::Messages);
-            }
-            if seq >= self.last_item {
-                // After a restart, `check` finds the last batch in the tables by the last row of `log`.
-                self.last_item = seq;
-                self.last_batches[LOG] = self.id.number;
-            }
-        }
-
+        self.put(keyspace, &seq.to_be_bytes(), &value);
         self.buffers.1 = value;
     }
 
@@ -136,10 +148,10 @@ impl<'a> Rows<'a> {
         self.mark(content.deleted_key(), self.id.number);
     }
 
-    /// Adds the number of a batch to `meta`, once for each key.
-    pub(crate) fn mark(&mut self, key: &'static [u8], batch: u64) {
+    /// Adds a number to `meta`, once for each key.
+    pub(crate) fn mark(&mut self, key: &'static [u8], number: u64) {
         if self.meta.iter().all(|(known, _)| *known != key) {
-            self.meta.push((key, batch.to_be_bytes().into()));
+            self.meta.push((key, number.to_be_bytes().into()));
         }
     }
 
@@ -172,11 +184,13 @@ impl<'a> Rows<'a> {
         }
         if let Change::Log(seq, item) = change {
             self.log(*seq, item);
+            self.items.push((*seq, Some(item.clone())));
             return Ok(());
         }
         if let Change::LogDeleted(seq) = change {
             // Only facts are deleted one by one, see `trim`.
             self.remove(FACT_LOG, &seq.to_be_bytes());
+            self.items.push((*seq, None));
             return Ok(());
         }
 
@@ -250,6 +264,9 @@ impl<'a> Rows<'a> {
         // This precedes `complete`, so that a reader who finds an item also finds its rows.
         let ingesting = writer.ingester.after_commit(self.id, self.pending);
         self.store.complete.store(self.store.db.visible_seqno(), Ordering::Release);
+        let mut newest = self.store.newest.write();
+        self.items.into_iter().for_each(|(seq, item)| newest.set(seq, item));
+        drop(newest);
 
         writer.last = self.id;
         writer.last_batches = self.last_batches;

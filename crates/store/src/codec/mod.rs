@@ -3,7 +3,7 @@
 //! | keyspace | key | value |
 //! | --- | --- | --- |
 //! | `log` | seq (8) | number of the batch, item |
-//! | `fact_log` | seq (8) | the same for facts, which outlive all other items, see [`crate::trim`] |
+//! | `fact_log` | seq (8) | the same for facts, which outlive all other items, and for replacements of items in `log`, see [`crate::purge`] |
 //! | `history` | conversation (16), id (16), seq (8) | [`Row`] without what the key contains |
 //! | | conversation (16), 24 times 0xff, id (16), seq (8) | the same for second rows |
 //! | `inbox` | user (16), seq (8) | [`Row`] without what the key contains |
@@ -18,7 +18,7 @@
 //! | `meta` | `batch` | [`BatchHeader`] of the last batch |
 //! | | `state` | end of the log |
 //! | | `redo`, number of a batch (8) | its changes of `history` and `inbox`, until these are in tables |
-//! | | `deleted …`, `purged …` | number of a batch (8), see [`crate::deleted`] |
+//! | | `deleted …`, `purged …`, `single versions` | a number (8), see [`crate::deleted`] |
 //! | | `padding` | zeros, with which a purge fills a journal |
 //! | all but `log` and `meta` | one zero byte | the last batch that wrote to this keyspace |
 //!

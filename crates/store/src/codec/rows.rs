@@ -152,6 +152,19 @@ pub(crate) fn split_log(value: &[u8]) -> Decoded<(u64, &[u8])> {
     Ok((reader.varint()?, reader.0))
 }
 
+/// A value with the batch of `value`, and the item of `other`.
+pub(crate) fn with_item_of(value: &[u8], other: &[u8]) -> Decoded<Vec<u8>> {
+    let mut out = Vec::with_capacity(other.len());
+    put_varint(&mut out, split_log(value)?.0);
+    out.extend_from_slice(split_log(other)?.1);
+    Ok(out)
+}
+
+/// The id of the item in a value, without decoding the rest.
+pub(crate) fn read_item_id(value: &[u8]) -> Decoded<ItemId> {
+    Ok(postcard::take_from_bytes(split_log(value)?.1)?.0)
+}
+
 pub(crate) fn read_log(value: &[u8]) -> Decoded<Arc<Item>> {
     let (_, item) = split_log(value)?;
     Item::decode(Bytes::copy_from_slice(item)).map_err(|_| Malformed("an item is invalid"))

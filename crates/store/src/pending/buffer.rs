@@ -3,10 +3,11 @@
 use super::Query;
 use crate::codec::{BatchId, List, ListChange, Position};
 use hongyan_core::{
+    hash::{Map, map},
     model::MessageId,
     store::{Row, Seq},
 };
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 
 /// A row of a list, or its deletion.
 #[derive(Clone, Copy)]
@@ -24,15 +25,20 @@ impl Entry {
 }
 
 /// The changes of consecutive batches.
-#[derive(Default)]
 pub(super) struct Buffer {
     /// Most entries are added at the end of a list. Imports can add them at the beginning.
-    lists: HashMap<List, VecDeque<Entry>>,
+    lists: Map<List, VecDeque<Entry>>,
     /// The entries of a message share one row.
     rows: Vec<Row>,
     /// Capacity of all lists together.
     entries: usize,
     last: BatchId,
+}
+
+impl Default for Buffer {
+    fn default() -> Self {
+        Self { lists: map(), rows: Vec::new(), entries: 0, last: BatchId::default() }
+    }
 }
 
 impl Buffer {

@@ -16,7 +16,7 @@ use std::sync::Arc;
 fn a_purge_skips_what_has_nothing_deleted_even_after_a_restart() {
     let directory = tempfile::tempdir().unwrap();
     let open = || Embedded::open(directory.path(), &Options { reserve: 0, ..Options::default() }).unwrap();
-    // Returns whether the purge has replaced the oldest tables of `log` and `fact_log`.
+    // Returns whether the purge has replaced the oldest tables of `log` and `facts`.
     let purge_after = |items: Vec<Arc<Item>>, trims: bool| {
         let store = open();
         store.append(&Batch { items, ..Batch::default() }).unwrap();
@@ -26,7 +26,7 @@ fn a_purge_skips_what_has_nothing_deleted_even_after_a_restart() {
         {}
         drop(store);
         let tables =
-            [2, 11].map(|number| files(&directory.path().join(format!("keyspaces/{number}/tables")), ""));
+            [2, 5].map(|number| files(&directory.path().join(format!("keyspaces/{number}/tables")), ""));
         open().purge().unwrap();
         tables.map(|tables| tables.first().is_some_and(|table| !table.exists()))
     };

@@ -101,9 +101,28 @@ pub fn pause(usual: Duration, every: Duration) -> Duration {
     if every.is_zero() { usual } else { usual.min(every).max(MIN_PAUSE) }
 }
 
+/// With a longer log, the time without service would harm more users than the damage does.
+const MAX_ITEMS_TO_DERIVE: u64 = 10_000_000;
+
+/// Whether a node that still works restarts in order to derive its damaged tables again.
+///
+/// * `is_derived`: all damaged files are derived from the log.
+/// * `items`: the length of the log.
+pub const fn restarts_to_derive(is_derived: bool, has_space: bool, items: u64) -> bool {
+    is_derived && has_space && items <= MAX_ITEMS_TO_DERIVE
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_working_node_restarts_only_if_it_will_soon_be_whole() {
+        assert!(restarts_to_derive(true, true, 10_000_000));
+        assert!(!restarts_to_derive(true, true, 10_000_001));
+        assert!(!restarts_to_derive(true, false, 1));
+        assert!(!restarts_to_derive(false, true, 1));
+    }
 
     const EVERY: Duration = Duration::from_secs(100);
 

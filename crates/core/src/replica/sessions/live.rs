@@ -140,21 +140,20 @@ impl Sessions {
     /// Tells the sender of a message that a device of `reader` has it.
     fn report_delivery(&self, turn: &mut Turn, item: &Item, reader: &UserKey) {
         let Some(message) = item.message() else { return };
-        let to = message.from.clone();
         let by = reader.id().into();
         let id = item.concerned().message;
 
         // The sender's device was connected to the node that accepted the message, so only that node reports it.
         if item.id.series.node == self.node {
-            self.delivered(turn, &to, &by, id);
+            self.delivered(turn, item.concerned().user, &by, id);
         } else {
-            turn.send(item.id.series.node, Frame::Delivered { to, by, id });
+            turn.send(item.id.series.node, Frame::Delivered { to: message.from.clone(), by, id });
         }
     }
 
     /// A message that `to` has sent was delivered to a device of `by`.
-    pub fn delivered(&self, turn: &mut Turn, to: &UserKey, by: &Arc<str>, id: MessageId) {
-        let Some(user) = self.users.get(&UserId::of(to)) else { return };
+    pub fn delivered(&self, turn: &mut Turn, to: UserId, by: &Arc<str>, id: MessageId) {
+        let Some(user) = self.users.get(&to) else { return };
         for session in &user.sessions {
             if self.all.get(session).is_some_and(|session| matches!(session.stream, Stream::Live)) {
                 let conversation = Conversation { kind: Kind::Private, target: by.clone() };

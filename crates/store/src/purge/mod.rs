@@ -1,0 +1,236 @@
+//! Removes deleted content from the files.
+//!
+//! The engine overwrites nothing: old values stay in journals until these are replaced, and in tables until these are merged. A purge
+//! forces both. It merges the keyspaces of facts completely, but only those tables of `log` from which something was deleted.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `replacements` | writes recalled and erased items into the tables of `log` |
+//! | `levels` | moves all tables of `log` to the last level, so that none overlaps another one |
+//! | `merging` | merges tables of `log`, and changes their rows on the way |
+//! | `rewriting` | keeps the disk responsive |
+
+mod levels;
+mod merging;
+mod replacements;
+mod rewriting;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use merging::EditFactory;
+
+use crate::{
+    Embedded,
+    append::Rows,
+    codec::{FACT_LOG, LOG},
+    deleted::Content,
+    error::io_error,
+    snapshot::SNAPSHOTS,
+    space::Purpose,
+};
+use fjall::{AbstractTree as _, Keyspace, PersistMode};
+use hongyan_core::{
+    model::Timestamp,
+    store::{Result, Seq, StoreError},
+};
+use hongyan_support::disk;
+use rewriting::{with_slow_deletion, with_small_syncs};
+use std::{
+    collections::BTreeSet,
+    fs,
+    path::PathBuf,
+    time::{Duration, Instant},
+};
+
+/// The engine begins a new journal only when the current one has 64 MB. A purge fills it with rows of this size.
+const PADDING: usize = 1 << 20;
+const JOURNAL: u64 = 64 << 20;
+/// Longest wait for the engine to delete files. Running reads keep them.
+const WAIT: Duration = Duration::from_secs(120);
+
+/// The store at the beginning of a purge.
+#[derive(Clone, Copy)]
+struct Beginning {
+    /// The number of the last batch.
+    batch: u64,
+    /// The position of the last row in `log`.
+    last_item: Seq,
+    /// How far the log was trimmed.
+    trimmed: Seq,
+}
+
+impl Embedded {
+    /// Removes everything that was erased, recalled or deleted before the call from all files. Reads and appends continue. After a
+    /// crash, the next purge continues with the remaining tables.
+    ///
+    /// # Errors
+    /// [`StoreError::Full`] if there is not enough space. Other errors if files cannot be read or written.
+    pub fn purge(&self) -> Result<()> {
+        let mut contents = Vec::new();
+        for content in Content::ALL {
+            contents.extend(self.needs_purge(content)?.then_some(content));
+        }
+        let merged: BTreeSet<_> = contents.iter().flat_map(|content| content.keyspaces()).copied().collect();
+        let Some(largest) = merged.iter().map(|index| self.keyspaces[*index].disk_space()).max() else {
+            return Ok(());
+        };
+        self.space.check(largest + 2 * JOURNAL, Purpose::Store)?;
+
+        let beginning = self.beginning();
+        let journals = self.journals().map_err(io_error(&self.path))?;
+        let journals: Vec<_> =
+            journals.iter().map(|number| self.path.join(format!("{number}.jnl"))).collect();
+        with_slow_deletion(&self.path, &journals, || self.replace_journals())?;
+
+        if contents.contains(&Content::Messages) {
+            self.purge_log(beginning)?;
+        }
+        for index in merged {
+            self.merge_completely(&self.keyspaces[index])?;
+        }
+        self.merge_completely(&self.meta)?;
+
+        {
+            let _no_snapshot = self.snapshots.write();
+            disk::remove(&self.path.join(SNAPSHOTS)).map_err(io_error(&self.path))?;
+        }
+        self.set_purged(&contents, beginning.batch)
+    }
+
+    fn beginning(&self) -> Beginning {
+        let writer = self.writer.lock();
+        Beginning {
+            batch: writer.acknowledged().batch.number,
+            last_item: writer.last_item(),
+            trimmed: self.state.read().trimmed,
+        }
+    }
+
+    /// Call this when the journals have been replaced. A start would otherwise write rows again that the tables no longer have.
+    fn purge_log(&self, beginning: Beginning) -> Result<()> {
+        let log = &self.keyspaces[LOG];
+        let files = table_files(log)?;
+        self.finish_reads()?;
+
+        self.drop_tables(beginning.trimmed)?;
+        self.flatten_log()?;
+        if !self.has_single_versions()? {
+            self.replace_repeated_rows()?;
+            self.set_single_versions()?;
+        }
+        self.apply_replacements(beginning)?;
+
+        self.await_deletion(log, &files)?;
+        self.flush(&self.keyspaces[FACT_LOG])
+    }
+
+    pub(crate) fn replace_journals(&self) -> Result<()> {
+        let journals = || self.journals().map_err(io_error(&self.path));
+        let newest = journals()?.into_iter().max();
+        self.wait("begin a new journal", || {
+            (0..8).try_for_each(|_| self.pad(PADDING))?;
+            self.flush(&self.meta)?;
+            Ok(journals()?.into_iter().max() > newest)
+        })?;
+        self.wait("delete the old journals", || {
+            self.keyspaces.iter().try_for_each(|keyspace| self.flush(keyspace))?;
+            self.collect()?;
+            Ok(journals()?.into_iter().min() > newest)
+        })
+    }
+
+    /// Merges all tables of a keyspace.
+    fn merge_completely(&self, keyspace: &Keyspace) -> Result<()> {
+        let old = table_files(keyspace)?;
+        self.finish_reads()?;
+        self.replace_tables(keyspace, &old, || {
+            keyspace.major_compact().map_err(|error| self.ingestion_error(error))
+        })?;
+        require_deleted(&old)
+    }
+
+    /// Waits for the running reads, because a merge keeps the old values that they may need.
+    fn finish_reads(&self) -> Result<()> {
+        let written = self.db.visible_seqno();
+        self.wait("finish reads", || self.collect().map(|()| self.oldest_read() >= written))
+    }
+
+    /// No read needs a value that was overwritten before this sequence number of the engine.
+    fn oldest_read(&self) -> u64 {
+        self.db.supervisor.snapshot_tracker.get_seqno_safe_to_gc()
+    }
+
+    /// Runs `merge`, and waits until those of the tables `old` are deleted that it has replaced.
+    fn replace_tables(
+        &self,
+        keyspace: &Keyspace,
+        old: &[PathBuf],
+        merge: impl FnOnce() -> Result<()>,
+    ) -> Result<()> {
+        with_slow_deletion(&self.path, old, || {
+            with_small_syncs(&keyspace.path().join("tables"), merge)?;
+            self.await_deletion(keyspace, old)
+        })
+    }
+
+    /// Waits until each of these files is deleted, or is a current table of the keyspace.
+    fn await_deletion(&self, keyspace: &Keyspace, files: &[PathBuf]) -> Result<()> {
+        self.wait("delete the old tables", || {
+            self.collect()?;
+            let version = keyspace.tree.current_version();
+            let current: BTreeSet<_> = version.iter_tables().map(|table| table.path.file_name()).collect();
+            Ok(files.iter().all(|file| current.contains(&file.file_name()) || !file.exists()))
+        })
+    }
+
+    pub(crate) fn pad(&self, bytes: usize) -> Result<()> {
+        let mut writer = self.writer.lock();
+        let mut rows = Rows::new(self, &writer, Timestamp::ZERO, 0, 0);
+        rows.padding(bytes);
+        rows.commit(&mut writer, Purpose::Delete)
+    }
+
+    pub(crate) fn flush(&self, keyspace: &Keyspace) -> Result<()> {
+        keyspace.rotate_memtable().map_err(|error| self.write_error(error))?;
+        self.wait("write a table", || Ok(keyspace.sealed_memtable_count() == 0))
+    }
+
+    /// Lets the engine delete the files that it no longer needs. It does so when it replaces a memtable.
+    pub(crate) fn collect(&self) -> Result<()> {
+        self.pad(0)?;
+        self.flush(&self.meta)
+    }
+
+    fn wait(&self, what: &str, mut is_done: impl FnMut() -> Result<bool>) -> Result<()> {
+        let (started, mut pause) = (Instant::now(), Duration::from_millis(5));
+        while !is_done()? {
+            // Fails if a thread of the engine has crashed.
+            self.db.persist(PersistMode::Buffer).map_err(|error| self.write_error(error))?;
+            if started.elapsed() > WAIT {
+                let path = self.path.display();
+                return Err(StoreError::Unavailable(format!(
+                    "the store in {path} did not {what} within {} s",
+                    WAIT.as_secs()
+                )));
+            }
+            std::thread::sleep(pause);
+            pause = (pause * 2).min(Duration::from_millis(200));
+        }
+        Ok(())
+    }
+}
+
+/// The files in the directory of a keyspace's tables. They include tables that the engine has not deleted yet.
+fn table_files(keyspace: &Keyspace) -> Result<Vec<PathBuf>> {
+    let tables = keyspace.path().join("tables");
+    let entries = fs::read_dir(&tables).map_err(io_error(&tables))?;
+    entries.map(|entry| Ok(entry.map_err(io_error(&tables))?.path())).collect()
+}
+
+/// Fails if a merge has left one of these tables. The engine declines a merge without an error.
+fn require_deleted(tables: &[PathBuf]) -> Result<()> {
+    match tables.iter().find(|table| table.exists()) {
+        Some(table) => Err(StoreError::Unavailable(format!("the store did not replace {}", table.display()))),
+        None => Ok(()),
+    }
+}
