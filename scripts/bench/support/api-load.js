@@ -12,17 +12,21 @@ import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
 const SECRET = 'only-for-this-benchmark';
 const CROCKFORD = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 
+/** A node without rate limits, with the apps `a` and `b`. @param {string} [program] @returns {RealNode} */
+export function createNode(program = process.env.TEST_HONGYAN ?? 'target/release/hongyan') {
+  const unlimited = ['SENDS', 'BYTES', 'FRAMES'].map((what) => [`HONGYAN_LIMITS_${what}_PER_SECOND`, '0']);
+  return new RealNode(program, { ...Object.fromEntries(unlimited), HONGYAN_APPS: `a:${SECRET},b:${SECRET}` });
+}
+
 /**
- * Starts a node without rate limits, with the apps `a` and `b`.
+ * Starts such a node.
  *
  * @param {boolean} [pin] whether it runs on one core
  * @param {string} [program]
  * @returns {Promise<RealNode>}
  */
-export async function startNode(pin = false, program = process.env.TEST_HONGYAN ?? 'target/release/hongyan') {
-  const unlimited = ['SENDS', 'BYTES', 'FRAMES'].map((what) => [`HONGYAN_LIMITS_${what}_PER_SECOND`, '0']);
-  const settings = { ...Object.fromEntries(unlimited), HONGYAN_APPS: `a:${SECRET},b:${SECRET}` };
-  const node = new RealNode(program, settings);
+export async function startNode(pin = false, program = undefined) {
+  const node = createNode(program);
   await node.start();
   if (pin) {
     const [core] = /(?<=: )\d+/.exec(execFileSync('taskset', ['-cp', `${node.process.pid}`], { encoding: 'utf8' })) ?? [
@@ -95,16 +99,10 @@ export async function callMany(node, app, path, body, connections = 128) {
   return count;
 }
 
-/**
- * Opens a session that acknowledges what it gets.
- *
- * @param {RealNode} node
- * @param {string} app
- * @param {string} user
- * @param {object} [hello] further fields of the frame `hello`
- * @returns {Promise<{send: (frames: object[]) => void, close: () => void, events: EventTarget, onFrame: (frame: any) => void}>}
- */
-export async function openSession(node, app, user, hello = {}) {
+let requests = 0;
+
+/** @param {RealNode} node @param {string} app @param {string} user @returns {Promise<string>} */
+async function getToken(node, app, user) {
   const signature = createHash('sha1').update(`${SECRET}11`).digest('hex');
   const headers = { 'App-Key': app, Nonce: '1', Timestamp: '1', Signature: signature };
   const response = await fetch(`${node.url}/user/getToken.json`, {
@@ -112,30 +110,64 @@ export async function openSession(node, app, user, hello = {}) {
     headers,
     body: `userId=${user}&name=${user}`,
   });
-  const { token } = await response.json();
+  return (await response.json()).token;
+}
+
+/**
+ * @typedef {object} Session
+ * @property {(frames: object[]) => void} send
+ * @property {(request: object) => Promise<any>} ask sends a request, and returns its `ok`
+ * @property {() => void} close
+ * @property {EventTarget} events
+ * @property {(frame: any) => void} onFrame
+ * @property {string} token
+ * @property {string} [cursor] the last one that it has got
+ */
+
+/**
+ * Opens a session that acknowledges what it gets. An error of the node ends the process.
+ *
+ * @param {RealNode} node
+ * @param {string} app
+ * @param {string} user
+ * @param {{token?: string} & Record<string, unknown>} [hello] further fields of the frame `hello`
+ * @returns {Promise<Session>}
+ */
+export async function openSession(node, app, user, hello = {}) {
+  const token = hello.token ?? (await getToken(node, app, user));
   const socket = new TinyWebSocket(`${node.url}/v1/ws`);
   const send = (/** @type {object[]} */ frames) => socket.send(JSON.stringify(frames));
+  /** @type {Map<number, (frame: any) => void>} */
+  const asked = new Map();
+  /** @type {Session} */
   const session = {
     send,
+    ask: (request) =>
+      new Promise((resolve) => {
+        asked.set(++requests, resolve);
+        send([{ ...request, r: requests }]);
+      }),
     close: () => socket.close(),
     events: new EventTarget(),
-    onFrame: (/** @type {any} */ frame) => void frame,
+    onFrame: () => {},
+    token,
   };
   socket.onopen = () =>
-    socket.send(JSON.stringify({ t: 'hello', v: 1, token, device: 'bench', window: 1024, ...hello }));
+    socket.send(JSON.stringify({ t: 'hello', v: 1, device: 'bench', window: 1024, ...hello, token }));
   socket.onmessage = (/** @type {{data: string}} */ { data }) => {
     for (const frame of [JSON.parse(data)].flat()) {
       if (frame.t === 'err' || frame.t === 'kick') throw new Error(JSON.stringify(frame));
       if (frame.t === 'cursor') send([{ t: 'ack', n: frame.n }]);
+      if (frame.t === 'cursor') session.cursor = frame.cursor;
       if (frame.t === 'live') session.events.dispatchEvent(new Event('live'));
+      asked.get(frame.r)?.(frame);
+      asked.delete(frame.r);
       session.onFrame(frame);
     }
   };
   await once(session.events, 'live');
   return session;
 }
-
-let requests = 0;
 
 /** @param {number} ms @param {number} [number] @returns {string} the id of a message of that time */
 export function messageId(ms, number = 0) {
