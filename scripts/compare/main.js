@@ -37,6 +37,7 @@ Runs the same loads against Hongyan and other servers, in turns. Writes results.
   --warmup S        load before it [default: 0.3]
   --pairs N         senders, each with a receiver [default: ${SIZES.pairs}]
   --size BYTES      text of a message [default: 200]
+  --text FILE       take the texts from this file [default: invented words]
   --members N       of the group [default: ${SIZES.members}]
   --sessions N      idle sessions [default: ${SIZES.sessions}]
   --tcp             connect to NATS and mosquitto with plain TCP instead of WebSocket
@@ -64,6 +65,7 @@ function readOptions() {
       pairs: text,
       messages: text,
       size: text,
+      text,
       members: text,
       sessions: text,
       tcp: flag,
@@ -97,6 +99,7 @@ function readOptions() {
     members: number('members', SIZES.members, 2, 1000),
     sessions: number('sessions', SIZES.sessions, 1, 1_000_000),
     size: number('size', 200, 64, 100_000),
+    text: file(values.text),
     rounds: number('rounds', 3, 1, 50),
     seconds: number('seconds', 4, 0.1, 3600),
     messages: number('messages', 300_000, 0, 100_000_000),

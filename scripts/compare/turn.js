@@ -21,6 +21,7 @@ import { Processes, startMosquitto, startNats, startSocketIo } from './brokers.j
  * @property {number} messages see {@link Row}
  * @property {number} warmup in seconds
  * @property {number} size of a text in bytes
+ * @property {string} [text] the file with the texts
  * @property {boolean} pin
  * @property {boolean} tcp
  */
@@ -55,6 +56,7 @@ export async function runTurn(row, server, settings, signal) {
     const options = {
       ...row.load,
       size: settings.size,
+      ...(settings.text && { text: settings.text }),
       ...(!broker && { data: directory }),
       turn: JSON.stringify(turn),
       ...(isHongyan && { program }),

@@ -39,6 +39,9 @@ pub struct Arguments {
     /// Size of a message's text
     #[arg(long, value_name = "BYTES", default_value = "200")]
     pub(super) size: usize,
+    /// Take the texts from this UTF-8 file [default: invented words]
+    #[arg(long, value_name = "FILE")]
+    pub(super) text: Option<PathBuf>,
     /// Transport of the sessions
     #[arg(long, value_name = "TRANSPORT", default_value = "ws")]
     pub(super) transport: Transport,

@@ -1,6 +1,6 @@
 //! Waits for the work that servers do after a load: flushes, merges and the search index.
 //!
-//! A low CPU use does not show that a node is done. It pauses its search index during a load, and continues a second later.
+//! A low CPU use does not show that a node is done. It looks at its search index only once a second.
 
 use super::{
     load::{self, Sessions},

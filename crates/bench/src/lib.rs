@@ -88,6 +88,9 @@ pub fn generate(
     measure: impl AsyncFnOnce(&Load, bool) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
     let load = arguments.load(max_content)?;
+    if let Some(file) = &arguments.text {
+        text::use_file(file)?;
+    }
     raise_file_limit(arguments.connections(&load) as u64 + OTHER_FILES)?;
     let pinned = arguments.pin && pin()?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();

@@ -3,6 +3,7 @@
 use crate::Configuration;
 use anyhow::{Context as _, bail};
 use hongyan_support::subprocess;
+use rustix::process::{Pid, Signal, kill_process};
 use std::{
     io::{BufRead, BufReader, Read},
     net::SocketAddr,
@@ -55,6 +56,11 @@ impl Server {
 
 impl Drop for Server {
     fn drop(&mut self) {
+        // An instrumented node writes its profile when it exits, see `scripts/build-dist.sh`.
+        if self.admin.is_some() && std::env::var_os("LLVM_PROFILE_FILE").is_some() && self.ended().is_none() {
+            let _ = kill_process(Pid::from_child(&self.process), Signal::TERM);
+            let _ = self.process.wait();
+        }
         kill(&mut self.process);
     }
 }
