@@ -8,22 +8,30 @@
 # check and `docker exec` then use the same configuration. docs/containers.md explains users, memory and backups.
 
 ARG BASE=debian:bookworm-slim
-# `build` compiles the program. `prebuilt` takes it from the context: the file `hongyan`, and the directory `licenses`
-# that scripts/package/notices.sh writes.
+# `build` compiles the program. `trained` takes twice as long, and makes the faster program of the releases (scripts/build-dist.sh).
+# `prebuilt` takes it from the context: the file `hongyan`, and the directory `licenses` that scripts/package/notices.sh writes.
 ARG PROGRAM=build
 
-FROM rust:1-slim-bookworm AS build
+FROM rust:1-slim-bookworm AS source
 # aws-lc-rs, the cryptography library of rustls, contains C code.
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends cmake g++ make \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /src
 COPY . .
+
+FROM source AS build
 # The cache mounts speed up later builds. They are not part of the image, so the binary is copied to /out.
 RUN --mount=type=cache,target=/usr/local/cargo/registry \
     --mount=type=cache,target=/src/target \
     cargo build --profile dist --locked --bin hongyan \
     && install -D --strip target/dist/hongyan /out/hongyan \
+    && bash scripts/package/notices.sh /out/licenses
+
+FROM source AS trained
+RUN rustup component add llvm-tools \
+    && program=$(bash scripts/build-dist.sh) \
+    && install -D --strip "$program" /out/hongyan \
     && bash scripts/package/notices.sh /out/licenses
 
 FROM scratch AS prebuilt

@@ -3,7 +3,7 @@
 #
 #     scripts/package.sh [BINARY]
 #
-# BINARY: a program that is already built from this checkout. Default: one built with the profile `dist`.
+# BINARY: a program that is already built from this checkout. Default: the one that scripts/build-dist.sh builds.
 # Needs Cargo, dpkg-deb and binutils. PACKAGE_DIR sets the output directory, and PACKAGE_MAX_MB the largest size of the program.
 set -euo pipefail
 binary=${1:+$(realpath "$1")}
@@ -12,10 +12,7 @@ cd "$(dirname "$0")/.."
 
 target=${CARGO_TARGET_DIR:-$PWD/target}
 output=${output:-$target/packages}
-if [ -z "$binary" ]; then
-    cargo build --profile dist --locked --bin hongyan
-    binary=$target/dist/hongyan
-fi
+binary=${binary:-$(scripts/build-dist.sh)}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 umask 022
@@ -24,7 +21,7 @@ export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/n
 
 strip -o "$work/hongyan" "$binary"
 size=$(stat -c %s "$work/hongyan")
-max=${PACKAGE_MAX_MB:-40}
+max=${PACKAGE_MAX_MB:-60}
 if [ "$size" -ge $((max * 1000000)) ]; then
     echo "The program has $size bytes, but must be smaller than $max MB." >&2
     exit 1

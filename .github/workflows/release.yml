@@ -21,7 +21,7 @@ jobs:
       # The image's program is built on Debian 12, so the packages run there, too.
       - name: Build the image and the packages
         run: |
-          docker build --tag "hongyan:$GITHUB_REF_NAME" .
+          docker build --build-arg PROGRAM=trained --tag "hongyan:$GITHUB_REF_NAME" .
           docker cp "$(docker create "hongyan:$GITHUB_REF_NAME"):/usr/local/bin/hongyan" "$RUNNER_TEMP/hongyan"
           scripts/package.sh "$RUNNER_TEMP/hongyan"
           docker save --output "target/packages/hongyan-${GITHUB_REF_NAME#v}-image-$(uname -m).tar" "hongyan:$GITHUB_REF_NAME"

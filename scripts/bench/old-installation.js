@@ -9,6 +9,7 @@
  * further run continues or reuses them. Otherwise, they are deleted. A million messages need 0.5 GB, and as much again for the backups.
  *
  * `--jobs` selects jobs by name. Each one follows `--seconds` of chat alone, whose p99 is the usual one. A refused message ends the benchmark.
+ * `--derive` then damages a derived table, and measures its repair.
  * Figures are the minimum, median and maximum of `--rounds`, and the ratio of the median to that of the first size.
  */
 
@@ -31,6 +32,7 @@ const { values } = parseArgs({
     seconds: { type: 'string', default: '10' },
     jobs: { type: 'string', default: Object.keys(JOBS).join(',') },
     directory: { type: 'string' },
+    derive: { type: 'boolean', default: false },
     postgres: { type: 'boolean', default: false },
   },
 });
@@ -88,6 +90,7 @@ for (const messages of values.messages.split(',').map(Number)) {
       const count = JOBS[name].readsAll ? 1 : rounds;
       await repeat(name, count, () => measureJob(installation, JOBS[name], { rate, seconds }));
     }
+    if (values.derive) print('deriving the tables', [{ seconds: await installation.deriveTables() }]);
   } finally {
     await installation.remove();
   }

@@ -25,7 +25,8 @@ export async function startChat({ node }, rate) {
   /** @type {number[]} */
   const times = [];
   for (const receiver of receivers)
-    receiver.onFrame = ({ t, m }) => void (t === 'msg' && times.push(performance.now() - parseFloat(m.content.content)));
+    receiver.onFrame = ({ t, m }) =>
+      void (t === 'msg' && times.push(performance.now() - parseFloat(m.content.content)));
 
   const began = performance.now();
   let sent = 0;

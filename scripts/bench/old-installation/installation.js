@@ -7,10 +7,11 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { postgres } from '../../../tests/services/support/postgres.js';
+import { DERIVED, flipBit, largestTable } from '../../../tests/services/support/tables.js';
 import { createNode, idle } from '../support/api-load.js';
 
 export const APP = 'a';
-const NODE = 'old';
+export const NODE = 'old';
 /** The store and the search index, with some room. */
 const BYTES_PER_MESSAGE = 500;
 const RESERVE = 3e9;
@@ -116,6 +117,16 @@ export class Installation {
     node.environment = { ...usual, ...variables };
     const began = performance.now();
     await node.start().finally(() => (node.environment = usual));
+    return (performance.now() - began) / 1000;
+  }
+
+  /** Damages a table of the histories, and derives it from the log again. @returns {Promise<number>} the seconds */
+  async deriveTables() {
+    await this.node.end('SIGTERM');
+    flipBit(largestTable(this.node.data, DERIVED.history));
+    const began = performance.now();
+    const { stdout } = await this.command('repair');
+    if (!stdout.includes('lost: nothing')) throw new Error(stdout);
     return (performance.now() - began) / 1000;
   }
 

@@ -3,11 +3,15 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { idle, memory, messageId, openSession, percentile, sendFrame } from '../support/api-load.js';
+import { issueCertificates, meshSettings } from '../../../tests/support/node-process.js';
+import { freePort } from '../../../tests/support/ports.js';
+import { createNode, idle, memory, messageId, openSession, percentile, sendFrame } from '../support/api-load.js';
 import { startChat } from './chat.js';
-import { APP } from './installation.js';
+import { APP, NODE } from './installation.js';
 
 const RECALLS = 10;
+const HALF_A_YEAR = 182 * 86_400_000;
+const LINKED = { [NODE]: { meshPort: await freePort() }, new: { meshPort: await freePort() } };
 
 /** @typedef {import('./installation.js').Installation} Installation */
 /**
@@ -38,6 +42,40 @@ const purge = (installation) => installation.command('purge');
 const forUser = (installation, ...words) =>
   installation.command('user', ...words, '--app', APP, '--user', installation.pickUsers(1)[0], '--force');
 
+/** Finds an old message by its id alone. @param {Installation} installation */
+async function findById(installation) {
+  const session = await openSession(installation.node, APP, 'u0');
+  const { conversations } = await session.ask({ t: 'conversations', limit: 100 });
+  for (const { kind, target } of conversations) {
+    const before = messageId(Date.now() - HALF_A_YEAR);
+    const [message] = (await session.ask({ t: 'history', kind, target, limit: 1, before })).messages;
+    if (!message) continue;
+    session.close();
+    return installation.command('why', message.id);
+  }
+  throw new Error('u0 has no old message');
+}
+
+/** The variables that link a node with the other one. @param {Installation} installation @param {keyof LINKED} name */
+function link({ node }, name) {
+  const settings = meshSettings(LINKED[name], Object.values(LINKED), join(node.directory, 'certs'));
+  const variable = (/** @type {string} */ key) => `HONGYAN_${key.replace('.', '_').toUpperCase()}`;
+  return Object.fromEntries(Object.entries({ ...settings, node: name }).map(([key, value]) => [variable(key), value]));
+}
+
+/** Starts an empty node, and waits until it has the log. @param {Installation} installation */
+async function addNode(installation) {
+  const node = createNode();
+  Object.assign(node.environment, link(installation, 'new'));
+  const isReady = async () => (await fetch(`${node.admin}/readyz`)).ok;
+  try {
+    await node.start();
+    while (!(await isReady())) await sleep(200);
+  } finally {
+    await node.remove();
+  }
+}
+
 /** In the order in which they run. @type {Record<string, Job>} */
 export const JOBS = {
   // The recalls and erasures of the whole year.
@@ -48,6 +86,7 @@ export const JOBS = {
     readsAll: true,
   },
   export: { run: (installation) => forUser(installation, 'export'), readsAll: true },
+  'search by id': { run: findById },
   verify: { run: (installation) => installation.command('verify'), readsAll: true },
   backup: {
     run: (installation) => installation.command('backup', join(backups(installation), 'now')),
@@ -59,6 +98,16 @@ export const JOBS = {
     async run({ node }) {
       while (!(await (await fetch(`${node.admin}/status`)).json()).backup?.at) await sleep(200);
     },
+    readsAll: true,
+    needsFiles: true,
+  },
+  'new node': {
+    variables(installation) {
+      const { binary, directory } = installation.node;
+      issueCertificates(binary, join(directory, 'certs'), Object.keys(LINKED));
+      return link(installation, NODE);
+    },
+    run: addNode,
     readsAll: true,
     needsFiles: true,
   },

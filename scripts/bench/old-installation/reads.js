@@ -53,7 +53,8 @@ export class Readers {
     for (const device of this.#devices) {
       const session = await times.of('a new device', () => openSession(this.#installation.node, APP, device.user));
       const { conversations } = await session.ask({ t: 'conversations', limit: 100 });
-      for (const { kind, target } of conversations) await session.ask({ t: 'read', kind, target, upto: session.cursor });
+      for (const { kind, target } of conversations)
+        await session.ask({ t: 'read', kind, target, upto: session.cursor });
       Object.assign(device, { token: session.token, cursor: session.cursor });
       session.close();
     }
@@ -64,7 +65,9 @@ export class Readers {
   async measure() {
     const times = new Times();
     for (const { user, token, cursor } of this.#devices) {
-      const session = await times.of('reconnect', () => openSession(this.#installation.node, APP, user, { token, cursor }));
+      const session = await times.of('reconnect', () =>
+        openSession(this.#installation.node, APP, user, { token, cursor }),
+      );
       await this.#read(session, times);
       session.close();
     }

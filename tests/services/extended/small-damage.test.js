@@ -20,7 +20,12 @@ const serves = (node) => until(async () => (await node.command('status')).code =
 /** A stopped node whose tables have a chat, a group and a recall. */
 async function stoppedNode(t, settings) {
   const { node, directory } = await start(t, { settings });
-  await node.api('group/create', [['userId', 'ann'], ['userId', 'bo'], ['groupId', 'club'], ['groupName', 'Club']]);
+  await node.api('group/create', [
+    ['userId', 'ann'],
+    ['userId', 'bo'],
+    ['groupId', 'club'],
+    ['groupName', 'Club'],
+  ]);
   const users = new Users();
   const ann = await users.connect(node, 'ann');
   await ann.recall(await ann.send(toClub('wrong')));
@@ -46,7 +51,10 @@ describe('small damage', { concurrency: true }, () => {
       const users = new Users();
       await (await users.connect(node, 'ann')).send(toClub(name));
       const { messages } = await (await users.connect(node, 'bo')).history(3, 'club');
-      assert.deepEqual(messages.map(({ content }) => content?.content), [undefined, name]);
+      assert.deepEqual(
+        messages.map(({ content }) => content?.content),
+        [undefined, name],
+      );
       await users.disconnect();
       await succeeds(node, 'verify');
       assert.equal(existsSync(join(store, 'damaged')), false);

@@ -16,7 +16,7 @@ use hongyan_core::{
 };
 use lsm_tree::compaction::{Leveled, PullDown};
 use proptest::{prelude::*, test_runner::RngSeed};
-use std::{collections::BTreeSet, path::PathBuf, sync::Arc};
+use std::{collections::BTreeSet, path::PathBuf, process::Command, sync::Arc, time::Duration};
 
 const INDEXER: Indexer = Indexer { checkpoint_every: 16 };
 
@@ -50,8 +50,14 @@ impl Chat {
     }
 
     fn restart(self) -> Self {
+        self.restart_after(|_| {})
+    }
+
+    /// `while_closed` gets the directory of the store.
+    fn restart_after(self, while_closed: impl FnOnce(&std::path::Path)) -> Self {
         let Self { directory, store, model, author, messages, now } = self;
         drop(store);
+        while_closed(directory.path());
         Self { store: open(directory.path()), directory, model, author, messages, now }
     }
 
@@ -231,6 +237,60 @@ fn a_purge_that_ended_before_its_merge_is_completed() {
 
     let mut chat = chat.restart();
     chat.fill_tables(1, 300);
+    chat.purge();
+}
+
+/// The variable that names the store of [`child`].
+const STORE_OF_CHILD: &str = "HONGYAN_TEST_STORE";
+
+/// Runs in the child process that [`kill_purge`] starts. Does nothing otherwise.
+#[test]
+fn child() {
+    let Some(path) = std::env::var_os(STORE_OF_CHILD) else { return };
+    let store = open(path.as_ref());
+    store.purge().unwrap();
+    assert!(!store.needs_purge(crate::deleted::Content::Messages).unwrap());
+}
+
+/// Purges a store in a child process, and kills that when the files in `tables` have changed `changes` times. Returns `false` if the
+/// purge has ended before.
+fn kill_purge(store: &std::path::Path, tables: &std::path::Path, changes: usize) -> bool {
+    let files = || -> BTreeSet<_> { tables.read_dir().unwrap().map(|file| file.unwrap().path()).collect() };
+    let mut command = Command::new(std::env::current_exe().unwrap());
+    let mut child =
+        command.args(["--exact", "purge::tests::child"]).env(STORE_OF_CHILD, store).spawn().unwrap();
+
+    for _ in 0..changes {
+        let before = files();
+        while files() == before && child.try_wait().unwrap().is_none() {
+            std::thread::sleep(Duration::from_micros(100));
+        }
+    }
+    child.kill().unwrap();
+    let status = child.wait().unwrap();
+    assert!(status.success() || status.code().is_none(), "{status}");
+    !status.success()
+}
+
+#[test]
+fn a_killed_purge_loses_nothing_and_the_next_one_completes_it() {
+    let mut chat = Chat::new();
+    chat.fill_tables(8, 300);
+    for index in (10..2_400).step_by(300) {
+        chat.overwrite(index, false);
+        chat.recall(index + 1);
+        chat.fill_tables(1, 10);
+    }
+    assert!(chat.stored_texts().is_superset(&[10, 11, 2_110, 2_111].into()));
+
+    let tables = chat.store.keyspaces[LOG].path().join("tables");
+    let mut kills = 0;
+    for changes in [1, 2, 3, 1, 2, 3, 4, 5] {
+        chat = chat.restart_after(|store| kills += usize::from(kill_purge(store, &tables, changes)));
+        chat.check_rows();
+        chat.send(1);
+    }
+    assert!(kills > 0);
     chat.purge();
 }
 
