@@ -7,6 +7,7 @@ use anyhow::{Context as _, bail, ensure};
 use clap::Args;
 use hongyan_config::Config;
 use hongyan_store::{Finding, Options};
+use hongyan_support::disk;
 use hongyan_upkeep as upkeep;
 use std::{path::Path, sync::Arc};
 
@@ -85,6 +86,11 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         let options = Options { reserve, ..Options::default() };
         let report = hongyan_store::repair(&store, &options).context("the repair has failed")?;
         output::advice(&report.to_string())?;
+        if hongyan_store::is_incomplete(&store) {
+            // A purge of the index would miss the messages whose recall is lost.
+            let index = config.data_directory().search();
+            disk::remove(&index).with_context(|| format!("cannot delete {}", index.display()))?;
+        }
 
         if arguments.refill {
             upkeep::request_refill(config)?;

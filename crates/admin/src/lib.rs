@@ -66,7 +66,9 @@ pub trait Node: Send + Sync {
 /// The stores of all nodes.
 pub trait Stores: Send + Sync {
     /// Removes deleted data from their files. Returns a line for each node, and whether all have succeeded.
-    fn purge(&self) -> BoxFuture<'_, (Vec<String>, bool)>;
+    /// `name` returns the name of a node that does not answer.
+    fn purge<'a>(&'a self, name: &'a (dyn Fn(NodeId) -> String + Sync))
+    -> BoxFuture<'a, (Vec<String>, bool)>;
 }
 
 /// What the operations use.

@@ -16,6 +16,7 @@ use std::{
     collections::BTreeMap,
     panic::AssertUnwindSafe,
     path::{Path, PathBuf},
+    sync::atomic::{AtomicBool, Ordering::Relaxed},
 };
 
 /// Opens the engine. It panics on some damaged files, which results in an error here.
@@ -76,11 +77,17 @@ pub(crate) struct Damage {
     table: Mutex<Option<Finding>>,
     /// See [`Embedded::take_damage`].
     untaken: Mutex<BTreeMap<PathBuf, String>>,
+    was_met: AtomicBool,
 }
 
 impl Damage {
     pub(crate) fn record(&self, BadFile { file, what }: BadFile) {
         self.untaken.lock().insert(file, what);
+        self.was_met.store(true, Relaxed);
+    }
+
+    pub(crate) fn was_met(&self) -> bool {
+        self.was_met.load(Relaxed)
     }
 
     pub(crate) fn take(&self) -> Vec<BadFile> {

@@ -59,6 +59,8 @@ pub struct Embedded {
     pub(crate) damage: Damage,
     /// Each snapshot holds this for reading.
     pub(crate) snapshots: RwLock<()>,
+    /// Files that the merges of a failed purge may have left.
+    pub(crate) abandoned: Mutex<Vec<PathBuf>>,
     pub(crate) commits: OnceLock<Box<CommitObserver>>,
     pub(crate) state: RwLock<State>,
     /// The engine's sequence number after the last complete batch, see [`Self::view`].
@@ -140,6 +142,7 @@ impl Embedded {
             memtable: options.memtable,
             damage: Damage::default(),
             snapshots: RwLock::default(),
+            abandoned: Mutex::default(),
             commits: OnceLock::new(),
             state: RwLock::new(state),
             writer: Mutex::new(Writer::new(newest_recall.unwrap_or_default(), last_item, acks, ingester)),
@@ -392,6 +395,10 @@ impl Store for Embedded {
     fn notes_of(&self, notes: &[Note]) -> Result<Vec<Option<Seq>>> {
         let view = self.view();
         notes.iter().map(|note| view.note(note)).collect()
+    }
+
+    fn has_met_damage(&self) -> bool {
+        self.damage.was_met()
     }
 
     fn is_behind(&self) -> bool {

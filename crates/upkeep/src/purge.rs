@@ -5,11 +5,11 @@ use crate::{
     decisions::purge::{self as decisions, Moment, Report},
     retention::Expired,
 };
-use futures_util::future::join_all;
+use futures_util::future::{BoxFuture, join_all};
 use hongyan_config::Config;
 use hongyan_core::{
     log::Vector,
-    model::{Timestamp, UserKey},
+    model::{NodeId, Timestamp, UserKey},
     replica::Request,
     store::{Change, Note, Result as StoreResult, Store, compact, forget_attributes},
 };
@@ -71,8 +71,11 @@ fn purge_store(
 }
 
 impl hongyan_admin::Stores for Purge {
-    fn purge(&self) -> futures_util::future::BoxFuture<'_, (Vec<String>, bool)> {
-        Box::pin(self.everywhere())
+    fn purge<'a>(
+        &'a self,
+        name: &'a (dyn Fn(NodeId) -> String + Sync),
+    ) -> BoxFuture<'a, (Vec<String>, bool)> {
+        Box::pin(self.everywhere(name))
     }
 }
 
@@ -122,7 +125,7 @@ impl Purge {
     }
 
     /// Purges this node, then the linked ones. Returns a line for each node of the cluster, and whether all have succeeded.
-    pub async fn everywhere(&self) -> (Vec<String>, bool) {
+    async fn everywhere(&self, name: &(dyn Fn(NodeId) -> String + Sync)) -> (Vec<String>, bool) {
         let first = self.report().await;
 
         let calls = &self.services.calls;
@@ -134,14 +137,14 @@ impl Purge {
         for (node, answer) in linked.iter().zip(answers) {
             reports.push(match answer {
                 Ok(Some(report)) => report,
-                Ok(None) => (node.to_string(), Err("it is shutting down".into())),
-                Err(error) => (node.to_string(), Err(error.to_string())),
+                Ok(None) => (name(*node), Err("it is shutting down".into())),
+                Err(error) => (name(*node), Err(error.to_string())),
             });
         }
 
         let known = self.services.hub.status().await.map(|status| status.backlog).unwrap_or_default();
         for (node, _) in known.iter().filter(|(node, _)| !linked.contains(node)) {
-            reports.push((node.to_string(), Err("it is not linked. Run this again when it is back".into())));
+            reports.push((name(*node), Err("it is not linked. Run this again when it is back".into())));
         }
         decisions::summarise(&reports)
     }

@@ -93,6 +93,31 @@ describe('small damage', { concurrency: true }, () => {
     assert.equal(existsSync(join(node.data, 'db/derive')), false);
   });
 
+  test('only a device that misses damaged messages is told so', async (t) => {
+    const { node } = await start(t);
+    const users = new Users();
+    const devices = { bo: await users.connect(node, 'bo'), cy: await users.connect(node, 'cy') };
+    for (const [name, device] of Object.entries(devices)) {
+      await node.publish('ann', name, 'first');
+      await until(() => device.events('message').length === 1);
+    }
+    await users.disconnect();
+    await writeChat(node);
+    await node.stop();
+    flipBit(logTable(node.data));
+    await node.start();
+
+    for (const [name, device] of Object.entries(devices)) {
+      await node.publish('ann', name, 'new');
+      device.log.length = 0;
+      t.after(() => device.disconnect());
+      await device.connect(await node.token(name));
+      await until(() => device.events('message').at(-1)?.content.content === 'new');
+    }
+    assert.ok(devices.bo.events('message').length < TEXTS.length);
+    assert.deepEqual([devices.bo.events('reset').length, devices.cy.events('reset').length], [1, 0]);
+  });
+
   test('a user whose waiting messages are damaged gets the others', async (t) => {
     const { node } = await stoppedNode(t);
     flipBit(logTable(node.data));

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 pub(super) async fn purge(call: &Call, _: Nothing) -> Result {
     let stores =
         call.parts.stores.upgrade().ok_or_else(|| Code::Busy.because("the node is shutting down"))?;
-    let (lines, is_complete) = stores.purge().await;
+    let (lines, is_complete) = stores.purge(&|node| call.parts.node_name(node)).await;
     if !is_complete {
         return Err(Code::Failed.because(format_args!("not all nodes were purged\n{}", lines.join("\n"))));
     }

@@ -18,7 +18,7 @@ use crate::{
     hash::{Map, Set, map, set},
     log::{Body, GroupKey, Item, Vector},
     model::{Conversation, ConversationId, Flags, MessageId, Timestamp, UserId, UserKey},
-    store::{Checkpoint, HistoryRow, Result, Row, Seq, SkippingDamage, What},
+    store::{Checkpoint, HistoryRow, Result, Row, Seq, SkippingDamage, StoreError, What},
     time::DAY,
 };
 use std::{cmp::Reverse, collections::BTreeSet, sync::Arc, time::Duration};
@@ -78,7 +78,7 @@ pub struct Gap {
 pub enum NotResumed {
     /// It has no cursor.
     NewDevice,
-    /// Items that it lacks have been deleted.
+    /// Items that it lacks have been deleted, or are damaged.
     Trimmed,
 }
 
@@ -111,6 +111,8 @@ pub struct CatchUp {
     summaries: Option<Summaries>,
     gaps: Vec<Gap>,
     limits: GroupLimits,
+    /// Whether damaged items are left out. The device has then been told that it does not get everything.
+    skips_damage: bool,
 }
 
 /// Tells whether a device lacks the item of a row.
@@ -265,8 +267,37 @@ impl CatchUp {
         now: Timestamp,
         limits: GroupLimits,
     ) -> Result<(Self, Option<NotResumed>, Memberships)> {
+        let begin = |view: View<'_>| Self::plan(view, user, known.clone(), now, limits);
+        if known.is_some() {
+            // If the damage is not known yet, a page fails. The device then connects again.
+            let begun = begin(view).and_then(|begun| {
+                if view.store.has_met_damage() {
+                    begun.0.clone().read_all(view)?;
+                }
+                Ok(begun)
+            });
+            if !matches!(begun, Err(StoreError::Damaged { .. })) {
+                return begun;
+            }
+        }
+
         let store = SkippingDamage { store: view.store };
-        let view = View { store: &store, ..view };
+        let (catch_up, why, groups) = begin(View { store: &store, ..view })?;
+        Ok((Self { skips_damage: true, ..catch_up }, why.or(Some(NotResumed::Trimmed)), groups))
+    }
+
+    fn read_all(mut self, view: View<'_>) -> Result<()> {
+        while self.next(view, ROWS, 1 << 20)?.done.is_none() {}
+        Ok(())
+    }
+
+    fn plan(
+        view: View<'_>,
+        user: &UserKey,
+        known: Option<Vector>,
+        now: Timestamp,
+        limits: GroupLimits,
+    ) -> Result<(Self, Option<NotResumed>, Memberships)> {
         let trimmed = view.store.state()?.trimmed;
         let Some(known) = known else {
             let start = view.last_checkpoint(|checkpoint| checkpoint.at <= now.minus(NEW_DEVICE))?;
@@ -298,8 +329,6 @@ impl CatchUp {
         after: Seq,
         limits: GroupLimits,
     ) -> Result<Self> {
-        let store = SkippingDamage { store: view.store };
-        let view = View { store: &store, ..view };
         // Only what was stored after `after` is missing.
         let checkpoint = Checkpoint { seq: after, ..view.store.checkpoint(after)? };
         Ok(Self::start(view, user, known, cursor, &checkpoint, None, limits)?.0)
@@ -329,6 +358,7 @@ impl CatchUp {
             summaries,
             gaps: Vec::new(),
             limits,
+            skips_damage: false,
         };
 
         let stop = oldest_after(start);
@@ -434,7 +464,7 @@ impl CatchUp {
     /// If the store cannot be read.
     pub fn next(&mut self, view: View<'_>, limit: usize, bytes: usize) -> Result<Page> {
         let store = SkippingDamage { store: view.store };
-        let view = View { store: &store, ..view };
+        let view = if self.skips_damage { View { store: &store, ..view } } else { view };
 
         // All gaps come first, because a cursor that covers a later entry can cover their messages.
         let max_entries = limit.max(1);

@@ -207,6 +207,10 @@ impl Store for Erasing {
         self.store.is_behind()
     }
 
+    fn has_met_damage(&self) -> bool {
+        self.store.has_met_damage()
+    }
+
     fn append(&self, batch: &Batch) -> Result<Appended> {
         let mut appended = if self.is_concerned(&batch.items) {
             let mut batch = batch.clone();

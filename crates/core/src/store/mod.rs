@@ -372,6 +372,11 @@ pub trait Store: Send + Sync {
         false
     }
 
+    /// Whether a read has found damage since the store was opened.
+    fn has_met_damage(&self) -> bool {
+        false
+    }
+
     /// Writes the changes that [`expire`] or [`compact`] has determined: all or none.
     fn clean(&self, changes: &[Change]) -> Result<()>;
 }

@@ -5,7 +5,7 @@ use super::{
     Path, Timestamp,
 };
 use crate::{
-    codec::{BatchHeader, NOT_DERIVED},
+    codec::{BatchHeader, FACT_LOG, LOG, NOT_DERIVED},
     journal::{Journal, Unreadable},
 };
 
@@ -182,6 +182,7 @@ impl Check {
         }
         let Some((lost, names)) = lost else { return true };
         let is_derived = !NOT_DERIVED.iter().any(|index| names.contains(&KEYSPACES[*index]));
+        let lacks_items = [LOG, FACT_LOG].iter().any(|index| names.contains(&KEYSPACES[*index]));
         let names = names.join(", ");
         let damaged =
             journals.iter().find(|journal| match (journal.runs.first(), journal.unreadable.first()) {
@@ -209,8 +210,11 @@ impl Check {
             if is_derived {
                 let what = format!("{why}; lost: nothing, because a repair derives their rows from the log");
                 self.findings.push(Finding { file, what, lost: Some(lost), fix: Fix::Derive });
-            } else {
+            } else if lacks_items {
                 self.lost(&file, &why, lost, Fix::Accept);
+            } else {
+                let what = format!("{why}; lost: no message, because the log is complete");
+                self.findings.push(Finding { file, what, lost: Some(lost), fix: Fix::Accept });
             }
         }
         false

@@ -66,6 +66,15 @@ impl Embedded {
     /// # Errors
     /// [`StoreError::Full`] if there is not enough space. Other errors if files cannot be read or written.
     pub fn purge(&self) -> Result<()> {
+        let before = self.unused_files()?;
+        self.purge_files().inspect_err(|_| {
+            // The engine deletes the output of a failed merge only at its next start.
+            let unused = self.unused_files().unwrap_or_default();
+            self.abandoned.lock().extend(unused.difference(&before).cloned());
+        })
+    }
+
+    fn purge_files(&self) -> Result<()> {
         let mut contents = Vec::new();
         for content in Content::ALL {
             contents.extend(self.needs_purge(content)?.then_some(content));
@@ -81,6 +90,7 @@ impl Embedded {
         let journals: Vec<_> =
             journals.iter().map(|number| self.path.join(format!("{number}.jnl"))).collect();
         with_slow_deletion(&self.path, &journals, || self.replace_journals())?;
+        self.delete_abandoned()?;
 
         if contents.contains(&Content::Messages) {
             self.purge_log(beginning)?;
@@ -95,6 +105,27 @@ impl Embedded {
             disk::remove(&self.path.join(SNAPSHOTS)).map_err(io_error(&self.path))?;
         }
         self.set_purged(&contents, beginning.batch)
+    }
+
+    /// The files of all keyspaces that are no current tables.
+    fn unused_files(&self) -> Result<BTreeSet<PathBuf>> {
+        let mut unused = BTreeSet::new();
+        for keyspace in self.keyspaces.iter().chain([&self.meta]) {
+            let files = table_files(keyspace)?;
+            unused.extend(not_current(keyspace, &files).cloned());
+        }
+        Ok(unused)
+    }
+
+    /// Call this when the journals have been replaced. The engine has then completed the tables that it was writing during the failure.
+    fn delete_abandoned(&self) -> Result<()> {
+        let unused = self.unused_files()?;
+        let mut abandoned = self.abandoned.lock();
+        for file in abandoned.iter().filter(|file| unused.contains(*file)) {
+            disk::remove(file).map_err(io_error(file))?;
+        }
+        abandoned.clear();
+        Ok(())
     }
 
     fn beginning(&self) -> Beginning {
@@ -177,9 +208,7 @@ impl Embedded {
     fn await_deletion(&self, keyspace: &Keyspace, files: &[PathBuf]) -> Result<()> {
         self.wait("delete the old tables", || {
             self.collect()?;
-            let version = keyspace.tree.current_version();
-            let current: BTreeSet<_> = version.iter_tables().map(|table| table.path.file_name()).collect();
-            Ok(files.iter().all(|file| current.contains(&file.file_name()) || !file.exists()))
+            Ok(not_current(keyspace, files).all(|file| !file.exists()))
         })
     }
 
@@ -209,7 +238,7 @@ impl Embedded {
             if started.elapsed() > WAIT {
                 let path = self.path.display();
                 return Err(StoreError::Unavailable(format!(
-                    "the store in {path} did not {what} within {} s",
+                    "the store in {path} did not {what} within {} s. Restart the node, and try again",
                     WAIT.as_secs()
                 )));
             }
@@ -225,6 +254,15 @@ fn table_files(keyspace: &Keyspace) -> Result<Vec<PathBuf>> {
     let tables = keyspace.path().join("tables");
     let entries = fs::read_dir(&tables).map_err(io_error(&tables))?;
     entries.map(|entry| Ok(entry.map_err(io_error(&tables))?.path())).collect()
+}
+
+/// Those of the files that are no current tables of the keyspace.
+fn not_current<'a>(keyspace: &Keyspace, files: &'a [PathBuf]) -> impl Iterator<Item = &'a PathBuf> + use<'a> {
+    let version = keyspace.tree.current_version();
+    let current: BTreeSet<_> = version.iter_tables().map(|table| table.id().to_string()).collect();
+    files
+        .iter()
+        .filter(move |file| !current.contains(&*file.file_name().unwrap_or_default().to_string_lossy()))
 }
 
 /// Fails if a merge has left one of these tables. The engine declines a merge without an error.

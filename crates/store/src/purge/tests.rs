@@ -240,6 +240,24 @@ fn a_purge_that_ended_before_its_merge_is_completed() {
     chat.purge();
 }
 
+#[test]
+fn a_purge_deletes_what_a_failed_one_has_written() {
+    let mut chat = Chat::new();
+    chat.fill_tables(2, 300);
+    let table = chat.tables().remove(0);
+    chat.recall(10);
+
+    let intact = std::fs::read(&table).unwrap();
+    let mut damaged = intact.clone();
+    damaged[intact.len() / 2] ^= 1;
+    std::fs::write(&table, damaged).unwrap();
+    assert!(chat.store.purge().is_err());
+    assert!(!chat.store.unused_files().unwrap().is_empty());
+
+    std::fs::write(&table, intact).unwrap();
+    chat.purge();
+}
+
 /// The variable that names the store of [`child`].
 const STORE_OF_CHILD: &str = "HONGYAN_TEST_STORE";
 
