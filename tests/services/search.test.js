@@ -69,13 +69,13 @@ describe('search', { concurrency: 2 }, () => {
     const letters = [...'abAB 雁鸿😀"*'];
     const word = (length) => Array.from({ length }, () => letters[random(letters.length)]).join('');
     const sent = [];
-    for (let round = 0; round < 5; round++) {
+    for (let round = 0; round < 13; round++) {
       sent.push(
         ...(await Promise.all(
-          Array.from({ length: 60 }, () => ann.send(text(word(1 + random(12)), `user${random(3)}`))),
+          Array.from({ length: 24 }, () => ann.send(text(word(1 + random(12)), `user${random(3)}`))),
         )),
       );
-      if (round < 4) await node.index();
+      if (round < 12) await node.index();
     }
     await until(() => node.parts().length === 1, 'the parts are merged');
     sent.sort((a, b) => (a.id < b.id ? 1 : -1));
