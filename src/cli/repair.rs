@@ -87,7 +87,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         let report = hongyan_store::repair(&store, &options).context("the repair has failed")?;
         output::advice(&report.to_string())?;
         if hongyan_store::is_incomplete(&store) {
-            // A purge of the index would miss the messages whose recall is lost.
+            // The repair may have dropped recalls. A purge would then leave their messages in the index, so the node builds a new one.
             let index = config.data_directory().search();
             disk::remove(&index).with_context(|| format!("cannot delete {}", index.display()))?;
         }

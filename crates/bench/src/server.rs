@@ -56,7 +56,7 @@ impl Server {
 
 impl Drop for Server {
     fn drop(&mut self) {
-        // An instrumented node writes its profile when it exits, see `scripts/build-dist.sh`.
+        // `scripts/build-dist.sh` needs the node's profile, which is written only at a normal exit.
         if self.admin.is_some() && std::env::var_os("LLVM_PROFILE_FILE").is_some() && self.ended().is_none() {
             let _ = kill_process(Pid::from_child(&self.process), Signal::TERM);
             let _ = self.process.wait();

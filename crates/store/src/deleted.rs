@@ -72,7 +72,8 @@ impl Embedded {
         Ok(purged.is_none() || self.read_mark(content.deleted_key())? > purged)
     }
 
-    /// Whether replacements name all deleted content in `log`. Up to format 7, a table can have a recalled text under its new value.
+    /// Whether each table of `log` has only one version of each row. Up to format 7, a recall wrote a second version, so a table could
+    /// contain both the recalled text and the blank message.
     pub(crate) fn has_single_versions(&self) -> Result<bool> {
         Ok(self.read_mark(SINGLE_VERSIONS_KEY)? == Some(1))
     }

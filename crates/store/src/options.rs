@@ -152,7 +152,9 @@ pub(crate) fn partition_new_indexes(store: &Path) -> Result<()> {
     change_settings(store, LARGE.map(|keyspace| policy(keyspace, "index_block_partitioning_policy", &[1])))
 }
 
-/// The engine has no call for this, so it changes the engine's list of keyspaces (fjall 3.1, `meta_keyspace.rs`). Keys have to ascend.
+/// Changes settings of existing keyspaces. `settings` must be sorted by key.
+///
+/// The engine has no call for this. The function therefore writes to the engine's list of keyspaces (fjall 3.1, `meta_keyspace.rs`).
 fn change_settings(store: &Path, settings: impl IntoIterator<Item = Setting>) -> Result<()> {
     let list = store.join("keyspaces/0");
     if !list.join("current").exists() {

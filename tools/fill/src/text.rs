@@ -10,7 +10,7 @@ const LETTERS: &[u8] = b"etaoinshrdlcumwfgypbvkjxqz";
 /// Different Chinese characters.
 const CHARACTERS: u64 = 4_000;
 
-/// A number below `count`. Its frequency is inversely proportional to its rank.
+/// A random number below `count`. Small numbers are the most frequent, by Zipf's law.
 pub fn zipf(random: &mut SmallRng, count: u64) -> u64 {
     (((count + 1) as f64).powf(random.random()) as u64).clamp(1, count) - 1
 }

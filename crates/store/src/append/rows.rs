@@ -113,7 +113,8 @@ impl<'a> Rows<'a> {
         self.pending.push(change);
     }
 
-    /// Adds or replaces an item. `log` only gets rows at its end. Facts and replacements are in `fact_log`, see [`crate::purge`].
+    /// Adds or replaces an item. A new item is appended to `log`. A fact, or a new version of a stored item, is written to `fact_log`.
+    /// [`crate::purge`] explains why.
     fn log(&mut self, seq: Seq, item: &Item) {
         if item.id.series.facts {
             self.put_item(FACT_LOG, seq, item);

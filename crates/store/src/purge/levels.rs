@@ -76,7 +76,7 @@ impl Embedded {
         tables.retain(|table| table.level != LAST_LEVEL);
         self.space.check(2 * tables.iter().map(|table| table.bytes).sum::<u64>(), Purpose::Store)?;
 
-        // All levels come first, because the engine can merge them with each other at any time.
+        // Copy the rows of all levels before removing any. The engine can move a row to another level at any time.
         let version = self.keyspaces[LOG].tree.current_version();
         let upper = version.iter_levels().take(LAST_LEVEL.into());
         for table in upper.flat_map(|level| level.iter()).flat_map(|run| run.iter()) {

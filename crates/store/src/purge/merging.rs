@@ -1,4 +1,4 @@
-//! Merges tables of `log`, and changes their rows on the way.
+//! Merges tables of `log`, and replaces or removes rows during the merge.
 //!
 //! The engine has no call that rewrites given tables, and its strategies cannot be implemented outside of it. This module therefore
 //! runs the engine's strategies with settings that make them choose those tables (lsm-tree 3.1, `compaction/leveled`). An [`Edit`]
@@ -120,7 +120,9 @@ impl Embedded {
         Ok(true)
     }
 
-    /// Adds rows to level 0 as their oldest versions. With a new sequence number, a start would skip the rows of `log` in the journals.
+    /// Writes these rows to a new table in level 0.
+    ///
+    /// They get the sequence number 0. A higher one would make the next start assume that the tables have all rows of the journals.
     pub(super) fn add_table(&self, rows: &LogRows) -> lsm_tree::Result<()> {
         let tree = &self.keyspaces[LOG].tree;
         let config = tree.tree_config();

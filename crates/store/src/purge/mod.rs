@@ -5,9 +5,9 @@
 //!
 //! | module | purpose |
 //! | --- | --- |
-//! | `replacements` | writes recalled and erased items into the tables of `log` |
+//! | `replacements` | replaces recalled and erased items in the tables of `log` with their blank versions |
 //! | `levels` | moves all tables of `log` to the last level, so that none overlaps another one |
-//! | `merging` | merges tables of `log`, and changes their rows on the way |
+//! | `merging` | merges tables of `log`, and replaces or removes rows during the merge |
 //! | `rewriting` | keeps the disk responsive |
 
 mod levels;
