@@ -9,6 +9,7 @@
  * further run continues or reuses them. Otherwise, they are deleted. A million messages need 0.5 GB, and as much again for the backups.
  *
  * `--jobs` selects jobs by name. Each one follows `--seconds` of chat alone, whose p99 is the usual one. A refused message ends the benchmark.
+ * The node has a lower priority than this script, so that the latency is that of the node.
  * `--derive` then damages a derived table, and measures its repair.
  * Figures are the minimum, median and maximum of `--rounds`, and the ratio of the median to that of the first size.
  */
@@ -16,7 +17,7 @@
 import { parseArgs } from 'node:util';
 import { startChat } from './old-installation/chat.js';
 import { Installation } from './old-installation/installation.js';
-import { JOBS, measureJob } from './old-installation/jobs.js';
+import { JOBS, measureJob, startAfterPurge } from './old-installation/jobs.js';
 import { Readers } from './old-installation/reads.js';
 import { memory, percentile } from './support/api-load.js';
 
@@ -90,6 +91,7 @@ for (const messages of values.messages.split(',').map(Number)) {
       const count = JOBS[name].readsAll ? 1 : rounds;
       await repeat(name, count, () => measureJob(installation, JOBS[name], { rate, seconds }));
     }
+    if (!values.postgres) await repeat('start after a purge', rounds, () => startAfterPurge(installation));
     if (values.derive) print('deriving the tables', [{ seconds: await installation.deriveTables() }]);
   } finally {
     await installation.remove();

@@ -26,11 +26,12 @@ import { parseArgs } from 'node:util';
 import { Nodes } from '../../tests/services/support/webhooks.js';
 import { binary } from '../../tests/support/node-process.js';
 import { now } from './rush-hour/clock.js';
-import { lowerPriority, openFiles, populate, startNodes, usage } from './rush-hour/cluster.js';
+import { openFiles, populate, startNodes, usage } from './rush-hour/cluster.js';
 import { startGenerators } from './rush-hour/generators.js';
 import { NODES, Population } from './rush-hour/population.js';
 import { Receivers } from './rush-hour/receivers.js';
 import { Report, row } from './rush-hour/report.js';
+import { lowerPriority } from './support/api-load.js';
 
 /** The node that is killed. */
 const VICTIM = 2;

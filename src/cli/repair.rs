@@ -86,7 +86,9 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         let options = Options { reserve, ..Options::default() };
         let report = hongyan_store::repair(&store, &options).context("the repair has failed")?;
         output::advice(&report.to_string())?;
-        if hongyan_store::is_incomplete(&store) {
+        let has_dropped =
+            (report.resumed || !report.findings.is_empty()) && hongyan_store::is_incomplete(&store);
+        if has_dropped {
             // The repair may have dropped recalls. A purge would then leave their messages in the index, so the node builds a new one.
             let index = config.data_directory().search();
             disk::remove(&index).with_context(|| format!("cannot delete {}", index.display()))?;
@@ -95,7 +97,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         if arguments.refill {
             upkeep::request_refill(config)?;
             output::advice(&format!("\n{REFILL}\nStart the node now."))?;
-        } else if (report.resumed || !report.findings.is_empty()) && hongyan_store::is_incomplete(&store) {
+        } else if has_dropped {
             output::advice(&next_steps(&store))?;
         }
         return Ok(());

@@ -19,6 +19,7 @@ mod clock;
 mod contacts;
 mod driver;
 pub mod follow;
+mod giving_way;
 pub mod imported;
 pub mod jobs;
 pub mod leaps;
@@ -52,6 +53,7 @@ pub use register::NotRegistered;
 pub use watch::{Change, Changed, Changes, Watch};
 
 use futures_util::future::BoxFuture;
+use giving_way::{Load, Sample};
 use hongyan_core::{
     model::{MessageId, NodeId, Timestamp, UserId, UserKey},
     read::View,
@@ -59,12 +61,13 @@ use hongyan_core::{
     store::{Erasing, Store, StoreError},
 };
 use metrics::Metrics;
+use parking_lot::Mutex;
 use std::{
     sync::{
         Arc,
         atomic::{AtomicBool, AtomicU64, Ordering},
     },
-    time::{Duration, SystemTime, UNIX_EPOCH},
+    time::{Duration, Instant, SystemTime, UNIX_EPOCH},
 };
 use tokio::sync::{mpsc, oneshot};
 use tokio_util::task::TaskTracker;
@@ -103,6 +106,7 @@ const MAX_ID_LEAD_MS: u64 = 1_000;
 struct Inner {
     queue: mpsc::Sender<Job>,
     reads: reads::Reads,
+    load: Mutex<Load>,
     erasing: Arc<Erasing>,
     observers: Arc<observers::Observers>,
     watchers: watch::Watchers,
@@ -194,9 +198,12 @@ impl Hub {
             let (queue, jobs) = mpsc::channel(options.queue);
             let driver =
                 driver::Driver::new(erasing.clone(), options, metrics.clone(), queue.clone()).await?;
+            let cores = std::thread::available_parallelism().map_or(1, usize::from);
+            let first = Sample { at: Instant::now(), items: driver.reads.end(), frames: 0 };
             let inner = Inner {
                 queue,
                 reads: driver.reads.clone(),
+                load: Mutex::new(Load::new(cores, first)),
                 erasing,
                 observers: driver.observers.clone(),
                 watchers: driver.watchers.clone(),

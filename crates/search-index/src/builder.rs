@@ -110,7 +110,7 @@ impl Builder {
             }
         }
         self.others.sort_unstable();
-        let mut writer = Writer::new(&self.rows);
+        let mut writer = Writer::new(&self.rows, self.memory());
         let mut ids = Vec::new();
         for entries in self.others.chunk_by(|one, other| one >> 32 == other >> 32) {
             let term = (entries[0] >> 32) as Term;

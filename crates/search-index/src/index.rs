@@ -17,10 +17,10 @@ use std::{
     },
 };
 
-/// Parts are merged up to this size, in bytes. A merge needs two to three times as much memory.
-const MAX_PART: u64 = 32 << 20;
+/// Parts are merged up to this size, in bytes. A merge needs up to twice as much memory. A search for a rare word reads from each part.
+const MAX_PART: u64 = 64 << 20;
 /// The numbers of parts that can be merged at once.
-const RUNS: [usize; 8] = [64, 32, 24, 16, 12, 8, 6, 4];
+const RUNS: [usize; 9] = [64, 32, 24, 16, 12, 8, 6, 4, 3];
 /// Size of the index in memory if the directory cannot be written, in bytes.
 const MAX_MEMORY: u64 = 128 << 20;
 /// The extensions of parts, and of files that are being written.

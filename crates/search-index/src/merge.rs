@@ -69,7 +69,7 @@ pub(crate) fn merge(parts: &[Arc<Part>], is_kept: impl Fn(u64) -> bool) -> Resul
         }
         sources.push(Source { reader, ids, next_bucket: 0, terms: Vec::new() });
     }
-    let mut writer = Writer::new(&rows);
+    let mut writer = Writer::new(&rows, parts.iter().map(|part| part.size() as usize).sum());
     let documents = rows.len() as u32;
     let keeps_all = rows.len() == sources.iter().map(|source| source.ids.len()).sum();
     drop(rows);

@@ -71,7 +71,8 @@ pub(crate) struct Writer {
 }
 
 impl Writer {
-    pub fn new(rows: &[Row]) -> Self {
+    /// `capacity`: the expected size in bytes.
+    pub fn new(rows: &[Row], capacity: usize) -> Self {
         let range = |value: fn(&Row) -> u64| {
             rows.iter().map(value).min().unwrap_or(0)..=rows.iter().map(value).max().unwrap_or(0)
         };
@@ -84,7 +85,7 @@ impl Writer {
             at: range(|row| row.at),
         };
         let columns = layout.columns();
-        let mut bytes = Vec::new();
+        let mut bytes = Vec::with_capacity(capacity);
         for row in rows {
             for (value, (least, width)) in [row.seq, row.time, row.at].into_iter().zip(columns) {
                 bytes.extend_from_slice(&(value - least).to_le_bytes()[..width]);

@@ -284,6 +284,10 @@ impl Store for Embedded {
         in_memory.map_or_else(|| self.view().log(after, upto, limit, bytes), Ok)
     }
 
+    fn log_of_facts(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
+        self.view().log_of_facts(after, upto, limit, bytes)
+    }
+
     fn items(&self, seqs: &[Seq]) -> Result<Vec<Option<Arc<Item>>>> {
         self.view().items(seqs)
     }

@@ -68,9 +68,7 @@ impl Options {
             .journal_compression(CompressionType::None)
             // Each append syncs the journal itself.
             .manual_journal_persist(true)
-            .with_compaction_filter_factories(Arc::new(|name| {
-                (name == KEYSPACES[LOG]).then(|| Arc::new(EditFactory) as _)
-            }))
+            .with_compaction_filter_factories(Arc::new(|_| Some(Arc::new(EditFactory))))
     }
 }
 

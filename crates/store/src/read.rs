@@ -140,6 +140,28 @@ impl View<'_> {
         Ok(found)
     }
 
+    /// The facts of a range of the log. Does not read `log`.
+    pub(crate) fn log_of_facts(
+        &self,
+        after: Seq,
+        upto: Seq,
+        limit: usize,
+        bytes: usize,
+    ) -> Result<Vec<Stored>> {
+        let (mut found, mut total) = (Vec::new(), 0);
+        for row in self.log_rows(FACT_LOG, after.saturating_add(1), upto) {
+            if found.len() >= limit || total > bytes {
+                break;
+            }
+            let (seq, item) = row?;
+            if item.id.series.facts {
+                total += item.bytes().len();
+                found.push((seq, item));
+            }
+        }
+        Ok(found)
+    }
+
     /// Reads items one by one. A scan is faster only if they are adjacent (36 instead of 53 µs for 20), and much slower if
     /// they are far apart, as in most conversations.
     pub(crate) fn items(&self, seqs: &[Seq]) -> Result<Vec<Option<Arc<Item>>>> {

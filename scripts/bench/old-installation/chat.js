@@ -5,6 +5,7 @@ import { openSession, sendFrame } from '../support/api-load.js';
 import { APP } from './installation.js';
 
 const PAIRS = 20;
+const SDK_ACK_DELAY = 100;
 const FILLER = '我们明天上午十点在三楼开会 and bring the report of the last quarter';
 
 let chats = 0;
@@ -21,6 +22,7 @@ export async function startChat({ node }, rate) {
   const open = (/** @type {string} */ role) =>
     Promise.all(Array.from({ length: PAIRS }, (_, n) => openSession(node, APP, `${role}${run}-${n}`)));
   const [senders, receivers] = [await open('sender'), await open('receiver')];
+  for (const session of [...senders, ...receivers]) session.ackDelay = SDK_ACK_DELAY;
 
   /** @type {number[]} */
   const times = [];

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { postgres } from '../../../tests/services/support/postgres.js';
 import { DERIVED, flipBit, largestTable } from '../../../tests/services/support/tables.js';
-import { createNode, idle } from '../support/api-load.js';
+import { createNode, idle, lowerPriority, metric } from '../support/api-load.js';
 
 export const APP = 'a';
 export const NODE = 'old';
@@ -72,12 +72,6 @@ export class Installation {
     return promisify(execFile)(binary, [...flags, ...words], { env: environment, maxBuffer: 1 << 30 });
   }
 
-  /** @param {string} name @returns {Promise<number>} */
-  async metric(name) {
-    const text = await (await fetch(`${this.node.admin}/metrics`)).text();
-    return Number(new RegExp(`^${name} (.*)`, 'm').exec(text)?.[1]);
-  }
-
   /** Fills the store, and lets the node index it. @returns {Promise<Record<string, number>>} */
   async fill() {
     const { node } = this;
@@ -100,12 +94,12 @@ export class Installation {
 
     await node.start();
     await idle(node);
-    while ((await this.metric('hongyan_search_unindexed_items')) > 1024) await sleep(1000);
+    while ((await metric(node, 'hongyan_search_unindexed_items')) > 1024) await sleep(1000);
     return {
       seconds: (filled - began) / 1000,
       'seconds for the search index and the erasures': (performance.now() - filled) / 1000,
-      'store, GB': (await this.metric('hongyan_store_size_bytes')) / 1e9,
-      'search index, GB': (await this.metric('hongyan_search_index_bytes')) / 1e9,
+      'store, GB': (await metric(node, 'hongyan_store_size_bytes')) / 1e9,
+      'search index, GB': (await metric(node, 'hongyan_search_index_bytes')) / 1e9,
     };
   }
 
@@ -117,7 +111,9 @@ export class Installation {
     node.environment = { ...usual, ...variables };
     const began = performance.now();
     await node.start().finally(() => (node.environment = usual));
-    return (performance.now() - began) / 1000;
+    const seconds = (performance.now() - began) / 1000;
+    lowerPriority(node.process.pid);
+    return seconds;
   }
 
   /** Damages a table of the histories, and derives it from the log again. @returns {Promise<number>} the seconds */

@@ -5,7 +5,16 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { issueCertificates, meshSettings } from '../../../tests/support/node-process.js';
 import { freePort } from '../../../tests/support/ports.js';
-import { createNode, idle, memory, messageId, openSession, percentile, sendFrame } from '../support/api-load.js';
+import {
+  createNode,
+  idle,
+  lowerPriority,
+  memory,
+  messageId,
+  openSession,
+  percentile,
+  sendFrame,
+} from '../support/api-load.js';
 import { startChat } from './chat.js';
 import { APP, NODE } from './installation.js';
 
@@ -70,10 +79,18 @@ async function addNode(installation) {
   const isReady = async () => (await fetch(`${node.admin}/readyz`)).ok;
   try {
     await node.start();
+    lowerPriority(node.process.pid);
     while (!(await isReady())) await sleep(200);
   } finally {
     await node.remove();
   }
+}
+
+/** Measures a start with empty journals. Replaying them takes a time that does not depend on the size of the store. @param {Installation} installation */
+export async function startAfterPurge(installation) {
+  await recallRecentMessages(installation);
+  await purge(installation);
+  return { seconds: await installation.restart() };
 }
 
 /** In the order in which they run. @type {Record<string, Job>} */

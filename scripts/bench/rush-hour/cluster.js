@@ -4,7 +4,6 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
-import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { KEY, SECRET } from '../../../tests/services/support/webhooks.js';
@@ -130,15 +129,4 @@ export function usage(pid) {
 /** @param {number} pid */
 export function openFiles(pid) {
   return readdirSync(`/proc/${pid}/fd`).length;
-}
-
-/** Lets other processes run first. Real devices do not wait for the CPU of a node. @param {number} pid */
-export function lowerPriority(pid) {
-  for (const thread of readdirSync(`/proc/${pid}/task`)) {
-    try {
-      setPriority(Number(thread), constants.priority.PRIORITY_LOW);
-    } catch {
-      // The thread has ended.
-    }
-  }
 }

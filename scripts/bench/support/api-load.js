@@ -3,8 +3,9 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { connect } from 'node:net';
+import { constants, setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RealNode } from '../../../sdk/js/test/support/real-node.js';
 import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
@@ -46,6 +47,23 @@ export function cpuTime(node) {
 /** Waits until a node has finished its merges and its index. @param {RealNode} node */
 export async function idle(node) {
   for (let cpu = -Infinity; cpuTime(node) - cpu > 50_000; await sleep(1000)) cpu = cpuTime(node);
+}
+
+/** Lets other processes run first. Real devices do not wait for the CPU of a node. @param {number} pid */
+export function lowerPriority(pid) {
+  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+    try {
+      setPriority(Number(thread), constants.priority.PRIORITY_LOW);
+    } catch {
+      // The thread has ended.
+    }
+  }
+}
+
+/** @param {RealNode} node @param {string} name of a metric without labels @returns {Promise<number>} */
+export async function metric(node, name) {
+  const text = await (await fetch(`${node.admin}/metrics`)).text();
+  return Number(new RegExp(`^${name} (.*)`, 'm').exec(text)?.[1]);
 }
 
 /** The memory of a process that is not a cache of files, in MiB. @param {number | undefined} pid */
@@ -120,6 +138,7 @@ async function getToken(node, app, user) {
  * @property {() => void} close
  * @property {EventTarget} events
  * @property {(frame: any) => void} onFrame
+ * @property {number} ackDelay the ms for which it collects entries for one `ack`. With 0, it answers each cursor
  * @property {string} token
  * @property {string} [cursor] the last one that it has got
  */
@@ -150,14 +169,27 @@ export async function openSession(node, app, user, hello = {}) {
     close: () => socket.close(),
     events: new EventTarget(),
     onFrame: () => {},
+    ackDelay: 0,
     token,
+  };
+  let [received, isAckDue] = [0, false];
+  const ack = () => {
+    isAckDue = false;
+    send([{ t: 'ack', n: received }]);
+  };
+  const acknowledge = (/** @type {number} */ count) => {
+    const isNew = count > received;
+    received = count;
+    if (session.ackDelay === 0) return ack();
+    if (isNew && !isAckDue) setTimeout(ack, session.ackDelay);
+    isAckDue ||= isNew;
   };
   socket.onopen = () =>
     socket.send(JSON.stringify({ t: 'hello', v: 1, device: 'bench', window: 1024, ...hello, token }));
   socket.onmessage = (/** @type {{data: string}} */ { data }) => {
     for (const frame of [JSON.parse(data)].flat()) {
       if (frame.t === 'err' || frame.t === 'kick') throw new Error(JSON.stringify(frame));
-      if (frame.t === 'cursor') send([{ t: 'ack', n: frame.n }]);
+      if (frame.t === 'cursor') acknowledge(frame.n);
       if (frame.t === 'cursor') session.cursor = frame.cursor;
       if (frame.t === 'live') session.events.dispatchEvent(new Event('live'));
       asked.get(frame.r)?.(frame);

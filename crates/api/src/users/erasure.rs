@@ -15,7 +15,7 @@ use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use tokio::sync::Mutex;
 
 /// Items that a step of the sweep reads.
-const STEP: usize = 4_000;
+const STEP: usize = 1_000;
 /// Requests or facts that are written at a time.
 const BATCH: usize = 500;
 /// A sweep begins this long after an erasure. One sweep serves all erasures until then, and nodes that share the store have read them.
@@ -189,8 +189,9 @@ impl Erasure {
         let mut next: Option<Seq> = (!open.is_empty()).then_some(0);
         let mut unchecked: BTreeSet<_> = open.iter().cloned().collect();
         while let Some(after) = next {
-            let store = self.hub.erasing();
-            let swept = self.hub.read(move |_| store.sweep(after, end, STEP)).await?;
+            let hub = self.hub.clone();
+            let swept =
+                self.hub.read(move |_| hub.give_way(|| hub.erasing().sweep(after, end, STEP))).await?;
             for (user, erased) in swept.members {
                 // The erasure can be newer than this sweep. The next one would no longer find the records of the user's names.
                 let is_authorship =

@@ -20,7 +20,7 @@ const MESSAGES: usize = 1_000;
 const BYTES: usize = 2 << 20;
 /// It also ends after this many items of the log, so it can be empty.
 const SCANNED: usize = 100_000;
-const STEP: usize = 2_000;
+const STEP: usize = 1_000;
 
 /// Where a page begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,7 +99,8 @@ pub async fn page(
         }
         Place::Log(other, _) if other != store => Err(NotExported::OtherNode),
         Place::Log(_, after) => {
-            let (items, next) = hub.read(move |view| written(view, &key, after)).await?;
+            let reading = hub.clone();
+            let (items, next) = hub.read(move |view| written(&reading, view, &key, after)).await?;
             Ok((items, next.map(|seq| Place::Log(store, seq))))
         }
     }
@@ -152,10 +153,15 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
     }))
 }
 
-fn written(view: View<'_>, user: &UserKey, mut after: Seq) -> StoreResult<(Vec<Box<RawValue>>, Option<Seq>)> {
+fn written(
+    hub: &Hub,
+    view: View<'_>,
+    user: &UserKey,
+    mut after: Seq,
+) -> StoreResult<(Vec<Box<RawValue>>, Option<Seq>)> {
     let (reader, mut found, mut bytes) = (view.reader(user)?, Vec::new(), 0);
     for _ in 0..SCANNED / STEP {
-        let page = view.store.log(after, view.end.seq, STEP, BYTES)?;
+        let page = hub.give_way(|| view.store.log(after, view.end.seq, STEP, BYTES))?;
         if page.is_empty() {
             return Ok((found, None));
         }

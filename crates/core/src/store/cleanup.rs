@@ -78,7 +78,7 @@ pub fn compact(store: &dyn Store, before: Timestamp, limit: usize) -> Result<boo
     let (mut upto, mut page) = (end.seq, Vec::new());
     let known = store.checkpoint(after)?.vector;
     if end.vector.items().any(|id| id.series.facts && !known.covers(id)) {
-        page = store.log(after, end.seq, limit, BYTES)?;
+        page = store.log_of_facts(after, end.seq, limit, BYTES)?;
         upto = page.last().map_or(end.seq, |(seq, _)| *seq);
     }
     let facts: Vec<(Seq, &FactKey, &Item)> = page

@@ -226,6 +226,15 @@ impl Store for Erasing {
         Ok(appended)
     }
 
+    fn log_of_facts(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
+        let mut page = self.store.log_of_facts(after, upto, limit, bytes)?;
+        let erased = self.erased();
+        for (_, item) in &mut page {
+            *item = masked(&erased, item).unwrap_or_else(|| item.clone());
+        }
+        Ok(page)
+    }
+
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
         let mut found = Vec::new();
         // Callers tell from the size of a page whether the log continues, and placeholders are smaller than their items.

@@ -212,6 +212,11 @@ pub trait Store: Send + Sync {
     /// makes the total size exceed `bytes`.
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>>;
 
+    /// Like [`Self::log`], for a caller that needs only facts. A store may omit the other items.
+    fn log_of_facts(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
+        self.log(after, upto, limit, bytes)
+    }
+
     /// The items at these positions, unless they were deleted.
     fn items(&self, seqs: &[Seq]) -> Result<Vec<Option<Arc<Item>>>>;
 

@@ -1,11 +1,10 @@
 //! The background work on the index: fills gaps, newest first, merges parts, and removes what the store no longer has.
 //!
 //! The end of the log is indexed only when it has become too long to be read for each search, so an idle node writes nothing.
-//! New items are indexed without pauses, so the index keeps up with chat. Those from before the start give way to chat, see `pace`.
+//! New items are indexed without pauses, so the index keeps up with chat. Those from before the start give way to chat.
 
 use super::{
     document::{Removal, Searched, hash},
-    pace::Pace,
     purge::Purge,
 };
 use anyhow::{Context as _, Result};
@@ -15,6 +14,7 @@ use hongyan_core::{
     read::View,
     store::{Result as StoreResult, Seq},
 };
+use hongyan_hub::Hub;
 use hongyan_search_index::{Builder, Index, Span};
 use std::{
     sync::Arc,
@@ -30,6 +30,8 @@ const MAX_MEMORY: usize = 32 << 20;
 /// Limits of what is read at a time: items, and their size in bytes.
 const PAGE: usize = 512;
 const PAGE_BYTES: usize = 256 << 10;
+/// The share of the node's cores that old messages get while chat is busy.
+const OLD_SHARE: f64 = 0.03;
 
 /// The result of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,7 +57,9 @@ pub(super) fn is_of_log(view: View<'_>, span: Span) -> StoreResult<bool> {
 
 pub(super) struct Indexer {
     index: Arc<Index>,
-    pace: Pace,
+    hub: Hub,
+    /// When the last part with old messages was finished, and how long it has taken.
+    last_old: (Instant, Duration),
     /// The end of the log that is not indexed: after which position it begins, up to which one it was read, and its bytes so far.
     tail: (Seq, Seq, usize),
     /// The end of the log at the start.
@@ -72,12 +76,13 @@ pub(super) struct Indexer {
 }
 
 impl Indexer {
-    pub fn new(index: &Arc<Index>, pace: Pace, old_end: Seq, every: Duration) -> Self {
+    pub fn new(index: &Arc<Index>, hub: &Hub, every: Duration) -> Self {
         Self {
             index: index.clone(),
-            pace,
+            hub: hub.clone(),
+            last_old: (Instant::now(), Duration::ZERO),
             tail: (0, 0, 0),
-            old_end,
+            old_end: hub.end(),
             every,
             purged: None,
             recorded: 0,
@@ -129,13 +134,14 @@ impl Indexer {
         let Some((after, upto)) = gaps.pop() else { return Ok(Progress::Done) };
 
         let is_old = upto <= self.old_end;
-        if is_old && !self.pace.admit() {
+        let (finished, work) = self.last_old;
+        if is_old && finished.elapsed() < self.hub.pause_after(work, OLD_SHARE) {
             return Ok(Progress::Paused);
         }
         let began = Instant::now();
         self.fill(view, after.max(upto.saturating_sub(MAX_ITEMS)), upto)?;
         if is_old {
-            self.pace.record(began.elapsed());
+            self.last_old = (Instant::now(), began.elapsed());
         }
         Ok(Progress::Worked)
     }

@@ -7,7 +7,6 @@ mod document;
 mod find;
 mod indexer;
 mod metrics;
-mod pace;
 mod purge;
 
 use hongyan_config::Config;
@@ -35,7 +34,7 @@ const RESERVE: u64 = 64;
 /// Time between two checks whether there is something to do.
 const CHECK: Duration = Duration::from_secs(1);
 /// The same after work. The items that arrive in this time are still in the store's memory.
-const CHECK_BUSY: Duration = Duration::from_millis(100);
+const CHECK_BUSY: Duration = Duration::from_millis(250);
 /// Time until a step that has failed is repeated.
 const RETRY: Duration = Duration::from_secs(30);
 
@@ -83,13 +82,12 @@ impl Search {
     pub fn new(config: &Config, hub: &Hub) -> Arc<Self> {
         let reserve = (config.store.reserve as u64 + RESERVE) << 20;
         let index = Arc::new(Index::new(config.data_directory().search(), reserve));
-        let pace = pace::Pace::new(hub);
         Arc::new(Self {
             hub: hub.clone(),
             metrics: hub.metrics().add(),
             enabled: config.search.enabled,
             unloaded: Mutex::new(Some(hub.end())),
-            indexer: Mutex::new(Indexer::new(&index, pace, hub.end(), config.retention.purge)),
+            indexer: Mutex::new(Indexer::new(&index, hub, config.retention.purge)),
             index,
             done: Mutex::default(),
         })

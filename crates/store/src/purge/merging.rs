@@ -4,6 +4,7 @@
 //! runs the engine's strategies with settings that make them choose those tables (lsm-tree 3.1, `compaction/leveled`). An [`Edit`]
 //! changes the rows as a compaction filter. The engine replaces the tables in one step, so a crash leaves the old or the new ones.
 
+use super::rewriting::Pauses;
 use crate::{
     Embedded,
     codec::{self, LOG},
@@ -33,12 +34,19 @@ pub(super) struct Edit {
     pub replace: LogRows,
 }
 
-thread_local! {
-    /// The edit of the merge that this thread is about to run. The engine's own merges run on its thread, and change nothing.
-    static EDIT: Cell<Edit> = Cell::default();
+/// What the engine calls for each row of a merge.
+#[derive(Default)]
+struct Filter {
+    edit: Edit,
+    pauses: Option<Pauses>,
 }
 
-/// Gives each merge of `log` the edit of its thread.
+thread_local! {
+    /// The filter of the merge that this thread is about to run. The engine's own merges run on its thread, and change nothing.
+    static FILTER: Cell<Filter> = Cell::default();
+}
+
+/// Gives each merge the filter of its thread.
 pub(crate) struct EditFactory;
 
 impl Factory for EditFactory {
@@ -47,17 +55,21 @@ impl Factory for EditFactory {
     }
 
     fn make_filter(&self, _: &Context) -> Box<dyn CompactionFilter> {
-        Box::new(EDIT.take())
+        Box::new(FILTER.take())
     }
 }
 
-impl CompactionFilter for Edit {
+impl CompactionFilter for Filter {
     fn filter_item(&mut self, row: ItemAccessor<'_>, _: &Context) -> lsm_tree::Result<Verdict> {
+        if let Some(pauses) = &mut self.pauses {
+            pauses.after_row();
+        }
+
         let Ok(seq) = codec::read_seq(row.key()) else { return Ok(Verdict::Keep) };
-        if seq < self.remove_before {
+        if seq < self.edit.remove_before {
             return Ok(Verdict::Destroy);
         }
-        let Some(replacement) = self.replace.get(&seq) else { return Ok(Verdict::Keep) };
+        let Some(replacement) = self.edit.replace.get(&seq) else { return Ok(Verdict::Keep) };
 
         // The row keeps the number of its batch, from which a start concludes what has reached the tables.
         let value = codec::with_item_of(&row.value()?, replacement).map_err(std::io::Error::other)?;
@@ -97,11 +109,18 @@ impl Embedded {
         Ok(tables)
     }
 
+    /// Calls `merge`, which merges tables on this thread, with an edit and with pauses.
+    pub(super) fn with_filter<T>(&self, edit: Edit, merge: impl FnOnce() -> T) -> T {
+        FILTER.set(Filter { edit, pauses: Some(Pauses::new(self)) });
+        let merged = merge();
+        FILTER.take();
+        merged
+    }
+
     /// Runs one step of a strategy on this thread. The engine continues to write and merge other tables.
     pub(super) fn merge_log(&self, strategy: impl CompactionStrategy + 'static, edit: Edit) -> Result<()> {
-        EDIT.set(edit);
-        let merged = self.keyspaces[LOG].tree.compact(Arc::new(strategy), self.oldest_read());
-        EDIT.take();
+        let tree = &self.keyspaces[LOG].tree;
+        let merged = self.with_filter(edit, || tree.compact(Arc::new(strategy), self.oldest_read()));
         merged.map_err(|error| self.ingestion_error(error.into()))
     }
 

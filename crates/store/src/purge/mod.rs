@@ -8,7 +8,7 @@
 //! | `replacements` | replaces recalled and erased items in the tables of `log` with their blank versions |
 //! | `levels` | moves all tables of `log` to the last level, so that none overlaps another one |
 //! | `merging` | merges tables of `log`, and replaces or removes rows during the merge |
-//! | `rewriting` | keeps the disk responsive |
+//! | `rewriting` | keeps the node responsive |
 
 mod levels;
 mod merging;
@@ -34,6 +34,7 @@ use hongyan_core::{
     store::{Result, Seq, StoreError},
 };
 use hongyan_support::disk;
+use merging::Edit;
 use rewriting::{with_slow_deletion, with_small_syncs};
 use std::{
     collections::BTreeSet,
@@ -42,9 +43,12 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// The engine begins a new journal only when the current one has 64 MB. A purge fills it with rows of this size.
-const PADDING: usize = 1 << 20;
+/// The engine begins a new journal only when the current one has 64 MB. A purge fills it with padding, this many bytes at a time.
+const PADDING: usize = 8 << 20;
 const JOURNAL: u64 = 64 << 20;
+/// Bytes of padding in one commit: if the store is idle, and if other commits have to wait for it.
+const IDLE_PAD: usize = 1 << 20;
+const BUSY_PAD: usize = 128 << 10;
 /// Longest wait for the engine to delete files. Running reads keep them.
 const WAIT: Duration = Duration::from_secs(120);
 
@@ -159,7 +163,7 @@ impl Embedded {
         let journals = || self.journals().map_err(io_error(&self.path));
         let newest = journals()?.into_iter().max();
         self.wait("begin a new journal", || {
-            (0..8).try_for_each(|_| self.pad(PADDING))?;
+            self.fill_journal()?;
             self.flush(&self.meta)?;
             Ok(journals()?.into_iter().max() > newest)
         })?;
@@ -170,12 +174,26 @@ impl Embedded {
         })
     }
 
+    /// Writes [`PADDING`] bytes to the journal.
+    fn fill_journal(&self) -> Result<()> {
+        let (first, mut pads, mut written) = (self.beginning().batch, 0, 0);
+        while written < PADDING {
+            let has_other_commits = self.beginning().batch > first + pads;
+            let bytes = if has_other_commits { BUSY_PAD } else { IDLE_PAD };
+            self.pad(bytes)?;
+            pads += 1;
+            written += bytes;
+        }
+        Ok(())
+    }
+
     /// Merges all tables of a keyspace.
     fn merge_completely(&self, keyspace: &Keyspace) -> Result<()> {
         let old = table_files(keyspace)?;
         self.finish_reads()?;
         self.replace_tables(keyspace, &old, || {
-            keyspace.major_compact().map_err(|error| self.ingestion_error(error))
+            let merged = self.with_filter(Edit::default(), || keyspace.major_compact());
+            merged.map_err(|error| self.ingestion_error(error))
         })?;
         require_deleted(&old)
     }

@@ -1,8 +1,9 @@
-//! Keeps the disk responsive while a purge replaces large files.
+//! Keeps the node responsive while a purge replaces large files.
 //!
 //! The engine syncs a new table only at its end, and deletes old files while it holds a lock that commits need. Each takes 50 ms or more per file.
 
-use crate::snapshot::SNAPSHOTS;
+use crate::{Embedded, snapshot::SNAPSHOTS};
+use fjall::{Database, Keyspace};
 use hongyan_core::store::Result;
 use hongyan_support::disk;
 use std::{
@@ -10,7 +11,7 @@ use std::{
     path::{Path, PathBuf},
     sync::mpsc::{self, RecvTimeoutError},
     thread,
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 const SYNC_EVERY: Duration = Duration::from_millis(2);
@@ -18,6 +19,45 @@ const SYNC_EVERY: Duration = Duration::from_millis(2);
 const SYNCS: usize = 10;
 /// The table that is being written is among this many with the highest numbers.
 const NEWEST: usize = 4;
+
+/// Rows of a merge between two pauses, and the length of a pause as a multiple of their time.
+const ROWS_PER_STEP: u64 = 512;
+const PAUSE_FACTOR: u32 = 2;
+
+/// Makes a merge pause while others commit. It does not pause while a memtable waits, because the merge may be what it waits for.
+pub(super) struct Pauses {
+    db: Database,
+    keyspaces: Vec<Keyspace>,
+    rows: u64,
+    /// The engine's sequence number before the last pause.
+    seqno: u64,
+    step_began: Instant,
+}
+
+impl Pauses {
+    pub fn new(store: &Embedded) -> Self {
+        Self {
+            db: store.db.clone(),
+            keyspaces: store.keyspaces.iter().chain([&store.meta]).cloned().collect(),
+            rows: 0,
+            seqno: store.db.visible_seqno(),
+            step_began: Instant::now(),
+        }
+    }
+
+    pub fn after_row(&mut self) {
+        self.rows += 1;
+        if !self.rows.is_multiple_of(ROWS_PER_STEP) {
+            return;
+        }
+
+        let has_commits = std::mem::replace(&mut self.seqno, self.db.visible_seqno()) != self.seqno;
+        if has_commits && self.keyspaces.iter().all(|keyspace| keyspace.sealed_memtable_count() == 0) {
+            thread::sleep(self.step_began.elapsed() * PAUSE_FACTOR);
+        }
+        self.step_began = Instant::now();
+    }
+}
 
 /// Runs `work`, and meanwhile syncs the growing files in the directory `tables` in small steps.
 pub(crate) fn with_small_syncs<T>(tables: &Path, work: impl FnOnce() -> T) -> T {

@@ -10,9 +10,9 @@ use crate::{
 };
 use fjall::AbstractTree as _;
 use hongyan_core::{
-    log::Item,
-    model::{Kind, Timestamp},
-    store::{Batch, Indexer, MemoryStore, Seq, Store, conformance::Author},
+    log::{FactKey, FactValue, Item},
+    model::{Kind, Timestamp, UserKey},
+    store::{Batch, Indexer, MemoryStore, Seq, Store, compact, conformance::Author},
 };
 use lsm_tree::compaction::{Leveled, PullDown};
 use proptest::{prelude::*, test_runner::RngSeed};
@@ -181,6 +181,24 @@ fn only_the_tables_with_recalled_messages_are_written_again() {
     let kept: Vec<_> = before.iter().map(|table| table.exists()).collect();
     assert_eq!(kept, [true, false, true, true, false, true]);
     chat.restart().check_rows();
+}
+
+#[test]
+fn superseded_facts_are_found_without_reading_the_messages_between_them() {
+    let mut chat = Chat::new();
+    for name in ["old", "new"] {
+        let key = FactKey::Name(UserKey::new("app", "ann").unwrap());
+        let fact = chat.author.fact(key, chat.now, Some(FactValue::Text(name.into())));
+        chat.append(vec![fact]);
+        chat.send(100);
+    }
+    chat.recall(0);
+    chat.store.write_checkpoint(Timestamp::from_millis(chat.now)).unwrap();
+
+    let steps = (1..).find(|_| !compact(&chat.store, Timestamp::MAX, 2).unwrap());
+    assert_eq!(steps, Some(2));
+    let is_stored = chat.store.items(&[1, 102]).unwrap().into_iter().map(|item| item.is_some());
+    assert_eq!(Vec::from_iter(is_stored), [false, true]);
 }
 
 #[test]
