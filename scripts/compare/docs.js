@@ -20,6 +20,9 @@ export function publish(results, directory) {
   const begin = text.indexOf(BEGIN);
   const end = text.indexOf(END, begin);
   if (begin < 0 || end < 0) throw new Error(`${path} needs the lines ${BEGIN} and ${END}`);
-  writeFileSync(path, `${text.slice(0, begin)}${BEGIN}\n\n${summary(results)}\n\n${text.slice(end)}`);
+  writeFileSync(
+    path,
+    `${text.slice(0, begin)}${BEGIN}\n\n${summary(results, { isShort: true })}\n\n${text.slice(end)}`,
+  );
   writeFileSync(join(directory, 'comparison.svg'), chart(results));
 }

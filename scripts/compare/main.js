@@ -1,4 +1,18 @@
-/** Runs the comparison. Exit codes: 0 all messages were delivered; 1 a turn has failed or a server is missing; 2 invalid options. */
+/**
+ * Runs the comparison. Exit codes: 0 all messages were delivered; 1 a turn has failed or a server is missing; 2 invalid options.
+ *
+ * - Each turn starts new servers with empty data. In private chats, Hongyan stores enough messages to flush and merge tables.
+ * - In a group, one member sends a burst of messages, and the next burst when all members have them. The cost of a delivery depends
+ *   mostly on how many messages a server writes to a socket at once. Bursts give all servers the same number.
+ * - CPU time is that of the server's processes until they are idle and the search index is complete. The kernel's threads for the disk
+ *   are not counted.
+ * - Hongyan has its default settings, without rate limits. Its clients do not ask for delivery receipts. Its polling clients put acks
+ *   and messages into their polls, as the SDK does.
+ * - The echo server has Hongyan's WebSocket library, runtime and allocator, TCP_NODELAY, and a read buffer of 4 KiB. It writes each echo
+ *   at once, or all that are ready together. An echo needs one socket write, and a relayed message needs two.
+ * - NATS has its default settings. It acknowledges each message with +OK, or through JetStream. Its receivers acknowledge nothing.
+ * - mosquitto has TCP_NODELAY and no limits on queued messages. Its receivers acknowledge each message.
+ */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -64,21 +64,29 @@ function rateCells(row, server) {
   ];
 }
 
-/** @param {Results} results @returns {string} the figures, as `docs/performance.md` has them */
-export function summary(results) {
+/** The columns of the table of rates, and those of them that the documentation has. */
+const RATE_HEAD = [
+  'load',
+  'server',
+  'deliveries per second',
+  'CPU per delivery, µs',
+  'of that after the load',
+  'until delivered, ms',
+  'generator busy',
+  "Hongyan's rate to it",
+  "Hongyan's CPU to it",
+];
+const SHORT_COLUMNS = [0, 1, 2, 3, 8];
+
+/** @param {Results} results @param {{isShort?: boolean}} [form] the documentation has the short one @returns {string} the figures */
+export function summary(results, { isShort = false } = {}) {
   const all = RowResults.all(results);
   const { memory, ack, fsync } = FIGURES;
   const rates = lines(all, 'rate', rateCells);
-  const head = [
-    'deliveries per second',
-    'CPU per delivery, µs',
-    'of that after the load',
-    'until delivered, ms',
-    'generator busy',
-  ];
+  const columns = (/** @type {string[]} */ line) => (isShort ? SHORT_COLUMNS.map((index) => line[index]) : line);
   return [
     describe(results),
-    table(['load', 'server', ...head, "Hongyan's rate to it", "Hongyan's CPU to it"], rates),
+    table(columns(RATE_HEAD), rates.map(columns)),
     rates.some((line) => line[2].endsWith('†'))
       ? '† The load generator is saturated, or busier than the server. The server can do more.'
       : '',
