@@ -42,6 +42,25 @@ pub(crate) fn decode(list: &[u8], documents: u32, each: impl FnMut(DocumentId)) 
     Differences { rest: list, id: 0 }.for_each(each);
 }
 
+/// Keeps those of the ascending `ids` that are in an encoded list.
+pub(crate) fn retain(ids: &mut Vec<DocumentId>, list: &[u8], documents: u32) {
+    if list.len() == bitmap_len(documents) {
+        return ids.retain(|id| has_bit(list, *id));
+    }
+    let mut listed = Differences { rest: list, id: 0 };
+    let mut next = listed.next();
+    ids.retain(|id| {
+        if next.is_some_and(|next| next < *id) {
+            next = listed.seek(*id);
+        }
+        next == Some(*id)
+    });
+}
+
+fn has_bit(bitmap: &[u8], id: DocumentId) -> bool {
+    bitmap.get(id as usize / 8).is_some_and(|byte| byte >> (id % 8) & 1 == 1)
+}
+
 /// The ids of a list that is stored as differences.
 struct Differences<'a> {
     rest: &'a [u8],
@@ -135,33 +154,8 @@ impl Bitmap {
         &self.0
     }
 
-    /// Keeps only the documents of an encoded list. This is fastest if the set has few.
-    pub fn keep(&mut self, list: &[u8]) {
-        if list.len() == self.0.len() {
-            return self.0.iter_mut().zip(list).for_each(|(byte, other)| *byte &= other);
-        }
-        let mut listed = Differences { rest: list, id: 0 };
-        let mut next = listed.next();
-        for id in self.ids() {
-            if next.is_some_and(|next| next < id) {
-                next = listed.seek(id);
-            }
-            if next != Some(id) {
-                self.0[id as usize / 8] &= !(1 << (id % 8));
-            }
-        }
-    }
-
-    pub fn intersect(&mut self, other: &Self) {
-        self.keep(&other.0);
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.0.iter().fold(0, |all, byte| all | byte) == 0
-    }
-
     pub fn contains(&self, id: DocumentId) -> bool {
-        self.0.get(id as usize / 8).is_some_and(|byte| byte >> (id % 8) & 1 == 1)
+        has_bit(&self.0, id)
     }
 
     pub fn ids(&self) -> Vec<DocumentId> {
@@ -179,11 +173,10 @@ mod tests {
     proptest! {
         #[test]
         fn a_set_keeps_exactly_the_ids_of_a_list(own in btree_set(0..4_000_u32, 0..300), listed in btree_set(0..4_000_u32, 0..600)) {
-            let (mut set, mut list) = (Bitmap::empty(4_000), Vec::new());
-            own.iter().for_each(|id| set.insert(*id));
+            let (mut ids, mut list) = (Vec::from_iter(own.clone()), Vec::new());
             encode(&Vec::from_iter(listed.clone()), 4_000, &mut list);
-            set.keep(&list);
-            assert_eq!(set.ids(), Vec::from_iter(&own & &listed));
+            retain(&mut ids, &list, 4_000);
+            assert_eq!(ids, Vec::from_iter(&own & &listed));
         }
     }
 }

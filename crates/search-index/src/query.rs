@@ -10,8 +10,8 @@ use std::ops::RangeInclusive;
 
 /// Only this many terms of the words are looked up in each document: the rarest ones.
 const MAX_TERMS: usize = 16;
-/// With this many scopes, they are ignored if few documents meet the other conditions.
-const MANY_SCOPES: usize = 8;
+/// Looking up a scope takes as long as decoding this many bytes of a list. The cheaper one is done first.
+const BYTES_PER_SCOPE: usize = 256;
 /// Looking up this many scopes takes as long as the caller needs to check a candidate.
 const SCOPES_PER_CANDIDATE: usize = 8;
 
@@ -92,6 +92,11 @@ impl Part {
 /// A candidate is in one of these lists.
 type Condition = Vec<List>;
 
+/// The size of its lists in bytes.
+fn size(condition: &Condition) -> usize {
+    condition.iter().map(List::len).sum()
+}
+
 /// The conditions of the words and keys, the most selective one first.
 fn conditions(reader: &mut Reader<'_>, query: &Query) -> Result<Vec<Condition>> {
     let mut lists = Vec::new();
@@ -106,7 +111,7 @@ fn conditions(reader: &mut Reader<'_>, query: &Query) -> Result<Vec<Condition>> 
         let lists = keys.iter().filter_map(|key| reader.find(terms::of_key(*key)).transpose());
         conditions.push(lists.collect::<Result<_>>()?);
     }
-    conditions.sort_by_key(|lists| lists.iter().map(List::len).sum::<usize>());
+    conditions.sort_by_key(size);
     Ok(conditions)
 }
 
@@ -119,13 +124,14 @@ fn meeting(reader: &mut Reader<'_>, condition: &Condition) -> Result<Bitmap> {
     Ok(found)
 }
 
-/// Removes the documents that fail a condition.
-fn restrict(reader: &mut Reader<'_>, found: &mut Bitmap, conditions: &[Condition]) -> Result<()> {
+/// Removes the documents that fail a condition from ascending `ids`.
+fn restrict(reader: &mut Reader<'_>, ids: &mut Vec<DocumentId>, conditions: &[Condition]) -> Result<()> {
+    let documents = reader.layout.documents;
     for condition in conditions {
         match &condition[..] {
-            _ if found.is_empty() => break,
-            [list] => found.keep(reader.list(list.clone())?),
-            _ => found.intersect(&meeting(reader, condition)?),
+            _ if ids.is_empty() => break,
+            [list] => lists::retain(ids, reader.list(list.clone())?, documents),
+            _ => lists::retain(ids, meeting(reader, condition)?.as_list(), documents),
         }
     }
     Ok(())
@@ -142,21 +148,22 @@ fn matching<'a>(
 ) -> Result<Matching<'a>> {
     match conditions {
         [first, ..] if first.is_empty() => Ok(Vec::new()),
-        [first, others @ ..] if scopes.len() >= MANY_SCOPES => {
-            let mut met = meeting(reader, first)?;
-            restrict(reader, &mut met, others)?;
-            let ids = met.ids();
-            if ids.len() < scopes.len() / SCOPES_PER_CANDIDATE {
+        [first, others @ ..] if size(first) < scopes.len() * BYTES_PER_SCOPE => {
+            let mut ids = meeting(reader, first)?.ids();
+            restrict(reader, &mut ids, others)?;
+            if ids.len() <= scopes.len() / SCOPES_PER_CANDIDATE {
                 return Ok(ids.into_iter().map(|id| (id, &reader.layout.at)).collect());
             }
-            Ok(InScopes::read(reader, scopes)?.among(&met))
+            Ok(InScopes::read(reader, scopes)?.among(&ids))
         }
         _ => {
             let scoped = InScopes::read(reader, scopes)?;
-            let mut met = scoped.always.clone();
-            scoped.sometimes.iter().for_each(|(id, _)| met.insert(*id));
-            restrict(reader, &mut met, conditions)?;
-            Ok(scoped.among(&met))
+            let mut all = scoped.always.clone();
+            scoped.sometimes.iter().for_each(|(id, _)| all.insert(*id));
+
+            let mut ids = all.ids();
+            restrict(reader, &mut ids, conditions)?;
+            Ok(scoped.among(&ids))
         }
     }
 }
@@ -187,11 +194,11 @@ impl<'a> InScopes<'a> {
         Ok(this)
     }
 
-    fn among(self, met: &Bitmap) -> Matching<'a> {
-        let Self { at, mut always, sometimes: mut found } = self;
-        always.intersect(met);
-        found.retain(|(id, _)| met.contains(*id));
-        found.extend(always.ids().into_iter().map(|id| (id, at)));
+    /// Those of the ascending `ids` that are in a scope.
+    fn among(self, ids: &[DocumentId]) -> Matching<'a> {
+        let Self { at, always, sometimes: mut found } = self;
+        found.retain(|(id, _)| ids.binary_search(id).is_ok());
+        found.extend(ids.iter().filter(|id| always.contains(**id)).map(|id| (*id, at)));
         found.sort_by_key(|(id, _)| *id);
         found
     }

@@ -23,6 +23,11 @@ function sizeOf(directory) {
   return paths.reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.blocks ?? 0) * 512, 0);
 }
 
+/** Waits until a node serves users. @param {{admin: string}} node */
+export async function ready(node) {
+  while (!(await fetch(`${node.admin}/readyz`)).ok) await sleep(20);
+}
+
 export class Installation {
   node = createNode();
   /** @type {(() => Promise<void>)[]} */
@@ -111,6 +116,7 @@ export class Installation {
     node.environment = { ...usual, ...variables };
     const began = performance.now();
     await node.start().finally(() => (node.environment = usual));
+    await ready(node);
     const seconds = (performance.now() - began) / 1000;
     lowerPriority(node.process.pid);
     return seconds;

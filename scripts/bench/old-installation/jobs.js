@@ -16,7 +16,7 @@ import {
   sendFrame,
 } from '../support/api-load.js';
 import { startChat } from './chat.js';
-import { APP, NODE } from './installation.js';
+import { APP, NODE, ready } from './installation.js';
 
 const RECALLS = 10;
 const HALF_A_YEAR = 182 * 86_400_000;
@@ -27,6 +27,7 @@ const LINKED = { [NODE]: { meshPort: await freePort() }, new: { meshPort: await 
  * @typedef {object} Job
  * @property {(installation: Installation) => Promise<unknown>} run
  * @property {(installation: Installation) => Promise<unknown>} [prepare]
+ * @property {(installation: Installation) => Promise<unknown>} [finish]
  * @property {(installation: Installation) => Record<string, string>} [variables] with which the node starts the job by itself
  * @property {boolean} [readsAll] whether it reads the whole log, so that one round is enough
  * @property {boolean} [needsFiles] whether it needs the embedded store
@@ -76,14 +77,20 @@ function link({ node }, name) {
 async function addNode(installation) {
   const node = createNode();
   Object.assign(node.environment, link(installation, 'new'));
-  const isReady = async () => (await fetch(`${node.admin}/readyz`)).ok;
   try {
     await node.start();
     lowerPriority(node.process.pid);
-    while (!(await isReady())) await sleep(200);
+    await ready(node);
   } finally {
     await node.remove();
   }
+}
+
+/** Otherwise, each later purge would wait for the new node. @param {Installation} installation */
+async function forgetNode(installation) {
+  const isLinked = async () => (await metric(installation.node, 'hongyan_mesh_links')) > 0;
+  while (await isLinked()) await sleep(200);
+  await installation.command('forget', 'new');
 }
 
 /** Measures a start with empty journals. Replaying them takes a time that does not depend on the size of the store. @param {Installation} installation */
@@ -125,6 +132,7 @@ export const JOBS = {
       return link(installation, NODE);
     },
     run: addNode,
+    finish: forgetNode,
     readsAll: true,
     needsFiles: true,
   },
@@ -168,6 +176,7 @@ export async function measureJob(installation, job, { rate, seconds }) {
   const took = (performance.now() - began) / 1000;
   const during = [0, ...chat.stop()];
   const bytes = installation.written() - written - bytesPerSecond * took;
+  await job.finish?.(installation);
   rmSync(backups(installation), { recursive: true });
   return {
     seconds: took,

@@ -9,14 +9,13 @@ use hongyan_core::{
     read::{self, Direction, View},
     store::{Result, StoreError},
 };
-use hongyan_hub::Hub;
 use std::sync::Arc;
 
 /// A search for a message ends after this many items of the log.
 pub(super) const SEARCHED: usize = 1_000_000;
 /// Maximum number of conversations that are searched for an imported message.
 const RECEIVERS: usize = 1_000;
-const STEP: usize = 1_000;
+const STEP: usize = 2_000;
 
 /// Most conversations in which one id is described.
 pub(super) const MAX_FOUND: usize = 20;
@@ -30,12 +29,7 @@ pub(crate) struct Found {
 }
 
 /// Searches the log from the time in the id on.
-pub(crate) async fn find(hub: &Hub, id: MessageId) -> Result<Found> {
-    let reading = hub.clone();
-    hub.read(move |view| search(&reading, view, id)).await
-}
-
-fn search(hub: &Hub, view: View<'_>, id: MessageId) -> Result<Found> {
+pub(crate) fn find(view: View<'_>, id: MessageId) -> Result<Found> {
     let imported = id.old_id().map(|old_id| read::imported_anywhere(view, old_id, RECEIVERS)).transpose()?;
     if let Some(item) = imported.into_iter().flatten().find(|item| item.concerned().message == id) {
         return Ok(Found { messages: vec![item], is_cut: false });
@@ -43,7 +37,7 @@ fn search(hub: &Hub, view: View<'_>, id: MessageId) -> Result<Found> {
     let mut after = view.last_checkpoint(|checkpoint| checkpoint.at < id.time().minus(2 * MAX_ID_AHEAD))?.seq;
     let (mut found, mut count) = (Found::default(), 0);
     while count < SEARCHED {
-        let page = hub.give_way(|| view.store.log(after, view.end.seq, STEP, 4 << 20))?;
+        let page = view.store.log(after, view.end.seq, STEP, 4 << 20)?;
         let Some((last, _)) = page.last() else { return Ok(found) };
         (after, count) = (*last, count + page.len());
         for (_, item) in

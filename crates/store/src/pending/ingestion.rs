@@ -130,6 +130,16 @@ impl Ingester {
         Ok(())
     }
 
+    /// Starts an ingestion before the active buffer is full, unless that has few rows.
+    pub(crate) fn start_early(&mut self) -> fjall::Result<()> {
+        if self.thread.is_none() && self.pending.is_active_large() { self.start() } else { Ok(()) }
+    }
+
+    /// Whether an ingestion runs, or has left records that are not deleted yet.
+    pub(crate) fn is_at_work(&self) -> bool {
+        self.thread.is_some() || self.obsolete().next().is_some()
+    }
+
     /// Seals the active buffer, and ingests it on a new thread.
     pub(crate) fn start(&mut self) -> fjall::Result<()> {
         let sealed = self.pending.seal();

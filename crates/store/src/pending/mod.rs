@@ -108,6 +108,12 @@ impl Pending {
         self.buffers.read().active.bytes() >= self.size
     }
 
+    /// Whether the active buffer has an eighth of its size. One that a start has restored needs a new batch first.
+    fn is_active_large(&self) -> bool {
+        let active = &self.buffers.read().active;
+        active.bytes() >= self.size / 8 && active.last().seq > 0
+    }
+
     /// Replaces the active buffer with an empty one. The previous sealed buffer must have been released.
     fn seal(&self) -> Arc<Buffer> {
         let mut buffers = self.buffers.write();

@@ -51,6 +51,8 @@ const IDLE_PAD: usize = 1 << 20;
 const BUSY_PAD: usize = 128 << 10;
 /// Longest wait for the engine to delete files. Running reads keep them.
 const WAIT: Duration = Duration::from_secs(120);
+/// Longest wait for the deletion of redo records. A purge is only slower without it.
+const SHRINK_TIME: Duration = Duration::from_secs(2);
 
 /// The store at the beginning of a purge.
 #[derive(Clone, Copy)]
@@ -89,6 +91,7 @@ impl Embedded {
         };
         self.space.check(largest + 2 * JOURNAL, Purpose::Store)?;
 
+        self.shrink_meta()?;
         let beginning = self.beginning();
         let journals = self.journals().map_err(io_error(&self.path))?;
         let journals: Vec<_> =
@@ -109,6 +112,25 @@ impl Embedded {
             disk::remove(&self.path.join(SNAPSHOTS)).map_err(io_error(&self.path))?;
         }
         self.set_purged(&contents, beginning.batch)
+    }
+
+    /// Moves the pending rows to tables, so that `meta` loses their redo records. The engine rewrites `meta` several times during a
+    /// purge, and commits wait while it syncs a large table.
+    fn shrink_meta(&self) -> Result<()> {
+        let mut writer = self.writer.lock();
+        if let Err(error) = writer.ingester.start_early() {
+            writer.fail();
+            return Err(self.write_error(error));
+        }
+        drop(writer);
+
+        let began = Instant::now();
+        while began.elapsed() < SHRINK_TIME && self.writer.lock().ingester.is_at_work() {
+            // Each commit deletes some records.
+            self.pad(0)?;
+            std::thread::sleep(Duration::from_millis(1));
+        }
+        Ok(())
     }
 
     /// The files of all keyspaces that are no current tables.
