@@ -11,6 +11,7 @@ import {
   lowerPriority,
   memory,
   messageId,
+  metric,
   openSession,
   percentile,
   sendFrame,
