@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { describe, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
+import { ulidTime } from '../../sdk/js/ulid.js';
 import { needs } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { history } from './support/backend.js';
@@ -58,7 +59,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
           ...['first', 'second', 'third'].map((words) => line(words, NOW - 400 * DAY)),
           line('MARK-recalled', NOW - DAY),
           line('undelivered', NOW - DAY, { isForbidden: 'true' }),
-          line('after the live one', Date.now() + 1),
+          line('after the live one', Math.max(Date.now(), ulidTime(live.id)) + 1),
           line('for cy', NOW - DAY, { targetId: 'cy' }),
           line('notice', NOW - 2 * DAY, { fromUserId: 'shop', targetType: 6 }),
           line('early', NOW - 9 * DAY, inGroup('club')),

@@ -13,6 +13,8 @@ use std::collections::BTreeMap;
 
 /// Maximum size of the items that [`compact`] reads at a time, in bytes.
 const BYTES: usize = 4 << 20;
+/// A step of [`compact`] covers at most this many positions for each fact of its limit, because a store may have to read them all.
+const POSITIONS_PER_FACT: Seq = 16;
 
 /// Deletes items other than facts that were accepted before `before`, but stored much later: after a partition, or on a node that
 /// has copied the log of others. Stops after about `limit` items, or at one beyond the position `upto`. Returns whether there may be more.
@@ -63,7 +65,7 @@ pub fn expired_before(store: &dyn Store) -> Result<Timestamp> {
     Ok(Timestamp(store.notes_of(&[Note::expired()])?.pop().flatten().unwrap_or_default()))
 }
 
-/// Deletes superseded facts. Reads the next `limit` items of those that were stored before `before`. Returns whether there are more.
+/// Deletes superseded facts. Reads up to `limit` further facts of those that were stored before `before`. Returns whether there are more.
 ///
 /// A fact that is still valid when it is read gets a note, by which it is found when its successor is read.
 ///
@@ -78,8 +80,9 @@ pub fn compact(store: &dyn Store, before: Timestamp, limit: usize) -> Result<boo
     let (mut upto, mut page) = (end.seq, Vec::new());
     let known = store.checkpoint(after)?.vector;
     if end.vector.items().any(|id| id.series.facts && !known.covers(id)) {
-        page = store.log_of_facts(after, end.seq, limit, BYTES)?;
-        upto = page.last().map_or(end.seq, |(seq, _)| *seq);
+        upto = upto.min(after.saturating_add((limit as Seq).saturating_mul(POSITIONS_PER_FACT)));
+        page = store.log_of_facts(after, upto, limit, BYTES)?;
+        upto = page.last().map_or(upto, |(seq, _)| *seq);
     }
     let facts: Vec<(Seq, &FactKey, &Item)> = page
         .iter()

@@ -212,9 +212,22 @@ pub trait Store: Send + Sync {
     /// makes the total size exceed `bytes`.
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>>;
 
-    /// Like [`Self::log`], for a caller that needs only facts. A store may omit the other items.
-    fn log_of_facts(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
-        self.log(after, upto, limit, bytes)
+    /// Like [`Self::log`], but only facts are returned and counted. By default, this reads the other items of the range, too.
+    fn log_of_facts(&self, mut after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
+        let (mut facts, mut total) = (Vec::new(), 0);
+        loop {
+            let page = self.log(after, upto, limit, bytes)?;
+            let Some((last, _)) = page.last() else { return Ok(facts) };
+            after = *last;
+
+            for (seq, item) in page.into_iter().filter(|(_, item)| item.id.series.facts) {
+                total += item.bytes().len();
+                facts.push((seq, item));
+                if facts.len() == limit || total > bytes {
+                    return Ok(facts);
+                }
+            }
+        }
     }
 
     /// The items at these positions, unless they were deleted.

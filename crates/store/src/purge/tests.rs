@@ -184,7 +184,7 @@ fn only_the_tables_with_recalled_messages_are_written_again() {
 }
 
 #[test]
-fn superseded_facts_are_found_without_reading_the_messages_between_them() {
+fn the_messages_between_facts_do_not_count_for_a_step_of_their_compaction() {
     let mut chat = Chat::new();
     for name in ["old", "new"] {
         let key = FactKey::Name(UserKey::new("app", "ann").unwrap());
@@ -195,7 +195,7 @@ fn superseded_facts_are_found_without_reading_the_messages_between_them() {
     chat.recall(0);
     chat.store.write_checkpoint(Timestamp::from_millis(chat.now)).unwrap();
 
-    let steps = (1..).find(|_| !compact(&chat.store, Timestamp::MAX, 2).unwrap());
+    let steps = (1..).find(|_| !compact(&chat.store, Timestamp::MAX, 20).unwrap());
     assert_eq!(steps, Some(2));
     let is_stored = chat.store.items(&[1, 102]).unwrap().into_iter().map(|item| item.is_some());
     assert_eq!(Vec::from_iter(is_stored), [false, true]);

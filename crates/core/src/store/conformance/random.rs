@@ -132,6 +132,7 @@ fn compare(random: &mut Random, store: &dyn Store, memory: &MemoryStore) {
     }
     same!(
         |store: &dyn Store| store.log(after, upto, limit, bytes),
+        |store: &dyn Store| store.log_of_facts(after, upto, limit, bytes),
         |store: &dyn Store| store.items(&seqs),
         |store: &dyn Store| store.checkpoint(after),
         |store: &dyn Store| store.inbox(UserId::of(&key), after, upto, limit),
