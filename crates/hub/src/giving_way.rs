@@ -6,14 +6,16 @@
 use crate::Hub;
 use std::time::{Duration, Instant};
 
-/// Chat is busy while it has more new items or sent frames per second.
+/// Chat is busy above either of these rates: new items per second, and frames sent per second.
 const BUSY_ITEMS: f64 = 500.0;
 const BUSY_FRAMES: f64 = 5_000.0;
-/// The share of the node's cores that a caller of [`Hub::give_way`] gets then.
+/// The share of the node's cores that a caller of [`Hub::give_way`] gets while chat is busy.
 const SHARE: f64 = 0.2;
+/// Its longest pause. A slower step has waited for the disk or the database.
+const MAX_PAUSE: Duration = Duration::from_secs(1);
 /// Shortest time over which the rates are measured.
 const SAMPLE: Duration = Duration::from_millis(50);
-/// Chat counts as busy for this long after the last such measurement.
+/// Chat counts as busy for this long after its rate has dropped.
 const LINGER: Duration = Duration::from_secs(1);
 
 /// The counters of chat at some time.
@@ -57,7 +59,7 @@ impl Load {
 }
 
 impl Hub {
-    /// The pause after a step of work, with which that work gets a `share` of the node's cores. Zero unless chat is busy.
+    /// Returns how long a job has to pause after `work` to use only a `share` of the node's cores. Zero unless chat is busy.
     #[must_use]
     pub fn pause_after(&self, work: Duration, share: f64) -> Duration {
         let now = Sample { at: Instant::now(), items: self.end(), frames: self.metrics().frames_sent.get() };
@@ -68,7 +70,7 @@ impl Hub {
     pub fn give_way<T>(&self, step: impl FnOnce() -> T) -> T {
         let began = Instant::now();
         let result = step();
-        std::thread::sleep(self.pause_after(began.elapsed(), SHARE));
+        std::thread::sleep(self.pause_after(began.elapsed(), SHARE).min(MAX_PAUSE));
         result
     }
 }

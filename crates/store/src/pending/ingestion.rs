@@ -135,7 +135,7 @@ impl Ingester {
         if self.thread.is_none() && self.pending.is_active_large() { self.start() } else { Ok(()) }
     }
 
-    /// Whether an ingestion runs, or has left records that are not deleted yet.
+    /// Whether an ingestion is running, or obsolete redo records still have to be deleted.
     pub(crate) fn is_at_work(&self) -> bool {
         self.thread.is_some() || self.obsolete().next().is_some()
     }

@@ -23,6 +23,8 @@ const NEWEST: usize = 4;
 /// Rows of a merge between two pauses, and the length of a pause as a multiple of their time.
 const ROWS_PER_STEP: u64 = 512;
 const PAUSE_FACTOR: u32 = 2;
+/// Longest pause. A slower step has waited for the disk.
+const MAX_PAUSE: Duration = Duration::from_millis(50);
 
 /// Makes a merge pause while others commit. It does not pause while a memtable waits, because the merge may be what it waits for.
 pub(super) struct Pauses {
@@ -53,7 +55,7 @@ impl Pauses {
 
         let has_commits = std::mem::replace(&mut self.seqno, self.db.visible_seqno()) != self.seqno;
         if has_commits && self.keyspaces.iter().all(|keyspace| keyspace.sealed_memtable_count() == 0) {
-            thread::sleep(self.step_began.elapsed() * PAUSE_FACTOR);
+            thread::sleep(MAX_PAUSE.min(self.step_began.elapsed() * PAUSE_FACTOR));
         }
         self.step_began = Instant::now();
     }
