@@ -114,7 +114,11 @@ for (const [number, sdk] of SDKS.filter(({ polling }) => !polling).entries()) {
             ann.send({ kind, target, type, content, mentioned: true, stored: true, counted: true, status: false }),
           ),
         );
-        await ann.send(text(`${round} flag ${kind}`, target, { kind, mentioned: true }));
+        const flag = `${round} flag ${kind}`;
+        await ann.send(text(flag, target, { kind, mentioned: true }));
+        // The ids of a burst run ahead of the clock. Only a client that has received it is sure to choose a later id.
+        const isFlag = ([name, m]) => name === 'message' && m.target === target && m.content.content === flag;
+        if (kind === GROUP) await until(() => cy.log.some(isFlag), 'cy has the odd messages');
         await cy.send(
           text('', target, { kind, mentioned: true, content: { content: `${round} ${kind}`, mentionedInfo } }),
         );

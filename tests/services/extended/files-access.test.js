@@ -33,7 +33,8 @@ describe('access to files', { concurrency: true }, () => {
     await until(() => stored(west) === 0);
 
     const waiting = beginForm(west, Buffer.alloc(6 * MIB), stranger);
-    await until(() => stored(west) > 5 * MIB);
+    // Otherwise, the rest of this form could be what exceeds the budget.
+    await until(() => stored(west) === 6 * MIB);
     assert.equal((await beginForm(west, Buffer.alloc(4 * MIB), stranger).finish('none')).code, 'busy');
     const { url } = await beginForm(west, large).finish(token);
     await assertContent(url, large);
