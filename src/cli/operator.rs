@@ -158,11 +158,28 @@ pub(super) fn post_to(
     response.with_context(|| unreachable(address))
 }
 
+/// Sends a request to the node of the data directory.
+fn ask(
+    config: &Config,
+    timeout: Option<Duration>,
+    path: &str,
+    form: &[(&str, &str)],
+) -> anyhow::Result<http::Response> {
+    post(&access(config)?, timeout, path, form).map_err(|error| {
+        let why = if http::was_connected(&error) {
+            "the command is incomplete, because the node has not answered. Check that it runs, and try again"
+                .into()
+        } else {
+            no_node(config)
+        };
+        anyhow::Error::new(error).context(why)
+    })
+}
+
 /// Runs one of the commands that return text.
 pub(super) fn command(config: &Config, name: &str, form: &[(&str, Option<&str>)]) -> anyhow::Result<String> {
     let form: Vec<_> = form.iter().filter_map(|(name, value)| Some((*name, (*value)?))).collect();
-    let response =
-        post(&access(config)?, None, &format!("/commands/{name}"), &form).with_context(|| no_node(config))?;
+    let response = ask(config, None, &format!("/commands/{name}"), &form)?;
     match response.status {
         200 => Ok(response.body),
         409 => bail!("{}", response.body),
@@ -182,8 +199,7 @@ fn run_within(
     arguments: &Value,
 ) -> anyhow::Result<Value> {
     let (path, arguments) = (format!("/operations/{name}"), arguments.to_string());
-    let response = post(&access(config)?, timeout, &path, &[("arguments", &arguments)])
-        .with_context(|| no_node(config))?;
+    let response = ask(config, timeout, &path, &[("arguments", &arguments)])?;
     if response.status == 200 {
         return serde_json::from_str(&response.body).context("the node's response is invalid");
     }

@@ -9,6 +9,7 @@ use clap::{Args, Subcommand};
 use hongyan_config::Config;
 use hongyan_support::hints;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 /// A user.
 #[derive(Debug, Args)]
@@ -143,9 +144,8 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
     };
     (arguments["app"], arguments["user"]) = (json!(which.app), json!(which.user));
     let result = operator::run(config, name, &arguments)?;
-    let away: Vec<_> = rows(&result["unreachable"]).iter().map(text).collect();
-    if note.is_some() && !away.is_empty() {
-        eprintln!("Warning: these nodes get the change only when they are linked again: {}", away.join(", "));
+    if note.is_some() {
+        warn_of_absent(&absent(&result), "these nodes get the change only when they are linked again");
     }
     which.form.one(&result, || match note {
         Some(note) => {
@@ -205,27 +205,40 @@ fn describe(shown: &Value) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-fn form(which: &Which, force: bool) -> Vec<(&'static str, Option<&str>)> {
-    vec![("user", Some(&which.user)), ("app", which.app.as_deref()), ("force", force.then_some("1"))]
+/// Prints a warning with the names of the nodes that are not linked, if there are any.
+fn warn_of_absent(nodes: &BTreeSet<String>, warning: &str) {
+    if !nodes.is_empty() {
+        eprintln!("Warning: {warning}: {}", Vec::from_iter(nodes.iter().map(String::as_str)).join(", "));
+    }
+}
+
+fn absent(result: &Value) -> BTreeSet<String> {
+    rows(&result["unreachable"]).iter().map(text).collect()
 }
 
 fn erase(which: &Which, force: bool, config: &Config) -> anyhow::Result<()> {
-    operator::command(config, "erase", &form(which, force))?;
+    let arguments = json!({ "app": which.app, "user": which.user, "force": force });
+    let result = operator::run(config, "users.erase", &arguments)?;
+    warn_of_absent(&absent(&result), "erase the user again when these nodes are linked again");
+
     let done =
         "The user is erased. To remove the content from the files of all nodes now, run: hongyan purge";
     which.form.one(&json!({ "erased": which.user }), || hints::adapt(done).into())
 }
 
 fn export(which: &Which, force: bool, config: &Config) -> anyhow::Result<()> {
-    let mut page = String::new();
+    let mut arguments = json!({ "app": which.app, "user": which.user, "force": force, "lines": true });
+    let mut away = BTreeSet::new();
     loop {
-        let response =
-            operator::command(config, "export", &[form(which, force), vec![("page", Some(&page))]].concat())?;
-        let mut lines = response.split('\n');
-        page = lines.next().unwrap_or_default().to_owned();
-        lines.try_for_each(output::line)?;
-        if page.is_empty() {
-            return Ok(());
+        let mut page = operator::run(config, "users.export", &arguments)?;
+        rows(&page["items"]).iter().filter_map(Value::as_str).try_for_each(output::line)?;
+        away.extend(absent(&page));
+        if page["next"].is_null() {
+            break;
         }
+        arguments["after"] = page["next"].take();
     }
+
+    warn_of_absent(&away, "the export can lack data of these nodes, which are not linked");
+    Ok(())
 }

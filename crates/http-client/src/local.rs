@@ -1,5 +1,6 @@
 //! Blocking HTTP requests to a node on this machine, for commands and the load generator.
 
+use crate::Error;
 use bytes::Bytes;
 use http::{Request, header, request};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
@@ -11,8 +12,8 @@ use std::{
 };
 
 const TIMEOUT: Duration = Duration::from_secs(5);
-/// Largest response in bytes.
-const MAX_RESPONSE: usize = 1 << 20;
+/// Largest response in bytes. A page of an export has several megabytes.
+const MAX_RESPONSE: usize = 256 << 20;
 
 /// A response.
 #[derive(Debug)]
@@ -107,6 +108,12 @@ fn send_within(timeout: Option<Duration>, request: request::Builder, body: Bytes
         .map_err(io::Error::other)?;
     let body = String::from_utf8_lossy(response.body()).into_owned();
     Ok(Response { status: response.status().as_u16(), body })
+}
+
+/// Whether a request has failed after the connection was made, so that the server may have received it.
+pub fn was_connected(error: &io::Error) -> bool {
+    let error = error.get_ref().and_then(|error| error.downcast_ref::<Error>());
+    matches!(error, Some(Error::Timeout(_) | Error::TooLarge(_) | Error::Transport(_)))
 }
 
 /// Encodes a value of an `application/x-www-form-urlencoded` body.

@@ -21,6 +21,8 @@ pub enum Service {
     DamagedStore = 6,
     /// Whether a damaged node can be refilled from this one.
     VouchForHealing = 7,
+    /// Finishes the erasures of a node, before any node purges.
+    PreparePurge = 8,
     /// Reports sessions to the node that sends the webhook `presence`.
     PresenceReport = 10,
     /// Sends one event of the webhook `presence`.

@@ -55,6 +55,11 @@ impl Pace {
     /// [`io::ErrorKind::Interrupted`] if the work was stopped.
     pub fn rest(&self, bytes: u64, began: Instant) -> io::Result<()> {
         std::thread::sleep(self.count(bytes, began));
+        self.check()
+    }
+
+    /// Fails with [`io::ErrorKind::Interrupted`] if the work was stopped.
+    pub fn check(&self) -> io::Result<()> {
         if self.is_stopped.load(Relaxed) { Err(io::ErrorKind::Interrupted.into()) } else { Ok(()) }
     }
 }

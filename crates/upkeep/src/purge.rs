@@ -14,11 +14,13 @@ use hongyan_core::{
     store::{Change, Note, Result as StoreResult, Store, compact, forget_attributes},
 };
 use hongyan_hub::{jobs::PeriodicJob, peer_calls::Service};
+use hongyan_support::pace::Pace;
 use std::{sync::Arc, time::Duration};
 use tokio::sync::Mutex;
 
 const LOG: &str = "hongyan::node::purge";
 const SERVICE: Service = Service::Purge;
+const PREPARE: Service = Service::PreparePurge;
 /// Longest duration of a purge on another node.
 const TIMEOUT: Duration = hongyan_core::time::DAY;
 /// Superseded facts stay in a shared store for this long, until the other nodes have read them.
@@ -50,6 +52,7 @@ fn purge_store(
     now: Timestamp,
     expired: Option<Expired>,
     everywhere: Option<&Vector>,
+    pace: &Pace,
 ) -> StoreResult<()> {
     let store = &*storage.store();
     store.write_checkpoint(now)?;
@@ -65,7 +68,7 @@ fn purge_store(
 
     let mark = mark(store)?;
     if let Some(files) = storage.embedded() {
-        files.purge()?;
+        files.purge(pace)?;
     }
     record(store, now, mark)
 }
@@ -97,7 +100,24 @@ impl Purge {
                 Some(this.finish(this.report().await).await)
             }
         });
+
+        let weak = Arc::downgrade(&this);
+        services.calls.answer(PREPARE, move |_, (): ()| {
+            let this = weak.upgrade();
+            async move { this?.prepare().await }
+        });
         this
+    }
+
+    /// Finishes the erasures, and lets the other nodes store the results. Removing a chatroom attribute writes its key, which would
+    /// otherwise reach nodes that have already purged. `None` if it fails, which the purge then reports.
+    async fn prepare(&self) -> Option<()> {
+        let hub = &self.services.hub;
+        if !hub.is_ready() {
+            return None;
+        }
+        self.services.api.erasure.sweep().await.ok()?;
+        hub.settle().await.map(drop)
     }
 
     async fn report(&self) -> Report {
@@ -126,9 +146,12 @@ impl Purge {
 
     /// Purges this node, then the linked ones. Returns a line for each node of the cluster, and whether all have succeeded.
     async fn everywhere(&self, name: &(dyn Fn(NodeId) -> String + Sync)) -> (Vec<String>, bool) {
-        let first = self.report().await;
-
         let calls = &self.services.calls;
+        let prepare = |node| calls.call::<_, Option<()>>(node, PREPARE, &(), TIMEOUT);
+        // A node of version 0.4 does not know this call.
+        join_all(calls.linked().into_iter().map(prepare)).await;
+
+        let first = self.report().await;
         let linked = calls.linked();
         let others = linked.iter().map(|node| calls.call::<_, Option<Report>>(*node, SERVICE, &(), TIMEOUT));
         let (own, answers) = tokio::join!(self.finish(first), join_all(others));
@@ -178,8 +201,10 @@ impl Purge {
         let expired = Expired::at(hub, now, &self.config.retention).await;
         let leap = expired.and_then(|_| hub.check_clock(now).err());
         let expired = expired.filter(|_| leap.is_none());
+        // The store makes its own pauses.
+        let (pace, _stop) = Pace::guarded(0);
         blocking(&self.storage, move |storage| {
-            anyhow::Ok(purge_store(&storage, now, expired, everywhere.as_ref())?)
+            anyhow::Ok(purge_store(&storage, now, expired, everywhere.as_ref(), &pace)?)
         })
         .await?;
         if let Some(leap) = leap {

@@ -1,6 +1,8 @@
 /** What the features beside chat keep of an erased user. */
 
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { text } from '../../../sdk/js/test/support/clients.js';
 import { until } from '../../support/wait.js';
@@ -116,4 +118,65 @@ describe('an erasure', { concurrency: true }, () => {
     await until(async () => (await west.command('purge')).code === 0 && (await east.command('purge')).code === 0);
     assert.deepEqual([marksBelow(east.data), marksBelow(west.data), (await download(again.url)).status], [[], [], 200]);
   });
+
+  test('warns of a node that is not linked, and so does an export', async (t) => {
+    const {
+      nodes: [east, west],
+    } = await start(t, { count: 2 });
+    await east.token('ann');
+    const commands = [['export'], ['erase', '--yes']].map((words) => [
+      'user',
+      ...words,
+      '--app',
+      'test',
+      '--user',
+      'ann',
+    ]);
+    for (const words of commands) assert.doesNotMatch(await succeeds(east, ...words), /Warning/);
+
+    // A node remembers the names that its status has shown.
+    await fetch(`${east.admin}/status`);
+    await west.stop('SIGTERM');
+    await until(async () => /Warning/.test(await succeeds(east, ...commands[0])));
+    for (const words of commands) assert.match(await succeeds(east, ...words), /Warning: .* linked.*: west\n/);
+  });
+
+  test('leaves no key of an attribute that a restored node brings back', async (t) => {
+    const {
+      nodes: [east, west],
+      directory,
+    } = await start(t, { count: 2 });
+    const backup = join(directory, 'backup');
+    await west.token('ann');
+    await west.backend.call('chatroom/entry/set', { chatroomId: 'live', userId: 'ann', key: 'MARK-key', value: 'x' });
+    await succeeds(west, 'backup', backup);
+    await until(() => marksBelow(east.data).includes('key'));
+    await east.backend.call('user/erase', { userId: 'ann' });
+    await succeeds(east, 'purge');
+
+    await west.stop();
+    rmSync(west.data, { recursive: true });
+    await succeeds(west, 'restore', backup);
+    await west.start();
+    await until(async () => (await east.command('purge')).code === 0);
+    assert.deepEqual([marksBelow(east.data), marksBelow(west.data)], [[], []]);
+  });
+});
+
+test('the command exports more messages than fit into a page', async (t) => {
+  const { node } = await start(t);
+  const words = Array.from({ length: 30 }, (_, n) => `${n} ${'"雁'.repeat(20_000)}`);
+  await node.token('ann');
+  for (const content of words) await node.backend.send('ann', 'bo', content);
+
+  const { code, text: output } = await node.command('user', 'export', '--app', 'test', '--user', 'ann');
+  assert.equal(code, 0, output.slice(-300));
+  const objects = output
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  assert.deepEqual(
+    objects.filter(({ type }) => type === 'message').map(({ content }) => content.content),
+    words,
+  );
 });

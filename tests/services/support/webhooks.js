@@ -165,7 +165,7 @@ class HookNode extends NodeProcess {
   command(...args) {
     let child;
     const result = new Promise((resolve) => {
-      child = execFile(this.program, [...this.#flags(), ...args], (error, out, err) =>
+      child = execFile(this.program, [...this.#flags(), ...args], { maxBuffer: 1 << 26 }, (error, out, err) =>
         resolve({ code: error?.code ?? 0, text: out + err }),
       );
     });

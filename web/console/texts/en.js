@@ -300,6 +300,8 @@ export const en = {
   'user.groups.all': 'This user has more groups. Show all',
   'user.data': 'Personal data',
   'user.data.text': 'For a person who asks for a copy of their data, or for its deletion.',
+  'user.data.unreachable':
+    'No answer from {nodes}. An export or an erasure can miss what the user has written there. Repeat it when the link is back.',
   'via.invitation': 'Invitation',
   'via.provider': 'Account',
   'via.device': 'Another device',

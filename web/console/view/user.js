@@ -63,7 +63,7 @@ export async function userView(view) {
       details.moreGroups && h('a', { href: view.href('groups', { user: user.id }) }, t('user.groups.all')),
     ),
     await friendsCard(view, details),
-    dataCard(view, user),
+    dataCard(view, details),
   ];
 }
 
@@ -153,8 +153,8 @@ async function testPush(view, user) {
   );
 }
 
-/** @param {View} view @param {User} user */
-function dataCard(view, user) {
+/** @param {View} view @param {UserDetails} details */
+function dataCard(view, { user, unreachable }) {
   /** @param {import('../types.js').Values} values */
   function request({ id }) {
     if (id !== user.id.trim()) throw new Failure('mismatch');
@@ -168,7 +168,8 @@ function dataCard(view, user) {
     view.may('users.export') && button(t('users.export'), () => exportUser(view, user)),
     operation(view, 'users.erase', { target: fullName(user), request, fields, isDanger: true }),
   ];
-  return buttons.some(Boolean) && card(t('user.data'), hint(t('user.data.text')), actions(buttons));
+  const warning = unreachable.length > 0 && note('warn', t('user.data.unreachable', { nodes: listOf(unreachable) }));
+  return buttons.some(Boolean) && card(t('user.data'), hint(t('user.data.text')), warning, actions(buttons));
 }
 
 /** @param {View} view @param {User} user */

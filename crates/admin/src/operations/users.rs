@@ -310,7 +310,7 @@ pub(super) async fn restore(call: &Call, Which { user }: Which) -> Result {
 pub(super) async fn erase(call: &Call, which: Forced) -> Result {
     let user = which.user(call).await?;
     call.parts.api_services.erasure.erase(&[user]).await?;
-    Ok(json!({}))
+    Ok(json!({ "unreachable": call.unreachable().await }))
 }
 
 #[derive(Deserialize)]
@@ -342,8 +342,9 @@ pub(super) async fn export(call: &Call, Export { user, after, force, lines }: Ex
                     hongyan_core::model::json::parse(text).unwrap_or_else(|_| text.into())
                 }
             };
+            let items: Vec<Value> = items.iter().map(|of| item(of.get())).collect();
             Ok(
-                json!({ "items": items.iter().map(|of| item(of.get())).collect::<Vec<Value>>(), "next": next.map(Place::token) }),
+                json!({ "items": items, "next": next.map(Place::token), "unreachable": call.unreachable().await }),
             )
         }
         Err(NotExported::Store(error)) => Err(error.into()),

@@ -12,6 +12,7 @@ use hongyan_core::{
         conformance::{ALL, Author, user},
     },
 };
+use hongyan_support::pace::Pace;
 use std::{fs, path::Path, sync::Arc};
 
 const INDEXER: Indexer = Indexer { checkpoint_every: 3 };
@@ -227,7 +228,7 @@ fn a_backup_and_a_purge_keep_pending_rows() {
     store.backup(&writer, "db".as_ref()).unwrap();
     chat.check(&open(&backup.join("db")));
     // A purge deletes the journals, so the records are only in tables afterwards.
-    store.purge().unwrap();
+    store.purge(&Pace::default()).unwrap();
     drop(store);
     chat.check(&open(&data));
 }
@@ -238,7 +239,7 @@ fn a_lost_table_with_records_is_reported_and_a_repair_restores_their_rows() {
     let store = open(directory.path());
     let mut chat = Chat::new();
     chat.talk(&store, 6);
-    store.purge().unwrap();
+    store.purge(&Pace::default()).unwrap();
     let tables = store.meta.path().join("tables");
     drop(store);
     for table in fs::read_dir(&tables).unwrap() {

@@ -10,10 +10,12 @@ use super::merging::{Edit, LAST_LEVEL, LogTable};
 use crate::{
     Embedded,
     codec::{self, LOG},
+    error::io_error,
     space::Purpose,
 };
 use fjall::AbstractTree as _;
 use hongyan_core::store::{Result, Seq};
+use hongyan_support::pace::Pace;
 use lsm_tree::{
     Table,
     compaction::{Leveled, MoveDown, PullDown},
@@ -96,10 +98,13 @@ impl Embedded {
     }
 
     /// Makes replacements of the rows of which a table has several versions. Reads all tables.
-    pub(super) fn replace_repeated_rows(&self) -> Result<()> {
+    pub(super) fn replace_repeated_rows(&self, pace: &Pace) -> Result<()> {
         let version = self.keyspaces[LOG].tree.current_version();
-        let mut tables = version.iter_tables();
-        tables.try_for_each(|table| self.replace_rows(table, Seq::MAX, |previous, seq| previous == seq))
+        for table in version.iter_tables() {
+            pace.check().map_err(io_error(&self.path))?;
+            self.replace_rows(table, Seq::MAX, |previous, seq| previous == seq)?;
+        }
+        Ok(())
     }
 
     /// Makes replacements of a table's rows before a position. `is_chosen` gets the positions of the previous row and of this one.

@@ -33,7 +33,7 @@ use hongyan_core::{
     model::Timestamp,
     store::{Result, Seq, StoreError},
 };
-use hongyan_support::disk;
+use hongyan_support::{disk, pace::Pace};
 use merging::Edit;
 use rewriting::{with_slow_deletion, with_small_syncs};
 use std::{
@@ -67,20 +67,20 @@ struct Beginning {
 
 impl Embedded {
     /// Removes everything that was erased, recalled or deleted before the call from all files. Reads and appends continue. After a
-    /// crash, the next purge continues with the remaining tables.
+    /// crash, or if `pace` is stopped, the next purge continues with the remaining tables.
     ///
     /// # Errors
     /// [`StoreError::Full`] if there is not enough space. Other errors if files cannot be read or written.
-    pub fn purge(&self) -> Result<()> {
+    pub fn purge(&self, pace: &Pace) -> Result<()> {
         let before = self.unused_files()?;
-        self.purge_files().inspect_err(|_| {
+        self.purge_files(pace).inspect_err(|_| {
             // The engine deletes the output of a failed merge only at its next start.
             let unused = self.unused_files().unwrap_or_default();
             self.abandoned.lock().extend(unused.difference(&before).cloned());
         })
     }
 
-    fn purge_files(&self) -> Result<()> {
+    fn purge_files(&self, pace: &Pace) -> Result<()> {
         let mut contents = Vec::new();
         for content in Content::ALL {
             contents.extend(self.needs_purge(content)?.then_some(content));
@@ -100,9 +100,10 @@ impl Embedded {
         self.delete_abandoned()?;
 
         if contents.contains(&Content::Messages) {
-            self.purge_log(beginning)?;
+            self.purge_log(beginning, pace)?;
         }
         for index in merged {
+            pace.check().map_err(io_error(&self.path))?;
             self.merge_completely(&self.keyspaces[index])?;
         }
         self.merge_completely(&self.meta)?;
@@ -164,7 +165,7 @@ impl Embedded {
     }
 
     /// Call this when the journals have been replaced. A start would otherwise write rows again that the tables no longer have.
-    fn purge_log(&self, beginning: Beginning) -> Result<()> {
+    fn purge_log(&self, beginning: Beginning, pace: &Pace) -> Result<()> {
         let log = &self.keyspaces[LOG];
         let files = table_files(log)?;
         self.finish_reads()?;
@@ -172,10 +173,10 @@ impl Embedded {
         self.drop_tables(beginning.trimmed)?;
         self.flatten_log()?;
         if !self.has_single_versions()? {
-            self.replace_repeated_rows()?;
+            self.replace_repeated_rows(pace)?;
             self.set_single_versions()?;
         }
-        self.apply_replacements(beginning)?;
+        self.apply_replacements(beginning, pace)?;
 
         self.await_deletion(log, &files)?;
         self.flush(&self.keyspaces[FACT_LOG])

@@ -15,6 +15,7 @@ use crate::{
     Embedded,
     append::Rows,
     codec::{self, FACT_LOG, LOG},
+    error::io_error,
     space::Purpose,
 };
 use hongyan_core::{
@@ -24,6 +25,7 @@ use hongyan_core::{
         index::{is_placeholder, placeholder},
     },
 };
+use hongyan_support::pace::Pace;
 use std::ops::{
     Bound::{Excluded, Included, Unbounded},
     ControlFlow::{Break, Continue},
@@ -51,11 +53,12 @@ fn end_of_merge(tables: &[LogTable], seq: Seq) -> Seq {
 
 impl Embedded {
     /// Applies the replacements of the rows that were stored at the `beginning`, and removes the rows that were trimmed.
-    pub(super) fn apply_replacements(&self, beginning: Beginning) -> Result<()> {
+    pub(super) fn apply_replacements(&self, beginning: Beginning, pace: &Pace) -> Result<()> {
         let remove_before = self.replace_last_trimmed(beginning.trimmed)?;
 
         let mut after = 0;
         loop {
+            pace.check().map_err(io_error(&self.path))?;
             let mut tables = self.log_tables()?;
             tables.retain(|table| table.level == LAST_LEVEL);
             let replacements = self.next_replacements(&tables, after, beginning.last_item)?;

@@ -14,6 +14,7 @@ use hongyan_core::{
     model::{Kind, Timestamp, UserKey},
     store::{Batch, Indexer, MemoryStore, Seq, Store, compact, conformance::Author},
 };
+use hongyan_support::pace::Pace;
 use lsm_tree::compaction::{Leveled, PullDown};
 use proptest::{prelude::*, test_runner::RngSeed};
 use std::{collections::BTreeSet, path::PathBuf, process::Command, sync::Arc, time::Duration};
@@ -148,7 +149,7 @@ impl Chat {
         let log = self.model.log(0, Seq::MAX, usize::MAX, usize::MAX).unwrap();
         let kept: BTreeSet<_> = log.iter().flat_map(|(_, item)| texts(item.bytes())).collect();
 
-        self.store.purge().unwrap();
+        self.store.purge(&Pace::default()).unwrap();
         self.check_rows();
         assert_eq!(self.stored_texts(), kept);
         assert!(self.store.keyspaces[FACT_LOG].range(1_u64.to_be_bytes()..).next().is_none());
@@ -259,6 +260,19 @@ fn a_purge_that_ended_before_its_merge_is_completed() {
 }
 
 #[test]
+fn a_stopped_purge_rewrites_no_further_table() {
+    let mut chat = Chat::new();
+    chat.fill_tables(2, 300);
+    let tables = chat.tables();
+    chat.recall(10);
+
+    let (stopped, _) = Pace::guarded(0);
+    assert!(chat.store.purge(&stopped).is_err());
+    assert_eq!(chat.tables(), tables);
+    chat.purge();
+}
+
+#[test]
 fn a_purge_deletes_what_a_failed_one_has_written() {
     let mut chat = Chat::new();
     chat.fill_tables(2, 300);
@@ -269,7 +283,7 @@ fn a_purge_deletes_what_a_failed_one_has_written() {
     let mut damaged = intact.clone();
     damaged[intact.len() / 2] ^= 1;
     std::fs::write(&table, damaged).unwrap();
-    assert!(chat.store.purge().is_err());
+    assert!(chat.store.purge(&Pace::default()).is_err());
     assert!(!chat.store.unused_files().unwrap().is_empty());
 
     std::fs::write(&table, intact).unwrap();
@@ -284,7 +298,7 @@ const STORE_OF_CHILD: &str = "HONGYAN_TEST_STORE";
 fn child() {
     let Some(path) = std::env::var_os(STORE_OF_CHILD) else { return };
     let store = open(path.as_ref());
-    store.purge().unwrap();
+    store.purge(&Pace::default()).unwrap();
     assert!(!store.needs_purge(crate::deleted::Content::Messages).unwrap());
 }
 

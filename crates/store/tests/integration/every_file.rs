@@ -56,7 +56,7 @@ fn backup(directory: &Path) -> PathBuf {
     for number in 1..=BATCHES {
         store.append(&batch(number, SIZE)).unwrap();
         if number == BATCHES - 5 {
-            store.purge().unwrap();
+            store.purge(&Pace::default()).unwrap();
         }
     }
     back_up(&store, &directory.join("backup")).unwrap();
@@ -169,7 +169,7 @@ fn a_lost_table_of_facts_counts_as_no_loss() {
     let store = Embedded::open(path, &options()).unwrap();
     let items = vec![Author::new(1).fact(key.clone(), 1, Some(FactValue::Text("Ann".into())))];
     store.append(&Batch { items, ..Batch::default() }).unwrap();
-    store.purge().unwrap();
+    store.purge(&Pace::default()).unwrap();
     drop(store);
     files(&path.join("keyspaces/5/tables"), "").iter().for_each(|table| fs::remove_file(table).unwrap());
     let report = repair(path, &options()).unwrap();
@@ -198,7 +198,7 @@ fn a_running_store_saves_the_rows_of_a_damaged_journal() {
         for number in 1..BATCHES {
             store.append(&batch(number, SIZE)).unwrap();
             if number == 1 {
-                store.purge().unwrap();
+                store.purge(&Pace::default()).unwrap();
             }
         }
         let journal = path.join("1.jnl");
@@ -258,11 +258,11 @@ fn a_recalled_text_does_not_return_when_the_table_that_hides_it_is_lost() {
     let mut east = Author::new(1);
     let message = east.message("ann", Kind::Private, "bo", 1_000, "secret");
     store.append(&Batch { items: vec![message.clone()], ..Batch::default() }).unwrap();
-    store.purge().unwrap();
+    store.purge(&Pace::default()).unwrap();
     let table = || files(&path.join(LOG).join("tables"), "").pop().unwrap();
     let with_text = fs::read(table()).unwrap();
     store.append(&Batch { items: vec![east.recall(&message, 2_000)], ..Batch::default() }).unwrap();
-    store.purge().unwrap();
+    store.purge(&Pace::default()).unwrap();
     drop(store);
 
     fs::write(table(), with_text).unwrap();

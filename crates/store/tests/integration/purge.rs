@@ -10,6 +10,7 @@ use hongyan_core::{
     },
 };
 use hongyan_store::{Embedded, Options};
+use hongyan_support::pace::Pace;
 use std::sync::Arc;
 
 #[test]
@@ -27,7 +28,7 @@ fn a_purge_skips_what_has_nothing_deleted_even_after_a_restart() {
         drop(store);
         let tables =
             [2, 5].map(|number| files(&directory.path().join(format!("keyspaces/{number}/tables")), ""));
-        open().purge().unwrap();
+        open().purge(&Pace::default()).unwrap();
         tables.map(|tables| tables.first().is_some_and(|table| !table.exists()))
     };
     let mut east = Author::new(1);
