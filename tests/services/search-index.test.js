@@ -74,10 +74,11 @@ describe('the search index', { concurrency: 3 }, () => {
     await ann.recall(recalled);
     await node.index();
     await node.stop();
-    await node.start();
 
+    // A start can begin a purge by itself.
     const { ino } = statSync(untouched);
     assert.equal(node.hasTerm(RECALLED), true);
+    await node.start();
     await node.machine.succeeds('purge');
     assert.deepEqual([node.hasTerm(KEPT), node.hasTerm(RECALLED)], [true, false]);
     assert.equal(statSync(untouched).ino, ino);

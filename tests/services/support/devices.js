@@ -82,7 +82,8 @@ export async function useProvider(node, app, { issuer }) {
 
 /** Signs in at the provider, and returns the token. */
 export async function signIn(node, sub, app = 'test') {
-  const { url, flow } = await post(node, 'sign-in/begin', { app, redirect_uri: PAGE });
+  const { url, flow, msg: refusal } = await post(node, 'sign-in/begin', { app, redirect_uri: PAGE });
+  assert.ok(url, refusal);
   const { state, nonce } = Object.fromEntries(new URL(url).searchParams);
   const { token, msg } = await post(node, 'sign-in/finish', { flow, state, code: JSON.stringify({ sub, nonce }) });
   assert.ok(token, msg);
