@@ -263,13 +263,14 @@ fn a_purge_that_ended_before_its_merge_is_completed() {
 fn a_stopped_purge_rewrites_no_further_table() {
     let mut chat = Chat::new();
     chat.fill_tables(2, 300);
-    let tables = chat.tables();
+    let table = chat.tables().remove(0);
     chat.recall(10);
 
     let (stopped, _) = Pace::guarded(0);
     assert!(chat.store.purge(&stopped).is_err());
-    assert_eq!(chat.tables(), tables);
+    assert!(table.exists());
     chat.purge();
+    assert!(!table.exists());
 }
 
 #[test]
