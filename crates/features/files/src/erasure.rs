@@ -7,7 +7,7 @@ use hongyan_core::{
     model::{Timestamp, UserId, UserKey},
     read::records::Record,
 };
-use hongyan_hub::Hub;
+use hongyan_hub::{Hub, follow};
 use serde::de::IgnoredAny;
 use std::{collections::BTreeSet, time::Duration};
 
@@ -62,6 +62,7 @@ impl Files {
         let mut watch = self.hub.watch(&[Table::REMOVED_USERS], Duration::ZERO);
         loop {
             watch.next().await;
+            follow::ready(&self.hub).await;
             watch.done("end the uploads of removed users", self.end_uploads_of_removed().await);
         }
     }

@@ -1,4 +1,4 @@
-//! The background work on the index: fills gaps, newest first, merges parts, and removes what the store no longer has.
+//! The background work on the index: fills gaps, merges parts, and removes what the store no longer has.
 //!
 //! The end of the log is indexed only when it has become too long to be read for each search, so an idle node writes nothing.
 //! New items are indexed without pauses, so the index keeps up with chat. Those from before the start give way to chat.
@@ -55,9 +55,30 @@ pub(super) fn is_of_log(view: View<'_>, span: Span) -> StoreResult<bool> {
     Ok(items.iter().map(|(seq, item)| last(*seq, item)).eq(span.last))
 }
 
+/// The end of the log and the gaps before it take turns. Busy chat always has a new end, which would keep those gaps open.
+#[derive(Default)]
+struct Turns {
+    was_end: bool,
+}
+
+impl Turns {
+    /// The gap to fill next. `gaps` are in the order of the log, which has this `end`, and had `old_end` at the start.
+    fn next(&mut self, gaps: &[(Seq, Seq)], old_end: Seq, end: Seq) -> Option<(Seq, Seq)> {
+        let at_end = gaps.last().filter(|(_, upto)| *upto == end);
+        let before = &gaps[..gaps.len() - usize::from(at_end.is_some())];
+        // New gaps in the order in which they were left, so that none waits long. Then old messages, newest first.
+        let other = before.iter().find(|(_, upto)| *upto > old_end).or(before.last());
+
+        let gap = *if self.was_end { other.or(at_end) } else { at_end.or(other) }?;
+        self.was_end = gap.1 == end;
+        Some(gap)
+    }
+}
+
 pub(super) struct Indexer {
     index: Arc<Index>,
     hub: Hub,
+    turns: Turns,
     /// When the last part with old messages was finished, and how long it has taken.
     last_old: (Instant, Duration),
     /// The end of the log that is not indexed: after which position it begins, up to which one it was read, and its bytes so far.
@@ -80,6 +101,7 @@ impl Indexer {
         Self {
             index: index.clone(),
             hub: hub.clone(),
+            turns: Turns::default(),
             last_old: (Instant::now(), Duration::ZERO),
             tail: (0, 0, 0),
             old_end: hub.end(),
@@ -113,7 +135,7 @@ impl Indexer {
         }
         let is_purging = self.continue_purge(view)?;
 
-        let filled = self.fill_newest_gap(view, trimmed)?;
+        let filled = self.fill_gap(view, trimmed)?;
         let has_merged = self.merge();
         if is_purging || has_merged || filled == Progress::Worked {
             return Ok(Progress::Worked);
@@ -123,7 +145,7 @@ impl Indexer {
     }
 
     /// Adds a part, if one is due.
-    fn fill_newest_gap(&mut self, view: View<'_>, trimmed: Seq) -> Result<Progress> {
+    fn fill_gap(&mut self, view: View<'_>, trimmed: Seq) -> Result<Progress> {
         let mut gaps = Index::gaps(&self.index.parts(), trimmed, view.end.seq);
         if let Some((after, upto)) = gaps.last().copied()
             && upto == view.end.seq
@@ -131,16 +153,22 @@ impl Indexer {
         {
             gaps.pop();
         }
-        let Some((after, upto)) = gaps.pop() else { return Ok(Progress::Done) };
-
-        let is_old = upto <= self.old_end;
-        let (finished, work) = self.last_old;
-        if is_old && finished.elapsed() < self.hub.pause_after(work, OLD_SHARE) {
-            return Ok(Progress::Paused);
+        if gaps.is_empty() {
+            return Ok(Progress::Done);
         }
+
+        let (finished, work) = self.last_old;
+        let old_end = self.old_end;
+        if finished.elapsed() < self.hub.pause_after(work, OLD_SHARE) {
+            gaps.retain(|(_, upto)| *upto > old_end);
+        }
+        let Some((after, upto)) = self.turns.next(&gaps, old_end, view.end.seq) else {
+            return Ok(Progress::Paused);
+        };
+
         let began = Instant::now();
         self.fill(view, after.max(upto.saturating_sub(MAX_ITEMS)), upto)?;
-        if is_old {
+        if upto <= old_end {
             self.last_old = (Instant::now(), began.elapsed());
         }
         Ok(Progress::Worked)
@@ -224,5 +252,24 @@ impl Indexer {
 
     fn cannot(&self, action: &str) -> String {
         format!("cannot {action} {}", self.index.directory().display())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_gap_waits_for_ever_while_the_log_keeps_growing() {
+        let mut turns = Turns::default();
+        let mut next = |gaps: &[(Seq, Seq)], end| turns.next(gaps, 10, end);
+        assert_eq!(next(&[(0, 2), (5, 10), (20, 30), (40, 50)], 50), Some((40, 50)));
+        assert_eq!(next(&[(0, 2), (5, 10), (20, 30), (40, 45), (50, 60)], 60), Some((20, 30)));
+        assert_eq!(next(&[(0, 2), (5, 10), (40, 45), (50, 70)], 70), Some((50, 70)));
+        assert_eq!(next(&[(0, 2), (5, 10), (40, 45)], 70), Some((40, 45)));
+        assert_eq!(next(&[(0, 2), (5, 10)], 70), Some((5, 10)));
+        assert_eq!(next(&[(70, 80)], 80), Some((70, 80)));
+        assert_eq!(next(&[(80, 90)], 90), Some((80, 90)));
+        assert_eq!(next(&[], 90), None);
     }
 }
