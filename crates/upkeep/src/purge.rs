@@ -109,8 +109,10 @@ impl Purge {
         this
     }
 
-    /// Finishes the erasures, and lets the other nodes store the results. Removing a chatroom attribute writes its key, which would
-    /// otherwise reach nodes that have already purged. `None` if it fails, which the purge then reports.
+    /// Finishes pending erasures, and waits until the other nodes have stored the results.
+    ///
+    /// This has to precede all purges: the removal of a chatroom attribute contains its key, and is replicated to all nodes.
+    /// Returns `None` on failure. The caller ignores that, because the purge repeats the erasures and reports their errors.
     async fn prepare(&self) -> Option<()> {
         let hub = &self.services.hub;
         if !hub.is_ready() {

@@ -33,7 +33,7 @@ describe('access to files', { concurrency: true }, () => {
     await until(() => stored(west) === 0);
 
     const waiting = beginForm(west, Buffer.alloc(6 * MIB), stranger);
-    // Otherwise, the rest of this form could be what exceeds the budget.
+    // Wait for the whole file. If part of it arrived later, the node could refuse this form instead of the next one.
     await until(() => stored(west) === 6 * MIB);
     assert.equal((await beginForm(west, Buffer.alloc(4 * MIB), stranger).finish('none')).code, 'busy');
     const { url } = await beginForm(west, large).finish(token);

@@ -55,18 +55,22 @@ pub(super) fn is_of_log(view: View<'_>, span: Span) -> StoreResult<bool> {
     Ok(items.iter().map(|(seq, item)| last(*seq, item)).eq(span.last))
 }
 
-/// The end of the log and the gaps before it take turns. Busy chat always has a new end, which would keep those gaps open.
+/// Alternates between the gap at the end of the log and the other gaps.
+///
+/// Under load, there is always a gap at the end. If it had priority, the other gaps would never be filled.
 #[derive(Default)]
 struct Turns {
     was_end: bool,
 }
 
 impl Turns {
-    /// The gap to fill next. `gaps` are in the order of the log, which has this `end`, and had `old_end` at the start.
+    /// Returns the gap to fill next.
+    ///
+    /// `gaps` are sorted by position. `end` is the current end of the log, and `old_end` is its end when the node started.
     fn next(&mut self, gaps: &[(Seq, Seq)], old_end: Seq, end: Seq) -> Option<(Seq, Seq)> {
         let at_end = gaps.last().filter(|(_, upto)| *upto == end);
         let before = &gaps[..gaps.len() - usize::from(at_end.is_some())];
-        // New gaps in the order in which they were left, so that none waits long. Then old messages, newest first.
+        // Gaps with messages since the start come first, oldest first. Gaps with earlier messages follow, newest first.
         let other = before.iter().find(|(_, upto)| *upto > old_end).or(before.last());
 
         let gap = *if self.was_end { other.or(at_end) } else { at_end.or(other) }?;

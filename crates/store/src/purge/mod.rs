@@ -66,8 +66,8 @@ struct Beginning {
 }
 
 impl Embedded {
-    /// Removes everything that was erased, recalled or deleted before the call from all files. Reads and appends continue. After a
-    /// crash, or if `pace` is stopped, the next purge continues with the remaining tables.
+    /// Removes everything that was erased, recalled or deleted before the call from all files. Reads and appends continue. Stopping
+    /// `pace` interrupts the purge between two tables. After an interruption or a crash, the next purge handles the remaining tables.
     ///
     /// # Errors
     /// [`StoreError::Full`] if there is not enough space. Other errors if files cannot be read or written.
