@@ -1,10 +1,11 @@
 /**
  * The rate of private messages that a node sustains, and whether search keeps up with it. Linux only, with at least two cores.
  *
- *     TEST_HONGYAN=target/release/hongyan node scripts/bench/sustained.js [--minutes 10] [--window 8] [--text FILE]
+ *     TEST_HONGYAN=target/release/hongyan node scripts/bench/sustained.js [--minutes 10] [--window 8] [--every MS] [--text FILE]
  *
  * The node has one core, and begins with an empty store. On another core, `hongyan bench` lets 100 senders each keep `--window` messages
  * unacknowledged. It checks that each message arrives once and in order.
+ * `--every` sets a fixed rate: with 4, each sender sends every 4 ms, which makes 25,000 messages a second.
  *
  * Once a second, a further user sends a new word, and searches for it after the `ok` until it is found. The lag is the time from that `ok`
  * until the result. The same user also searches for the word of 10 seconds ago, which only the index can supply.
@@ -23,6 +24,7 @@ const { values } = parseArgs({
   options: {
     minutes: { type: 'string', default: '10' },
     window: { type: 'string', default: '8' },
+    every: { type: 'string' },
     text: { type: 'string' },
   },
 });
@@ -35,8 +37,9 @@ const accepted = () => metric(node, 'hongyan_messages_accepted_total');
 function runLoad() {
   const pinned = ['-c', `${availableParallelism() - 1}`, node.binary, 'bench', '--url', node.url, '--app', 'a'];
   const load = ['--window', values.window, '--seconds', `${seconds}`, '--warmup', '0', '--no-echo'];
-  const text = values.text ? ['--text', values.text] : [];
-  return promisify(execFile)('taskset', [...pinned, ...load, ...text], { env: node.environment });
+  if (values.every) load.push('--every', values.every);
+  if (values.text) load.push('--text', values.text);
+  return promisify(execFile)('taskset', [...pinned, ...load], { env: node.environment });
 }
 
 /** @param {import('./support/api-load.js').Session} session @param {number} number @returns {Promise<number>} the ms until it is found */

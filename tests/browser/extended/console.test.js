@@ -140,6 +140,10 @@ describe('the console', () => {
     await admin.openUser('Person 14');
     await admin.sees('No answer from us-1.');
     assert.doesNotMatch(await admin.page.locator('main').textContent(), /offline/);
+    await admin.sees('No answer from us-1. An export or an erasure can miss');
+    const [account] = (await admin.download('Export')).split('\n');
+    assert.equal(JSON.parse(account).userId, 'p14');
+
     await admin.press('Remove');
     await admin.confirm('Remove Person 14 (p14)?', 'Remove');
     await admin.page.getByRole('dialog').getByText('There is no link to us-1. Sessions there continue').waitFor();
