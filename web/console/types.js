@@ -139,7 +139,7 @@
  *   'users.show': UserDetails,
  *   'users.friends': {users: {id: string, name: string, since: number}[], next?: unknown},
  *   'users.invite': {invitations: Invitation[], expires: number},
- *   'users.export': {items: object[], next?: unknown},
+ *   'users.export': {items: object[], next?: unknown, unreachable: string[]},
  *   'push.test': {results: {service: string, device: string, accepted: boolean, gone: boolean, answer: string}[]},
  *   'groups.list': {groups: Group[], next?: unknown},
  *   'groups.show': {group: Group, isMuted: boolean, hosted: Hosted | null, subject?: Subject | null, members: Member[], outsiders?: Penalties[], next?: unknown},

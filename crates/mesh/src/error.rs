@@ -333,7 +333,9 @@ impl From<ConnectionError> for CloseReason {
         match &error {
             ConnectionError::TimedOut => return Self::TimedOut,
             ConnectionError::LocallyClosed => return Self::Shutdown,
-            ConnectionError::Reset => return Self::ClosedByPeer("the peer has restarted".into()),
+            ConnectionError::Reset => {
+                return Self::ClosedByPeer("the peer has restarted, or has dropped the link".into());
+            }
             _ => {}
         }
         match ConnectError::from(error) {

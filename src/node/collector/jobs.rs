@@ -48,7 +48,7 @@ fn consequence(name: &str) -> &'static str {
     match name {
         "purge" => ". Erased and recalled texts stay on its disk",
         "retention" | "file_expiry" | "audit_expiry" | "report_expiry" => ". Expired data stays on its disk",
-        "search_index" => ". Searches miss new messages",
+        "search_index" => ". Searches can miss messages",
         "tls_files" => ". It keeps its previous certificate",
         _ => "",
     }

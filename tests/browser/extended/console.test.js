@@ -17,7 +17,7 @@ describe('the console', () => {
   before(async () => {
     Person.browser = await launch();
     demo = await Demo.start();
-    for (const n of [10, 12, 14]) await demo.server.token(`p${n}`, `Person ${n}`);
+    for (const n of [10, 12, 14, 15]) await demo.server.token(`p${n}`, `Person ${n}`);
     admin = await Admin.login(await demo.link('--name', 'Ada'));
   });
   after(async () => {
@@ -131,19 +131,29 @@ describe('the console', () => {
   });
 
   it('a region fails and returns', async () => {
+    const early = await Admin.login(await demo.link());
+    await early.openUser('Person 15');
     demo.type('cut us');
     await admin.open('Overview');
     await admin.sees('Nodes that work: 2 of 3.');
     await admin.sees('A node cannot be reached: us-1');
     assert.match(await admin.page.locator('.map-node.bad').textContent(), /us-1.*Unreachable/);
 
+    // This page was loaded before the cut.
+    const [account] = (await early.download('Export')).split('\n');
+    assert.equal(JSON.parse(account).userId, 'p15');
+    await early.page.getByRole('dialog').getByText('No answer from us-1.').waitFor();
+    await early.confirm('The export may be incomplete', 'Close');
+    await early.press('Erase');
+    await early.page.getByRole('dialog').getByRole('textbox').fill('p15');
+    await early.confirm('Erase the data of Person 15 (p15)?', 'Erase');
+    await early.confirm('The change has not reached all nodes', 'Close');
+    await early.leave();
+
     await admin.openUser('Person 14');
     await admin.sees('No answer from us-1.');
     assert.doesNotMatch(await admin.page.locator('main').textContent(), /offline/);
     await admin.sees('No answer from us-1. An export or an erasure can miss');
-    const [account] = (await admin.download('Export')).split('\n');
-    assert.equal(JSON.parse(account).userId, 'p14');
-
     await admin.press('Remove');
     await admin.confirm('Remove Person 14 (p14)?', 'Remove');
     await admin.page.getByRole('dialog').getByText('There is no link to us-1. Sessions there continue').waitFor();

@@ -43,6 +43,7 @@ describe('slips', { concurrency: 3 }, () => {
     rmSync(us.path('data/db'), { recursive: true });
     await us.start();
     await reports(us, /serve --authoritative/);
+    assert.doesNotMatch(us.output, /this node is starting/, 'its background work waits without warnings');
 
     await exits(us.run('rescue'), 2, /confirm it with --yes/);
     await exits(us.run('rescue', '--yes'), 0, /Restart us-1/);

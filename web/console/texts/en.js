@@ -302,6 +302,7 @@ export const en = {
   'user.data.text': 'For a person who asks for a copy of their data, or for its deletion.',
   'user.data.unreachable':
     'No answer from {nodes}. An export or an erasure can miss what the user has written there. Repeat it when the link is back.',
+  'user.export.incomplete': 'The export may be incomplete',
   'via.invitation': 'Invitation',
   'via.provider': 'Account',
   'via.device': 'Another device',

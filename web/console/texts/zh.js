@@ -288,6 +288,7 @@ export const zh = {
   'user.data': '个人数据',
   'user.data.text': '用户要求获取或删除个人数据时使用。',
   'user.data.unreachable': '节点 {nodes} 无响应，导出或删除可能遗漏该用户在其上写入的内容。请在链路恢复后再操作一次。',
+  'user.export.incomplete': '导出的数据可能不完整',
   'via.invitation': '邀请链接',
   'via.provider': '企业账号',
   'via.device': '其他设备授权',

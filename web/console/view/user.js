@@ -164,9 +164,10 @@ function dataCard(view, { user, unreachable }) {
     h('p', {}, phrase('users.erase.type', user.id)),
     field(t('column.user'), 'id', { required: true }),
   ];
+  const done = report('user.data.unreachable');
   const buttons = [
     view.may('users.export') && button(t('users.export'), () => exportUser(view, user)),
-    operation(view, 'users.erase', { target: fullName(user), request, fields, isDanger: true }),
+    operation(view, 'users.erase', { target: fullName(user), request, fields, done, isDanger: true }),
   ];
   const warning = unreachable.length > 0 && note('warn', t('user.data.unreachable', { nodes: listOf(unreachable) }));
   return buttons.some(Boolean) && card(t('user.data'), hint(t('user.data.text')), warning, actions(buttons));
@@ -174,9 +175,12 @@ function dataCard(view, { user, unreachable }) {
 
 /** @param {View} view @param {User} user */
 async function exportUser(view, user) {
+  /** @type {Set<string>} */
+  const absent = new Set();
   /** @param {unknown} after */
   async function load(after) {
-    const { items, next } = await view.call('users.export', { user: user.id, after, lines: true });
+    const { items, next, unreachable } = await view.call('users.export', { user: user.id, after, lines: true });
+    for (const node of unreachable) absent.add(node);
     return { rows: items.map((item) => `${item}\n`), next };
   }
   download(
@@ -184,4 +188,6 @@ async function exportUser(view, user) {
     'application/x-ndjson',
     await allRows(load, view.signal),
   );
+  if (absent.size > 0)
+    tell(t('user.export.incomplete'), note('bad', t('user.data.unreachable', { nodes: listOf([...absent]) })));
 }

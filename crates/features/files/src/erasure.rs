@@ -53,6 +53,7 @@ impl Files {
         let mut watch = self.hub.watch(&[Table::ERASURES], DELAY);
         loop {
             watch.next().await;
+            follow::ready(&self.hub).await;
             watch.done("delete the files of erased users", self.remove_erased().await);
         }
     }
