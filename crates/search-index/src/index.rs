@@ -3,6 +3,7 @@
 //! Invariants: parts are sorted by position and do not overlap. One caller at a time adds, merges or filters them.
 
 use crate::{Builder, Error, Part, Result, Span, file::Header, merge::merge, part::Place, segment::Writer};
+use hongyan_support::pace::Pace;
 use parking_lot::Mutex;
 use std::{
     cmp::Reverse,
@@ -179,7 +180,10 @@ impl Index {
         let (Some(first), Some(end)) = (parts.first(), parts.last()) else { return Ok(()) };
         let last = parts.iter().rev().find_map(|part| part.span().last);
         let merged = merge(parts, |_| true).inspect_err(|_| {
-            parts.iter().filter(|part| part.verify().is_err()).for_each(|part| self.discard(part));
+            parts
+                .iter()
+                .filter(|part| part.verify(&Pace::default()).is_err())
+                .for_each(|part| self.discard(part));
         })?;
         self.put(Span { after: first.span().after, upto: end.span().upto, last }, merged)
     }

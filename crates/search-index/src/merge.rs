@@ -71,7 +71,7 @@ pub(crate) fn merge(parts: &[Arc<Part>], is_kept: impl Fn(u64) -> bool) -> Resul
     }
     let mut writer = Writer::new(&rows, parts.iter().map(|part| part.size() as usize).sum());
     let documents = rows.len() as u32;
-    let keeps_all = rows.len() == sources.iter().map(|source| source.ids.len()).sum();
+    let keeps_all = rows.len() == sources.iter().map(|source| source.ids.len()).sum::<usize>();
     drop(rows);
     let mut ids = Vec::new();
     loop {

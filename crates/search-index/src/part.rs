@@ -1,16 +1,18 @@
 //! A part of the index. Its file is open only while it is read.
 
 use crate::{Result, file::Header, pages::Pages, segment::Reader};
+use hongyan_support::pace::Pace;
 use serde::{Deserialize, Serialize};
 use std::{
     fs::File,
     ops::RangeInclusive,
     path::{Path, PathBuf},
     sync::{Arc, OnceLock},
+    time::Instant,
 };
 
 /// Bytes that [`Part::verify`] reads at a time.
-const STEP: usize = 1 << 20;
+const STEP: usize = 256 << 10;
 
 /// A range of the log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -69,15 +71,17 @@ impl Part {
         }
     }
 
-    /// Reads all of it.
+    /// Reads all of it, with the pauses of `pace`.
     ///
     /// # Errors
-    /// If it is damaged. [Discard](crate::Index::discard) it then.
-    pub fn verify(&self) -> Result<()> {
+    /// If it is damaged. [Discard](crate::Index::discard) it then. Also if `pace` was stopped.
+    pub fn verify(&self, pace: &Pace) -> Result<()> {
         let mut pages = self.pages()?;
         let size = self.header.layout.size as usize;
         for start in (0..size).step_by(STEP) {
-            pages.read(start..size.min(start + STEP))?;
+            let (began, end) = (Instant::now(), size.min(start + STEP));
+            pages.read(start..end)?;
+            pace.rest((end - start) as u64, began)?;
         }
         match self.path().map(Header::read) {
             Some(Err(error)) if self.retired.get().is_none() => Err(error),

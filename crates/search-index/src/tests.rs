@@ -1,4 +1,5 @@
 use crate::{Builder, Document, Index, Query, Result, Scope, Span};
+use hongyan_support::pace::Pace;
 use proptest::{collection::vec, prelude::*};
 use std::{fs, path::Path};
 
@@ -92,13 +93,13 @@ fn damage_to_a_file_in_use_is_an_error_or_changes_no_result() {
     let path = part.path().unwrap();
     let whole = fs::read(path).unwrap();
     let expected = found(&index, "12").unwrap();
-    assert!(part.verify().is_ok());
+    assert!(part.verify(&Pace::default()).is_ok());
     for at in (0..whole.len()).step_by(211) {
         let mut flipped = whole.clone();
         flipped[at] ^= 1;
         for damaged in [flipped, whole[..at].to_vec(), [&whole[..at], &vec![0; whole.len() - at]].concat()] {
             fs::write(path, damaged).unwrap();
-            assert!(part.verify().is_err(), "{at}");
+            assert!(part.verify(&Pace::default()).is_err(), "{at}");
             assert!(found(&index, "12").ok().is_none_or(|found| found == expected), "{at}");
         }
     }

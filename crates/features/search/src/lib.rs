@@ -144,8 +144,7 @@ impl Search {
     pub fn verify(&self, pace: &Pace) -> io::Result<Vec<PathBuf>> {
         let mut damaged = Vec::new();
         for part in self.index.parts() {
-            let began = Instant::now();
-            match part.verify() {
+            match part.verify(pace) {
                 Ok(()) => {}
                 Err(hongyan_search_index::Error::Io(error)) if disk::is_passing(&error) => return Err(error),
                 Err(error) => {
@@ -153,7 +152,6 @@ impl Search {
                     damaged.extend(part.path().map(PathBuf::from));
                 }
             }
-            pace.rest(part.size(), began)?;
         }
         Ok(damaged)
     }
