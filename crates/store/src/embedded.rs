@@ -288,6 +288,18 @@ impl Store for Embedded {
         self.view().log_of_facts(after, upto, limit, bytes)
     }
 
+    fn log_containing(
+        &self,
+        text: &str,
+        after: Seq,
+        upto: Seq,
+        limit: usize,
+        bytes: usize,
+    ) -> Result<Vec<Stored>> {
+        let finder = memchr::memmem::Finder::new(text);
+        self.view().log_where(after, upto, limit, bytes, |encoded| finder.find(encoded).is_some())
+    }
+
     fn items(&self, seqs: &[Seq]) -> Result<Vec<Option<Arc<Item>>>> {
         self.view().items(seqs)
     }

@@ -99,24 +99,39 @@ impl View<'_> {
         keyspace: usize,
         from: Seq,
         upto: Seq,
-    ) -> impl Iterator<Item = Result<Stored>> + use<'_> {
+        is_wanted: impl Fn(&[u8]) -> bool,
+    ) -> impl Iterator<Item = Result<Stored>> {
         let (from, upto) = (from.to_be_bytes(), upto.to_be_bytes());
         let rows = (from <= upto).then(|| self.snapshot.range(&self.store.keyspaces[keyspace], from..=upto));
-        rows.into_iter().flatten().map(move |row| {
-            let (key, value) = row.into_inner().map_err(|error| self.store.read_error(error))?;
+        let rows = rows.into_iter().flatten().map(fjall::Guard::into_inner);
+        rows.filter(move |row| row.as_ref().map_or(true, |(_, value)| is_wanted(value))).map(move |row| {
+            let (key, value) = row.map_err(|error| self.store.read_error(error))?;
             let item = codec::read_seq(&key).and_then(|seq| Ok((seq, codec::read_log(&value)?)));
             item.map_err(|error| self.store.malformed(&self.store.keyspaces[keyspace], error))
         })
     }
 
     pub(crate) fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
+        self.log_where(after, upto, limit, bytes, |_| true)
+    }
+
+    /// The items whose encoding `is_wanted` accepts. It also has to accept the whole row of such an item.
+    pub(crate) fn log_where(
+        &self,
+        after: Seq,
+        upto: Seq,
+        limit: usize,
+        bytes: usize,
+        is_wanted: impl Fn(&[u8]) -> bool,
+    ) -> Result<Vec<Stored>> {
         let (mut found, mut total) = (Vec::new(), 0);
         if after >= upto {
             return Ok(found);
         }
-        let mut items = self.log_rows(LOG, after.max(self.trimmed) + 1, upto);
+        let mut items = self.log_rows(LOG, after.max(self.trimmed) + 1, upto, &is_wanted);
+        // A replacement that is not wanted still hides its item.
         let mut facts = self
-            .log_rows(FACT_LOG, after + 1, upto)
+            .log_rows(FACT_LOG, after + 1, upto, |_| true)
             .filter(|row| !row.as_ref().is_ok_and(|(seq, item)| self.is_trimmed(*seq, item)));
         let (mut item, mut fact) = (items.next().transpose()?, facts.next().transpose()?);
         while found.len() < limit && total <= bytes {
@@ -134,6 +149,7 @@ impl View<'_> {
             } else {
                 std::mem::replace(&mut item, items.next().transpose()?)
             };
+            let next = next.filter(|(_, item)| is_wanted(item.bytes()));
             total += next.as_ref().map_or(0, |(_, item)| item.bytes().len());
             found.extend(next);
         }
@@ -149,7 +165,7 @@ impl View<'_> {
         bytes: usize,
     ) -> Result<Vec<Stored>> {
         let (mut found, mut total) = (Vec::new(), 0);
-        for row in self.log_rows(FACT_LOG, after.saturating_add(1), upto) {
+        for row in self.log_rows(FACT_LOG, after.saturating_add(1), upto, |_| true) {
             if found.len() >= limit || total > bytes {
                 break;
             }

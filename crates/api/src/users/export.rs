@@ -18,9 +18,10 @@ const FILES: usize = 1_000;
 /// A page of messages ends after this many of them, or after this many bytes.
 const MESSAGES: usize = 1_000;
 const BYTES: usize = 2 << 20;
-/// It also ends after this many items of the log, so it can be empty.
-const SCANNED: usize = 100_000;
-const STEP: usize = 1_000;
+/// It also ends after this many positions of the log, so it can be empty.
+const SCANNED: Seq = 100_000;
+/// Positions that are read between two pauses.
+const STEP: Seq = 4_000;
 
 /// Where a page begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -160,10 +161,14 @@ fn written(
     mut after: Seq,
 ) -> StoreResult<(Vec<Box<RawValue>>, Option<Seq>)> {
     let (reader, mut found, mut bytes) = (view.reader(user)?, Vec::new(), 0);
-    for _ in 0..SCANNED / STEP {
-        let page = hub.give_way(|| view.store.log(after, view.end.seq, STEP, BYTES))?;
+    after = after.max(view.store.state()?.trimmed);
+    let last = view.end.seq.min(after.saturating_add(SCANNED));
+    while after < last {
+        let upto = last.min(after + STEP);
+        // An item that concerns a user contains the user's id.
+        let page = hub.give_way(|| view.store.log_containing(user.id(), after, upto, MESSAGES, BYTES))?;
         if page.is_empty() {
-            return Ok((found, None));
+            after = upto;
         }
         let mut shown = Shown::new(view);
         for (seq, item) in page {
@@ -187,7 +192,7 @@ fn written(
             }
         }
     }
-    Ok((found, Some(after)))
+    Ok((found, (after < view.end.seq).then_some(after)))
 }
 
 /// An object with these fields. Its content keeps long numbers as they were written.

@@ -115,6 +115,15 @@ impl Erasing {
         }
     }
 
+    /// Masks the erased items of a page of the log.
+    fn mask(&self, mut page: Vec<Stored>) -> Vec<Stored> {
+        let erased = self.erased();
+        for (_, item) in &mut page {
+            *item = masked(&erased, item).unwrap_or_else(|| item.clone());
+        }
+        page
+    }
+
     fn is_concerned(&self, items: &[Arc<Item>]) -> bool {
         let erased = self.erased();
         items
@@ -227,12 +236,18 @@ impl Store for Erasing {
     }
 
     fn log_of_facts(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
-        let mut page = self.store.log_of_facts(after, upto, limit, bytes)?;
-        let erased = self.erased();
-        for (_, item) in &mut page {
-            *item = masked(&erased, item).unwrap_or_else(|| item.clone());
-        }
-        Ok(page)
+        self.store.log_of_facts(after, upto, limit, bytes).map(|page| self.mask(page))
+    }
+
+    fn log_containing(
+        &self,
+        text: &str,
+        after: Seq,
+        upto: Seq,
+        limit: usize,
+        bytes: usize,
+    ) -> Result<Vec<Stored>> {
+        self.store.log_containing(text, after, upto, limit, bytes).map(|page| self.mask(page))
     }
 
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {

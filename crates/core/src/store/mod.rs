@@ -213,21 +213,22 @@ pub trait Store: Send + Sync {
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>>;
 
     /// Like [`Self::log`], but only facts are returned and counted. By default, this reads the other items of the range, too.
-    fn log_of_facts(&self, mut after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
-        let (mut facts, mut total) = (Vec::new(), 0);
-        loop {
-            let page = self.log(after, upto, limit, bytes)?;
-            let Some((last, _)) = page.last() else { return Ok(facts) };
-            after = *last;
+    fn log_of_facts(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
+        log_where(self, after, upto, limit, bytes, |item| item.id.series.facts)
+    }
 
-            for (seq, item) in page.into_iter().filter(|(_, item)| item.id.series.facts) {
-                total += item.bytes().len();
-                facts.push((seq, item));
-                if facts.len() == limit || total > bytes {
-                    return Ok(facts);
-                }
-            }
-        }
+    /// Like [`Self::log`], but only items whose [encoding](Item::bytes) contains `text` are returned and counted. A store can skip
+    /// the others without decoding them.
+    fn log_containing(
+        &self,
+        text: &str,
+        after: Seq,
+        upto: Seq,
+        limit: usize,
+        bytes: usize,
+    ) -> Result<Vec<Stored>> {
+        let finder = memchr::memmem::Finder::new(text);
+        log_where(self, after, upto, limit, bytes, |item| finder.find(item.bytes()).is_some())
     }
 
     /// The items at these positions, unless they were deleted.
@@ -397,6 +398,31 @@ pub trait Store: Send + Sync {
 
     /// Writes the changes that [`expire`] or [`compact`] has determined: all or none.
     fn clean(&self, changes: &[Change]) -> Result<()>;
+}
+
+/// Like [`Store::log`], but only the items that `is_wanted` accepts are returned and counted.
+fn log_where(
+    store: &(impl Store + ?Sized),
+    mut after: Seq,
+    upto: Seq,
+    limit: usize,
+    bytes: usize,
+    is_wanted: impl Fn(&Item) -> bool,
+) -> Result<Vec<Stored>> {
+    let (mut found, mut total) = (Vec::new(), 0);
+    loop {
+        let page = store.log(after, upto, limit, bytes)?;
+        let Some((last, _)) = page.last() else { return Ok(found) };
+        after = *last;
+
+        for (seq, item) in page.into_iter().filter(|(_, item)| is_wanted(item)) {
+            total += item.bytes().len();
+            found.push((seq, item));
+            if found.len() == limit || total > bytes {
+                return Ok(found);
+            }
+        }
+    }
 }
 
 /// Maximum number of items read from a shared store per [`Store::append`]. Cached items do not count.
