@@ -74,7 +74,8 @@ impl Part {
     /// Reads all of it, with the pauses of `pace`.
     ///
     /// # Errors
-    /// If it is damaged. [Discard](crate::Index::discard) it then. Also if `pace` was stopped.
+    /// If the part is damaged, the caller should [discard](crate::Index::discard) it. If `pace` was stopped, the error is
+    /// [`Interrupted`](std::io::ErrorKind::Interrupted), and says nothing about the part.
     pub fn verify(&self, pace: &Pace) -> Result<()> {
         let mut pages = self.pages()?;
         let size = self.header.layout.size as usize;

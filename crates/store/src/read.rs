@@ -115,7 +115,9 @@ impl View<'_> {
         self.log_where(after, upto, limit, bytes, |_| true)
     }
 
-    /// The items whose encoding `is_wanted` accepts. It also has to accept the whole row of such an item.
+    /// Like [`Self::log`], but returns only the items whose bytes `is_wanted` accepts.
+    ///
+    /// To save decoding, `is_wanted` is first called with the whole row, which contains these bytes. It must not reject the row of a wanted item.
     pub(crate) fn log_where(
         &self,
         after: Seq,

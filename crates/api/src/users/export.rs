@@ -18,7 +18,7 @@ const FILES: usize = 1_000;
 /// A page of messages ends after this many of them, or after this many bytes.
 const MESSAGES: usize = 1_000;
 const BYTES: usize = 2 << 20;
-/// It also ends after this many positions of the log, so it can be empty.
+/// Maximum number of log positions that are scanned for one page. The page is empty if none of them concerns the user.
 const SCANNED: Seq = 100_000;
 /// Positions that are read between two pauses.
 const STEP: Seq = 4_000;
