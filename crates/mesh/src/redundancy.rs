@@ -235,33 +235,33 @@ impl Receiver {
     ) -> Result<Vec<Bytes>, CloseReason> {
         let invalid = |why: &dyn std::fmt::Display| CloseReason::ProtocolError(format!("lane chat: {why}"));
         let mut frames = Vec::new();
-        for count in 0.. {
+        let mut taken = 0;
+        while frames.is_empty() || taken < streams::BATCH_BYTES {
+            if let Some(bytes) = self.merger.pop() {
+                taken += bytes.len();
+                reader.push(bytes, &mut frames).map_err(|error| invalid(&error))?;
+                continue;
+            }
+            if self.merger.waiting_bytes > MAX_WAITING {
+                return Err(invalid(&"too much data waits behind a gap"));
+            }
+
             let next = async {
                 tokio::select! {
-                    chunk = stream.read_chunk(usize::MAX, false) => match chunk {
+                    chunk = stream.read_chunk(streams::BATCH_BYTES, false) => match chunk {
                         Ok(Some(chunk)) => Ok(Some((chunk.offset, chunk.bytes))),
                         ended => Err(ended.err()),
                     },
                     Some(copy) = self.copies.recv() => Ok(decode(copy)),
                 }
             };
-            let next = match frames.is_empty() {
-                true => Some(next.await),
-                false => (count < streams::MAX_CHUNKS).then(|| next.now_or_never()).flatten(),
-            };
+            let next = if frames.is_empty() { Some(next.await) } else { next.now_or_never() };
 
             match next {
                 None => break,
                 Some(Ok(Some((offset, bytes)))) => self.merger.insert(offset, bytes),
                 Some(Ok(None)) => return Err(invalid(&"a copy is too short")),
                 Some(Err(error)) => return Err(streams::ended(connection, "chat", error).await),
-            }
-
-            while let Some(bytes) = self.merger.pop() {
-                reader.push(bytes, &mut frames).map_err(|error| invalid(&error))?;
-            }
-            if self.merger.waiting_bytes > MAX_WAITING {
-                return Err(invalid(&"too much data waits behind a gap"));
             }
         }
         Ok(frames)

@@ -6,11 +6,13 @@ use super::{
     lanes::FrameReader,
 };
 use bytes::Bytes;
+use futures_util::FutureExt as _;
 use quinn::{Connection, ReadError, ReadExactError, RecvStream, WriteError};
 use std::time::Duration;
 
-/// Maximum number of chunks that a reader takes from its stream at once. A chunk is the content of one datagram.
-pub(super) const MAX_CHUNKS: usize = 32;
+/// A reader that has a complete frame takes no more from its stream after this many bytes. This limits what it holds while the queue of
+/// events is full.
+pub(super) const BATCH_BYTES: usize = 64 << 10;
 /// How long a reader waits for the end of the connection after its stream has ended.
 const CLOSE_TIMEOUT: Duration = Duration::from_millis(500);
 
@@ -36,17 +38,21 @@ pub(super) async fn next_frames(
     stream: &mut RecvStream,
     reader: &mut FrameReader,
 ) -> Result<Vec<Bytes>, CloseReason> {
-    let mut chunks = [const { Bytes::new() }; MAX_CHUNKS];
     let mut frames = Vec::new();
-    while frames.is_empty() {
-        let count = match stream.read_chunks(&mut chunks).await {
-            Ok(Some(count)) => count,
-            end => return Err(ended(connection, lane, end.err()).await),
+    let mut taken = 0;
+    while frames.is_empty() || taken < BATCH_BYTES {
+        let read = stream.read_chunk(BATCH_BYTES, true);
+        let read = if frames.is_empty() { Some(read.await) } else { read.now_or_never() };
+        let bytes = match read {
+            Some(Ok(Some(chunk))) => chunk.bytes,
+            Some(end) if frames.is_empty() => return Err(ended(connection, lane, end.err()).await),
+            // The frames are delivered first. The next call finds the end of the stream again.
+            Some(_) | None => break,
         };
-        for chunk in &mut chunks[..count] {
-            let pushed = reader.push(std::mem::take(chunk), &mut frames);
-            pushed.map_err(|error| CloseReason::ProtocolError(format!("lane {lane}: {error}")))?;
-        }
+
+        taken += bytes.len();
+        let pushed = reader.push(bytes, &mut frames);
+        pushed.map_err(|error| CloseReason::ProtocolError(format!("lane {lane}: {error}")))?;
     }
     Ok(frames)
 }
