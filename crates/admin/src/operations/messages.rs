@@ -171,7 +171,7 @@ async fn find_by_id(call: &Call, text: &str) -> Result {
     let id = id.ok_or_else(|| {
         Code::UnknownMessage.because("this is neither the id of a message nor an imported one")
     })?;
-    let found = call.hub.read(move |view| why::find(view, id)).await?;
+    let found = why::find(&call.hub, id).await?;
     let own =
         found.messages.iter().filter(|item| item.message().is_some_and(|of| of.from.app() == call.key()));
     let messages: Vec<_> = own.filter_map(|item| describe(item)).collect();

@@ -87,13 +87,14 @@ impl Why {
     }
 
     async fn answer(&self, Question { search, item, user }: Question) -> Result<Answer, String> {
-        let read = self.parts.hub.read(move |view| {
-            Ok((
-                search.map(|id| reads::find(view, id)).transpose()?,
-                item.is_some_and(|item| view.end.vector.covers(item)),
-            ))
-        });
-        let (found, has_item) = read.await.map_err(|error| error.to_string())?;
+        let hub = &self.parts.hub;
+        let found = match search {
+            Some(id) => Some(find(hub, id).await.map_err(|error| error.to_string())?),
+            None => None,
+        };
+        let has_item = hub.read(move |view| Ok(item.is_some_and(|item| view.end.vector.covers(item))));
+        let has_item = has_item.await.map_err(|error| error.to_string())?;
+
         let mut answer = Answer {
             name: self.parts.config.node.clone(),
             has_item,
@@ -140,7 +141,7 @@ impl Why {
         user: Option<&str>,
     ) -> anyhow::Result<(Option<String>, Vec<String>)> {
         let app_of = |item: &Item| item.message().map(|message| message.from.app().to_owned());
-        let found = self.parts.hub.read(move |view| reads::find(view, id)).await?;
+        let found = find(&self.parts.hub, id).await?;
         if found.messages.is_empty() {
             let answers = self.ask(&Question { search: Some(id), ..Question::default() }, TIMEOUT).await;
             let found = answers

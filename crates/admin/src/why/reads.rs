@@ -9,13 +9,15 @@ use hongyan_core::{
     read::{self, Direction, View},
     store::{Result, StoreError},
 };
+use hongyan_hub::Hub;
 use std::sync::Arc;
 
 /// A search for a message ends after this many items of the log.
 pub(super) const SEARCHED: usize = 1_000_000;
 /// Maximum number of conversations that are searched for an imported message.
 const RECEIVERS: usize = 1_000;
-const STEP: usize = 2_000;
+/// Items that are read between two pauses.
+const STEP: usize = 500;
 
 /// Most conversations in which one id is described.
 pub(super) const MAX_FOUND: usize = 20;
@@ -28,8 +30,13 @@ pub(crate) struct Found {
     pub is_cut: bool,
 }
 
-/// Searches the log from the time in the id on.
-pub(crate) fn find(view: View<'_>, id: MessageId) -> Result<Found> {
+/// Searches the log from the time in the id on. Makes pauses while chat is busy.
+pub(crate) async fn find(hub: &Hub, id: MessageId) -> Result<Found> {
+    let own = hub.clone();
+    hub.read(move |view| search(&own, view, id)).await
+}
+
+fn search(hub: &Hub, view: View<'_>, id: MessageId) -> Result<Found> {
     let imported = id.old_id().map(|old_id| read::imported_anywhere(view, old_id, RECEIVERS)).transpose()?;
     if let Some(item) = imported.into_iter().flatten().find(|item| item.concerned().message == id) {
         return Ok(Found { messages: vec![item], is_cut: false });
@@ -37,7 +44,7 @@ pub(crate) fn find(view: View<'_>, id: MessageId) -> Result<Found> {
     let mut after = view.last_checkpoint(|checkpoint| checkpoint.at < id.time().minus(2 * MAX_ID_AHEAD))?.seq;
     let (mut found, mut count) = (Found::default(), 0);
     while count < SEARCHED {
-        let page = view.store.log(after, view.end.seq, STEP, 4 << 20)?;
+        let page = hub.give_way(|| view.store.log(after, view.end.seq, STEP, 4 << 20))?;
         let Some((last, _)) = page.last() else { return Ok(found) };
         (after, count) = (*last, count + page.len());
         for (_, item) in
