@@ -184,6 +184,7 @@ export async function measureJob(installation, job, { rate, seconds }) {
     'written besides chat, MB': Math.max(0, bytes) / 1e6,
     'space used meanwhile, MB': (free - leastFree) / 1e6,
     'usual p99 of chat, ms': usual,
+    'p99 of chat meanwhile, ms': percentile(during, 0.99),
     'ratio of the p99': percentile(during, 0.99) / usual,
     'slowest message, ms': percentile(during, 1),
     'memory of the node, MiB': peak,

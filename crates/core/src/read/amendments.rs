@@ -99,14 +99,13 @@ impl Amendments {
             .iter()
             .flat_map(|of| [of.amendments(), of.hidden(reader.id()), of.cleared(reader.id())]);
         let ids: Vec<_> = ids.collect();
-        let newest = view.store.newest(&ids, view.end.seq)?;
-        let newest: Vec<_> = newest.into_iter().map(|(row, _)| row).collect();
-        let id = |row: &Option<Row>| row.as_ref().map(|row| row.message);
-        let one = |(of, (ids, newest)): (&ConversationId, (&[ConversationId], &[Option<Row>]))| Self {
+        let newest = view.store.last_messages(&ids, view.end.seq)?;
+        let id = |last: &Option<HistoryRow>| last.as_ref().map(|(_, row)| row.message);
+        let one = |(of, (ids, newest)): (&ConversationId, (&[ConversationId], &[Option<HistoryRow>]))| Self {
             conversation: *of,
             shared: Scan::new(ids[0], id(&newest[0])),
             hidden: Scan { needs_copies: false, ..Scan::new(ids[1], id(&newest[1])) },
-            cleared: newest[2].as_ref().map(|row| (ids[2], Clear::of(row))),
+            cleared: newest[2].as_ref().map(|(_, row)| (ids[2], Clear::of(row))),
             reverse,
         };
         Ok(conversations.iter().zip(ids.chunks(3).zip(newest.chunks(3))).map(one).collect())

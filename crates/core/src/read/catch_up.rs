@@ -365,8 +365,10 @@ impl CatchUp {
         let mut active = Vec::new();
         for groups in memberships.groups.chunks(ROWS) {
             let ids: Vec<_> = groups.iter().map(|group| group.id).collect();
-            for (group, (row, second)) in groups.iter().zip(view.store.newest(&ids, view.end.seq)?) {
-                let newest = row.map(|row| row.message);
+            let messages = view.store.last_messages(&ids, view.end.seq)?;
+            let second_rows = view.store.last_second_rows(&ids, view.end.seq)?;
+            for ((group, message), second) in groups.iter().zip(messages).zip(second_rows) {
+                let (newest, second) = (message.map(|(_, row)| row.message), second.map(|(id, _)| id));
                 if newest.max(second) >= Some(stop) {
                     active.push((newest, group, second >= Some(stop)));
                 }

@@ -133,9 +133,9 @@ impl<'a> Lister<'a> {
         })?;
         for groups in memberships::current(self.view, self.user)?.chunks(ROWS) {
             let ids: Vec<_> = groups.iter().flat_map(|group| [group.id, group.id.imported()]).collect();
-            let rows = self.view.store.newest(&ids, self.view.end.seq)?;
+            let rows = self.view.store.last_messages(&ids, self.view.end.seq)?;
             for (group, rows) in groups.iter().zip(rows.chunks(2)) {
-                let row = rows.iter().filter_map(|(row, _)| row.as_ref()).max_by_key(|row| row.message);
+                let row = rows.iter().flatten().map(|(_, row)| row).max_by_key(|row| row.message);
                 let (Some(row), reader) = (row, self.reader.in_group(&group.access)) else { continue };
                 let newest = if is_shown(reader, row) && !row.flags.has(Flags::DIRECTED) {
                     row.message

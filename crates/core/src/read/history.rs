@@ -39,6 +39,15 @@ pub struct HistoryPage {
     pub next: Option<MessageId>,
 }
 
+/// Where a page ends.
+#[derive(Clone, Copy)]
+enum Size {
+    /// See [`history`]. One more message is read, to know whether there is a next page.
+    Page { limit: usize, bytes: usize },
+    /// After one message. Nothing more is read, so the next page can be empty.
+    First,
+}
+
 /// Reads a page of at most `limit` messages, with their amendments. It ends after the message that makes the total size exceed `bytes`.
 ///
 /// # Errors
@@ -52,7 +61,7 @@ pub fn history(
     bytes: usize,
 ) -> Result<HistoryPage> {
     let amendments = Amendments::of(view, conversation, reader, matches!(direction, Direction::Before(_)))?;
-    read_page(view, conversation, reader, direction, (limit, bytes), amendments)
+    read_page(view, conversation, reader, direction, Size::Page { limit, bytes }, amendments)
 }
 
 fn read_page(
@@ -60,7 +69,7 @@ fn read_page(
     conversation: ConversationId,
     reader: Reader<'_>,
     direction: Direction,
-    (limit, bytes): (usize, usize),
+    size: Size,
     mut amendments: Amendments,
 ) -> Result<HistoryPage> {
     let (first, last) = reader.ids().into_inner();
@@ -71,8 +80,11 @@ fn read_page(
         Direction::After(id) if id == MessageId::MAX => return Ok(HistoryPage::default()),
         Direction::After(id) => (first.max(MessageId(id.0 + 1))..=last, false),
     };
-    let mut rows =
-        Rows::new(view, conversation, ids, reverse).with_imported().expecting(limit.saturating_add(1));
+    let (limit, bytes, needed) = match size {
+        Size::Page { limit, bytes } => (limit, bytes, limit.saturating_add(1)),
+        Size::First => (1, 0, 1),
+    };
+    let mut rows = Rows::new(view, conversation, ids, reverse).with_imported().expecting(needed);
     let (mut page, mut total, mut count) = (HistoryPage::default(), 0, 0);
     'pages: while let Some(found) = rows.next()? {
         count += found.len();
@@ -88,8 +100,7 @@ fn read_page(
         let mut loaded = Vec::new().into_iter();
         for (place, copies) in messages.iter().enumerate() {
             if loaded.len() == 0 {
-                // One more than the page needs tells whether there is a next page.
-                let wanted = (limit - page.messages.len()).saturating_add(1).min(ITEMS);
+                let wanted = (needed - page.messages.len()).min(ITEMS);
                 let seqs: Vec<_> =
                     messages[place..].iter().take(wanted).map(|copies| copies[0].seq).collect();
                 loaded = view.store.items(&seqs)?.into_iter();
@@ -103,6 +114,9 @@ fn read_page(
             let (item, cost) = amendments.apply(view, reader, item)?;
             total += cost;
             page.messages.push(item);
+            if matches!(size, Size::First) {
+                return Ok(HistoryPage { next: Some(copies[0].message), ..page });
+            }
         }
         if count >= MAX_ROWS {
             page.next = rows.position().map(|id| MessageId(if reverse { id.0 + 1 } else { id.0 - 1 }));
@@ -132,7 +146,7 @@ pub(super) enum Newest {
 /// Finds the newest message in the reader's history, without regard to amendments.
 pub(super) fn newest(view: View<'_>, conversation: ConversationId, reader: Reader<'_>) -> Result<Newest> {
     first_found(reader, MessageId::MAX, |before| {
-        read_page(view, conversation, reader, Direction::Before(before), (1, 0), Amendments::none())
+        read_page(view, conversation, reader, Direction::Before(before), Size::First, Amendments::none())
     })
 }
 
@@ -144,10 +158,10 @@ pub(super) fn newest_kept(
     before: MessageId,
 ) -> Result<Newest> {
     first_found(reader, before, |before| {
-        let mut page = history(view, conversation, reader, Direction::Before(before), 1, 0)?;
-        if let Some(deleted) = page.messages.pop_if(|item| item.recalled_as().has(RecalledAs::DELETED)) {
-            page.next = Some(deleted.concerned().message);
-        }
+        let amendments = Amendments::of(view, conversation, reader, true)?;
+        let mut page =
+            read_page(view, conversation, reader, Direction::Before(before), Size::First, amendments)?;
+        page.messages.retain(|item| !item.recalled_as().has(RecalledAs::DELETED));
         Ok(page)
     })
 }

@@ -308,7 +308,8 @@ impl Store for Erasing {
         history(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
         messages(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
         second_rows(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
-        newest(conversations: &[ConversationId], upto: Seq) -> Vec<(Option<Row>, Option<MessageId>)>;
+        last_messages(conversations: &[ConversationId], upto: Seq) -> Vec<Option<HistoryRow>>;
+        last_second_rows(conversations: &[ConversationId], upto: Seq) -> Vec<Option<HistoryRow>>;
         facts_of(keys: &[FactKey]) -> Vec<Option<Fact>>;
         names(app: &str, prefix: &str, after: Option<(&str, &str)>, limit: usize) -> Vec<(Arc<str>, Arc<str>)>;
         current_groups(user: &UserKey, after: Option<&Conversation>, limit: usize) -> Vec<GroupOf>;

@@ -279,19 +279,20 @@ pub trait Store: Send + Sync {
         limit: usize,
     ) -> Result<Vec<HistoryRow>>;
 
-    /// For each conversation, the last row of [`messages`](Self::messages) and the greatest sort id of
-    /// [`second_rows`](Self::second_rows).
-    fn newest(
+    /// For each conversation, the last row of [`messages`](Self::messages).
+    fn last_messages(&self, conversations: &[ConversationId], upto: Seq) -> Result<Vec<Option<HistoryRow>>> {
+        let last = |of: &ConversationId| self.messages(*of, MessageId(0)..=MessageId::MAX, true, upto, 1);
+        conversations.iter().map(|of| Ok(last(of)?.pop())).collect()
+    }
+
+    /// For each conversation, the last row of [`second_rows`](Self::second_rows).
+    fn last_second_rows(
         &self,
         conversations: &[ConversationId],
         upto: Seq,
-    ) -> Result<Vec<(Option<Row>, Option<MessageId>)>> {
-        let all = || MessageId(0)..=MessageId::MAX;
-        let newest = |of: &ConversationId| {
-            let message = self.messages(*of, all(), true, upto, 1)?.pop().map(|(_, row)| row);
-            Ok((message, self.second_rows(*of, all(), true, upto, 1)?.pop().map(|(id, _)| id)))
-        };
-        conversations.iter().map(newest).collect()
+    ) -> Result<Vec<Option<HistoryRow>>> {
+        let last = |of: &ConversationId| self.second_rows(*of, MessageId(0)..=MessageId::MAX, true, upto, 1);
+        conversations.iter().map(|of| Ok(last(of)?.pop())).collect()
     }
 
     /// The fact with this key.

@@ -40,7 +40,8 @@ impl Store for SkippingDamage<'_> {
         history(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
         messages(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
         second_rows(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
-        newest(conversations: &[ConversationId], upto: Seq) -> Vec<(Option<Row>, Option<MessageId>)>;
+        last_messages(conversations: &[ConversationId], upto: Seq) -> Vec<Option<HistoryRow>>;
+        last_second_rows(conversations: &[ConversationId], upto: Seq) -> Vec<Option<HistoryRow>>;
         fact(key: &FactKey) -> Option<Fact>;
         facts(after: &FactKey, limit: usize) -> Vec<(FactKey, Fact)>;
         facts_of(keys: &[FactKey]) -> Vec<Option<Fact>>;

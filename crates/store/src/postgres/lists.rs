@@ -3,8 +3,8 @@
 use super::{Postgres, USER_NAMES, additions, error::malformed, read::bounded};
 use crate::codec::{self, Between, Decoded, GROUPS, HISTORY};
 use hongyan_core::{
-    model::{ConversationId, MessageId, UserKey},
-    store::{GroupOf, Result, Row, Seq},
+    model::{ConversationId, UserKey},
+    store::{GroupOf, HistoryRow, Result, Seq},
 };
 use std::sync::Arc;
 use tokio_postgres::Row as Found;
@@ -60,28 +60,27 @@ impl Postgres {
         }
     }
 
-    pub(super) fn newest_rows(
+    /// The last row of each conversation in `history` or `second_rows`.
+    pub(super) fn last_rows(
         &self,
+        table: &str,
         conversations: &[ConversationId],
         upto: Seq,
-    ) -> Result<Vec<(Option<Row>, Option<MessageId>)>> {
+    ) -> Result<Vec<Option<HistoryRow>>> {
         if conversations.is_empty() {
             return Ok(Vec::new());
         }
         let sql = format!(
-            "select {}, {} from unnest($1) with ordinality asked(id, place) order by place",
-            last_row("history"),
-            last_row("second_rows")
+            "select {} from unnest($1) with ordinality asked(id, place) order by place",
+            last_row(table)
         );
         let ids: Vec<_> = conversations.iter().map(|id| id.0.to_be_bytes().to_vec()).collect();
         let found = self.query(&sql, &[&ids, &&[u8::MAX; 24][..], &&upto.to_be_bytes()[..]])?;
-        let decode = |bytes: Option<&[u8]>| {
+        let decode = |row: &Found| {
+            let bytes: Option<&[u8]> = row.get(0);
             let split = bytes.map(|bytes| bytes.split_at(bytes.len().min(codec::HISTORY_KEY_LEN)));
             split.map(|(key, value)| codec::read_history(key, value)).transpose()
         };
-        let newest = |row: &Found| {
-            Ok((decode(row.get(0))?.map(|(_, row)| row), decode(row.get(1))?.map(|(id, _)| id)))
-        };
-        found.iter().map(newest).collect::<Decoded<_>>().map_err(|error| malformed(HISTORY, error))
+        found.iter().map(decode).collect::<Decoded<_>>().map_err(|error| malformed(HISTORY, error))
     }
 }

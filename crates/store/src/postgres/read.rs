@@ -237,12 +237,16 @@ impl Store for Postgres {
         self.rows(SECOND_ROWS, conversation, ids, reverse, upto, limit)
     }
 
-    fn newest(
+    fn last_messages(&self, conversations: &[ConversationId], upto: Seq) -> Result<Vec<Option<HistoryRow>>> {
+        self.last_rows("history", conversations, upto)
+    }
+
+    fn last_second_rows(
         &self,
         conversations: &[ConversationId],
         upto: Seq,
-    ) -> Result<Vec<(Option<Row>, Option<MessageId>)>> {
-        self.newest_rows(conversations, upto)
+    ) -> Result<Vec<Option<HistoryRow>>> {
+        self.last_rows("second_rows", conversations, upto)
     }
 
     fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {

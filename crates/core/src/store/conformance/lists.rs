@@ -123,12 +123,15 @@ pub fn messages_are_read_without_second_rows(provider: &mut impl Provider) {
         [(2, What::Late), (3, What::Recall)]
     );
     assert_eq!(store.second_rows(club, second[1].0..=MessageId::MAX, false, 9, 9).unwrap(), second[1..]);
-    let chat = store.messages(private("ann", "bo"), ALL, true, 9, 1).unwrap().remove(0).1;
-    let newest = |upto| store.newest(&[private("ann", "bo"), ConversationId(7), club], upto).unwrap();
-    let of_club = |index: usize| (Some(messages[0].1.clone()), Some(second[index].0));
-    assert_eq!(newest(9), [(Some(chat), None), (None, None), of_club(1)]);
-    assert_eq!(newest(2), [(None, None), (None, None), of_club(0)]);
-    assert_eq!(store.newest(&[], 9).unwrap(), []);
+
+    let chat = store.messages(private("ann", "bo"), ALL, true, 9, 1).unwrap().pop();
+    let asked = [private("ann", "bo"), ConversationId(7), club];
+    assert!(chat.is_some());
+    assert_eq!(store.last_messages(&asked, 9).unwrap(), [chat, None, Some(messages[0].clone())]);
+    assert_eq!(store.last_messages(&asked, 2).unwrap(), [None, None, Some(messages[0].clone())]);
+    assert_eq!(store.last_second_rows(&asked, 9).unwrap(), [None, None, Some(second[1].clone())]);
+    assert_eq!(store.last_second_rows(&asked, 2).unwrap(), [None, None, Some(second[0].clone())]);
+    assert_eq!(store.last_messages(&[], 9).unwrap(), []);
 }
 
 /// No summary is dropped, however many a user has.
