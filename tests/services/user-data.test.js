@@ -200,4 +200,11 @@ test('why names nodes, devices, read state and refusals, but no content', async 
   assert.match(await why('01KBK3YZP8W2Q5T7M9RXA4C6EH'), /east does not have it/);
   assert.match((await hongyan(south, 'why', 'nonsense')).err, /is not a ULID/);
   assert.equal((await fetch(`${south.admin}/commands/erase`, { method: 'POST', body: 'user=eve' })).status, 403);
+
+  await west.kill();
+  await until(async () => /does not answer/.test(await why(sent.id)));
+  assert.match(await why(inGroup.id), /west does not answer/);
+  assert.match(await why('--user', 'gil'), /no device is connected on the nodes that answer/);
+  assert.match(await why('01KBK3YZP8W2Q5T7M9RXA4C6EH'), /A node that does not answer may have it/);
+  await west.start();
 });

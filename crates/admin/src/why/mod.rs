@@ -62,13 +62,6 @@ fn time(at: Timestamp) -> String {
 /// The answers of the nodes, and why others have not answered.
 type Answers = BTreeMap<NodeId, Result<Answer, String>>;
 
-fn name(answers: &Answers, node: NodeId) -> String {
-    answers
-        .get(&node)
-        .and_then(|answer| answer.as_ref().ok())
-        .map_or_else(|| node.to_string(), |answer| answer.name.clone())
-}
-
 fn is_recalled(item: &Item) -> bool {
     item.message().is_some_and(|message| message.flags.has(Flags::RECALLED))
 }
@@ -148,7 +141,7 @@ impl Why {
                 .values()
                 .flatten()
                 .find_map(|answer| Some((answer.found.clone()?, answer.is_recalled)));
-            let Some((item, is_recalled)) = found else { return Ok((None, not_found(id, &answers))) };
+            let Some((item, is_recalled)) = found else { return Ok((None, self.not_found(id, &answers))) };
             return Ok((app_of(&item), self.describe_message(item, is_recalled, user).await?));
         }
         let mut lines = Vec::new();
@@ -188,10 +181,10 @@ impl Why {
         let mut lines = vec![
             format!("Message {id} of the app {}", message.from.app()),
             format!("  {} from {} to the {kind} {}", message.class, message.from.id(), message.to),
-            format!("  accepted by {} at {}", name(&answers, item.id.series.node), time(message.at)),
+            format!("  accepted by {} at {}", self.parts.node_name(item.id.series.node), time(message.at)),
         ];
         if item.is_imported() {
-            let node = name(&answers, item.id.series.node);
+            let node = self.parts.node_name(item.id.series.node);
             lines[2] =
                 format!("  sent through another service at {}, and imported by {node}", time(message.at));
         }
@@ -202,7 +195,7 @@ impl Why {
                 answer.name,
                 if answer.has_item { "has it" } else { "does not have it yet" }
             ),
-            Err(why) => format!("  {node} does not answer: {why}"),
+            Err(why) => self.no_answer(*node, why),
         }));
         if item.is_imported() {
             lines.push(
@@ -233,9 +226,9 @@ impl Why {
     pub async fn user(&self, user: &UserKey) -> anyhow::Result<Vec<String>> {
         let answers = self.ask(&Question { user: Some(user.clone()), ..Question::default() }, TIMEOUT).await;
         let mut lines = self.describe(user, &answers, None).await?;
-        lines.extend(answers.iter().filter_map(|(node, answer)| {
-            Some(format!("  {node} does not answer: {}", answer.as_ref().err()?))
-        }));
+        lines.extend(
+            answers.iter().filter_map(|(node, answer)| Some(self.no_answer(*node, answer.as_ref().err()?))),
+        );
         Ok(lines)
     }
 
@@ -254,8 +247,10 @@ impl Why {
                 .await
                 .unwrap_or_default()
                 .into_iter()
-                .map(|owner| format!("owner: {}", name(answers, owner))),
+                .map(|owner| format!("owner: {}", self.parts.node_name(owner))),
         );
+
+        let scope = if answers.values().all(Result::is_ok) { "" } else { " on the nodes that answer" };
         let mut section = |title: &str, none: &str, each: &dyn Fn(&Answer) -> Vec<String>| {
             let of_node = |answer: &Answer| {
                 each(answer)
@@ -264,7 +259,7 @@ impl Why {
                     .collect::<Vec<_>>()
             };
             let found: Vec<_> = answers.values().flatten().flat_map(of_node).collect();
-            lines.extend(if found.is_empty() { vec![none.to_owned()] } else { found });
+            lines.extend(if found.is_empty() { vec![format!("{none}{scope}")] } else { found });
         };
         section("device", "no device is connected", &|answer| answer.devices.clone());
         section("push", "push: nothing recent", &|answer| {
@@ -287,17 +282,35 @@ impl Why {
         let title = format!("User {} of the app {}", user.id(), user.app());
         Ok(std::iter::once(title).chain(lines.into_iter().map(|line| format!("  {line}"))).collect())
     }
-}
 
-fn not_found(id: MessageId, answers: &Answers) -> Vec<String> {
-    let mut lines = vec![format!("Message {id}, whose id has the time {}", time(id.time()))];
-    lines.extend(answers.iter().map(|(node, answer)| match answer {
-        Ok(answer) if answer.is_search_cut => {
-            format!("  {} does not have it among the {} items after that time", answer.name, reads::SEARCHED)
-        }
-        Ok(answer) => format!("  {} does not have it", answer.name),
-        Err(why) => format!("  {node} does not answer: {why}"),
-    }));
-    lines.push("It was refused, has expired or was erased, or it is a status message. For refusals: hongyan why --user SENDER".into());
-    lines
+    fn no_answer(&self, node: NodeId, why: &str) -> String {
+        format!("  {} does not answer: {why}", self.parts.node_name(node))
+    }
+
+    fn not_found(&self, id: MessageId, answers: &Answers) -> Vec<String> {
+        let mut lines = vec![format!("Message {id}, whose id has the time {}", time(id.time()))];
+        lines.extend(answers.iter().map(|(node, answer)| match answer {
+            Ok(answer) if answer.is_search_cut => {
+                format!(
+                    "  {} does not have it among the {} items after that time",
+                    answer.name,
+                    reads::SEARCHED
+                )
+            }
+            Ok(answer) => format!("  {} does not have it", answer.name),
+            Err(why) => self.no_answer(*node, why),
+        }));
+
+        let subject = if answers.values().any(Result::is_err) {
+            "A node that does not answer may have it. Otherwise, it"
+        } else if answers.values().flatten().all(|answer| answer.is_search_cut) {
+            "It may have arrived later: hongyan why --from SENDER finds it then. Otherwise, it"
+        } else {
+            "It"
+        };
+        lines.push(format!(
+            "{subject} was refused, has expired or was erased, or it is a status message. For refusals: hongyan why --user SENDER"
+        ));
+        lines
+    }
 }
