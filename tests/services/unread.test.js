@@ -205,6 +205,19 @@ for (const [reason, [remaining, hide]] of Object.entries(REASONS)) {
   });
 }
 
+site.test('the list shows the unread message behind many deleted ones', {}, async (app) => {
+  const [, bo] = await app.users('ann', 'bo');
+  await app.createGroup('club', ['ann', 'bo']);
+  for (const place of [to('bo'), CLUB]) {
+    const kept = await app.publish('ann', place, 'kept');
+    const spam = await Promise.all(Array.from({ length: 60 }, () => app.publish('ann', place, 'spam')));
+    await Promise.all(spam.map((id) => recall(app, 'ann', place, id, { isDelete: 1 })));
+
+    const [first] = (await bo.ok({ t: 'conversations' })).conversations;
+    assert.deepEqual([first.last?.id, first.unread], [kept, 1]);
+  }
+});
+
 site.test('a message of a group is null for those for whom it was not written', {}, async (app) => {
   const ann = await app.connect('ann');
   await app.createGroup('club', ['ann', 'bo', 'cy', 'former']);

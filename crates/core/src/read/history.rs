@@ -18,6 +18,8 @@ use std::sync::Arc;
 const MAX_ROWS: usize = crate::small_in_tests(4_096, 6);
 /// Maximum number of pages without a visible message that [`newest`] reads.
 const MAX_EMPTY_PAGES: usize = 100_000_usize.div_ceil(MAX_ROWS);
+/// The further pages of [`newest_kept`]. Together, they get past more than 1,000 deleted messages.
+const BEHIND_DELETED: Size = Size::Page { limit: 50, bytes: 64 << 10 };
 /// After this many rows, [`newest`] stops at the time of the reader's join.
 const FAR: usize = 4_096;
 
@@ -157,10 +159,10 @@ pub(super) fn newest_kept(
     reader: Reader<'_>,
     before: MessageId,
 ) -> Result<Newest> {
-    first_found(reader, before, |before| {
+    first_found(reader, before, |from| {
+        let size = if from == before { Size::First } else { BEHIND_DELETED };
         let amendments = Amendments::of(view, conversation, reader, true)?;
-        let mut page =
-            read_page(view, conversation, reader, Direction::Before(before), Size::First, amendments)?;
+        let mut page = read_page(view, conversation, reader, Direction::Before(from), size, amendments)?;
         page.messages.retain(|item| !item.recalled_as().has(RecalledAs::DELETED));
         Ok(page)
     })
