@@ -290,13 +290,13 @@ impl Store for Embedded {
 
     fn log_containing(
         &self,
-        text: &str,
+        part: &[u8],
         after: Seq,
         upto: Seq,
         limit: usize,
         bytes: usize,
     ) -> Result<Vec<Stored>> {
-        let finder = memchr::memmem::Finder::new(text);
+        let finder = memchr::memmem::Finder::new(part);
         self.view().log_where(after, upto, limit, bytes, |encoded| finder.find(encoded).is_some())
     }
 

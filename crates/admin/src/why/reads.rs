@@ -7,17 +7,18 @@ use hongyan_core::{
     log::{GroupKey, Item},
     model::{Flags, Kind, MessageId, Timestamp, UserKey},
     read::{self, Direction, View},
-    store::{Result, StoreError},
+    store::{Result, Seq, StoreError},
 };
 use hongyan_hub::Hub;
 use std::sync::Arc;
 
 /// A search for a message ends after this many items of the log.
-pub(super) const SEARCHED: usize = 1_000_000;
+pub(super) const SEARCHED: Seq = 1_000_000;
 /// Maximum number of conversations that are searched for an imported message.
 const RECEIVERS: usize = 1_000;
 /// Items that are read between two pauses.
-const STEP: usize = 500;
+const STEP: Seq = 2_000;
+const PAGE_BYTES: usize = 4 << 20;
 
 /// Most conversations in which one id is described.
 pub(super) const MAX_FOUND: usize = 20;
@@ -41,12 +42,15 @@ fn search(hub: &Hub, view: View<'_>, id: MessageId) -> Result<Found> {
     if let Some(item) = imported.into_iter().flatten().find(|item| item.concerned().message == id) {
         return Ok(Found { messages: vec![item], is_cut: false });
     }
-    let mut after = view.last_checkpoint(|checkpoint| checkpoint.at < id.time().minus(2 * MAX_ID_AHEAD))?.seq;
-    let (mut found, mut count) = (Found::default(), 0);
-    while count < SEARCHED {
-        let page = hub.give_way(|| view.store.log(after, view.end.seq, STEP, 4 << 20))?;
-        let Some((last, _)) = page.last() else { return Ok(found) };
-        (after, count) = (*last, count + page.len());
+
+    let start = view.last_checkpoint(|checkpoint| checkpoint.at < id.time().minus(2 * MAX_ID_AHEAD))?;
+    let mut after = start.seq.max(view.store.state()?.trimmed);
+    let last = view.end.seq.min(after + SEARCHED);
+    let (mut found, trace) = (Found::default(), Item::trace_of(id));
+    while after < last {
+        let upto = last.min(after + STEP);
+        let page = hub.give_way(|| view.store.log_containing(&trace, after, upto, usize::MAX, PAGE_BYTES))?;
+        after = page.last().map_or(upto, |(seq, _)| *seq);
         for (_, item) in
             page.iter().filter(|(_, item)| item.message().is_some() && item.concerned().message == id)
         {
@@ -59,7 +63,7 @@ fn search(hub: &Hub, view: View<'_>, id: MessageId) -> Result<Found> {
             }
         }
     }
-    Ok(Found { is_cut: true, ..found })
+    Ok(Found { is_cut: last < view.end.seq, ..found })
 }
 
 /// Whether a user gets a message, and has read it.

@@ -166,7 +166,8 @@ fn written(
     while after < last {
         let upto = last.min(after + STEP);
         // An item that concerns a user contains the user's id.
-        let page = hub.give_way(|| view.store.log_containing(user.id(), after, upto, MESSAGES, BYTES))?;
+        let page =
+            hub.give_way(|| view.store.log_containing(user.id().as_bytes(), after, upto, MESSAGES, BYTES))?;
         if page.is_empty() {
             after = upto;
         }

@@ -240,6 +240,15 @@ impl Item {
         &self.bytes
     }
 
+    /// Bytes that the [encoding](Self::bytes) of every message with this id contains. They are a part of the time in its `cid`.
+    #[must_use]
+    pub fn trace_of(id: MessageId) -> Vec<u8> {
+        // Each byte has 7 bits, the lowest ones first. The first 12 bytes include the 80 bits in which a `cid` differs from the id.
+        // The last byte differs for an imported message.
+        let encoded = postcard::to_extend(&id, Vec::new()).unwrap_or_default();
+        encoded.get(12..encoded.len().saturating_sub(1)).unwrap_or_default().to_vec()
+    }
+
     /// Its users, conversation and message.
     #[must_use]
     pub const fn concerned(&self) -> &Concerned {
@@ -543,5 +552,28 @@ fn concerned(body: &Body) -> Concerned {
             message: of.id,
         },
         Body::Event(_) | Body::Unreadable => Concerned::default(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{model::OldId, store::conformance::Author};
+
+    #[test]
+    fn a_message_contains_the_trace_of_its_id_but_not_that_of_another_second() {
+        let contains = |item: &Item, id| memchr::memmem::find(item.bytes(), &Item::trace_of(id)).is_some();
+        let mut east = Author::new(1);
+        for millis in (0..46).map(|bits| (1 << bits) + 12_345).chain([0, 1]) {
+            let sent = east.message("ann", Kind::Private, "bo", millis, "hi");
+            let cid = OldId::of("app", "old").cid(sent.concerned().conversation, sent.at(), 7);
+            let imported = east.item(Body::Message(Message { cid, ..sent.message().unwrap().clone() }));
+            for item in [sent.erased(), sent, imported] {
+                assert!(contains(&item, item.concerned().message), "{item:?}");
+            }
+        }
+
+        let item = east.message("ann", Kind::Private, "bo", 1_800_000_000_000, "hi");
+        assert!(!contains(&item, MessageId::at(Timestamp::from_millis(1_800_000_001_000))));
     }
 }

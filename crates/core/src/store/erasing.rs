@@ -241,13 +241,13 @@ impl Store for Erasing {
 
     fn log_containing(
         &self,
-        text: &str,
+        part: &[u8],
         after: Seq,
         upto: Seq,
         limit: usize,
         bytes: usize,
     ) -> Result<Vec<Stored>> {
-        self.store.log_containing(text, after, upto, limit, bytes).map(|page| self.mask(page))
+        self.store.log_containing(part, after, upto, limit, bytes).map(|page| self.mask(page))
     }
 
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {

@@ -217,17 +217,17 @@ pub trait Store: Send + Sync {
         log_where(self, after, upto, limit, bytes, |item| item.id.series.facts)
     }
 
-    /// Like [`Self::log`], but only items whose [encoding](Item::bytes) contains `text` are returned and counted. A store can skip
+    /// Like [`Self::log`], but only items whose [encoding](Item::bytes) contains `part` are returned and counted. A store can skip
     /// the others without decoding them.
     fn log_containing(
         &self,
-        text: &str,
+        part: &[u8],
         after: Seq,
         upto: Seq,
         limit: usize,
         bytes: usize,
     ) -> Result<Vec<Stored>> {
-        let finder = memchr::memmem::Finder::new(text);
+        let finder = memchr::memmem::Finder::new(part);
         log_where(self, after, upto, limit, bytes, |item| finder.find(item.bytes()).is_some())
     }
 

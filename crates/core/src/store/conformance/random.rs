@@ -133,7 +133,7 @@ fn compare(random: &mut Random, store: &dyn Store, memory: &MemoryStore) {
     same!(
         |store: &dyn Store| store.log(after, upto, limit, bytes),
         |store: &dyn Store| store.log_of_facts(after, upto, limit, bytes),
-        |store: &dyn Store| store.log_containing(name, after, upto, limit, bytes),
+        |store: &dyn Store| store.log_containing(name.as_bytes(), after, upto, limit, bytes),
         |store: &dyn Store| store.items(&seqs),
         |store: &dyn Store| store.checkpoint(after),
         |store: &dyn Store| store.inbox(UserId::of(&key), after, upto, limit),
@@ -157,7 +157,7 @@ fn compare(random: &mut Random, store: &dyn Store, memory: &MemoryStore) {
 
     // An export relies on this.
     let id = UserId::of(&key);
-    let named = store.log_containing(name, after, upto, usize::MAX, usize::MAX).unwrap();
+    let named = store.log_containing(name.as_bytes(), after, upto, usize::MAX, usize::MAX).unwrap();
     for stored @ (_, item) in &memory.log(after, upto, usize::MAX, usize::MAX).unwrap() {
         let about = item.concerned();
         assert!(named.contains(stored) || about.user != id && about.other != Some(id), "{item:?}");
