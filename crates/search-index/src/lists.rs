@@ -119,7 +119,8 @@ fn each_bit(bitmap: &[u8], mut each: impl FnMut(DocumentId)) {
 
 impl Bitmap {
     pub fn empty(documents: u32) -> Self {
-        Self(vec![0; bitmap_len(documents)])
+        // With `vec!`, the allocator would get new zeroed pages from the system, and each would cause a page fault.
+        Self([0].repeat(bitmap_len(documents)))
     }
 
     pub fn insert(&mut self, id: DocumentId) {

@@ -82,18 +82,21 @@ impl InFile {
             pages.end = pages.end.max(pages.start + MAX_AHEAD.min(2 * count));
         }
         let start = pages.start * PAGE;
-        let mut stored = vec![0; stored_size(self.size).min(pages.end * PAGE) - start];
-        self.file.read_exact_at(&mut stored, self.offset + start as u64)?;
-        self.buffer.clear();
-        self.start = pages.start * CONTENT;
-        for (page, bytes) in pages.zip(stored.chunks(PAGE)) {
-            match bytes.split_last_chunk() {
-                Some((content, sum)) if *sum == checksum(self.salt, page, content) => {
-                    self.buffer.extend_from_slice(content);
-                }
-                _ => return Err(Error::Damaged),
-            }
+        let mut bytes = std::mem::take(&mut self.buffer);
+        bytes.resize(stored_size(self.size).min(pages.end * PAGE) - start, 0);
+        self.file.read_exact_at(&mut bytes, self.offset + start as u64)?;
+
+        // The contents move together within the buffer, because a second one would cost page faults.
+        let mut len = 0;
+        for (page, from) in pages.clone().zip((0..bytes.len()).step_by(PAGE)) {
+            let stored = bytes[from..bytes.len().min(from + PAGE)].split_last_chunk();
+            let intact = stored.filter(|(content, sum)| **sum == checksum(self.salt, page, content));
+            let size = intact.ok_or(Error::Damaged)?.0.len();
+            bytes.copy_within(from..from + size, len);
+            len += size;
         }
+        bytes.truncate(len);
+        (self.buffer, self.start) = (bytes, pages.start * CONTENT);
         Ok(())
     }
 }

@@ -158,10 +158,10 @@ fn matching<'a>(
         }
         _ => {
             let scoped = InScopes::read(reader, scopes)?;
-            let mut all = scoped.always.clone();
-            scoped.sometimes.iter().for_each(|(id, _)| all.insert(*id));
-
-            let mut ids = all.ids();
+            let mut ids = scoped.always.ids();
+            ids.extend(scoped.sometimes.iter().map(|(id, _)| *id));
+            ids.sort();
+            ids.dedup();
             restrict(reader, &mut ids, conditions)?;
             Ok(scoped.among(&ids))
         }
