@@ -10,6 +10,7 @@
  *
  * `--jobs` selects jobs by name. Each one follows `--seconds` of chat alone, whose p99 is the usual one. A refused message ends the benchmark.
  * The node has a lower priority than this script, so that the latency is that of the node.
+ * The job `new node` stores its data in TMPDIR. Give it a disk of its own, because its writes delay the fsyncs of the measured node.
  * `--derive` then damages a derived table, and measures its repair.
  * Figures are the minimum, median and maximum of `--rounds`, and the ratio of the median to that of the first size.
  */

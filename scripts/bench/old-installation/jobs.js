@@ -1,5 +1,6 @@
 /** The jobs of a node, and what they do to chat. */
 
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,7 +9,6 @@ import { freePort } from '../../../tests/support/ports.js';
 import {
   createNode,
   idle,
-  lowerPriority,
   memory,
   messageId,
   metric,
@@ -80,7 +80,8 @@ async function addNode(installation) {
   Object.assign(node.environment, link(installation, 'new'));
   try {
     await node.start();
-    lowerPriority(node.process.pid);
+    // A real one has a machine of its own, so this one gets only the CPU time that is left.
+    execFileSync('chrt', ['--idle', '--all-tasks', '--pid', '0', `${node.process.pid}`]);
     await ready(node);
   } finally {
     await node.remove();
