@@ -218,6 +218,18 @@ site.test('the list shows the unread message behind many deleted ones', {}, asyn
   }
 });
 
+site.test('the back end deletes the notice of an earlier recall', {}, async (app) => {
+  const [, bo] = await app.users('ann', 'bo');
+  const last = async () => (await bo.ok({ t: 'conversations' })).conversations[0].last.id;
+  const kept = await app.publish('ann', to('bo'), 'kept');
+  const wrong = await app.publish('ann', to('bo'), 'wrong');
+  await recall(app, 'ann', to('bo'), wrong);
+  assert.equal(await last(), wrong);
+
+  await recall(app, 'ann', to('bo'), wrong, { isDelete: 1 });
+  assert.equal(await last(), kept);
+});
+
 site.test('a message of a group is null for those for whom it was not written', {}, async (app) => {
   const ann = await app.connect('ann');
   await app.createGroup('club', ['ann', 'bo', 'cy', 'former']);

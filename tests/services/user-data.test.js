@@ -57,13 +57,14 @@ test('a user is exported, then erased from three nodes, one of which was down', 
     objectName: 'RC:TxtMsg',
     content: '{"content":"MARK-system."}',
   });
-  await ann.edit(await ann.send(text('MARK-private.', 'bo', { push: { text: 'MARK-push.' } })), {
+  await ann.edit(await ann.send(text('MARK-private.', 'bo', { push: { text: 'MARK-push.', data: 'MARK-payload.' } })), {
     content: 'MARK-edit.',
   });
-  await ann.send({ ...text('MARK-group.', 'g'), kind: 3 });
+  await ann.send({ ...text('MARK-group.', 'g'), kind: 3, to: ['bo'] });
   await ann.joinRoom('room');
   await ann.send({ ...text('MARK-room.', 'room'), kind: 4 });
   await ann.setRoomAttribute('room', 'key', 'MARK-attribute.');
+  await east.api('chatroom/entry/set', { chatroomId: 'room', userId: 'bo', key: 'other', value: 'of bo' });
   const { url } = await ann.upload(new Blob(['MARK-file.']), { name: 'MARK-filename.txt' });
   await bo.recall(await bo.send(text('MARK-recalled.', 'cy')));
   await bo.send(text('MARK-kept.', 'ann'));
@@ -95,6 +96,11 @@ test('a user is exported, then erased from three nodes, one of which was down', 
     [exported[0].name, exported[0].groups.length, exported[1].name],
     ['MARK-name.', 1, 'MARK-filename.txt'],
   );
+  assert.deepEqual(
+    exported[0].chatroomAttributes.map(({ chatroomId, key, value }) => [chatroomId, key, value]),
+    [['room', 'key', 'MARK-attribute.']],
+  );
+  assert.deepEqual([exported[3].pushData, exported[5].toUserIds], ['MARK-payload.', ['bo']]);
   assert.equal(await (await fetch(url)).text(), 'MARK-file.');
   const paged = [];
   for (let pageToken = ''; pageToken !== undefined;) {
@@ -197,8 +203,8 @@ test('why names nodes, devices, read state and refusals, but no content', async 
   for (let n = 0; n < 3; n += 1)
     await assert.rejects(eve.send({ ...text('secret', 'other'), kind: 3 }), { code: 'not_member' });
   assert.match(await why('--user', 'eve'), /refused on east: .* 3×: not_member: the user is not a member of other/);
-  assert.match(await why('01KBK3YZP8W2Q5T7M9RXA4C6EH'), /east does not have it/);
-  assert.match((await hongyan(south, 'why', 'nonsense')).err, /is not a ULID/);
+  assert.match(await why('01KBK3YZP8W2Q5T7M9RXA4C6EH'), /east does not have it[^]*A broadcast has another id/);
+  assert.match((await hongyan(south, 'why', 'nonsense')).err, /is not a ULID.* no imported message/);
   assert.equal((await fetch(`${south.admin}/commands/erase`, { method: 'POST', body: 'user=eve' })).status, 403);
 
   await west.kill();

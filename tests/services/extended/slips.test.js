@@ -44,6 +44,7 @@ describe('slips', { concurrency: 3 }, () => {
     await us.start();
     await reports(us, /serve --authoritative/);
     assert.doesNotMatch(us.output, /this node is starting/, 'its background work waits without warnings');
+    await exits(us.run('why', '01KBK3YZP8W2Q5T7M9RXA4C6EH'), 1, /this node is starting/);
 
     await exits(us.run('rescue'), 2, /confirm it with --yes/);
     await exits(us.run('rescue', '--yes'), 0, /Restart us-1/);

@@ -37,6 +37,7 @@ pub(super) struct Question {
 
 /// The text of `hongyan why`.
 pub(super) async fn why(call: &Call, Question { message, user }: Question) -> Result {
+    call.check_ready()?;
     if let Some(message) = message {
         let id = message_id(call, &message).await?;
         let explained = call.why.message(id, user.as_deref()).await;
@@ -76,7 +77,12 @@ async fn message_id(call: &Call, text: &str) -> Result<MessageId> {
             return Ok(id);
         }
     }
-    parsed.map_err(|bad| Error::field("the message id", bad))
+    parsed.map_err(|bad| {
+        Error::field(
+            "the message id",
+            format_args!("{bad}, and this node has no imported message with this old id"),
+        )
+    })
 }
 
 /// What a node knows about apps.

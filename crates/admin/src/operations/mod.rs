@@ -136,13 +136,18 @@ impl Call {
         let known = BaseUrl::configured(config).or_else(|| self.by.base.clone());
         known.or_else(|| BaseUrl::parse(&format!("{scheme}://{listen}"))).unwrap_or_else(BaseUrl::localhost)
     }
+
+    /// Fails while the node serves nobody. Its store may then lack users and messages.
+    fn check_ready(&self) -> Result<()> {
+        self.hub.why_not_ready().map_or(Ok(()), |why| Err(Code::Busy.because(why)))
+    }
 }
 
 /// Checks the arguments and the app of an operation. The future carries it out.
 fn prepare(operation: &Operation, call: Call, arguments: Value) -> Result<BoxFuture<'static, Result>> {
     check_keys(&arguments, operation.is_change())?;
     if operation.scope == Scope::App {
-        call.hub.why_not_ready().map_or(Ok(()), |why| Err(Code::Busy.because(why)))?;
+        call.check_ready()?;
         call.settings()?;
     }
     (operation.prepare)(call, arguments)

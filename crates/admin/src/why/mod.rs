@@ -22,6 +22,8 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 const SERVICE: Service = Service::Why;
 const TIMEOUT: Duration = Duration::from_secs(30);
+const NOT_STORED: &str =
+    "Status messages and open streams are not stored. A broadcast has another id for each receiver.";
 
 /// What a node is asked.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -309,8 +311,9 @@ impl Why {
             "It"
         };
         lines.push(format!(
-            "{subject} was refused, has expired or was erased, or it is a status message. For refusals: hongyan why --user SENDER"
+            "{subject} was refused, has expired or was erased, or it is not stored under this id. For refusals: hongyan why --user SENDER"
         ));
+        lines.push(NOT_STORED.into());
         lines
     }
 }

@@ -36,7 +36,7 @@ call! {
         extra: Option<Text<8_192>> = "extra",
         /// Whether the notice says that an administrator has recalled the message. Default: 0.
         admin: Option<bool> = "isAdmin",
-        /// Whether devices remove the message without a notice. Default: 0.
+        /// Whether devices remove the message without a notice. It also removes the notice of an earlier recall. Default: 0.
         delete: Option<bool> = "isDelete",
         /// 1: in RongCloud's SDKs, the notice does not become the last message of the conversation. Default: 0.
         keeps_last: Option<bool> = "disableUpdateLastMsg",

@@ -2,7 +2,7 @@
 
 use hongyan_core::{
     log::{Amend, Body, GroupKey, Item, MemberSetting, Table},
-    model::{Content, Conversation, UserKey, json as plain},
+    model::{Content, Conversation, Flags, UserKey, json as plain},
     read::{self, Shown, View, records},
     store::{Result as StoreResult, Seq, StoreError},
 };
@@ -136,6 +136,10 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
     }
     let texts = hongyan_core::contacts::groups::texts_by(view, user)?.into_iter();
     let texts = texts.map(|(group, name, text)| json!({"groupId": group, "name": name, "text": text.text, "time": text.at.millis()}));
+    let attributes = read::attributes_by(view, user)?.into_iter();
+    let attributes = attributes.map(
+        |(room, of)| json!({"chatroomId": room, "key": of.key, "value": of.value, "time": of.at.millis()}),
+    );
     let reports = hongyan_core::reports::made_by(view, user)?.into_iter();
     let reports = reports.map(|(report, of)| json!({"messageUID": of.id.to_string(), "reason": report.reason, "time": report.at.millis()}));
     Ok(json!({
@@ -146,6 +150,7 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
         "registered": profile.registered.map(hongyan_core::model::Timestamp::millis),
         "groups": groups,
         "groupTexts": texts.collect::<Vec<_>>(),
+        "chatroomAttributes": attributes.collect::<Vec<_>>(),
         "blocked": read::blocks(view, user)?,
         "reports": reports.collect::<Vec<_>>(),
         "pinned": settings.pinned.iter().map(named).collect::<Vec<_>>(),
@@ -228,6 +233,12 @@ fn exported(item: &Item) -> Option<Box<RawValue>> {
                 "objectName": of.class,
             });
             of.push_texts().for_each(|(name, text)| fields[name] = text.into());
+            if let Some(push) = of.push.as_ref().filter(|push| !push.data.is_empty()) {
+                fields["pushData"] = json!(push.data);
+            }
+            if of.flags.has(Flags::DIRECTED) {
+                fields["toUserIds"] = json!(of.only);
+            }
             fields
         }
         Body::Recall(of) => json!({"type": "recall", "userId": of.from.id(), "extra": of.extra}),

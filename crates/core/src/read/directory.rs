@@ -60,7 +60,7 @@ pub(super) fn list_if(
     first: FactKey,
     limit: usize,
     same: impl Fn(&FactKey) -> bool,
-    is_wanted: fn(&Fact) -> bool,
+    is_wanted: impl Fn(&Fact) -> bool,
 ) -> Result<Vec<(FactKey, Fact)>> {
     let (mut found, mut after, mut rows) = (Vec::new(), first, ROWS[0]);
     loop {

@@ -2,7 +2,7 @@
 
 use super::{
     View,
-    directory::{ALL, list},
+    directory::{ALL, list, list_if},
     memberships::{access, has_open_history},
 };
 use crate::{
@@ -420,6 +420,21 @@ pub fn attributes(view: View<'_>, room: &GroupKey) -> Result<Vec<Attribute>> {
     let found = list(view, FactKey::Attribute(room.clone(), "".into()), ALL, same)?;
     let found = found.iter().filter(|(_, fact)| fact.at >= created.at);
     Ok(found.filter_map(|(key, fact)| Some(Attribute::of(key.other()?, fact))).collect())
+}
+
+/// The attributes that a user has set, each with the id of its chatroom. Looks through all attributes of the app.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn attributes_by(view: View<'_>, user: &UserKey) -> Result<Vec<(Arc<str>, Attribute)>> {
+    let first = FactKey::Attribute(GroupKey::new(Kind::Chatroom, UserKey::before_all(user.app())), "".into());
+    let same = |key: &FactKey| matches!(key, FactKey::Attribute(room, _) if room.key.app() == user.app());
+    let is_own =
+        |fact: &Fact| matches!(&fact.value, Some(FactValue::Attribute { by, .. }) if **by == *user.id());
+    let found = list_if(view, first, ALL, same, is_own)?.into_iter();
+    Ok(found
+        .filter_map(|(key, fact)| Some((key.user().id().into(), Attribute::of(key.other()?, &fact))))
+        .collect())
 }
 
 /// A user's settings of conversations.

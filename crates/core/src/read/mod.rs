@@ -47,10 +47,10 @@ pub use dismissals::dismissals;
 pub(crate) use dismissals::final_dismissals;
 pub use find::{FindFrom, UsersPage, find_users};
 pub use groups::{
-    Attribute, Member, Readers, Settings, all_classes, all_settings, attributes, classes, dismissed,
-    group_exists, group_name, group_or_discussion, group_setting, groups_with, invitations, is_muted,
-    is_muted_alone, meant_kind, member_setting, members, members_with, muted_in_all, penalties_since,
-    readers, settings, slow_mode, valid_facts,
+    Attribute, Member, Readers, Settings, all_classes, all_settings, attributes, attributes_by, classes,
+    dismissed, group_exists, group_name, group_or_discussion, group_setting, groups_with, invitations,
+    is_muted, is_muted_alone, meant_kind, member_setting, members, members_with, muted_in_all,
+    penalties_since, readers, settings, slow_mode, valid_facts,
 };
 pub use history::{Direction, HistoryPage, history};
 pub use imported::{imported, imported_anywhere, message_id};

@@ -5,7 +5,8 @@ use crate::{
     account::{self, Denied},
     log::{Amended, Fact, FactKey, FactValue, GroupKey, GroupSetting, ItemId, Priority, Vector},
     model::{
-        Conversation, ConversationId, Flags, Kind, Message, MessageId, NodeId, Timestamp, UserId, UserKey,
+        Conversation, ConversationId, Flags, Kind, Message, MessageId, NodeId, RecalledAs, Timestamp, UserId,
+        UserKey,
     },
     read::{self, Attribute, CatchUp, GroupLimits, Memberships, Page, View},
     store::{Result, Seq, StoreError, Stored},
@@ -207,8 +208,8 @@ pub struct MessageState {
     pub slow_mode: Duration,
     /// The item with the same message, and when it was accepted.
     pub accepted: Option<(ItemId, Timestamp)>,
-    /// It was recalled.
-    pub recalled: bool,
+    /// How it was recalled, if it was.
+    pub recalled: Option<RecalledAs>,
     /// Its group or chatroom was dismissed since.
     pub is_dismissed: bool,
     /// If it is not empty, only these members of the group can see any copy of the message.
@@ -400,7 +401,7 @@ fn message(
         && let Some(message) = item.message()
     {
         state.accepted = Some((item.id, message.at));
-        state.recalled = message.flags.has(Flags::RECALLED);
+        state.recalled = message.flags.has(Flags::RECALLED).then(|| item.recalled_as());
         if let Some(group) = from.sibling(to).ok().filter(|_| !kind.is_between_two()) {
             state.is_dismissed = message.at < read::dismissed(view, &GroupKey::new(kind, group))?;
         }

@@ -14,8 +14,8 @@ use crate::{
     access::MAX_ID_AHEAD,
     log::{Body, Concerned, Draft, GroupKey, ReadMark, Recall},
     model::{
-        Content, ConversationId, Flags, INTERRUPTED, Kind, Marks, Message, MessageId, Origin, UserId,
-        UserKey, check_id,
+        Content, ConversationId, Flags, INTERRUPTED, Kind, Marks, Message, MessageId, Origin, RecalledAs,
+        UserId, UserKey, check_id,
     },
     rights::{Policy, Rule},
 };
@@ -360,7 +360,9 @@ impl Replica {
             return Ok(self.look_up(turn, caller, &from, (kind, &to), id));
         };
 
-        if state.recalled {
+        // The back end can still delete the notice of an earlier recall.
+        let deletes = recall.marks.delete && matches!(caller, Caller::Api(_));
+        if state.recalled.is_some_and(|earlier| !deletes || earlier.has(RecalledAs::DELETED)) {
             turn.push(Effect::Reply(caller, Ok(Answer::Done)));
             return Ok(Attempt::Answered);
         }
