@@ -15,6 +15,8 @@ export const NODE = 'old';
 /** The store and the search index, with some room. */
 const BYTES_PER_MESSAGE = 500;
 const RESERVE = 3e9;
+/** With the 64 MB of the tests, PostgreSQL would write checkpoints all the time. */
+const LARGE_WAL = '--max_wal_size=4GB';
 
 /** @param {string} directory @returns {number} the size of its files in bytes */
 function sizeOf(directory) {
@@ -86,7 +88,10 @@ export class Installation {
     if (lacking > 0) throw new Error(`${node.data} needs ${(lacking / 1e9).toFixed(1)} GB more free space`);
 
     if (this.#settings.postgres)
-      node.environment.HONGYAN_STORE_URL = await postgres({ after: (cleanup) => this.#cleanups.push(cleanup) });
+      node.environment.HONGYAN_STORE_URL = await postgres(
+        { after: (cleanup) => this.#cleanups.push(cleanup) },
+        LARGE_WAL,
+      );
     const url = node.environment.HONGYAN_STORE_URL;
     const flags = ['--node', NODE, '--app', APP, '--messages', `${messages}`, '--users', `${users}`];
     const began = performance.now();

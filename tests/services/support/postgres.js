@@ -22,13 +22,13 @@ export async function initDatabase(directory, user) {
   await promisify(execFile)(postgresProgram('initdb'), [...flags, directory], OPTIONS);
 }
 
-/** Starts a server until the end of a test, and returns its URL. */
-export async function postgres(t) {
+/** Starts a server until the end of a test, and returns its URL. `options` are further flags for it. */
+export async function postgres(t, ...options) {
   const directory = mkdtempSync(join(tmpdir(), 'hongyan-postgres-'));
   const port = await freePort();
   await initDatabase(directory, 'hongyan');
 
-  const flags = ['-D', directory, '-k', '', '-h', '127.0.0.1', '-p', `${port}`];
+  const flags = ['-D', directory, '-k', '', '-h', '127.0.0.1', '-p', `${port}`, ...options];
   const server = spawn(postgresProgram('postgres'), flags, OPTIONS);
   const ended = once(server, 'exit');
   let output = '';
