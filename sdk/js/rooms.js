@@ -96,7 +96,7 @@ export class Rooms {
     if (!room.joined) room.since = messages[0]?.id ?? '';
     room.joined = true;
     for (const { id } of messages) room.receivedIds.addMessage({ kind: CHATROOM, target, id });
-    for (const { id, recalled } of messages) if (recalled) this.recalled({ target, id });
+    for (const m of messages) if (m.recalled) this.recalled({ target, id: m.id, delete: m.delete });
     room.attributes = byKey(attributes);
     room.slowMode = slowMode;
     this.#deliver(room, []);
@@ -119,15 +119,20 @@ export class Rooms {
     if (changes.length > 0) this.#listener.event('room', { target, attributes: changes });
   }
 
-  /** The page knows that a message is recalled. @param {{target: string, id: string}} recall @returns {boolean} whether that is new */
-  recalled({ target, id }) {
-    return this.#rooms.get(target)?.receivedIds.addMessage({ kind: CHATROOM, target, id: `recall ${id}` }) ?? false;
+  /**
+   * The page knows that a message is recalled. A deletion can follow a recall, and removes its notice.
+   * @param {{target: string, id: string, delete?: boolean}} recall @returns {boolean} whether that is new
+   */
+  recalled({ target, id, delete: isDeleted }) {
+    const add = (/** @type {string} */ what) => this.#rooms.get(target)?.receivedIds.addMessage({ kind: CHATROOM, target, id: `${what} ${id}` }) ?? false;
+    const isNew = add('recall');
+    return isDeleted ? add('delete') : isNew;
   }
 
   /** Emits the recall of a message that the page has, unless it knows of it. @param {Room} room @param {any} m */
   #missedRecall(room, { id, to: target, from: by, admin, delete: isDeleted }) {
     const message = { kind: CHATROOM, target, id };
-    if (!this.recalled(message) || !room.receivedIds.hasMessage(message)) return;
+    if (!this.recalled({ target, id, delete: isDeleted }) || !room.receivedIds.hasMessage(message)) return;
     this.#listener.event('recall', { ...message, by, ...(admin && { admin }), ...(isDeleted && { delete: true }) });
   }
 

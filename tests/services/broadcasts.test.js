@@ -32,6 +32,9 @@ test('a broadcast reaches the registered users of its app once, and can be recal
   await until(() => ann.log.filter(([name]) => name === 'recall').length === 3);
   assert.deepEqual(await history(bo, SYSTEM, 'news'), ['(recalled)', '(recalled)', '(recalled)', '4']);
   assert.deepEqual([await history(late, SYSTEM, 'news'), await history(stranger, SYSTEM, 'news')], [[], []]);
+
+  await backend.call('message/broadcast/recall', { fromUserId: 'news', messageUID: sent[0].messageUID, isDelete: 1 });
+  await until(() => ann.log.some(([name, event]) => name === 'recall' && event.delete));
 });
 
 test('a broadcast to those online is not stored', async (t) => {

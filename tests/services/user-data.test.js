@@ -212,5 +212,6 @@ test('why names nodes, devices, read state and refusals, but no content', async 
   assert.match(await why(inGroup.id), /west does not answer/);
   assert.match(await why('--user', 'gil'), /no device is connected on the nodes that answer/);
   assert.match(await why('01KBK3YZP8W2Q5T7M9RXA4C6EH'), /A node that does not answer may have it/);
+  assert.match((await hongyan(south, 'why', '--from', 'hal')).err, /unknown user "hal".* may know the user: west/);
   await west.start();
 });

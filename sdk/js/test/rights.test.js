@@ -113,6 +113,19 @@ test('what a moderator has deleted between two sessions is reported once', () =>
   );
 });
 
+test('the deletion of a notice between two sessions is reported once', () => {
+  const harness = connected();
+  const deleted = (id) => inShow(id, { recalled: true, delete: true });
+  admit(harness, join(harness), { messages: [deleted('M1'), inShow('M2'), inShow('M3')] });
+  harness.frames({ t: 'recall', kind: 4, target: 'show', id: 'M2', by: 'eve', delete: true });
+  harness.frames({ t: 'recall', kind: 4, target: 'show', id: 'M3', by: 'eve' });
+  for (let sessions = 0; sessions < 2; sessions += 1) {
+    harness.lose();
+    admit(harness, harness.reconnect(), { messages: ['M1', 'M2', 'M3'].map(deleted) });
+  }
+  assert.deepEqual(harness.events('recall').slice(2), [{ kind: 4, target: 'show', id: 'M3', by: 'eve', delete: true }]);
+});
+
 test('names are requested only when the session is in its rooms again', () => {
   const harness = connected();
   admit(harness, join(harness));

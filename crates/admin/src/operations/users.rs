@@ -69,8 +69,13 @@ impl Call {
             return Ok(user);
         }
 
-        let hint = similar.map(|(other, _)| format!(". Did you mean {:?}?", other.id())).unwrap_or_default();
-        Err(Code::UnknownUser.because(format_args!("unknown user {id:?} in the app {}{hint}", self.key())))
+        let mut sentences = vec![format!("unknown user {id:?} in the app {}", self.key())];
+        let away = self.unreachable().await.join(", ");
+        if !away.is_empty() {
+            sentences.push(format!("Nodes that are not linked may know the user: {away}"));
+        }
+        sentences.extend(similar.map(|(other, _)| format!("Did you mean {:?}?", other.id())));
+        Err(Code::UnknownUser.because(sentences.join(". ")))
     }
 
     /// Whether a user who is not registered is online or has files, as the user of a JWT can.

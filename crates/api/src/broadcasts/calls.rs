@@ -86,7 +86,8 @@ call! {
         extra: Option<Text<8_192>> = "extra",
         /// Whether the notice says that an administrator has recalled the message. Default: 0.
         admin: Option<bool> = "isAdmin",
-        /// Whether devices remove the message without a notice. Default: 0.
+        /// Whether devices remove the message without a notice. It also removes the notice of an earlier recall that has finished.
+        /// Default: 0.
         delete: Option<bool> = "isDelete",
     }
     response: r#"{}"#

@@ -288,7 +288,9 @@ impl Runner {
             let page = receivers::registered(view, from.app(), &after, Timestamp::MAX)?;
             let mut messages = Vec::new();
             for user in page.users {
-                if let Some((id, false)) = receivers::sent(view, &from, broadcast, &user)? {
+                if let Some((id, is_recalled)) = receivers::sent(view, &from, broadcast, &user)?
+                    && (marks.delete || !is_recalled)
+                {
                     messages.push((user, id));
                 }
             }
