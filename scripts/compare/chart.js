@@ -4,9 +4,9 @@ import { FIGURES, SERVERS } from './plan.js';
 import { RowResults, format } from './results.js';
 
 /** Sizes in pixels. */
-const [WIDTH, MARGIN, LINE, BAR] = [860, 20, 21, 250];
+const [WIDTH, MARGIN, LINE, BAR] = [880, 20, 21, 250];
 /** Where the bars of the two columns begin. */
-const COLUMNS = [232, 548];
+const COLUMNS = [232, 568];
 
 const STYLE = `
 svg { --back: #fff; --text: #1f2328; --weak: #59636e; --own: #0969da; --old: #80b5f0; --other: #afb8c1 }
