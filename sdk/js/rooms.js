@@ -120,8 +120,9 @@ export class Rooms {
   }
 
   /**
-   * The page knows that a message is recalled. A deletion can follow a recall, and removes its notice.
-   * @param {{target: string, id: string, delete?: boolean}} recall @returns {boolean} whether that is new
+   * Records that the page knows of a recall. A recall with `delete` counts separately, because it can follow one without.
+   * @param {{target: string, id: string, delete?: boolean}} recall
+   * @returns {boolean} whether the page did not know of it before
    */
   recalled({ target, id, delete: isDeleted }) {
     const add = (/** @type {string} */ what) => this.#rooms.get(target)?.receivedIds.addMessage({ kind: CHATROOM, target, id: `${what} ${id}` }) ?? false;

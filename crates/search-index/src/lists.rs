@@ -119,7 +119,7 @@ fn each_bit(bitmap: &[u8], mut each: impl FnMut(DocumentId)) {
 
 impl Bitmap {
     pub fn empty(documents: u32) -> Self {
-        // With `vec!`, the allocator would get new zeroed pages from the system, and each would cause a page fault.
+        // `repeat` can reuse freed memory. `vec![0; n]` requests zeroed memory, which costs a page fault for each page.
         Self([0].repeat(bitmap_len(documents)))
     }
 

@@ -86,7 +86,7 @@ impl InFile {
         bytes.resize(stored_size(self.size).min(pages.end * PAGE) - start, 0);
         self.file.read_exact_at(&mut bytes, self.offset + start as u64)?;
 
-        // The contents move together within the buffer, because a second one would cost page faults.
+        // Verify each page, and remove its checksum in place. Copying to a second buffer would cause page faults.
         let mut len = 0;
         for (page, from) in pages.clone().zip((0..bytes.len()).step_by(PAGE)) {
             let stored = bytes[from..bytes.len().min(from + PAGE)].split_last_chunk();

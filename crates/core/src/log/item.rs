@@ -240,7 +240,8 @@ impl Item {
         &self.bytes
     }
 
-    /// Bytes that the [encoding](Self::bytes) of every message with this id contains. They are a part of the time in its `cid`.
+    /// Returns a byte string that occurs in the [encoding](Self::bytes) of every message with this id, so that a search can skip
+    /// other items without decoding them. It is part of the id's timestamp, so other messages can contain it too.
     #[must_use]
     pub fn trace_of(id: MessageId) -> Vec<u8> {
         // Each byte has 7 bits, the lowest ones first. The first 12 bytes include the 80 bits in which a `cid` differs from the id.

@@ -217,8 +217,8 @@ pub trait Store: Send + Sync {
         log_where(self, after, upto, limit, bytes, |item| item.id.series.facts)
     }
 
-    /// Like [`Self::log`], but only items whose [encoding](Item::bytes) contains `part` are returned and counted. A store can skip
-    /// the others without decoding them.
+    /// Like [`Self::log`], but skips items whose [encoding](Item::bytes) does not contain `part`. Skipped items do not count
+    /// towards the limits, and need not be decoded.
     fn log_containing(
         &self,
         part: &[u8],
