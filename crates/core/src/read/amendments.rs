@@ -85,6 +85,11 @@ pub(super) struct Amendments {
 }
 
 impl Amendments {
+    /// The ids under which a conversation's amendments have their rows: the shared ones, and the reader's deletions and clears.
+    pub fn homes(of: ConversationId, reader: Reader<'_>) -> [ConversationId; 3] {
+        [of.amendments(), of.hidden(reader.id()), of.cleared(reader.id())]
+    }
+
     /// Needs one read, whatever the number of conversations. If they have no amendments, nothing else is read.
     pub fn of_all(
         view: View<'_>,
@@ -95,10 +100,7 @@ impl Amendments {
         if conversations.is_empty() {
             return Ok(Vec::new());
         }
-        let ids = conversations
-            .iter()
-            .flat_map(|of| [of.amendments(), of.hidden(reader.id()), of.cleared(reader.id())]);
-        let ids: Vec<_> = ids.collect();
+        let ids: Vec<_> = conversations.iter().flat_map(|of| Self::homes(*of, reader)).collect();
         let newest = view.store.last_messages(&ids, view.end.seq)?;
         let id = |last: &Option<HistoryRow>| last.as_ref().map(|(_, row)| row.message);
         let one = |(of, (ids, newest)): (&ConversationId, (&[ConversationId], &[Option<HistoryRow>]))| Self {

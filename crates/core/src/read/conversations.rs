@@ -4,7 +4,7 @@
 //! its page. The [`Order`] saves this work for the following pages.
 
 use super::{
-    MAX_UNREAD, Settings, Unread, View, access,
+    ITEMS, MAX_UNREAD, Settings, Unread, View, access,
     amendments::Amendments,
     history::{self, Newest, is_shown},
     imported, memberships, settings,
@@ -15,7 +15,7 @@ use crate::{
     access::{Access, Reader},
     log::{GroupKey, Item, Vector},
     model::{Conversation, ConversationId, Flags, Kind, MessageId, RecalledAs, UserKey},
-    store::{Result, SkippingDamage, Summary},
+    store::{Prefetched, Result, SkippingDamage, Summary},
 };
 use std::{cmp::Reverse, collections::BinaryHeap, sync::Arc};
 
@@ -223,13 +223,9 @@ impl<'a> Lister<'a> {
         Ok(Some(Candidate { id, summary, newest, last, access: Some(access) }))
     }
 
-    fn unread(&self, of: &Candidate) -> Result<Unread> {
-        unread(self.view, of.id, self.reader.within(of.access.as_ref()), &of.summary.read)
-    }
-
     /// The newest message, with its amendments.
-    fn last(&self, of: &Candidate) -> Result<Option<Arc<Item>>> {
-        let (view, reader) = (self.view, self.reader.within(of.access.as_ref()));
+    fn last(&self, view: View<'_>, of: &Candidate) -> Result<Option<Arc<Item>>> {
+        let reader = self.reader.within(of.access.as_ref());
         if let Some(item) = of.last.clone() {
             let mut amendments = Amendments::of(view, of.id, reader, true)?;
             let is_deleted = item.recalled_as().has(RecalledAs::DELETED);
@@ -245,12 +241,36 @@ impl<'a> Lister<'a> {
         })
     }
 
-    fn list(&self, of: Candidate, settings: &Settings) -> Result<Listed> {
-        let unread = self.unread(&of)?;
-        let last = self.last(&of)?;
+    /// Lists at most [`ITEMS`] conversations. `None` for those that are not listed, or whose newest message is not before `before`.
+    fn list_all(
+        &self,
+        places: &[Place],
+        before: MessageId,
+        settings: &Settings,
+    ) -> Result<Vec<Option<Listed>>> {
+        let candidates = self.candidates(places)?.into_iter().map(|of| of.filter(|of| of.newest < before));
+        let candidates: Vec<_> = candidates.collect();
+
+        let (mut seqs, mut homes) = (Vec::new(), Vec::new());
+        for of in candidates.iter().flatten() {
+            homes.extend(Amendments::homes(of.id, self.reader));
+            if of.access.is_none() {
+                homes.push(of.id.imported());
+                seqs.extend(of.summary.newest.map(|newest| newest.seq));
+            }
+        }
+        let store =
+            Prefetched::items_at(self.view.store, &seqs)?.and_last_messages(&homes, self.view.end.seq)?;
+        let view = View { store: &store, ..self.view };
+        candidates.into_iter().map(|of| of.map(|of| self.list(view, of, settings)).transpose()).collect()
+    }
+
+    fn list(&self, view: View<'_>, of: Candidate, settings: &Settings) -> Result<Listed> {
+        let unread = unread(view, of.id, self.reader.within(of.access.as_ref()), &of.summary.read)?;
+        let last = self.last(view, &of)?;
         let Summary { conversation, mut receipt, .. } = of.summary;
         if conversation.kind == Kind::Private && receipt == MessageId::default() {
-            receipt = imported::read_upto(self.view, of.id)?.unwrap_or_default();
+            receipt = imported::read_upto(view, of.id)?.unwrap_or_default();
         }
         Ok(Listed {
             last,
@@ -289,28 +309,35 @@ pub fn conversation_page(
         None => lister.order(&settings, before)?,
     };
     let mut page = ListPage::default();
-    let mut add = |candidate: Candidate, total: &mut usize| {
-        let mut listed = lister.list(candidate, &settings)?;
+    let mut add = |mut listed: Listed, total: &mut usize| {
         if preview || *total > bytes {
             listed.shorten();
         }
         *total += listed.last.as_ref().map_or(0, |item| item.weight());
         page.listed.push(listed);
-        Ok(())
     };
     let mut pinned_bytes = 0;
-    for places in pinned.chunks(ROWS).filter(|_| before == MessageId::MAX) {
-        lister.candidates(places)?.into_iter().flatten().try_for_each(|of| add(of, &mut pinned_bytes))?;
+    for places in pinned.chunks(ITEMS).filter(|_| before == MessageId::MAX) {
+        lister
+            .list_all(places, before, &settings)?
+            .into_iter()
+            .flatten()
+            .for_each(|of| add(of, &mut pinned_bytes));
     }
-    let (mut count, mut total) = (0, 0);
-    while let Some(place) =
-        rest.places.pop_if(|next| count < limit && total <= bytes || next.newest == rest.before)
+    // `ahead` corresponds to the last of `rest.places`.
+    let (mut count, mut total, mut ahead) = (0, 0, Vec::new());
+    while let Some(newest) = rest.places.last().map(|next| next.newest)
+        && (count < limit && total <= bytes || newest == rest.before)
     {
-        rest.before = place.newest;
-        // A conversation that has a new message since it was ordered belongs to an earlier page.
-        if let Some(candidate) = lister.candidates(&[place])?.pop().flatten().filter(|of| of.newest < before)
-        {
-            add(candidate, &mut total)?;
+        if ahead.is_empty() {
+            let first = rest.places.len().saturating_sub(limit.saturating_sub(count).clamp(1, ITEMS));
+            // A conversation that has a new message since it was ordered belongs to an earlier page.
+            ahead = lister.list_all(&rest.places[first..], before, &settings)?;
+        }
+        rest.places.pop();
+        rest.before = newest;
+        if let Some(listed) = ahead.pop().flatten() {
+            add(listed, &mut total);
             count += 1;
         }
     }
@@ -347,7 +374,7 @@ pub fn conversation(view: View<'_>, user: &UserKey, which: &Conversation) -> Res
     let lister = Lister::new(view, user)?;
     let place = Place { newest: MessageId::MAX, id: which.id(user), conversation: which.clone() };
     let found = lister.candidates(&[place])?.pop().flatten();
-    found.map(|candidate| lister.list(candidate, &settings(view, user)?)).transpose()
+    found.map(|candidate| lister.list(view, candidate, &settings(view, user)?)).transpose()
 }
 
 /// Unread messages of all conversations together: [`Unread::count`] and [`Unread::partial`].

@@ -38,6 +38,18 @@ impl Node {
         View { store: &self.store, end: &self.end }
     }
 
+    /// How often `read` calls the store.
+    fn count_reads(self, read: impl FnOnce(View<'_>)) -> usize {
+        let calls = Arc::new(AtomicUsize::new(0));
+        let counted = calls.clone();
+        let store = Intercepted::new(self.store, move |_| {
+            counted.fetch_add(1, Relaxed);
+            Ok(())
+        });
+        read(View { store: &store, end: &self.end });
+        calls.load(Relaxed)
+    }
+
     fn list(&self, name: &str, limit: usize) -> Vec<Listed> {
         let (mut all, mut order, mut next) = (Vec::new(), None, Some(MessageId::MAX));
         while let Some(before) = next {
@@ -204,15 +216,54 @@ fn a_new_member_does_not_read_the_years_before_the_join() {
         east.membership("bo", "club", 70_000_000, true),
         east.message("ann", Kind::Group, "club", 70_000_001, "new"),
     ]);
-    let Node { store, end } = Node::with(&items, None);
-    let calls = Arc::new(AtomicUsize::new(0));
-    let counted = calls.clone();
-    let store = Intercepted::new(store, move |_| {
-        counted.fetch_add(1, Relaxed);
-        Ok(())
+    let reads = Node::with(&items, None)
+        .count_reads(|view| assert_eq!(all_unread(view, &user("bo")).unwrap().count, 1));
+    assert!(reads < 100, "{reads} reads");
+}
+
+#[test]
+fn the_conversations_of_a_page_share_their_reads() {
+    let mut east = Author::new(1);
+    let items: Vec<_> =
+        (1..=3).map(|n| east.message(&format!("u{n}"), Kind::Private, "ann", n, "hi")).collect();
+    let reads = |limit| {
+        Node::with(&items, None).count_reads(|view| {
+            let (listed, _) = conversations(view, &user("ann"), MessageId::MAX, limit, 1 << 20).unwrap();
+            let last: Vec<_> = listed.iter().map(|of| (of.unread, of.last.as_ref().unwrap())).collect();
+            assert_eq!(last, items.iter().rev().take(limit).map(|item| (1, item)).collect::<Vec<_>>());
+        })
+    };
+    // One read counts the unread messages, and one finds the copies of the newest message.
+    assert_eq!(reads(2) - reads(1), 2);
+}
+
+#[test]
+fn read_marks_are_loaded_together() {
+    let reads = |marks| {
+        let mut east = Author::new(1);
+        let mut items = vec![east.message("bo", Kind::Private, "ann", 1, "hi")];
+        let upto = Node::with(&items, None).end.vector;
+        items.extend((0..marks).map(|n| mark(&mut east, "ann", Kind::Private, "bo", &upto, 2 + n)));
+        Node::with(&items, None)
+            .count_reads(|view| assert_eq!(all_unread(view, &user("ann")).unwrap().count, 0))
+    };
+    // In tests, a batch has two rows. The second batch has the second and third marks.
+    assert_eq!(reads(3), reads(2));
+}
+
+#[test]
+fn a_search_for_a_checkpoint_ends_when_few_are_left() {
+    let mut east = Author::new(1);
+    let items: Vec<_> = (0..520).map(|n| east.message("bo", Kind::Private, "ann", n, "hi")).collect();
+    let mut searches = 0;
+    let reads = Node::with(&items, None).count_reads(|view| {
+        for seq in 0..=520 {
+            assert_eq!(view.last_checkpoint(|checkpoint| checkpoint.seq <= seq).unwrap().seq, seq / 64 * 64);
+            searches += 1;
+        }
     });
-    assert_eq!(all_unread(View { store: &store, end: &end }, &user("bo")).unwrap().count, 1);
-    assert!(calls.load(Relaxed) < 100, "{calls:?} reads");
+    // There are eight checkpoints. Halving down to one position would take about nine reads.
+    assert!(reads < searches * 7, "{reads} reads");
 }
 
 #[test]

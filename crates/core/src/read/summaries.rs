@@ -1,12 +1,12 @@
 //! The summaries of a user's conversations. They are brought up to date from the inbox when they are read.
 
-use super::{View, history::is_shown};
+use super::{ITEMS, View, history::is_shown};
 use crate::{
     access::Reader,
     hash::{Map, map},
     log::{Body, Vector},
     model::{Conversation, ConversationId, MessageId, UserId, UserKey},
-    store::{Newest, Result, Row, Seq, Summary, SummaryChange, What},
+    store::{Newest, Prefetched, Result, Row, Seq, Summary, SummaryChange, What},
 };
 use std::{cmp::Reverse, collections::BTreeSet};
 
@@ -37,8 +37,12 @@ impl Summaries {
             let ids: Vec<_> = ids.into_iter().collect();
             let known = ids.iter().zip(this.get(view, &ids)?);
             this.unwritten.extend(known.filter_map(|(id, summary)| Some((*id, summary?))));
-            for row in &rows {
-                update(view, reader, &mut this.unwritten, row)?;
+            for rows in rows.chunks(ITEMS) {
+                let marks = rows.iter().filter(|row| row.what == What::Read);
+                let store = Prefetched::items_at(view.store, &marks.map(|row| row.seq).collect::<Vec<_>>())?;
+                for row in rows {
+                    update(View { store: &store, ..view }, reader, &mut this.unwritten, row)?;
+                }
             }
             if rows.len() < WORTH_WRITING && upto - from < MAX_BEHIND {
                 // Reading these rows again is cheaper than a write.

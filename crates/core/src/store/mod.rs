@@ -25,11 +25,13 @@ pub mod conformance;
 mod copy;
 mod erasing;
 mod error;
+mod forwarding;
 pub mod index;
 mod intercepted;
 mod lists;
 mod memory;
 mod notes;
+mod prefetched;
 mod rows;
 mod skipping;
 
@@ -42,6 +44,7 @@ pub use intercepted::Intercepted;
 pub use lists::{GroupOf, MAX_SEARCH_NAME, search_name};
 pub use memory::MemoryStore;
 pub use notes::Note;
+pub(crate) use prefetched::Prefetched;
 pub use rows::{HistoryRow, Newest, Row, Summary, SummaryChange, What};
 pub(crate) use skipping::SkippingDamage;
 
@@ -50,6 +53,7 @@ use crate::{
     model::{Clock, Conversation, ConversationId, MessageId, NodeId, Timestamp, UserId, UserKey},
 };
 use bytes::Bytes;
+use forwarding::{forward, forward_others};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, ops::RangeInclusive, sync::Arc};
 
@@ -428,13 +432,3 @@ fn log_where(
 
 /// Maximum number of items read from a shared store per [`Store::append`]. Cached items do not count.
 pub const MAX_NEW: u64 = crate::small_in_tests(4_096, 8) as u64;
-
-/// Implements methods of [`Store`] by calling those of the field `store`.
-macro_rules! forward {
-    ($($name:ident($($argument:ident: $kind:ty),*) -> $result:ty;)*) => {
-        $(fn $name(&self, $($argument: $kind),*) -> Result<$result> {
-            self.store.$name($($argument),*)
-        })*
-    };
-}
-use forward;
