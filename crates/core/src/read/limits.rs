@@ -251,6 +251,41 @@ fn read_marks_are_loaded_together() {
     assert_eq!(reads(3), reads(2));
 }
 
+/// Bo writes to Ann once an hour, while others write more. Also returns a vector that covers it all.
+fn quiet_conversation(east: &mut Author) -> (Vec<Arc<Item>>, Arc<Vector>) {
+    let mut items = Vec::new();
+    for ms in (1..=5).map(|hour| hour * 3_600_000) {
+        items.extend((0..149).map(|n| east.message("cy", Kind::Private, "di", ms + n, "other")));
+        items.push(east.message("bo", Kind::Private, "ann", ms + 149, "read"));
+    }
+    let all = Node::with(&items, None).end.vector;
+    (items, all)
+}
+
+fn unread_from_bo(view: View<'_>, read: &Vector) -> usize {
+    let (ann, conversation) = (user("ann"), ConversationId::of(Kind::Private, "app", "ann", "bo"));
+    unread(view, conversation, view.reader(&ann).unwrap(), read).unwrap().count
+}
+
+#[test]
+fn the_unread_count_of_a_quiet_conversation_needs_no_more_reads_in_a_longer_log() {
+    let reads = |later: u64| {
+        let mut east = Author::new(1);
+        let (mut items, read) = quiet_conversation(&mut east);
+        items.extend((0..later).map(|n| east.message("cy", Kind::Private, "di", 20_000_000 + n, "other")));
+        items.push(east.message("bo", Kind::Private, "ann", 1, "late"));
+        Node::with(&items, None).count_reads(|view| assert_eq!(unread_from_bo(view, &read), 1))
+    };
+    assert_eq!(reads(5_000), reads(200));
+}
+
+#[test]
+fn an_old_message_that_a_read_mark_has_missed_stays_unread() {
+    let (mut items, read) = quiet_conversation(&mut Author::new(1));
+    items.insert(0, Author::new(2).message("bo", Kind::Private, "ann", 1, "from another node"));
+    assert_eq!(unread_from_bo(Node::with(&items, None).view(), &read), 1);
+}
+
 #[test]
 fn a_search_for_a_checkpoint_ends_when_few_are_left() {
     let mut east = Author::new(1);

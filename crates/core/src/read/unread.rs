@@ -5,7 +5,7 @@ use super::{
     amendments::Amendments,
     copies::{copies, ranked},
     mentions,
-    rows::{Rows, StoredAfter},
+    rows::{Rows, StoredAfter, oldest_after},
 };
 use crate::{
     access::Reader,
@@ -96,12 +96,15 @@ fn count<'a>(
     // A short conversation needs only this read.
     let mut rows = Rows::new(view, conversation, reader.ids(), true);
     let first = rows.next()?.unwrap_or_default();
-    if rows.position().is_none() {
+    let Some(next) = rows.position() else {
         counter.add(&first)?;
         return Ok(counter);
-    }
+    };
     let wanted = |row: &Row| row.what == What::Late && reader.may_see(row) && is_unread(reader, read, row);
-    let start = start(view, reader, read)?;
+    let start = match start_within(view, read, &first, next)? {
+        Some(start) => start,
+        None => start(view, reader, read)?,
+    };
     let mut rows = StoredAfter::new(view, conversation, reader.ids(), &start, Some(&wanted), MAX_UNREAD)?;
     let mut count = 0;
     while counter.unread.count < MAX_UNREAD
@@ -115,6 +118,21 @@ fn count<'a>(
         counter.add(&page)?;
     }
     Ok(counter)
+}
+
+/// Like [`start`], but needs one read instead of a search: tries the checkpoint before the newest read message of a `page`.
+///
+/// Returns `None` if a scan back to that checkpoint would pass `next`, where the next page begins. A later checkpoint may save many rows then.
+fn start_within(
+    view: View<'_>,
+    read: &Vector,
+    page: &[HistoryRow],
+    next: MessageId,
+) -> Result<Option<Checkpoint>> {
+    let Some((newest, row)) = page.iter().find(|(_, row)| read.covers(row.item)) else { return Ok(None) };
+    let checkpoint = view.store.checkpoint(row.seq)?;
+    let is_within = (next..=*newest).contains(&oldest_after(&checkpoint));
+    Ok((is_within && read.includes_messages(&checkpoint.vector)).then_some(checkpoint))
 }
 
 /// A checkpoint after which all unread messages were stored.
