@@ -241,16 +241,8 @@ impl<'a> Lister<'a> {
         })
     }
 
-    /// Lists at most [`ITEMS`] conversations. `None` for those that are not listed, or whose newest message is not before `before`.
-    fn list_all(
-        &self,
-        places: &[Place],
-        before: MessageId,
-        settings: &Settings,
-    ) -> Result<Vec<Option<Listed>>> {
-        let candidates = self.candidates(places)?.into_iter().map(|of| of.filter(|of| of.newest < before));
-        let candidates: Vec<_> = candidates.collect();
-
+    /// Reads in advance what [`Self::list`] needs for these conversations. It loads an item for each, so pass at most [`ITEMS`].
+    fn prefetch(&self, candidates: &[Option<Candidate>]) -> Result<Prefetched<'a>> {
         let (mut seqs, mut homes) = (Vec::new(), Vec::new());
         for of in candidates.iter().flatten() {
             homes.extend(Amendments::homes(of.id, self.reader));
@@ -259,10 +251,7 @@ impl<'a> Lister<'a> {
                 seqs.extend(of.summary.newest.map(|newest| newest.seq));
             }
         }
-        let store =
-            Prefetched::items_at(self.view.store, &seqs)?.and_last_messages(&homes, self.view.end.seq)?;
-        let view = View { store: &store, ..self.view };
-        candidates.into_iter().map(|of| of.map(|of| self.list(view, of, settings)).transpose()).collect()
+        Prefetched::items_at(self.view.store, &seqs)?.and_last_messages(&homes, self.view.end.seq)
     }
 
     fn list(&self, view: View<'_>, of: Candidate, settings: &Settings) -> Result<Listed> {
@@ -309,38 +298,44 @@ pub fn conversation_page(
         None => lister.order(&settings, before)?,
     };
     let mut page = ListPage::default();
-    let mut add = |mut listed: Listed, total: &mut usize| {
+    let mut add = |store: &Prefetched<'_>, candidate: Candidate, total: &mut usize| {
+        let mut listed = lister.list(View { store, ..view }, candidate, &settings)?;
         if preview || *total > bytes {
             listed.shorten();
         }
         *total += listed.last.as_ref().map_or(0, |item| item.weight());
         page.listed.push(listed);
+        Ok(())
     };
+
     let mut pinned_bytes = 0;
     for places in pinned.chunks(ITEMS).filter(|_| before == MessageId::MAX) {
-        lister
-            .list_all(places, before, &settings)?
-            .into_iter()
-            .flatten()
-            .for_each(|of| add(of, &mut pinned_bytes));
+        let candidates = lister.candidates(places)?;
+        let store = lister.prefetch(&candidates)?;
+        candidates.into_iter().flatten().try_for_each(|of| add(&store, of, &mut pinned_bytes))?;
     }
-    // `ahead` corresponds to the last of `rest.places`.
-    let (mut count, mut total, mut ahead) = (0, 0, Vec::new());
-    while let Some(newest) = rest.places.last().map(|next| next.newest)
-        && (count < limit && total <= bytes || newest == rest.before)
-    {
-        if ahead.is_empty() {
-            let first = rest.places.len().saturating_sub(limit.saturating_sub(count).clamp(1, ITEMS));
+
+    let continues = |rest: &Order, count: usize, total: usize| {
+        rest.places.last().is_some_and(|next| count < limit && total <= bytes || next.newest == rest.before)
+    };
+    let (mut count, mut total) = (0, 0);
+    while continues(&rest, count, total) {
+        let wanted = limit.saturating_sub(count).clamp(1, ITEMS);
+        let mut candidates = lister.candidates(&rest.places[rest.places.len().saturating_sub(wanted)..])?;
+        let store = lister.prefetch(&candidates)?;
+        while continues(&rest, count, total)
+            && let Some(candidate) = candidates.pop()
+            && let Some(place) = rest.places.pop()
+        {
+            rest.before = place.newest;
             // A conversation that has a new message since it was ordered belongs to an earlier page.
-            ahead = lister.list_all(&rest.places[first..], before, &settings)?;
-        }
-        rest.places.pop();
-        rest.before = newest;
-        if let Some(listed) = ahead.pop().flatten() {
-            add(listed, &mut total);
-            count += 1;
+            if let Some(candidate) = candidate.filter(|of| of.newest < before) {
+                add(&store, candidate, &mut total)?;
+                count += 1;
+            }
         }
     }
+
     if !rest.places.is_empty() || !rest.complete {
         page.next = Some(rest.before);
         *order = Some(rest);

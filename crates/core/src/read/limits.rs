@@ -273,10 +273,23 @@ fn the_unread_count_of_a_quiet_conversation_needs_no_more_reads_in_a_longer_log(
         let mut east = Author::new(1);
         let (mut items, read) = quiet_conversation(&mut east);
         items.extend((0..later).map(|n| east.message("cy", Kind::Private, "di", 20_000_000 + n, "other")));
-        items.push(east.message("bo", Kind::Private, "ann", 1, "late"));
-        Node::with(&items, None).count_reads(|view| assert_eq!(unread_from_bo(view, &read), 1))
+        Node::with(&items, None).count_reads(|view| assert_eq!(unread_from_bo(view, &read), 0))
     };
     assert_eq!(reads(5_000), reads(200));
+}
+
+#[test]
+fn late_messages_of_a_quiet_conversation_are_counted_and_cost_nothing_once_they_are_read() {
+    let mut east = Author::new(1);
+    let (mut items, read) = quiet_conversation(&mut east);
+    items.extend((1..=500).map(|ms| east.message("bo", Kind::Private, "ann", ms, "late")));
+    items.extend((0..200).map(|n| east.message("cy", Kind::Private, "di", 20_000_000 + n, "other")));
+    let node = Node::with(&items, None);
+    assert_eq!(unread_from_bo(node.view(), &read), 500);
+
+    let all = node.end.vector.clone();
+    let reads = node.count_reads(|view| assert_eq!(unread_from_bo(view, &all), 0));
+    assert!(reads < 10, "{reads} reads");
 }
 
 #[test]

@@ -166,7 +166,7 @@ impl View<'_> {
         while low < high {
             let middle = if is_near { high } else { low + (high - low).div_ceil(2) };
             let checkpoint = self.store.checkpoint(middle)?;
-            // If the lower half has no checkpoint, the upper one has few. This saves about ten reads.
+            // If the lower half has no checkpoint, the upper one has few. Trying its last one next saves about ten reads.
             is_near = checkpoint.seq <= low;
             if holds(&checkpoint) {
                 found = checkpoint;

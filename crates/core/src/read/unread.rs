@@ -101,11 +101,13 @@ fn count<'a>(
         return Ok(counter);
     };
     let wanted = |row: &Row| row.what == What::Late && reader.may_see(row) && is_unread(reader, read, row);
-    let start = match start_within(view, read, &first, next)? {
-        Some(start) => start,
-        None => start(view, reader, read)?,
+    let mut rows = match quiet_start(view, conversation, read, &first, next)? {
+        Some(start) => StoredAfter::new(view, conversation, reader.ids(), &start, None, MAX_UNREAD)?,
+        None => {
+            let start = start(view, reader, read)?;
+            StoredAfter::new(view, conversation, reader.ids(), &start, Some(&wanted), MAX_UNREAD)?
+        }
     };
-    let mut rows = StoredAfter::new(view, conversation, reader.ids(), &start, Some(&wanted), MAX_UNREAD)?;
     let mut count = 0;
     while counter.unread.count < MAX_UNREAD
         && let Some(page) = rows.next()?
@@ -120,19 +122,27 @@ fn count<'a>(
     Ok(counter)
 }
 
-/// Like [`start`], but needs one read instead of a search: tries the checkpoint before the newest read message of a `page`.
+/// Like [`start`], but without a search: tries the checkpoint before the newest read message in the first `page` of a conversation.
+/// The next page begins at `next`.
 ///
-/// Returns `None` if a scan back to that checkpoint would pass `next`, where the next page begins. A later checkpoint may save many rows then.
-fn start_within(
+/// Returns `None` if `read` does not cover that checkpoint, or if a scan from there would read more than this page. [`start`] may then find
+/// a later one, which saves many rows.
+fn quiet_start(
     view: View<'_>,
+    conversation: ConversationId,
     read: &Vector,
     page: &[HistoryRow],
     next: MessageId,
 ) -> Result<Option<Checkpoint>> {
-    let Some((newest, row)) = page.iter().find(|(_, row)| read.covers(row.item)) else { return Ok(None) };
+    let Some((_, row)) = page.iter().find(|(_, row)| read.covers(row.item)) else { return Ok(None) };
     let checkpoint = view.store.checkpoint(row.seq)?;
-    let is_within = (next..=*newest).contains(&oldest_after(&checkpoint));
-    Ok((is_within && read.includes_messages(&checkpoint.vector)).then_some(checkpoint))
+    let stop = oldest_after(&checkpoint);
+    if stop < next || !read.includes_messages(&checkpoint.vector) {
+        return Ok(None);
+    }
+
+    let second_rows = view.store.second_rows(conversation, stop..=MessageId::MAX, true, view.end.seq, 1)?;
+    Ok(second_rows.is_empty().then_some(checkpoint))
 }
 
 /// A checkpoint after which all unread messages were stored.

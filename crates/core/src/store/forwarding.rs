@@ -10,7 +10,7 @@ macro_rules! forward {
 }
 pub(super) use forward;
 
-/// Implements what a reader needs of `Store` through [`forward`], except for `items`, `messages` and `last_messages`.
+/// Uses [`forward`] for the methods that `SkippingDamage` and `Prefetched` both leave unchanged.
 macro_rules! forward_others {
     () => {
         forward! {

@@ -11,7 +11,7 @@ use crate::{
 };
 use std::{hash::Hash, ops::RangeInclusive, sync::Arc};
 
-/// Answers from what it has read in advance, and passes all other calls on. It does not notice deletions, so it serves only one request.
+/// Answers from what it has read in advance, and passes all other calls on. It does not notice later deletions or recalls, so it serves only one request.
 pub(crate) struct Prefetched<'a> {
     store: &'a dyn Store,
     items: Map<Seq, Option<Arc<Item>>>,
@@ -29,7 +29,7 @@ impl<'a> Prefetched<'a> {
         Ok(Self { store, items, last: map() })
     }
 
-    /// Also reads the last rows of these conversations. Those without rows are then not read again.
+    /// Also reads the last rows of these conversations. [`Store::messages`] then needs no read for those without rows.
     pub fn and_last_messages(mut self, conversations: &[ConversationId], upto: Seq) -> Result<Self> {
         let rows = self.store.last_messages(conversations, upto)?;
         self.last.extend(conversations.iter().map(|of| (*of, upto)).zip(rows));
