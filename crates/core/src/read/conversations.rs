@@ -241,7 +241,7 @@ impl<'a> Lister<'a> {
         })
     }
 
-    /// Reads in advance what [`Self::list`] needs for these conversations. It loads an item for each, so pass at most [`ITEMS`].
+    /// Does some reads of [`Self::list`] for all these conversations at once. It can load an item for each, so pass at most [`ITEMS`].
     fn prefetch(&self, candidates: &[Option<Candidate>]) -> Result<Prefetched<'a>> {
         let (mut seqs, mut homes) = (Vec::new(), Vec::new());
         for of in candidates.iter().flatten() {
@@ -320,6 +320,7 @@ pub fn conversation_page(
     };
     let (mut count, mut total) = (0, 0);
     while continues(&rest, count, total) {
+        // Beyond the limit, conversations with the same id follow one at a time.
         let wanted = limit.saturating_sub(count).clamp(1, ITEMS);
         let mut candidates = lister.candidates(&rest.places[rest.places.len().saturating_sub(wanted)..])?;
         let store = lister.prefetch(&candidates)?;

@@ -273,7 +273,9 @@ fn the_unread_count_of_a_quiet_conversation_needs_no_more_reads_in_a_longer_log(
         let mut east = Author::new(1);
         let (mut items, read) = quiet_conversation(&mut east);
         items.extend((0..later).map(|n| east.message("cy", Kind::Private, "di", 20_000_000 + n, "other")));
-        Node::with(&items, None).count_reads(|view| assert_eq!(unread_from_bo(view, &read), 0))
+        // In tests, the first page has only one message, unless copies make it grow.
+        items.extend([(); 2].map(|()| east.message("bo", Kind::Private, "ann", 21_000_000, "new")));
+        Node::with(&items, None).count_reads(|view| assert_eq!(unread_from_bo(view, &read), 1))
     };
     assert_eq!(reads(5_000), reads(200));
 }

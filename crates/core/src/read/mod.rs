@@ -162,12 +162,12 @@ impl View<'_> {
             return Ok(newest);
         }
         let mut found = Checkpoint::default();
-        let (mut low, mut high, mut is_near) = (0, newest.seq.saturating_sub(1), false);
+        let (mut low, mut high, mut few_are_left) = (0, newest.seq.saturating_sub(1), false);
         while low < high {
-            let middle = if is_near { high } else { low + (high - low).div_ceil(2) };
+            let middle = if few_are_left { high } else { low + (high - low).div_ceil(2) };
             let checkpoint = self.store.checkpoint(middle)?;
-            // If the lower half has no checkpoint, the upper one has few. Trying its last one next saves about ten reads.
-            is_near = checkpoint.seq <= low;
+            // If the lower half has no checkpoint, few are left. Trying the newest of them instead of halving saves about ten reads.
+            few_are_left = checkpoint.seq <= low;
             if holds(&checkpoint) {
                 found = checkpoint;
                 low = middle;

@@ -93,21 +93,16 @@ fn count<'a>(
     read: &'a Vector,
 ) -> Result<Counter<'a>> {
     let mut counter = Counter::new(view, conversation, reader, read);
-    // A short conversation needs only this read.
+    // A short or quiet conversation needs only this page.
     let mut rows = Rows::new(view, conversation, reader.ids(), true);
     let first = rows.next()?.unwrap_or_default();
-    let Some(next) = rows.position() else {
+    if rows.position().map_or(Ok(true), |next| has_all_unread(view, conversation, read, &first, next))? {
         counter.add(&first)?;
         return Ok(counter);
-    };
+    }
     let wanted = |row: &Row| row.what == What::Late && reader.may_see(row) && is_unread(reader, read, row);
-    let mut rows = match quiet_start(view, conversation, read, &first, next)? {
-        Some(start) => StoredAfter::new(view, conversation, reader.ids(), &start, None, MAX_UNREAD)?,
-        None => {
-            let start = start(view, reader, read)?;
-            StoredAfter::new(view, conversation, reader.ids(), &start, Some(&wanted), MAX_UNREAD)?
-        }
-    };
+    let start = start(view, reader, read)?;
+    let mut rows = StoredAfter::new(view, conversation, reader.ids(), &start, Some(&wanted), MAX_UNREAD)?;
     let mut count = 0;
     while counter.unread.count < MAX_UNREAD
         && let Some(page) = rows.next()?
@@ -122,27 +117,24 @@ fn count<'a>(
     Ok(counter)
 }
 
-/// Like [`start`], but without a search: tries the checkpoint before the newest read message in the first `page` of a conversation.
-/// The next page begins at `next`.
+/// Whether the first `page` of a conversation is known to have all its unread messages. The next page begins at `next`.
 ///
-/// Returns `None` if `read` does not cover that checkpoint, or if a scan from there would read more than this page. [`start`] may then find
-/// a later one, which saves many rows.
-fn quiet_start(
+/// This saves a quiet conversation the search of [`start`]. It tries one checkpoint: the one before the newest message that `read` covers.
+fn has_all_unread(
     view: View<'_>,
     conversation: ConversationId,
     read: &Vector,
     page: &[HistoryRow],
     next: MessageId,
-) -> Result<Option<Checkpoint>> {
-    let Some((_, row)) = page.iter().find(|(_, row)| read.covers(row.item)) else { return Ok(None) };
+) -> Result<bool> {
+    let Some((_, row)) = page.iter().find(|(_, row)| read.covers(row.item)) else { return Ok(false) };
     let checkpoint = view.store.checkpoint(row.seq)?;
-    let stop = oldest_after(&checkpoint);
-    if stop < next || !read.includes_messages(&checkpoint.vector) {
-        return Ok(None);
-    }
 
-    let second_rows = view.store.second_rows(conversation, stop..=MessageId::MAX, true, view.end.seq, 1)?;
-    Ok(second_rows.is_empty().then_some(checkpoint))
+    // A message that was stored after the checkpoint has at least this id, or a second row.
+    let oldest = oldest_after(&checkpoint);
+    Ok(read.includes_messages(&checkpoint.vector)
+        && oldest > next
+        && view.store.second_rows(conversation, oldest..=MessageId::MAX, true, view.end.seq, 1)?.is_empty())
 }
 
 /// A checkpoint after which all unread messages were stored.

@@ -11,7 +11,7 @@ use crate::{
 };
 use std::{hash::Hash, ops::RangeInclusive, sync::Arc};
 
-/// Answers from what it has read in advance, and passes all other calls on. It does not notice later deletions or recalls, so it serves only one request.
+/// Answers from what it has read in advance, and passes all other calls on. It does not notice later deletions or recalls, so do not keep it beyond one request.
 pub(crate) struct Prefetched<'a> {
     store: &'a dyn Store,
     items: Map<Seq, Option<Arc<Item>>>,
