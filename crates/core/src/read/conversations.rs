@@ -7,7 +7,9 @@ use super::{
     ITEMS, MAX_UNREAD, Settings, Unread, View, access,
     amendments::Amendments,
     history::{self, Newest, is_shown},
-    imported, memberships, settings,
+    imported, memberships,
+    rows::FIRST_ROWS,
+    settings,
     summaries::Summaries,
     unread::{count_unread, unread},
 };
@@ -241,17 +243,18 @@ impl<'a> Lister<'a> {
         })
     }
 
-    /// Does some reads of [`Self::list`] for all these conversations at once. It can load an item for each, so pass at most [`ITEMS`].
+    /// Does most reads of [`Self::list`] for all these conversations at once. It can load an item for each, so pass at most [`ITEMS`].
     fn prefetch(&self, candidates: &[Option<Candidate>]) -> Result<Prefetched<'a>> {
         let (mut seqs, mut homes) = (Vec::new(), Vec::new());
         for of in candidates.iter().flatten() {
+            homes.push(of.id);
             homes.extend(Amendments::homes(of.id, self.reader));
             if of.access.is_none() {
                 homes.push(of.id.imported());
                 seqs.extend(of.summary.newest.map(|newest| newest.seq));
             }
         }
-        Prefetched::items_at(self.view.store, &seqs)?.and_last_messages(&homes, self.view.end.seq)
+        Prefetched::items_at(self.view.store, &seqs)?.and_last_pages(&homes, self.view.end.seq, FIRST_ROWS)
     }
 
     fn list(&self, view: View<'_>, of: Candidate, settings: &Settings) -> Result<Listed> {

@@ -233,8 +233,7 @@ fn the_conversations_of_a_page_share_their_reads() {
             assert_eq!(last, items.iter().rev().take(limit).map(|item| (1, item)).collect::<Vec<_>>());
         })
     };
-    // One read counts the unread messages, and one finds the copies of the newest message.
-    assert_eq!(reads(2) - reads(1), 2);
+    assert_eq!(reads(2), reads(1));
 }
 
 #[test]

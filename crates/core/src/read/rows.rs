@@ -8,7 +8,8 @@ use crate::{
 use std::{collections::BTreeSet, ops::RangeInclusive};
 
 /// Rows in the first page and in the largest one.
-const ROWS: [usize; 2] = [crate::small_in_tests(32, 2), crate::small_in_tests(256, 4)];
+pub(super) const FIRST_ROWS: usize = crate::small_in_tests(32, 2);
+const MAX_ROWS: usize = crate::small_in_tests(256, 4);
 /// Maximum number of second rows that are read. If there are more, all messages are looked at instead.
 const MAX_SECOND: usize = crate::small_in_tests(100_000, 20);
 
@@ -49,7 +50,15 @@ impl<'a> Rows<'a> {
         reverse: bool,
     ) -> Self {
         let ids = (!ids.is_empty()).then(|| ids.into_inner());
-        Self { view, conversation, source: Source::Messages, reverse, ids, size: ROWS[0], needs_copies: true }
+        Self {
+            view,
+            conversation,
+            source: Source::Messages,
+            reverse,
+            ids,
+            size: FIRST_ROWS,
+            needs_copies: true,
+        }
     }
 
     /// Includes imported messages.
@@ -59,7 +68,7 @@ impl<'a> Rows<'a> {
 
     /// The caller expects to need this many rows.
     pub fn expecting(self, rows: usize) -> Self {
-        Self { size: rows.saturating_add(1).min(ROWS[1]), ..self }
+        Self { size: rows.saturating_add(1).min(MAX_ROWS), ..self }
     }
 
     /// The caller only asks whether an id has rows, so a page can omit some of them.
@@ -98,7 +107,7 @@ impl<'a> Rows<'a> {
     pub fn next(&mut self) -> Result<Option<Vec<HistoryRow>>> {
         let Some((from, upto)) = self.ids.take() else { return Ok(None) };
         let mut size = self.size;
-        self.size = (size * 4).min(ROWS[1]);
+        self.size = (size * 4).min(MAX_ROWS);
         loop {
             let mut rows = self.read(from..=upto, size)?;
             let Some((last, _)) = rows.last().filter(|_| rows.len() == size) else { return Ok(Some(rows)) };
@@ -186,7 +195,7 @@ impl<'a> StoredAfter<'a> {
     pub fn next(&mut self) -> Result<Option<Vec<HistoryRow>>> {
         if let Some((from, upto)) = self.rows.ids.filter(|(_, upto)| *upto < self.stop) {
             self.rows.ids = self.late.range(from..=upto).next_back().map(|next| (from, *next));
-            self.rows.size = ROWS[0];
+            self.rows.size = FIRST_ROWS;
         }
         self.rows.next()
     }

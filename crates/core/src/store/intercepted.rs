@@ -53,7 +53,7 @@ intercept! {
     history(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
     messages(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
     second_rows(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
-    last_messages(conversations: &[ConversationId], upto: Seq) -> Vec<Option<HistoryRow>>;
+    last_pages(conversations: &[ConversationId], upto: Seq, limit: usize) -> Vec<Vec<HistoryRow>>;
     last_second_rows(conversations: &[ConversationId], upto: Seq) -> Vec<Option<HistoryRow>>;
     facts_of(keys: &[FactKey]) -> Vec<Option<Fact>>;
     names(app: &str, prefix: &str, after: Option<(&str, &str)>, limit: usize) -> Vec<(Arc<str>, Arc<str>)>;

@@ -283,10 +283,20 @@ pub trait Store: Send + Sync {
         limit: usize,
     ) -> Result<Vec<HistoryRow>>;
 
+    /// For each conversation, the last `limit` rows of [`messages`](Self::messages), in reverse.
+    fn last_pages(
+        &self,
+        conversations: &[ConversationId],
+        upto: Seq,
+        limit: usize,
+    ) -> Result<Vec<Vec<HistoryRow>>> {
+        let page = |of: &ConversationId| self.messages(*of, MessageId(0)..=MessageId::MAX, true, upto, limit);
+        conversations.iter().map(page).collect()
+    }
+
     /// For each conversation, the last row of [`messages`](Self::messages).
     fn last_messages(&self, conversations: &[ConversationId], upto: Seq) -> Result<Vec<Option<HistoryRow>>> {
-        let last = |of: &ConversationId| self.messages(*of, MessageId(0)..=MessageId::MAX, true, upto, 1);
-        conversations.iter().map(|of| Ok(last(of)?.pop())).collect()
+        Ok(self.last_pages(conversations, upto, 1)?.iter_mut().map(Vec::pop).collect())
     }
 
     /// For each conversation, the last row of [`second_rows`](Self::second_rows).

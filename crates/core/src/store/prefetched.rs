@@ -9,14 +9,21 @@ use crate::{
     log::{Changes, Fact, FactKey, Item},
     model::{Conversation, ConversationId, MessageId, Timestamp, UserId, UserKey},
 };
-use std::{hash::Hash, ops::RangeInclusive, sync::Arc};
+use std::{ops::RangeInclusive, sync::Arc};
 
 /// Answers from what it has read in advance, and passes all other calls on. It does not notice later deletions or recalls, so do not keep it beyond one request.
 pub(crate) struct Prefetched<'a> {
     store: &'a dyn Store,
     items: Map<Seq, Option<Arc<Item>>>,
-    /// The last row of a conversation up to a position.
-    last: Map<(ConversationId, Seq), Option<HistoryRow>>,
+    /// By conversation and the position up to which they were read.
+    pages: Map<(ConversationId, Seq), LastPage>,
+}
+
+/// The last rows of a conversation, in reverse.
+struct LastPage {
+    rows: Vec<HistoryRow>,
+    /// Whether there are no others.
+    is_all: bool,
 }
 
 impl<'a> Prefetched<'a> {
@@ -26,30 +33,52 @@ impl<'a> Prefetched<'a> {
         if !seqs.is_empty() {
             items.extend(seqs.iter().copied().zip(store.items(seqs)?));
         }
-        Ok(Self { store, items, last: map() })
+        Ok(Self { store, items, pages: map() })
     }
 
-    /// Also reads the last rows of these conversations. [`Store::messages`] then needs no read for those without rows.
-    pub fn and_last_messages(mut self, conversations: &[ConversationId], upto: Seq) -> Result<Self> {
-        let rows = self.store.last_messages(conversations, upto)?;
-        self.last.extend(conversations.iter().map(|of| (*of, upto)).zip(rows));
+    /// Also reads the last `limit` rows of each conversation.
+    pub fn and_last_pages(
+        mut self,
+        conversations: &[ConversationId],
+        upto: Seq,
+        limit: usize,
+    ) -> Result<Self> {
+        for (of, rows) in conversations.iter().zip(self.store.last_pages(conversations, upto, limit)?) {
+            self.pages.insert((*of, upto), LastPage { is_all: rows.len() < limit, rows });
+        }
         Ok(self)
     }
-}
 
-/// The values of the keys, if all are known.
-fn all_of<K: Eq + Hash, V: Clone>(known: &Map<K, V>, keys: impl Iterator<Item = K>) -> Option<Vec<V>> {
-    keys.map(|key| known.get(&key).cloned()).collect()
+    /// The last `limit` rows with these ids, in reverse. `None` if they may not all have been read.
+    fn known_rows(
+        &self,
+        of: ConversationId,
+        ids: &RangeInclusive<MessageId>,
+        upto: Seq,
+        limit: usize,
+    ) -> Option<Vec<HistoryRow>> {
+        let page = self.pages.get(&(of, upto))?;
+        let rows: Vec<_> = page.rows.iter().filter(|(id, _)| ids.contains(id)).take(limit).cloned().collect();
+        (page.is_all || rows.len() == limit).then_some(rows)
+    }
 }
 
 impl Store for Prefetched<'_> {
     fn items(&self, seqs: &[Seq]) -> Result<Vec<Option<Arc<Item>>>> {
-        all_of(&self.items, seqs.iter().copied()).map_or_else(|| self.store.items(seqs), Ok)
+        let known: Option<_> = seqs.iter().map(|seq| self.items.get(seq).cloned()).collect();
+        known.map_or_else(|| self.store.items(seqs), Ok)
     }
 
-    fn last_messages(&self, conversations: &[ConversationId], upto: Seq) -> Result<Vec<Option<HistoryRow>>> {
-        all_of(&self.last, conversations.iter().map(|of| (*of, upto)))
-            .map_or_else(|| self.store.last_messages(conversations, upto), Ok)
+    fn last_pages(
+        &self,
+        conversations: &[ConversationId],
+        upto: Seq,
+        limit: usize,
+    ) -> Result<Vec<Vec<HistoryRow>>> {
+        let all = MessageId(0)..=MessageId::MAX;
+        let known: Option<_> =
+            conversations.iter().map(|of| self.known_rows(*of, &all, upto, limit)).collect();
+        known.map_or_else(|| self.store.last_pages(conversations, upto, limit), Ok)
     }
 
     fn messages(
@@ -60,11 +89,42 @@ impl Store for Prefetched<'_> {
         upto: Seq,
         limit: usize,
     ) -> Result<Vec<HistoryRow>> {
-        match self.last.get(&(conversation, upto)) {
-            Some(None) => Ok(Vec::new()),
-            _ => self.store.messages(conversation, ids, reverse, upto, limit),
-        }
+        let known = if reverse { self.known_rows(conversation, &ids, upto, limit) } else { None };
+        known.map_or_else(|| self.store.messages(conversation, ids, reverse, upto, limit), Ok)
     }
 
     forward_others!();
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        model::Kind,
+        store::{Indexer, MemoryStore, conformance::Author},
+    };
+
+    #[test]
+    fn rows_are_those_of_the_store_however_many_were_read_in_advance() {
+        let (store, mut east) = (MemoryStore::new(Indexer::default()), Author::new(1));
+        let items = [1, 2, 2, 4, 3].map(|ms| east.message("ann", Kind::Private, "bo", ms, "hi"));
+        store.append(&Batch { items: items.to_vec(), ..Batch::default() }).unwrap();
+        let of = items[0].concerned().conversation;
+        let ids = items.each_ref().map(|item| item.concerned().message);
+
+        for ahead in 0..=6 {
+            let prefetched =
+                Prefetched::items_at(&store, &[]).unwrap().and_last_pages(&[of], 5, ahead).unwrap();
+            for (from, to) in ids.iter().flat_map(|from| ids.map(|to| (*from, to))) {
+                for (upto, limit) in (0..=6).flat_map(|limit| [(4, limit), (5, limit)]) {
+                    let read = |store: &dyn Store| {
+                        let rows = [true, false]
+                            .map(|reverse| store.messages(of, from..=to, reverse, upto, limit).unwrap());
+                        (rows, store.last_pages(&[of], upto, limit).unwrap())
+                    };
+                    assert_eq!(read(&prefetched), read(&store));
+                }
+            }
+        }
+    }
 }

@@ -33,7 +33,7 @@ impl Store for SkippingDamage<'_> {
 
     forward! {
         messages(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
-        last_messages(conversations: &[ConversationId], upto: Seq) -> Vec<Option<HistoryRow>>;
+        last_pages(conversations: &[ConversationId], upto: Seq, limit: usize) -> Vec<Vec<HistoryRow>>;
     }
     forward_others!();
 }

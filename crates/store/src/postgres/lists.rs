@@ -9,14 +9,6 @@ use hongyan_core::{
 use std::sync::Arc;
 use tokio_postgres::Row as Found;
 
-/// The last key and value of a table for the conversation `id`, up to a position.
-fn last_row(table: &str) -> String {
-    format!(
-        "(select key || value from only {table} where key >= id and key <= id || $2 and substring(key from 33) <= $3 \
-         order by key desc limit 1)"
-    )
-}
-
 impl Postgres {
     pub(super) fn listed_groups(
         &self,
@@ -60,27 +52,31 @@ impl Postgres {
         }
     }
 
-    /// The last row of each conversation in `history` or `second_rows`.
+    /// The last `limit` rows of each conversation in `history` or `second_rows`, in reverse.
     pub(super) fn last_rows(
         &self,
         table: &str,
         conversations: &[ConversationId],
         upto: Seq,
-    ) -> Result<Vec<Option<HistoryRow>>> {
+        limit: usize,
+    ) -> Result<Vec<Vec<HistoryRow>>> {
         if conversations.is_empty() {
             return Ok(Vec::new());
         }
+        // The limit is not a parameter, so that the planner knows how few rows are read.
         let sql = format!(
-            "select {} from unnest($1) with ordinality asked(id, place) order by place",
-            last_row(table)
+            "select array(select key || value from only {table} \
+                where key >= id and key <= id || $2 and substring(key from 33) <= $3 order by key desc limit {limit}) \
+             from unnest($1) with ordinality asked(id, place) order by place"
         );
         let ids: Vec<_> = conversations.iter().map(|id| id.0.to_be_bytes().to_vec()).collect();
         let found = self.query(&sql, &[&ids, &&[u8::MAX; 24][..], &&upto.to_be_bytes()[..]])?;
-        let decode = |row: &Found| {
-            let bytes: Option<&[u8]> = row.get(0);
-            let split = bytes.map(|bytes| bytes.split_at(bytes.len().min(codec::HISTORY_KEY_LEN)));
-            split.map(|(key, value)| codec::read_history(key, value)).transpose()
+
+        let decode = |bytes: &[u8]| {
+            let (key, value) = bytes.split_at(bytes.len().min(codec::HISTORY_KEY_LEN));
+            codec::read_history(key, value)
         };
-        found.iter().map(decode).collect::<Decoded<_>>().map_err(|error| malformed(HISTORY, error))
+        let page = |row: &Found| row.get::<_, Vec<&[u8]>>(0).into_iter().map(decode).collect();
+        found.iter().map(page).collect::<Decoded<_>>().map_err(|error| malformed(HISTORY, error))
     }
 }

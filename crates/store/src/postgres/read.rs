@@ -237,8 +237,13 @@ impl Store for Postgres {
         self.rows(SECOND_ROWS, conversation, ids, reverse, upto, limit)
     }
 
-    fn last_messages(&self, conversations: &[ConversationId], upto: Seq) -> Result<Vec<Option<HistoryRow>>> {
-        self.last_rows("history", conversations, upto)
+    fn last_pages(
+        &self,
+        conversations: &[ConversationId],
+        upto: Seq,
+        limit: usize,
+    ) -> Result<Vec<Vec<HistoryRow>>> {
+        self.last_rows("history", conversations, upto, limit)
     }
 
     fn last_second_rows(
@@ -246,7 +251,7 @@ impl Store for Postgres {
         conversations: &[ConversationId],
         upto: Seq,
     ) -> Result<Vec<Option<HistoryRow>>> {
-        self.last_rows("second_rows", conversations, upto)
+        Ok(self.last_rows("second_rows", conversations, upto, 1)?.iter_mut().map(Vec::pop).collect())
     }
 
     fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {

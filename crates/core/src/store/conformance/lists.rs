@@ -131,6 +131,7 @@ pub fn messages_are_read_without_second_rows(provider: &mut impl Provider) {
     assert_eq!(store.last_messages(&asked, 2).unwrap(), [None, None, Some(messages[0].clone())]);
     assert_eq!(store.last_second_rows(&asked, 9).unwrap(), [None, None, Some(second[1].clone())]);
     assert_eq!(store.last_second_rows(&asked, 2).unwrap(), [None, None, Some(second[0].clone())]);
+    assert_eq!(store.last_pages(&asked[1..], 9, 9).unwrap(), [Vec::new(), messages]);
     assert_eq!(store.last_messages(&[], 9).unwrap(), []);
 }
 

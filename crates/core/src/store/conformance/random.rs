@@ -144,6 +144,7 @@ fn compare(random: &mut Random, store: &dyn Store, memory: &MemoryStore) {
         |store: &dyn Store| store.facts(&facts[1], limit),
         |store: &dyn Store| store.facts_of(&facts),
         |store: &dyn Store| store.last_messages(&[conversation, club], upto),
+        |store: &dyn Store| store.last_pages(&[conversation, club], upto, limit),
         |store: &dyn Store| store.last_second_rows(&[conversation, club], upto),
         |store: &dyn Store| store.names("app", "b", Some((name, other)), limit),
         |store: &dyn Store| store.names("app", "", None, limit),
