@@ -85,7 +85,8 @@ pub(super) struct Amendments {
 }
 
 impl Amendments {
-    /// The ids under which a conversation's amendments have their rows: the shared ones, and the reader's deletions and clears.
+    /// Returns the three conversation ids under which amendments are indexed: one for amendments that all users see, one for messages
+    /// that the reader has deleted, and one for the times when the reader has cleared the conversation.
     pub fn homes(of: ConversationId, reader: Reader<'_>) -> [ConversationId; 3] {
         [of.amendments(), of.hidden(reader.id()), of.cleared(reader.id())]
     }

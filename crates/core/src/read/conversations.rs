@@ -243,7 +243,9 @@ impl<'a> Lister<'a> {
         })
     }
 
-    /// Does most reads of [`Self::list`] for all these conversations at once. It can load an item for each, so pass at most [`ITEMS`].
+    /// Fetches the rows and items that [`Self::list`] usually needs, in two reads.
+    ///
+    /// This loads up to one item per candidate. Pass at most [`ITEMS`] candidates to limit memory use.
     fn prefetch(&self, candidates: &[Option<Candidate>]) -> Result<Prefetched<'a>> {
         let (mut seqs, mut homes) = (Vec::new(), Vec::new());
         for of in candidates.iter().flatten() {
@@ -323,7 +325,7 @@ pub fn conversation_page(
     };
     let (mut count, mut total) = (0, 0);
     while continues(&rest, count, total) {
-        // Beyond the limit, conversations with the same id follow one at a time.
+        // Read at least one: a full page still takes conversations whose newest message has the same id as that of its last one.
         let wanted = limit.saturating_sub(count).clamp(1, ITEMS);
         let mut candidates = lister.candidates(&rest.places[rest.places.len().saturating_sub(wanted)..])?;
         let store = lister.prefetch(&candidates)?;

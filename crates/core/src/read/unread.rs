@@ -117,9 +117,10 @@ fn count<'a>(
     Ok(counter)
 }
 
-/// Whether the first `page` of a conversation is known to have all its unread messages. The next page begins at `next`.
+/// Returns `true` if `page`, the newest rows of a conversation, contains all unread messages. `next` is the first id after the page.
 ///
-/// This saves a quiet conversation the search of [`start`]. It tries one checkpoint: the one before the newest message that `read` covers.
+/// This is a shortcut that avoids the binary search in [`start`]. It checks only the checkpoint before the newest read message,
+/// so `false` means that the answer is unknown.
 fn has_all_unread(
     view: View<'_>,
     conversation: ConversationId,
@@ -130,7 +131,7 @@ fn has_all_unread(
     let Some((_, row)) = page.iter().find(|(_, row)| read.covers(row.item)) else { return Ok(false) };
     let checkpoint = view.store.checkpoint(row.seq)?;
 
-    // A message that was stored after the checkpoint has at least this id, or a second row.
+    // Every message stored after the checkpoint either has an id of at least `oldest`, or has a second row.
     let oldest = oldest_after(&checkpoint);
     Ok(read.includes_messages(&checkpoint.vector)
         && oldest > next

@@ -1,4 +1,4 @@
-//! A store that combines the small reads of a request. In PostgreSQL, each read is a round trip.
+//! A wrapper around a store that fetches data in batches, to reduce the number of round trips to PostgreSQL.
 
 use super::{
     Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Note, Result, Row, Seq, State, Store, Stored,
@@ -11,18 +11,20 @@ use crate::{
 };
 use std::{ops::RangeInclusive, sync::Arc};
 
-/// Answers from what it has read in advance, and passes all other calls on. It does not notice later deletions or recalls, so do not keep it beyond one request.
+/// Serves reads from prefetched data where possible, and forwards all other calls to the store.
+///
+/// The data is not updated after a deletion or recall, so do not keep it beyond one request.
 pub(crate) struct Prefetched<'a> {
     store: &'a dyn Store,
     items: Map<Seq, Option<Arc<Item>>>,
-    /// By conversation and the position up to which they were read.
+    /// The key is the conversation and the `upto` argument of the read.
     pages: Map<(ConversationId, Seq), LastPage>,
 }
 
 /// The last rows of a conversation, in reverse.
 struct LastPage {
     rows: Vec<HistoryRow>,
-    /// Whether there are no others.
+    /// Whether the conversation has no further rows.
     is_all: bool,
 }
 
@@ -49,7 +51,7 @@ impl<'a> Prefetched<'a> {
         Ok(self)
     }
 
-    /// The last `limit` rows with these ids, in reverse. `None` if they may not all have been read.
+    /// Returns the last `limit` rows with these ids, newest first, or `None` if the prefetched page may lack some of them.
     fn known_rows(
         &self,
         of: ConversationId,

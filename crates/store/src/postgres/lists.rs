@@ -52,7 +52,7 @@ impl Postgres {
         }
     }
 
-    /// The last `limit` rows of each conversation in `history` or `second_rows`, in reverse.
+    /// Returns the last `limit` rows of each conversation, newest first. `table` is `history` or `second_rows`.
     pub(super) fn last_rows(
         &self,
         table: &str,
@@ -63,7 +63,7 @@ impl Postgres {
         if conversations.is_empty() {
             return Ok(Vec::new());
         }
-        // The limit is not a parameter, so that the planner knows how few rows are read.
+        // The limit is a literal instead of a parameter, so that the query planner can use it in its estimates.
         let sql = format!(
             "select array(select key || value from only {table} \
                 where key >= id and key <= id || $2 and substring(key from 33) <= $3 order by key desc limit {limit}) \
