@@ -7,7 +7,7 @@ import { HongyanError } from './errors.js';
 import { Emitter } from './events.js';
 import { checkDefaultUrl, defaultUrl } from './home.js';
 
-export const VERSION = '0.5.0';
+export const VERSION = '0.6.0';
 
 /**
  * @typedef {object} Options

@@ -20,7 +20,7 @@ use tempfile::TempDir;
 use webhooks::Receiver;
 
 const FIRST_RELEASE: &str = "463ddd3";
-const LAST_RELEASE: &str = "560cfff";
+const LAST_RELEASE: &str = "4a8c6ec";
 
 /// The directories of all recorded versions.
 fn fixtures() -> Vec<PathBuf> {
