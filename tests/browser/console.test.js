@@ -211,6 +211,35 @@ describe('the console', () => {
     await admin.sees('There are no open reports.');
   });
 
+  it('a list of words is checked whole, and an interrupted save says how far it came', async () => {
+    const saved = async () => (await demo.server.api('sensitiveword/list', {})).words.map(({ word }) => word);
+    const words = Array.from({ length: 120 }, (_, n) => `word${n + 100}`);
+    const dialog = admin.page.getByRole('dialog');
+    const save = () => dialog.getByRole('button', { name: 'Save' }).click();
+    await admin.open('Apps');
+    await admin.press('Sensitive words');
+    await admin.press('Add words');
+    await dialog.locator('textarea').fill(`\n${words.join(',\n')}、🎰`);
+    await dialog.getByText('1 line has several words').waitFor();
+    await save();
+    await dialog.getByText('Line 121: “🎰” has no letter').waitFor();
+    await admin.inspect('console-words');
+    assert.deepEqual(await saved(), []);
+
+    await admin.page.route('**/words.add', (route) =>
+      route.request().postData().includes('word150')
+        ? route.fulfill({ status: 409, json: { code: 'busy' } })
+        : route.continue(),
+    );
+    await dialog.getByLabel('Skip invalid words').check();
+    await save();
+    await dialog.getByText('50 of 120 words are saved. Saving has stopped at “word150” in line 52.').waitFor();
+    await admin.page.unroute('**/words.add');
+    await admin.confirm('Add words', 'Save');
+    assert.deepEqual(await saved(), words);
+    await admin.sees('word100');
+  });
+
   it('the page of a user shows the profile and the friends', async () => {
     await demo.server.api('user/profile/set', {
       userId: 'p30',

@@ -15,6 +15,9 @@ const MAX_RETRIES = 3;
 
 /** `code` selects a text. `message` has the details in English. */
 export class Failure extends Error {
+  /** Further sentences, in the language of the page. @type {string[]} */
+  notes = [];
+
   /** @param {string} code @param {string} [message] */
   constructor(code, message = '') {
     super(message);

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toCsv } from '../console/model/csv.js';
-import { inParts, parsePeople } from '../console/model/lists.js';
+import { inParts, parseIds, parsePeople, parseWords } from '../console/model/lists.js';
 
 const RUNS = 300;
 
@@ -136,4 +136,47 @@ test('recipients with commas in their names all get their addresses, and no name
     'invalid',
     'bo@example.org|',
   ]);
+});
+
+const words = (list) => parseWords(list).map(({ line, text, problem }) => (problem ? `${line}: ${problem}` : text));
+
+test('the words of a list are read without its separators, quotes and brackets', () => {
+  const lists = [
+    '\ufeffcasino\r\n\r\n 加微信 \r\n\u200b\r\ncasino\r\nfree money\r\n',
+    ...[...',，、;；|｜\t'].flatMap((mark) => [
+      `casino${mark}\n加微信${mark}\nfree money${mark}`,
+      `casino${mark}加微信 ${mark} free money`,
+    ]),
+    ...['""', "''", '``', '“”', '‘’', '「」', '«»', '„“'].flatMap(([open, close]) =>
+      [',\n', '，', ' '].map((gap) => ['casino', '加微信', 'free money'].map((word) => open + word + close).join(gap)),
+    ),
+    '["casino","\\u52a0\\u5fae\\u4fe1","","free money"]',
+    "[ 'casino', '加微信', 'free money', ];",
+    JSON.stringify(['casino', '加微信', 'free money'], null, 2),
+    '1. casino\n2) 加微信\n- free money',
+  ];
+  for (const list of lists) assert.deepEqual(words(list), ['casino', '加微信', 'free money'], list);
+  assert.deepEqual(words('[]\n,\n""'), []);
+});
+
+test('punctuation that belongs to a word stays', () => {
+  const literal = ["don't", "'tis", 'a$$', 's.o.b.', '[微笑]', '#tag', 'c:\\new', '69', 'x', '㊙', '𠮷'.repeat(32)];
+  assert.deepEqual(words(literal.join('\n')), literal);
+  assert.deepEqual(words('"你好，加我", "1,000", "7", \'don\'t\''), ['你好，加我', '1,000', '7', "don't"]);
+});
+
+test('each word that the server would refuse, or that is part of another format, has its line', () => {
+  const list = ['', 'ok', 'x'.repeat(33), '🖕', '***', '\u3164', 'a\u0007b', 'a\ufffd', '"open', '{"word": "x"}'];
+  assert.deepEqual(words([...list, '"key": "value",', 'poker|1'].join('\n')), [
+    ...['ok', '3: long', '4: symbols', '5: symbols', '6: symbols', '7: control', '8: control'],
+    ...['9: syntax', '10: syntax', '11: syntax', 'poker', '12: fragment'],
+  ]);
+});
+
+test('a list of ids is read in the same way, but an id can have a bar', () => {
+  const entries = parseIds(`ann,\n"cn=bo,dc=org"、7\nauth0|42\n${'x'.repeat(65)}`);
+  assert.deepEqual(
+    entries.map(({ text, problem }) => problem ?? text),
+    ['ann', 'cn=bo,dc=org', '7', 'auth0|42', 'id'],
+  );
 });

@@ -10,7 +10,27 @@
  * @property {'title' | 'duplicate' | 'invalid'} [skip] the reason why this line is skipped
  */
 
+/**
+ * @typedef {object} Entry a word or an id of a list
+ * @property {number} line from 1
+ * @property {string} text
+ * @property {'syntax' | 'fragment' | 'long' | 'control' | 'symbols' | 'id'} [problem] why it cannot be used
+ */
+
+/** In characters. It also applies to a replacement. */
+export const MAX_WORD_LENGTH = 32;
 const MAX_ID_BYTES = 64;
+const SEPARATORS = ',，;；、\t';
+const QUOTES = '"\'\x60＂“”„‘’«»「」『』';
+/** A bullet or a number before an entry, the brackets of an array, and invisible characters at the ends of a line. */
+const DECORATION = new RegExp(
+  String.raw`^(?:[-*•]|\d+[.)]) +|^\[(?=\s*(?:[${QUOTES}]|\]?$))|\](?<=(?:^\[?|[${QUOTES}][\s,]*)\])[,;]?$|^\p{Cf}+|\p{Cf}+$`,
+  'gu',
+);
+/** What is left of a JSON object, or of quotes or brackets without their partner. */
+const SYNTAX = /^["“「]|["”」]$|":|^[[{][^\]}]*$|^[^[{]*[\]}]$|[[{]$/u;
+/** Such as the parts of `1,000`, or a column with a category. As a word, it would match most messages. */
+const FRAGMENT = /^(?:\d{1,3}|[a-z])$/iu;
 const ID_TITLE =
   /^(?:id|user|user[ _]?name|login|account|(?:user|login|account|employee|staff|member)[ _-]?(?:id|no\.?|number)|账号|帐号|用户名|工号|编号|(?:用户|员工|成员|人员) ?(?:id|编号|工号|账号))$/iu;
 const MAIL_TITLE = /^(?:(?:work )?(?:e-?)?mail(?:[ _]address)?|(?:电子|企业|员工|工作)?邮箱(?:地址)?)$/iu;
@@ -113,6 +133,54 @@ function peopleIn(cells, line) {
 
 /** @param {string} id */
 const isValidId = (id) => id !== '' && new TextEncoder().encode(id).length <= MAX_ID_BYTES && !/\p{Cc}/u.test(id);
+
+/** Resolves the escapes of JSON and CSV. @param {string} text @returns {string} */
+function unescaped(text) {
+  try {
+    return JSON.parse(`"${text}"`);
+  } catch {
+    return text.replaceAll('""', '"');
+  }
+}
+
+/**
+ * Reads a list with one or several entries on each line, or a JSON array. An entry in quotes can contain separators.
+ *
+ * @param {string} list
+ * @param {string} separators
+ * @param {(text: string, isAlone: boolean) => Entry['problem']} problemOf `isAlone`: it has quotes, or a line of its own
+ */
+function entriesOf(list, separators, problemOf) {
+  const inQuotes = `[${QUOTES}](.*?)[${QUOTES}](?=\\s*(?:[${separators}]|$)|\\s+[${QUOTES}])`;
+  const pattern = new RegExp(`${inQuotes}|[^\\s${separators}][^${separators}]*`, 'gu');
+  /** @type {Map<string, Entry>} */
+  const entries = new Map();
+  for (const [n, line] of list.split(/\r\n|[\r\n\u2028]/u).entries()) {
+    const cells = [...line.trim().replace(DECORATION, '').matchAll(pattern)];
+    for (const [cell, quoted] of cells) {
+      const text = (quoted === undefined ? cell : unescaped(quoted)).trim();
+      if (text === '' || entries.has(text)) continue;
+
+      const isSyntax = quoted === undefined ? SYNTAX.test(text) : quoted.includes('":');
+      const problem = isSyntax ? 'syntax' : problemOf(text, quoted !== undefined || cells.length === 1);
+      entries.set(text, { line: n + 1, text, problem });
+    }
+  }
+  return [...entries.values()];
+}
+
+/** A bar is no separator here, because ids such as `auth0|42` have one. @param {string} list */
+export const parseIds = (list) => entriesOf(list, SEPARATORS, (id) => (isValidId(id) ? undefined : 'id'));
+
+/** Applies the rules of `NewWord` in crates/features/words/src/api.rs, which sees only one request. @param {string} list */
+export function parseWords(list) {
+  return entriesOf(list, `${SEPARATORS}|｜`, (word, isAlone) => {
+    if ([...word].length > MAX_WORD_LENGTH) return 'long';
+    if (/[\p{Cc}\p{Cs}\ufffd]/u.test(word)) return 'control';
+    if (!/(?!\p{DI})[\p{Alphabetic}\p{N}]/u.test(word.normalize('NFKD'))) return 'symbols';
+    return !isAlone && FRAGMENT.test(word) ? 'fragment' : undefined;
+  });
+}
 
 /** Reads lines with an id and perhaps a name, rows of a spreadsheet, or the recipients of a mail. @param {string} text @returns {Row[]} */
 export function parsePeople(text) {

@@ -65,6 +65,7 @@ export function ask(title, text, options) {
   }
   const cancel = button(t('cancel'), () => dialog.close());
   const dialog = open(title, h('p', {}, text), form({ ...options, submit, before: cancel }));
+  return dialog;
 }
 
 /**

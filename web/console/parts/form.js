@@ -74,6 +74,9 @@ export function textArea(label, name, { help, value, ...props } = {}) {
   return labelled(label, h('textarea', { name, rows: 4, ...LITERAL, ...props }, value), help);
 }
 
+/** A required list. Its value is not trimmed, so lines keep their numbers. @param {string} label @param {string} name @param {Props} props */
+export const listArea = (label, name, props) => textArea(label, name, { required: true, 'data-list': 'on', ...props });
+
 /** @param {string} label @param {string} name @param {string[][]} options values and labels @param {Props} [props] of the select, and `help` and `value` */
 export function choice(label, name, options, { help, value, ...props } = {}) {
   const items = options.map(([one, text]) => h('option', { value: one, selected: one === value }, text));
@@ -105,6 +108,7 @@ export function form({ fields, label, submit, isDanger, before }) {
   element.addEventListener('submit', (event) => {
     event.preventDefault();
     const values = Object.fromEntries([...new FormData(element)].map(([name, value]) => [name, String(value).trim()]));
+    for (const list of element.querySelectorAll('textarea')) if (list.dataset.list) values[list.name] = list.value;
     fill(failure);
     whileBusy(control, () => submit(values)).catch((error) => fill(failure, errorNote(error)));
   });

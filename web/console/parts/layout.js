@@ -62,6 +62,7 @@ export function errorNote(error) {
   const element = note(
     'bad',
     errorText(failure.code),
+    failure.notes.map((text) => h('p', {}, text)),
     failure.message && h('p', { class: 'detail', lang: 'en' }, bdi(failure.message)),
   );
   element.setAttribute('role', 'alert');

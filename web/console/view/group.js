@@ -3,10 +3,10 @@
  */
 
 import { t, term } from '../language.js';
-import { linesOf } from '../model/lists.js';
 import { written } from '../parts/content.js';
 import { operation } from '../parts/dialog.js';
 import { actions, backLink, badge, bdi, card, code, facts, heading, hint, time } from '../parts/layout.js';
+import { idsIn } from '../parts/lists.js';
 import { localTable, pagedTable } from '../parts/pages.js';
 import { groupMuteButton, penaltyBadges } from '../parts/penalties.js';
 import { fullName, penaltyFields, secondsIn, userField, userLink } from '../parts/people.js';
@@ -38,7 +38,7 @@ export async function groupView(view) {
   const add = operation(view, 'groups.add', {
     target,
     fields: membersField,
-    request: ({ users }) => ({ group: group.id, users: linesOf(users) }),
+    request: ({ users }) => ({ group: group.id, users: idsIn(users) }),
   });
   return [
     backLink(view.href('groups'), t('nav.groups')),

@@ -4,16 +4,16 @@
 
 import { asFailure, Failure } from '../api.js';
 import { t } from '../language.js';
-import { linesOf } from '../model/lists.js';
 import { ask } from '../parts/dialog.js';
-import { button, field, searchForm, textArea } from '../parts/form.js';
+import { button, field, listArea, searchForm } from '../parts/form.js';
 import { card, heading } from '../parts/layout.js';
+import { idsIn } from '../parts/lists.js';
 import { pagedTable } from '../parts/pages.js';
 import { groupColumns, userField } from '../parts/people.js';
 
 /** @typedef {import('../types.js').View} View */
 
-export const membersField = () => textArea(t('members'), 'users', { required: true, help: t('ids.help', { n: 1000 }) });
+export const membersField = () => listArea(t('members'), 'users', { help: t('ids.help', { n: 1000 }) });
 
 /** @param {View} view */
 export async function groupsView(view) {
@@ -53,7 +53,7 @@ function createGroup(view) {
   async function submit({ group, name, users }) {
     // The operation would add the members to an existing group.
     if (await exists(view, group)) throw new Failure('group_exists');
-    await view.call('groups.add', { group, name, users: linesOf(users) });
+    await view.call('groups.add', { group, name, users: idsIn(users) });
     view.go('group', { id: group });
   }
   const fields = [

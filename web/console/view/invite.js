@@ -7,7 +7,7 @@ import { asFailure, Failure } from '../api.js';
 import { dateTime, DAY, t } from '../language.js';
 import { inParts, parsePeople } from '../model/lists.js';
 import { ask, tell } from '../parts/dialog.js';
-import { afterTyping, button, choice, durations, field, form, textArea } from '../parts/form.js';
+import { afterTyping, button, choice, durations, field, form, listArea } from '../parts/form.js';
 import { backLink, badge, bdi, card, code, heading, hint, note, phrase } from '../parts/layout.js';
 import { localTable } from '../parts/pages.js';
 import { fullName } from '../parts/people.js';
@@ -98,18 +98,16 @@ export function inviteButtons(view) {
 export function inviteView(view) {
   const preview = h('div', { class: 'slot' });
   const oninput = afterTyping((text) => fill(preview, previewOf(text)));
-  const list = textArea(t('invite.people'), 'people', {
+  const list = listArea(t('invite.people'), 'people', {
     rows: 8,
-    required: true,
     placeholder: t('invite.example'),
     help: t('invite.people.help'),
     oninput,
   });
 
   /** @param {Values} values */
-  async function submit({ expires, url }) {
-    // The values of a form lack the tab before an empty first cell.
-    const people = parsePeople(list.querySelector('textarea')?.value ?? '').filter(({ skip }) => !skip);
+  async function submit({ people: pasted, expires, url }) {
+    const people = parsePeople(pasted).filter(({ skip }) => !skip);
     if (people.length === 0) throw new Failure('nobody');
     const inviteAgain = (/** @type {string[]} */ ids) =>
       inviteAll(

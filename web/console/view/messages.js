@@ -4,11 +4,11 @@
 
 import { fill, h } from '../../view/dom.js';
 import { t, term } from '../language.js';
-import { linesOf } from '../model/lists.js';
 import { periodIn } from '../model/route.js';
 import { operation } from '../parts/dialog.js';
-import { field, periodFields, searchForm, textArea } from '../parts/form.js';
+import { field, listArea, periodFields, searchForm, textArea } from '../parts/form.js';
 import { badge, card, code, heading, hint, note, time } from '../parts/layout.js';
+import { idsIn } from '../parts/lists.js';
 import { pagedTable } from '../parts/pages.js';
 import { groupLink, refusalTable, roomLink, unreachableNote, userField, userLink } from '../parts/people.js';
 
@@ -99,14 +99,13 @@ export function kindOf({ kind, isRecalled, isImported }, place) {
 function sendButtons(view) {
   const sender = () =>
     field(t('column.sender'), 'from', { required: true, value: 'system', help: t('messages.from.help') });
-  const receivers = () =>
-    textArea(t('messages.receivers'), 'to', { required: true, rows: 2, help: t('ids.help', { n: 100 }) });
+  const receivers = () => listArea(t('messages.receivers'), 'to', { rows: 2, help: t('ids.help', { n: 100 }) });
   const content = () => textArea(t('message.content'), 'text', { required: true });
   return [
     operation(view, 'messages.send', {
       target: view.appName,
       fields: () => [sender(), receivers(), content()],
-      request: ({ from, to, text }) => ({ from, to: linesOf(to), text }),
+      request: ({ from, to, text }) => ({ from, to: idsIn(to), text }),
     }),
     operation(view, 'messages.broadcast', {
       target: view.appName,

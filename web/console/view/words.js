@@ -2,11 +2,14 @@
  * The sensitive words of an app.
  */
 
+import { fill, h } from '../../view/dom.js';
+import { asFailure } from '../api.js';
 import { t } from '../language.js';
-import { inParts, linesOf } from '../model/lists.js';
-import { ask, operation } from '../parts/dialog.js';
-import { button, field, searchForm, textArea } from '../parts/form.js';
-import { actions, badge, bdi, card, hint, phrase } from '../parts/layout.js';
+import { inParts, MAX_WORD_LENGTH, parseWords } from '../model/lists.js';
+import { ask, operation, toast } from '../parts/dialog.js';
+import { afterTyping, button, checkbox, field, listArea, searchForm } from '../parts/form.js';
+import { actions, badge, bdi, card, hint, note, phrase } from '../parts/layout.js';
+import { checkList } from '../parts/lists.js';
 import { localTable } from '../parts/pages.js';
 import { appFrame } from './app-frame.js';
 
@@ -44,14 +47,46 @@ export async function wordsView(view) {
 /** @param {View} view */
 function addWords(view) {
   /** @param {import('../types.js').Values} values */
-  async function submit({ words, replacement }) {
-    const entries = [...new Set(linesOf(words))].map((word) => ({ word, replacement: replacement || undefined }));
-    for (const part of inParts(entries, MAX_PER_REQUEST)) await view.call('words.add', { words: part });
+  async function submit({ words, replacement, skip }) {
+    const entries = parseWords(words).filter(({ problem }) => !(skip && problem));
+    checkList(entries);
+
+    let saved = 0;
+    try {
+      for (const part of inParts(entries, MAX_PER_REQUEST)) {
+        const request = part.map(({ text }) => ({ word: text, replacement: replacement || undefined }));
+        await view.call('words.add', { words: request });
+        saved += part.length;
+      }
+    } catch (error) {
+      const failure = asFailure(error);
+      const { line, text } = entries[saved];
+      failure.notes.push(t('words.stopped', { saved, n: entries.length, line, name: text }));
+      // A view loads again only once, and the administrator may repeat the save.
+      dialog.addEventListener('close', view.refresh);
+      throw failure;
+    }
+    toast(t('words.saved', { n: saved }));
     view.refresh();
   }
+
+  const preview = h('div', { class: 'slot' });
+  const oninput = afterTyping((list) => fill(preview, splitNote(list)));
   const fields = [
-    textArea(t('words.lines'), 'words', { required: true }),
-    field(t('words.replacement'), 'replacement'),
+    listArea(t('words.lines'), 'words', { help: t('words.help'), oninput }),
+    preview,
+    field(t('words.replacement'), 'replacement', { maxlength: MAX_WORD_LENGTH }),
+    checkbox(t('words.skip'), 'skip'),
   ];
-  ask(t('words.add'), t('words.text'), { fields, label: t('save'), submit });
+  const dialog = ask(t('words.add'), t('words.text'), { fields, label: t('save'), submit });
+}
+
+/** A line with a comma can also be one phrase, whose parts would match too much. @param {string} list */
+function splitNote(list) {
+  const entries = parseWords(list);
+  const further = entries.filter(({ line }, n) => line === entries[n - 1]?.line);
+  if (further.length === 0) return null;
+
+  const lines = new Set(further.map(({ line }) => line));
+  return note('plain', t('words.split', { n: lines.size, line: further[0].line, name: further[0].text }));
 }

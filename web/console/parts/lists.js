@@ -1,0 +1,32 @@
+/**
+ * Refuses a pasted list that has problems, and names their lines.
+ */
+
+import { Failure } from '../api.js';
+import { t } from '../language.js';
+import { parseIds } from '../model/lists.js';
+
+const MAX_PROBLEMS_SHOWN = 5;
+const MAX_CHARACTERS_SHOWN = 80;
+
+/** Throws if any entry has a problem. @param {import('../model/lists.js').Entry[]} entries */
+export function checkList(entries) {
+  if (entries.length === 0) throw new Failure('list_empty');
+  const invalid = entries.filter(({ problem }) => problem);
+  if (invalid.length === 0) return;
+
+  const failure = new Failure('list_invalid');
+  for (const { line, text, problem } of invalid.slice(0, MAX_PROBLEMS_SHOWN)) {
+    const name = text.length > MAX_CHARACTERS_SHOWN ? `${text.slice(0, MAX_CHARACTERS_SHOWN)}…` : text;
+    failure.notes.push(t(`list.${problem}`, { line, name }));
+  }
+  if (invalid.length > MAX_PROBLEMS_SHOWN) failure.notes.push(t('list.more', { n: invalid.length }));
+  throw failure;
+}
+
+/** The user ids in a list. Throws if any is invalid. @param {string} list */
+export function idsIn(list) {
+  const entries = parseIds(list);
+  checkList(entries);
+  return entries.map(({ text }) => text);
+}
