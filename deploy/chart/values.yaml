@@ -36,7 +36,7 @@ backups:
   size: 60Gi
   storageClass: ""
 
-# Further settings as variables, such as HONGYAN_PROXY_TRUSTED: 10.0.0.0/8.
+# Further settings as variables, such as HONGYAN_PROXY_TRUSTED: [10.0.0.0/8, 172.16.0.0/12].
 settings: {}
 
 resources:

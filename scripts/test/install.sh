@@ -185,7 +185,7 @@ step_tools() {
     conda_program cargo-nextest cargo-nextest || echo "Without nextest, the Rust tests take longer. See https://nexte.st."
 
     [ -z "${TEST_ONLY_MAIN:-}" ] || return 0
-    for tool in cargo-deny actionlint "${TEST_WEED:-weed}:seaweedfs"; do
+    for tool in cargo-deny actionlint helm:kubernetes-helm "${TEST_WEED:-weed}:seaweedfs"; do
         conda_program "${tool%:*}" "${tool#*:}" || missing+=" ${tool#*:}"
     done
     [ -z "$missing" ] || skip "cannot install:$missing. Install them yourself, or install micromamba"

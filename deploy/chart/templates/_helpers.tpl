@@ -3,6 +3,22 @@ app.kubernetes.io/name: hongyan
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
+{{/* A value as the node reads it, a list with commas. Arguments: its key for errors, and the value. */}}
+{{- define "hongyan.text" -}}
+{{- $key := index . 0 }}
+{{- $value := index . 1 }}
+{{- if kindIs "slice" $value }}
+{{- range $n, $item := $value }}{{ if $n }},{{ end }}{{ include "hongyan.text" (list $key $item) }}{{ end }}
+{{- else if kindIs "string" $value }}
+{{- $value }}
+{{- else if and (kindIs "float64" $value) (gt (len (toJson $value)) 16) }}
+{{- fail (printf "put %s in quotes: Helm rounds a number with so many digits" $key) }}
+{{- else }}
+{{- /* Without toJson, Helm writes a large number as 1e+06. */}}
+{{- toJson $value }}
+{{- end }}
+{{- end }}
+
 {{/* A variable from a Secret. Arguments: the variable, the Secret and its key. */}}
 {{- define "hongyan.secret" -}}
 - name: {{ index . 0 }}
@@ -54,9 +70,13 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- $_ = set $all "HONGYAN_MESH_SEEDS" (join "," $seeds) }}
 {{- end }}
 
-{{- /* Without toJson, Helm writes a large number as 1e+06. */}}
 {{- range $name, $value := .Values.settings }}
-{{- $_ = set $all $name (kindIs "string" $value | ternary $value (toJson $value)) }}
+{{- /* YAML reads an unquoted off as false. */}}
+{{- if and (eq (toJson $value) "false") (regexMatch "^HONGYAN_(ADMIN_LISTEN|MESH_LISTEN|LOG|LOG_FILTER)$" $name) }}
+{{- $_ = set $all $name "off" }}
+{{- else if not (kindIs "invalid" $value) }}
+{{- $_ = set $all $name (include "hongyan.text" (list (print "settings." $name) $value)) }}
+{{- end }}
 {{- end }}
 
 {{- range $name, $value := $all }}

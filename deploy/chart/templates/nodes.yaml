@@ -41,7 +41,7 @@ spec:
             matchLabels: {{- include "hongyan.selector" . | nindent 14 }}
       containers:
         - name: hongyan
-          image: "{{ required "set image.repository" .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          image: "{{ required "set image.repository" .Values.image.repository }}:{{ include "hongyan.text" (list "image.tag" (.Values.image.tag | default .Chart.AppVersion)) }}"
           args: [serve]
           env: {{- include "hongyan.environment" . | nindent 12 }}
           ports:
