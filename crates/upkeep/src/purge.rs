@@ -255,6 +255,7 @@ impl Purge {
             let present = Moment { at: now, mark: Some(mark(view.store)?) };
             Ok(decisions::is_due(last, present, every))
         });
-        is_due.await.unwrap_or(false)
+        // If the store cannot be read, the purge reports that.
+        is_due.await.unwrap_or(true)
     }
 }

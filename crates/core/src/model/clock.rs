@@ -20,6 +20,12 @@ impl Timestamp {
         Self(ms.saturating_mul(1_000))
     }
 
+    /// From seconds since 1970.
+    #[must_use]
+    pub const fn from_seconds(seconds: u64) -> Self {
+        Self(seconds.saturating_mul(1_000_000))
+    }
+
     /// Milliseconds since 1970, rounded down.
     #[must_use]
     pub const fn millis(self) -> u64 {

@@ -124,7 +124,7 @@ impl Indexer {
 
     /// Nodes that share a store also share the time of its purge, so the index has its own.
     fn is_purge_due(&self, now: Timestamp) -> bool {
-        !self.every.is_zero() && self.purged.is_none_or(|at| at.abs_diff(now) >= self.every)
+        !self.every.is_zero() && hongyan_core::time::is_due(self.purged, self.every, now)
     }
 
     /// Does the next piece of work.

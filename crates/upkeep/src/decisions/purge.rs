@@ -1,6 +1,9 @@
 //! When a node purges, and how the results of all nodes are reported. `every` is `retention.purge`.
 
-use hongyan_core::model::{NodeId, Timestamp};
+use hongyan_core::{
+    model::{NodeId, Timestamp},
+    time,
+};
 use std::time::Duration;
 
 /// Longest time between two checks whether a purge is due.
@@ -33,7 +36,7 @@ pub fn until_turn(node: NodeId, others: &[NodeId], every: Duration, now: Timesta
 
 /// Whether the `last` purge is old enough, and something may have been deleted since.
 pub fn is_due(last: Moment, now: Moment, every: Duration) -> bool {
-    now.at.since(last.at) >= every && now.mark != last.mark
+    time::is_due(Some(last.at), every, now.at) && now.mark != last.mark
 }
 
 /// A line for each node, and whether all have succeeded.
@@ -69,6 +72,7 @@ mod tests {
         assert!(is_due(last, hour(25, Some(8)), DAY));
         assert!(!is_due(last, hour(24, Some(8)), DAY));
         assert!(!is_due(last, hour(25, Some(7)), DAY));
+        assert!(is_due(hour(9_000, Some(7)), hour(25, Some(8)), DAY), "the clock was ahead");
         assert!(is_due(hour(1, None), hour(25, Some(7)), DAY));
     }
 

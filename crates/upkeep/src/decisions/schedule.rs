@@ -1,6 +1,7 @@
 //! When a scheduled backup is due or late, when a failed one is repeated, and which old ones must stay. Times are in seconds since 1970.
 
 use hongyan_backup::{Member, State};
+use hongyan_core::{model::Timestamp, time};
 use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
@@ -31,9 +32,9 @@ impl Known {
         self.members.iter().find(|member| member.is_usable())
     }
 
-    /// A backup from the future has a wrong time, and must not delay the next one until then.
     pub fn is_due(&self, every: Duration, now: u64) -> bool {
-        self.newest().is_none_or(|newest| newest.at.abs_diff(now) >= every.as_secs())
+        let last = self.newest().map(|newest| Timestamp::from_seconds(newest.at));
+        time::is_due(last, every, Timestamp::from_seconds(now))
     }
 
     /// When the next backup is due, and for how long it may take after that. `started`: when the node has started.

@@ -1,6 +1,7 @@
 //! What a scrub remembers, when the next one is due, and which tables it reads.
 
 use hongyan_backup::Damage;
+use hongyan_core::{model::Timestamp, time};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::BTreeMap,
@@ -45,8 +46,8 @@ impl Record {
         }
 
         let is_interrupted = self.reached.is_some();
-        // A time in the future comes from a wrong clock, and must not delay scrubs until then.
-        let is_old = self.finished.is_none_or(|at| at.abs_diff(now) >= every.as_secs());
+        let is_old =
+            time::is_due(self.finished.map(Timestamp::from_seconds), every, Timestamp::from_seconds(now));
         is_interrupted || is_old
     }
 
