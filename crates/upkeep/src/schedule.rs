@@ -49,7 +49,7 @@ impl Schedule {
 
     fn expect_next(&self) {
         let (due, grace) = self.known.lock().deadline(self.every(), self.started);
-        self.job.expect(Timestamp::from_millis(due.saturating_mul(1_000)), grace);
+        self.job.expect(Timestamp::from_seconds(due), grace);
     }
 
     /// `backup.every`, but at least the resolution of the names.
@@ -128,21 +128,30 @@ impl Schedule {
             return Ok(false);
         }
 
-        // Deletes only unfinished backups. Old ones are deleted after a new backup has succeeded.
-        blocking(&members, |members| Series::rotate(&members, usize::MAX).map_err(explain)).await?;
+        // Surplus backups may fill the disk, for example after `backup.keep` was lowered.
+        let (pace, _stop) = Pace::guarded(PAUSE_FACTOR);
+        let keep = self.config.backup.keep;
+        let has_surplus = members.iter().filter(|member| member.is_usable()).count() > keep;
+        let unverified = if has_surplus { members } else { Vec::new() };
+        let first_pace = pace.clone();
+        let members =
+            blocking(&state, move |(this, series)| this.rotate(&series, &unverified, &first_pace)).await?;
+
         let (path, chain, sharing) = series.next(&members, now());
         let lacks = self.backups.write(path.clone(), sharing, chain).await?;
         tracing::info!(target: LOG, directory = %path.display(), lacks, "a scheduled backup was written");
 
-        let (pace, _stop) = Pace::guarded(PAUSE_FACTOR);
-        blocking(&state, move |(this, series)| {
-            Series::verify(&members, &pace).map_err(explain)?;
-            let mut members = this.list(&series)?;
-            members.retain(|member| !this.known.lock().with_lost_apps.contains(&member.path));
-            Series::rotate(&members, this.config.backup.keep).map_err(explain)?;
-            this.list(&series).map(|_| true)
-        })
-        .await
+        blocking(&state, move |(this, series)| this.rotate(&series, &members, &pace)).await?;
+        Ok(true)
+    }
+
+    /// Verifies the `older` backups, and deletes the unfinished and the surplus ones. Returns those that are left. Blocks.
+    fn rotate(&self, series: &Series, older: &[Member], pace: &Pace) -> anyhow::Result<Vec<Member>> {
+        Series::verify(older, pace).map_err(explain)?;
+        let mut members = self.list(series)?;
+        members.retain(|member| !self.known.lock().with_lost_apps.contains(&member.path));
+        Series::rotate(&members, self.config.backup.keep).map_err(explain)?;
+        self.list(series)
     }
 
     /// Blocks.

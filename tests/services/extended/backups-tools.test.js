@@ -32,6 +32,28 @@ describe('backups', { concurrency: true }, () => {
     assert.deepEqual(readdirSync(to), []);
   });
 
+  test('a lower backup.keep makes room on a full disk', { skip: needs('linux', 'mounts') }, async (t) => {
+    const { node, directory } = await start(t);
+    const to = join(directory, 'disk');
+    const disk = mountDisk(to);
+    try {
+      await node.stop();
+      node.settings = { 'backup.to': to, 'backup.every': 1 / 86_400, 'backup.keep': 7 };
+      await node.start();
+      await until(() => readdirSync(to).length > 4);
+      await node.stop();
+
+      const old = readdirSync(to).map((name) => join(to, name));
+      disk.leave(0);
+      node.settings['backup.keep'] = 1;
+      await node.start();
+      await until(async () => ![null, ...old].includes((await node.status()).backup.directory), 'a new backup');
+    } finally {
+      await node.stop();
+      disk.unmount();
+    }
+  });
+
   test('the recipe for restic', { skip: needs('restic') }, async (t) => {
     const { node, directory } = await start(t);
     const env = { HOME: directory, RESTIC_REPOSITORY: join(directory, 'site'), RESTIC_PASSWORD: 'only-a-test' };
