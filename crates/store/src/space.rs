@@ -99,7 +99,12 @@ impl Space {
 
     /// Fails if too little would be free after writing `bytes`.
     pub(crate) fn check(&self, bytes: u64, purpose: Purpose) -> Result<()> {
-        if self.free()? < self.floor(purpose).saturating_add(bytes) { Err(StoreError::Full) } else { Ok(()) }
+        if self.lacking(bytes, purpose)? > 0 { Err(StoreError::Full) } else { Ok(()) }
+    }
+
+    /// The number of bytes that have to be freed before `bytes` can be written.
+    pub(crate) fn lacking(&self, bytes: u64, purpose: Purpose) -> Result<u64> {
+        Ok(self.floor(purpose).saturating_add(bytes).saturating_sub(self.free()?))
     }
 
     #[cfg(test)]

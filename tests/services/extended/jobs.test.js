@@ -38,7 +38,7 @@ describe('a job', { concurrency: true }, () => {
 
     disk.leave(20);
     await job(one, 'purge').run();
-    await reports(one, /the job `purge` of local has failed.*Erased and recalled texts stay/);
+    await reports(one, /the job `purge` of local has failed.*needs another \d+ MiB.*Erased and recalled texts stay/);
     await exits(one.run('status'), 1, /operations.md#a-job-fails-or-is-late/);
     await until(async () => (await one.metric('hongyan_job_failing{name="purge"}')) === 1);
 

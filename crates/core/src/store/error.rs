@@ -30,6 +30,12 @@ pub enum StoreError {
     /// No space is left. Nothing was written; the call may be repeated later.
     #[error("the disk is full")]
     Full,
+    /// Too little space is left to rewrite files. Other writes may still succeed.
+    #[error("it needs another {mib} MiB of free disk space")]
+    NoRoom {
+        /// How much has to be freed.
+        mib: u64,
+    },
     /// The database has reached the configured size. Nothing was written; the call may be repeated later.
     #[error(
         "the database is larger than store.max_size. Make sure that its disk has space, then raise this limit on all nodes"

@@ -70,7 +70,7 @@ impl Embedded {
     /// `pace` interrupts the purge between two tables. After an interruption or a crash, the next purge handles the remaining tables.
     ///
     /// # Errors
-    /// [`StoreError::Full`] if there is not enough space. Other errors if files cannot be read or written.
+    /// [`StoreError::NoRoom`] if there is not enough space. Other errors if files cannot be read or written.
     pub fn purge(&self, pace: &Pace) -> Result<()> {
         let before = self.unused_files()?;
         self.purge_files(pace).inspect_err(|_| {
@@ -89,7 +89,10 @@ impl Embedded {
         let Some(largest) = merged.iter().map(|index| self.keyspaces[*index].disk_space()).max() else {
             return Ok(());
         };
-        self.space.check(largest + 2 * JOURNAL, Purpose::Store)?;
+        let lacking = self.space.lacking(largest + 2 * JOURNAL, Purpose::Store)?;
+        if lacking > 0 {
+            return Err(StoreError::NoRoom { mib: lacking.div_ceil(1 << 20) });
+        }
 
         self.shrink_meta()?;
         let beginning = self.beginning();
