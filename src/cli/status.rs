@@ -333,6 +333,12 @@ If a node is gone for good, remove it: hongyan forget ap-1
     }
 
     #[test]
+    fn a_search_index_that_is_being_built_is_mentioned() {
+        assert!(!table(&status()).contains("search index"));
+        assert!(table(&Status { unindexed: Some(9_000), ..status() }).contains("9000 items are left"));
+    }
+
+    #[test]
     fn durations_have_two_units() {
         let texts = [0, 59, 61, 3_700, 90_000].map(duration);
         assert_eq!(texts, ["0 s", "59 s", "1 min 1 s", "1 h 1 min", "1 d 1 h"]);

@@ -222,6 +222,7 @@ impl Collector {
             webhooks: self.services.webhooks.status(),
             push: self.services.push.status(),
             files: files.filter(|files| files.counts.total > 0),
+            unindexed: self.services.search.backlog(),
             scrub: self.upkeep.scrub.status(),
             backup: self.upkeep.schedule.as_ref().map(|schedule| schedule.status()),
             nodes,

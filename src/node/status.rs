@@ -58,6 +58,9 @@ pub struct Status {
     /// The uploaded files on the disks of the cluster. Omitted if there are none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub files: Option<hongyan_files::FilesStatus>,
+    /// The number of items that the search index lacks. Omitted unless the index is being built.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unindexed: Option<u64>,
     /// The search for damage.
     #[serde(default)]
     pub scrub: ScrubStatus,

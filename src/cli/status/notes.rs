@@ -45,6 +45,9 @@ pub(super) fn all(status: &Status) -> Vec<String> {
         None => "No scheduled backup is complete yet.".into(),
     }));
     notes.extend(status.scrub.finished.map(|at| format!("Last check for damage: {}.", time(at))));
+    notes.extend(status.unindexed.map(|items| {
+        format!("The search index is being built, so searches can miss messages. {items} items are left.")
+    }));
     notes.extend(status.files.iter().flat_map(hongyan_files::FilesStatus::notes));
     notes.extend(status.push.iter().flat_map(hongyan_push::PushStatus::notes));
     notes.extend(status.database.map(|database| database.to_string()));

@@ -43,6 +43,7 @@ fn status(peers: Vec<PeerStatus>, state: State, report: &Report) -> Status {
     let hub = HubStatus { online: 1, items: 50, lag: vec![(NodeId::of("us-1"), 3)], ..HubStatus::default() };
     let reports = |node| (node == NodeId::of("us-1")).then(|| report.clone());
     let mut status = Status {
+        unindexed: None,
         scrub: Default::default(),
         backup: None,
         data: String::new(),

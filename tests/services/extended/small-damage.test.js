@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { job } from '../../support/admin.js';
 import { until } from '../../support/wait.js';
 import { damagedFiles } from '../support/damage.js';
 import { start, succeeds } from '../support/features.js';
@@ -116,6 +117,19 @@ describe('small damage', { concurrency: true }, () => {
     }
     assert.ok(devices.bo.events('message').length < TEXTS.length);
     assert.deepEqual([devices.bo.events('reset').length, devices.cy.events('reset').length], [1, 0]);
+  });
+
+  test('the search index is built around a damaged block', async (t) => {
+    const { node } = await start(t);
+    for (let round = 0; round < 4; round++) await writeChat(node);
+    await node.stop();
+    flipBit(logTable(node.data));
+    rmSync(join(node.data, 'search'), { recursive: true, force: true });
+    await node.start();
+
+    assert.equal((await job(node, 'search_index').run()).error, null);
+    await until(async () => (await node.metric('hongyan_search_index_bytes')) > 0);
+    await until(async () => (await damagedFiles(node)) === 1);
   });
 
   test('a user whose waiting messages are damaged gets the others', async (t) => {

@@ -46,7 +46,7 @@ pub use memory::MemoryStore;
 pub use notes::Note;
 pub(crate) use prefetched::Prefetched;
 pub use rows::{HistoryRow, Newest, Row, Summary, SummaryChange, What};
-pub(crate) use skipping::SkippingDamage;
+pub use skipping::SkippingDamage;
 
 use crate::{
     log::{Changes, Fact, FactKey, Item, Vector},

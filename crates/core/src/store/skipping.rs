@@ -1,5 +1,5 @@
-//! A store for the reads without which a user cannot chat: the catch-up and the conversation list. One damaged block of old messages
-//! must not keep the user from the new ones.
+//! A store for the reads without which a user cannot chat: the catch-up and the conversation list. The search index uses it too.
+//! One damaged block of old messages must not keep the user from the new ones.
 
 use super::{
     Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Note, Result, Row, Seq, State, Store,
@@ -13,7 +13,8 @@ use std::{ops::RangeInclusive, sync::Arc};
 
 /// On a single node, an item in a damaged block counts as deleted, as it is after the repair. In a cluster, the read fails, because
 /// another node has the item.
-pub(crate) struct SkippingDamage<'a> {
+pub struct SkippingDamage<'a> {
+    /// The real store.
     pub store: &'a dyn Store,
 }
 

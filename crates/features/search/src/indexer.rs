@@ -12,7 +12,7 @@ use hongyan_core::{
     log::Item,
     model::Timestamp,
     read::View,
-    store::{Result as StoreResult, Seq},
+    store::{Result as StoreResult, Seq, SkippingDamage, Store as _, StoreError, Stored},
 };
 use hongyan_hub::Hub;
 use hongyan_search_index::{Builder, Index, Span};
@@ -184,7 +184,7 @@ impl Indexer {
             return Ok(false);
         }
         let (_, read, bytes) = if self.tail.0 == after { self.tail } else { (after, after, 0) };
-        let new = view.store.log(read, view.end.seq, MIN_ITEMS as usize, MIN_BYTES)?;
+        let (new, _) = read_page(view, read, view.end.seq, MIN_ITEMS as usize, MIN_BYTES)?;
         self.tail =
             (after, view.end.seq, bytes + new.iter().map(|(_, item)| item.bytes().len()).sum::<usize>());
         Ok(self.tail.2 < MIN_BYTES)
@@ -197,7 +197,7 @@ impl Indexer {
 
         let (mut builder, mut span) = (Builder::default(), Span { after, upto: after, last: None });
         while span.upto < upto && (span.upto == after || builder.memory() < MAX_MEMORY) {
-            let page = view.store.log(span.upto, upto, PAGE, PAGE_BYTES)?;
+            let (page, end) = read_page(view, span.upto, upto, PAGE, PAGE_BYTES)?;
             for (seq, item) in &page {
                 let document = match Searched::of(item) {
                     Some(searched) => Some(searched.document(*seq)),
@@ -206,7 +206,7 @@ impl Indexer {
                 document.inspect(|document| builder.add(document));
             }
             span.last = page.last().map(|(seq, item)| last(*seq, item)).or(span.last);
-            span.upto = page.last().map_or(upto, |(seq, _)| *seq);
+            span.upto = end;
         }
         self.index.add(span, builder).with_context(|| self.cannot("write to"))
     }
@@ -257,6 +257,30 @@ impl Indexer {
     fn cannot(&self, action: &str) -> String {
         format!("cannot {action} {}", self.index.directory().display())
     }
+}
+
+/// Reads the log like [`Store::log`](hongyan_core::store::Store::log), but [skips damage](SkippingDamage). Also returns where the page ends.
+fn read_page(
+    view: View<'_>,
+    after: Seq,
+    upto: Seq,
+    limit: usize,
+    bytes: usize,
+) -> StoreResult<(Vec<Stored>, Seq)> {
+    match view.store.log(after, upto, limit, bytes) {
+        Err(StoreError::Damaged { .. }) => {}
+        page => {
+            let page = page?;
+            let end = page.last().map_or(upto, |(seq, _)| *seq);
+            return Ok((page, end));
+        }
+    }
+
+    let end = upto.min(after + PAGE as Seq);
+    let positions: Vec<_> = (after + 1..=end).collect();
+    let items = SkippingDamage { store: view.store }.items(&positions)?;
+    let readable = positions.into_iter().zip(items).filter_map(|(seq, item)| Some((seq, item?)));
+    Ok((readable.collect(), end))
 }
 
 #[cfg(test)]

@@ -35,6 +35,8 @@ const RESERVE: u64 = 64;
 const CHECK: Duration = Duration::from_secs(1);
 /// The same after work. The items that arrive in this time are still in the store's memory.
 const CHECK_BUSY: Duration = Duration::from_millis(250);
+/// The end of the log waits until it is long enough for a part, and grows while that is written.
+const NORMAL_BACKLOG: u64 = 4_096;
 /// Time until a step that has failed is repeated.
 const RETRY: Duration = Duration::from_secs(30);
 
@@ -160,6 +162,13 @@ impl Search {
     #[must_use]
     pub fn is_current(&self) -> bool {
         !self.enabled || *self.done.lock() == Some(self.state())
+    }
+
+    /// The number of items that the index lacks, if searches can miss messages because of that.
+    #[must_use]
+    pub fn backlog(&self) -> Option<u64> {
+        let unindexed = self.metrics.search_unindexed.get() as u64;
+        (unindexed > NORMAL_BACKLOG).then_some(unindexed)
     }
 
     fn state(&self) -> (Seq, u64) {
