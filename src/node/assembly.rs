@@ -65,7 +65,9 @@ impl Node {
 
         self.services.load().await?;
         let (api, documents) = self.services.server_api(api::Options::from_config(&self.config));
-        let clocks = self.new_clocks(&lifecycle);
+        let mesh = self.mesh.as_ref().map(MeshParts::handle);
+        let clocks =
+            mesh.clone().map(|mesh| Clocks::new(&self.config.node, &self.hub, &self.services.calls, mesh));
         let membership = self.new_membership(&apps, &lifecycle);
 
         let watched = Watched {
@@ -76,7 +78,6 @@ impl Node {
             acme: self.acme.clone(),
             clocks: clocks.clone(),
         };
-        let mesh = self.mesh.as_ref().map(MeshParts::handle);
         let collector =
             Collector::new(&self.config, &lifecycle, &edge, &self.services, mesh.as_ref(), watched);
         let collector = Arc::new(collector);
@@ -131,12 +132,6 @@ impl Node {
             links: self.mesh.as_ref().map(|mesh| mesh.peers.clone() as Arc<dyn PeerLinks>),
         };
         Edge::new(parts, self.config.clone(), self.tracker.clone())
-    }
-
-    fn new_clocks(&self, lifecycle: &Arc<Lifecycle>) -> Option<Arc<Clocks>> {
-        let mesh = self.mesh.as_ref()?.handle();
-        let lifecycle = self.sources.is_some().then(|| lifecycle.clone());
-        Some(Clocks::new(&self.config.node, &self.hub, &self.services.calls, mesh, lifecycle))
     }
 
     fn new_membership(&mut self, apps: &Arc<ClusterApps>, lifecycle: &Arc<Lifecycle>) -> Arc<Membership> {

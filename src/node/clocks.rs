@@ -1,16 +1,14 @@
 //! Compares the clock of this node with those of its peers, and tells the state machine, which decides whether the node serves.
 
-use super::lifecycle::Lifecycle;
 use futures_util::future::join_all;
 use hongyan_core::{
     model::{Clock, NodeId, Timestamp},
-    replica::{MAX_LEAD, Observations, PeerClock, Suspension},
+    replica::{Observations, PeerClock},
 };
 use hongyan_hub::{
     Hub,
     peer_calls::{PeerCalls, Service},
 };
-use hongyan_membership::Lifecycle as _;
 use hongyan_mesh::MeshHandle;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -19,21 +17,18 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use tracing::warn;
 
 const INTERVAL: Duration = Duration::from_secs(1);
 /// A slower answer says too little about a clock.
 const TIMEOUT: Duration = Duration::from_secs(2);
 /// For how long an answer counts while its node is linked, and gives no newer one.
 const LIFETIME: Duration = Duration::from_secs(30);
-/// The state machine ignores a jump of the clock that ends within 10 s.
-const RESTART_AFTER: Duration = Duration::from_secs(12);
 
 /// The answer of a peer.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 struct Reading {
     time: Timestamp,
-    /// How far its timestamps are ahead of that.
+    /// How far its stored timestamps are ahead of that.
     lead: Duration,
 }
 
@@ -43,32 +38,23 @@ pub(super) struct Clocks {
     hub: Hub,
     calls: PeerCalls,
     mesh: MeshHandle,
-    /// `None` if the node cannot start again by itself.
-    lifecycle: Option<Arc<Lifecycle>>,
     /// The linked nodes, as of the last comparison.
     linked: Mutex<Vec<PeerClock>>,
 }
 
 impl Clocks {
     /// Answers other nodes from now on.
-    pub fn new(
-        node: &str,
-        hub: &Hub,
-        calls: &PeerCalls,
-        mesh: MeshHandle,
-        lifecycle: Option<Arc<Lifecycle>>,
-    ) -> Arc<Self> {
+    pub fn new(node: &str, hub: &Hub, calls: &PeerCalls, mesh: MeshHandle) -> Arc<Self> {
         let own = hub.clone();
         calls.answer(Service::Clock, move |_, (): ()| {
             let hub = own.clone();
-            async move { Reading { lead: hub.clock_lead().await.unwrap_or_default(), time: hub.now() } }
+            async move { Reading { lead: hub.clock().await.stored_lead, time: hub.now() } }
         });
         Arc::new(Self {
             node: node.into(),
             hub: hub.clone(),
             calls: calls.clone(),
             mesh,
-            lifecycle,
             linked: Mutex::default(),
         })
     }
@@ -89,19 +75,12 @@ impl Clocks {
     pub async fn run(self: Arc<Self>) {
         let job = self.hub.jobs().register("compare_clocks");
         let mut readings = BTreeMap::new();
-        let mut leads_since = None;
         loop {
             let run = job.due(INTERVAL).await;
             let linked = self.calls.linked();
             readings.extend(join_all(linked.iter().map(|node| self.ask(*node))).await.into_iter().flatten());
             readings.retain(|node, (_, at)| linked.contains(node) && at.elapsed() < LIFETIME);
             self.hub.observe(self.observations(&readings)).await;
-
-            let leads = self.hub.suspension() == Some(Suspension::FutureTimestamps);
-            leads_since = leads.then(|| leads_since.unwrap_or_else(Instant::now));
-            if leads_since.is_some_and(|since| since.elapsed() >= RESTART_AFTER) {
-                self.restart_if_that_helps().await;
-            }
             run.succeed();
         }
     }
@@ -124,25 +103,15 @@ impl Clocks {
         };
 
         let of_reading = |(node, (reading, at)): (&NodeId, &(Reading, Instant))| {
-            clock(*node, reading.time.plus(at.elapsed()), reading.lead)
+            clock(*node, reading.time.plus(at.elapsed()), Some(reading.lead))
         };
         let mut clocks: Vec<_> = readings.iter().map(of_reading).collect();
         self.linked.lock().clone_from(&clocks);
 
         let others =
             self.mesh.handshake_clocks().into_iter().filter(|(node, _)| !readings.contains_key(node));
-        clocks.extend(others.map(|(node, time)| clock(node, Timestamp(time), Duration::ZERO)));
-        Observations { clocks, name_refused: self.mesh.name_refused() }
-    }
-
-    /// A node that has stored nothing while its clock was ahead has its future timestamps only in memory.
-    async fn restart_if_that_helps(&self) {
-        let Some(lifecycle) = &self.lifecycle else { return };
-        let Ok(state) = self.hub.read(|view| view.store.state()).await else { return };
-
-        if state.latest.max(state.checkpoint.at).since(self.hub.now()) <= MAX_LEAD {
-            warn!("the clock was set back, and no stored timestamp is in the future. The node starts again");
-            lifecycle.restart();
-        }
+        clocks.extend(others.map(|(node, time)| clock(node, Timestamp(time), None)));
+        let removed = self.mesh.trust().roster().removed.iter().map(|name| NodeId::of(name)).collect();
+        Observations { clocks, removed, name_refused: self.mesh.name_refused() }
     }
 }

@@ -187,6 +187,8 @@ impl Running {
             self.leave_cluster().await;
         }
 
+        // Without these notes, the next start is only more cautious.
+        let _ = timeout(STORE_TIMEOUT, hongyan_upkeep::future::remember(&self.hub)).await;
         let stopped = stop_driver(&self.hub, &mut self.driver_end).await;
         let mut restart = lifecycle.restarts().then(Restart::default);
         if let Some(healing) = healing {

@@ -16,6 +16,7 @@ use futures_util::{FutureExt as _, TryFutureExt as _};
 use hongyan_config::{Config, apps_file};
 use hongyan_edge::{Edge, local::guide};
 use hongyan_hub::{agreement::Agreement, apps::cluster::ClusterApps};
+use hongyan_membership::Lifecycle as _;
 use hongyan_mesh::Mesh;
 use hongyan_upkeep::{Incomplete, Purge, retention};
 use std::{future::IntoFuture as _, io, net::SocketAddr, sync::Arc};
@@ -69,7 +70,8 @@ impl Node {
     }
 
     /// The work on stored data, members and certificates.
-    fn start_maintenance(&mut self, Components { purge, upkeep, console, membership, .. }: &Components) {
+    fn start_maintenance(&mut self, components: &Components) {
+        let Components { purge, upkeep, console, membership, lifecycle, .. } = components;
         let tasks = &mut self.tasks;
         tasks.spawn("purge", purge, Purge::run);
         upkeep.tasks(tasks);
@@ -82,7 +84,9 @@ impl Node {
             acme.tasks(tasks, self.reloaded.subscribe());
         }
 
-        tasks.spawn("watch_clock", &self.hub, hongyan_upkeep::future::run);
+        tasks.spawn("watch_clock", &(self.hub.clone(), lifecycle.clone()), |(hub, lifecycle)| {
+            hongyan_upkeep::future::run(hub, move || lifecycle.restart())
+        });
         let settings = self.config.retention.clone();
         tasks.spawn("retention", &self.hub, move |hub| retention::run(hub, settings.clone()));
     }

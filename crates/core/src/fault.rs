@@ -61,6 +61,10 @@ pub enum Fault {
     NeverSuspend,
     /// A node whose timestamps are in the future continues to serve.
     TrustOwnTimestamps,
+    /// After a jump of the system clock, accepts requests with the time from before the jump.
+    HideJumps,
+    /// Follows a system clock that is set back without a restart, and forgets its future timestamps at the next one.
+    ForgetFuture,
     /// Sends imported messages to sessions.
     DeliverImported,
     /// Does not treat a blank copy of a message as its recall, and repeats no recall.

@@ -6,11 +6,7 @@
 
 use crate::metrics::Metrics;
 use bytes::Bytes;
-use hongyan_core::{
-    log::Item,
-    model::Timestamp,
-    store::{Appended, Batch, Space, Store, StoreError},
-};
+use hongyan_core::store::{Appended, Batch, Space, Store, StoreError};
 use parking_lot::Mutex;
 use std::{
     panic::AssertUnwindSafe,
@@ -113,9 +109,9 @@ impl Appender {
     }
 
     /// Adds items to the last batch, unless the store has begun to write it.
-    pub fn extend(&self, items: Vec<Arc<Item>>, now: Timestamp) {
+    pub fn extend(&self, more: Batch) {
         if let Some(batch) = &mut *self.shared.batch.lock() {
-            batch.extend(items, now);
+            batch.extend(more);
         }
     }
 

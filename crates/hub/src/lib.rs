@@ -15,7 +15,6 @@ mod app_cache;
 mod appender;
 pub mod apps;
 mod calls;
-mod clock;
 mod contacts;
 mod driver;
 pub mod follow;
@@ -57,7 +56,7 @@ use giving_way::{Load, Sample};
 use hongyan_core::{
     model::{MessageId, NodeId, Timestamp, UserId, UserKey},
     read::View,
-    replica::{Answer, Backlog, Input, Open, Options, Refused, Request, SessionId},
+    replica::{Answer, Backlog, ClockStatus, Input, Open, Options, Refused, Request, SessionId},
     store::{Erasing, Store, StoreError},
 };
 use metrics::Metrics;
@@ -143,8 +142,8 @@ pub struct HubStatus {
     pub held: Vec<NodeId>,
     /// Number of timestamps from other nodes that were more than 5 s ahead, because a clock is wrong.
     pub skewed: u64,
-    /// How far its timestamps are ahead of its wall clock.
-    pub clock_lead: Duration,
+    /// The state of its clocks.
+    pub clock: ClockStatus,
     /// The feature level of the cluster.
     pub level: u32,
     /// The nodes that keep it from rising: they run an older version, or are not linked.

@@ -6,7 +6,7 @@ use crate::jobs::Jobs;
 use hongyan_core::{
     log::Vector,
     model::{NodeId, UserId, UserKey},
-    replica::{Input, Observations, Refused, Replica, Request, RoomEvent, Suspension},
+    replica::{ClockStatus, Input, Observations, Refused, Replica, Request, RoomEvent, Suspension},
 };
 use parking_lot::RwLock;
 use std::{
@@ -115,6 +115,11 @@ impl Hub {
         self.inspect(|replica| replica.peers().map(|(peer, _)| peer).collect()).await
     }
 
+    /// The other members of the cluster that are not linked. `None` if the driver has ended.
+    pub async fn unlinked(&self) -> Option<Vec<NodeId>> {
+        self.inspect(Replica::unlinked).await
+    }
+
     /// Waits until the linked nodes have stored this node's facts, and this node has all that they had stored by then. Returns a vector
     /// of these facts, or `None` after 3 s.
     pub async fn settle(&self) -> Option<Vector> {
@@ -188,9 +193,9 @@ impl Hub {
         self.suspension().is_some()
     }
 
-    /// How far the timestamps of this node are ahead of its system clock. `None` if the driver has ended.
-    pub async fn clock_lead(&self) -> Option<Duration> {
-        Some(self.inspect(Replica::last_timestamp).await?.since(self.now()))
+    /// The state of the node's clocks. The default if the driver has ended.
+    pub async fn clock(&self) -> ClockStatus {
+        self.inspect(Replica::clock_status).await.unwrap_or_default()
     }
 
     /// Tells the state machine what the node has found out about its peers.

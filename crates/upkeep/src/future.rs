@@ -2,11 +2,15 @@
 //!
 //! At a start, they usually mean that the clock is behind, so the node refuses to start. If the clock was ahead instead, a note in the store
 //! says so. A node writes it when its clock is set back while it runs. Otherwise, the operator does, with `hongyan repair --accept-clock`.
+//!
+//! A second note keeps the [confirmation](hongyan_core::replica::Options::followed) that all other members follow these timestamps.
 
 use crate::leaps;
 use anyhow::ensure;
 use hongyan_core::{
-    model::Timestamp,
+    model::{Clock, Timestamp},
+    read::View,
+    replica::ClockStatus,
     store::{Change, Note, Result, Store},
 };
 use hongyan_hub::{Hub, leaps::RENEWAL};
@@ -41,21 +45,52 @@ pub fn accept(store: &dyn Store, now: Timestamp) -> Result<Duration> {
 }
 
 fn accepted(store: &dyn Store) -> Result<Timestamp> {
-    Ok(Timestamp(store.notes_of(&[Note::future_accepted()])?.pop().flatten().unwrap_or_default()))
+    time_of(store, Note::future_accepted())
 }
 
-/// Accepts the timestamps of a running node whose clock was set back, and looks for [leaps]. Never returns.
-pub async fn run(hub: Hub) {
+/// The value for [`Options::followed`](hongyan_core::replica::Options::followed). Blocks.
+pub fn followed(store: &dyn Store) -> Result<Timestamp> {
+    time_of(store, Note::followed())
+}
+
+fn time_of(store: &dyn Store, note: Note) -> Result<Timestamp> {
+    Ok(Timestamp(store.notes_of(&[note])?.pop().flatten().unwrap_or_default()))
+}
+
+/// Stores what the next start has to know about the clock, and returns its state.
+pub async fn remember(hub: &Hub) -> Result<ClockStatus> {
+    let clock = hub.clock().await;
+    if !clock.has_jumped && clock.lead <= Clock::MAX_LEAD {
+        return Ok(clock);
+    }
+
+    let now = hub.now();
+    let write = hub.read(move |View { store, .. }| {
+        accept(store, now)?;
+        // Each comparison of the clocks has a slightly different result.
+        if clock.followed.abs_diff(followed(store)?) > Clock::MAX_SKEW {
+            store.clean(&[Change::Note(Note::followed(), Some(clock.followed.0))])?;
+        }
+        Ok(clock)
+    });
+    write.await
+}
+
+/// Keeps the notes current, and looks for [leaps]. Calls `restart` if the clock was set back. Never returns.
+pub async fn run(hub: Hub, restart: impl Fn()) {
     let job = hub.jobs().register("watch_clock");
     let mut plausible = Timestamp::ZERO;
     let mut has_leapt = false;
     loop {
         let run = job.due(INTERVAL).await;
+        let clock = remember(&hub).await;
+        if clock.as_ref().is_ok_and(|clock| clock.needs_restart) {
+            tracing::warn!("the system clock was set back. The node starts again");
+            restart();
+        }
+
+        let mut result = clock.map(drop);
         let now = hub.now();
-        let mut result = match hub.clock_lead().await {
-            Some(lead) if lead > MAX_LAG / 2 => hub.read(move |view| accept(view.store, now).map(drop)).await,
-            _ => Ok(()),
-        };
         if now.since(plausible) > RENEWAL || has_leapt {
             result = result.and(leaps::look(&hub).await.map(|time| plausible = time));
         }

@@ -5,7 +5,7 @@
 //! | `decisions` | the rules of the other modules, as pure functions |
 //! | `storage` | opens the embedded store or the database |
 //! | `directory`, `cluster_files`, `inventory` | check the data directory for unfinished work and lost files |
-//! | `future` | decides about a start with timestamps that are later than the clock |
+//! | `future` | decides about a start with future timestamps, and restarts a node whose clock was set back |
 //! | `leaps` | notices a clock that has leapt ahead |
 //! | `scrub` | finds damage |
 //! | `derivation` | derives damaged tables from the log again |

@@ -178,9 +178,7 @@ impl Purge {
     async fn stored_everywhere(&self) -> Option<Vector> {
         let hub = &self.services.hub;
         let facts = hub.settle().await?;
-        let known = hub.status().await?.backlog;
-        let linked = hub.linked().await?;
-        known.iter().all(|(node, _)| linked.contains(node)).then_some(facts)
+        hub.unlinked().await?.is_empty().then_some(facts)
     }
 
     async fn purge(&self) -> anyhow::Result<()> {

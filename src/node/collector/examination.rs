@@ -6,7 +6,7 @@ use super::{
 };
 use crate::node::status::{State, Status};
 use hongyan_core::{
-    replica::Suspension,
+    replica::{ClockStatus, Suspension},
     rights::{self, Policy},
 };
 use hongyan_hub::problems::{Kind, Problem};
@@ -33,7 +33,8 @@ impl Collector {
         found.extend(Kind::AppsDiffer.each(self.apps.problems(&self.node, |node| seen.names.get(node))));
         found.extend(Kind::PolicyIgnored.each(self.ignored_policies(status)));
         found.extend(Kind::Task.each(self.services.failures.problems(&self.node)));
-        found.extend(self.suspension_problem().or_else(|| self.future_problem(seen)));
+        found.extend(self.suspension_problem());
+        found.extend(Kind::Clock.each(self.clock_problem(seen.hub.clock)));
         found.extend(
             Kind::Clock
                 .each(self.clocks.iter().flat_map(|clocks| clocks.problems(|node| seen.names.get(node)))),
@@ -57,20 +58,31 @@ impl Collector {
         let kind = match why {
             Suspension::Gap | Suspension::Revocation => return None,
             Suspension::NameInUse => Kind::NameInUse,
-            Suspension::WrongClock | Suspension::FutureTimestamps | Suspension::FutureNumbers => Kind::Clock,
+            Suspension::WrongClock | Suspension::FutureTimestamps => Kind::Clock,
         };
         Some(Problem::new(kind, format!("{} serves nobody, because {why}. {}", self.node, why.remedy())))
     }
 
-    /// A single node serves with timestamps in the future, and so do nodes whose clocks were all set back.
-    fn future_problem(&self, seen: &Seen) -> Option<Problem> {
-        let text = format!(
-            "the timestamps of {} are {} s ahead of its clock, so new messages have wrong times. If the clock is behind, correct it. \
+    /// What is wrong with the clocks of this node, besides a suspension.
+    fn clock_problem(&self, clock: ClockStatus) -> Option<String> {
+        let node = &self.node;
+        if clock.has_jumped {
+            return Some(format!("the system clock of {node} has jumped, so it refuses changes for 10 s"));
+        }
+
+        if self.hub.suspension() == Some(Suspension::FutureTimestamps) {
+            return clock.has_future_numbers.then(|| format!(
+                "{node} has started with a clock that was more than a day ahead, so the other nodes refuse its data, and a refill cannot begin. \
+                 If another node serves, stop this one, move db out of its data directory, and start it. \
+                 What it has accepted with the wrong clock is then only in the old store"
+            ));
+        }
+
+        (clock.lead > future::MAX_LAG).then(|| format!(
+            "the timestamps of {node} are {} s ahead of its clock, so new messages have wrong times. If the clock is behind, correct it. \
              If it is right, wait until the time has caught up, or restore a backup from before the clock was ahead",
-            self.node,
-            seen.hub.clock_lead.as_secs()
-        );
-        (seen.hub.clock_lead > future::MAX_LAG).then(|| Problem::new(Kind::Clock, text))
+            clock.lead.as_secs()
+        ))
     }
 
     fn job_problems(&self, status: &Status) -> Vec<Problem> {

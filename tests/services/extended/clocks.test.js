@@ -4,13 +4,11 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { job } from '../../support/admin.js';
-import { needs } from '../../support/needs.js';
 import { passes, until } from '../../support/wait.js';
 import { history } from '../support/backend.js';
-import { ownClock } from '../support/clock.js';
+import { WITH_CLOCK, ownClock } from '../support/clock.js';
 import { exits, healthy, reports, serve, single } from '../support/joining.js';
 
-const WITH_CLOCK = { skip: needs('linux', 'faketime') };
 const YEARS_10 = 10 * 365 * 86_400;
 const AHEAD = /timestamps of local are \d+ s ahead of its clock/;
 const LEAP = /the clock is 365\d days later than when this node last ran/;

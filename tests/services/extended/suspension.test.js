@@ -4,22 +4,10 @@ import assert from 'node:assert/strict';
 import { cpSync, renameSync, rmSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { settled } from '../../support/admin.js';
-import { needs } from '../../support/needs.js';
 import { until } from '../../support/wait.js';
 import { history } from '../support/backend.js';
-import { ownClock } from '../support/clock.js';
+import { WITH_CLOCK, bootAhead, readiness, serves } from '../support/clock.js';
 import { exits, healthy, invite, joined, machine, reports, serve, single } from '../support/joining.js';
-
-const HOURS_8 = 8 * 3600;
-const WITH_CLOCK = { skip: needs('linux', 'faketime') };
-
-/** `undefined` while the node restarts. */
-const readiness = (one) =>
-  fetch(`http://127.0.0.1:${one.admin}/readyz`).then(
-    (response) => response.status,
-    () => {},
-  );
-const serves = (one) => until(async () => (await readiness(one)) === 200, 'the node serves');
 
 /** Waits until no node reports more than the timestamps from the future that it has seen. */
 const seeEachOther = (...all) => Promise.all(all.map((one) => reports(one, /^(.*timestamp in the future.*\n?)*$/)));
@@ -30,15 +18,6 @@ async function isSuspended(one, reason) {
   const refusal = await one.backend.try('user/getToken', { userId: 'eve', name: 'Eve' });
   assert.deepEqual([refusal.status, refusal.code, refusal.token], [500, 1000, undefined]);
   await exits(one.run('status'), 1, reason);
-}
-
-/** Restarts a node with its clock ahead. Returns the function that sets the clock. */
-async function bootAhead(one, seconds = HOURS_8) {
-  await one.stop();
-  const setAhead = ownClock(one);
-  setAhead(seconds);
-  await one.start();
-  return setAhead;
 }
 
 describe('a suspension', { concurrency: true }, () => {
@@ -97,8 +76,8 @@ describe('a suspension', { concurrency: true }, () => {
     setAhead(0);
     await us.succeeds('repair', '--accept-clock');
     await us.start();
-    await isSuspended(us, /other nodes refuse its data/);
-    await reports(us, /move db out of its data directory/);
+    await isSuspended(us, /timestamps are in the future/);
+    await reports(us, /other nodes refuse its data.*move db out of its data directory/);
 
     await us.stop();
     renameSync(`${us.data}/db`, us.path('old-db'));

@@ -2,6 +2,10 @@
 
 import { execFileSync } from 'node:child_process';
 import { renameSync } from 'node:fs';
+import { needs } from '../../support/needs.js';
+import { until } from '../../support/wait.js';
+
+export const WITH_CLOCK = { skip: needs('linux', 'faketime') };
 
 /** Applies from the next start. Returns a function that sets by how many seconds the clock is ahead. */
 export function ownClock(machine) {
@@ -17,3 +21,20 @@ export function ownClock(machine) {
   });
   return setAhead;
 }
+
+/** Restarts a node with its clock ahead. Returns the function that sets the clock. */
+export async function bootAhead(one, seconds = 8 * 3600) {
+  await one.stop();
+  const setAhead = ownClock(one);
+  setAhead(seconds);
+  await one.start();
+  return setAhead;
+}
+
+/** `undefined` while the node restarts. */
+export const readiness = (one) =>
+  fetch(`http://127.0.0.1:${one.admin}/readyz`).then(
+    (response) => response.status,
+    () => {},
+  );
+export const serves = (one) => until(async () => (await readiness(one)) === 200, 'the node serves');

@@ -112,13 +112,9 @@ impl Call {
 
     /// The names of the nodes that are not linked, or get no data from this one.
     pub(super) async fn unreachable(&self) -> Vec<String> {
-        let status = self.hub.status().await.unwrap_or_default();
-        let linked = self.hub.linked().await.unwrap_or_default();
-        let away = status
-            .backlog
-            .into_iter()
-            .filter(|(node, _)| !linked.contains(node) || status.held.contains(node));
-        away.map(|(node, _)| self.parts.node_name(node)).collect()
+        let mut away = self.hub.unlinked().await.unwrap_or_default();
+        away.extend(self.hub.status().await.unwrap_or_default().held);
+        away.into_iter().map(|node| self.parts.node_name(node)).collect()
     }
 }
 

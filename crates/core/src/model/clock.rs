@@ -95,16 +95,32 @@ impl fmt::Display for Timestamp {
 #[derive(Clone, Debug, Default)]
 pub struct Clock {
     last: Timestamp,
-    /// The latest wall time that it has seen. Unlike `last`, other nodes cannot move it.
-    highest: Timestamp,
 }
 
 impl Clock {
     /// How far timestamps of other nodes may be ahead of wall time: 5 s. The clock ignores later ones,
     /// because a single wrong clock would otherwise move the clocks of all nodes.
     pub const MAX_SKEW: Duration = Duration::from_secs(5);
+    /// Timestamps that are further ahead of wall time are *future timestamps*. Other nodes cannot cause them.
+    pub const MAX_LEAD: Duration = Self::MAX_SKEW.saturating_add(Duration::from_secs(1));
     /// How far the timestamps of nodes may differ after all their wall clocks were set back. NTP does not set them at the same moment.
-    pub const SET_BACK_SKEW: Duration = Duration::from_secs(600);
+    const SET_BACK_SKEW: Duration = Duration::from_secs(600);
+
+    /// A clock whose timestamps are later than `last`.
+    #[must_use]
+    pub const fn after(last: Timestamp) -> Self {
+        Self { last }
+    }
+
+    /// The latest timestamp that a clock follows at the wall time `now`, if its own latest one is `last`.
+    #[must_use]
+    pub fn horizon(now: Timestamp, last: Timestamp) -> Timestamp {
+        if last.since(now) > Self::MAX_LEAD {
+            last.plus(Self::SET_BACK_SKEW)
+        } else {
+            now.plus(Self::MAX_SKEW)
+        }
+    }
 
     /// The latest timestamp that it has given or accepted.
     #[must_use]
@@ -114,23 +130,17 @@ impl Clock {
 
     /// The next timestamp.
     pub fn tick(&mut self, now: Timestamp) -> Timestamp {
-        self.highest = self.highest.max(now);
         self.last = now.max(self.last.next());
         self.last
     }
 
-    /// Makes all further timestamps later than `seen`. Returns false if `seen` is too far ahead of `now`, and ignores it.
-    pub fn observe(&mut self, now: Timestamp, seen: Timestamp) -> bool {
-        self.highest = self.highest.max(now);
-        let was_set_back = self.highest.since(now) > Self::MAX_SKEW;
-        let limit =
-            if was_set_back { self.highest.plus(Self::SET_BACK_SKEW) } else { now.plus(Self::MAX_SKEW) };
-
-        let close = seen <= limit;
-        if close {
-            self.last = self.last.max(seen);
+    /// Makes all further timestamps later than `seen`. Returns false if `seen` is beyond the [horizon](Self::horizon), and ignores it.
+    pub fn observe(&mut self, horizon: Timestamp, seen: Timestamp) -> bool {
+        if seen > horizon.max(self.last) {
+            return false;
         }
-        close
+        self.last = self.last.max(seen);
+        true
     }
 }
 
@@ -159,19 +169,22 @@ mod tests {
     #[test]
     fn clocks_that_were_set_back_still_follow_each_other() {
         let second = |count: u64| Timestamp::from_millis(count * 1_000);
-        let mut clock = Clock::default();
-        clock.tick(second(9_000));
+        let mut clock = Clock::after(second(9_000));
+        let horizon = Clock::horizon(second(100), clock.last());
 
-        assert!(clock.observe(second(100), second(9_600)));
-        assert!(!clock.observe(second(100), second(9_601)), "the limit does not move with it");
+        assert!(clock.observe(horizon, second(9_600)));
+        assert!(!clock.observe(horizon, second(9_601)));
         assert_eq!(clock.tick(second(100)), second(9_600).next());
     }
 
     #[test]
     fn a_wrong_clock_elsewhere_does_not_move_this_one() {
         let mut clock = Clock::default();
-        assert!(clock.observe(Timestamp(100), Timestamp(100).plus(Clock::MAX_SKEW)));
-        assert!(!clock.observe(Timestamp(100), Timestamp(101).plus(Clock::MAX_SKEW)));
-        assert_eq!(clock.tick(Timestamp(100)), Timestamp(101).plus(Clock::MAX_SKEW));
+        let now = Timestamp(100);
+        let mut observe = |seen| clock.observe(Clock::horizon(now, clock.last()), seen);
+
+        assert!(observe(now.plus(Clock::MAX_SKEW)));
+        assert!(!observe(now.plus(Clock::MAX_SKEW).next()), "the horizon does not move with it");
+        assert_eq!(clock.tick(now), now.plus(Clock::MAX_SKEW).next());
     }
 }

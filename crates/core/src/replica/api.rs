@@ -130,7 +130,7 @@ pub enum Effect {
     /// Append this to the log, then report [`Input::Appended`]. There is one at a time.
     Append(Batch),
     /// Add items to the last batch, unless the store has already begun to write it. See [`Batch::extend`].
-    Extend(Vec<Arc<Item>>, Timestamp),
+    Extend(Batch),
     /// Pass a peer's commit to [`Store::cache`](crate::store::Store::cache).
     Cache(Bytes),
     /// Read this on another thread, then report [`Input::Found`].

@@ -87,6 +87,7 @@ impl Replica {
         facts.iter().for_each(|(key, fact)| self.cluster_fact(turn, key, fact));
         self.cluster.is_loaded = true;
         self.count_others();
+        self.followed = self.options.followed;
         self.check_cluster(turn);
     }
 
@@ -135,7 +136,7 @@ impl Replica {
         let outdated = self.below(level).find(|node| !without.contains(node));
         match outdated {
             Some(node) => Err(Refused::Outdated(node)),
-            None if self.is_ready() && self.refused.is_none() => {
+            None if self.may_write(turn) && self.refused.is_none() => {
                 self.raise(turn, level);
                 Ok(())
             }
@@ -161,7 +162,7 @@ impl Replica {
 
     /// Periodic work: raises the level if possible, and takes back forgotten nodes that have returned.
     pub(super) fn check_cluster(&mut self, turn: &mut Turn) {
-        if !self.cluster.is_loaded || !self.is_ready() || self.refused.is_some() {
+        if !self.cluster.is_loaded || !self.may_write(turn) || self.refused.is_some() {
             return;
         }
         if self.cluster.level < LEVEL && self.below(LEVEL).next().is_none() {

@@ -23,6 +23,7 @@
 //! | `facts` | what a stored fact does to sessions |
 //! | `group_changes` | tells members that their group has changed |
 //! | `reserve` | what a full node still accepts |
+//! | `clocks` | the time, and jumps of the system clock |
 //! | `serving`, `suspension` | when a node refuses to serve, and which nodes can work |
 //! | `presence` | who is online |
 //! | `rooms`, `room_rate`, `slow_mode` | who is in which chatroom, and whose messages it accepts |
@@ -38,6 +39,7 @@ mod answering;
 mod api;
 mod backlog;
 mod checks;
+mod clocks;
 mod cluster;
 mod event_pace;
 mod facts;
@@ -72,13 +74,14 @@ pub use crate::{fault::Fault, refused::Refused};
 pub use amending::{Target, target};
 pub use api::*;
 pub use backlog::Backlog;
+pub use clocks::ClockStatus;
 pub use cluster::{IMPORT_LEVEL, LEVEL};
 pub use event_pace::{FIRST_EVENT_TIME, Pace};
 pub use options::Options;
 pub(crate) use presence::select;
 pub use query::{Admission, Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage};
 pub use room_events::{RoomEvent, RoomEventKind};
-pub use serving::{MAX_LEAD, Observations, PeerClock, Suspension};
+pub use serving::{Observations, PeerClock, Suspension};
 pub use streaming::{NewPiece, Piece};
 #[cfg(test)]
 pub(crate) use writer::has_spare_epoch;
@@ -91,6 +94,7 @@ use crate::{
 };
 use acknowledgements::Acknowledgements;
 use backlog::Samples;
+use clocks::WallClock;
 use cluster::Cluster;
 use facts::Unconfirmed;
 use periodic::{Leaver, RoomScan};
@@ -116,8 +120,8 @@ pub const MAX_RUN: usize = crate::small_in_tests(16, 3);
 pub struct Turn {
     /// The time, for messages and tokens.
     pub now: Timestamp,
-    /// The time of the system clock. It differs from `now` in the first seconds after the clock was set.
-    pub system: Timestamp,
+    /// The latest timestamp of another node that the clock follows.
+    horizon: Timestamp,
     /// A monotonic time, for timers. Setting the system clock does not affect it.
     pub steady: Timestamp,
     /// What has to be done, in order.
@@ -132,7 +136,7 @@ impl Turn {
     /// A turn at this time.
     #[must_use]
     pub fn new(now: Timestamp) -> Self {
-        Self { now, system: now, steady: now, ..Self::default() }
+        Self { now, horizon: now.plus(Clock::MAX_SKEW), steady: now, ..Self::default() }
     }
 
     fn push(&mut self, effect: Effect) {
@@ -148,7 +152,10 @@ impl Turn {
 #[derive(Debug)]
 pub struct Replica {
     options: Options,
+    wall: WallClock,
     clock: Clock,
+    /// See [`Options::followed`].
+    followed: Timestamp,
     writer: Writer,
     recent: Recent,
     sessions: Sessions,
@@ -192,8 +199,6 @@ impl Replica {
     #[must_use]
     pub fn new(options: Options, state: &State, now: Timestamp) -> Self {
         let Options { node, replicated, window, room_rate, store, fault, .. } = options;
-        let mut clock = Clock::default();
-        clock.observe(state.latest, state.latest);
 
         Self {
             writer: Writer::new(&options, state, now),
@@ -203,7 +208,9 @@ impl Replica {
             pace: Pace::default(),
             slow_mode: slow_mode::SlowMode::default(),
             options,
-            clock,
+            wall: WallClock::new(now, fault),
+            clock: Clock::after(state.latest),
+            followed: Timestamp::ZERO,
             recent: Recent::new(state.seq, state.vector.clone()),
             sessions: Sessions::new(node, window, state.vector.clone(), state.seq, fault),
             lookups: Lookups::default(),
@@ -261,7 +268,7 @@ impl Replica {
             Input::Founders(count) => self.replication.set_founders(turn, count, &mut self.writer),
             Input::LinkDown(peer) => self.link_down(turn, peer),
             Input::Frame(from, frame) => self.frame(turn, from, frame),
-            Input::Observed(observations) => self.observe_peers(observations),
+            Input::Observed(observations) => self.observe_peers(turn, observations),
             Input::Gap => self.writer.has_gap = true,
             Input::LossAccepted => self.replication.accept_loss(),
             Input::Tick => self.tick(turn),
@@ -280,6 +287,9 @@ impl Replica {
         self.hand_over_streams(turn);
 
         if self.refused.is_none() {
+            // The store has to remember each timestamp that the clock has given.
+            let is_forgetful = self.options.fault == Some(Fault::ForgetFuture);
+            turn.horizon = if is_forgetful { turn.now } else { turn.horizon.max(self.clock.last()) };
             self.writer.advance(turn, self.replication.met());
         }
         self.replication.advance(turn, &self.recent, &self.writer.stored);
@@ -464,7 +474,7 @@ impl Replica {
 
     /// Answers the request for a newly stored item. Returns the session that need not get the item, because it has written it.
     fn acknowledge(&mut self, turn: &mut Turn, item: &Item) -> Option<SessionId> {
-        if !self.clock.observe(turn.now, item.at()) {
+        if !self.clock.observe(turn.horizon, item.at()) {
             self.skewed += 1;
         }
 
@@ -559,7 +569,7 @@ impl Replica {
                 self.enter_room(turn, &user, &room);
             }
             Frame::Session { user, device, at } => {
-                self.clock.observe(turn.now, at);
+                self.clock.observe(turn.horizon, at);
                 self.end_older(turn, UserId::of(&user), &device, at);
             }
             Frame::Presence(news) => {

@@ -31,6 +31,8 @@ pub struct Options {
     pub required: Vector,
     /// Covers the items that a repair may have dropped. The vector of the store covers them, too.
     pub doubtful: Vector,
+    /// All other members have confirmed that their clocks follow timestamps up to here. Only future timestamps need that.
+    pub followed: Timestamp,
     /// A deliberate bug, for the simulator.
     pub fault: Option<Fault>,
 }
@@ -51,6 +53,7 @@ impl Options {
             written: Vector::new(),
             required: Vector::new(),
             doubtful: Vector::new(),
+            followed: Timestamp::ZERO,
             fault: None,
         }
     }

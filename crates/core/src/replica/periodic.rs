@@ -147,7 +147,7 @@ impl Replica {
         let is_informed = self.everything().is_some_and(|all| self.sessions.vector.includes(&all));
         for (room, is_due) in page.rooms {
             let id = room.conversation();
-            if self.online.owner(UserId(id.0)) != self.options.node {
+            if self.online.owner(UserId(id.0)) != self.options.node || !self.may_write(turn) {
                 continue;
             }
 

@@ -11,8 +11,8 @@
 //! which passes it to `writer`.
 
 use super::{
-    Answer, Caller, Effect, Fault, MessageState, Outgoing, Query, Refused, Replica, Request, SessionId,
-    Suspension, Turn, sessions::Lookup,
+    Answer, Caller, Effect, Fault, MessageState, Outgoing, Query, Refused, Replica, Request, SessionId, Turn,
+    sessions::Lookup,
 };
 use crate::{
     access::{MAX_ID_AGE, MAX_ID_AHEAD},
@@ -87,14 +87,15 @@ impl Outgoing {
 impl Replica {
     /// A request has arrived.
     pub(super) fn request(&mut self, turn: &mut Turn, caller: Caller, user: UserKey, request: Request) {
+        // A message would get a wrong time, and its sender would adopt that from the refusal below.
+        if self.wall.has_jumped() && matches!(request, Request::Send(_) | Request::Piece(_)) {
+            return turn.push(Effect::Reply(caller, Err(CANNOT_WRITE)));
+        }
         // Checked when the message arrives, because it may have to wait until the store can be read.
         if let Request::Send(message) = &request
             && !message.has_plausible_time(turn.now)
         {
-            // The server API takes the time for its ids from the system clock, which has just been set.
-            let is_passing = matches!(caller, Caller::Api(_)) && message.has_plausible_time(turn.system);
-            let refusal = if is_passing { CANNOT_WRITE } else { Refused::BadTime { now: turn.now } };
-            return turn.push(Effect::Reply(caller, Err(refusal)));
+            return turn.push(Effect::Reply(caller, Err(Refused::BadTime { now: turn.now })));
         }
 
         match caller {
@@ -323,9 +324,7 @@ impl Replica {
         let draft = draft.into();
         let is_congested = self.writer.pending_bytes() > self.options.pending
             || self.acknowledgements.replicating() > MAX_REPLICATING;
-        // Before the node is ready, it may continue an epoch of which its disk has lost items.
-        let may_write = self.is_ready() && !self.due_suspension(turn).is_some_and(Suspension::is_of_clock);
-        if is_congested || !may_write || !self.has_space_for(draft.body()) {
+        if is_congested || !self.may_write(turn) || !self.has_space_for(draft.body()) {
             return Attempt::Busy;
         }
 

@@ -3,13 +3,14 @@
 //! A node that is merely cut off serves, and so does a single node. So does a node whose only peer has another time, because it is not
 //! known which of the two clocks is wrong.
 
-use crate::model::{Clock, NodeId};
+use crate::{
+    access::MAX_ID_AHEAD,
+    model::{Clock, NodeId, Timestamp},
+};
 use std::{fmt, time::Duration};
 
 /// Clocks that differ by more than this disagree. Their nodes also refuse to link.
-const MAX_DIFFERENCE: Duration = Duration::from_secs(60);
-/// How far the timestamps of a node may be ahead of its wall clock. A peer can move them by [`Clock::MAX_SKEW`].
-pub const MAX_LEAD: Duration = Clock::MAX_SKEW.saturating_add(Duration::from_secs(1));
+const MAX_DIFFERENCE: Duration = MAX_ID_AHEAD;
 /// After a restart, peers refuse a node until they have declared its previous process dead. That takes about 5 s.
 const RESTART_TIME: Duration = Duration::from_secs(7);
 
@@ -20,8 +21,23 @@ pub struct PeerClock {
     pub node: NodeId,
     /// How far its wall clock is ahead of this node's, in milliseconds. Negative if it is behind.
     pub ahead_ms: i64,
-    /// How far its timestamps are ahead of its wall clock. Zero if it has not said so.
-    pub lead: Duration,
+    /// See [`ClockStatus::stored_lead`](super::ClockStatus::stored_lead). Only a linked node tells it.
+    pub lead: Option<Duration>,
+}
+
+impl PeerClock {
+    fn agrees_with(&self, ahead_ms: i64) -> bool {
+        Duration::from_millis(self.ahead_ms.abs_diff(ahead_ms)) <= MAX_DIFFERENCE
+    }
+
+    /// The latest timestamp that its clock follows. `None` if that is not known, or if one of the two wall clocks is wrong.
+    fn horizon(&self, now: Timestamp) -> Option<Timestamp> {
+        let lead = self.lead.filter(|_| self.agrees_with(0))?;
+        let its_now = Timestamp::from_millis(now.millis().saturating_add_signed(self.ahead_ms));
+        let last = its_now.plus(lead);
+        // Future timestamps end a little earlier on a node whose wall clock is a little ahead.
+        Some(Clock::horizon(its_now, last).max(last.plus(Clock::MAX_LEAD)))
+    }
 }
 
 /// What a node has found out about its peers, including those that refuse to link.
@@ -29,8 +45,21 @@ pub struct PeerClock {
 pub struct Observations {
     /// One for each node whose clock is known.
     pub clocks: Vec<PeerClock>,
+    /// The nodes that an operator has shut out.
+    pub removed: Vec<NodeId>,
     /// For how long peers have refused this node because another process has its name. Zero while it has a link.
     pub name_refused: Duration,
+}
+
+impl Observations {
+    /// The new value of [`Options::followed`](super::Options::followed). It rises only if all `others` answer, and falls only because of an answer.
+    pub(super) fn followed(&self, now: Timestamp, others: usize, before: Timestamp) -> Timestamp {
+        let horizons: Vec<_> = self.clocks.iter().filter_map(|peer| peer.horizon(now)).collect();
+        let Some(&lowest) = horizons.iter().min() else { return before };
+        let followed = if horizons.len() == others { lowest } else { lowest.min(before) };
+        // A value that does not follow the time needs no further writes.
+        if followed.since(now) > Clock::MAX_LEAD { followed } else { Timestamp::ZERO }
+    }
 }
 
 /// Everything that the decision depends on.
@@ -40,10 +69,8 @@ pub(super) struct Evidence<'a> {
     pub has_gap: bool,
     /// It knows of a revocation, and cannot store it.
     pub lacks_revocation: bool,
-    /// How far its timestamps are ahead of its wall clock.
-    pub lead: Duration,
-    /// It has items whose numbers are so far in the future that its peers refuse it.
-    pub has_future_numbers: bool,
+    /// It has future timestamps, and not all other members have confirmed that they follow them.
+    pub has_unconfirmed_future: bool,
     /// The number of other nodes in its cluster, whether they run or not.
     pub others: usize,
     /// Its clocks are only those of these nodes.
@@ -63,15 +90,13 @@ pub enum Suspension {
     WrongClock,
     /// Its clock was set back. A removal from a group would take effect on other nodes only when their time has caught up.
     FutureTimestamps,
-    /// The same, after a start with a clock that was more than a day ahead. It cannot send its data to other nodes.
-    FutureNumbers,
 }
 
 impl Suspension {
     /// Whether the clock of the node is or was wrong.
     #[must_use]
     pub const fn is_of_clock(self) -> bool {
-        matches!(self, Self::WrongClock | Self::FutureTimestamps | Self::FutureNumbers)
+        matches!(self, Self::WrongClock | Self::FutureTimestamps)
     }
 
     /// What the operator does. The node resumes by itself, unless it needs a new store.
@@ -85,10 +110,7 @@ impl Suspension {
             }
             Self::WrongClock => "Correct its clock: timedatectl set-ntp true",
             Self::FutureTimestamps => {
-                "If its clock is behind, correct it. If the clock is right now, wait until the time has caught up, or run there: hongyan repair --refill"
-            }
-            Self::FutureNumbers => {
-                "If its clock is behind, correct it. If the clock is right now and another node serves, stop this one, move db out of its data directory, and start it. What it has accepted with the wrong clock is then only in the old store"
+                "If its clock is behind, correct it. If all clocks were ahead, correct them, and start or remove the nodes that are away. Otherwise, wait until the time has caught up, or run there: hongyan repair --refill"
             }
         }
     }
@@ -100,9 +122,7 @@ impl Suspension {
             Self::Gap => "this node lacks data that another one has",
             Self::Revocation => "this node cannot write to its store",
             Self::NameInUse => "another process has the name of this node",
-            Self::WrongClock | Self::FutureTimestamps | Self::FutureNumbers => {
-                "the clock of this node is or was wrong"
-            }
+            Self::WrongClock | Self::FutureTimestamps => "the clock of this node is or was wrong",
         }
     }
 }
@@ -115,7 +135,6 @@ impl fmt::Display for Suspension {
             Self::NameInUse => "its peers are linked to another process with the same name",
             Self::WrongClock => "its clock differs by more than a minute from those of most nodes",
             Self::FutureTimestamps => "its clock was set back, so its timestamps are in the future",
-            Self::FutureNumbers => "it has started with a clock that was more than a day ahead, so the other nodes refuse its data",
         })
     }
 }
@@ -132,32 +151,19 @@ impl Evidence<'_> {
         if self.is_outvoted() {
             return Some(Suspension::WrongClock);
         }
-        if self.others > 0 && self.lead > MAX_LEAD && !self.were_all_set_back() {
-            return Some(if self.has_future_numbers {
-                Suspension::FutureNumbers
-            } else {
-                Suspension::FutureTimestamps
-            });
+        if self.others > 0 && self.has_unconfirmed_future {
+            return Some(Suspension::FutureTimestamps);
         }
         self.lacks_revocation.then_some(Suspension::Revocation)
     }
 
     /// Whether more than half of all nodes agree with each other, and not with this one.
     fn is_outvoted(&self) -> bool {
-        let agree = |one: i64, other: i64| Duration::from_millis(one.abs_diff(other)) <= MAX_DIFFERENCE;
-        let dissenters =
-            || self.observations.clocks.iter().map(|peer| peer.ahead_ms).filter(|ms| !agree(*ms, 0));
+        let dissenters = || self.observations.clocks.iter().filter(|peer| !peer.agrees_with(0));
+        let camp = |one: &PeerClock| dissenters().filter(|other| other.agrees_with(one.ahead_ms)).count();
 
         let nodes = self.others + 1;
-        dissenters().any(|one| 2 * dissenters().filter(|other| agree(one, *other)).count() > nodes)
-    }
-
-    /// Whether the peers' timestamps are in the future, too, and so close to this node's that their clocks follow it.
-    fn were_all_set_back(&self) -> bool {
-        let clocks = &self.observations.clocks;
-        let follows =
-            |peer: &PeerClock| peer.lead > MAX_LEAD && self.lead <= peer.lead + Clock::SET_BACK_SKEW;
-        !clocks.is_empty() && clocks.iter().all(follows)
+        dissenters().any(|one| 2 * camp(one) > nodes)
     }
 }
 
@@ -166,68 +172,86 @@ mod tests {
     use super::*;
 
     const HOURS: i64 = 8 * 3_600;
+    const NOW: Timestamp = Timestamp(1_800_000_000_000_000);
 
-    /// The decision of a node with a `lead`. Each peer has the seconds that its clock is ahead, and its own lead.
-    fn decide(others: usize, lead: i64, peers: &[(i64, i64)]) -> Option<Suspension> {
-        let seconds = |count: i64| Duration::from_secs(count.unsigned_abs());
+    fn seconds(count: i64) -> Duration {
+        Duration::from_secs(count.unsigned_abs())
+    }
+
+    /// Each peer has the seconds that its clock is ahead, and its lead.
+    fn observed(peers: &[(i64, i64)]) -> Observations {
         let clock = |(ahead, lead): &(i64, i64)| PeerClock {
             node: NodeId(2),
             ahead_ms: ahead * 1_000,
-            lead: seconds(*lead),
+            lead: Some(seconds(*lead)),
         };
-        let observations =
-            &Observations { clocks: peers.iter().map(clock).collect(), ..Observations::default() };
+        Observations { clocks: peers.iter().map(clock).collect(), ..Observations::default() }
+    }
+
+    fn evidence(others: usize, observations: &Observations) -> Evidence<'_> {
         Evidence {
             has_gap: false,
             lacks_revocation: false,
-            lead: seconds(lead),
-            has_future_numbers: false,
+            has_unconfirmed_future: false,
             others,
             observations,
         }
-        .suspension()
+    }
+
+    /// Whether a node with future timestamps serves after these observations.
+    fn serves(others: usize, lead: i64, rounds: &[Observations]) -> bool {
+        let followed =
+            rounds.iter().fold(Timestamp::ZERO, |before, round| round.followed(NOW, others, before));
+        let has_unconfirmed_future = NOW.plus(seconds(lead)) > followed;
+        Evidence { has_unconfirmed_future, ..evidence(others, &Observations::default()) }
+            .suspension()
+            .is_none()
     }
 
     #[test]
     fn only_a_majority_that_agrees_stops_a_node() {
-        assert_eq!(decide(2, 0, &[(-HOURS, 0), (-HOURS + 2, 0)]), Some(Suspension::WrongClock));
-        assert_eq!(decide(4, 0, &[(61, 0), (61, 0), (61, 0)]), Some(Suspension::WrongClock));
+        let decide = |others, peers: &[(i64, i64)]| evidence(others, &observed(peers)).suspension();
+        assert_eq!(decide(2, &[(-HOURS, 0), (-HOURS + 2, 0)]), Some(Suspension::WrongClock));
+        assert_eq!(decide(4, &[(61, 0), (61, 0), (61, 0)]), Some(Suspension::WrongClock));
 
-        assert_eq!(decide(2, 0, &[]), None, "it is cut off");
-        assert_eq!(decide(1, 0, &[(-HOURS, 0)]), None, "of two nodes, either can be right");
-        assert_eq!(decide(2, 0, &[(HOURS, 0)]), None, "the third node is away");
-        assert_eq!(decide(2, 0, &[(HOURS, 0), (-HOURS, 0)]), None, "both peers are wrong");
-        assert_eq!(decide(3, 0, &[(HOURS, 0), (HOURS, 0), (0, 0)]), None, "two against two");
+        assert_eq!(decide(2, &[]), None, "it is cut off");
+        assert_eq!(decide(1, &[(-HOURS, 0)]), None, "of two nodes, either can be right");
+        assert_eq!(decide(2, &[(HOURS, 0)]), None, "the third node is away");
+        assert_eq!(decide(2, &[(HOURS, 0), (-HOURS, 0)]), None, "both peers are wrong");
+        assert_eq!(decide(3, &[(HOURS, 0), (HOURS, 0), (0, 0)]), None, "two against two");
     }
 
     #[test]
     fn a_member_with_future_timestamps_serves_only_if_all_clocks_were_set_back() {
-        let future = Some(Suspension::FutureTimestamps);
-        assert_eq!(decide(1, HOURS, &[(0, 0)]), future);
-        assert_eq!(decide(1, HOURS, &[]), future);
-        assert_eq!(decide(2, HOURS, &[(0, HOURS), (0, 0)]), future);
-        assert_eq!(decide(1, HOURS, &[(0, 60)]), future, "the peer would ignore its timestamps");
+        let serves = |others, lead, peers: &[(i64, i64)]| serves(others, lead, &[observed(peers)]);
+        assert!(!serves(1, HOURS, &[(0, 0)]));
+        assert!(!serves(1, HOURS, &[]));
+        assert!(!serves(2, HOURS, &[(0, HOURS), (0, 0)]));
+        assert!(!serves(2, HOURS, &[(0, HOURS)]), "the third node may have been right all along");
+        assert!(!serves(1, HOURS, &[(0, 60)]), "the peer would ignore its timestamps");
+        assert!(!serves(1, HOURS, &[(HOURS, 0)]), "its own clock may be behind");
 
-        assert_eq!(decide(0, HOURS, &[]), None, "a single node");
-        assert_eq!(decide(1, 5, &[(5, 0)]), None, "a peer has moved its timestamps");
-        assert_eq!(decide(1, 0, &[(0, HOURS)]), None, "only the peer was wrong");
-        assert_eq!(decide(2, HOURS, &[(0, HOURS - 100), (0, HOURS + 100)]), None);
+        assert!(serves(0, HOURS, &[]), "a single node");
+        assert!(serves(2, HOURS, &[(0, HOURS - 100), (0, HOURS + 100)]));
+        assert!(serves(1, 9, &[(4, 5)]), "the time has almost caught up");
+    }
+
+    #[test]
+    fn only_the_answer_of_a_peer_ends_its_confirmation() {
+        let all = observed(&[(0, HOURS), (0, HOURS)]);
+        let mut handshake = observed(&[(0, 0)]);
+        handshake.clocks[0].lead = None;
+
+        assert!(serves(2, HOURS, &[all.clone(), observed(&[(0, HOURS)]), observed(&[]), handshake]));
+        assert!(!serves(2, HOURS, &[all.clone(), observed(&[(0, 0)])]), "a peer has a new store");
+        assert!(!serves(2, HOURS, &[all, observed(&[(0, 0)]), observed(&[(0, HOURS)])]));
     }
 
     #[test]
     fn a_refused_name_stops_a_node_once_a_restart_cannot_explain_it() {
-        let decide = |seconds| {
-            let observations =
-                &Observations { name_refused: Duration::from_secs(seconds), clocks: Vec::new() };
-            Evidence {
-                has_gap: false,
-                lacks_revocation: false,
-                lead: Duration::ZERO,
-                has_future_numbers: false,
-                others: 1,
-                observations,
-            }
-            .suspension()
+        let decide = |count| {
+            let observations = Observations { name_refused: seconds(count), ..Observations::default() };
+            evidence(1, &observations).suspension()
         };
         assert_eq!(decide(6), None);
         assert_eq!(decide(7), Some(Suspension::NameInUse));

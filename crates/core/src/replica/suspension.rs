@@ -3,16 +3,13 @@
 //! A *suspended* node has started, but serves nobody: it ends all sessions, and accepts no items. It still exchanges items with its peers.
 //! [`serving`](super::serving) decides when.
 
-use super::{
-    Fault, Kick, Observations, Replica, Suspension, Turn,
-    checks::is_ahead,
-    serving::{Evidence, MAX_LEAD},
-};
+use super::{Fault, Kick, Observations, Replica, Suspension, Turn, serving::Evidence};
 use crate::{
     log::{Body, Fact, FactKey, MemberSetting, Table},
-    model::{NodeId, Timestamp},
+    model::{Clock, NodeId, Timestamp},
     store::Space,
 };
+use std::collections::BTreeSet;
 
 /// Whether an item is a revocation: a fact that ends somebody's access, or deletes a file or an hourly log.
 pub(super) fn is_revocation(body: &Body) -> bool {
@@ -54,10 +51,12 @@ impl Replica {
         self.suspension
     }
 
-    /// The latest timestamp of this node.
-    #[must_use]
-    pub const fn last_timestamp(&self) -> Timestamp {
-        self.clock.last()
+    /// Whether this node may write items now.
+    pub(super) fn may_write(&self, turn: &Turn) -> bool {
+        // Before the node is ready, it may continue an epoch of which its disk has lost items.
+        self.is_ready()
+            && !self.wall.has_jumped()
+            && !self.due_suspension(turn).is_some_and(Suspension::is_of_clock)
     }
 
     /// Whether this node is suspended or cannot reach its shared store. In both cases, it can miss an erasure although it is linked.
@@ -70,35 +69,53 @@ impl Replica {
     }
 
     /// Takes what the node has found out about its peers. Only the members of its cluster count.
-    pub(super) fn observe_peers(&mut self, mut observations: Observations) {
-        let others = self.replication.others(&self.writer);
-        observations.clocks.retain(|clock| others.contains(&clock.node));
+    pub(super) fn observe_peers(&mut self, turn: &Turn, observations: Observations) {
         self.observations = observations;
+        let members = self.other_members();
+        self.observations.clocks.retain(|clock| members.contains(&clock.node));
+        self.count_others();
+
+        if self.has_future_timestamps(turn) && !self.wall.has_jumped() {
+            self.followed = self.observations.followed(turn.now, members.len(), self.followed);
+        }
+    }
+
+    /// A removed node is forgotten with a fact, which a suspended node cannot write. So it is left out here.
+    fn other_members(&self) -> BTreeSet<NodeId> {
+        let mut members = self.replication.others(&self.writer);
+        members.retain(|node| !self.observations.removed.contains(node));
+        members
+    }
+
+    fn has_future_timestamps(&self, turn: &Turn) -> bool {
+        self.clock.last().since(turn.now) > Clock::MAX_LEAD
+            && self.options.fault != Some(Fault::TrustOwnTimestamps)
     }
 
     /// Updates the number of other nodes, which is too expensive for each turn.
     pub(super) fn count_others(&mut self) {
         let has_mesh = self.options.founders.is_some();
-        self.others = if has_mesh { self.replication.others(&self.writer).len() } else { 0 };
+        let others = if has_mesh { self.other_members().len() } else { 0 };
+        // A new member has confirmed nothing.
+        if others > self.others {
+            self.followed = Timestamp::ZERO;
+        }
+        self.others = others;
     }
 
-    /// The suspension that is due now. The clock can have been set since the last turn.
-    pub(super) fn due_suspension(&self, turn: &Turn) -> Option<Suspension> {
+    /// The suspension that is due now. Its reason can have arisen in this turn.
+    fn due_suspension(&self, turn: &Turn) -> Option<Suspension> {
         let fault = self.options.fault;
         if fault == Some(Fault::NeverSuspend) {
             return None;
         }
 
         let is_stuck = self.suspension == Some(Suspension::Revocation) || self.writer.is_blocked();
-        let last = if fault == Some(Fault::TrustOwnTimestamps) { Timestamp::ZERO } else { self.clock.last() };
-        let lead = last.max(turn.now).since(turn.now.min(turn.system));
         let evidence = Evidence {
             has_gap: self.writer.has_gap && fault != Some(Fault::ServeWithGap),
             lacks_revocation: is_stuck
                 && (!self.writer.revocations.is_empty() || self.replication.is_clogged(&self.writer)),
-            lead,
-            has_future_numbers: lead > MAX_LEAD
-                && self.writer.accepted().items().any(|item| is_ahead(turn, item)),
+            has_unconfirmed_future: self.has_future_timestamps(turn) && self.clock.last() > self.followed,
             others: self.others,
             observations: &self.observations,
         };
@@ -121,6 +138,13 @@ impl Replica {
     pub fn workers(&self) -> Vec<NodeId> {
         let unable = self.unable();
         self.replication.linked().chain([self.options.node]).filter(|node| !unable.contains(node)).collect()
+    }
+
+    /// The other members of the cluster that are not linked.
+    #[must_use]
+    pub fn unlinked(&self) -> Vec<NodeId> {
+        let linked: Vec<_> = self.replication.linked().collect();
+        self.backlog().into_iter().map(|(node, _)| node).filter(|node| !linked.contains(node)).collect()
     }
 
     /// The peers that have started, and whose stores refuse messages.

@@ -51,6 +51,8 @@ pub(super) struct Writer {
     pub has_gap: bool,
     /// Whether the node is suspended because of its clock.
     pub doubts_clock: bool,
+    /// See [`State::latest`].
+    pub latest: Timestamp,
     /// What is on disk.
     pub stored: Arc<Vector>,
     /// What is on disk or on its way there.
@@ -142,6 +144,7 @@ impl Writer {
             has_begun_epoch: false,
             has_gap: false,
             doubts_clock: false,
+            latest: state.latest,
             stored: Arc::new(state.vector.clone()),
             accepted: state.vector.clone(),
             next: Vec::new(),
@@ -336,6 +339,7 @@ impl Writer {
 
         let batch = Batch {
             at: turn.now,
+            horizon: turn.horizon,
             items,
             skipped: std::mem::take(&mut self.skipped),
             complete: self.progress != Progress::Behind,
@@ -352,7 +356,13 @@ impl Writer {
         if let Some(offered) = self.offered
             && offered < self.next.len()
         {
-            turn.push(Effect::Extend(self.next[offered..].to_vec(), turn.now));
+            let items = self.next[offered..].to_vec();
+            turn.push(Effect::Extend(Batch {
+                at: turn.now,
+                horizon: turn.horizon,
+                items,
+                ..Batch::default()
+            }));
             self.offered = Some(self.next.len());
         }
     }
@@ -365,6 +375,7 @@ impl Writer {
         self.learn_lost(turn, new.items.iter().map(|item| item.id));
         self.accepted.merge(&new.state.vector);
         self.stored = Arc::new(new.state.vector.clone());
+        self.latest = new.state.latest;
         if !self.revocations.is_empty() {
             self.revocations.retain(|item| !new.state.vector.covers(item));
         }

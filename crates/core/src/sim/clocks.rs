@@ -1,63 +1,130 @@
-//! What happens only in runs with clocks: they jump often, and the nodes compare them.
+//! What happens only in runs with clocks: they jump often, machines sleep or boot with a wrong time, and the nodes compare their clocks.
 //!
-//! All runs check that a removal from a group ends the delivery of its messages, even at a node whose clock was wrong before (R11).
+//! These runs check that the timestamps of a node never fall (R12). All runs check that a removal from a group takes effect (R11).
 
 use super::world::{Joined, World};
 use crate::{
-    log::Item,
-    model::{Clock, Timestamp, UserKey},
-    replica::{Input, MAX_LEAD, Observations, PeerClock, Replica, Suspension},
+    log::{Body, Item, Vector},
+    model::{Clock, NodeId, Timestamp, UserKey},
+    replica::{Input, Observations, PeerClock, Replica, Suspension},
+    store::{Change, Note, Store as _},
+    time::SECOND,
 };
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 /// A clock that is ahead by more than this is wrong.
 const RIGHT_CLOCK: Duration = Duration::from_secs(4);
 /// The longest time for which a removal at a node with a right clock may be in the future.
-const GRACE: Duration = MAX_LEAD.saturating_add(Clock::MAX_SKEW);
+const GRACE: Duration = Clock::MAX_LEAD.saturating_add(Clock::MAX_SKEW);
+
+/// A removal from a group, at a node whose clock was right.
+pub struct Removal {
+    accepted: Timestamp,
+    /// If it has a future timestamp: the nodes that had to confirm that they follow it.
+    members: Option<BTreeSet<NodeId>>,
+}
 
 impl World {
-    /// Sets clocks, and tells a node about those of the nodes that it can reach.
+    /// Sets clocks, or tells a node about those of the nodes that it can reach.
     pub fn use_clocks(&mut self) {
         let at = self.rng.below(self.nodes.len());
         let far = Duration::from_secs(self.rng.below(4_000) as u64);
-        // An old copy of the only store does not show that a clock was set back (`docs/guarantees.md`, "Clocks").
-        let mut movable: Vec<_> = self.nodes.iter_mut().filter(|node| !node.shares_store).collect();
-        match self.rng.below(200) {
-            0 | 1 => movable.get_mut(at).into_iter().for_each(|node| node.ahead = far),
-            2..8 => movable.get_mut(at).into_iter().for_each(|node| node.ahead = Duration::ZERO),
-            8 => movable.iter_mut().for_each(|node| node.ahead = far),
-            9 => movable.iter_mut().for_each(|node| node.ahead = Duration::ZERO),
+        let all = 0..self.nodes.len();
+        match self.rng.below(400) {
+            0..2 => self.set_clock(at, far),
+            2..12 => self.set_clock(at, Duration::ZERO),
+            12 => all.for_each(|at| self.set_clock(at, far)),
+            13..16 => all.for_each(|at| self.set_clock(at, Duration::ZERO)),
+            16 => self.boot(at, far),
+            17 => all.for_each(|at| self.boot(at, far)),
+            18..22 => self.boot(at, self.nodes[at].ahead),
+            22..24 => self.sleep(at, far / 10),
             _ => self.compare_clocks(at),
         }
     }
 
-    fn lead(&self, at: usize) -> Option<Duration> {
-        let node = &self.nodes[at];
-        Some(node.replica.as_ref()?.last_timestamp().since(self.now.plus(node.ahead)))
+    fn set_clock(&mut self, at: usize, ahead: Duration) {
+        // An old copy of the only store does not show that a clock was set back (`docs/guarantees.md`, "Clocks").
+        if !self.nodes[at].shares_store {
+            self.nodes[at].ahead = ahead;
+        }
+    }
+
+    /// Restarts a node with a clock that is `ahead`.
+    fn boot(&mut self, at: usize, ahead: Duration) {
+        self.crash(at);
+        self.set_clock(at, ahead);
+        self.nodes[at].start(self.now);
+    }
+
+    /// The machine of a node sleeps, and wakes up with the right time.
+    fn sleep(&mut self, at: usize, time: Duration) {
+        self.now = self.now.plus(time);
+        self.nodes[at].slept += time;
+    }
+
+    /// The guarantees forbid to set the clock back at a restore: behind the numbers and epochs of the node's items that the `copy` lacks.
+    pub fn keep_clock(&mut self, at: usize, copy: &Vector) {
+        let node = &mut self.nodes[at];
+        let lost = self.numbers.keys().filter(|id| id.series.node == node.id && !copy.covers(**id));
+        let latest =
+            lost.map(|id| Timestamp(id.number).max(Timestamp::from_seconds(id.series.epoch.into()))).max();
+        if self.has_clocks {
+            node.earliest_start = node.earliest_start.max(latest.unwrap_or_default().plus(SECOND));
+        }
+    }
+
+    /// Restarts the nodes whose clocks were set back.
+    pub fn restart_after_set_back(&mut self) {
+        for at in 0..self.nodes.len() {
+            let node = &self.nodes[at];
+            if node.replica.as_ref().is_some_and(|replica| replica.clock_status().needs_restart) {
+                self.boot(at, node.ahead);
+            }
+        }
     }
 
     fn compare_clocks(&mut self, at: usize) {
         let own = &self.nodes[at];
-        let clock_of = |other: usize| {
-            let peer = &self.nodes[other];
+        let mut clocks = Vec::new();
+        for peer in
+            self.nodes.iter().filter(|peer| peer.id != own.id && !self.cut.contains(&(peer.id, own.id)))
+        {
+            if !peer.is_up() {
+                continue;
+            }
             let ahead_ms = peer.ahead.as_millis() as i64 - own.ahead.as_millis() as i64;
-            let is_reached = other != at && !self.cut.contains(&(peer.id, own.id));
-            Some(PeerClock { node: peer.id, ahead_ms, lead: self.lead(other)? }).filter(|_| is_reached)
-        };
-        let clocks: Vec<_> = (0..self.nodes.len()).filter_map(clock_of).collect();
+            let is_linked = self.links.contains_key(&(own.id, peer.id));
+            clocks.push((peer.id, ahead_ms, is_linked));
+        }
 
-        self.nodes[at].saw_set_back = clocks.iter().any(|clock| clock.lead > MAX_LEAD);
-        self.feed(at, [Input::Observed(Observations { clocks, ..Observations::default() })]);
+        let mut observations = Observations::default();
+        for (node, ahead_ms, answers) in clocks {
+            let lead = self.index(node).filter(|_| answers).map(|peer| self.stored_lead(peer));
+            observations.clocks.push(PeerClock { node, ahead_ms, lead });
+        }
+        self.feed(at, [Input::Observed(observations)]);
+
+        let node = &self.nodes[at];
+        if let Some(replica) = &node.replica {
+            let followed = replica.clock_status().followed;
+            node.store.clean(&[Change::Note(Note::followed(), Some(followed.0))]).unwrap();
+        }
+    }
+
+    /// What a running node answers. The question causes a turn.
+    fn stored_lead(&mut self, at: usize) -> Duration {
+        self.feed(at, []);
+        self.nodes[at].replica.as_ref().unwrap().clock_status().stored_lead
     }
 
     /// Ends the suspensions that clocks cause. Waiting for the time to catch up would let messages expire, so the clock is set instead.
     pub fn repair_clocks(&mut self) {
         for at in 0..self.nodes.len() {
-            let suspension = self.nodes[at].replica.as_ref().and_then(Replica::suspension);
-            if suspension.is_some_and(Suspension::is_of_clock) {
-                let lead = self.lead(at).unwrap_or_default();
-                self.nodes[at].ahead += lead;
-                self.nodes[at].saw_set_back = false;
+            let node = &mut self.nodes[at];
+            let Some(replica) = &node.replica else { continue };
+            if replica.suspension().is_some_and(Suspension::is_of_clock) {
+                node.ahead = node.ahead.max(replica.last_timestamp().since(self.now));
                 self.feed(at, [Input::Observed(Observations::default())]);
             }
         }
@@ -66,23 +133,44 @@ impl World {
     /// Remembers the removal that a node was just asked for, if its clock is right.
     pub fn note_removal(&mut self, at: usize, user: UserKey, group: Arc<str>) {
         let node = &self.nodes[at];
-        let Some(replica) = &node.replica else { return };
-
-        // Clocks that were all set back keep their future timestamps. A node that has met no other one is a single node.
-        let is_excused = node.saw_set_back || node.store_nodes().iter().all(|other| *other == node.id);
-        if node.ahead <= RIGHT_CLOCK && !is_excused {
-            self.removals.insert((user, group, replica.last_timestamp(), false), self.now);
+        let Some(time) = node.replica.as_ref().map(Replica::last_timestamp) else { return };
+        if node.ahead > RIGHT_CLOCK {
+            return;
         }
+
+        let members =
+            (time.since(self.now) > GRACE).then(|| &node.store_nodes() | &BTreeSet::from([node.id]));
+        self.removals.insert((user, group, time, false), Removal { accepted: self.now, members });
     }
 
     /// Whether the author of a group's item knew of an earlier removal of the user, which had not taken effect yet.
     pub fn follows_removal(&self, user: &UserKey, group: &str, item: &Item) -> bool {
         let Some(known) = self.known.get(&item.id) else { return false };
-        let is_pending = |(change, accepted): (&Joined, &Timestamp)| {
+        let author = item.id.series.node;
+        let has_new_store = self.index(author).is_some_and(|at| self.nodes[at].has_lost_disk);
+
+        let is_pending = |(change, removal): (&Joined, &Removal)| {
             let (removed, of_group, at, _) = change;
-            let is_in_future = *at > item.at().max(accepted.plus(GRACE));
-            removed == user && **of_group == *group && known.contains(change) && is_in_future
+            // A new node or a new store suspends the node with the future timestamps, but only from then on.
+            let has_to_follow =
+                removal.members.as_ref().is_none_or(|members| members.contains(&author) && !has_new_store);
+            let is_overdue = *at > item.at().min(removal.accepted).plus(GRACE) && *at > item.at();
+            removed == user && **of_group == *group && known.contains(change) && has_to_follow && is_overdue
         };
         self.removals.iter().any(is_pending)
+    }
+
+    /// Whether a node has written a new message, join or leave that is not later than one of its own on its disk.
+    pub fn is_backdated(&self, at: usize, item: &Item) -> bool {
+        let node = &self.nodes[at];
+        let has_own_time = |item: &Item| {
+            let is_timed = matches!(item.body, Body::Message(_) | Body::Membership(_));
+            item.id.series.node == node.id && is_timed && !item.is_imported()
+        };
+        // A new store gets the node's old items like those of other nodes. The other runs also repeat joins with their first time.
+        if !self.has_clocks || node.has_lost_disk || !has_own_time(item) {
+            return false;
+        }
+        node.log().iter().any(|(_, stored)| has_own_time(stored) && stored.at() >= item.at())
     }
 }

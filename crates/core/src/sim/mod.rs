@@ -6,7 +6,7 @@
 //! Each seed has a plain run. Every third seed also has a *moderated* one, with more groups and the events of `moderation`.
 //! Every fourth seed also has one with `readers` of the log, and every fifth a *troubled* one, with the events of `trouble`.
 //! Every sixth has one with `contacts`, every seventh one with `imports`, every eighth one with `snapshots`, and every ninth one with `repairs`.
-//! Every tenth has one with `clocks`.
+//! Every tenth has one with `clocks`, and a quarter of those have a single node.
 //!
 //! * `SIM_SEED=n` replays one run.
 //! * `SIM_RUNS=n` sets the number of runs, 2,000 by default. `SIM_FIRST=n` sets the first seed.
@@ -35,7 +35,7 @@ mod verify;
 mod watch;
 mod world;
 
-use crate::replica::Fault;
+use crate::{model::NodeId, replica::Fault};
 use std::time::Duration;
 use world::{Failure, World};
 
@@ -87,6 +87,10 @@ fn run_with_snapshots(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
 fn run_with_clocks(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     let mut world = World::new(seed, fault);
     world.has_clocks = true;
+    if world.rng.chance(250) {
+        world.nodes.clear();
+        world.add(NodeId(1), None, None, false);
+    }
     run_in(world)
 }
 
@@ -185,7 +189,20 @@ fn clusters_satisfy_the_invariants_with_repairs() {
 
 #[test]
 fn clusters_satisfy_the_invariants_with_clocks() {
-    check_seeds(run_with_clocks, 10, &[1_801_001_950, 1_802_000_840, 1_803_170_360, 1_803_199_830]);
+    check_seeds(
+        run_with_clocks,
+        10,
+        &[
+            1_801_001_950,
+            1_802_000_840,
+            1_803_170_360,
+            1_803_199_830,
+            1_810_049_690,
+            1_810_065_060,
+            1_810_082_910,
+            1_810_165_220,
+        ],
+    );
 }
 
 /// Runs every `step`-th seed, and the `fixed` ones.

@@ -29,10 +29,10 @@ pub struct Node {
     pub sessions: Map<SessionId, VecDeque<Down>>,
     /// How far the node's clock is ahead.
     pub ahead: Duration,
-    /// The same when it was started. Timers do not follow later changes.
+    /// The same when it was started. The steady clock does not follow later changes.
     ahead_at_start: Duration,
-    /// Whether it has last heard that the clock of a peer was set back.
-    pub saw_set_back: bool,
+    /// For how long the machine has slept since the start. The steady clock does not count that.
+    pub slept: Duration,
     /// Its time when it was started.
     pub started: Timestamp,
     /// The disk writes nothing until then.
@@ -44,6 +44,8 @@ pub struct Node {
     pub backups: Vec<MemoryStore>,
     /// Whether its disk was replaced.
     pub has_lost_disk: bool,
+    /// Its clock shows at least this time at a start, see [`World::keep_clock`](super::world::World::keep_clock).
+    pub earliest_start: Timestamp,
     /// See [`Options::doubtful`].
     pub doubtful: Vector,
     /// See [`Options::required`].
@@ -74,13 +76,14 @@ impl Node {
             sessions: map(),
             ahead: Duration::ZERO,
             ahead_at_start: Duration::ZERO,
-            saw_set_back: false,
+            slept: Duration::ZERO,
             started: Timestamp::ZERO,
             hangs_until: Timestamp::ZERO,
             space: Space::Free,
             known_space: Space::Free,
             backups: Vec::new(),
             has_lost_disk: false,
+            earliest_start: Timestamp::ZERO,
             doubtful: Vector::new(),
             required: Vector::new(),
             fault,
@@ -97,7 +100,9 @@ impl Node {
             self.store = self.store.share();
         }
         let Ok(state) = self.store.state() else { return };
+        self.ahead = self.ahead.max(self.earliest_start.since(now));
         self.ahead_at_start = self.ahead;
+        self.slept = Duration::ZERO;
         self.known_space = Space::Free;
         self.started = now.plus(self.ahead);
         let store = self.shares_store.then_some(1);
@@ -106,13 +111,14 @@ impl Node {
             store,
             doubtful: self.doubtful.clone(),
             required: self.required.clone(),
+            followed: Timestamp(self.store.notes_of(&[Note::followed()]).unwrap()[0].unwrap_or_default()),
             fault: self.fault,
             ..Options::alone(self.id)
         };
         let mut replica = Replica::new(options, &state, now.plus(self.ahead));
         if self.store.notes_of(&[Note::gap()]).unwrap()[0].is_some() {
-            replica.handle(&mut Turn::new(now), Input::Gap);
-            replica.finish(&mut Turn::new(now));
+            replica.handle(&mut Turn::new(self.started), Input::Gap);
+            replica.finish(&mut Turn::new(self.started));
         }
         let facts = cluster(View { store: &self.store, end: &Position::default() });
         replica.load(now.plus(self.ahead), &facts.unwrap_or_default());
@@ -177,8 +183,8 @@ impl Node {
     /// Feeds the replica. Returns the frames for other nodes.
     pub fn feed(&mut self, now: Timestamp, inputs: impl IntoIterator<Item = Input>) -> Vec<Sent> {
         let Some(replica) = &mut self.replica else { return Vec::new() };
-        let mut turn = Turn::new(now.plus(self.ahead));
-        turn.steady = now.plus(self.ahead_at_start);
+        let mut turn =
+            replica.begin_turn(now.plus(self.ahead), now.plus(self.ahead_at_start).minus(self.slept));
         if std::mem::replace(&mut self.known_space, self.space) != self.space {
             replica.handle(&mut turn, Input::Space(self.space));
         }
@@ -219,11 +225,11 @@ impl Node {
                 assert!(self.append.is_none(), "two batches at a time");
                 self.append = Some(batch);
             }
-            Effect::Extend(items, now) => {
+            Effect::Extend(more) => {
                 if let Some(batch) = &mut self.append {
                     // Ignore about half of the extensions, as if the write had already started.
                     if batch.items.len() % 2 == 0 {
-                        batch.extend(items, now);
+                        batch.extend(more);
                     }
                 }
             }

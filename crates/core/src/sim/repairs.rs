@@ -82,7 +82,14 @@ impl World {
         items[..known].iter().for_each(|item| self.nodes[at].doubtful.add(item.id));
         items.drain(first..end);
         let store = MemoryStore::new(INDEXER);
-        let batch = Batch { at: self.now, items, skipped: state.vector, complete: true, nodes: state.nodes };
+        let batch = Batch {
+            at: self.now,
+            horizon: state.latest,
+            items,
+            skipped: state.vector,
+            complete: true,
+            nodes: state.nodes,
+        };
         store.append(&batch).unwrap();
         self.replace_disk(at, Some(store));
         self.nodes[at].start(self.now);

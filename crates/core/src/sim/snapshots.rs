@@ -80,6 +80,7 @@ impl World {
             self.skipped.extend(lost.filter(|id| self.passed_over.contains(id)));
         }
         self.may_skip |= is_from_before_a_join || brings_items_back;
+        self.keep_clock(at, &state.vector);
         self.replace_disk(at, Some(store));
     }
 

@@ -11,7 +11,7 @@ use crate::{
     },
     model::{Kind, Timestamp, UserKey},
     read::Entry,
-    replica::{Answer, Caller, Effect, Kick, SessionId},
+    replica::{Answer, Caller, Effect, Kick, Replica, SessionId},
     store::Store as _,
 };
 use std::{collections::BTreeSet, sync::Arc};
@@ -35,6 +35,12 @@ impl World {
         } else {
             BTreeSet::new()
         };
+        if batch.items.iter().any(|item| !self.numbers.contains_key(&item.id) && self.is_backdated(at, item))
+        {
+            self.nodes[at].halted =
+                Some("R12: a new item is not later than one that its node has stored before");
+            return;
+        }
         for item in &batch.items {
             if let Some(other) = self.numbers.insert(item.id, item.clone())
                 && other.concerned() != item.concerned()
@@ -82,7 +88,9 @@ impl World {
                     }
                     entry.items.push(item.id);
                     if entry.items.len() == 1 {
-                        entry.at = self.now;
+                        // A node whose clock has jumped accepts nothing, so it has done that before its machine slept.
+                        let has_jumped = node.replica.as_ref().is_some_and(Replica::has_clock_jumped);
+                        entry.at = if has_jumped { self.now.min(message.at) } else { self.now };
                     }
                     entry.known = match entry.known.take() {
                         // Accepted twice: visibility depends on the duplicate that is shown, so no join counts as known.

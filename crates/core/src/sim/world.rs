@@ -1,6 +1,7 @@
 //! A simulated cluster under attack: broken links, crashes, lost and outdated disks, roaming devices.
 
 use super::{
+    clocks::Removal,
     device::Device,
     node::{INDEXER, Node},
     readers::Readers,
@@ -12,7 +13,7 @@ use crate::{
     log::{Item, ItemId, RecallKey, Vector},
     model::{Conversation, MessageId, NodeId, Timestamp, UserKey},
     read::{GroupLimits, View},
-    replica::{Fault, Frame, Input, LEVEL, Lane, SessionId},
+    replica::{Fault, Frame, Input, LEVEL, Lane, Replica, SessionId},
     store::{MemoryStore, Space, Store, Stored},
 };
 use std::{
@@ -101,8 +102,8 @@ pub struct World {
     pub has_snapshots: bool,
     /// Whether the events of `clocks` happen.
     pub has_clocks: bool,
-    /// The removals that nodes with right clocks have accepted, and when.
-    pub removals: BTreeMap<Joined, Timestamp>,
+    /// The removals that nodes with right clocks have accepted.
+    pub removals: BTreeMap<Joined, Removal>,
 
     /// Whether a node may continue a series of which it has lost items, see `snapshots`.
     pub may_skip: bool,
@@ -408,6 +409,8 @@ impl World {
         let at = self.rng.below(self.nodes.len());
         let id = self.nodes[at].id;
         match self.rng.below(100) {
+            // A single node has no copy of its data, and gets no peers.
+            80..96 if self.nodes[at].founders.is_none() => {}
             0..30 => {
                 let other = self.nodes[self.rng.below(self.nodes.len())].id;
                 self.cut.insert((id, other));
@@ -474,6 +477,7 @@ impl World {
         if self.has_clocks && !calm {
             self.use_clocks();
         }
+        self.restart_after_set_back();
         self.compare_sometimes()?;
         for at in 0..self.nodes.len() {
             if self.rng.chance(500) {
@@ -574,6 +578,7 @@ impl World {
 
     /// Links all nodes, and lets each of them work for a moment.
     pub fn exchange(&mut self) {
+        self.restart_after_set_back();
         self.repair_clocks();
         let ids: Vec<_> = self.nodes.iter().map(|node| node.id).collect();
         for a in &ids {
@@ -600,6 +605,7 @@ impl World {
                 && node.reads.is_empty()
                 && node.store_vector() == first
                 && (node.is_ready() || node.has_gap())
+                && !node.replica.as_ref().is_some_and(Replica::has_clock_jumped)
                 && node.sessions.values().all(VecDeque::is_empty)
         };
         self.nodes.iter().all(idle)

@@ -219,8 +219,11 @@ pub fn the_state_covers_what_was_appended(provider: &mut impl Provider) {
     let mut skipped = Vector::new();
     skipped.add(elsewhere);
     let nodes = [NodeId(2)].into();
-    let batch = Batch { at: Timestamp(9), items: vec![item(900, &mut east)], skipped, complete: true, nodes };
+    let horizon = Timestamp::from_millis(50_000);
+    let items = vec![item(50_000, &mut east), item(50_001, &mut east)];
+    let batch = Batch { at: Timestamp(9), horizon, items, skipped, complete: true, nodes };
     let last = store.append(&batch).unwrap().state;
+    assert_eq!(last.latest, horizon, "it has the future timestamps of the writer's own clock");
     assert!(
         last.complete
             && last.nodes == batch.nodes

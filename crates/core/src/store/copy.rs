@@ -23,12 +23,12 @@ pub fn copy(from: &dyn Store, to: &dyn Store, now: Timestamp, mut progress: impl
         after = *last;
         let at = from.checkpoint(after)?.at;
         let items = page.into_iter().map(|(_, item)| item).collect();
-        append(to, &Batch { at, items, ..Batch::default() })?;
+        append(to, &Batch { at, horizon: end.latest, items, ..Batch::default() })?;
         progress(after);
     }
     // Items that `from` has deleted count as stored.
     let (skipped, complete, nodes) = (end.vector, end.complete, end.nodes);
-    append(to, &Batch { at: now, items: Vec::new(), skipped, complete, nodes })
+    append(to, &Batch { at: now, skipped, complete, nodes, ..Batch::default() })
 }
 
 /// Several calls may be needed if other nodes write to the store, too.

@@ -127,7 +127,7 @@ impl Indexer {
             if state.vector.covers(item.id) && !self.has(Fault::StoreAgain) {
                 continue;
             }
-            state.push(item, batch.at);
+            state.push(item, batch);
 
             // A blank item was recalled on another node, and has overtaken its recall.
             let mut recalled = planner.is_recalled(item)?;

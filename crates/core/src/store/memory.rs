@@ -96,7 +96,7 @@ impl Store for MemoryStore {
         tables.state = plan.state;
         new.commit = (!plan.items.is_empty()).then(|| tables.state.seq.to_be_bytes().to_vec().into());
         if is_behind {
-            new.items.iter().for_each(|item| seen.push(item, batch.at));
+            new.items.iter().for_each(|item| seen.push(item, batch));
             return Ok(Appended { state: seen.clone(), done: seen.seq == end, ..new });
         }
         *seen = tables.state.clone();

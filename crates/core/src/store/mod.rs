@@ -65,6 +65,8 @@ pub type Seq = u64;
 pub struct Batch {
     /// The time.
     pub at: Timestamp,
+    /// The clock of the writing node covers the timestamps up to here, even if they are in the future.
+    pub horizon: Timestamp,
     /// The items, in order.
     pub items: Vec<Arc<Item>>,
     /// Covers items that a peer has deleted. They count as stored from now on.
@@ -76,10 +78,11 @@ pub struct Batch {
 }
 
 impl Batch {
-    /// Adds items and advances the batch's timestamp to `now`, so that they do not expire early.
-    pub fn extend(&mut self, items: Vec<Arc<Item>>, now: Timestamp) {
-        self.items.extend(items);
-        self.at = self.at.max(now);
+    /// Adds the items of a later batch. Takes its time too, so that they do not expire early.
+    pub fn extend(&mut self, more: Self) {
+        self.items.extend(more.items);
+        self.at = self.at.max(more.at);
+        self.horizon = self.horizon.max(more.horizon);
     }
 }
 
@@ -105,7 +108,7 @@ pub struct State {
     pub seq: Seq,
     /// Covers exactly the items that are or were in the log.
     pub vector: Vector,
-    /// The latest timestamp of all items, except for those that were too far ahead when they were stored.
+    /// The latest timestamp of all items, except for those that the writer's clock has ignored. A node's clock continues here after a start.
     pub latest: Timestamp,
     /// See [`Batch::complete`].
     pub complete: bool,
@@ -134,11 +137,11 @@ impl State {
             && (self.complete || !batch.complete)
     }
 
-    /// Extends the log by one item at the time `now`.
-    pub fn push(&mut self, item: &Item, now: Timestamp) {
+    /// Extends the log by one item, while `batch` is written.
+    pub fn push(&mut self, item: &Item, batch: &Batch) {
         self.seq += 1;
         self.vector.add(item.id);
-        if item.at().since(now) <= Clock::MAX_SKEW {
+        if item.at() <= batch.horizon.max(batch.at.plus(Clock::MAX_SKEW)) {
             self.latest = self.latest.max(item.at());
         }
     }

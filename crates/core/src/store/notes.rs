@@ -134,6 +134,12 @@ impl Note {
         [Self(vec![6, 4]), Self(vec![6, 5])]
     }
 
+    /// The value is [`Options::followed`](crate::replica::Options::followed).
+    #[must_use]
+    pub fn followed() -> Self {
+        Self(vec![6, 6])
+    }
+
     /// This store lacks an item of a peer for good. The value is the time at which the item was accepted.
     #[must_use]
     pub fn lacks(peer: NodeId, item: ItemId) -> Self {

@@ -109,7 +109,7 @@ impl Hub {
         }
 
         // A later timestamp comes from a clock that was ahead.
-        let now = self.now().plus(self.clock_lead().await.unwrap_or_default() + Clock::MAX_SKEW);
+        let now = self.now().plus(self.clock().await.lead + Clock::MAX_SKEW);
         // Without the quota, because the caller may hold the lock of a group.
         let read = self.inner.reads.run(None, move |view| {
             let mut repetitions = Vec::new();

@@ -24,7 +24,7 @@ impl Driver {
                 self.writing = Some(Instant::now());
                 self.appender.append(batch);
             }
-            Effect::Extend(items, now) => self.appender.extend(items, now),
+            Effect::Extend(more) => self.appender.extend(more),
             Effect::Cache(commit) => self.appender.cache(commit),
             Effect::Read(query) => self.read(query),
             Effect::Send(to, frame) => self.peers.send(to, &frame),

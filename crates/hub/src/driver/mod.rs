@@ -13,7 +13,6 @@ use super::{
     Call, HubOptions, HubStatus, Job, PeerEvent, Port,
     appender::Appender,
     calls::Calls,
-    clock::SteadyClock,
     now,
     observers::Observers,
     peers::{Arrived, Peers},
@@ -25,6 +24,7 @@ use delivery::{Deferred, DeferredSize};
 use health::Health;
 use hongyan_core::{
     hash::{Map, map},
+    model::Timestamp,
     read::{self, Position, View},
     replica::{Caller, Effect, Input, Replica, SessionId, Turn},
     store::{Store, StoreError},
@@ -64,7 +64,8 @@ pub enum DriverEnd {
 /// The state machine, and the handles of everything that carries out its effects.
 pub(super) struct Driver {
     replica: Replica,
-    clock: SteadyClock,
+    /// The start of the node, by the system clock and by the steady clock.
+    began: (Timestamp, Instant),
     pub reads: Reads,
     pub observers: Arc<Observers>,
     pub watchers: Watchers,
@@ -122,6 +123,7 @@ impl Driver {
             .map_err(|error| StoreError::Failed(format!("cannot start the store thread: {error}")))?;
 
         let begin = now();
+        let began = (begin, Instant::now());
         let node = options.replica.node;
         let mut replica = Replica::new(options.replica, &state, begin);
         if has_gap {
@@ -141,7 +143,7 @@ impl Driver {
             unavailable: Arc::default(),
             ready: Arc::new(AtomicBool::new(replica.is_ready())),
             replica,
-            clock: SteadyClock::new(begin),
+            began,
             appender,
             writing: None,
             health: Health::default(),
@@ -219,11 +221,8 @@ impl Driver {
 
     /// A turn at the current time. `effects` is an empty list whose memory it reuses.
     fn begin_turn(&mut self, effects: Vec<Effect>) -> Turn {
-        let system = now();
-        let (now, steady) = self.clock.read(system);
-        let mut turn = Turn::new(now);
-        turn.system = system;
-        turn.steady = steady;
+        let (begin, instant) = self.began;
+        let mut turn = self.replica.begin_turn(now(), begin.plus(instant.elapsed()));
         turn.effects = effects;
         turn
     }
@@ -291,13 +290,14 @@ impl Driver {
     }
 
     /// Makes processed items visible to reads, and updates whether the node is ready.
-    fn publish(&self) {
+    fn publish(&mut self) {
         let position = self.replica.position();
         if self.position.read().seq != position.seq {
             *self.position.write() = position.clone();
             self.observers.readers.appended(position);
         }
         self.publish_readiness();
+        self.log_jump();
     }
 
     /// Processes a job. Returns whether it asks the driver to stop.
@@ -382,7 +382,7 @@ impl Driver {
             refusing: self.replica.refusing_peers(),
             held: self.replica.held(),
             skewed: self.replica.skewed(),
-            clock_lead: self.replica.last_timestamp().since(crate::now()),
+            clock: self.replica.clock_status(),
             level: self.replica.level(),
             outdated: self.replica.outdated(),
             forgotten: self.replica.forgotten(),

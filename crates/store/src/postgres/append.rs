@@ -12,7 +12,6 @@ use super::{
 use crate::codec::NOTES;
 use hongyan_core::{
     log::{Item, ItemId},
-    model::Timestamp,
     store::{Appended, Batch, Plan, Result, Seq, State, StoreError, index::is_recent_kind},
 };
 use std::{
@@ -125,7 +124,7 @@ impl Postgres {
             let before = locked.end.seq;
             self.read_cache(writer, &mut new, before);
             if new.state.seq < before {
-                self.read_log(session, &mut new, before, batch.at)?;
+                self.read_log(session, &mut new, before, batch)?;
             }
 
             new.others = new.items.len();
@@ -139,7 +138,7 @@ impl Postgres {
             self.read_cache(writer, &mut new, Seq::MAX);
             // A cache hit usually skips the query. The caller appends again if peers have reported newer items.
             if new.items.is_empty() || writer.is_behind || writer.queried.elapsed() >= QUERY_EVERY {
-                writer.is_behind = !self.read_log(session, &mut new, Seq::MAX, batch.at)?;
+                writer.is_behind = !self.read_log(session, &mut new, Seq::MAX, batch)?;
                 writer.queried = Instant::now();
             }
 
@@ -170,9 +169,9 @@ impl Postgres {
     }
 
     /// Adds a page of the log to `new`, up to the position `upto`. Returns whether it has reached the end of the log.
-    fn read_log(&self, session: &mut Session, new: &mut Appended, upto: Seq, now: Timestamp) -> Result<bool> {
+    fn read_log(&self, session: &mut Session, new: &mut Appended, upto: Seq, batch: &Batch) -> Result<bool> {
         let (items, end) = self.run(tail::read(session, &new.state, upto))?;
-        items.iter().for_each(|item| new.state.push(item, now));
+        items.iter().for_each(|item| new.state.push(item, batch));
         new.items.extend(items);
         new.state.trimmed = end.trimmed;
         let is_at_end = new.state.seq == end.seq;

@@ -177,7 +177,8 @@ impl Log<'_> {
         let item = Item::new(id, body)?;
         self.end.add(id);
         self.bytes += item.bytes().len();
-        self.batch.extend(vec![item], at);
+        self.batch.items.push(item);
+        self.batch.at = self.batch.at.max(at);
         if self.batch.items.len() >= ITEMS || self.bytes >= BYTES {
             self.flush()?;
         }

@@ -1,0 +1,169 @@
+//! What a node believes about the time.
+//!
+//! A node has two clocks. The *system clock* shows the date, and can be set. The *steady clock* only counts the time that passes.
+//! If the system clock jumps, the two *disagree*: the node continues with the time that it had expected, and writes nothing.
+//!
+//! | the jump | the node |
+//! | --- | --- |
+//! | is undone within 10 s | continues |
+//! | is forward, as after a sleep | adopts the new time after 10 s |
+//! | is backward | restarts after 10 s. It then has future timestamps only if it has stored some |
+//!
+//! Invariants: the time of a process never steps back by more than 5 s; a timestamp is later than all that the store has got from this clock.
+
+use super::{Fault, Replica, Turn, checks::is_ahead};
+use crate::model::{Clock, Timestamp};
+use std::time::Duration;
+
+/// A jump that lasts this long is the new time.
+const SETTLE_TIME: Duration = Duration::from_secs(10);
+
+/// The state of a node's clocks.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ClockStatus {
+    /// Whether the system clock and the steady clock disagree.
+    pub has_jumped: bool,
+    /// Whether the system clock was set back for good.
+    pub needs_restart: bool,
+    /// How far the timestamps of the node are in the future.
+    pub lead: Duration,
+    /// The part of `lead` that a restart would keep.
+    pub stored_lead: Duration,
+    /// The node has items whose numbers are so far in the future that nodes with right clocks refuse it.
+    pub has_future_numbers: bool,
+    /// See [`Options::followed`](super::Options::followed).
+    pub followed: Timestamp,
+}
+
+/// Compares the system clock with the steady clock.
+#[derive(Debug)]
+pub(super) struct WallClock {
+    /// The time of the current turn.
+    now: Timestamp,
+    /// The steady time of the current turn.
+    steady: Timestamp,
+    /// When the clocks began to disagree, in steady time.
+    jumped: Option<Timestamp>,
+    fault: Option<Fault>,
+}
+
+impl WallClock {
+    /// Both clocks show `now`.
+    pub const fn new(now: Timestamp, fault: Option<Fault>) -> Self {
+        Self { now, steady: now, jumped: None, fault }
+    }
+
+    /// Takes a reading of both clocks, and returns the time.
+    fn read(&mut self, system: Timestamp, steady: Timestamp) -> Timestamp {
+        let expected = self.now.plus(steady.since(self.steady));
+        self.steady = steady;
+
+        // A smaller jump does no more harm than the skew between two nodes.
+        let agrees = system.abs_diff(expected) <= Clock::MAX_SKEW;
+        let may_follow = system > expected || self.fault == Some(Fault::ForgetFuture);
+        if agrees || may_follow && self.has_settled() {
+            self.jumped = None;
+            self.now = system;
+        } else {
+            self.jumped.get_or_insert(steady);
+            self.now = expected;
+        }
+        self.now
+    }
+
+    fn has_settled(&self) -> bool {
+        self.jumped.is_some_and(|jumped| self.steady.since(jumped) >= SETTLE_TIME)
+    }
+
+    /// Whether the clocks disagree.
+    pub fn has_jumped(&self) -> bool {
+        self.jumped.is_some() && self.fault != Some(Fault::HideJumps)
+    }
+}
+
+impl Replica {
+    /// Begins a turn with a reading of both clocks. The steady clock showed the time of [`Self::new`] at the start.
+    pub fn begin_turn(&mut self, system: Timestamp, steady: Timestamp) -> Turn {
+        let now = self.wall.read(system, steady);
+        // A machine that has slept gets items with the new time before it adopts that.
+        let horizon = Clock::horizon(now.max(system), self.clock.last());
+        Turn { now, steady, horizon, ..Turn::default() }
+    }
+
+    /// The latest timestamp of this node.
+    #[cfg(test)]
+    pub(crate) const fn last_timestamp(&self) -> Timestamp {
+        self.clock.last()
+    }
+
+    /// Whether the system clock and the steady clock disagree.
+    #[must_use]
+    pub fn has_clock_jumped(&self) -> bool {
+        self.wall.has_jumped()
+    }
+
+    /// The state of the clocks in the last turn.
+    #[must_use]
+    pub fn clock_status(&self) -> ClockStatus {
+        let now = self.wall.now;
+        let last = self.clock.last();
+        ClockStatus {
+            has_jumped: self.wall.has_jumped(),
+            needs_restart: self.wall.has_settled(),
+            lead: last.since(now),
+            stored_lead: last.min(self.writer.latest).since(now),
+            has_future_numbers: self.writer.accepted().items().any(|item| is_ahead(now, item)),
+            followed: self.followed,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn second(count: u64) -> Timestamp {
+        Timestamp::from_millis(count * 1_000)
+    }
+
+    /// The times of a node that starts at second 1,000, and reads these system times in the following seconds.
+    fn times(system: impl IntoIterator<Item = u64>) -> (Vec<u64>, WallClock) {
+        let mut clock = WallClock::new(second(1_000), None);
+        let read = |(system, steady)| clock.read(second(system), second(steady)).seconds();
+        let times = system.into_iter().zip(1_001..).map(read).collect();
+        (times, clock)
+    }
+
+    #[test]
+    fn a_small_jump_is_followed_at_once() {
+        let (times, clock) = times([1_006, 1_002]);
+        assert_eq!(times, [1_006, 1_002]);
+        assert!(!clock.has_jumped());
+    }
+
+    #[test]
+    fn a_short_jump_is_ignored() {
+        assert!(times([4_601, 4_602]).1.has_jumped());
+
+        let (times, clock) = times([4_601, 2, 1_003]);
+        assert_eq!(times, [1_001, 1_002, 1_003]);
+        assert!(!clock.has_jumped());
+    }
+
+    #[test]
+    fn a_jump_forward_is_followed_after_ten_seconds() {
+        let (times, clock) = times(4_601..=4_611);
+        assert_eq!(times[9..], [1_010, 4_611]);
+        assert!(!clock.has_jumped());
+    }
+
+    #[test]
+    fn a_jump_back_is_never_followed() {
+        assert!(!times(1..=10).1.has_settled());
+
+        let (times, clock) = times(1..=100);
+        assert_eq!(times.last(), Some(&1_100));
+        assert!(clock.has_jumped());
+        assert!(clock.has_settled());
+    }
+}
