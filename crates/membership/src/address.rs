@@ -3,7 +3,7 @@
 use anyhow::{Context as _, ensure};
 use hongyan_config::{BaseUrl, Config, cluster::Settings};
 use hongyan_support::{listen, names};
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, SocketAddr, ToSocketAddrs as _};
 
 /// The host at which other nodes reach this one, as far as the configuration tells.
 pub fn known_host(config: &Config) -> Option<String> {
@@ -28,6 +28,13 @@ pub fn endpoint(host: &str, port: u16) -> anyhow::Result<String> {
         "--host {host} is not a host name or an IP address. Give a port with --port"
     );
     Ok(address)
+}
+
+/// Whether two results of [`endpoint`] lead to the same socket. Blocks.
+pub fn is_same(one: &str, other: &str) -> bool {
+    let resolve = |address: &str| address.to_socket_addrs().into_iter().flatten().collect::<Vec<_>>();
+    let others = resolve(other);
+    one.eq_ignore_ascii_case(other) || resolve(one).iter().any(|socket| others.contains(socket))
 }
 
 /// The settings of a node that others reach at `address`. Fails if its port is taken.

@@ -21,8 +21,10 @@ use std::{fs, path::PathBuf, sync::Arc, time::Duration};
 use tracing::info;
 
 impl Membership {
-    fn check_invite(&self, invite: &Invite) -> anyhow::Result<()> {
-        let Parts { hub, mesh, .. } = &self.parts;
+    async fn check_invite(&self, invite: &Invite) -> anyhow::Result<()> {
+        let Parts { config, hub, mesh, .. } = &self.parts;
+        decisions::check_timestamps(&config.node, hub.clock().await)?;
+
         let id = NodeId::of(&invite.node);
         let is_running = id == hub.node() || mesh.as_ref().is_some_and(|mesh| mesh.is_linked(id));
         decisions::check_invite(invite, hub.is_ready(), is_running)
@@ -32,7 +34,7 @@ impl Membership {
     pub(super) async fn open_cluster(self: Arc<Self>, invite: Invite) -> anyhow::Result<Value> {
         let _command = self.command.lock().await;
         if self.parts.mesh.is_none() && !self.parts.lifecycle.restarts() {
-            self.check_invite(&invite)?;
+            self.check_invite(&invite).await?;
             let new = blocking(&self, move |this| this.write_cluster(&invite)).await?;
             super::origin::mark(&self.parts.hub, &Roster::load(&new)?).await?;
             let directory = self.parts.config.cluster_directory();
@@ -99,7 +101,7 @@ impl Membership {
         let node = invite.node.clone();
         let lifetime = Duration::from_secs(invite.seconds).min(MAX_LIFETIME);
         let invitation = blocking(mesh.trust(), move |trust| trust.invite(&node, &address, lifetime)).await?;
-        self.check_invite(&invite)?;
+        self.check_invite(&invite).await?;
 
         let shared = self.share_apps().await?;
         Ok(json!({
@@ -124,6 +126,9 @@ impl Membership {
     /// Fails if the node would not work in this cluster. Its invitation then stays valid.
     async fn check_request(&self, request: &Request) -> anyhow::Result<()> {
         let Parts { config, hub, .. } = &self.parts;
+        decisions::check_timestamps(&config.node, hub.clock().await)?;
+        decisions::check_time(&config.node, hub.now(), request.time)?;
+
         let has_foreign_database = request.database.is_some_and(|id| !self.settings.has_database(id));
         decisions::check_data(request.level, hub.level(), has_foreign_database)?;
 

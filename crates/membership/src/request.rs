@@ -1,6 +1,7 @@
 //! What a new node and the issuer of its invitation exchange, as JSON.
 
 use hongyan_config::{Config, cluster::Settings};
+use hongyan_core::model::Timestamp;
 use hongyan_mesh::trust::Roster;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -18,6 +19,8 @@ pub struct Request {
     pub database: Option<u64>,
     /// See [`files`].
     pub files: BTreeMap<String, String>,
+    /// What its clock shows. Nodes of release 0.5 do not say.
+    pub time: Option<Timestamp>,
 }
 
 /// The answer, unless the node is refused.

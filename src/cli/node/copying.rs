@@ -96,7 +96,7 @@ fn follow(admin: SocketAddr, config: &Config, has_ended: impl Fn() -> bool) -> a
                     "Copying: {items} of about {total} items, {} %.",
                     (100 * items / total.max(1)).min(99)
                 ),
-                None => note!("Waiting for a link with a node that is ready."),
+                None => note!("Waiting for a link with a node that is ready. {}", problems.join(". ")),
             }
         }
     }

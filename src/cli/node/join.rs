@@ -87,7 +87,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config, sources: &Sources) -> 
         }
     } else {
         let own = config::load_with(sources, Stored::Nowhere)?;
-        check_settings(arguments, &own, node)?;
+        check_settings(arguments, &own, &invitation)?;
         blank::remove_data(config)?;
         prepare_data(arguments, config, &invitation)?;
         enrol(arguments, &own.config, sources, &invitation)?;
@@ -184,8 +184,9 @@ fn check_repetition(arguments: &Arguments, config: &Config) -> anyhow::Result<()
 fn check_settings(
     arguments: &Arguments,
     Loaded { config, origins }: &Loaded,
-    node: &str,
+    invitation: &Invitation,
 ) -> anyhow::Result<()> {
+    let node = invitation.node();
     for (key, is_wrong) in [("node", config.node != node), ("mesh.listen", config.mesh.listen.is_none())] {
         if let Some(origin) = origins.get(key).filter(|_| is_wrong) {
             bail!(UsageError(format!(
@@ -193,12 +194,16 @@ fn check_settings(
             )));
         }
     }
+
     let port = arguments.link_port(config);
-    address::link_settings(
-        node,
-        &address::endpoint(arguments.host.as_deref().unwrap_or("localhost"), port)?,
-        port,
-    )?;
+    let address = address::endpoint(arguments.host.as_deref().unwrap_or("localhost"), port)?;
+    ensure!(
+        arguments.host.is_none() || !address::is_same(&address, &invitation.address),
+        UsageError(format!(
+            "{address} is the address of the inviting node. Give --host the address of this machine"
+        ))
+    );
+    address::link_settings(node, &address, port)?;
     arguments.settings().map(drop)
 }
 
@@ -273,6 +278,7 @@ fn redeem(
         level: hongyan_core::replica::LEVEL,
         database: if config.managed { None } else { used_database(config)? },
         files: request::files(config)?,
+        time: Some(hongyan_hub::now()),
     };
     let node = invitation.node();
     note!("Joining as {node} through {}.", invitation.address);
@@ -311,6 +317,15 @@ fn enrol(
     let joining = config.data_directory().joining();
     let key = NodeKey::open(&joining, node)?;
     let admission = redeem(arguments, config, invitation, &key)?;
+    // This is right for nodes behind one NAT.
+    let mut others = admission.roster.members().filter(|(other, _)| *other != node);
+    if let Some((other, _)) = others.find(|(_, entry)| entry.address == admission.address) {
+        note!(
+            "Warning: {other} has the same address, {}. To change it, set mesh.advertise.",
+            admission.address
+        );
+    }
+
     let settings = settings(arguments, config, node, &admission)?;
     cluster::store(&joining, &settings, admission.is_local)?;
     config::load_with(sources, Stored::In(&joining))

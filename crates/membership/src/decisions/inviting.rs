@@ -2,6 +2,11 @@
 
 use anyhow::{bail, ensure};
 use hongyan_admin::Invite;
+use hongyan_core::{
+    access::MAX_ID_AHEAD,
+    model::{Clock, Timestamp},
+    replica::ClockStatus,
+};
 use hongyan_mesh::certs;
 use std::{collections::BTreeMap, time::Duration};
 
@@ -18,6 +23,33 @@ pub fn check_invite(invite: &Invite, is_ready: bool, is_running: bool) -> anyhow
     certs::check_name(node)?;
     ensure!(is_ready, "the node is not ready. See: hongyan status");
     ensure!(!is_running, "the cluster already has a node {node}. Give the new machine a new name");
+    Ok(())
+}
+
+/// Fails if the inviting node has future timestamps. A new node would not follow them, which suspends all others.
+pub fn check_timestamps(issuer: &str, clock: ClockStatus) -> anyhow::Result<()> {
+    ensure!(
+        !clock.has_jumped,
+        "the system clock of {issuer} has just jumped. Repeat the command in a moment"
+    );
+    ensure!(
+        clock.lead <= Clock::MAX_LEAD,
+        "the timestamps of {issuer} are {} s ahead of its clock, so it would serve nobody beside a new node. If its clock is behind, correct it. \
+         If it is right, wait until the time has caught up, or restore a backup from before the clock was ahead",
+        clock.lead.as_secs()
+    );
+    Ok(())
+}
+
+/// Fails if the clock of a new node shows a `time` with which it could not link.
+pub fn check_time(issuer: &str, now: Timestamp, time: Option<Timestamp>) -> anyhow::Result<()> {
+    let Some(time) = time else { return Ok(()) };
+    let side = if time > now { "ahead of" } else { "behind" };
+    ensure!(
+        time.abs_diff(now) <= MAX_ID_AHEAD,
+        "the clock of this machine is {} s {side} that of {issuer}. Correct the wrong one, and repeat the command: timedatectl set-ntp true",
+        time.abs_diff(now).as_secs()
+    );
     Ok(())
 }
 
