@@ -9,7 +9,6 @@ use super::{
 use crate::services::Services;
 use anyhow::anyhow;
 use hongyan_config::Config;
-use hongyan_edge::peers::PeerNode;
 use hongyan_hub::{
     DriverEnd, Hub,
     supervisor::{Failed, Supervisor},
@@ -127,8 +126,9 @@ impl Running {
             );
         }
 
-        let stays = |node: &PeerNode| edge.peers().report(node.id).is_some_and(|report| !report.draining);
-        if !edge.peers().nodes().iter().any(stays) {
+        // A node that has just linked has not reported yet.
+        let stays = |node| edge.peers().report(node).is_none_or(|report| !report.draining);
+        if !self.services.calls.linked().into_iter().any(stays) {
             // No other node could continue the streamed messages.
             hongyan_hub::streams::end_abandoned(&self.hub, true).await;
         }
@@ -149,6 +149,11 @@ impl Running {
         let Components { lifecycle, membership, incomplete, .. } = &self.components;
         if self.mesh.is_none() || membership.roster().removed.contains(&self.config.node) {
             return true;
+        }
+
+        // The only member has nobody to wait for.
+        if self.hub.status().await.is_some_and(|status| status.backlog.is_empty()) {
+            return false;
         }
 
         let log = async {

@@ -174,6 +174,24 @@ test('a stream survives the restart of all nodes, one after the other', async ()
   );
 });
 
+test('a stream survives a node that stops as soon as it has linked', async () => {
+  const stream = await open(east, 'bo7');
+  await stream.append(east, 1, 'one ');
+  await south.drain();
+  for (let round = 0; round < 2; round++) {
+    await west.drain();
+    await west.start();
+    await until(() => west.log.includes('link up'));
+  }
+  assert.equal((await stream.append(west, 2, 'two')).code, 200);
+
+  // The node that is away could have the missing piece.
+  assert.match((await stream.append(west, 4, 'four')).errorMessage, /Try again/);
+  await south.start();
+  await cluster.linked();
+  assert.match((await stream.append(west, 4, 'four')).errorMessage, /piece before seq is missing/);
+});
+
 describe('writers that stop', { concurrency: true }, () => {
   test('a stream ends with what it has if its node dies', async (t) => {
     const bo = await users.connect(west, 'bo3');

@@ -8,7 +8,7 @@ use hongyan_core::{
 };
 use hongyan_http_server::api::{
     call::{Outcome, call},
-    error::ApiError,
+    error::{ApiError, Code},
     parameter::{Number, Text},
     reply::Fields,
     sending::{
@@ -16,7 +16,7 @@ use hongyan_http_server::api::{
         message_parameters::{ConversationType, MessageUid},
     },
 };
-use hongyan_hub::streams;
+use hongyan_hub::{Hub, streams};
 use std::{sync::Arc, time::Duration};
 
 /// Longest piece, in characters. The whole text is limited by `limits.content`.
@@ -28,12 +28,20 @@ const PAUSE: Duration = Duration::from_millis(20);
 type Seq = Number<1, { u32::MAX as u64 - 1 }>;
 
 /// Repeats an attempt while an earlier piece is missing.
-async fn in_order<T, F: Future<Output = Result<T, Refused>>>(attempt: impl Fn() -> F) -> Result<T, ApiError> {
+async fn in_order<T, F: Future<Output = Result<T, Refused>>>(
+    hub: &Hub,
+    attempt: impl Fn() -> F,
+) -> Result<T, ApiError> {
     for _ in 0..WAITS {
         match attempt().await {
             Err(Refused::OutOfOrder) => tokio::time::sleep(PAUSE).await,
             result => return Ok(result?),
         }
+    }
+
+    if hub.unlinked().await.is_some_and(|nodes| !nodes.is_empty()) {
+        let text = "this node lacks the stream or an earlier piece, which a node that is not linked may have. Try again.";
+        return Err(ApiError::new(Code::Internal, text));
     }
     Err(ApiError::parameter(
         "messageUID",
@@ -57,7 +65,9 @@ impl Context {
     ) -> Result<(), ApiError> {
         let max_content = self.options.max_content.saturating_sub(streams::OVERHEAD);
         let piece = NewPiece { id, message, seq: seq as u32 + 1, text, whole: false, max_content };
-        in_order(|| self.hub.call(from.clone(), Request::Piece(Box::new(piece.clone())))).await.map(drop)
+        in_order(&self.hub, || self.hub.call(from.clone(), Request::Piece(Box::new(piece.clone()))))
+            .await
+            .map(drop)
     }
 }
 
@@ -160,7 +170,7 @@ impl Finish {
             if stream.as_ref().is_some_and(lacks_pieces) { Err(Refused::OutOfOrder) } else { Ok(stream) }
         };
         if let Some((from, message)) =
-            in_order(complete).await?.and_then(|stream| streams::message(&stream, false))
+            in_order(&context.hub, complete).await?.and_then(|stream| streams::message(&stream, false))
         {
             context.call(from, Request::Send(message)).await?;
         }
