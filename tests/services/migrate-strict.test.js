@@ -129,7 +129,10 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     };
     for (const [kind, [trial, final, cleared]] of Object.entries(TABLES)) {
       await run(kind, trial, [STRICT]);
-      await run(kind, final);
+      for (const options of [[], ['--verify']]) {
+        const kept = `an earlier import has set: ${cleared}. --strict removes that`;
+        assert.ok((await run(kind, final, options)).text.includes(kept), `${kind} ${options}`);
+      }
       const { text } = await run(kind, final, [STRICT, '--verify'], 1);
       assert.deepEqual(
         [...text.matchAll(/an earlier import has set: (.*)/g)].map(([, names]) => names),

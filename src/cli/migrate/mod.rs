@@ -74,6 +74,7 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
             (false, false) => Mode::Import,
         },
         is_complete: relations.is_some_and(|of| of.complete),
+        is_strict: input.strict,
         moves_tokens: matches!(command, Command::Users { move_tokens: true, .. }),
         ..Settings::default()
     };
@@ -93,7 +94,6 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
         limit: input.limit_rate,
         yields: !input.full_speed,
         trusts_ids: input.trust_ids,
-        is_strict: input.strict,
         allowed: &input.allow,
         is_confirmed: relations.is_some_and(|of| of.yes),
         is_json: input.json,

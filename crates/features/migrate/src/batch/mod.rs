@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
 
 /// The route on the admin address. The number changes with the encoding.
-pub const PATH: &str = "/migrate/4";
+pub const PATH: &str = "/migrate/5";
 /// Largest encoded batch, in bytes.
 pub const MAX_BYTES: usize = 16 << 20;
 
@@ -25,6 +25,8 @@ pub struct Settings {
     pub mode: Mode,
     /// Whether the table is declared complete.
     pub is_complete: bool,
+    /// Whether a doubt or a row that cannot be read keeps the whole table from being imported. An empty cell then removes a value.
+    pub is_strict: bool,
     /// Whether a token is taken from another user.
     pub moves_tokens: bool,
     /// Which linked files are copied.
@@ -50,7 +52,7 @@ pub enum Task {
     Begin,
     /// Tell which of these users are [absent](Answer::absent).
     LookUp(Vec<String>),
-    /// Handle rows. For each, the columns in which an empty cell or a missing key removes what an earlier import has set.
+    /// Handle rows. For each, the columns in which an empty cell or a missing key means that there is no value.
     Rows(Rows, Vec<Vec<String>>),
     /// List what only imports have made, after an [`Answer::next`]. The list of owners includes managers.
     List(What, Option<String>),

@@ -52,8 +52,6 @@ pub struct Import<'a> {
     pub yields: bool,
     /// Whether ids that look rounded are right.
     pub trusts_ids: bool,
-    /// Whether a doubt or a row that cannot be read keeps the whole table from being imported.
-    pub is_strict: bool,
     /// The doubts that cause only a warning in a strict import, see [`allowable_doubts`](crate::input::allowable_doubts).
     pub allowed: &'a [String],
     /// Whether it withdraws without asking.
@@ -171,12 +169,10 @@ impl Run<'_, '_> {
                     Entry::Row(row) => {
                         run.outcomes.show(&place, &row);
                         examination.add(&place, &row);
-                        if run.import.is_strict {
-                            run.stated.add(&row);
-                        }
+                        run.stated.add(&row);
                     }
                     Entry::Columns(names) => run.stated.add_columns(&place, names),
-                    Entry::Decided(outcome @ Outcome::Failed(_)) if run.import.is_strict => {
+                    Entry::Decided(outcome @ Outcome::Failed(_)) if run.import.settings.is_strict => {
                         is_refused = true;
                         run.outcomes.add(place, outcome)?;
                     }
@@ -202,7 +198,7 @@ impl Run<'_, '_> {
 
     /// Whether a doubt keeps the table from being imported. Without `--strict`: if such rows could give access to the wrong person.
     fn is_grave(&self, cause: Cause) -> bool {
-        let Import { is_strict, allowed, .. } = self.import;
+        let Import { settings: Settings { is_strict, .. }, allowed, .. } = self.import;
         let is_allowed = allowed.iter().any(|name| Some(name.as_str()) == cause.name());
         match cause {
             Cause::Deleted | Cause::NoSuchColumn | Cause::Rejected => true,

@@ -172,7 +172,7 @@ impl<'a> Outcomes<'a> {
     pub fn finish(self, halt: Option<Halt>) -> Ending {
         if let (count @ 1.., _) = self.remaining {
             self.terminal.say(format_args!(
-                "Rows that stay different: {count}. An import keeps what was changed here. --verify lists all"
+                "Rows that stay different: {count}. An import keeps what was changed here. --verify --strict lists all"
             ));
         }
         if let Some(file) = self.rejections.as_ref().filter(|file| file.count > 0) {

@@ -82,7 +82,7 @@ impl Run<'_, '_> {
                         self.outcomes.show(&place, &row);
                     }
                     let columns = self.stated.of(&place, &row);
-                    self.outcomes.remember(&row, &columns);
+                    self.outcomes.remember(&row, if self.import.settings.is_strict { &columns } else { &[] });
                     stated.push(columns);
                     rows.push(row);
                     places.push((place, None));

@@ -1,4 +1,4 @@
-//! Decides where an empty cell or a missing JSON key removes a value in a strict import.
+//! Decides where an empty cell or a missing JSON key means that there is no value. A strict import then removes the old one.
 //!
 //! A row *states* a column if its cell has the complete value. For example, an empty `name` then means that the user has no name.
 //! There are two exceptions: the file has no such column, or another row with the same id has a different, non-empty value in it.
@@ -16,7 +16,7 @@ use std::{
 /// What the examination of a table has found. It keeps only hashes, to save memory.
 #[derive(Default)]
 pub(super) struct Stated {
-    /// The columns of each file. Empty without `--strict`.
+    /// The columns of each file.
     columns: HashMap<Arc<str>, BTreeSet<&'static str>>,
     hasher: RandomState,
     /// The value of each column and subject. `None` if rows differ.

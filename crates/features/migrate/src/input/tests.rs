@@ -68,6 +68,8 @@ fn tables_give_the_same_users_however_they_were_saved() {
         "sep=;\n用户表;;\n\nName;USER_ID;\n张三;007;\n;;\nBo, 联通; bo ;".as_bytes(),
         "User ID,bio,name,token\n\"=\"\"007\"\"\",\"two\nlines\",张三,NULL\nUser ID,bio,name,token\nbo,,\"Bo, 联通\",\\N\n".as_bytes(),
         " userId | name\n--------+------\n ObjectId(007) | 张三\n bo | Bo, 联通\n(2 rows)\n".as_bytes(),
+        "userId,name\n------,----\n007,张三\nbo,\"Bo, 联通\"\n\n(2 rows affected)\n".as_bytes(),
+        "| userId | name |\n|:---|---:|\n| 007 | 张三 |\n| bo | Bo, 联通 |\n".as_bytes(),
         r#"{"userId":{"$oid":"007"},"name":"张三"}
            {"userId":"bo","name":"Bo, 联通"}"#.as_bytes(),
         "{\"userId\":\"007\",\"name\":\"张三\",\"token\":null}\n\n{\"user_id\":\"bo\",\"name\":\"Bo, 联通\",\"x\":[]}".as_bytes(),
@@ -75,6 +77,22 @@ fn tables_give_the_same_users_however_they_were_saved() {
         let expected = (vec![user("007", "张三"), user("bo", "Bo, 联通")], Vec::new());
         assert_eq!(read(bytes, table(&rows::USERS, options())), expected, "{}", String::from_utf8_lossy(bytes));
     }
+}
+
+#[test]
+fn options_name_a_column_without_a_name_by_its_number() {
+    let text = ",userId,name\n0,ann,Ann\n";
+    let strict = Options { is_strict: true, ..options() };
+    assert_failures(&read(text, table(&rows::USERS, strict.clone())).1, &[(2, "add --ignore 1")]);
+
+    let ignoring = Options { ignored: vec!["1".into()], ..strict.clone() };
+    assert_eq!(read(text, table(&rows::USERS, ignoring)), (vec![user("ann", "Ann")], Vec::new()));
+
+    let reading = Options { columns: vec![("userId".into(), "1".into())], ..strict };
+    assert_eq!(
+        read(",name\nann,Ann\n", table(&rows::USERS, reading)),
+        (vec![user("ann", "Ann")], Vec::new())
+    );
 }
 
 #[test]

@@ -1,6 +1,6 @@
-//! Finds *leftovers*: values that an earlier import has set, and that a row of a strict import no longer has.
+//! Finds *leftovers*: values that an earlier import has set, and that a row no longer has.
 //!
-//! The import removes them, and a verification lists them. A value that was changed here is no leftover.
+//! A strict import removes them, and a strict verification fails. Otherwise, they cause a warning. A value that was changed here is no leftover.
 
 use super::{
     Rules, Skipped, contacts,
@@ -20,6 +20,7 @@ use hongyan_core::{
     replica::Request,
     store::Result as StoreResult,
 };
+use std::collections::BTreeMap;
 
 /// Adds the leftovers of a row.
 pub(super) type Finder<T> = fn(&mut Search<'_>, &T) -> Result<(), Skipped>;
@@ -34,7 +35,15 @@ pub(super) struct Search<'a> {
     requests: Vec<(UserKey, Request)>,
 }
 
-/// Changes the `outcomes` of the rows that have leftovers. Returns the requests that remove them.
+/// What becomes of the leftovers of a batch.
+#[derive(Default)]
+pub(super) struct Settled {
+    pub removals: Vec<(UserKey, Request)>,
+    /// What stays, by the position of the row.
+    pub kept: BTreeMap<usize, String>,
+}
+
+/// Changes the `outcomes` of the rows that have leftovers.
 pub(super) fn settle<T: Row>(
     view: View<'_>,
     rules: &Rules,
@@ -42,9 +51,9 @@ pub(super) fn settle<T: Row>(
     stated: &[Vec<String>],
     find: Finder<T>,
     outcomes: &mut [Outcome],
-) -> StoreResult<Vec<(UserKey, Request)>> {
-    let mut requests = Vec::new();
-    for ((row, stated), outcome) in rows.iter().zip(stated).zip(outcomes) {
+) -> StoreResult<Settled> {
+    let mut settled = Settled::default();
+    for (at, ((row, stated), outcome)) in rows.iter().zip(stated).zip(outcomes).enumerate() {
         if stated.is_empty()
             || !matches!(outcome, Outcome::Imported | Outcome::Present | Outcome::Different(_))
         {
@@ -60,6 +69,13 @@ pub(super) fn settle<T: Row>(
         }
 
         let text = format!("the row lacks what an earlier import has set: {}", search.names.join(", "));
+        if !rules.settings.is_strict {
+            let described =
+                row.made().last().map(|subject| format!("{subject}: {text}. --strict removes that"));
+            settled.kept.extend(described.map(|text| (at, text)));
+            continue;
+        }
+
         *outcome = match (&*outcome, row.made().last()) {
             (Outcome::Different(known), _) => Outcome::Different(format!("{known}; {text}")),
             (_, Some(subject)) if rules.settings.mode == Mode::Verify => {
@@ -67,9 +83,9 @@ pub(super) fn settle<T: Row>(
             }
             _ => Outcome::Imported,
         };
-        requests.extend(search.requests);
+        settled.removals.extend(search.requests);
     }
-    Ok(requests)
+    Ok(settled)
 }
 
 impl Search<'_> {

@@ -144,7 +144,9 @@ impl Importer {
         let takes_away = settings.is_complete || settings.moves_tokens;
         let is_due = settings.mode == Mode::Import
             && (matches!(task, Task::Withdraw(_)) || settings.moves_tokens && matches!(task, Task::Rows(..)));
-        if takes_away && !self.is_linked_to_all().await || is_due && !self.hear_from_all().await {
+        if takes_away && self.hub.unlinked().await != Some(Vec::new())
+            || is_due && !self.hear_from_all().await
+        {
             let why = "--complete and --move-tokens need to know what was changed at all nodes, and one is not linked. See hongyan status";
             return Err(Error::Busy(why.into()));
         }
@@ -175,15 +177,7 @@ impl Importer {
         let (key, value) = Hint::Contacts.fact(&Audience::User(UserKey::of_cluster()));
         self.hub.set(vec![(key, Some(value))]).await.is_ok()
             && self.hub.settle().await.is_some()
-            && self.is_linked_to_all().await
-    }
-
-    async fn is_linked_to_all(&self) -> bool {
-        let linked = self.hub.linked().await.unwrap_or_default();
-        self.hub
-            .status()
-            .await
-            .is_some_and(|status| status.backlog.iter().all(|(node, _)| linked.contains(node)))
+            && self.hub.unlinked().await == Some(Vec::new())
     }
 
     fn rules(&self, settings: Settings) -> Arc<Rules> {
@@ -234,12 +228,12 @@ impl Importer {
         (planner, comparer, finder): Steps<T>,
     ) -> Result<Answer, Refused> {
         if rules.settings.mode == Mode::Verify {
-            let outcomes = self.hub.read(move |view| {
+            let answer = self.hub.read(move |view| {
                 let mut outcomes = compare::all(view, &rules, &rows, planner, comparer)?;
-                leftovers::settle(view, &rules, &rows, &stated, finder, &mut outcomes)?;
-                Ok(outcomes)
+                let kept = leftovers::settle(view, &rules, &rows, &stated, finder, &mut outcomes)?.kept;
+                Ok(Answer { outcomes, differences: kept.into_iter().collect(), ..Answer::default() })
             });
-            return Ok(Answer { outcomes: outcomes.await?, ..Answer::default() });
+            return Ok(answer.await?);
         }
         let (plan, rules, rows) =
             self.hub.read(move |view| Ok((planner(view, &rules, &rows)?, rules, rows))).await?;
@@ -251,10 +245,10 @@ impl Importer {
         }
 
         let found = self.hub.read(move |view| {
-            let removals = leftovers::settle(view, &rules, &rows, &stated, finder, &mut outcomes)?;
-            Ok((removals, outcomes, rules, rows))
+            let settled = leftovers::settle(view, &rules, &rows, &stated, finder, &mut outcomes)?;
+            Ok((settled, outcomes, rules, rows))
         });
-        let (removals, outcomes, rules, rows) = found.await?;
+        let (leftovers::Settled { removals, kept }, outcomes, rules, rows) = found.await?;
         if is_written {
             self.write(removals).await?;
         }
@@ -263,15 +257,15 @@ impl Importer {
             outcomes[*at] == Outcome::Present || is_written && outcomes[*at] == Outcome::Imported
         });
         let differences = self.hub.read(move |view| {
-            let mut differences = Vec::new();
+            let mut differences = kept;
             for at in doubtful {
                 if let Outcome::Missing(text) | Outcome::Different(text) =
                     plan::outcome(comparer(view, &rules, &rows[at]), Outcome::Present)?
                 {
-                    differences.push((at, text));
+                    differences.insert(at, text);
                 }
             }
-            Ok(differences)
+            Ok(differences.into_iter().collect())
         });
         Ok(Answer { outcomes, differences: differences.await?, ..Answer::default() })
     }

@@ -1,5 +1,6 @@
 //! Splits CSV into records. The library finds their ends.
 
+use super::SEPARATORS;
 use crate::input::lines::{Line, MAX_LINE};
 use csv_core::{ReadRecordResult, Reader, ReaderBuilder};
 
@@ -133,11 +134,14 @@ impl<I: Iterator<Item = Line>> Iterator for Records<I> {
     }
 }
 
-/// Whether a line is empty, or one of those that the clients of PostgreSQL and MySQL print around a table.
+/// Whether a line is empty, or one of those that the clients of databases print around a table.
 fn is_decoration(line: &str) -> bool {
-    let count =
-        [" rows)", " row)", " 行记录)"].into_iter().find_map(|end| line.strip_prefix('(')?.strip_suffix(end));
-    let is_rule = (line.starts_with("------") || line.contains("--+"))
-        && line.bytes().all(|byte| matches!(byte, b'-' | b'+'));
+    const COUNTED: [&str; 6] =
+        [" rows)", " row)", " rows affected)", " row affected)", " 行记录)", " 行受影响)"];
+    let count = COUNTED.into_iter().find_map(|end| line.strip_prefix('(')?.strip_suffix(end));
+
+    let has_stroke = ["---", "--+", "==="].into_iter().any(|stroke| line.contains(stroke));
+    let is_rule =
+        has_stroke && line.bytes().all(|byte| b"-=+: ".contains(&byte) || SEPARATORS.contains(&byte));
     line.is_empty() || is_rule || count.is_some_and(|count| count.parse::<u64>().is_ok())
 }

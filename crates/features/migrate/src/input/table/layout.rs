@@ -87,6 +87,8 @@ pub struct Layout {
     pub marks: Vec<(usize, Mark)>,
     /// The positions of the columns that nothing reads, and that the operator has not named.
     pub unread: Vec<usize>,
+    /// The same for columns without a name. Options name those by their number, from 1.
+    pub unnamed: Vec<usize>,
     /// The names in the options that it lacks.
     pub lacking: Vec<String>,
     /// A name that several columns have.
@@ -102,7 +104,10 @@ impl Layout {
         });
         let options = if is_of_rejected { &Options::default() } else { options };
         let mut this = Self { names, is_of_rejected, ..Self::default() };
-        let known: Vec<_> = this.names.iter().map(|name| letters(name)).collect();
+        let identify = |(name, number): (&String, usize)| {
+            if name.trim().is_empty() { number.to_string() } else { letters(name) }
+        };
+        let known: Vec<_> = this.names.iter().zip(1..).map(identify).collect();
         let is_ignored = |name: &String| options.ignored.iter().any(|ignored| letters(ignored) == *name);
         for column in columns {
             let position =
@@ -149,8 +154,10 @@ impl Layout {
             let is_read = filters().count() > 0
                 || options.deleted == Some(Deleted::Skip)
                     && this.marks.iter().any(|(of, mark)| *of == at && mark.can_delete(""));
-            if !is_read && !is_of_rejected && !this.names[at].trim().is_empty() {
-                this.unread.push(at);
+            if !is_read && !is_of_rejected {
+                let list =
+                    if this.names[at].trim().is_empty() { &mut this.unnamed } else { &mut this.unread };
+                list.push(at);
             }
         }
         this

@@ -125,7 +125,7 @@ impl Reader<'_> {
     fn add_columns(&mut self, layout: &Layout) -> Result<(), Stopped> {
         self.unread.add_columns(layout, self.columns);
         // A file of rejected rows also has the columns that its table lacked.
-        if !self.options.is_strict || layout.is_of_rejected {
+        if layout.is_of_rejected {
             return Ok(());
         }
         let found = self.columns.iter().zip(&layout.positions).filter(|(_, at)| at.is_some());
@@ -324,9 +324,12 @@ impl Reader<'_> {
                 &format!("the row has {} cells, but the header has {}", cells.len(), layout.names.len()),
             );
         }
-        let is_unnamed = |(name, cell): (&String, &String)| name.trim().is_empty() && !cell.trim().is_empty();
-        if self.options.is_strict && layout.names.iter().zip(cells).any(is_unnamed) {
-            return self.refuse(line, "the row has a value in a column without a name");
+        if self.options.is_strict
+            && let Some(at) = layout.unnamed.iter().find(|at| !cells[**at].trim().is_empty())
+        {
+            let number = at + 1;
+            let advice = format!("If it does not matter, add --ignore {number}");
+            return self.refuse(line, &format!("the row has a value in a column without a name. {advice}"));
         }
         if let Some(at) = cells.iter().position(|cell| cell.contains('\n')).filter(|_| !layout.is_of_rejected)
         {
