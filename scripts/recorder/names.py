@@ -12,7 +12,7 @@ ADMIN_ROUTES = ["/healthz", "/readyz", "/metrics", "/status", "/backup", "/drain
 
 
 def commands(node, command=()):
-    help = node.run(*command, "--help")
+    help = node.run("help", *command)
     yield {"command": command, "flags": sorted(set(re.findall(r"^ {2,6}(?:-\w, )?(--[\w-]+)", help, re.MULTILINE)))}
     listed = help.partition("Commands:\n")[2].partition("\n\n")[0]
     for name in re.findall(r"^  (\S+)", listed, re.MULTILINE):

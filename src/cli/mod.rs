@@ -15,6 +15,7 @@ mod drain;
 mod forget;
 mod group;
 mod health;
+mod help;
 mod import;
 mod installation;
 mod invite;
@@ -42,7 +43,7 @@ mod webhooks;
 mod why;
 
 use anyhow::{bail, ensure};
-use clap::{Args, CommandFactory as _, Parser, Subcommand};
+use clap::{Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 use hongyan_config::{self as config, Loaded, Problems, Setting, Sources, apps_file::AppsFileError};
 use hongyan_http_client::local as http;
 use hongyan_support::{UsageError, files, note, output, subprocess};
@@ -81,14 +82,14 @@ enum Command {
     /// Add nodes to the cluster, and remove them
     #[command(subcommand)]
     Node(node::Command),
-    /// Create the certificates that nodes use to authenticate each other
+    /// Create certificates for links by hand, for example for Kubernetes. Otherwise, use `node invite`
     #[command(subcommand)]
     Certs(certs::Command),
     /// Check that a node can start with this configuration, and print all non-default settings
     Check,
-    /// Check whether the local node is healthy
+    /// Check whether the local node is alive, for the probe of a container
     Health,
-    /// Show the status of the local node and its cluster
+    /// Show the nodes of the cluster, and their problems
     Status(status::Arguments),
     /// Explain what has happened to a message or a user
     Why(why::Arguments),
@@ -104,7 +105,7 @@ enum Command {
     Purge,
     /// Drain the local node: move its users to other nodes, then shut down
     Drain(drain::Arguments),
-    /// Stop waiting for a lost or drained node. Unlike with `node remove`, it can return
+    /// Stop waiting for a node, but let it return. To shut it out, use `node remove`
     Forget(forget::Arguments),
     /// Show the webhooks of the local node, and send failed events again
     Webhooks(webhooks::Arguments),
@@ -122,7 +123,7 @@ enum Command {
     /// Import the users, groups and messages of RongCloud into the running local node
     #[command(subcommand)]
     Migrate(migrate::Command),
-    /// Repair a damaged store by dropping unreadable records. Stop the node first
+    /// Repair a damaged store, or replace it with a copy from other nodes
     Repair(repair::Arguments),
     /// Continue the cluster with the data of this node, if no node with complete data can start any more
     Rescue(rescue::Arguments),
@@ -196,7 +197,10 @@ impl Settings {
 /// Runs the program.
 #[must_use]
 pub fn main() -> ExitCode {
-    let arguments = match Arguments::try_parse() {
+    let lists_all = std::env::args_os().nth(1).is_some_and(|word| word == "help");
+    let program = if lists_all { Arguments::command() } else { help::by_task(Arguments::command()) };
+    let arguments = match program.try_get_matches().and_then(|matches| Arguments::from_arg_matches(&matches))
+    {
         Ok(arguments) => arguments,
         Err(e) => {
             // clap returns --help and --version as errors, but prints them to standard output.
@@ -229,7 +233,7 @@ fn run(Arguments { settings, command }: Arguments) -> anyhow::Result<()> {
 
     let command = match command {
         None if installation::is_control() => {
-            return Ok(Arguments::command().name(installation::CONTROL).print_help()?);
+            return Ok(help::by_task(Arguments::command()).name(installation::CONTROL).print_help()?);
         }
         None => Command::Serve(serve::Arguments::default()),
         Some(command) => command,

@@ -9,15 +9,22 @@ use hongyan_config::Config;
 use hongyan_store::{Finding, Options};
 use hongyan_support::disk;
 use hongyan_upkeep as upkeep;
-use std::{path::Path, sync::Arc};
+use std::sync::Arc;
 
 const ACCEPTED: &str = "the loss is no longer reported";
+const NEXT_STEPS: &str = "
+The node can start again, but the dropped data is missing. It can include bans, sign-outs, recalls and erasures: repeat those of that time.
+If this is your only node, start it, and ignore the rest.
+
+In a cluster, other nodes may still have the data. To get it back, run `hongyan repair --refill` and start this node.
+`hongyan status` reports the loss until then. If no node has the data, run: hongyan repair --accept-loss";
 const REFILL: &str = "The node restarts and copies all data again as soon as a verified peer has all of its data. See: hongyan status";
 
 /// Options of `hongyan repair`.
 #[derive(Debug, Args)]
+#[command(after_help = "Without an option, it drops the unreadable records. Stop the node first.")]
 pub(super) struct Arguments {
-    /// Only list damaged files, without changing them. The exit code is 1 if there are any
+    /// Only list the damaged files of a stopped node, as `hongyan verify` does
     #[arg(long)]
     pub dry_run: bool,
     /// Accept the data loss of an earlier repair, or a lost apps.toml or store, so that status no longer reports it. Works while the node runs
@@ -98,7 +105,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
             upkeep::request_refill(config)?;
             output::advice(&format!("\n{REFILL}\nStart the node now."))?;
         } else if has_dropped {
-            output::advice(&next_steps(&store))?;
+            output::advice(NEXT_STEPS)?;
         }
         return Ok(());
     }
@@ -139,23 +146,4 @@ fn accept_clock(config: &Config) -> anyhow::Result<()> {
         ),
     };
     Ok(output::advice(&text)?)
-}
-
-/// How to get the dropped data back from other nodes.
-///
-/// A repaired node might not request dropped items again, because its version vector still covers them. A node without data
-/// requests all items. `apps.toml` is not part of the store, so only the store's directory must be deleted.
-fn next_steps(store: &Path) -> String {
-    format!(
-        "
-The node can start again, but the dropped data is missing. It can include bans, sign-outs, recalls and erasures: repeat those of that time.
-If this is your only node, start it, and ignore the rest.
-
-In a cluster, other nodes may still have the data. To get it back, run `hongyan repair --refill` and start this node. Or by hand:
-  1. Start this node and wait until `hongyan status` shows that other nodes have all of its data.
-  2. Stop this node and delete {}
-  3. Start this node again. It copies all data from the other nodes.
-`hongyan status` reports the loss until then. If no node has the data, run: hongyan repair --accept-loss",
-        store.display()
-    )
 }

@@ -35,8 +35,7 @@ pub(super) const FIRST_APP: &str = "Created at the first start";
 /// Options of `hongyan serve`.
 #[derive(Debug, Default, Args)]
 pub(super) struct Arguments {
-    /// Start with the data of this node even if it may be incomplete. The other nodes copy it. Only use this if no node with
-    /// complete data can start any more
+    /// The same as `hongyan rescue --yes` before this start
     #[arg(long)]
     authoritative: bool,
     /// For development: serve the page, the console and the SDK from this checkout of Hongyan, so that edits need no compilation

@@ -175,7 +175,7 @@ fn heading(status: &Status) -> String {
 
 /// The rows of the table. The local node comes first.
 fn rows(status: &Status) -> Vec<[String; COLUMNS]> {
-    let local = [&status.node, &status.region, &status.version, own_state(status), "local"];
+    let local = [&status.node, &status.region, &status.version, own_state(status), "self"];
     let local = row(local, Some(&status.summary), status);
     let peer_row = |peer: &Peer| {
         let state = match (&peer.summary, peer.member) {
@@ -290,7 +290,7 @@ mod tests {
 eu-1, region eu: ready, up 1 h 6 min, 1 of 2 links up
 
 NODE  REGION  VERSION  STATE  LINK       ONLINE  SESSIONS  ITEMS    LAG
-eu-1  eu      0.1.0    ready  local           5        12  12000      2
+eu-1  eu      0.1.0    ready  self            5        12  12000      2
 ap-1  ap      –        down   refused         –         –      –      –
 us-1  us      0.1.0    ready  up, 40 ms       3         4    900  8192+
 
@@ -301,7 +301,7 @@ Some data of eu-1 is on no other node yet. Do not delete it.
 ap-1 lacks 1 item, the oldest for 1 min 5 s.
 us-1 lacks more than 8192 items, the oldest for 17 s.
 Feature level 0. It cannot rise while these nodes run an older version or are not linked: ap-1.
-If a node is gone for good, remove it: hongyan forget ap-1
+If a node is gone for good, remove it: hongyan node remove ap-1
 
 ! link to ap-1 refused: the clock of ap-1 is 3600 s ahead";
         assert_eq!(table(&status()), expected);

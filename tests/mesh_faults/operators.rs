@@ -51,7 +51,7 @@ fn a_link_loses_packets_and_then_its_node_is_cut_off_forgotten_and_returns() {
         let (healthy, table) = a.run(&["status"]);
         assert!(!healthy && table.contains("\nc lacks 1 item, the oldest for "), "{table}");
         assert!(
-            !table.contains("Other nodes have all data") && table.contains("hongyan forget c"),
+            !table.contains("Other nodes have all data") && table.contains("hongyan node remove c"),
             "{table}"
         );
         common::until("the metrics show it", async || {

@@ -120,7 +120,7 @@ pub fn claim(config: &Config, store: &dyn Store) -> anyhow::Result<()> {
         origin.check(config)?;
         ensure!(
             origin.imports.is_empty(),
-            "hongyan import has not finished. Run it again. If the old store is lost, start the node once with: hongyan serve --authoritative"
+            "hongyan import has not finished. Run it again. If the old store is lost, run: hongyan rescue"
         );
     }
 

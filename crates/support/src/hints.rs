@@ -6,8 +6,6 @@ use std::{borrow::Cow, io, sync::OnceLock};
 
 const PLAIN: &str = "hongyan ";
 const SERVICE: &str = "sudo hongyanctl ";
-/// The service cannot be started with a flag.
-const RESCUE: (&str, &str) = ("hongyan serve --authoritative", "hongyan rescue");
 
 /// The installation of a service.
 #[derive(Debug)]
@@ -37,12 +35,11 @@ pub fn adapt(message: &str) -> Cow<'_, str> {
 
 impl Service {
     fn adapt(&self, message: &str) -> String {
-        let message = message.replace(RESCUE.0, RESCUE.1);
         let is_command = |rest: &str| {
             let word = rest.split(|c: char| !c.is_ascii_alphabetic()).next();
             self.commands.iter().any(|command| Some(command.as_str()) == word)
         };
-        let message = replace_words(&message, PLAIN, SERVICE, is_command);
+        let message = replace_words(message, PLAIN, SERVICE, is_command);
         replace_words(&message, "docs/", &format!("{}docs/", self.manual), |_| true)
     }
 }
@@ -100,7 +97,7 @@ mod tests {
                 "`hongyan node join` or hongyan status.",
                 "`sudo hongyanctl node join` or sudo hongyanctl status.",
             ),
-            ("use: hongyan serve --authoritative", "use: sudo hongyanctl rescue"),
+            ("use: hongyan rescue", "use: sudo hongyanctl rescue"),
             ("see docs/damage.md", "see /doc/docs/damage.md"),
         ] {
             assert_eq!(service.adapt(message), expected);

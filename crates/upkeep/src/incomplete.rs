@@ -152,7 +152,7 @@ pub fn problem(node: &str) -> String {
 pub fn held(node: &str, peer: &str) -> String {
     format!(
         "{node} sends {peer} no data, because {peer} is behind and would copy the gap of the repair. It has to catch up from \
-         the other nodes first. Start those that are away, or run for a lost one: hongyan forget NODE. If \
+         the other nodes first. Start those that are away, or run for a lost one: hongyan node remove NODE. If \
          all of them are repaired too, run on one: hongyan repair --accept-loss"
     )
 }

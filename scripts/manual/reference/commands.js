@@ -44,7 +44,7 @@ function argumentTable(entries) {
 export function commandsReference(program) {
   /** @param {string[]} words */
   const helpOf = (words) =>
-    parseHelp(execFileSync(program, [...words, '--help'], { argv0: 'hongyan', env: {}, encoding: 'utf8' }));
+    parseHelp(execFileSync(program, ['help', ...words], { argv0: 'hongyan', env: {}, encoding: 'utf8' }));
 
   /** The paragraphs for a command and its subcommands. @param {string[]} words @returns {string[]} */
   const describe = (words) => {

@@ -62,8 +62,8 @@ pub(super) fn start_problem(status: &Status) -> Option<String> {
         "may lack data. It serves users when linked to a node with complete data"
     };
     Some(format!(
-        "{} {waits}. If no node has complete data any more, start the node with the most recent data with: \
-         hongyan serve --authoritative",
+        "{} {waits}. If no node has complete data any more, run on the node with the most recent data: \
+         hongyan rescue",
         status.node
     ))
 }

@@ -143,7 +143,7 @@ fn a_starting_node_reports_what_it_waits_for() {
         status.problems[0].contains("may lack data. It serves users when linked to a node"),
         "{status:?}"
     );
-    assert!(status.problems[0].ends_with("hongyan serve --authoritative"), "{status:?}");
+    assert!(status.problems[0].ends_with("hongyan rescue"), "{status:?}");
     status.summary.items = 0;
     assert!(start_problem(&status).unwrap().contains("all nodes in mesh.seeds"));
     status.nodes[0].summary.as_mut().unwrap().state = State::Ready;

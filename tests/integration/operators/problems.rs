@@ -126,8 +126,7 @@ fn both_nodes_report_certificates_of_different_authorities() {
     assert!(output.out.contains("Some data of b is on no other node yet."), "{output:?}");
     assert_eq!(output.code, 1);
     // Without a link, a new node cannot start.
-    let status =
-        b.wait_for_problem("start the node with the most recent data with: hongyan serve --authoritative");
+    let status = b.wait_for_problem("run on the node with the most recent data: hongyan rescue");
     assert_eq!(status["state"], "starting");
     let c = Node::start(directory.path(), "c", Some(a.mesh), &["serve", "--authoritative"]);
     assert_eq!(self::status(c.admin).1["state"], "ready");

@@ -76,7 +76,7 @@ function literals(pattern, ...paths) {
 }
 
 async function commands(...words) {
-  const { stdout } = await promisify(execFile)(binary, [...words, '--help']);
+  const { stdout } = await promisify(execFile)(binary, ['help', ...words]);
   const section = stdout.match(/^Commands:\n(.*?)\n\n/ms)?.[1];
   if (!section) return [words.join(' ')];
   const names = section.match(/(?<=^ {2})[\w-]+/gm).filter((name) => name !== 'help');

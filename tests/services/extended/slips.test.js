@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { chownSync, mkdirSync, rmSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { needs } from '../../support/needs.js';
+import { freePort } from '../../support/ports.js';
 import { exits, healthy, invite, join, joined, machine, reports, serve, single } from '../support/joining.js';
 import { texts } from '../support/members.js';
 
@@ -27,6 +28,38 @@ describe('slips', { concurrency: 3 }, () => {
     assert.doesNotMatch(await unused.succeeds('app', 'list'), /first start/);
   });
 
+  test('a join with the address of the inviting node is refused, and can be corrected', async (t) => {
+    const [eu, us] = await Promise.all([single(t), machine(t)]);
+    const invitation = await invite(eu, 'us-1');
+    for (const host of ['127.0.0.1', 'localhost']) {
+      const mistaken = us.feed(invitation, 'node', 'join', '--host', host, '--port', eu.link.at(-1));
+      await exits(mistaken, 2, /is the address of the inviting node. Give --host/);
+    }
+    await exits(join(us, invitation), 0, /has joined/);
+  });
+
+  test('a node whose invitation was never used stops without waiting', async (t) => {
+    const eu = await single(t);
+    await invite(eu, 'us-1');
+    await (await eu.backend.connect('ann')).upload(new Blob(['only here']), { name: 'a.txt' });
+    await eu.backend.close();
+    await eu.stop();
+    assert.match(eu.log, /draining/);
+    assert.doesNotMatch(eu.log, /timed out|only on this node/);
+  });
+
+  test('a node that has moved links again, and invites to its new address', async (t) => {
+    const eu = await single(t);
+    const [us, ap] = await Promise.all([joined(t, eu, 'us-1'), machine(t)]);
+    await eu.stop();
+    const address = `127.0.0.1:${await freePort()}`;
+    eu.configure(`mesh.listen = "${address}"\nmesh.advertise = "${address}"`, undefined);
+    eu.link = [];
+    await healthy(await serve(eu), us);
+
+    await exits(join(ap, await invite(eu, 'ap-1')), 0, new RegExp(`through ${address}`));
+  });
+
   test('a finished join can be repeated while the other nodes are down', async (t) => {
     const [eu, us] = await Promise.all([single(t), machine(t)]);
     const invitation = await invite(eu, 'us-1');
@@ -42,7 +75,7 @@ describe('slips', { concurrency: 3 }, () => {
     await us.kill();
     rmSync(us.path('data/db'), { recursive: true });
     await us.start();
-    await reports(us, /serve --authoritative/);
+    await reports(us, /hongyan rescue/);
     assert.doesNotMatch(us.output, /this node is starting/, 'its background work waits without warnings');
     await exits(us.run('why', '01KBK3YZP8W2Q5T7M9RXA4C6EH'), 1, /this node is starting/);
 

@@ -6,7 +6,7 @@ use hongyan_config::Config;
 /// The values of the note that a store has for a cluster: whether that cluster uses it, or it was used outside since.
 pub const INSIDE: u64 = 0;
 pub const OUTSIDE: u64 = 1;
-const LAST_NODE: &str = "If no other node is left, use: hongyan serve --authoritative";
+const LAST_NODE: &str = "If no other node is left, run: hongyan rescue";
 
 /// What a store says about its origin.
 #[derive(Clone, Copy)]
@@ -51,7 +51,7 @@ impl Evidence {
             }
             if is_repaired && self.note.is_none() {
                 bail!(
-                    "the store has other data than this node's cluster, or a repair has dropped the id of the cluster. If it is this node's own store, start the node once with: hongyan serve --authoritative"
+                    "the store has other data than this node's cluster, or a repair has dropped the id of the cluster. If it is this node's own store, run: hongyan rescue"
                 );
             }
         }
