@@ -1,5 +1,5 @@
 # Alerting rules for Prometheus. The job in scrape_configs has to be named hongyan.
-# docs/operations.md explains what to do about each alert.
+# docs/monitoring.md explains what to do about each alert.
 groups:
   - name: hongyan
     rules:

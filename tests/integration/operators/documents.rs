@@ -24,7 +24,7 @@ async fn rules_dashboard_and_runbook_use_existing_metrics() {
     let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split(' ').next());
     let known: BTreeSet<_> = types.collect();
     let mut used = 0;
-    for file in ["config/prometheus-rules.yml", "config/grafana-dashboard.json", "docs/operations.md"] {
+    for file in ["config/prometheus-rules.yml", "config/grafana-dashboard.json", "docs/operations.md", "docs/monitoring.md", "docs/links.md"] {
         let content = read(file);
         for name in words(&content, "hongyan_").into_iter().chain(words(&content, "process_")) {
             let base = ["_bucket", "_sum", "_count"].iter().find_map(|end| name.strip_suffix(end));
@@ -39,7 +39,7 @@ async fn rules_dashboard_and_runbook_use_existing_metrics() {
 
 #[test]
 fn the_runbook_explains_all_alerts() {
-    let (rules, runbook) = (read("config/prometheus-rules.yml"), read("docs/operations.md"));
+    let (rules, runbook) = (read("config/prometheus-rules.yml"), read("docs/monitoring.md"));
     let alerts: BTreeSet<_> =
         rules.lines().filter_map(|line| line.trim().strip_prefix("- alert: ")).collect();
     assert!(alerts.len() > 5);
@@ -70,7 +70,7 @@ fn commands(runbook: &str) -> Vec<Vec<&str>> {
 
 #[test]
 fn the_commands_of_the_runbook_exist() {
-    let runbook = read("docs/operations.md") + &read("docs/upgrade.md");
+    let runbook = ["operations", "monitoring", "database", "tarball", "upgrade"].map(|page| read(&format!("docs/{page}.md"))).concat();
     let commands = commands(&runbook);
     assert!(commands.len() > 10, "{commands:?}");
     for arguments in commands {

@@ -15,7 +15,7 @@ pub static KEYS: &[Key] = &[
     key("listen", Kind::Address,
         "Address for clients and back ends. With port 0, the system selects a free port"),
     key("admin_listen", Kind::AddressOrOff,
-        "Address for [health checks, metrics, commands and the console](operations.md#the-admin-address). \
+        "Address for [health checks, metrics, commands and the console](monitoring.md#the-admin-address). \
          Some of its routes need no token, so do not make it public. On a loopback address, it only \
          answers requests to `localhost` and IP addresses of this machine"),
     key("admin_require_token", Kind::Bool,
