@@ -78,10 +78,4 @@ impl FilesConfig {
     pub fn bucket_for_clients(&self) -> &str {
         if self.s3_public_url.is_empty() { &self.s3_url } else { &self.s3_public_url }
     }
-
-    /// The origin of [`Self::bucket_for_clients`], for the security policy of a page.
-    #[must_use]
-    pub fn bucket_origin(&self) -> Option<String> {
-        url::Url::parse(self.bucket_for_clients()).ok().map(|url| url.origin().ascii_serialization())
-    }
 }

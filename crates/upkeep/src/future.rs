@@ -15,9 +15,11 @@ use hongyan_core::{
 };
 use hongyan_hub::{Hub, leaps::RENEWAL};
 use std::time::Duration;
+use tracing::warn;
 
+const LOG: &str = "hongyan_hub::clock";
 /// How far the clock may be behind the newest stored data.
-pub const MAX_LAG: Duration = Duration::from_secs(60);
+const MAX_LAG: Duration = Duration::from_secs(60);
 const INTERVAL: Duration = Duration::from_secs(1);
 
 /// Fails if the clock is behind the newest stored data, unless that is accepted. Blocks.
@@ -67,8 +69,8 @@ pub async fn remember(hub: &Hub) -> Result<ClockStatus> {
     let now = hub.now();
     let write = hub.read(move |View { store, .. }| {
         accept(store, now)?;
-        // Each comparison of the clocks has a slightly different result.
-        if clock.followed.abs_diff(followed(store)?) > Clock::MAX_SKEW {
+        // The value grows with every item, and is a little more than `MAX_SKEW` ahead of them.
+        if !clock.has_jumped && clock.followed.abs_diff(followed(store)?) > Clock::MAX_SKEW {
             store.clean(&[Change::Note(Note::followed(), Some(clock.followed.0))])?;
         }
         Ok(clock)
@@ -81,11 +83,17 @@ pub async fn run(hub: Hub, restart: impl Fn()) {
     let job = hub.jobs().register("watch_clock");
     let mut plausible = Timestamp::ZERO;
     let mut has_leapt = false;
+    let mut had_jumped = false;
     loop {
         let run = job.due(INTERVAL).await;
         let clock = remember(&hub).await;
-        if clock.as_ref().is_ok_and(|clock| clock.needs_restart) {
-            tracing::warn!("the system clock was set back. The node starts again");
+        let ClockStatus { has_jumped, needs_restart, .. } = clock.as_ref().copied().unwrap_or_default();
+        if has_jumped && !had_jumped {
+            warn!(target: LOG, "the system clock has jumped. Changes fail as busy for 10 s");
+        }
+        had_jumped = has_jumped;
+        if needs_restart {
+            warn!(target: LOG, "the system clock was set back. The node starts again");
             restart();
         }
 

@@ -55,7 +55,6 @@ fn purge_store(
     pace: &Pace,
 ) -> StoreResult<()> {
     let store = &*storage.store();
-    store.write_checkpoint(now)?;
     if let Some(expired) = expired {
         while expired.delete(store, BATCH)? {}
     }
@@ -203,7 +202,10 @@ impl Purge {
         let expired = expired.filter(|_| leap.is_none());
         // The store makes its own pauses.
         let (pace, _stop) = Pace::guarded(0);
+        // The times of checkpoints never fall, so one from a wrong clock would hold up retention.
+        let checkpoint = if hub.check_clock(now).is_ok() { now } else { Timestamp::ZERO };
         blocking(&self.storage, move |storage| {
+            storage.store().write_checkpoint(checkpoint)?;
             anyhow::Ok(purge_store(&storage, now, expired, everywhere.as_ref(), &pace)?)
         })
         .await?;

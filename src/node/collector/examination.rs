@@ -6,12 +6,12 @@ use super::{
 };
 use crate::node::status::{State, Status};
 use hongyan_core::{
-    replica::{ClockStatus, Suspension},
+    replica::Suspension,
     rights::{self, Policy},
 };
 use hongyan_hub::problems::{Kind, Problem};
 use hongyan_push::PushStatus;
-use hongyan_upkeep::{future, incomplete};
+use hongyan_upkeep::incomplete;
 use std::time::Instant;
 
 impl Collector {
@@ -33,8 +33,8 @@ impl Collector {
         found.extend(Kind::AppsDiffer.each(self.apps.problems(&self.node, |node| seen.names.get(node))));
         found.extend(Kind::PolicyIgnored.each(self.ignored_policies(status)));
         found.extend(Kind::Task.each(self.services.failures.problems(&self.node)));
-        found.extend(self.suspension_problem());
-        found.extend(Kind::Clock.each(self.clock_problem(seen.hub.clock)));
+        let clock = seen.hub.clock.problem(&self.node).map(|text| Problem::new(Kind::Clock, text));
+        found.extend(self.suspension_problem().or(clock));
         found.extend(
             Kind::Clock
                 .each(self.clocks.iter().flat_map(|clocks| clocks.problems(|node| seen.names.get(node)))),
@@ -61,28 +61,6 @@ impl Collector {
             Suspension::WrongClock | Suspension::FutureTimestamps => Kind::Clock,
         };
         Some(Problem::new(kind, format!("{} serves nobody, because {why}. {}", self.node, why.remedy())))
-    }
-
-    /// What is wrong with the clocks of this node, besides a suspension.
-    fn clock_problem(&self, clock: ClockStatus) -> Option<String> {
-        let node = &self.node;
-        if clock.has_jumped {
-            return Some(format!("the system clock of {node} has jumped, so it refuses changes for 10 s"));
-        }
-
-        if self.hub.suspension() == Some(Suspension::FutureTimestamps) {
-            return clock.has_future_numbers.then(|| format!(
-                "{node} has started with a clock that was more than a day ahead, so the other nodes refuse its data, and a refill cannot begin. \
-                 If another node serves, stop this one, move db out of its data directory, and start it. \
-                 What it has accepted with the wrong clock is then only in the old store"
-            ));
-        }
-
-        (clock.lead > future::MAX_LAG).then(|| format!(
-            "the timestamps of {node} are {} s ahead of its clock, so new messages have wrong times. If the clock is behind, correct it. \
-             If it is right, wait until the time has caught up, or restore a backup from before the clock was ahead",
-            clock.lead.as_secs()
-        ))
     }
 
     fn job_problems(&self, status: &Status) -> Vec<Problem> {

@@ -38,20 +38,26 @@ async function withClub(context) {
 
 describe('a clock that jumps', { concurrency: true }, () => {
   test('after a sleep of 20 days, a message waits and gets the present time', WITH_CLOCK, async (t) => {
-    const one = await single(t);
-    const setAhead = await bootAhead(one, 0);
-    await serves(one);
+    const awake = await single(t);
+    const one = await joined(t, awake, 'us-1');
+    const clocks = [await bootAhead(awake, 0), await bootAhead(one, 0)];
+    await healthy(awake, one);
     const ann = await one.backend.connect('ann');
 
-    setAhead(20 * DAY);
-    await reports(one, /system clock of local has jumped/);
+    // The other node has the later time first.
+    clocks[0](20 * DAY);
+    await reports(awake, /has jumped/);
+    await until(async () => !/has jumped/.test((await awake.status()).problems));
+    clocks[1](20 * DAY);
+    await reports(one, /system clock of us-1 has jumped/);
+    await awake.backend.send('cy', 'ann', 'wake up');
     const refusal = await one.backend.try('group/create', { userId: 'bo', groupId: 'club', groupName: 'Club' });
     assert.match(refusal.errorMessage, /busy/);
 
     await ann.send(text(1, 'bo', 'good morning'));
     const [message] = (await ann.history(1, 'bo')).messages;
     assert.ok(message.at / 1e6 > Date.now() / 1e3 + 19 * DAY, `${message.at}`);
-    await healthy(one);
+    assert.doesNotMatch(one.log, /suspended/);
   });
 
   test('a single node that has stored nothing with a wrong clock restarts, and is healthy', WITH_CLOCK, async (t) => {

@@ -95,6 +95,8 @@ impl fmt::Display for Timestamp {
 #[derive(Clone, Debug, Default)]
 pub struct Clock {
     last: Timestamp,
+    /// If it has begun with future timestamps: up to where it follows those of other nodes. They cannot move this limit.
+    set_back_limit: Timestamp,
 }
 
 impl Clock {
@@ -106,20 +108,17 @@ impl Clock {
     /// How far the timestamps of nodes may differ after all their wall clocks were set back. NTP does not set them at the same moment.
     const SET_BACK_SKEW: Duration = Duration::from_secs(600);
 
-    /// A clock whose timestamps are later than `last`.
+    /// A clock that continues after `last`, at the wall time `now`.
     #[must_use]
-    pub const fn after(last: Timestamp) -> Self {
-        Self { last }
+    pub fn after(last: Timestamp, now: Timestamp) -> Self {
+        let was_set_back = last.since(now) > Self::MAX_LEAD;
+        Self { last, set_back_limit: if was_set_back { last.plus(Self::SET_BACK_SKEW) } else { Timestamp::ZERO } }
     }
 
-    /// The latest timestamp that a clock follows at the wall time `now`, if its own latest one is `last`.
+    /// The latest timestamp that it follows at the wall time `now`.
     #[must_use]
-    pub fn horizon(now: Timestamp, last: Timestamp) -> Timestamp {
-        if last.since(now) > Self::MAX_LEAD {
-            last.plus(Self::SET_BACK_SKEW)
-        } else {
-            now.plus(Self::MAX_SKEW)
-        }
+    pub fn horizon(&self, now: Timestamp) -> Timestamp {
+        now.plus(Self::MAX_SKEW).max(self.set_back_limit)
     }
 
     /// The latest timestamp that it has given or accepted.
@@ -169,11 +168,11 @@ mod tests {
     #[test]
     fn clocks_that_were_set_back_still_follow_each_other() {
         let second = |count: u64| Timestamp::from_millis(count * 1_000);
-        let mut clock = Clock::after(second(9_000));
-        let horizon = Clock::horizon(second(100), clock.last());
+        let mut clock = Clock::after(second(9_000), second(100));
+        let mut observe = |seen| clock.observe(clock.horizon(second(100)), seen);
 
-        assert!(clock.observe(horizon, second(9_600)));
-        assert!(!clock.observe(horizon, second(9_601)));
+        assert!(observe(second(9_600)));
+        assert!(!observe(second(9_601)), "the limit does not move with it");
         assert_eq!(clock.tick(second(100)), second(9_600).next());
     }
 
@@ -181,7 +180,7 @@ mod tests {
     fn a_wrong_clock_elsewhere_does_not_move_this_one() {
         let mut clock = Clock::default();
         let now = Timestamp(100);
-        let mut observe = |seen| clock.observe(Clock::horizon(now, clock.last()), seen);
+        let mut observe = |seen| clock.observe(clock.horizon(now), seen);
 
         assert!(observe(now.plus(Clock::MAX_SKEW)));
         assert!(!observe(now.plus(Clock::MAX_SKEW).next()), "the horizon does not move with it");

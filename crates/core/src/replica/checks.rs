@@ -24,12 +24,12 @@ pub(super) fn check(turn: &Turn, vector: &Vector) -> Result<(), &'static str> {
     if !vector.is_valid() {
         return Err("it has sent an invalid version vector");
     }
-    if vector.items().any(|item| is_ahead(turn.horizon, item)) { Err(WRONG_CLOCK) } else { Ok(()) }
+    if vector.items().any(|item| is_ahead(turn, item)) { Err(WRONG_CLOCK) } else { Ok(()) }
 }
 
-/// Whether the number or epoch of an item is too far after `time`.
-pub(super) const fn is_ahead(time: Timestamp, item: ItemId) -> bool {
-    let latest = time.plus(MAX_AHEAD);
+/// Whether the number or epoch of an item is too far in the future.
+pub(super) const fn is_ahead(turn: &Turn, item: ItemId) -> bool {
+    let latest = turn.horizon.plus(MAX_AHEAD);
     item.number > latest.0 || item.series.epoch as u64 > latest.seconds()
 }
 

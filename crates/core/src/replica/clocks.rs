@@ -11,7 +11,7 @@
 //!
 //! Invariants: the time of a process never steps back by more than 5 s; a timestamp is later than all that the store has got from this clock.
 
-use super::{Fault, Replica, Turn, checks::is_ahead};
+use super::{Fault, Replica, Turn};
 use crate::model::{Clock, Timestamp};
 use std::time::Duration;
 
@@ -27,12 +27,25 @@ pub struct ClockStatus {
     pub needs_restart: bool,
     /// How far the timestamps of the node are in the future.
     pub lead: Duration,
-    /// The part of `lead` that a restart would keep.
+    /// The lead that the node would have after a restart.
     pub stored_lead: Duration,
-    /// The node has items whose numbers are so far in the future that nodes with right clocks refuse it.
-    pub has_future_numbers: bool,
     /// See [`Options::followed`](super::Options::followed).
     pub followed: Timestamp,
+}
+
+impl ClockStatus {
+    /// What an operator has to know about the clocks of `node`.
+    #[must_use]
+    pub fn problem(&self, node: &str) -> Option<String> {
+        if self.has_jumped {
+            return Some(format!("the system clock of {node} has jumped, so it refuses changes for 10 s"));
+        }
+        (self.lead > Clock::MAX_LEAD).then(|| format!(
+            "the timestamps of {node} are {} s ahead of its clock, so new messages have wrong times. If the clock is behind, correct it. \
+             If it is right, wait until the time has caught up, or restore a backup from before the clock was ahead",
+            self.lead.as_secs()
+        ))
+    }
 }
 
 /// Compares the system clock with the steady clock.
@@ -40,7 +53,9 @@ pub struct ClockStatus {
 pub(super) struct WallClock {
     /// The time of the current turn.
     now: Timestamp,
-    /// The steady time of the current turn.
+    /// The last reading of the system clock.
+    system: Timestamp,
+    /// The last reading of the steady clock.
     steady: Timestamp,
     /// When the clocks began to disagree, in steady time.
     jumped: Option<Timestamp>,
@@ -50,12 +65,13 @@ pub(super) struct WallClock {
 impl WallClock {
     /// Both clocks show `now`.
     pub const fn new(now: Timestamp, fault: Option<Fault>) -> Self {
-        Self { now, steady: now, jumped: None, fault }
+        Self { now, system: now, steady: now, jumped: None, fault }
     }
 
     /// Takes a reading of both clocks, and returns the time.
     fn read(&mut self, system: Timestamp, steady: Timestamp) -> Timestamp {
         let expected = self.now.plus(steady.since(self.steady));
+        self.system = system;
         self.steady = steady;
 
         // A smaller jump does no more harm than the skew between two nodes.
@@ -86,8 +102,8 @@ impl Replica {
     pub fn begin_turn(&mut self, system: Timestamp, steady: Timestamp) -> Turn {
         let now = self.wall.read(system, steady);
         // A machine that has slept gets items with the new time before it adopts that.
-        let horizon = Clock::horizon(now.max(system), self.clock.last());
-        Turn { now, steady, horizon, ..Turn::default() }
+        let horizon = self.clock.horizon(now.max(system));
+        Turn { now, system, steady, horizon, ..Turn::default() }
     }
 
     /// The latest timestamp of this node.
@@ -96,24 +112,21 @@ impl Replica {
         self.clock.last()
     }
 
-    /// Whether the system clock and the steady clock disagree.
-    #[must_use]
-    pub fn has_clock_jumped(&self) -> bool {
-        self.wall.has_jumped()
+    /// How far the timestamps are ahead of the later of the two clocks.
+    pub(super) fn lead(&self, now: Timestamp) -> Duration {
+        self.clock.last().since(now.max(self.wall.system))
     }
 
     /// The state of the clocks in the last turn.
     #[must_use]
     pub fn clock_status(&self) -> ClockStatus {
-        let now = self.wall.now;
         let last = self.clock.last();
         ClockStatus {
             has_jumped: self.wall.has_jumped(),
             needs_restart: self.wall.has_settled(),
-            lead: last.since(now),
-            stored_lead: last.min(self.writer.latest).since(now),
-            has_future_numbers: self.writer.accepted().items().any(|item| is_ahead(now, item)),
-            followed: self.followed,
+            lead: self.lead(self.wall.now),
+            stored_lead: last.min(self.writer.latest).since(self.wall.system),
+            followed: if self.is_followed { last.plus(Clock::MAX_LEAD) } else { Timestamp::ZERO },
         }
     }
 }

@@ -87,7 +87,7 @@ impl Replica {
         facts.iter().for_each(|(key, fact)| self.cluster_fact(turn, key, fact));
         self.cluster.is_loaded = true;
         self.count_others();
-        self.followed = self.options.followed;
+        self.is_followed = self.clock.last() < self.options.followed;
         self.check_cluster(turn);
     }
 

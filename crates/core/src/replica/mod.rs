@@ -120,6 +120,8 @@ pub const MAX_RUN: usize = crate::small_in_tests(16, 3);
 pub struct Turn {
     /// The time, for messages and tokens.
     pub now: Timestamp,
+    /// The time of the system clock. It differs from `now` after a jump.
+    system: Timestamp,
     /// The latest timestamp of another node that the clock follows.
     horizon: Timestamp,
     /// A monotonic time, for timers. Setting the system clock does not affect it.
@@ -136,7 +138,7 @@ impl Turn {
     /// A turn at this time.
     #[must_use]
     pub fn new(now: Timestamp) -> Self {
-        Self { now, horizon: now.plus(Clock::MAX_SKEW), steady: now, ..Self::default() }
+        Self { now, system: now, horizon: now.plus(Clock::MAX_SKEW), steady: now, ..Self::default() }
     }
 
     fn push(&mut self, effect: Effect) {
@@ -154,8 +156,8 @@ pub struct Replica {
     options: Options,
     wall: WallClock,
     clock: Clock,
-    /// See [`Options::followed`].
-    followed: Timestamp,
+    /// Whether all other members have confirmed that they follow the future timestamps of this node.
+    is_followed: bool,
     writer: Writer,
     recent: Recent,
     sessions: Sessions,
@@ -209,8 +211,8 @@ impl Replica {
             slow_mode: slow_mode::SlowMode::default(),
             options,
             wall: WallClock::new(now, fault),
-            clock: Clock::after(state.latest),
-            followed: Timestamp::ZERO,
+            clock: Clock::after(state.latest, now),
+            is_followed: false,
             recent: Recent::new(state.seq, state.vector.clone()),
             sessions: Sessions::new(node, window, state.vector.clone(), state.seq, fault),
             lookups: Lookups::default(),
@@ -287,10 +289,7 @@ impl Replica {
         self.hand_over_streams(turn);
 
         if self.refused.is_none() {
-            // The store has to remember each timestamp that the clock has given.
-            let is_forgetful = self.options.fault == Some(Fault::ForgetFuture);
-            turn.horizon = if is_forgetful { turn.now } else { turn.horizon.max(self.clock.last()) };
-            self.writer.advance(turn, self.replication.met());
+            self.writer.advance(turn, self.clock.last(), self.replication.met());
         }
         self.replication.advance(turn, &self.recent, &self.writer.stored);
 

@@ -389,7 +389,7 @@ impl Replication {
 
         let mut new_epochs = BTreeSet::new();
         for id in items.iter().map(|item| item.id).chain(skipped.items()) {
-            if is_ahead(turn.horizon, id) {
+            if is_ahead(turn, id) {
                 return Err(WRONG_CLOCK);
             }
             if !is_expected(id.series) {

@@ -5,7 +5,7 @@
 
 use crate::{
     access::MAX_ID_AHEAD,
-    model::{Clock, NodeId, Timestamp},
+    model::{Clock, NodeId},
 };
 use std::{fmt, time::Duration};
 
@@ -30,13 +30,11 @@ impl PeerClock {
         Duration::from_millis(self.ahead_ms.abs_diff(ahead_ms)) <= MAX_DIFFERENCE
     }
 
-    /// The latest timestamp that its clock follows. `None` if that is not known, or if one of the two wall clocks is wrong.
-    fn horizon(&self, now: Timestamp) -> Option<Timestamp> {
-        let lead = self.lead.filter(|_| self.agrees_with(0))?;
-        let its_now = Timestamp::from_millis(now.millis().saturating_add_signed(self.ahead_ms));
-        let last = its_now.plus(lead);
-        // Future timestamps end a little earlier on a node whose wall clock is a little ahead.
-        Some(Clock::horizon(its_now, last).max(last.plus(Clock::MAX_LEAD)))
+    /// Whether it has reached the timestamps of a node with this `lead`. `None` if it has not said, or if one of the two wall clocks is wrong.
+    fn has_reached(&self, lead: Duration) -> Option<bool> {
+        let its_lead = self.lead.filter(|_| self.agrees_with(0))?;
+        let reached = its_lead.saturating_add(Clock::MAX_LEAD).as_millis().saturating_add_signed(self.ahead_ms.into());
+        Some(reached >= lead.as_millis())
     }
 }
 
@@ -52,13 +50,11 @@ pub struct Observations {
 }
 
 impl Observations {
-    /// The new value of [`Options::followed`](super::Options::followed). It rises only if all `others` answer, and falls only because of an answer.
-    pub(super) fn followed(&self, now: Timestamp, others: usize, before: Timestamp) -> Timestamp {
-        let horizons: Vec<_> = self.clocks.iter().filter_map(|peer| peer.horizon(now)).collect();
-        let Some(&lowest) = horizons.iter().min() else { return before };
-        let followed = if horizons.len() == others { lowest } else { lowest.min(before) };
-        // A value that does not follow the time needs no further writes.
-        if followed.since(now) > Clock::MAX_LEAD { followed } else { Timestamp::ZERO }
+    /// Whether the members follow a node with this `lead`. That begins only if all `others` answer, and ends only because of an answer.
+    pub(super) fn confirm(&self, lead: Duration, others: usize, was_confirmed: bool) -> bool {
+        let answers: Vec<_> = self.clocks.iter().filter_map(|peer| peer.has_reached(lead)).collect();
+        let is_complete = others > 0 && answers.len() == others;
+        !answers.contains(&false) && (was_confirmed || is_complete)
     }
 }
 
@@ -110,7 +106,7 @@ impl Suspension {
             }
             Self::WrongClock => "Correct its clock: timedatectl set-ntp true",
             Self::FutureTimestamps => {
-                "If its clock is behind, correct it. If all clocks were ahead, correct them, and start or remove the nodes that are away. Otherwise, wait until the time has caught up, or run there: hongyan repair --refill"
+                "If its clock is behind, correct it. If all clocks were ahead, correct them, and start or remove the nodes that are away. Otherwise, wait until the time has caught up, or run there: hongyan repair --refill. If it has started more than a day ahead, the other nodes refuse its data: then stop it, move db out of its data directory, and start it"
             }
         }
     }
@@ -172,7 +168,6 @@ mod tests {
     use super::*;
 
     const HOURS: i64 = 8 * 3_600;
-    const NOW: Timestamp = Timestamp(1_800_000_000_000_000);
 
     fn seconds(count: i64) -> Duration {
         Duration::from_secs(count.unsigned_abs())
@@ -200,9 +195,8 @@ mod tests {
 
     /// Whether a node with future timestamps serves after these observations.
     fn serves(others: usize, lead: i64, rounds: &[Observations]) -> bool {
-        let followed =
-            rounds.iter().fold(Timestamp::ZERO, |before, round| round.followed(NOW, others, before));
-        let has_unconfirmed_future = NOW.plus(seconds(lead)) > followed;
+        let confirm = |before, round: &Observations| round.confirm(seconds(lead), others, before);
+        let has_unconfirmed_future = !rounds.iter().fold(false, confirm);
         Evidence { has_unconfirmed_future, ..evidence(others, &Observations::default()) }
             .suspension()
             .is_none()
@@ -228,11 +222,12 @@ mod tests {
         assert!(!serves(1, HOURS, &[]));
         assert!(!serves(2, HOURS, &[(0, HOURS), (0, 0)]));
         assert!(!serves(2, HOURS, &[(0, HOURS)]), "the third node may have been right all along");
-        assert!(!serves(1, HOURS, &[(0, 60)]), "the peer would ignore its timestamps");
+        assert!(!serves(1, HOURS, &[(0, HOURS - 100)]), "the peer has not stored its timestamps");
         assert!(!serves(1, HOURS, &[(HOURS, 0)]), "its own clock may be behind");
 
         assert!(serves(0, HOURS, &[]), "a single node");
-        assert!(serves(2, HOURS, &[(0, HOURS - 100), (0, HOURS + 100)]));
+        assert!(serves(2, HOURS, &[(0, HOURS - 1), (0, HOURS + 100)]));
+        assert!(serves(1, HOURS, &[(30, HOURS - 30)]), "the same timestamps, and a clock that is a little ahead");
         assert!(serves(1, 9, &[(4, 5)]), "the time has almost caught up");
     }
 

@@ -6,7 +6,7 @@
 use super::{Fault, Kick, Observations, Replica, Suspension, Turn, serving::Evidence};
 use crate::{
     log::{Body, Fact, FactKey, MemberSetting, Table},
-    model::{Clock, NodeId, Timestamp},
+    model::{Clock, NodeId},
     store::Space,
 };
 use std::collections::BTreeSet;
@@ -76,7 +76,7 @@ impl Replica {
         self.count_others();
 
         if self.has_future_timestamps(turn) && !self.wall.has_jumped() {
-            self.followed = self.observations.followed(turn.now, members.len(), self.followed);
+            self.is_followed = self.observations.confirm(self.lead(turn.now), members.len(), self.is_followed);
         }
     }
 
@@ -88,7 +88,7 @@ impl Replica {
     }
 
     fn has_future_timestamps(&self, turn: &Turn) -> bool {
-        self.clock.last().since(turn.now) > Clock::MAX_LEAD
+        self.lead(turn.now) > Clock::MAX_LEAD
             && self.options.fault != Some(Fault::TrustOwnTimestamps)
     }
 
@@ -98,7 +98,7 @@ impl Replica {
         let others = if has_mesh { self.other_members().len() } else { 0 };
         // A new member has confirmed nothing.
         if others > self.others {
-            self.followed = Timestamp::ZERO;
+            self.is_followed = false;
         }
         self.others = others;
     }
@@ -115,7 +115,7 @@ impl Replica {
             has_gap: self.writer.has_gap && fault != Some(Fault::ServeWithGap),
             lacks_revocation: is_stuck
                 && (!self.writer.revocations.is_empty() || self.replication.is_clogged(&self.writer)),
-            has_unconfirmed_future: self.has_future_timestamps(turn) && self.clock.last() > self.followed,
+            has_unconfirmed_future: self.has_future_timestamps(turn) && !self.is_followed,
             others: self.others,
             observations: &self.observations,
         };
@@ -143,8 +143,8 @@ impl Replica {
     /// The other members of the cluster that are not linked.
     #[must_use]
     pub fn unlinked(&self) -> Vec<NodeId> {
-        let linked: Vec<_> = self.replication.linked().collect();
-        self.backlog().into_iter().map(|(node, _)| node).filter(|node| !linked.contains(node)).collect()
+        let linked = self.replication.linked().collect();
+        self.replication.others(&self.writer).difference(&linked).copied().collect()
     }
 
     /// The peers that have started, and whose stores refuse messages.

@@ -322,10 +322,14 @@ impl Writer {
     /// Starts the next batch if the disk is idle and there is something to write. Otherwise, adds new items to the last one: the store may
     /// still wait for other nodes.
     ///
+    /// * `last`: the latest timestamp of the node's clock. The store has to remember it.
     /// * `nodes`: the nodes with which this one has been linked.
-    pub fn advance(&mut self, turn: &mut Turn, nodes: &BTreeSet<NodeId>) {
+    pub fn advance(&mut self, turn: &mut Turn, last: Timestamp, nodes: &BTreeSet<NodeId>) {
+        // The times of checkpoints never fall, so the earlier of two clocks that disagree is the safe one.
+        let at = turn.now.min(turn.system);
+        let horizon = if self.fault == Some(Fault::ForgetFuture) { at } else { turn.horizon.max(last) };
         if self.writing.is_some() {
-            self.extend_batch(turn);
+            self.extend_batch(turn, at, horizon);
             return;
         }
 
@@ -338,8 +342,8 @@ impl Writer {
         }
 
         let batch = Batch {
-            at: turn.now,
-            horizon: turn.horizon,
+            at,
+            horizon,
             items,
             skipped: std::mem::take(&mut self.skipped),
             complete: self.progress != Progress::Behind,
@@ -352,15 +356,12 @@ impl Writer {
     }
 
     /// Offers the store the items that were accepted since it got the current batch, or the last offer.
-    fn extend_batch(&mut self, turn: &mut Turn) {
+    fn extend_batch(&mut self, turn: &mut Turn, at: Timestamp, horizon: Timestamp) {
         if let Some(offered) = self.offered
             && offered < self.next.len()
         {
             let items = self.next[offered..].to_vec();
-            turn.push(Effect::Extend(Batch {
-                at: turn.now,
-                horizon: turn.horizon,
-                items,
+            turn.push(Effect::Extend(Batch { at, horizon, items,
                 ..Batch::default()
             }));
             self.offered = Some(self.next.len());

@@ -2,7 +2,7 @@
 //!
 //! These runs check that the timestamps of a node never fall (R12). All runs check that a removal from a group takes effect (R11).
 
-use super::world::{Joined, World};
+use super::world::{Failure, Joined, World};
 use crate::{
     log::{Body, Item, Vector},
     model::{Clock, NodeId, Timestamp, UserKey},
@@ -60,7 +60,19 @@ impl World {
     /// The machine of a node sleeps, and wakes up with the right time.
     fn sleep(&mut self, at: usize, time: Duration) {
         self.now = self.now.plus(time);
-        self.nodes[at].slept += time;
+        let node = &mut self.nodes[at];
+        node.slept += time;
+        node.asleep = node.replica.as_ref().map_or(self.now, Replica::last_timestamp)..self.now;
+    }
+
+    /// Sleeps, restarts and small corrections must suspend no node.
+    pub fn check_suspensions(&mut self) -> Result<(), Failure> {
+        self.was_clock_wrong |= self.nodes.iter().any(|node| node.ahead > RIGHT_CLOCK);
+        let mut suspensions = self.nodes.iter().filter_map(|node| node.replica.as_ref()?.suspension());
+        if !self.was_clock_wrong && suspensions.any(Suspension::is_of_clock) {
+            return Err("R12: a node is suspended for its clock, although no clock was wrong".into());
+        }
+        Ok(())
     }
 
     /// The guarantees forbid to set the clock back at a restore: behind the numbers and epochs of the node's items that the `copy` lacks.
@@ -160,7 +172,7 @@ impl World {
         self.removals.iter().any(is_pending)
     }
 
-    /// Whether a node has written a new message, join or leave that is not later than one of its own on its disk.
+    /// Whether a node has written a new message, join or leave that is not later than one of its own on its disk, or has a time at which it slept.
     pub fn is_backdated(&self, at: usize, item: &Item) -> bool {
         let node = &self.nodes[at];
         let has_own_time = |item: &Item| {
@@ -171,6 +183,7 @@ impl World {
         if !self.has_clocks || node.has_lost_disk || !has_own_time(item) {
             return false;
         }
-        node.log().iter().any(|(_, stored)| has_own_time(stored) && stored.at() >= item.at())
+        let was_asleep = item.at() > node.asleep.start && item.at().plus(GRACE) < node.asleep.end;
+        was_asleep || node.log().iter().any(|(_, stored)| has_own_time(stored) && stored.at() >= item.at())
     }
 }

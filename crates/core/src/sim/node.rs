@@ -9,7 +9,7 @@ use crate::{
     replica::{Caller, Effect, Fault, Frame, Input, Options, Problem, Query, Replica, SessionId, Turn},
     store::{Batch, Change, Indexer, MemoryStore, Note, Space, Store, StoreError, Stored},
 };
-use std::{collections::VecDeque, time::Duration};
+use std::{collections::VecDeque, ops::Range, time::Duration};
 
 /// A frame on its way to another node.
 pub type Sent = (NodeId, Frame);
@@ -33,6 +33,8 @@ pub struct Node {
     ahead_at_start: Duration,
     /// For how long the machine has slept since the start. The steady clock does not count that.
     pub slept: Duration,
+    /// From its last timestamp before its last sleep until the end of that.
+    pub asleep: Range<Timestamp>,
     /// Its time when it was started.
     pub started: Timestamp,
     /// The disk writes nothing until then.
@@ -77,6 +79,7 @@ impl Node {
             ahead: Duration::ZERO,
             ahead_at_start: Duration::ZERO,
             slept: Duration::ZERO,
+            asleep: Timestamp::ZERO..Timestamp::ZERO,
             started: Timestamp::ZERO,
             hangs_until: Timestamp::ZERO,
             space: Space::Free,
@@ -103,6 +106,7 @@ impl Node {
         self.ahead = self.ahead.max(self.earliest_start.since(now));
         self.ahead_at_start = self.ahead;
         self.slept = Duration::ZERO;
+        self.asleep = Timestamp::ZERO..Timestamp::ZERO;
         self.known_space = Space::Free;
         self.started = now.plus(self.ahead);
         let store = self.shares_store.then_some(1);

@@ -50,7 +50,7 @@ const PLANTED: &[(&str, Fault, Run, u64)] = &[
     ("R10:", Fault::NoHorizon, run, 0),
     ("R10:", Fault::TrustDisk, run_with_snapshots, 0),
     ("R11:", Fault::TrustOwnTimestamps, run_with_clocks, 115),
-    ("R11:", Fault::HideJumps, run_with_clocks, 0),
+    ("R12:", Fault::HideJumps, run_with_clocks, 0),
     ("R12:", Fault::ForgetFuture, run_with_clocks, 0),
 ];
 

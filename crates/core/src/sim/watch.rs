@@ -11,7 +11,7 @@ use crate::{
     },
     model::{Kind, Timestamp, UserKey},
     read::Entry,
-    replica::{Answer, Caller, Effect, Kick, Replica, SessionId},
+    replica::{Answer, Caller, Effect, Kick, SessionId},
     store::Store as _,
 };
 use std::{collections::BTreeSet, sync::Arc};
@@ -38,7 +38,7 @@ impl World {
         if batch.items.iter().any(|item| !self.numbers.contains_key(&item.id) && self.is_backdated(at, item))
         {
             self.nodes[at].halted =
-                Some("R12: a new item is not later than one that its node has stored before");
+                Some("R12: a new item has a time before an earlier one of its node, or before a sleep");
             return;
         }
         for item in &batch.items {
@@ -48,7 +48,10 @@ impl World {
                 self.nodes[at].halted = Some("R3: an item number stands for two items");
                 return;
             }
-            self.written.entry(item.id).or_insert(self.now);
+            // The node may have accepted it before its machine slept.
+            let was_waiting = item.at() <= node.asleep.start && !item.is_imported();
+            let accepted = if was_waiting { self.now.min(item.at()) } else { self.now };
+            self.written.entry(item.id).or_insert(accepted);
             if in_group(item).is_some() {
                 self.known.entry(item.id).or_insert_with(|| known.clone());
             }
@@ -88,9 +91,7 @@ impl World {
                     }
                     entry.items.push(item.id);
                     if entry.items.len() == 1 {
-                        // A node whose clock has jumped accepts nothing, so it has done that before its machine slept.
-                        let has_jumped = node.replica.as_ref().is_some_and(Replica::has_clock_jumped);
-                        entry.at = if has_jumped { self.now.min(message.at) } else { self.now };
+                        entry.at = accepted;
                     }
                     entry.known = match entry.known.take() {
                         // Accepted twice: visibility depends on the duplicate that is shown, so no join counts as known.

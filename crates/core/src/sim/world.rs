@@ -13,7 +13,7 @@ use crate::{
     log::{Item, ItemId, RecallKey, Vector},
     model::{Conversation, MessageId, NodeId, Timestamp, UserKey},
     read::{GroupLimits, View},
-    replica::{Fault, Frame, Input, LEVEL, Lane, Replica, SessionId},
+    replica::{Fault, Frame, Input, LEVEL, Lane, SessionId},
     store::{MemoryStore, Space, Store, Stored},
 };
 use std::{
@@ -102,6 +102,8 @@ pub struct World {
     pub has_snapshots: bool,
     /// Whether the events of `clocks` happen.
     pub has_clocks: bool,
+    /// Whether the clock of a node is or was far ahead.
+    pub was_clock_wrong: bool,
     /// The removals that nodes with right clocks have accepted.
     pub removals: BTreeMap<Joined, Removal>,
 
@@ -168,6 +170,7 @@ impl World {
             imports: map(),
             has_snapshots: false,
             has_clocks: false,
+            was_clock_wrong: false,
             removals: BTreeMap::new(),
 
             may_skip: false,
@@ -477,6 +480,7 @@ impl World {
         if self.has_clocks && !calm {
             self.use_clocks();
         }
+        self.check_suspensions()?;
         self.restart_after_set_back();
         self.compare_sometimes()?;
         for at in 0..self.nodes.len() {
@@ -605,7 +609,7 @@ impl World {
                 && node.reads.is_empty()
                 && node.store_vector() == first
                 && (node.is_ready() || node.has_gap())
-                && !node.replica.as_ref().is_some_and(Replica::has_clock_jumped)
+                && !node.replica.as_ref().is_some_and(|replica| replica.clock_status().has_jumped)
                 && node.sessions.values().all(VecDeque::is_empty)
         };
         self.nodes.iter().all(idle)

@@ -21,7 +21,6 @@ pub(super) struct Health {
     /// When the last write that has stalled began.
     stalled: Option<Instant>,
     refuses: bool,
-    has_jumped: bool,
 }
 
 impl Driver {
@@ -80,15 +79,6 @@ impl Driver {
             self.ready.store(is_ready, Ordering::Relaxed);
             self.observers.readers.ready.notify_waiters();
         }
-    }
-
-    /// Logs when the clocks begin to disagree.
-    pub(super) fn log_jump(&mut self) {
-        let has_jumped = self.replica.has_clock_jumped();
-        if has_jumped && !self.health.has_jumped {
-            tracing::warn!(target: "hongyan_hub::clock", "the system clock has jumped. Changes fail as busy for 10 s");
-        }
-        self.health.has_jumped = has_jumped;
     }
 
     /// Why the node refuses messages.

@@ -290,14 +290,13 @@ impl Driver {
     }
 
     /// Makes processed items visible to reads, and updates whether the node is ready.
-    fn publish(&mut self) {
+    fn publish(&self) {
         let position = self.replica.position();
         if self.position.read().seq != position.seq {
             *self.position.write() = position.clone();
             self.observers.readers.appended(position);
         }
         self.publish_readiness();
-        self.log_jump();
     }
 
     /// Processes a job. Returns whether it asks the driver to stop.

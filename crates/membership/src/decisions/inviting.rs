@@ -4,7 +4,7 @@ use anyhow::{bail, ensure};
 use hongyan_admin::Invite;
 use hongyan_core::{
     access::MAX_ID_AHEAD,
-    model::{Clock, Timestamp},
+    model::Timestamp,
     replica::ClockStatus,
 };
 use hongyan_mesh::certs;
@@ -28,17 +28,8 @@ pub fn check_invite(invite: &Invite, is_ready: bool, is_running: bool) -> anyhow
 
 /// Fails if the inviting node has future timestamps. A new node would not follow them, which suspends all others.
 pub fn check_timestamps(issuer: &str, clock: ClockStatus) -> anyhow::Result<()> {
-    ensure!(
-        !clock.has_jumped,
-        "the system clock of {issuer} has just jumped. Repeat the command in a moment"
-    );
-    ensure!(
-        clock.lead <= Clock::MAX_LEAD,
-        "the timestamps of {issuer} are {} s ahead of its clock, so it would serve nobody beside a new node. If its clock is behind, correct it. \
-         If it is right, wait until the time has caught up, or restore a backup from before the clock was ahead",
-        clock.lead.as_secs()
-    );
-    Ok(())
+    let Some(problem) = clock.problem(issuer) else { return Ok(()) };
+    bail!("no node can join now, because {problem}")
 }
 
 /// Fails if the clock of a new node shows a `time` with which it could not link.
