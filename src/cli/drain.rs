@@ -35,7 +35,7 @@ pub(super) struct Arguments {
 pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
     let address = status::admin_address(config)?;
     let before = status::fetch(address)?;
-    let (node, has_peers) = (before.node, !before.address.is_empty());
+    let (node, has_peers) = (before.node, !before.backlog.is_empty() || !before.nodes.is_empty());
     let path =
         arguments.timeout.map_or_else(|| "/drain".to_owned(), |seconds| format!("/drain?timeout={seconds}"));
     let response = operator::post_to(config, address, Some(REQUEST_TIMEOUT), &path)?;

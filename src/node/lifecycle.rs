@@ -155,7 +155,7 @@ impl hongyan_membership::Lifecycle for Lifecycle {
 /// The sessions and data that a drain still has to move. `None` if the driver has ended.
 pub(super) async fn remaining(hub: &Hub, edge: &Edge, has_peers: bool) -> Option<Drain> {
     let status = hub.status().await?;
-    let replicated = !has_peers || status.replicated;
+    let replicated = status.backlog.is_empty() || !has_peers || status.replicated;
     Some(Drain { sessions: edge.sessions() as u64, replicated, ..Drain::default() })
 }
 

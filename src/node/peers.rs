@@ -92,7 +92,7 @@ impl Peers {
             Event::LinkUp { peer, generation } => {
                 let (peer, level) = (peer.member.node, peer.level);
                 self.links.write().insert(peer, generation);
-                edge.linked();
+                edge.linked(peer);
                 Some(PeerEvent::LinkUp { peer, generation, level })
             }
             Event::LinkDown { peer, generation, .. } => {

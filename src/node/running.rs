@@ -153,7 +153,7 @@ impl Running {
 
         // The only member has nobody to wait for.
         if self.hub.status().await.is_some_and(|status| status.backlog.is_empty()) {
-            return false;
+            return true;
         }
 
         let log = async {

@@ -220,7 +220,9 @@ describe('the console', () => {
     await admin.press('Sensitive words');
     await admin.press('Add words');
     await dialog.locator('textarea').fill(`\n${words.join(',\n')}、🎰`);
-    await dialog.getByText('1 line has several words').waitFor();
+    await save();
+    await dialog.getByText('Line 121: “word219” is only a part of it').waitFor();
+    await dialog.getByLabel('Split lines').check();
     await save();
     await dialog.getByText('Line 121: “🎰” has no letter').waitFor();
     await admin.inspect('console-words');

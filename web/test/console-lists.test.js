@@ -138,7 +138,8 @@ test('recipients with commas in their names all get their addresses, and no name
   ]);
 });
 
-const words = (list) => parseWords(list).map(({ line, text, problem }) => (problem ? `${line}: ${problem}` : text));
+const words = (list) =>
+  parseWords(list, { maySplit: true }).map(({ line, text, problem }) => (problem ? `${line}: ${problem}` : text));
 
 test('the words of a list are read without its separators, quotes and brackets', () => {
   const lists = [
@@ -179,4 +180,10 @@ test('a list of ids is read in the same way, but an id can have a bar', () => {
     entries.map(({ text, problem }) => problem ?? text),
     ['ann', 'cn=bo,dc=org', '7', 'auth0|42', 'id'],
   );
+});
+
+test('a line is split into words only on request', () => {
+  const problems = (list) => parseWords(list).map(({ problem }) => problem);
+  assert.deepEqual(problems('你好，加微信\n赌博\t其他'), ['split', 'split', 'split', 'split']);
+  assert.deepEqual(problems('poker,\n"kill yourself, please"\n["dice", "bets"]'), Array(4).fill(undefined));
 });

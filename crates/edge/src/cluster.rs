@@ -44,7 +44,9 @@ impl Edge {
     }
 
     /// A link to another node is up.
-    pub fn linked(&self) {
+    pub fn linked(&self, peer: NodeId) {
+        // Its last report may be from an earlier process, which was draining.
+        self.peers.reports.write().remove(&peer);
         self.peers.linked.notify_one();
     }
 

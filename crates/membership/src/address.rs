@@ -37,6 +37,12 @@ pub fn is_same(one: &str, other: &str) -> bool {
     one.eq_ignore_ascii_case(other) || resolve(one).iter().any(|socket| others.contains(socket))
 }
 
+/// Whether a result of [`endpoint`] names the local machine. Other names can resolve to a loopback address only here.
+pub fn is_loopback(address: &str) -> bool {
+    address.starts_with("localhost:")
+        || address.parse::<SocketAddr>().is_ok_and(|socket| socket.ip().is_loopback())
+}
+
 /// The settings of a node that others reach at `address`. Fails if its port is taken.
 pub fn link_settings(node: &str, address: &str, port: u16) -> anyhow::Result<Settings> {
     let loopback = address.parse::<SocketAddr>().ok().filter(|address| address.ip().is_loopback());
@@ -45,4 +51,16 @@ pub fn link_settings(node: &str, address: &str, port: u16) -> anyhow::Result<Set
         .with_context(|| format!("cannot use UDP port {port}. Select another one with --port"))?;
     let values = [("node", node), ("mesh.advertise", address), ("mesh.listen", &listen.to_string())];
     Ok(values.into_iter().map(|(key, value)| (key.into(), value.into())).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn loopback_addresses_are_recognised_without_a_lookup() {
+        let addresses =
+            ["localhost:7400", "127.0.0.2:7400", "[::1]:7400", "10.0.0.1:7400", "chat.example:7400"];
+        assert_eq!(addresses.map(is_loopback), [true, true, true, false, false]);
+    }
 }

@@ -203,6 +203,14 @@ fn check_settings(
             "{address} is the address of the inviting node. Give --host the address of this machine"
         ))
     );
+    ensure!(
+        arguments.host.is_none()
+            || !address::is_loopback(&address)
+            || address::is_loopback(&invitation.address),
+        UsageError(format!(
+            "other machines cannot reach {address}. Give --host the public address of this machine"
+        ))
+    );
     address::link_settings(node, &address, port)?;
     arguments.settings().map(drop)
 }

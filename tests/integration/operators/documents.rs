@@ -24,7 +24,13 @@ async fn rules_dashboard_and_runbook_use_existing_metrics() {
     let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split(' ').next());
     let known: BTreeSet<_> = types.collect();
     let mut used = 0;
-    for file in ["config/prometheus-rules.yml", "config/grafana-dashboard.json", "docs/operations.md", "docs/monitoring.md", "docs/links.md"] {
+    for file in [
+        "config/prometheus-rules.yml",
+        "config/grafana-dashboard.json",
+        "docs/operations.md",
+        "docs/monitoring.md",
+        "docs/links.md",
+    ] {
         let content = read(file);
         for name in words(&content, "hongyan_").into_iter().chain(words(&content, "process_")) {
             let base = ["_bucket", "_sum", "_count"].iter().find_map(|end| name.strip_suffix(end));
@@ -70,7 +76,9 @@ fn commands(runbook: &str) -> Vec<Vec<&str>> {
 
 #[test]
 fn the_commands_of_the_runbook_exist() {
-    let runbook = ["operations", "monitoring", "database", "tarball", "upgrade"].map(|page| read(&format!("docs/{page}.md"))).concat();
+    let runbook = ["operations", "monitoring", "database", "tarball", "upgrade"]
+        .map(|page| read(&format!("docs/{page}.md")))
+        .concat();
     let commands = commands(&runbook);
     assert!(commands.len() > 10, "{commands:?}");
     for arguments in commands {

@@ -48,6 +48,8 @@ describe('the values of the chart', { skip: needs('helm') }, () => {
     const mistakes = {
       replica: 'replica: 3',
       storageclass: 'volume: {storageclass: fast}',
+      tag: 'image: {tag: 0.10}',
+      size: 'volume: {size: 20GB}',
       enabled: 'backups: {enabled: "false"}',
       pullSecrets: 'image: {pullSecrets: [registry]}',
       'proxy.trusted': 'settings: {proxy.trusted: 10.0.0.0/8}',

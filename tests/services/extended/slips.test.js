@@ -46,6 +46,9 @@ describe('slips', { concurrency: 3 }, () => {
     await eu.stop();
     assert.match(eu.log, /draining/);
     assert.doesNotMatch(eu.log, /timed out|only on this node/);
+
+    await serve(eu);
+    assert.match(await eu.succeeds('drain'), /local has shut down/);
   });
 
   test('a node that has moved links again, and invites to its new address', async (t) => {

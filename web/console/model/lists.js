@@ -14,7 +14,7 @@
  * @typedef {object} Entry a word or an id of a list
  * @property {number} line from 1
  * @property {string} text
- * @property {'syntax' | 'fragment' | 'long' | 'control' | 'symbols' | 'id'} [problem] why it cannot be used
+ * @property {'syntax' | 'split' | 'fragment' | 'long' | 'control' | 'symbols' | 'id'} [problem] why it cannot be used
  */
 
 /** In characters. It also applies to a replacement. */
@@ -172,13 +172,20 @@ function entriesOf(list, separators, problemOf) {
 /** A bar is no separator here, because ids such as `auth0|42` have one. @param {string} list */
 export const parseIds = (list) => entriesOf(list, SEPARATORS, (id) => (isValidId(id) ? undefined : 'id'));
 
-/** Applies the rules of `NewWord` in crates/features/words/src/api.rs, which sees only one request. @param {string} list */
-export function parseWords(list) {
+/**
+ * Applies the rules of `NewWord` in crates/features/words/src/api.rs, which sees only one request.
+ *
+ * @param {string} list
+ * @param {{ maySplit?: boolean }} [options] a line with a comma can also be one phrase, whose parts would match too much
+ */
+export function parseWords(list, { maySplit = false } = {}) {
   return entriesOf(list, `${SEPARATORS}|｜`, (word, isAlone) => {
     if ([...word].length > MAX_WORD_LENGTH) return 'long';
     if (/[\p{Cc}\p{Cs}\ufffd]/u.test(word)) return 'control';
     if (!/(?!\p{DI})[\p{Alphabetic}\p{N}]/u.test(word.normalize('NFKD'))) return 'symbols';
-    return !isAlone && FRAGMENT.test(word) ? 'fragment' : undefined;
+    if (isAlone) return undefined;
+    if (!maySplit) return 'split';
+    return FRAGMENT.test(word) ? 'fragment' : undefined;
   });
 }
 

@@ -2,13 +2,12 @@
  * The sensitive words of an app.
  */
 
-import { fill, h } from '../../view/dom.js';
 import { asFailure } from '../api.js';
 import { t } from '../language.js';
 import { inParts, MAX_WORD_LENGTH, parseWords } from '../model/lists.js';
 import { ask, operation, toast } from '../parts/dialog.js';
-import { afterTyping, button, checkbox, field, listArea, searchForm } from '../parts/form.js';
-import { actions, badge, bdi, card, hint, note, phrase } from '../parts/layout.js';
+import { button, checkbox, field, listArea, searchForm } from '../parts/form.js';
+import { actions, badge, bdi, card, hint, phrase } from '../parts/layout.js';
 import { checkList } from '../parts/lists.js';
 import { localTable } from '../parts/pages.js';
 import { appFrame } from './app-frame.js';
@@ -47,8 +46,8 @@ export async function wordsView(view) {
 /** @param {View} view */
 function addWords(view) {
   /** @param {import('../types.js').Values} values */
-  async function submit({ words, replacement, skip }) {
-    const entries = parseWords(words).filter(({ problem }) => !(skip && problem));
+  async function submit({ words, replacement, split, skip }) {
+    const entries = parseWords(words, { maySplit: Boolean(split) }).filter(({ problem }) => !(skip && problem));
     checkList(entries);
 
     let saved = 0;
@@ -70,23 +69,11 @@ function addWords(view) {
     view.refresh();
   }
 
-  const preview = h('div', { class: 'slot' });
-  const oninput = afterTyping((list) => fill(preview, splitNote(list)));
   const fields = [
-    listArea(t('words.lines'), 'words', { help: t('words.help'), oninput }),
-    preview,
+    listArea(t('words.lines'), 'words', { help: t('words.help') }),
     field(t('words.replacement'), 'replacement', { maxlength: MAX_WORD_LENGTH }),
+    checkbox(t('words.split'), 'split'),
     checkbox(t('words.skip'), 'skip'),
   ];
   const dialog = ask(t('words.add'), t('words.text'), { fields, label: t('save'), submit });
-}
-
-/** A line with a comma can also be one phrase, whose parts would match too much. @param {string} list */
-function splitNote(list) {
-  const entries = parseWords(list);
-  const further = entries.filter(({ line }, n) => line === entries[n - 1]?.line);
-  if (further.length === 0) return null;
-
-  const lines = new Set(further.map(({ line }) => line));
-  return note('plain', t('words.split', { n: lines.size, line: further[0].line, name: further[0].text }));
 }

@@ -95,7 +95,7 @@ impl fmt::Display for Timestamp {
 #[derive(Clone, Debug, Default)]
 pub struct Clock {
     last: Timestamp,
-    /// If it has begun with future timestamps: up to where it follows those of other nodes. They cannot move this limit.
+    /// While it has future timestamps: up to where it follows those of other nodes. They cannot move this limit.
     set_back_limit: Timestamp,
 }
 
@@ -108,16 +108,17 @@ impl Clock {
     /// How far the timestamps of nodes may differ after all their wall clocks were set back. NTP does not set them at the same moment.
     const SET_BACK_SKEW: Duration = Duration::from_secs(600);
 
-    /// A clock that continues after `last`, at the wall time `now`.
+    /// A clock that continues after `last`.
     #[must_use]
-    pub fn after(last: Timestamp, now: Timestamp) -> Self {
-        let was_set_back = last.since(now) > Self::MAX_LEAD;
-        Self { last, set_back_limit: if was_set_back { last.plus(Self::SET_BACK_SKEW) } else { Timestamp::ZERO } }
+    pub const fn after(last: Timestamp) -> Self {
+        Self { last, set_back_limit: Timestamp::ZERO }
     }
 
-    /// The latest timestamp that it follows at the wall time `now`.
-    #[must_use]
-    pub fn horizon(&self, now: Timestamp) -> Timestamp {
+    /// Takes the wall time, and returns the latest timestamp that the clock follows.
+    pub fn advance_horizon(&mut self, now: Timestamp) -> Timestamp {
+        if self.set_back_limit < now && self.last.since(now) > Self::MAX_LEAD {
+            self.set_back_limit = self.last.plus(Self::SET_BACK_SKEW);
+        }
         now.plus(Self::MAX_SKEW).max(self.set_back_limit)
     }
 
@@ -133,7 +134,7 @@ impl Clock {
         self.last
     }
 
-    /// Makes all further timestamps later than `seen`. Returns false if `seen` is beyond the [horizon](Self::horizon), and ignores it.
+    /// Makes all further timestamps later than `seen`. Returns false if `seen` is beyond the [horizon](Self::advance_horizon), and ignores it.
     pub fn observe(&mut self, horizon: Timestamp, seen: Timestamp) -> bool {
         if seen > horizon.max(self.last) {
             return false;
@@ -168,8 +169,11 @@ mod tests {
     #[test]
     fn clocks_that_were_set_back_still_follow_each_other() {
         let second = |count: u64| Timestamp::from_millis(count * 1_000);
-        let mut clock = Clock::after(second(9_000), second(100));
-        let mut observe = |seen| clock.observe(clock.horizon(second(100)), seen);
+        let mut clock = Clock::after(second(9_000));
+        let mut observe = |seen| {
+            let horizon = clock.advance_horizon(second(100));
+            clock.observe(horizon, seen)
+        };
 
         assert!(observe(second(9_600)));
         assert!(!observe(second(9_601)), "the limit does not move with it");
@@ -180,7 +184,10 @@ mod tests {
     fn a_wrong_clock_elsewhere_does_not_move_this_one() {
         let mut clock = Clock::default();
         let now = Timestamp(100);
-        let mut observe = |seen| clock.observe(clock.horizon(now), seen);
+        let mut observe = |seen| {
+            let horizon = clock.advance_horizon(now);
+            clock.observe(horizon, seen)
+        };
 
         assert!(observe(now.plus(Clock::MAX_SKEW)));
         assert!(!observe(now.plus(Clock::MAX_SKEW).next()), "the horizon does not move with it");

@@ -102,7 +102,7 @@ impl Replica {
     pub fn begin_turn(&mut self, system: Timestamp, steady: Timestamp) -> Turn {
         let now = self.wall.read(system, steady);
         // A machine that has slept gets items with the new time before it adopts that.
-        let horizon = self.clock.horizon(now.max(system));
+        let horizon = self.clock.advance_horizon(now.max(system));
         Turn { now, system, steady, horizon, ..Turn::default() }
     }
 

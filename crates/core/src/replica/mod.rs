@@ -211,7 +211,7 @@ impl Replica {
             slow_mode: slow_mode::SlowMode::default(),
             options,
             wall: WallClock::new(now, fault),
-            clock: Clock::after(state.latest, now),
+            clock: Clock::after(state.latest),
             is_followed: false,
             recent: Recent::new(state.seq, state.vector.clone()),
             sessions: Sessions::new(node, window, state.vector.clone(), state.seq, fault),

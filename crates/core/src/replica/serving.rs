@@ -33,7 +33,8 @@ impl PeerClock {
     /// Whether it has reached the timestamps of a node with this `lead`. `None` if it has not said, or if one of the two wall clocks is wrong.
     fn has_reached(&self, lead: Duration) -> Option<bool> {
         let its_lead = self.lead.filter(|_| self.agrees_with(0))?;
-        let reached = its_lead.saturating_add(Clock::MAX_LEAD).as_millis().saturating_add_signed(self.ahead_ms.into());
+        let reached =
+            its_lead.saturating_add(Clock::MAX_LEAD).as_millis().saturating_add_signed(self.ahead_ms.into());
         Some(reached >= lead.as_millis())
     }
 }
@@ -227,7 +228,10 @@ mod tests {
 
         assert!(serves(0, HOURS, &[]), "a single node");
         assert!(serves(2, HOURS, &[(0, HOURS - 1), (0, HOURS + 100)]));
-        assert!(serves(1, HOURS, &[(30, HOURS - 30)]), "the same timestamps, and a clock that is a little ahead");
+        assert!(
+            serves(1, HOURS, &[(30, HOURS - 30)]),
+            "the same timestamps, and a clock that is a little ahead"
+        );
         assert!(serves(1, 9, &[(4, 5)]), "the time has almost caught up");
     }
 

@@ -76,7 +76,8 @@ impl Replica {
         self.count_others();
 
         if self.has_future_timestamps(turn) && !self.wall.has_jumped() {
-            self.is_followed = self.observations.confirm(self.lead(turn.now), members.len(), self.is_followed);
+            self.is_followed =
+                self.observations.confirm(self.lead(turn.now), members.len(), self.is_followed);
         }
     }
 
@@ -88,8 +89,7 @@ impl Replica {
     }
 
     fn has_future_timestamps(&self, turn: &Turn) -> bool {
-        self.lead(turn.now) > Clock::MAX_LEAD
-            && self.options.fault != Some(Fault::TrustOwnTimestamps)
+        self.lead(turn.now) > Clock::MAX_LEAD && self.options.fault != Some(Fault::TrustOwnTimestamps)
     }
 
     /// Updates the number of other nodes, which is too expensive for each turn.

@@ -361,9 +361,7 @@ impl Writer {
             && offered < self.next.len()
         {
             let items = self.next[offered..].to_vec();
-            turn.push(Effect::Extend(Batch { at, horizon, items,
-                ..Batch::default()
-            }));
+            turn.push(Effect::Extend(Batch { at, horizon, items, ..Batch::default() }));
             self.offered = Some(self.next.len());
         }
     }

@@ -2,11 +2,7 @@
 
 use anyhow::{bail, ensure};
 use hongyan_admin::Invite;
-use hongyan_core::{
-    access::MAX_ID_AHEAD,
-    model::Timestamp,
-    replica::ClockStatus,
-};
+use hongyan_core::{access::MAX_ID_AHEAD, model::Timestamp, replica::ClockStatus};
 use hongyan_mesh::certs;
 use std::{collections::BTreeMap, time::Duration};
 

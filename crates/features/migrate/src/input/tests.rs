@@ -69,6 +69,7 @@ fn tables_give_the_same_users_however_they_were_saved() {
         "User ID,bio,name,token\n\"=\"\"007\"\"\",\"two\nlines\",张三,NULL\nUser ID,bio,name,token\nbo,,\"Bo, 联通\",\\N\n".as_bytes(),
         " userId | name\n--------+------\n ObjectId(007) | 张三\n bo | Bo, 联通\n(2 rows)\n".as_bytes(),
         "userId,name\n------,----\n007,张三\nbo,\"Bo, 联通\"\n\n(2 rows affected)\n".as_bytes(),
+        "userId,name\n007,张三\nbo,\"Bo, 联通\"\n2 rows selected.\n".as_bytes(),
         "| userId | name |\n|:---|---:|\n| 007 | 张三 |\n| bo | Bo, 联通 |\n".as_bytes(),
         r#"{"userId":{"$oid":"007"},"name":"张三"}
            {"userId":"bo","name":"Bo, 联通"}"#.as_bytes(),

@@ -136,12 +136,20 @@ impl<I: Iterator<Item = Line>> Iterator for Records<I> {
 
 /// Whether a line is empty, or one of those that the clients of databases print around a table.
 fn is_decoration(line: &str) -> bool {
-    const COUNTED: [&str; 6] =
-        [" rows)", " row)", " rows affected)", " row affected)", " 行记录)", " 行受影响)"];
-    let count = COUNTED.into_iter().find_map(|end| line.strip_prefix('(')?.strip_suffix(end));
+    const COUNTED: [&str; 8] = [
+        "rows)",
+        "row)",
+        "rows affected)",
+        "row affected)",
+        "rows selected.",
+        "row selected.",
+        "行记录)",
+        "行受影响)",
+    ];
+    let count = line.trim_start_matches('(').split_once(' ').filter(|(_, rest)| COUNTED.contains(rest));
 
     let has_stroke = ["---", "--+", "==="].into_iter().any(|stroke| line.contains(stroke));
     let is_rule =
         has_stroke && line.bytes().all(|byte| b"-=+: ".contains(&byte) || SEPARATORS.contains(&byte));
-    line.is_empty() || is_rule || count.is_some_and(|count| count.parse::<u64>().is_ok())
+    line.is_empty() || is_rule || count.is_some_and(|(count, _)| count.parse::<u64>().is_ok())
 }
