@@ -124,7 +124,6 @@ pub(super) fn hub_options(
         store_created: mesh.map(|_| storage.created(config)).unwrap_or_default(),
         written: written.map(Written::items).unwrap_or_default(),
         required,
-        followed: upkeep::future::followed(&*storage.store())?,
         doubtful: storage.embedded().map(|store| store.doubtful()).unwrap_or_default(),
         ..replica::Options::alone(NodeId::of(&config.node))
     };

@@ -27,7 +27,7 @@ pub fn check(store: &dyn Store, now: Timestamp) -> anyhow::Result<()> {
     let newest = store.state()?.checkpoint.at;
     let behind = newest.since(now).as_secs();
     ensure!(
-        newest.since(now.max(accepted(store)?)).as_secs() <= MAX_LAG.as_secs(),
+        newest.since(now.max(Note::future_accepted().time(store)?)).as_secs() <= MAX_LAG.as_secs(),
         "the clock of this machine is {behind} s behind the newest stored data. Correct the clock, then start the node again. \
          If the clock is right, it was ahead before. Then run: hongyan repair --accept-clock"
     );
@@ -40,23 +40,10 @@ pub fn accept(store: &dyn Store, now: Timestamp) -> Result<Duration> {
     let newest = state.latest.max(state.checkpoint.at);
 
     // The newest timestamp grows with every item. To save writes, the note is updated only when it is 30 s behind.
-    if newest.since(now.max(accepted(store)?)) > MAX_LAG / 2 {
+    if newest.since(now.max(Note::future_accepted().time(store)?)) > MAX_LAG / 2 {
         store.clean(&[Change::Note(Note::future_accepted(), Some(newest.0))])?;
     }
     Ok(newest.since(now))
-}
-
-fn accepted(store: &dyn Store) -> Result<Timestamp> {
-    time_of(store, Note::future_accepted())
-}
-
-/// The value for [`Options::followed`](hongyan_core::replica::Options::followed). Blocks.
-pub fn followed(store: &dyn Store) -> Result<Timestamp> {
-    time_of(store, Note::followed())
-}
-
-fn time_of(store: &dyn Store, note: Note) -> Result<Timestamp> {
-    Ok(Timestamp(store.notes_of(&[note])?.pop().flatten().unwrap_or_default()))
 }
 
 /// Stores what the next start has to know about the clock, and returns its state.
@@ -70,7 +57,7 @@ pub async fn remember(hub: &Hub) -> Result<ClockStatus> {
     let write = hub.read(move |View { store, .. }| {
         accept(store, now)?;
         // The value grows with every item, and is a little more than `MAX_SKEW` ahead of them.
-        if !clock.has_jumped && clock.followed.abs_diff(followed(store)?) > Clock::MAX_SKEW {
+        if !clock.has_jumped && clock.followed.abs_diff(Note::followed().time(store)?) > Clock::MAX_SKEW {
             store.clean(&[Change::Note(Note::followed(), Some(clock.followed.0))])?;
         }
         Ok(clock)

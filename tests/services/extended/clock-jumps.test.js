@@ -1,8 +1,9 @@
 /** Machines that sleep, and clocks that are corrected while their nodes run. */
 
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { settled } from '../../support/admin.js';
+import { job, settled } from '../../support/admin.js';
 import { until } from '../../support/wait.js';
 import { history } from '../support/backend.js';
 import { WITH_CLOCK, bootAhead, ownClock, readiness, serves } from '../support/clock.js';
@@ -16,6 +17,22 @@ const text = (kind, target, content) => ({ kind, target, type: 'RC:TxtMsg', cont
 async function correct(nodes, clocks) {
   for (const setAhead of clocks) setAhead(0);
   await Promise.all(nodes.map((one) => until(() => /was set back[^]* serving /.test(one.log), 'the node restarts')));
+}
+
+/** Returns two serving nodes that have stored a message with clocks that were ahead, and are now right. */
+async function setBackTogether(context, seconds) {
+  const eu = await single(context);
+  const us = await joined(context, eu, 'us-1');
+  await Promise.all([eu.stop(), us.stop()]);
+  const clocks = [eu, us].map(ownClock);
+  for (const setAhead of clocks) setAhead(seconds);
+  await Promise.all([eu, us].map(serve));
+  await eu.backend.send('ann', 'bo', 'from the future');
+  await settled(eu, us);
+
+  await correct([eu, us], clocks);
+  await Promise.all([eu, us].map(serves));
+  return [eu, us];
 }
 
 /** Replaces Bo with Cy in the group, and restarts the node. Returns who reads the next message. */
@@ -84,17 +101,7 @@ describe('a clock that jumps', { concurrency: true }, () => {
   });
 
   test('nodes that were set back together serve without each other, also after a restart', WITH_CLOCK, async (t) => {
-    const eu = await single(t);
-    const us = await joined(t, eu, 'us-1');
-    await Promise.all([eu.stop(), us.stop()]);
-    const clocks = [eu, us].map(ownClock);
-    for (const setAhead of clocks) setAhead(30 * DAY);
-    await Promise.all([eu, us].map(serve));
-    await eu.backend.send('ann', 'bo', 'from the future');
-    await settled(eu, us);
-
-    await correct([eu, us], clocks);
-    await Promise.all([eu, us].map(serves));
+    const [eu, us] = await setBackTogether(t, 30 * DAY);
     await us.backend.send('ann', 'bo', 'together');
     await settled(eu, us);
 
@@ -104,6 +111,16 @@ describe('a clock that jumps', { concurrency: true }, () => {
     await eu.stop();
     await serve(eu);
     await eu.backend.send('ann', 'bo', 'alone');
+  });
+
+  test('a new store serves nobody among nodes that have future timestamps', WITH_CLOCK, async (t) => {
+    const [eu, us] = await setBackTogether(t, DAY / 3);
+    await us.stop();
+    rmSync(`${us.data}/db`, { recursive: true });
+    await us.start();
+    await until(async () => (await us.status()).items === (await eu.status()).items, 'it has copied everything');
+    for (const one of [eu, eu, us]) await job(one, 'compare_clocks').run();
+    assert.deepEqual([await readiness(eu), await readiness(us)], [200, 503]);
   });
 
   test('a node with future timestamps serves once its lost peer is removed', WITH_CLOCK, async (t) => {

@@ -33,7 +33,7 @@ describe('a suspension', { concurrency: true }, () => {
     const setAhead = await bootAhead(us);
     await serves(us);
     await us.backend.send('ann', 'dee', 'from the future');
-    await us.backend.call('group/join', { userId: 'eve', groupId: 'club', groupName: 'Club' });
+    await us.backend.call('group/join', { userId: ['eve', 'gus'], groupId: 'club', groupName: 'Club' });
     await us.backend.call('group/quit', { userId: 'fay', groupId: 'club' });
     await us.backend.call('entrust/group/member/kick', { userIds: 'fay', groupId: 'team' });
     setAhead(0);
@@ -47,7 +47,7 @@ describe('a suspension', { concurrency: true }, () => {
     await seeEachOther(eu, us);
     await us.backend.call('group/quit', { userId: ['bo', 'eve', 'fay'], groupId: 'club' });
     await us.backend.call('entrust/group/member/kick', { userIds: 'fay', groupId: 'team' });
-    await us.backend.call('group/join', { userId: 'cy', groupId: 'club', groupName: 'Club' });
+    await us.backend.call('group/join', { userId: ['cy', 'gus'], groupId: 'club', groupName: 'Club' });
     await settled(eu, us);
 
     const message = { fromUserId: 'ann', toGroupId: 'club', objectName: 'RC:TxtMsg', content: { content: 'later' } };
@@ -58,7 +58,8 @@ describe('a suspension', { concurrency: true }, () => {
     assert.deepEqual(await history(await eu.backend.connect('bo'), 3, 'club'), []);
     assert.deepEqual(await history(await eu.backend.connect('fay'), 3, 'club'), []);
     const { users } = await eu.backend.call('group/user/query', { groupId: 'club' });
-    assert.deepEqual(users.map(({ id }) => id).sort(), ['ann', 'cy']);
+    assert.deepEqual(users.map(({ id }) => id).sort(), ['ann', 'cy', 'gus']);
+    assert.deepEqual(await history(await eu.backend.connect('gus'), 3, 'club'), ['later']);
     assert.deepEqual(await history(await eu.backend.connect('cy'), 3, 'club'), ['later']);
     assert.deepEqual(await history(await us.backend.connect('dee'), 1, 'ann'), ['from the future']);
   });

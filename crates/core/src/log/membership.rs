@@ -109,6 +109,12 @@ impl Changes {
         has_left_in_future || self.is_withdrawn() && !self.has_left_here()
     }
 
+    /// Whether an addition has to write a join although the user is a member, because the last join has a timestamp in the future.
+    #[must_use]
+    pub fn needs_join(&self, now: Timestamp) -> bool {
+        self.is_member() && !self.was_member(now.plus(Clock::MAX_SKEW))
+    }
+
     /// When the user last joined. `None` if the user is not a member.
     #[must_use]
     pub fn joined(&self) -> Option<Timestamp> {

@@ -65,6 +65,8 @@ struct Link {
     owes: bool,
     /// Whether the peer gets no items for now, see [`repaired`].
     is_held: bool,
+    /// Whether the peer has said that it has stored timestamps as late as those of this node.
+    has_timestamps: bool,
     /// Whether the peer is a new node that is still copying the log, which can take hours.
     is_new: bool,
     /// When the link came up.

@@ -31,7 +31,7 @@ impl PeerClock {
     }
 
     /// Whether it has reached the timestamps of a node with this `lead`. `None` if it has not said, or if one of the two wall clocks is wrong.
-    fn has_reached(&self, lead: Duration) -> Option<bool> {
+    pub(super) fn has_reached(&self, lead: Duration) -> Option<bool> {
         let its_lead = self.lead.filter(|_| self.agrees_with(0))?;
         let reached =
             its_lead.saturating_add(Clock::MAX_LEAD).as_millis().saturating_add_signed(self.ahead_ms.into());
@@ -50,13 +50,12 @@ pub struct Observations {
     pub name_refused: Duration,
 }
 
-impl Observations {
-    /// Whether the members follow a node with this `lead`. That begins only if all `others` answer, and ends only because of an answer.
-    pub(super) fn confirm(&self, lead: Duration, others: usize, was_confirmed: bool) -> bool {
-        let answers: Vec<_> = self.clocks.iter().filter_map(|peer| peer.has_reached(lead)).collect();
-        let is_complete = others > 0 && answers.len() == others;
-        !answers.contains(&false) && (was_confirmed || is_complete)
-    }
+/// Whether the members follow the future timestamps of a node. Each answer says whether a peer [has reached](PeerClock::has_reached) them.
+///
+/// A confirmation begins only if all `others` answer, and ends only because of an answer.
+pub(super) fn is_confirmed(answers: &[bool], others: usize, was_confirmed: bool) -> bool {
+    let is_complete = others > 0 && answers.len() == others;
+    !answers.contains(&false) && (was_confirmed || is_complete)
 }
 
 /// Everything that the decision depends on.
@@ -196,7 +195,11 @@ mod tests {
 
     /// Whether a node with future timestamps serves after these observations.
     fn serves(others: usize, lead: i64, rounds: &[Observations]) -> bool {
-        let confirm = |before, round: &Observations| round.confirm(seconds(lead), others, before);
+        let confirm = |before, round: &Observations| {
+            let answers: Vec<_> =
+                round.clocks.iter().filter_map(|peer| peer.has_reached(seconds(lead))).collect();
+            is_confirmed(&answers, others, before)
+        };
         let has_unconfirmed_future = !rounds.iter().fold(false, confirm);
         Evidence { has_unconfirmed_future, ..evidence(others, &Observations::default()) }
             .suspension()
@@ -242,7 +245,7 @@ mod tests {
         handshake.clocks[0].lead = None;
 
         assert!(serves(2, HOURS, &[all.clone(), observed(&[(0, HOURS)]), observed(&[]), handshake]));
-        assert!(!serves(2, HOURS, &[all.clone(), observed(&[(0, 0)])]), "a peer has a new store");
+        assert!(!serves(2, HOURS, &[all.clone(), observed(&[(0, 0)])]), "a peer serves with an older store");
         assert!(!serves(2, HOURS, &[all, observed(&[(0, 0)]), observed(&[(0, HOURS)])]));
     }
 

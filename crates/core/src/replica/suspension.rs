@@ -3,7 +3,10 @@
 //! A *suspended* node has started, but serves nobody: it ends all sessions, and accepts no items. It still exchanges items with its peers.
 //! [`serving`](super::serving) decides when.
 
-use super::{Fault, Kick, Observations, Replica, Suspension, Turn, serving::Evidence};
+use super::{
+    Fault, Kick, Observations, Replica, Suspension, Turn,
+    serving::{Evidence, is_confirmed},
+};
 use crate::{
     log::{Body, Fact, FactKey, MemberSetting, Table},
     model::{Clock, NodeId},
@@ -75,10 +78,19 @@ impl Replica {
         self.observations.clocks.retain(|clock| members.contains(&clock.node));
         self.count_others();
 
-        if self.has_future_timestamps(turn) && !self.wall.has_jumped() {
-            self.is_followed =
-                self.observations.confirm(self.lead(turn.now), members.len(), self.is_followed);
+        if !self.has_future_timestamps(turn) || self.wall.has_jumped() {
+            return;
         }
+
+        let lead = self.lead(turn.now);
+        let mut answers = Vec::new();
+        for peer in &self.observations.clocks {
+            let Some(has_reached) = peer.has_reached(lead) else { continue };
+            // A peer that serves nobody does no harm without the timestamps.
+            let serves = self.replication.compare_timestamps(peer.node, has_reached);
+            answers.extend((has_reached || serves).then_some(has_reached));
+        }
+        self.is_followed = is_confirmed(&answers, members.len(), self.is_followed);
     }
 
     /// A removed node is forgotten with a fact, which a suspended node cannot write. So it is left out here.
@@ -125,6 +137,7 @@ impl Replica {
     /// Begins or ends the suspension. Call it in each turn, before ended sessions are removed.
     pub(super) fn check_suspension(&mut self, turn: &mut Turn) {
         self.suspension = self.due_suspension(turn);
+        self.writer.has_future_timestamps = self.has_future_timestamps(turn);
         self.writer.doubts_clock = self.suspension.is_some_and(Suspension::is_of_clock);
         if self.suspension.is_some() {
             let mut users: Vec<_> = self.sessions.users.keys().copied().collect();

@@ -51,6 +51,8 @@ pub(super) struct Writer {
     pub has_gap: bool,
     /// Whether the node is suspended because of its clock.
     pub doubts_clock: bool,
+    /// Whether the timestamps of the node are in the future.
+    pub has_future_timestamps: bool,
     /// See [`State::latest`].
     pub latest: Timestamp,
     /// What is on disk.
@@ -144,6 +146,7 @@ impl Writer {
             has_begun_epoch: false,
             has_gap: false,
             doubts_clock: false,
+            has_future_timestamps: false,
             latest: state.latest,
             stored: Arc::new(state.vector.clone()),
             accepted: state.vector.clone(),

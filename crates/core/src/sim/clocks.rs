@@ -2,7 +2,10 @@
 //!
 //! These runs check that the timestamps of a node never fall (R12). All runs check that a removal from a group takes effect (R11).
 
-use super::world::{Failure, Joined, World};
+use super::{
+    node::Node,
+    world::{Failure, Joined, World},
+};
 use crate::{
     log::{Body, Item, Vector},
     model::{Clock, NodeId, Timestamp, UserKey},
@@ -132,10 +135,12 @@ impl World {
 
     /// Ends the suspensions that clocks cause. Waiting for the time to catch up would let messages expire, so the clock is set instead.
     pub fn repair_clocks(&mut self) {
+        let is_anybody_waiting = !self.nodes.iter().all(Node::is_ready);
         for at in 0..self.nodes.len() {
             let node = &mut self.nodes[at];
             let Some(replica) = &node.replica else { continue };
-            if replica.suspension().is_some_and(Suspension::is_of_clock) {
+            let keeps_others_waiting = is_anybody_waiting && replica.clock_status().lead > Clock::MAX_LEAD;
+            if keeps_others_waiting || replica.suspension().is_some_and(Suspension::is_of_clock) {
                 node.ahead = node.ahead.max(replica.last_timestamp().since(self.now));
                 self.feed(at, [Input::Observed(Observations::default())]);
             }
@@ -163,7 +168,7 @@ impl World {
 
         let is_pending = |(change, removal): (&Joined, &Removal)| {
             let (removed, of_group, at, _) = change;
-            // A new node or a new store suspends the node with the future timestamps, but only from then on.
+            // A new node or an old copy of a store suspends the node with the future timestamps, but only from then on.
             let has_to_follow =
                 removal.members.as_ref().is_none_or(|members| members.contains(&author) && !has_new_store);
             let is_overdue = *at > item.at().min(removal.accepted).plus(GRACE) && *at > item.at();

@@ -115,7 +115,7 @@ impl Node {
             store,
             doubtful: self.doubtful.clone(),
             required: self.required.clone(),
-            followed: Timestamp(self.store.notes_of(&[Note::followed()]).unwrap()[0].unwrap_or_default()),
+            followed: Note::followed().time(&self.store).unwrap(),
             fault: self.fault,
             ..Options::alone(self.id)
         };

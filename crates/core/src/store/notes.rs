@@ -1,6 +1,6 @@
 //! Notes: what a store has to do later. They are local to the store, and map a key to a position in the log.
 
-use super::Seq;
+use super::{Result, Seq, Store};
 use crate::{
     log::{FactKey, ItemId, RecallKey},
     model::{ConversationId, NodeId, OldId, Timestamp, UserId},
@@ -12,6 +12,14 @@ use std::ops::RangeInclusive;
 pub struct Note(pub Vec<u8>);
 
 impl Note {
+    /// Reads a note whose value is a time. Zero if the store lacks it.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn time(self, store: &dyn Store) -> Result<Timestamp> {
+        Ok(Timestamp(store.notes_of(&[self])?.pop().flatten().unwrap_or_default()))
+    }
+
     /// The item at this position is [`Unreadable`](crate::log::Body::Unreadable). A later version may be able to index it.
     #[must_use]
     pub fn unreadable(seq: Seq) -> Self {

@@ -60,7 +60,8 @@ impl Hub {
                 }
                 for user in &each {
                     let known = hongyan_core::read::access(view, &group, user.id())?.changes;
-                    if known.is_member() != joined || known.needs_leave(now) {
+                    let is_incomplete = if joined { known.needs_join(now) } else { known.needs_leave(now) };
+                    if known.is_member() != joined || is_incomplete {
                         changes.push((user.clone(), membership(&group, joined)));
                     } else if let Some(at) = known.confirmation() {
                         changes.push((user.clone(), Request::LeaveAt(group.clone(), at)));

@@ -26,8 +26,8 @@ use hongyan_core::{
     hash::{Map, map},
     model::Timestamp,
     read::{self, Position, View},
-    replica::{Caller, Effect, Input, Replica, SessionId, Turn},
-    store::{Store, StoreError},
+    replica::{Caller, Effect, Input, Options, Replica, SessionId, Turn},
+    store::{Note, Store, StoreError},
 };
 use parking_lot::RwLock;
 use std::{
@@ -113,10 +113,11 @@ impl Driver {
             if has_gap && options.authoritative {
                 crate::agreement::record_gap(&*reader, false)?;
             }
-            Ok::<_, StoreError>((reader.state()?, read::cluster(view)?, has_gap))
+            let followed = Note::followed().time(&*reader)?;
+            Ok::<_, StoreError>((reader.state()?, read::cluster(view)?, has_gap, followed))
         };
         let state = tokio::task::spawn_blocking(read_state).await;
-        let (state, cluster, has_gap) =
+        let (state, cluster, has_gap, followed) =
             state.map_err(|_| StoreError::Failed("a read was aborted".into()))??;
 
         let appender = Appender::start(store.clone(), metrics.clone())
@@ -125,7 +126,7 @@ impl Driver {
         let begin = now();
         let began = (begin, Instant::now());
         let node = options.replica.node;
-        let mut replica = Replica::new(options.replica, &state, begin);
+        let mut replica = Replica::new(Options { followed, ..options.replica }, &state, begin);
         if has_gap {
             replica.handle(&mut Turn::new(begin), Input::Gap);
         }

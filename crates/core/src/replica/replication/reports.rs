@@ -177,6 +177,15 @@ impl Replication {
 
     /// Whether the peer can catch up by copying from this node.
     const fn is_complete_for(&self, link: &Link, writer: &Writer) -> bool {
-        self.is_ready() && !writer.has_gap && !writer.doubts_clock && !link.is_held
+        // A new store would ignore future timestamps, and so the removals that have them.
+        let may_copy = !link.is_held && (link.has_timestamps || !writer.has_future_timestamps);
+        self.is_ready() && !writer.has_gap && !writer.doubts_clock && may_copy
+    }
+
+    /// Records whether a peer has stored timestamps as late as those of this node. Returns whether that peer serves users.
+    pub fn compare_timestamps(&mut self, peer: NodeId, has_timestamps: bool) -> bool {
+        let Some(link) = self.links.get_mut(&peer) else { return false };
+        link.has_timestamps = has_timestamps;
+        link.complete
     }
 }
