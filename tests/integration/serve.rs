@@ -159,7 +159,7 @@ fn a_node_with_a_damaged_store_starts_after_a_repair() {
     assert!(!journal.exists());
     let (code, text) = run(&directory, &["repair"]);
     assert_eq!(code, Some(0), "{text}");
-    for hint in ["until `hongyan status` shows that other nodes have all of its data", "delete ./data/db\n"] {
+    for hint in ["run `hongyan repair --refill` and start this node", "run: hongyan repair --accept-loss"] {
         assert!(text.contains(hint), "no {hint:?} in\n{text}");
     }
     let mut server = Server::start(&directory, &[]);

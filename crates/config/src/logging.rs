@@ -27,7 +27,7 @@ const ALIASES: &[(&str, &str)] = &[
     ("hongyan::files::error", "hongyan_interfaces::files::error"),
     ("hongyan::follow", "hongyan_hub::follow"),
     ("hongyan::guide", "hongyan_edge::local::guide"),
-    ("hongyan::hub::clock", "hongyan_hub::clock"),
+    ("hongyan::hub::clock", "hongyan_hub::leaps"),
     ("hongyan::hub::driver", "hongyan_hub::driver"),
     ("hongyan::hub::watch", "hongyan_hub::watch"),
     ("hongyan::logging", "hongyan_config::logging"),

@@ -17,7 +17,7 @@ use hongyan_hub::{Hub, leaps::RENEWAL};
 use std::time::Duration;
 use tracing::warn;
 
-const LOG: &str = "hongyan_hub::clock";
+const LOG: &str = "hongyan_hub::leaps";
 /// How far the clock may be behind the newest stored data.
 const MAX_LAG: Duration = Duration::from_secs(60);
 const INTERVAL: Duration = Duration::from_secs(1);
