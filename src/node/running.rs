@@ -26,6 +26,8 @@ use tracing::{error, info, warn};
 
 /// Maximum time for the last writes of the store during the shutdown.
 const STORE_TIMEOUT: Duration = Duration::from_secs(30);
+/// A database that does not answer must not delay each shutdown.
+const NOTE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Maximum time for closing the links during the shutdown.
 const LINKS_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -194,6 +196,9 @@ impl Running {
 
         // Without these notes, the next start is only more cautious.
         let _ = timeout(STORE_TIMEOUT, hongyan_upkeep::future::remember(&self.hub)).await;
+        if self.has_shared_store {
+            let _ = timeout(NOTE_TIMEOUT, hongyan_upkeep::future::remember_stop(&self.hub)).await;
+        }
         let stopped = stop_driver(&self.hub, &mut self.driver_end).await;
         let mut restart = lifecycle.restarts().then(Restart::default);
         if let Some(healing) = healing {

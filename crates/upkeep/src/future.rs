@@ -65,6 +65,17 @@ pub async fn remember(hub: &Hub) -> Result<ClockStatus> {
     write.await
 }
 
+/// Stores how far the clock of a stopping node has come. Otherwise, it would start with the future timestamps of others in a shared store.
+pub async fn remember_stop(hub: &Hub) -> Result<()> {
+    let reached = hub.clock().await.reached;
+    if reached == Timestamp::ZERO {
+        return Ok(());
+    }
+
+    let note = Change::Note(Note::stopped(hub.node()), Some(reached.plus(Clock::MAX_SKEW).0));
+    hub.read(move |View { store, .. }| store.clean(&[note])).await
+}
+
 /// Keeps the notes current, and looks for [leaps]. Calls `restart` if the clock was set back. Never returns.
 pub async fn run(hub: Hub, restart: impl Fn()) {
     let job = hub.jobs().register("watch_clock");

@@ -85,7 +85,7 @@ pub(super) fn problems(status: &Status, wrong_clock: bool) -> Vec<Problem> {
         problems.push(Problem::new(Kind::Epochs, text));
     }
     if wrong_clock {
-        let text = "another node has sent a timestamp in the future. Synchronise the clocks of all nodes";
+        let text = "another node has sent a timestamp in the future. Synchronise the clocks of all nodes. If they agree, see the status of the other nodes";
         problems.push(Problem::new(Kind::Clock, text.into()));
     }
     problems

@@ -125,7 +125,7 @@ fn all_problems_are_reported() {
         "link to ap-1 refused: the clock of ap-1 is 3600 s ahead",
         "no link to sa-1: no answer",
         "eu-1 lacks 8192 or more of the newest items of us-1",
-        "another node has sent a timestamp in the future. Synchronise the clocks of all nodes",
+        "another node has sent a timestamp in the future. Synchronise the clocks of all nodes. If they agree, see the status of the other nodes",
     ];
     assert_eq!(found, expected);
     let silent = PeerStatus { node: NodeId::of("x"), name: "x".into(), ..peer("us-1", PeerState::Up) };

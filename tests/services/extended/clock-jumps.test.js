@@ -4,11 +4,14 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { job, settled } from '../../support/admin.js';
+import { needs } from '../../support/needs.js';
 import { until } from '../../support/wait.js';
 import { history } from '../support/backend.js';
 import { WITH_CLOCK, bootAhead, ownClock, readiness, serves } from '../support/clock.js';
 import { exits, healthy, invite, join, joined, machine, reports, serve, single } from '../support/joining.js';
+import { postgres } from '../support/postgres.js';
 
+const WITH_DATABASE = { skip: needs('linux', 'faketime', 'postgres') };
 const DAY = 86_400;
 const AHEAD = /timestamps of \S+ are \d+ s ahead of its clock/;
 const text = (kind, target, content) => ({ kind, target, type: 'RC:TxtMsg', content: { content } });
@@ -138,6 +141,25 @@ describe('a clock that jumps', { concurrency: true }, () => {
     await eu.succeeds('node', 'remove', 'us-1', '--force');
     await serves(eu);
     await eu.backend.send('ann', 'bo', 'alone');
+  });
+
+  test('a restart gives no node the future timestamps of another one in their database', WITH_DATABASE, async (t) => {
+    const shared = `store.url = "${await postgres(t)}"`;
+    const eu = await single(t, shared);
+    const us = await joined(t, eu, 'us-1', shared);
+    const setAhead = await bootAhead(us, 50);
+    await serves(us);
+    await us.backend.send('ann', 'bo', 'from the future');
+    setAhead(0);
+    await us.stop();
+
+    await eu.stop();
+    await eu.start();
+    assert.doesNotMatch((await eu.status()).problems.join('\n'), /serves nobody|ahead of its clock/);
+    await serves(eu);
+    await eu.backend.send('ann', 'bo', 'at the right time');
+    await us.start();
+    await reports(us, /serves nobody/);
   });
 
   test('a cluster serves after a stop of 400 days', WITH_CLOCK, async (t) => {

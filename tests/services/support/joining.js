@@ -46,7 +46,9 @@ export async function joined(context, issuer, name, lines) {
 
 /** Waits until the problems of a node match. */
 export async function reports(one, pattern) {
-  const check = async () => assert.match((await one.status()).problems.join('\n'), pattern);
+  // A node does not answer while it restarts.
+  const status = () => one.status().catch(assert.ifError);
+  const check = async () => assert.match((await status()).problems.join('\n'), pattern);
   await until(passes(check)).catch((error) => assert.fail(`${(error.cause ?? error).message}\n${one.log}`));
 }
 

@@ -12,7 +12,9 @@ const MAX_CHARACTERS_SHOWN = 80;
 /** Throws if any entry has a problem. @param {import('../model/lists.js').Entry[]} entries */
 export function checkList(entries) {
   if (entries.length === 0) throw new Failure('list_empty');
-  const invalid = entries.filter(({ problem }) => problem);
+  const isRepeated = (/** @type {number} */ n) =>
+    entries[n].problem === 'split' && entries[n - 1]?.problem === 'split' && entries[n - 1].line === entries[n].line;
+  const invalid = entries.filter(({ problem }, n) => problem && !isRepeated(n));
   if (invalid.length === 0) return;
 
   const failure = new Failure('list_invalid');

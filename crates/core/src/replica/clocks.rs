@@ -29,6 +29,8 @@ pub struct ClockStatus {
     pub lead: Duration,
     /// The lead that the node would have after a restart.
     pub stored_lead: Duration,
+    /// The time of the node, or its latest timestamp if that is later.
+    pub reached: Timestamp,
     /// See [`Options::followed`](super::Options::followed).
     pub followed: Timestamp,
 }
@@ -126,6 +128,7 @@ impl Replica {
             needs_restart: self.wall.has_settled(),
             lead: self.lead(self.wall.now),
             stored_lead: last.min(self.writer.latest).since(self.wall.system),
+            reached: last.max(self.wall.now),
             followed: if self.is_followed { last.plus(Clock::MAX_LEAD) } else { Timestamp::ZERO },
         }
     }

@@ -138,6 +138,8 @@ impl Replica {
     pub(super) fn check_suspension(&mut self, turn: &mut Turn) {
         self.suspension = self.due_suspension(turn);
         self.writer.has_future_timestamps = self.has_future_timestamps(turn);
+        // Once the time has caught up, later future timestamps need a confirmation of their own.
+        self.is_followed &= self.writer.has_future_timestamps || self.wall.has_jumped();
         self.writer.doubts_clock = self.suspension.is_some_and(Suspension::is_of_clock);
         if self.suspension.is_some() {
             let mut users: Vec<_> = self.sessions.users.keys().copied().collect();

@@ -203,6 +203,7 @@ fn clusters_satisfy_the_invariants_with_clocks() {
             1_810_082_910,
             1_810_128_160,
             1_810_165_220,
+            1_810_171_010,
         ],
     );
 }

@@ -148,6 +148,12 @@ impl Note {
         Self(vec![6, 6])
     }
 
+    /// A node of a shared store has stopped, and none of its timestamps is later than the value.
+    #[must_use]
+    pub fn stopped(node: NodeId) -> Self {
+        Self([&[6, 7], &node.0.to_be_bytes()[..]].concat())
+    }
+
     /// This store lacks an item of a peer for good. The value is the time at which the item was accepted.
     #[must_use]
     pub fn lacks(peer: NodeId, item: ItemId) -> Self {

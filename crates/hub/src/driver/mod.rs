@@ -24,10 +24,10 @@ use delivery::{Deferred, DeferredSize};
 use health::Health;
 use hongyan_core::{
     hash::{Map, map},
-    model::Timestamp,
+    model::{Clock, NodeId, Timestamp},
     read::{self, Position, View},
     replica::{Caller, Effect, Input, Options, Replica, SessionId, Turn},
-    store::{Note, Store, StoreError},
+    store::{Change, Note, State, Store, StoreError},
 };
 use parking_lot::RwLock;
 use std::{
@@ -107,6 +107,7 @@ impl Driver {
         queue: mpsc::Sender<Job>,
     ) -> Result<Self, StoreError> {
         let reader = store.clone();
+        let node = options.replica.node;
         let read_state = move || {
             let view = View { store: &*reader, end: &Position::default() };
             let has_gap = crate::agreement::has_gap(&*reader)?;
@@ -114,7 +115,7 @@ impl Driver {
                 crate::agreement::record_gap(&*reader, false)?;
             }
             let followed = Note::followed().time(&*reader)?;
-            Ok::<_, StoreError>((reader.state()?, read::cluster(view)?, has_gap, followed))
+            Ok::<_, StoreError>((first_state(&*reader, node)?, read::cluster(view)?, has_gap, followed))
         };
         let state = tokio::task::spawn_blocking(read_state).await;
         let (state, cluster, has_gap, followed) =
@@ -125,7 +126,6 @@ impl Driver {
 
         let begin = now();
         let began = (begin, Instant::now());
-        let node = options.replica.node;
         let mut replica = Replica::new(Options { followed, ..options.replica }, &state, begin);
         if has_gap {
             replica.handle(&mut Turn::new(begin), Input::Gap);
@@ -405,4 +405,15 @@ async fn gather(jobs: &mut mpsc::Receiver<Job>, batch: &mut Vec<Job>) {
         tokio::task::yield_now().await;
         batch.extend(std::iter::from_fn(|| jobs.try_recv().ok()).take(MAX_JOBS_PER_TURN - before));
     }
+}
+
+/// The state with which a node starts. After a [stop](Note::stopped), it lacks the future timestamps of other nodes. Blocks.
+fn first_state(store: &dyn Store, node: NodeId) -> Result<State, StoreError> {
+    let mut state = store.state()?;
+    let stopped = Note::stopped(node).time(store)?;
+    // The note holds only until the node writes again.
+    if stopped > Timestamp::ZERO && store.clean(&[Change::Note(Note::stopped(node), None)]).is_ok() {
+        state.latest = state.latest.min(stopped.max(now().plus(Clock::MAX_SKEW)));
+    }
+    Ok(state)
 }
