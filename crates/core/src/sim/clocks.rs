@@ -13,7 +13,11 @@ use crate::{
     store::{Change, Note, Store as _},
     time::SECOND,
 };
-use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 
 /// A clock that is ahead by more than this is wrong.
 const RIGHT_CLOCK: Duration = Duration::from_secs(4);
@@ -25,6 +29,8 @@ pub struct Removal {
     accepted: Timestamp,
     /// If it has a future timestamp: the nodes that had to confirm that they follow it.
     members: Option<BTreeSet<NodeId>>,
+    /// The last timestamps of the nodes at that moment, for those that have run since.
+    stamped: BTreeMap<NodeId, Timestamp>,
 }
 
 impl World {
@@ -157,7 +163,25 @@ impl World {
 
         let members =
             (time.since(self.now) > GRACE).then(|| &node.store_nodes() | &BTreeSet::from([node.id]));
-        self.removals.insert((user, group, time, false), Removal { accepted: self.now, members });
+        let stamped = self
+            .nodes
+            .iter()
+            .filter_map(|node| Some((node.id, node.replica.as_ref()?.last_timestamp())))
+            .collect();
+        self.removals.insert((user, group, time, false), Removal { accepted: self.now, members, stamped });
+    }
+
+    /// Whether the author had accepted an item before a removal was made. The item then has waited for the store.
+    pub fn precedes(&self, item: &Item, change: &Joined) -> bool {
+        let stamped = self.removals.get(change).and_then(|removal| removal.stamped.get(&item.id.series.node));
+        stamped.is_some_and(|last| item.at() <= *last)
+    }
+
+    /// No item of a crashed node waits any longer.
+    pub fn forget_waiting(&mut self, node: NodeId) {
+        for removal in self.removals.values_mut() {
+            removal.stamped.remove(&node);
+        }
     }
 
     /// Whether the author of a group's item knew of an earlier removal of the user, which had not taken effect yet.

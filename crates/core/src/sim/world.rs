@@ -315,6 +315,7 @@ impl World {
     // Nodes.
 
     pub fn crash(&mut self, at: usize) {
+        self.forget_waiting(self.nodes[at].id);
         let (id, written) = (self.nodes[at].id, self.rng.chance(500));
         self.nodes[at].crash(written);
         self.readers.iter_mut().for_each(|readers| readers.crashed(id));
