@@ -228,15 +228,18 @@ describe('the console', () => {
     await admin.inspect('console-words');
     assert.deepEqual(await saved(), []);
 
-    await admin.page.route('**/words.add', (route) =>
-      route.request().postData().includes('word150')
-        ? route.fulfill({ status: 409, json: { code: 'busy' } })
-        : route.continue(),
-    );
+    // Playwright cannot intercept requests in Firefox while a service worker runs.
+    await admin.page.evaluate(() => {
+      const { fetch } = window;
+      window.fetch = async (url, options) => {
+        if (!`${options?.body}`.includes('word150')) return fetch(url, options);
+        window.fetch = fetch;
+        return Response.json({ code: 'busy' }, { status: 409 });
+      };
+    });
     await dialog.getByLabel('Skip invalid words').check();
     await save();
     await dialog.getByText('50 of 120 words are saved. Saving has stopped at “word150” in line 52.').waitFor();
-    await admin.page.unroute('**/words.add');
     await admin.confirm('Add words', 'Save');
     assert.deepEqual(await saved(), words);
     await admin.sees('word100');
