@@ -197,7 +197,7 @@ impl Running {
         // Without these notes, the next start is only more cautious.
         let _ = timeout(STORE_TIMEOUT, hongyan_upkeep::future::remember(&self.hub)).await;
         if self.has_shared_store {
-            let _ = timeout(NOTE_TIMEOUT, hongyan_upkeep::future::remember_stop(&self.hub)).await;
+            let _ = timeout(NOTE_TIMEOUT, hongyan_upkeep::future::remember_reached(&self.hub)).await;
         }
         let stopped = stop_driver(&self.hub, &mut self.driver_end).await;
         let mut restart = lifecycle.restarts().then(Restart::default);

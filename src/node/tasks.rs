@@ -87,6 +87,9 @@ impl Node {
         tasks.spawn("watch_clock", &(self.hub.clone(), lifecycle.clone()), |(hub, lifecycle)| {
             hongyan_upkeep::future::run(hub, move || lifecycle.restart())
         });
+        if self.store.shared_id().is_some() {
+            tasks.spawn("keep_reached", &self.hub, hongyan_upkeep::future::keep_reached);
+        }
         let settings = self.config.retention.clone();
         tasks.spawn("retention", &self.hub, move |hub| retention::run(hub, settings.clone()));
     }

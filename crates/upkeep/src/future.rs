@@ -65,15 +65,28 @@ pub async fn remember(hub: &Hub) -> Result<ClockStatus> {
     write.await
 }
 
-/// Stores how far the clock of a stopping node has come. Otherwise, it would start with the future timestamps of others in a shared store.
-pub async fn remember_stop(hub: &Hub) -> Result<()> {
+/// Stores how far the clock of the node has come. Otherwise, it would start with the future timestamps of others in a shared store.
+pub async fn remember_reached(hub: &Hub) -> Result<()> {
     let reached = hub.clock().await.reached;
     if reached == Timestamp::ZERO {
         return Ok(());
     }
 
-    let note = Change::Note(Note::stopped(hub.node()), Some(reached.plus(Clock::MAX_SKEW).0));
+    let note = Change::Note(Note::reached(hub.node()), Some(reached.0));
     hub.read(move |View { store, .. }| store.clean(&[note])).await
+}
+
+/// Renews that note once a shared store has such timestamps, so that it also exists after a crash. Never returns.
+pub async fn keep_reached(hub: Hub) {
+    let latest = hub.read(|View { store, .. }| Ok(store.state()?.latest)).await;
+    let had_future = latest.map_or(true, |latest| latest.since(hub.now()) > Clock::MAX_LEAD);
+    loop {
+        if had_future || hub.clock().await.has_ignored {
+            // Without the note, the next start is only more cautious.
+            let _ = remember_reached(&hub).await;
+        }
+        tokio::time::sleep(Clock::MAX_SKEW / 2).await;
+    }
 }
 
 /// Keeps the notes current, and looks for [leaps]. Calls `restart` if the clock was set back. Never returns.

@@ -153,11 +153,13 @@ describe('a clock that jumps', { concurrency: true }, () => {
     setAhead(0);
     await us.stop();
 
-    await eu.stop();
-    await eu.start();
-    assert.doesNotMatch((await eu.status()).problems.join('\n'), /serves nobody|ahead of its clock/);
-    await serves(eu);
-    await eu.backend.send('ann', 'bo', 'at the right time');
+    for (const end of ['stop', 'kill']) {
+      await eu[end]();
+      await eu.start();
+      assert.doesNotMatch((await eu.status()).problems.join('\n'), /serves nobody|ahead of its clock/, end);
+      await serves(eu);
+      await eu.backend.send('ann', 'bo', 'at the right time');
+    }
     await us.start();
     await reports(us, /serves nobody/);
   });

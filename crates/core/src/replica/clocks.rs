@@ -29,8 +29,10 @@ pub struct ClockStatus {
     pub lead: Duration,
     /// The lead that the node would have after a restart.
     pub stored_lead: Duration,
-    /// The time of the node, or its latest timestamp if that is later.
+    /// The latest of the two clocks and the node's timestamps.
     pub reached: Timestamp,
+    /// Whether the node has got timestamps of others that were too far ahead to follow.
+    pub has_ignored: bool,
     /// See [`Options::followed`](super::Options::followed).
     pub followed: Timestamp,
 }
@@ -128,7 +130,8 @@ impl Replica {
             needs_restart: self.wall.has_settled(),
             lead: self.lead(self.wall.now),
             stored_lead: last.min(self.writer.latest).since(self.wall.system),
-            reached: last.max(self.wall.now),
+            reached: last.max(self.wall.now).max(self.wall.system),
+            has_ignored: self.skewed > 0,
             followed: if self.is_followed { last.plus(Clock::MAX_LEAD) } else { Timestamp::ZERO },
         }
     }

@@ -148,9 +148,9 @@ impl Note {
         Self(vec![6, 6])
     }
 
-    /// A node of a shared store has stopped, and none of its timestamps is later than the value.
+    /// The value is the time that the clock of a node had reached when it last ran. Only a shared store has it.
     #[must_use]
-    pub fn stopped(node: NodeId) -> Self {
+    pub fn reached(node: NodeId) -> Self {
         Self([&[6, 7], &node.0.to_be_bytes()[..]].concat())
     }
 

@@ -407,13 +407,16 @@ async fn gather(jobs: &mut mpsc::Receiver<Job>, batch: &mut Vec<Job>) {
     }
 }
 
-/// The state with which a node starts. After a [stop](Note::stopped), it lacks the future timestamps of other nodes. Blocks.
+/// The state with which a node starts. With a [note](Note::reached), it lacks the future timestamps of other nodes. Blocks.
 fn first_state(store: &dyn Store, node: NodeId) -> Result<State, StoreError> {
     let mut state = store.state()?;
-    let stopped = Note::stopped(node).time(store)?;
+    let reached = Note::reached(node).time(store)?;
+    let horizon = now().plus(Clock::MAX_SKEW);
     // The note holds only until the node writes again.
-    if stopped > Timestamp::ZERO && store.clean(&[Change::Note(Note::stopped(node), None)]).is_ok() {
-        state.latest = state.latest.min(stopped.max(now().plus(Clock::MAX_SKEW)));
+    let is_valid =
+        reached > Timestamp::ZERO && store.clean(&[Change::Note(Note::reached(node), None)]).is_ok();
+    if is_valid && reached <= horizon {
+        state.latest = state.latest.min(horizon);
     }
     Ok(state)
 }
