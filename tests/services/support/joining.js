@@ -46,9 +46,7 @@ export async function joined(context, issuer, name, lines) {
 
 /** Waits until the problems of a node match. */
 export async function reports(one, pattern) {
-  // A node does not answer while it restarts.
-  const status = () => one.status().catch(assert.ifError);
-  const check = async () => assert.match((await status()).problems.join('\n'), pattern);
+  const check = async () => assert.match((await one.status()).problems.join('\n'), pattern);
   await until(passes(check)).catch((error) => assert.fail(`${(error.cause ?? error).message}\n${one.log}`));
 }
 

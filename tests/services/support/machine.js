@@ -106,7 +106,9 @@ export class Machine extends NodeProcess {
   }
 
   async status() {
-    return (await fetch(`http://127.0.0.1:${this.admin}/status`)).json();
+    const answer = fetch(`http://127.0.0.1:${this.admin}/status`).then((response) => response.json());
+    // A node does not answer while it restarts itself. For `until`, a failed assertion means "not yet".
+    return answer.catch(assert.ifError);
   }
 
   /** Runs a command that has to succeed. */
