@@ -171,10 +171,16 @@ impl World {
         self.removals.insert((user, group, time, false), Removal { accepted: self.now, members, stamped });
     }
 
-    /// Whether the author had accepted an item before a removal was made. The item then has waited for the store.
+    /// Whether the author had accepted an item before it got a removal. The item then has waited for the store.
     pub fn precedes(&self, item: &Item, change: &Joined) -> bool {
-        let stamped = self.removals.get(change).and_then(|removal| removal.stamped.get(&item.id.series.node));
-        stamped.is_some_and(|last| item.at() <= *last)
+        let Some(removal) = self.removals.get(change) else { return false };
+        let author = item.id.series.node;
+        let is_earlier = removal.stamped.get(&author).is_some_and(|last| item.at() <= *last);
+
+        // A clock that has followed a future timestamp gives no earlier one afterwards.
+        let replica = self.index(author).and_then(|at| self.nodes[at].replica.as_ref());
+        let has_followed = replica.is_some_and(|replica| replica.last_timestamp() >= change.2);
+        is_earlier || removal.members.is_some() && has_followed && item.at() < change.2
     }
 
     /// No item of a crashed node waits any longer.

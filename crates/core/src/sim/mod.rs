@@ -208,6 +208,7 @@ fn clusters_satisfy_the_invariants_with_clocks() {
             1_820_136_430,
             1_820_158_880,
             1_820_159_490,
+            1_830_191_750,
         ],
     );
 }
