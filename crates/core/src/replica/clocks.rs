@@ -7,9 +7,12 @@
 //! | --- | --- |
 //! | is undone within 10 s | continues |
 //! | is forward, as after a sleep | adopts the new time after 10 s |
-//! | is backward | restarts after 10 s. It then has future timestamps only if it has stored some |
+//! | is backward | restarts after 10 s. Its clock then continues after the latest stored timestamp |
 //!
-//! Invariants: the time of a process never steps back by more than 5 s; a timestamp is later than all that the store has got from this clock.
+//! Invariants:
+//!
+//! * While a node runs, its time never goes back by more than 5 s.
+//! * Each new timestamp is later than every timestamp that this node has written to its store.
 
 use super::{Fault, Replica, Turn};
 use crate::model::{Clock, Timestamp};

@@ -56,7 +56,7 @@ impl Replica {
 
     /// Whether this node may write items now.
     pub(super) fn may_write(&self, turn: &Turn) -> bool {
-        // Before the node is ready, it may continue an epoch of which its disk has lost items.
+        // A node that is not ready could reuse the numbers of items that its disk has lost.
         self.is_ready()
             && !self.wall.has_jumped()
             && !self.due_suspension(turn).is_some_and(Suspension::is_of_clock)

@@ -84,7 +84,7 @@ impl World {
         Ok(())
     }
 
-    /// The guarantees forbid to set the clock back at a restore: behind the numbers and epochs of the node's items that the `copy` lacks.
+    /// Keeps the clock of a restored node later than the numbers and epochs of its items that the `copy` lacks. The guarantees require this.
     pub fn keep_clock(&mut self, at: usize, copy: &Vector) {
         let node = &mut self.nodes[at];
         let lost = self.numbers.keys().filter(|id| id.series.node == node.id && !copy.covers(**id));

@@ -148,7 +148,7 @@ impl Note {
         Self(vec![6, 6])
     }
 
-    /// The value is the time that the clock of a node had reached when it last ran. Only a shared store has it.
+    /// The last recorded time of a node's clock. Only shared stores have this note.
     #[must_use]
     pub fn reached(node: NodeId) -> Self {
         Self([&[6, 7], &node.0.to_be_bytes()[..]].concat())

@@ -1,4 +1,4 @@
-//! A store for the reads without which a user cannot chat: the catch-up and the conversation list. The search index uses it too.
+//! A store that skips damaged blocks. The catch-up, the conversation list and the search index read through it.
 //! One damaged block of old messages must not keep the user from the new ones.
 
 use super::{
