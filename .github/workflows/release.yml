@@ -46,7 +46,7 @@ jobs:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}
 
-  # One name for both architectures, such as ghcr.io/OWNER/hongyan:0.6.0.
+  # One name for both architectures, such as ghcr.io/OWNER/hongyan:0.7.0.
   image:
     needs: build
     runs-on: ubuntu-24.04

@@ -10,7 +10,7 @@ import { HongyanError } from './errors.js';
 import { Emitter } from './events.js';
 import { checkDefaultUrl, defaultUrl, refuseMissingUrl } from './home.js';
 
-export const VERSION = '0.6.0';
+export const VERSION = '0.7.0';
 
 /**
  * @typedef {object} Options

@@ -42,6 +42,9 @@ const UPGRADES: &[Upgrade] = &[
     // Format 9 can contain the facts of feature level 6. An older version would serve the files of deleted
     // messages.
     |_| Ok(()),
+    // Format 10 can contain the facts of feature level 7. An older version would show what was deleted, and
+    // accept a replaced secret.
+    |_| Ok(()),
 ];
 
 /// The version that this program writes.
@@ -149,18 +152,18 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let (path, version) = (directory.path(), || fs::read_to_string(directory.path().join(FILE)).unwrap());
         upgrade(path).unwrap();
-        assert_eq!(version(), "9\n");
+        assert_eq!(version(), "10\n");
         let second: Upgrade = |path| fs::write(path.join("second"), "").map_err(io_error(path));
         let fails: Upgrade = |_| Err(StoreError::Full);
         let later = [UPGRADES, &[second, fails]].concat();
         assert!(matches!(upgrade_with(path, &later), Err(StoreError::Full)));
         // The next attempt continues with the step that has failed.
-        assert_eq!((version().as_str(), path.join("second").exists()), ("10\n", true));
+        assert_eq!((version().as_str(), path.join("second").exists()), ("11\n", true));
         let error = upgrade(path).unwrap_err().to_string();
         assert!(
-            error.contains("has format 10, but this version of Hongyan supports only formats up to 9"),
+            error.contains("has format 11, but this version of Hongyan supports only formats up to 10"),
             "{error}"
         );
-        assert_eq!(version(), "10\n");
+        assert_eq!(version(), "11\n");
     }
 }

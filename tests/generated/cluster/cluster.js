@@ -13,7 +13,7 @@ import { Receivers } from './receivers.js';
 
 const NAMES = ['east', 'west', 'north'];
 /** The feature level that the operations need. */
-const LEVEL = 6;
+const LEVEL = 7;
 
 export class Cluster {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-generated-'));

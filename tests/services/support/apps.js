@@ -26,7 +26,7 @@ export const PUBLIC = { policy: 'public' };
 export const CONTACTS = { 'contacts.enabled': true };
 export const SEARCH = { 'search.enabled': true };
 /** The feature level of policies, reports and the settings of rooms. */
-export const LEVEL = 6;
+export const LEVEL = 7;
 
 const SETTINGS = {
   'push.allow_hosts': '127.0.0.1',

@@ -32,7 +32,8 @@ use std::{
 /// | 4 | final dismissals, stored events of `contacts`, edition 2 of the server API, the id of a cluster |
 /// | 5 | policies, reports, slow mode, restricted chatrooms, push registrations that expire |
 /// | 6 | files that end with their messages, reports of users, chats marked as unread, webhook events of changes |
-pub const LEVEL: u32 = 6;
+/// | 7 | what a node of release 0.6 would not obey: see `docs/decisions/feature-levels.md` |
+pub const LEVEL: u32 = 7;
 /// The level that imports need.
 pub const IMPORT_LEVEL: u32 = 3;
 

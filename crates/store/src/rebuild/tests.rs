@@ -113,7 +113,7 @@ fn format_1_is_upgraded_even_if_this_is_interrupted() {
             format::request_rebuild(path).unwrap();
         }
         assert_eq!(read(&open(path)), read(&expected), "after {steps} steps");
-        assert!(!format::needs_rebuild(path) && fs::read(path.join(format::FILE)).unwrap() == b"9\n");
+        assert!(!format::needs_rebuild(path) && fs::read(path.join(format::FILE)).unwrap() == b"10\n");
         let (store, expected) = (open(path), expected.clone());
         for store in [&store as &dyn Store, &expected] {
             while store.trim(Timestamp::MAX, 99).unwrap() || compact(store, Timestamp::MAX, 99).unwrap() {}

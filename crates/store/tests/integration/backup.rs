@@ -91,8 +91,8 @@ fn a_store_without_a_version_is_upgraded_and_a_newer_one_is_refused() {
     let format = directory.path().join("format");
     fs::remove_file(&format).unwrap();
     assert_eq!(numbers(&Embedded::open(directory.path(), &options()).unwrap()).unwrap(), of_batches([1]));
-    assert_eq!(fs::read_to_string(&format).unwrap(), "9\n");
-    fs::write(&format, "10\n").unwrap();
+    assert_eq!(fs::read_to_string(&format).unwrap(), "10\n");
+    fs::write(&format, "11\n").unwrap();
     let refused = [
         Embedded::open(directory.path(), &options()).err(),
         hongyan_store::repair(directory.path(), &options()).err(),
