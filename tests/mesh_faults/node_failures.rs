@@ -115,15 +115,12 @@ async fn messages_that_only_a_killed_node_had_are_delivered_after_its_restart() 
     cluster.assert_no_errors_logged();
 }
 
-/// Messages are acknowledged when a second node has stored them.
-const ACKS: &str = "[replication]\nacks = 1";
-
 #[hongyan_test_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn acknowledged_messages_survive_the_loss_of_a_disk() {
     const NODE: usize = 1;
     let run = TestRun::begin();
-    let mut cluster = Cluster::with(run.seed, ACKS).await;
+    let mut cluster = Cluster::with(run.seed, "").await;
     let mut workload = Workload::start(&cluster, run.seed, TWO_DEVICES).await;
     workload.run_for(4 * SECOND).await;
     // Only one other node gets its last items. It has to publish them again.
@@ -159,7 +156,7 @@ async fn acknowledged_messages_survive_the_loss_of_a_disk() {
 async fn acknowledged_messages_survive_the_restoration_of_an_old_copy() {
     const NODE: usize = 2;
     let run = TestRun::begin();
-    let mut cluster = Cluster::with(run.seed, ACKS).await;
+    let mut cluster = Cluster::with(run.seed, "").await;
     let mut workload = Workload::start(&cluster, run.seed, TWO_DEVICES).await;
     workload.run_for(3 * SECOND).await;
     cluster.nodes[NODE].kill();

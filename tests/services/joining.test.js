@@ -7,7 +7,7 @@ import { certificate, keys, texts } from './support/members.js';
 
 describe('nodes', { concurrency: 3 }, () => {
   test('a second node gets apps, tokens, history, files and settings, and each reports the problems of both', async (t) => {
-    const eu = await single(t, 'retention.messages = 30\nreplication.acks = 1');
+    const eu = await single(t, 'retention.messages = 30\nreplication.acks = 0');
     const token = await eu.backend.token('bo');
     await eu.backend.send('ann', 'bo', 'before');
     const file = new URL((await (await eu.backend.connect('ann')).upload(new Blob(['photo']))).url);
@@ -18,7 +18,7 @@ describe('nodes', { concurrency: 3 }, () => {
     assert.equal(await (await fetch(us.url + file.pathname + file.search)).text(), 'photo');
     assert.equal((await eu.status()).nodes[0].url, us.url);
     assert.deepEqual(keys(us), ['us-1.key']);
-    assert.match(await us.succeeds('check'), /replication.acks = 1/);
+    assert.match(await us.succeeds('check'), /replication.acks = 0/);
     assert.match(await us.succeeds('audit'), /nodes.join.*us-1[^]*nodes.invite.*us-1/);
     await exits(us.run('node', 'invite', '--node', 'ap-1'), 1, /only local has the key/);
     const hint = /sudo hongyan --config \/etc\/hongyan\/hongyan.toml node join --host /;

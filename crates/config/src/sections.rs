@@ -168,12 +168,18 @@ impl Default for SessionConfig {
 }
 
 /// `[replication]`: durability of messages.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ReplicationConfig {
     /// Number of other nodes that must have stored a message before the sender gets `ok`. Ignored while no
     /// node is linked. 0..=1.
     pub acks: u32,
+}
+
+impl Default for ReplicationConfig {
+    fn default() -> Self {
+        Self { acks: 1 }
+    }
 }
 
 /// `[retention]`: deletion of old data.

@@ -85,7 +85,7 @@ describe('webhooks of a cluster', { concurrency: 5 }, () => {
   for (const store of ['files', 'PostgreSQL']) {
     const skip = store === 'PostgreSQL' && needs('postgres');
     test(`with ${store}, each message has one event, and at least one after failures`, { skip }, async (t) => {
-      const settings = async () => (store === 'files' ? { 'replication.acks': 1 } : { 'store.url': await postgres(t) });
+      const settings = async () => (store === 'files' ? {} : { 'store.url': await postgres(t) });
       const { receiver, nodes } = await setUp(t, ['messages'], settings);
       const [east, west, north] = nodes;
       const delivered = () => receiver.events('messages').map(({ msgUID }) => msgUID);
@@ -136,7 +136,7 @@ describe('webhooks of a cluster', { concurrency: 5 }, () => {
   }
 
   test('a wiped node sends its waiting events if only the cluster has the webhook', async (t) => {
-    const { receiver, nodes } = await setUp(t, [], () => ({ 'replication.acks': 1 }));
+    const { receiver, nodes } = await setUp(t, [], () => ({}));
     const [east, west] = nodes;
     const file = join(east.group.directory, 'app.toml');
     writeFileSync(

@@ -144,10 +144,9 @@ pub static KEYS: &[Key] = &[
          move to other nodes in this time"),
 
     key("replication.acks", Kind::Integer(0..=1, "nodes"),
-        "Number of other nodes that must have stored a message before the sender gets `ok`. 0: a message \
-         can be lost if a disk fails within milliseconds. 1: it cannot, but `ok` takes a round trip to the \
-         nearest node. Ignored while no other node is linked, or all linked ones are full or are new and \
-         still copy the data"),
+        "Number of other nodes that must have stored a message before the sender gets `ok`. That takes \
+         a round trip to the nearest node. Receivers do not wait. 0: `ok` comes sooner, but the message is \
+         lost if this node's disk fails before another node has it"),
 
     key("retention.messages", Kind::Duration(0..=36_500, "days"),
         "Time after which messages are deleted. Fractions are allowed. 0: never. Set the same value on all \

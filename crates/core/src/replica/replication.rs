@@ -44,11 +44,14 @@ use reports::Report;
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
+    time::Duration,
 };
 use stream::{Receiver, Stream, WINDOW_BYTES, WINDOW_ITEMS};
 
 /// The number of streams that a peer can request per second, each with a [`Frame::Want`]. Each costs a read.
 const MAX_WANTS: u32 = 100;
+/// How long answers wait for a peer that has returned, and has yet to store what it has missed.
+const CATCH_UP_WAIT: Duration = Duration::from_secs(5);
 
 /// A link to a peer.
 #[derive(Debug, Default)]
@@ -76,6 +79,8 @@ struct Link {
     has_timestamps: bool,
     /// Whether the peer is a new node that is still copying the log, which can take hours.
     is_new: bool,
+    /// This node's own items at the time when the link came up, until the peer has them all.
+    missed: Option<Vector>,
     /// When the link came up.
     since: Timestamp,
     /// Whether the peer uses the same store.
@@ -97,6 +102,15 @@ struct Link {
     want_second: u64,
     /// How many streams it has requested in that second.
     wants: u32,
+}
+
+impl Link {
+    /// Whether the peer will get new items only after a long time, so that no answer should wait for it.
+    fn is_far_behind(&self, now: Timestamp) -> bool {
+        let is_copying_log = self.is_new && self.reported;
+        let is_catching_up = self.missed.is_some() && now.since(self.since) > CATCH_UP_WAIT;
+        is_copying_log || is_catching_up
+    }
 }
 
 /// Whether nodes that refuse messages count among those that can store an item.
@@ -195,15 +209,14 @@ impl Replication {
     }
 
     /// Counts the linked nodes that have this item, and those that can have it.
-    pub fn copies(&self, item: ItemId, full_nodes: FullNodes) -> Copies {
+    pub fn copies(&self, item: ItemId, now: Timestamp, full_nodes: FullNodes) -> Copies {
         let mut copies = Copies { stored: 0, possible: 0 };
         for link in self.links.values() {
             let has_item = link.have.covers(item);
-            let is_copying_log = link.is_new && link.reported;
             let is_full = link.refuses && full_nodes == FullNodes::Excluded;
 
             copies.stored += usize::from(has_item);
-            copies.possible += usize::from(has_item || !is_copying_log && !is_full);
+            copies.possible += usize::from(has_item || !link.is_far_behind(now) && !is_full);
         }
         copies
     }
@@ -254,7 +267,10 @@ impl Replication {
 
         let is_held = !self.doubtful.is_empty() && self.fault != Some(Fault::SpreadGap);
         let is_new = self.is_ready() && !self.known.contains(&peer);
-        self.links.insert(peer, Link { is_held, is_new, since: turn.steady, ..Link::default() });
+        let mut own = Vector::clone(&writer.stored);
+        own.retain(|item| item.series.node == self.node);
+        let link = Link { is_held, is_new, missed: Some(own), since: turn.steady, ..Link::default() };
+        self.links.insert(peer, link);
         self.known.insert(peer);
         self.met.insert(peer);
 

@@ -359,6 +359,33 @@ fn a_sender_waits_for_a_peer_unless_that_is_new_and_still_copying() {
 }
 
 #[test]
+fn a_sender_stops_waiting_for_a_peer_that_needs_long_to_catch_up() {
+    let mut east = Node::new(true);
+    east.write();
+    let missed = east.vector();
+    east.link(WEST, Vector::new());
+    let send = |east: &mut Node, ticket| {
+        east.effects.clear();
+        east.wait(1_000);
+        east.send(ticket, false);
+    };
+
+    send(&mut east, 2);
+    east.wait(4_000_000);
+    assert_eq!(east.answers(), []);
+    east.wait(2_000_000);
+    assert_eq!(east.answers(), [(2, false)]);
+
+    // Once the peer has what it has missed, it counts again.
+    east.has(missed, false);
+    send(&mut east, 3);
+    east.wait(60_000_000);
+    assert_eq!(east.answers(), []);
+    east.has(east.vector(), false);
+    assert_eq!(east.answers(), [(3, false)]);
+}
+
+#[test]
 fn a_new_watcher_learns_that_a_user_has_reconnected() {
     let mut east = Node::new(false);
     let watch = |id, name| {

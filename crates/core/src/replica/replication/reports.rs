@@ -67,6 +67,7 @@ impl Replication {
         let may_be_new = link.is_new || turn.steady.since(link.since) > RESTART_TIME;
         link.is_new = may_be_new && !complete && writer.stored.epochs(peer).next().is_none();
 
+        link.missed.take_if(|missed| vector.includes(missed));
         link.have = vector;
         link.complete = complete;
         link.refuses = refuses;

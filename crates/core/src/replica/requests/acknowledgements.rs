@@ -10,7 +10,7 @@
 //! It waits for peers in two cases:
 //!
 //! * With `replicated`, every answer waits until one peer has the item, as long as a linked peer can store
-//!   it. This wait has no timeout.
+//!   it soon. This wait has no timeout: the link of a frozen peer ends, and a hanging disk is reported.
 //! * The answer for a *fact* (a setting, such as a ban) or an imported message waits until all linked peers
 //!   have it, but at most for [`FACT_TIMEOUT`].
 //!
@@ -47,8 +47,8 @@ impl Waiting {
     /// Whether enough other nodes have the item. `replicated`: see [`Acknowledgements::replicated`].
     fn has_enough_copies(&self, now: Timestamp, replicated: bool, replication: &Replication) -> bool {
         // `stored` counts the linked peers that have the item. `possible` also counts the other linked peers,
-        // unless their store is full or they are new and still copy the log.
-        let copies = replication.copies(self.item, FullNodes::Excluded);
+        // unless their store is full or they are far behind.
+        let copies = replication.copies(self.item, now, FullNodes::Excluded);
         if replicated && copies.stored == 0 && copies.possible > 0 {
             return false;
         }
@@ -56,7 +56,7 @@ impl Waiting {
         match self.deadline {
             Some(deadline) if now < deadline => {
                 let full_nodes = if self.ends_access { FullNodes::Included } else { FullNodes::Excluded };
-                copies.stored >= replication.copies(self.item, full_nodes).possible
+                copies.stored >= replication.copies(self.item, now, full_nodes).possible
             }
             _ => true,
         }
