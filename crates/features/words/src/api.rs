@@ -127,8 +127,9 @@ call! {
     /// Adds a sensitive word, or changes its replacement. It applies to the messages of clients, not to those
     /// of the server API.
     ///
-    /// Case, width and invisible characters make no difference. The word also matches inside a longer one.
-    /// `remainQuota` is the number of words that can still be added (`api.max_words`).
+    /// Case, width and invisible characters make no difference. Only whole words match. A `*` at an end of
+    /// the word allows more letters there. `remainQuota` is the number of words that can still be added
+    /// (`api.max_words`).
     Add("sensitiveword/add", "wordfilter/add") {
         /// The word. It has to contain a letter, a digit or an ideograph.
         word: NewWord = "word",

@@ -5,7 +5,6 @@
 //! positions at which the automaton has to look.
 
 use aho_corasick::{AhoCorasick, Anchored, BuildError, Input, Match, StartKind};
-use std::sync::Arc;
 
 /// There is one filter for each of these numbers of first bytes. A word is in the last one that it is long
 /// enough for.
@@ -65,7 +64,7 @@ fn first_bytes(bytes: &[u8]) -> u64 {
 
 impl Finder {
     /// Blocks for about a millisecond per 200 words.
-    pub fn new(words: &[Arc<str>]) -> Result<Self, BuildError> {
+    pub fn new(words: &[&str]) -> Result<Self, BuildError> {
         let mut by_prefix = PREFIXES.map(|length| (length, Vec::new()));
         for word in words {
             if let Some((_, words)) = by_prefix.iter_mut().rfind(|(length, _)| *length <= word.len()) {

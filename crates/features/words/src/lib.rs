@@ -24,7 +24,6 @@ use hongyan_core::{
 use hongyan_hub::{ActionError, Changed, Hub};
 use hongyan_interfaces::words::{Verdict, WordFilter};
 use list::{Index, List};
-use matching::Matching;
 use parking_lot::RwLock;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -51,7 +50,6 @@ pub struct Words {
     hub: Hub,
     max_words: usize,
     max_content: usize,
-    matching: Matching,
     lists: RwLock<BTreeMap<Arc<str>, List>>,
     /// Held from a read of the store until `lists` has its result, so that an older result cannot replace a
     /// newer one.
@@ -64,9 +62,7 @@ impl WordFilter for Words {
     fn check(&self, app: &str, class: &str, content: &Content) -> Verdict {
         let lists = self.lists.read();
         let Some(list) = lists.get(app) else { return Verdict::Pass };
-        content::check(class, content, self.max_content, |text| {
-            list.check(text, self.max_content, self.matching)
-        })
+        content::check(class, content, self.max_content, |text| list.check(text, self.max_content))
     }
 
     fn has(&self, app: &str) -> bool {
@@ -74,10 +70,7 @@ impl WordFilter for Words {
     }
 
     fn check_text(&self, app: &str, text: &str) -> Verdict<String> {
-        self.lists
-            .read()
-            .get(app)
-            .map_or(Verdict::Pass, |list| list.check(text, self.max_content, self.matching))
+        self.lists.read().get(app).map_or(Verdict::Pass, |list| list.check(text, self.max_content))
     }
 }
 
@@ -86,14 +79,12 @@ impl Words {
     ///
     /// * `max_words`: limit per app.
     /// * `max_content`: a message is blocked if replacements make it larger than this, in bytes.
-    /// * `whole_words`: the setting `api.whole_words`.
     #[must_use]
-    pub fn new(hub: &Hub, max_words: usize, max_content: usize, whole_words: bool) -> Arc<Self> {
+    pub fn new(hub: &Hub, max_words: usize, max_content: usize) -> Arc<Self> {
         Arc::new(Self {
             hub: hub.clone(),
             max_words,
             max_content,
-            matching: if whole_words { Matching::Whole } else { Matching::Anywhere },
             lists: RwLock::default(),
             updating: tokio::sync::Mutex::default(),
             changing: tokio::sync::Mutex::default(),

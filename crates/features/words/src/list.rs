@@ -9,7 +9,7 @@
 use super::{
     Verdict,
     finder::Finder,
-    matching::{Joined, Links, Matching, splits_word},
+    matching::{Joined, Links, Pattern},
 };
 use hongyan_core::text::{Position, normalise, positions};
 use serde::{Deserialize, Serialize};
@@ -40,7 +40,7 @@ pub(super) enum Plan {
     Recent(Vec<Arc<str>>),
 }
 
-/// Finds the words of a plan.
+/// Finds the [stems](Pattern::stem) of the words of a plan.
 pub(super) struct Index {
     plan: Plan,
     finder: Option<Finder>,
@@ -50,7 +50,8 @@ impl Index {
     /// Blocks, see [`Finder::new`].
     pub fn new(plan: Plan) -> Self {
         let (Plan::All(words) | Plan::Recent(words)) = &plan;
-        let finder = Finder::new(words);
+        let stems: Vec<_> = words.iter().map(|word| Pattern::of(word).stem).collect();
+        let finder = Finder::new(&stems);
         let finder = finder.inspect_err(|error| tracing::error!(%error, "cannot index the sensitive words"));
         Self { finder: finder.ok(), plan }
     }
@@ -139,47 +140,55 @@ impl List {
         self.finders().any(|finder| finder.is_match(normal))
     }
 
-    /// All words in a normalised text, and where they are.
-    fn matches<'a>(&'a self, normal: &'a str) -> impl Iterator<Item = (Range<usize>, &'a Word)> {
+    /// All stems in a normalised text, and where they are.
+    fn stems<'a>(&'a self, normal: &'a str) -> impl Iterator<Item = (Range<usize>, &'a str)> {
         let all = self.finders().flat_map(move |finder| finder.all(normal));
-        all.filter_map(move |hit| Some((hit.range(), self.words.get(&normal[hit.range()])?)))
+        all.map(move |hit| (hit.range(), &normal[hit.range()]))
+    }
+
+    /// The words with this stem: without a star, with one at either end, and with both.
+    fn with_stem<'a>(&'a self, stem: &'a str) -> impl Iterator<Item = (Pattern<'a>, &'a Word)> {
+        let both = format!("*{stem}*");
+        let names = [stem, &both[1..], &both[..both.len() - 1], &both[..]];
+        let words = names.map(|name| self.words.get_key_value(name));
+
+        let patterns = words.into_iter().flatten().map(|(name, word)| (Pattern::of(name), word));
+        patterns.filter(move |(pattern, _)| pattern.stem == stem)
     }
 
     /// Checks a text. Any blocking word blocks it, and so does a result of more than `max` bytes. Of words
     /// that overlap, the first is replaced, and of those that begin together, the longest.
     ///
     /// A quick search rules out most texts. For the others, each match is mapped from the normalised text to
-    /// the characters of the original. With [`Matching::Whole`], a second form of the text is searched too,
-    /// `joined`, which lacks the separators next to Chinese characters.
-    pub fn check(&self, text: &str, max: usize, matching: Matching) -> Verdict<String> {
+    /// the characters of the original. A second form of the text is searched too, `joined`, which lacks the
+    /// separators next to Chinese characters.
+    pub fn check(&self, text: &str, max: usize) -> Verdict<String> {
         let normal = normalise(text);
-        let is_whole = matching == Matching::Whole;
-        let joined = if is_whole { Joined::of(&normal) } else { None };
+        let joined = Joined::of(&normal);
         let may_have_word =
             self.is_match(&normal) || joined.as_ref().is_some_and(|joined| self.is_match(&joined.text));
         if !may_have_word {
             return Verdict::Pass;
         }
 
-        let links = if is_whole { Links::of(text) } else { Links::NONE };
+        let links = Links::of(text);
         let characters = Characters::new(text, &normal);
         let across_separators = joined.iter().flat_map(|joined| {
-            self.matches(&joined.text).map(move |(range, word)| (joined.original(range), word))
+            self.stems(&joined.text).map(move |(range, stem)| (joined.original(range), stem))
         });
 
         // For each character, the replacement of the longest word that begins there.
         let mut longest = vec![None; characters.positions.len()];
-        for (range, word) in self.matches(&normal).chain(across_separators) {
+        for (range, stem) in self.stems(&normal).chain(across_separators) {
             // A word consists of whole characters: it does not match the first letters of a Korean syllable.
             let Some(first) = characters.number_at(range.start) else { continue };
             let Some(end) = characters.number_at(range.end) else { continue };
-            if is_whole && splits_word(&normal, &range) {
-                continue;
-            }
 
-            let Some(replacement) = word.replacement.as_deref() else { return Verdict::Blocked };
-            if !links.overlap(&characters.bytes(first..end)) {
-                longest[first] = longest[first].max(Some(Replacement { end, text: replacement }));
+            for (_, word) in self.with_stem(stem).filter(|(pattern, _)| pattern.fits(&normal, &range)) {
+                let Some(replacement) = word.replacement.as_deref() else { return Verdict::Blocked };
+                if !links.overlap(&characters.bytes(first..end)) {
+                    longest[first] = longest[first].max(Some(Replacement { end, text: replacement }));
+                }
             }
         }
 

@@ -1,39 +1,59 @@
-//! Where a word matches with `api.whole_words`: the bounds of Latin words, separators in Chinese words, and
-//! links.
+//! Where a word matches: the bounds of words, separators in Chinese words, and links.
 
 use std::ops::Range;
 
-/// Where words match.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Matching {
-    /// Wherever the text has the characters of the word.
-    Anywhere,
-    /// Latin words only whole, and Chinese words also across separators. Nothing is replaced in links.
-    Whole,
+/// A normalised word of a list. A single `*` at an end allows more letters there. Several, as in `f***`, are
+/// part of the word.
+pub(super) struct Pattern<'a> {
+    /// What a text has to contain: the word without these stars.
+    pub stem: &'a str,
+    is_open_before: bool,
+    is_open_after: bool,
+}
+
+impl<'a> Pattern<'a> {
+    pub fn of(word: &'a str) -> Self {
+        let without_first = word.strip_prefix('*').filter(|rest| rest.starts_with(|c| c != '*'));
+        let rest = without_first.unwrap_or(word);
+        let without_last = rest.strip_suffix('*').filter(|rest| rest.ends_with(|c| c != '*'));
+        Self {
+            stem: without_last.unwrap_or(rest),
+            is_open_before: without_first.is_some(),
+            is_open_after: without_last.is_some(),
+        }
+    }
+
+    /// Whether it matches this range of a normalised text, where its stem was found.
+    pub fn fits(&self, normal: &str, range: &Range<usize>) -> bool {
+        (self.is_open_before || !is_within_word(normal, range.start))
+            && (self.is_open_after || !is_within_word(normal, range.end))
+    }
 }
 
 const fn is_accent(c: char) -> bool {
     matches!(c, '\u{300}'..='\u{36f}')
 }
 
-fn is_latin(c: char) -> bool {
-    matches!(c, 'a'..='z' | '\u{c0}'..='\u{2af}' | '\u{1e00}'..='\u{1eff}') && c.is_alphabetic()
+/// Whether it is a letter of a script that has spaces between words: one with cases, such as Latin and
+/// Cyrillic, or one from Hebrew and Arabic to those of India. Korean attaches particles to its words.
+fn is_spaced_letter(c: char) -> bool {
+    c.is_lowercase() || (matches!(c, '\u{590}'..='\u{dff}') && c.is_alphabetic())
 }
 
 const fn is_chinese(c: char) -> bool {
     matches!(c, '\u{3400}'..='\u{4dbf}' | '\u{4e00}'..='\u{9fff}' | '\u{20000}'..='\u{3ffff}')
 }
 
-/// Whether a range of a normalised text begins or ends between two Latin letters.
-pub(super) fn splits_word(normal: &str, range: &Range<usize>) -> bool {
+/// Whether a position in a normalised text is between two letters of a word, or two digits of a number.
+fn is_within_word(normal: &str, at: usize) -> bool {
     // Combining accents are skipped to find the letter before. The search is bounded, because a text can
     // consist of nothing but accents.
     const ACCENTS: usize = 8;
-    [range.start, range.end].into_iter().any(|at| {
-        let (before, after) = normal.split_at(at);
-        let previous = before.chars().rev().take(ACCENTS).find(|c| !is_accent(*c));
-        previous.is_some_and(is_latin) && after.starts_with(is_latin)
-    })
+    let (before, after) = normal.split_at(at);
+    let previous = before.chars().rev().take(ACCENTS).find(|c| !is_accent(*c));
+
+    let is_between = |is_part: fn(char) -> bool| previous.is_some_and(is_part) && after.starts_with(is_part);
+    is_between(is_spaced_letter) || is_between(|c| c.is_ascii_digit())
 }
 
 /// A normalised text without the separators next to Chinese characters. A separator is neither a letter nor a
@@ -87,8 +107,6 @@ impl Joined {
 pub(super) struct Links(Vec<Range<usize>>);
 
 impl Links {
-    pub const NONE: Self = Self(Vec::new());
-
     pub fn of(text: &str) -> Self {
         let mut links: Vec<Range<usize>> = Vec::new();
         for (at, _) in text.match_indices(['h', 'H', 'w', 'W']) {
