@@ -36,8 +36,6 @@ pub struct Asker {
     pub reader: String,
     /// The age at which the webhook looks at a message.
     pub delay: Duration,
-    /// Whether a reminder stands only for the further messages of the same sender.
-    pub is_per_sender: bool,
     /// The time of the question.
     pub now: Timestamp,
 }
@@ -110,13 +108,6 @@ fn receivers(view: View<'_>, message: &Message, group: Option<&GroupKey>) -> Res
     Ok(ids.iter().filter_map(|id| message.from.sibling(id).ok()).collect())
 }
 
-/// Whether two messages have the same sender. What the back end sends in a user's name counts as coming from
-/// another sender, because it is often a notice.
-fn has_same_sender(row: &Row, item: &Item) -> bool {
-    let is_from_server = item.message().is_some_and(|message| message.flags.has(Flags::FROM_SERVER));
-    row.sender == item.concerned().user.short() && row.flags.has(Flags::FROM_SERVER) == is_from_server
-}
-
 /// Decides on the reminder for one receiver.
 struct Receiver<'a> {
     view: View<'a>,
@@ -152,7 +143,9 @@ impl Receiver<'_> {
     /// Whether the unread message of `row`, which was accepted before `later`, has had a reminder that still
     /// stands.
     fn has_reminded(&self, row: &Row, later: &Item) -> Result<bool> {
-        if self.asker.is_per_sender && !has_same_sender(row, later) {
+        // What the back end sends is often a notice, which must not use up the reminder for a person's answer.
+        let is_of_person = later.message().is_some_and(|message| !message.flags.has(Flags::FROM_SERVER));
+        if is_of_person && row.flags.has(Flags::FROM_SERVER) {
             return Ok(false);
         }
         // The webhook has never looked at the earlier message.

@@ -23,7 +23,6 @@ impl Webhooks {
         Asker {
             reader: reader_name(app, Hook::Unread).unwrap_or_default(),
             delay: self.delay(app, Hook::Unread),
-            is_per_sender: self.apps.now().get(app).is_some_and(|app| app.webhooks.unread_per_sender),
             now: self.hub.now(),
         }
     }
