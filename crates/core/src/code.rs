@@ -64,6 +64,8 @@ pub enum Code {
     CallOver,
     /// The app's calls need a relay, and the node has none.
     NoRelay,
+    /// The webhook `before_send` has given no valid answer.
+    CheckFailed,
 }
 
 impl Code {
@@ -97,6 +99,7 @@ impl Code {
         Self::SlowMode,
         Self::CallOver,
         Self::NoRelay,
+        Self::CheckFailed,
     ];
 
     /// All codes that clients can get.
@@ -210,6 +213,7 @@ impl Code {
             Self::Policy(rule) => (rule.code(), 4403, 403),
             Self::CallOver => ("call_over", 4403, 403),
             Self::NoRelay => ("no_relay", 4400, 400),
+            Self::CheckFailed => ("check_failed", 1013, 503),
         }
     }
 }

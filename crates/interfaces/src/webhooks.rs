@@ -64,11 +64,13 @@ pub enum Rejected {
     /// The back end has refused it with these words.
     #[error("{0}")]
     Explained(String),
-    /// The back end has refused it without a reason, or has not answered and `before_send_failure` is
-    /// `refuse`.
+    /// The back end has refused it without a reason.
     #[error("{0}")]
     Refused(String),
-    /// It was not checked. The client can send it again.
+    /// The back end has given no valid answer.
+    #[error("the application's server cannot check the message at the moment; try again later")]
+    Unchecked,
+    /// The back end was not asked. The client can send it again.
     #[error("too many messages wait for the application's server")]
     Busy,
 }

@@ -17,6 +17,7 @@ impl Failure {
     pub const INVALID: Self = Self(33_003);
     pub const NOT_SUPPORTED: Self = Self(20_606);
     pub const INTERNAL: Self = Self(25_104);
+    pub const SEND_FAILED: Self = Self(30_014);
     pub const TOO_LARGE: Self = Self(30_016);
     pub const SENSITIVE: Self = Self(21_501);
     pub const NOT_IN_ROOM: Self = Self(23_406);
@@ -47,6 +48,7 @@ impl Failure {
             (Code::Policy(Rule::OpenRooms), _) => Self::NOT_IN_ROOM.0,
             (Code::NotAllowed | Code::Banned | Code::OutOfScope | Code::Policy(_), _) => 20_605,
             (Code::RateLimited | Code::Busy | Code::SlowMode, _) => 20_604,
+            (Code::CheckFailed, _) => Self::SEND_FAILED.0,
             (Code::TooLarge, _) => Self::TOO_LARGE.0,
             (Code::BadFrame | Code::NotFound, _) => Self::INVALID.0,
             (Code::NotSupported, _) => Self::NOT_SUPPORTED.0,

@@ -239,6 +239,7 @@ pub(crate) fn refusal(why: &Rejected) -> ClientError {
             ClientError { is_of_app: true, ..ClientError::new(Code::NotAllowed, reason) }
         }
         Rejected::Refused(reason) => ClientError::new(Code::NotAllowed, reason),
+        Rejected::Unchecked => ClientError::new(Code::CheckFailed, why.to_string()),
         Rejected::Busy => ClientError::new(Code::Busy, why.to_string()).retry_after(RETRY_AFTER_MS),
     }
 }

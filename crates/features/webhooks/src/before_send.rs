@@ -19,6 +19,7 @@ use serde_json::json;
 use std::{
     net::IpAddr,
     sync::{Arc, atomic::Ordering},
+    time::Duration,
 };
 use tokio::time::Instant;
 
@@ -27,6 +28,11 @@ const MAX_CHECKS: usize = 1_024;
 /// Maximum number of checks at a time for one user. Further ones wait here, where they delay nobody else and
 /// cannot time out.
 pub(super) const CHECKS_PER_USER: usize = 8;
+/// A failed check is repeated for this time, so that a receiver can restart. Together with the last attempt,
+/// it has to end before clients give up, which they do after 30 s.
+const REPEAT_FOR: Duration = Duration::from_secs(8);
+/// The pause between two attempts.
+const REPEAT_AFTER: Duration = Duration::from_secs(1);
 
 /// Counts a check until it ends or is cancelled.
 struct Running<'a>(&'a Endpoint);
@@ -58,6 +64,7 @@ impl Webhooks {
             return Ok(());
         }
 
+        let began = Instant::now();
         let _share = self.checks.acquire(from.clone()).await;
         let endpoint = self.endpoint(&app.key, Hook::BeforeSend);
         let others = endpoint.waiting.fetch_add(1, Ordering::Relaxed);
@@ -66,25 +73,32 @@ impl Webhooks {
             return Err(Rejected::Busy);
         }
 
-        let payload = events::check(from, address, message, self.hub.now(), &app.webhooks);
-        let answer = self.ask(app, &payload).await;
-        self.count(Hook::BeforeSend, answer.is_ok());
-        endpoint.record(answer.as_ref().err());
+        let answer = loop {
+            let payload = events::check(from, address, message, self.hub.now(), &app.webhooks);
+            let answer = self.ask(app, &payload).await;
+            self.count(Hook::BeforeSend, answer.is_ok());
+            endpoint.record(answer.as_ref().err());
 
-        match answer {
-            Ok(answer) if answer.passes => answer.apply(message, self.max_content).map_err(|why| {
-                // The back end does not want the original to be delivered.
-                endpoint.record(Some(&Failure::new(&why)));
-                Rejected::Refused(format!("the application's server has replaced the message, but {why}"))
-            }),
-            Ok(answer) => Err(answer.rejection()),
-            Err(_) => match app.webhooks.before_send_failure {
-                OnFailure::Pass => Ok(()),
-                OnFailure::Refuse => {
-                    Err(Rejected::Refused("the application's server cannot check the message".into()))
+            // In a longer outage, each message gets one attempt, so that no queue builds up.
+            let outage = endpoint.failing().map_or_default(|(time, _)| time);
+            match (answer, app.webhooks.before_send_failure) {
+                (Ok(answer), _) => break answer,
+                (Err(_), OnFailure::Pass) => return Ok(()),
+                (Err(_), OnFailure::Refuse) if outage.max(began.elapsed()) >= REPEAT_FOR => {
+                    return Err(Rejected::Unchecked);
                 }
-            },
+                (Err(_), OnFailure::Refuse) => tokio::time::sleep(REPEAT_AFTER).await,
+            }
+        };
+
+        if !answer.passes {
+            return Err(answer.rejection());
         }
+        answer.apply(message, self.max_content).map_err(|why| {
+            // The back end does not want the original to be delivered.
+            endpoint.record(Some(&Failure::new(&why)));
+            Rejected::Refused(format!("the application's server has replaced the message, but {why}"))
+        })
     }
 
     /// Whether the app's `before_send` also gets the texts that are not messages.
