@@ -26,6 +26,7 @@ const OPERATIONS = [
   ['users.list', ANYBODY, ({ app }) => ({ app })],
   ['users.show', ANYBODY, ({ app, user }) => ({ app, user })],
   ['users.friends', ANYBODY, ({ app, user }) => ({ app, user })],
+  ['users.penalties', ANYBODY, ({ app, user, group }) => ({ app, of: [{ user, group }] })],
   ['users.export', MANAGERS, ({ app, user }) => ({ app, user })],
   ['users.invite', MANAGERS, ({ app, user }) => ({ app, users: [{ id: `${user}-new` }] })],
   ['push.test', MANAGERS, ({ app, user }) => ({ app, user })],

@@ -100,6 +100,9 @@
 /**
  * @typedef {{id: string, name: string, muted: number | null, banned: number | null}} Penalties when the mute and the
  *   ban of a user end
+ * @typedef {{user: string, group?: string, room?: string}} Offender a user, in at most one group or chatroom
+ * @typedef {{bannedFromApp: number | null, muted: number | null, banned: number | null}} Ends of the running penalties
+ *   of an `Offender`
  * @typedef {{id: string, name: string, created: number, total: number, slowMode: number, needsToken: boolean,
  *   isMuted: boolean}} Room
  * @typedef {object} RoomDetails
@@ -169,6 +172,7 @@
  *   'users.list': {users: User[], next?: unknown},
  *   'users.show': UserDetails,
  *   'users.friends': {users: {id: string, name: string, since: number}[], next?: unknown},
+ *   'users.penalties': {penalties: Ends[]},
  *   'users.invite': {invitations: Invitation[], expires: number},
  *   'users.export': {items: object[], next?: unknown, unreachable: string[]},
  *   'push.test': {results: {service: string, device: string, accepted: boolean, gone: boolean, answer: string}[]},

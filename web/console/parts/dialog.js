@@ -3,9 +3,11 @@
  */
 
 import { h, setText } from '../../view/dom.js';
+import { Failure } from '../api.js';
 import { t } from '../language.js';
 import { button, form } from './form.js';
 import { actions, errorNote, phrase } from './layout.js';
+import { replacedNote } from './replaced.js';
 
 /** @typedef {import('../types.js').Child} Child */
 /** @typedef {import('../types.js').Values} Values */
@@ -88,15 +90,26 @@ export function ask(title, text, options) {
 export function operation(view, name, { target, request, key = name, fields, done, isDanger, isInRow }) {
   if (!view.may(name)) return null;
   const label = t(key);
-  /** @param {Values} values */
-  async function submit(values) {
-    const answer = await view.call(name, request(values));
-    if (done) done(answer, values);
-    else toast(t('done'));
-    view.refresh();
+
+  async function question() {
+    const replaced = replacedNote(view, name);
+    /** @param {Values} values */
+    async function submit(values) {
+      // The user's id can be a field, and another moderator can have acted since the dialog opened.
+      if (await replaced?.update(request(values))) throw new Failure('replaces');
+      const answer = await view.call(name, request(values));
+      if (done) done(answer, values);
+      else toast(t('done'));
+      view.refresh();
+    }
+
+    if (replaced) {
+      await replaced.update(request({}));
+      if (view.signal.aborted) return;
+    }
+    const options = { fields: [replaced?.element, fields?.()].flat(), label, submit, isDanger };
+    ask(phrase(`${key}.title`, target), t(`${key}.text`), options);
   }
-  const question = () =>
-    ask(phrase(`${key}.title`, target), t(`${key}.text`), { fields: fields?.(), label, submit, isDanger });
   const style = `${isInRow ? 'link' : 'button'}${isDanger ? ' risky' : ''}`;
   return button(label, question, { class: style, 'aria-label': isInRow && `${label}: ${target}` });
 }

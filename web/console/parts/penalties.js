@@ -1,7 +1,8 @@
 /**
- * Mutes and bans in groups and chatrooms: their badges, and the buttons for rows of tables.
+ * Mutes and bans in rows of tables: their badges, and the buttons for groups and chatrooms.
  */
 
+import { h } from '../../view/dom.js';
 import { ending, t } from '../language.js';
 import { operation, toast } from './dialog.js';
 import { checkbox } from './form.js';
@@ -9,6 +10,7 @@ import { badge } from './layout.js';
 import { fullName, periodChoice, secondsIn } from './people.js';
 
 /** @typedef {import('../types.js').View} View */
+/** @typedef {import('../types.js').Ends} Ends */
 /** @typedef {{id: string, name: string}} Person */
 
 /** @param {{muted?: number | null, banned?: number | null}} ends */
@@ -17,6 +19,30 @@ export const penaltyBadges = ({ muted, banned }) => [
   muted && banned ? ' ' : null,
   banned ? badge('bad', t('user.banned', { until: ending(banned) })) : null,
 ];
+
+/**
+ * Adds `ends` to each row of a page.
+ *
+ * @template Row
+ * @param {View} view
+ * @param {Row[]} rows
+ * @param {(row: Row) => import('../types.js').Offender} offenderOf
+ * @returns {Promise<(Row & {ends: Ends})[]>}
+ */
+export async function withPenalties(view, rows, offenderOf) {
+  if (rows.length === 0) return [];
+  const { penalties } = await view.call('users.penalties', { of: rows.map(offenderOf) });
+  return rows.map((row, n) => ({ ...row, ends: penalties[n] }));
+}
+
+/** The badges below the name of a user. @param {Ends} ends */
+export const runningPenalties = ({ bannedFromApp, ...inPlace }) =>
+  h(
+    'div',
+    { class: 'penalties' },
+    bannedFromApp ? badge('bad', t('penalty.app', { until: ending(bannedFromApp) })) : null,
+    penaltyBadges(inPlace),
+  );
 
 /**
  * Options of `operation` for a penalty that begins.

@@ -74,6 +74,10 @@ export const enModeration = {
   'reports.remove.title': 'Remove {name} from the group?',
   'reports.remove.text':
     'They get no further messages of this group. If they own it, another member becomes the owner.',
+  'penalty.app': 'Banned from the app {until}',
+  'replaces.ban': 'They are already banned {until}. The new ban replaces this one, even if it is shorter.',
+  'replaces.mute': 'They are already muted {until}. The new mute replaces this one, even if it is shorter.',
+  'error.replaces': 'Nothing has changed yet. Read the note above, and confirm again.',
   'reports.ban': 'Ban from the app',
   'reports.ban.title': 'Ban {name} from the app?',
   'reports.ban.text': 'Their sessions end, and they cannot connect until the ban is over. Their messages stay.',
@@ -189,6 +193,7 @@ export const enModeration = {
   'action.rooms.show': 'View a chatroom',
   'action.rooms.messages': 'List the messages of a chatroom',
   'action.rooms.set': 'Change a chatroom',
+  'action.users.penalties': 'Show bans and mutes',
   'action.rooms.mute': 'Mute in a chatroom',
   'action.rooms.unmute': 'Unmute in a chatroom',
   'action.rooms.ban': 'Ban from a chatroom',

@@ -9,6 +9,7 @@ import { excerpt } from '../parts/content.js';
 import { operation } from '../parts/dialog.js';
 import { actions, bdi, card, code, facts, hint } from '../parts/layout.js';
 import { pagedTable } from '../parts/pages.js';
+import { runningPenalties, withPenalties } from '../parts/penalties.js';
 import { fullName, userLink } from '../parts/people.js';
 import { reportedPicture } from '../parts/reported-file.js';
 import { reportersCell } from '../parts/reporters.js';
@@ -31,7 +32,7 @@ export async function reportedPeopleCard(view) {
   async function load(after) {
     const { cases, next } =
       after === undefined ? first : await view.call('reports.people', { after, limit: PAGE_SIZE });
-    return { rows: cases, next };
+    return { rows: await withPenalties(view, cases, ({ user }) => ({ user: user.id })), next };
   }
   const list = await pagedTable(load, {
     columns: [t('column.person'), t('reports.copy'), t('reports.by'), ''],
@@ -42,10 +43,16 @@ export async function reportedPeopleCard(view) {
   return card(t('reports.people'), hint(t('reports.people.text')), list);
 }
 
-/** @param {View} view @param {PersonCase} reportCase */
+/** @param {View} view @param {PersonCase & {ends: import('../types.js').Ends}} reportCase */
 function caseCells(view, reportCase) {
-  const { id, user, copies } = reportCase;
-  const person = h('div', {}, userLink(view, user.id, user.name), h('p', { class: 'detail' }, code(user.id)));
+  const { id, user, copies, ends } = reportCase;
+  const person = h(
+    'div',
+    {},
+    userLink(view, user.id, user.name),
+    h('p', { class: 'detail' }, code(user.id)),
+    runningPenalties(ends),
+  );
   const blocks = copies.map((copy) => copyBlock(view, id, copy));
   return [person, h('div', { class: 'stack' }, blocks), reportersCell(view, reportCase), caseButtons(view, reportCase)];
 }

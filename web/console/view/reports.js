@@ -10,7 +10,13 @@ import { operation } from '../parts/dialog.js';
 import { button } from '../parts/form.js';
 import { actions, card, heading, hint, time } from '../parts/layout.js';
 import { pagedTable } from '../parts/pages.js';
-import { groupMuteButton, offeringDeletion, roomPenaltyButtons } from '../parts/penalties.js';
+import {
+  groupMuteButton,
+  offeringDeletion,
+  roomPenaltyButtons,
+  runningPenalties,
+  withPenalties,
+} from '../parts/penalties.js';
 import { fullName, userLink } from '../parts/people.js';
 import { reportedFile, reportedPicture } from '../parts/reported-file.js';
 import { reportersCell } from '../parts/reporters.js';
@@ -30,7 +36,7 @@ export async function reportsView(view) {
   /** @param {unknown} after */
   async function load(after) {
     const { cases, next } = await view.call('reports.list', { after });
-    return { rows: cases, next };
+    return { rows: await withPenalties(view, cases, offenderOf), next };
   }
   const list = await pagedTable(load, {
     columns: [t('column.sender'), t('message.content'), t('reports.by'), ''],
@@ -51,14 +57,26 @@ export async function reportsView(view) {
   ];
 }
 
-/** Who has sent the message, where and when. @param {View} view @param {Case} reportCase */
-function origin(view, { message }) {
+/** @param {Case} reportCase @returns {import('../types.js').Offender} */
+function offenderOf({ message }) {
+  const user = message.from;
+  if (isToUser(message)) return { user };
+  return message.kind === 'chatroom' ? { user, room: message.to } : { user, group: message.to };
+}
+
+/**
+ * Who has sent the message, where and when.
+ * @param {View} view
+ * @param {Case & {ends: import('../types.js').Ends}} reportCase
+ */
+function origin(view, { message, ends }) {
   return h(
     'div',
     {},
     userLink(view, message.from, message.name),
     h('p', { class: 'detail' }, kindOf(message, receiverLink(view, message, message.toName))),
     h('p', { class: 'detail' }, time(message.at)),
+    runningPenalties(ends),
   );
 }
 

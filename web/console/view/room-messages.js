@@ -8,7 +8,7 @@ import { contentBlock, excerpt, pushTexts } from '../parts/content.js';
 import { button } from '../parts/form.js';
 import { actions, badge, card, code, hint, time } from '../parts/layout.js';
 import { pagedTable } from '../parts/pages.js';
-import { roomPenaltyButtons } from '../parts/penalties.js';
+import { roomPenaltyButtons, runningPenalties, withPenalties } from '../parts/penalties.js';
 import { userLink } from '../parts/people.js';
 import { keyOf, recallButton } from './messages.js';
 
@@ -29,15 +29,15 @@ export async function messagesCard(view, room, personOf) {
   /** @param {unknown} after */
   async function load(after) {
     const { messages, next } = await view.call('rooms.messages', { room, after, limit: PAGE });
-    return { rows: messages, next };
+    return { rows: await withPenalties(view, messages, ({ from }) => ({ user: from, room })), next };
   }
-  /** @param {Message} message */
+  /** @param {Message & {ends: import('../types.js').Ends}} message */
   function cells(message) {
-    const sender = personOf(message.from);
+    const sender = { ...personOf(message.from), ...message.ends };
     const trace = h('a', { class: 'link', href: view.href('message', keyOf(message)) }, t('messages.trace'));
     return [
       time(message.at),
-      userLink(view, sender.id, sender.name),
+      [userLink(view, sender.id, sender.name), runningPenalties(message.ends)],
       contentCell(view, message, hidden),
       actions(trace, recallButton(view, message, { isInRow: true }), roomPenaltyButtons(view, room, sender)),
     ];

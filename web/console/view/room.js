@@ -8,7 +8,13 @@ import { operation, toast } from '../parts/dialog.js';
 import { button, checkbox, field } from '../parts/form.js';
 import { actions, backLink, bdi, card, code, facts, heading, hint, time } from '../parts/layout.js';
 import { localTable, pagedTable } from '../parts/pages.js';
-import { offeringDeletion, penaltyBadges, roomPenaltyButtons } from '../parts/penalties.js';
+import {
+  offeringDeletion,
+  penaltyBadges,
+  roomPenaltyButtons,
+  runningPenalties,
+  withPenalties,
+} from '../parts/penalties.js';
 import { fullName, penaltyFields, secondsIn, userLink } from '../parts/people.js';
 import { messagesCard } from './room-messages.js';
 import { roomState } from './rooms.js';
@@ -37,7 +43,7 @@ export async function roomView(view) {
     heading(bdi(room.name || room.id), button(t('refresh'), view.refresh, { name: 'refresh' })),
     card('', summary, roomButtons(view, room)),
     await messagesCard(view, room.id, (id) => personIn(details, id)),
-    membersCard(view, details),
+    await membersCard(view, details),
     await penaltiesCard(view, details),
     attributesCard(view, details),
   ];
@@ -92,17 +98,16 @@ function personIn({ members, users }, id) {
 }
 
 /** @param {View} view @param {RoomDetails} details */
-function membersCard(view, details) {
-  const { room, members } = details;
+async function membersCard(view, { room, members }) {
   const list = localTable(
-    members,
+    await withPenalties(view, members, ({ id }) => ({ user: id, room: room.id })),
     {
       columns: [t('column.person'), t('column.user'), t('room.entered'), ''],
-      cells: ({ id, name, joined }) => [
-        userLink(view, id, name),
+      cells: ({ id, name, joined, ends }) => [
+        [userLink(view, id, name), runningPenalties(ends)],
         code(id),
         time(joined),
-        actions(roomPenaltyButtons(view, room.id, personIn(details, id))),
+        actions(roomPenaltyButtons(view, room.id, { id, name, ...ends })),
       ],
       empty: t('room.members.empty'),
     },

@@ -14,6 +14,7 @@ mod hosted;
 mod invitations;
 mod messages;
 mod nodes;
+mod penalties;
 mod reports;
 mod rooms;
 mod routes;

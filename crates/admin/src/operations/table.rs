@@ -6,7 +6,7 @@
 
 use super::{
     Administrator, Call, access, apps, arguments, calls, cluster, commands, groups, hosted, invitations,
-    messages, nodes, reports, rooms, users, webhooks,
+    messages, nodes, penalties, reports, rooms, users, webhooks,
 };
 use crate::{answers::to_json, error::Result};
 use futures_util::{FutureExt as _, future::BoxFuture};
@@ -111,6 +111,7 @@ operations! {
     "users.list": Anybody, App, Read, users::list;
     "users.show": Anybody, App, Read, users::show;
     "users.friends": Anybody, App, Read, hosted::friends;
+    "users.penalties": Anybody, App, Read, penalties::show;
     "users.invite": Manager, App, Change, invitations::invite;
     "users.ban": Manager, App, Change, users::ban;
     "users.unban": Manager, App, Change, users::unban;
