@@ -1,5 +1,5 @@
 /**
- * Derives the colours of the neutral look from the site's `--hongyan-accent`.
+ * Derives the colours of the element from the site's `--hongyan-accent`.
  *
  * The supported browsers cannot choose a lightness by contrast in CSS. So this module reads the accent, and passes the
  * colours to palette.css in variables that begin with `--hy-derived-`.

@@ -62,7 +62,6 @@ export class HongyanChat extends Additions {
     'room-title',
     'greeting',
     'layout',
-    'look',
     'chat-title',
     'chat-picture',
     'count',

@@ -127,7 +127,7 @@ export class Shell {
     const hadFocus = this.panel.contains(activeElement);
 
     Object.assign(this.box, { lang: texts.locale, dir: texts.direction });
-    Object.assign(this.box.dataset, { theme, look: host.getAttribute('look') ?? 'default' });
+    this.box.dataset.theme = theme;
     this.box.classList.toggle('shell-floating', isFloating);
     this.box.classList.toggle('shell-full', isFullScreen);
     this.panel.hidden = isFloating && !isExpanded;

@@ -25,7 +25,6 @@ export const SUBJECT_LIMITS = new Map([
 /** The attributes that take one of a few values. */
 export const CHOICES = {
   layout: ['compact', 'default'],
-  look: ['neutral', 'default'],
   theme: ['light', 'dark', 'auto'],
   count: ['all', 'default'],
 };

@@ -20,12 +20,12 @@
 
 /**
  * The attributes, for frameworks that check them. No line begins with a quoted name, because tsc would copy the star
- * before it into the declaration.
+ * before it into the declaration. `look` is accepted, and has no effect.
  *
  * @typedef {Address & {
  *   url?: string, token?: string, floating?: boolean, remember?: boolean, greeting?: string, 'join-url'?: string,
  *   layout?: 'default' | 'compact', lang?: string, theme?: 'light' | 'dark' | 'auto', disable?: string, label?: string,
- *   look?: 'default' | 'neutral', 'room-title'?: string, 'chat-title'?: string, 'chat-picture'?: string,
+ *   look?: string, 'room-title'?: string, 'chat-title'?: string, 'chat-picture'?: string,
  *   count?: 'default' | 'all',
  * }} Attributes
  */

@@ -15,8 +15,6 @@ import { addressNamesIn, ATTRIBUTES, FUNCTIONS, PROPERTIES, SIDES } from './mess
  */
 
 const EVENTS = ['ready', 'unread', 'message', 'conversation', 'state', 'navigation', 'call', 'error'];
-/** The attributes whose default differs from the element's. @type {Record<string, string>} */
-const DEFAULTS = { look: 'neutral' };
 /** The methods that need no login. */
 const IMMEDIATE = ['back', 'logout'];
 /** A call waits this long for the login, ms. */
@@ -35,7 +33,6 @@ export class EmbeddedChat {
   constructor(element, host) {
     this.#element = element;
     this.#host = host;
-    for (const [key, value] of Object.entries(DEFAULTS)) this.#setAttribute(key, value);
     for (const name of EVENTS)
       element.addEventListener(name, (event) => host.emit(name, /** @type {CustomEvent} */ (event).detail));
     element.addEventListener('conversation', ({ detail }) => {
@@ -98,8 +95,8 @@ export class EmbeddedChat {
 
   /** @param {string} key @param {string | string[] | null | undefined} value */
   #setAttribute(key, value) {
-    const text = Array.isArray(value) ? value.join(' ') : (value ?? DEFAULTS[key]);
-    if (text === undefined) this.#element.removeAttribute(attributeName(key));
+    const text = Array.isArray(value) ? value.join(' ') : value;
+    if (text === undefined || text === null) this.#element.removeAttribute(attributeName(key));
     else this.#element.setAttribute(attributeName(key), text);
   }
 

@@ -132,6 +132,8 @@ const PAGE_VALUES = {
   insets: record(each(SIDES, optional(number(MAX_INSET)))),
   actions: record({ message: menu, conversation: menu }),
   handlesPerson: boolean,
+  // It has no effect. An unknown name would make the page refuse all values of its message.
+  look: anything,
 };
 
 const ALL_VALUES = Object.entries({ ...ATTRIBUTES, ...PROPERTIES, ...PAGE_VALUES });

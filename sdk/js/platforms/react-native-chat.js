@@ -50,7 +50,7 @@ export { useExpoPush } from './expo-push.js';
  * @typedef {object} LookProps the element's attributes and properties. See docs/element.md
  * @property {string} [accent] a colour, such as `#d6336c`
  * @property {'light' | 'dark' | 'auto'} [theme]
- * @property {'default' | 'neutral'} [look]
+ * @property {string} [look] has no effect
  * @property {'default' | 'compact'} [layout]
  * @property {'default' | 'all'} [count]
  * @property {string} [lang]
