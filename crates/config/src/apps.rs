@@ -89,7 +89,7 @@ impl App {
             return crate::webhooks::CHANGES_LEVEL;
         }
         let has_new_hook = !self.webhooks.reports.is_empty() || !self.webhooks.unread.is_empty();
-        if self.client_policy() != Policy::default() || has_new_hook {
+        if self.client_policy() != Policy::trusted() || has_new_hook {
             return rights::LEVEL;
         }
         if self.api_edition == 2 { Self::EDITION_2_LEVEL } else { 0 }

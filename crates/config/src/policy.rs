@@ -15,7 +15,7 @@ const MIB: u64 = 1 << 20;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Preset {
-    /// They mean well, like colleagues. No rule applies.
+    /// They mean well, like colleagues. Only a generous `daily_writes` applies.
     #[default]
     Trusted,
     /// They are strangers.
@@ -101,7 +101,7 @@ impl App {
     #[must_use]
     pub fn client_policy(&self) -> Policy {
         let mut policy = match self.policy {
-            Preset::Trusted => Policy::default(),
+            Preset::Trusted => Policy::trusted(),
             Preset::Public => Policy::public(),
         };
         let Rules { allow, new_chats, recall_time, sends_per_minute, daily_writes, daily_uploads } =
@@ -135,7 +135,9 @@ mod tests {
 
     #[test]
     fn a_preset_can_be_changed_key_by_key() {
-        assert_eq!(app("").client_policy(), Policy::default());
+        assert_eq!(app("").client_policy(), Policy::trusted());
+        assert_eq!(app("").level(), 0);
+        assert_eq!(app("rules.daily_writes = 'unlimited'").client_policy(), Policy::default());
         assert_eq!(app("policy = 'public'").client_policy(), Policy::public());
 
         let rules = "rules = { allow = ['discussions'], new_chats = 'unlimited', recall_time = 0, daily_uploads = 1 }";

@@ -103,7 +103,7 @@ impl Collector {
         let mut problems = Vec::new();
         for app in apps.iter() {
             let settings = [
-                ("the policy", app.policy != Policy::default(), rights::LEVEL),
+                ("the policy", app.policy != Policy::trusted(), rights::LEVEL),
                 ("files_end_with_messages", app.files_end_with_messages, files::LEVEL),
                 ("calls.enabled", app.calls.enabled == Switch::On, calls::LEVEL),
                 ("webhooks.changes", !app.webhooks.changes.is_empty(), CHANGES_LEVEL),

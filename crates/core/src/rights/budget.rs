@@ -323,6 +323,24 @@ mod tests {
     }
 
     #[test]
+    fn a_trusted_user_stores_a_gibibyte_a_day_and_guests_no_more_than_in_a_public_app() {
+        let stored_mib = |policy: Policy| {
+            let mut budget = Budget::default();
+            let spending = Spending { bytes: 1 << 20, ..Spending::default() };
+            let mut stored = 0;
+            while stored < 5_000 && budget.check(START, &policy, &spending).is_ok() {
+                budget.spend(START, &policy, &spending);
+                stored += 1;
+            }
+            stored
+        };
+
+        assert_eq!(stored_mib(Policy::trusted()), 1_024);
+        assert_eq!(stored_mib(Policy::trusted().for_address()), 100);
+        assert_eq!(stored_mib(Policy::trusted().for_bots()), 5_000);
+    }
+
+    #[test]
     fn each_stranger_counts_once_for_a_day() {
         let mut budget = Budget::default();
         let mut contact =

@@ -108,6 +108,8 @@ impl Rule {
 }
 
 const MIB: u64 = 1 << 20;
+/// `daily_writes` under the preset `trusted`: about three million short messages.
+const TRUSTED_DAILY_WRITES: u64 = 1_024 * MIB;
 /// The guests at one IP address share the limits of so many users. A *guest* has an id that anybody can get.
 const USERS_PER_ADDRESS: u64 = 5;
 
@@ -134,6 +136,18 @@ pub struct Policy {
 }
 
 impl Policy {
+    /// The preset `trusted`. Its only rule keeps one user from filling the disk.
+    #[must_use]
+    pub fn trusted() -> Self {
+        Self { daily_writes: Some(TRUSTED_DAILY_WRITES), ..Self::default() }
+    }
+
+    /// Whether `daily_writes` is that of the preset `trusted`, and thus no choice of the app.
+    #[must_use]
+    pub fn has_trusted_writes(&self) -> bool {
+        !self.is_public && self.daily_writes == Some(TRUSTED_DAILY_WRITES)
+    }
+
     /// The preset `public`.
     #[must_use]
     pub fn public() -> Self {
@@ -188,8 +202,8 @@ impl Policy {
         Self { new_chats: None, sends_per_minute: None, ..self }
     }
 
-    /// The limits that all guests at one address share. Where this policy has none, those of [`Self::public`]
-    /// count.
+    /// The limits that all guests at one address share. Where a trusted app has set none, or a limit is lifted,
+    /// those of [`Self::public`] count.
     #[must_use]
     pub fn for_address(&self) -> Self {
         let public = Self::public();
@@ -199,7 +213,7 @@ impl Policy {
         Self {
             new_chats: shared(|policy| policy.new_chats),
             sends_per_minute: shared(|policy| policy.sends_per_minute),
-            daily_writes: shared(|policy| policy.daily_writes),
+            daily_writes: shared(|policy| policy.daily_writes.filter(|_| !policy.has_trusted_writes())),
             daily_uploads: shared(|policy| policy.daily_uploads),
             ..*self
         }

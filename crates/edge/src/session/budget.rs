@@ -15,7 +15,7 @@ use hongyan_core::{
 };
 use hongyan_http_server::connections::network;
 use parking_lot::Mutex;
-use std::{collections::HashMap, net::IpAddr, time::Duration};
+use std::{collections::HashMap, net::IpAddr, sync::Arc, time::Duration};
 
 /// Who has a budget.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -25,17 +25,21 @@ enum Payer {
     Guests(String, IpAddr),
 }
 
+/// A session keeps the budget of its user, so that a message needs no lookup and no lock of the whole node.
+pub(super) type SharedBudget = Arc<Mutex<Budget>>;
+
 /// The budgets of all who have used something within the last day.
 #[derive(Default)]
-pub(crate) struct Budgets(Mutex<HashMap<Payer, Budget>>);
+pub(crate) struct Budgets(Mutex<HashMap<Payer, SharedBudget>>);
 
 impl Budgets {
-    /// Forgets the budgets in which everything that was spent has expired.
+    fn of(&self, payer: Payer) -> SharedBudget {
+        self.0.lock().entry(payer).or_default().clone()
+    }
+
+    /// Forgets the budgets that no session has, and in which everything that was spent has expired.
     pub fn forget_unused(&self, now: Timestamp) {
-        self.0.lock().retain(|_, budget| {
-            let is_unused = budget.expire(now);
-            !is_unused
-        });
+        self.0.lock().retain(|_, budget| Arc::strong_count(budget) > 1 || !budget.lock().expire(now));
     }
 }
 
@@ -52,23 +56,34 @@ impl Session {
     /// Whether [`Self::spend`] would succeed.
     pub(crate) fn check_budget(&self, spending: &Spending<'_>) -> Result<(), Exhausted> {
         let now = self.edge.steady();
-        let mut budgets = self.edge.budgets.0.lock();
-        self.payers()
-            .try_for_each(|(payer, policy)| budgets.entry(payer).or_default().check(now, &policy, spending))
+        if let Some(policy) = self.address_limits() {
+            self.address_budget().lock().check(now, &policy, spending)?;
+        }
+        self.user_budget().lock().check(now, &self.user_limits(), spending)
     }
 
-    /// Charges all [payers](Self::payers). Charges none if one of them has reached a limit.
+    /// Charges the user, and the [address](Self::address_limits) if it pays too. Charges neither if one of
+    /// them has reached a limit.
     pub(crate) fn spend(&self, spending: &Spending<'_>) -> Result<(), ClientError> {
         let now = self.edge.steady();
-        let mut budgets = self.edge.budgets.0.lock();
+        let Some(policy) = self.address_limits() else { return self.charge_user(now, spending) };
 
-        for (payer, policy) in self.payers() {
-            let checked = budgets.entry(payer.clone()).or_default().check(now, &policy, spending);
-            checked.map_err(|limit| refusal(limit, &payer))?;
-        }
-        for (payer, policy) in self.payers() {
-            budgets.entry(payer).or_default().spend(now, &policy, spending);
-        }
+        // The budget of an address is always locked before that of a user.
+        let shared = self.address_budget();
+        let mut budget = shared.lock();
+        budget
+            .check(now, &policy, spending)
+            .map_err(|limit| refusal(limit, ". The guests at one address share this limit"))?;
+        self.charge_user(now, spending)?;
+        budget.spend(now, &policy, spending);
+        Ok(())
+    }
+
+    fn charge_user(&self, now: Timestamp, spending: &Spending<'_>) -> Result<(), ClientError> {
+        let policy = self.user_limits();
+        let mut budget = self.user_budget().lock();
+        budget.check(now, &policy, spending).map_err(|limit| refusal(limit, ""))?;
+        budget.spend(now, &policy, spending);
         Ok(())
     }
 
@@ -93,37 +108,44 @@ impl Session {
 
     /// Takes back the charge of a message that was not stored.
     pub(super) fn refund(&self, charge: &Spending<'_>) {
-        let mut budgets = self.edge.budgets.0.lock();
-        for (payer, policy) in self.payers() {
-            budgets.entry(payer).or_default().refund(&policy, charge);
+        if let Some(policy) = self.address_limits() {
+            self.address_budget().lock().refund(&policy, charge);
         }
+        self.user_budget().lock().refund(&self.user_limits(), charge);
     }
 
-    /// Who pays for the session's requests, each with the limits that apply.
+    /// The limits of the session's user.
+    ///
+    /// A node without `limits.bytes_per_second` is meant for loads, so it lifts the `daily_writes` of the
+    /// preset `trusted`. It still counts, so that benchmarks include that cost.
+    fn user_limits(&self) -> Policy {
+        let mut policy = *self.rights().policy();
+        if self.edge.config.limits.bytes_per_second == 0 && policy.has_trusted_writes() {
+            policy.daily_writes = Some(u64::MAX);
+        }
+        policy
+    }
+
+    /// The limits of the session's address. `None` if the address does not pay.
     ///
     /// Guests and viewers can get new ids at will, so their address pays too. For viewers, it pays only for
     /// what they store, because a large audience can enter a chatroom from one address.
-    fn payers(&self) -> impl Iterator<Item = (Payer, Policy)> {
+    fn address_limits(&self) -> Option<Policy> {
         let rights = self.rights();
-        let policy = *rights.policy();
-        let of_address = if rights.is_guest() {
-            Some((self.address(), policy.for_address()))
-        } else if rights.is_viewer() {
-            Some((self.address(), policy.for_address().for_storage_only()))
-        } else {
-            None
-        };
-        of_address.into_iter().chain([(Payer::User(self.client.user.clone()), policy)])
+        if rights.is_guest() {
+            return Some(rights.policy().for_address());
+        }
+        rights.is_viewer().then(|| rights.policy().for_address().for_storage_only())
     }
 
     /// Counts a report, unless the user has made too many. The guests at an address count as one user.
     pub(crate) fn count_report(&self) -> Result<(), ClientError> {
         let now = self.edge.steady();
-        let payer =
-            if self.rights().is_guest() { self.address() } else { Payer::User(self.client.user.clone()) };
+        let shared =
+            if self.rights().is_guest() { self.address_budget() } else { self.user_budget().clone() };
 
-        let mut budgets = self.edge.budgets.0.lock();
-        let made = &mut budgets.entry(payer).or_default().reports;
+        let mut budget = shared.lock();
+        let made = &mut budget.reports;
         if made.sum(now) >= reports::MAX_PER_DAY {
             let full =
                 Refused::Full { what: "reports by one user in 24 hours", max: reports::MAX_PER_DAY as usize };
@@ -133,12 +155,17 @@ impl Session {
         Ok(())
     }
 
-    fn address(&self) -> Payer {
-        Payer::Guests(self.client.user.app().into(), network(self.client.address))
+    fn user_budget(&self) -> &SharedBudget {
+        self.budget.get_or_init(|| self.edge.budgets.of(Payer::User(self.client.user.clone())))
+    }
+
+    fn address_budget(&self) -> SharedBudget {
+        self.edge.budgets.of(Payer::Guests(self.client.user.app().into(), network(self.client.address)))
     }
 }
 
-fn refusal(Exhausted { rule, wait }: Exhausted, payer: &Payer) -> ClientError {
+/// `addition` follows the sentence of the rule.
+fn refusal(Exhausted { rule, wait }: Exhausted, addition: &str) -> ClientError {
     let why = Refused::Policy(rule);
     // The limit on sends uses the general code `RateLimited`, after which all clients know how to wait.
     let code = if rule == Rule::SendsPerMinute { Code::RateLimited } else { Code::of(&why) };
@@ -150,11 +177,7 @@ fn refusal(Exhausted { rule, wait }: Exhausted, payer: &Payer) -> ClientError {
             format!("the request exceeds the limit of a whole day (see {})", rule.setting()),
         );
     };
-    let message = match payer {
-        Payer::User(_) => why.to_string(),
-        Payer::Guests(..) => format!("{why}. The guests at one address share this limit"),
-    };
-    ClientError::new(code, message).retry_after(millis(wait))
+    ClientError::new(code, format!("{why}{addition}")).retry_after(millis(wait))
 }
 
 fn millis(time: Duration) -> u64 {

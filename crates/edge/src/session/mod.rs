@@ -225,6 +225,8 @@ pub struct Session {
     tap: Option<Arc<dyn Tap>>,
     /// Shared by all sessions of the user.
     pub(super) quota: Quota,
+    /// The budget of the user, from the first request that is charged.
+    budget: OnceLock<budget::SharedBudget>,
     /// The state machine. Reads through this handle are at the expense of the user.
     pub hub: Hub,
     /// What the client has seen, for push notifications.
@@ -285,6 +287,7 @@ impl Session {
             }),
             hub,
             quota,
+            budget: OnceLock::new(),
             seen: seen::Tracker::default(),
             waker: AtomicWaker::new(),
             reads: AtomicU32::new(0),

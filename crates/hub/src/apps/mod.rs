@@ -103,7 +103,7 @@ impl App {
             profile: Editable::default(),
             contacts: config::contacts::Settings::default(),
             calls: config::calls::Settings::default(),
-            policy: Policy::default(),
+            policy: Policy::trusted(),
             files_end_with_messages: false,
         }
     }
