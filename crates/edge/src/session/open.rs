@@ -121,13 +121,15 @@ async fn log_in(edge: &Edge, token: &str) -> Result<(UserKey, Login), ClientErro
     let apps = edge.apps.now();
     let (token, secret) = edge.hub.verify_token(&apps, token).await?.map_err(refused_token)?;
 
+    let login_end = edge.features.sign_in.login_end(&token).await?;
+
     let app = apps.get(token.claims.user.app());
     let policy = app.map_or_default(|app| app.policy);
     let login = Login {
         secret,
         issued: token.claims.issued,
-        ends: token.ends(),
-        push_ends: token.push_ends(),
+        ends: login_end.or(token.ends()),
+        push_ends: login_end.or(token.push_ends()),
         policy,
         calls: app.and_then(|app| app.call_route(Mode::of(&edge.config))),
         rights: Arc::new(Rights::new(policy, token.scope)),

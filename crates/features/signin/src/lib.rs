@@ -31,13 +31,15 @@ pub use oidc::Callback;
 pub use sign_outs::{SignOuts, SignedOut};
 
 use allowance::{Allowances, Payer};
+use async_trait::async_trait;
 use hongyan_config::Config;
 use hongyan_core::{
     account::{Account, Denied, token_digest as digest},
     log::FactKey,
     model::{NodeId, Timestamp, UserKey},
+    store::StoreError,
     time::DAY,
-    token::{self, Claims},
+    token::{self, Claims, Verified},
 };
 use hongyan_hub::{Hub, ReadQuota, apps::SharedApps, peer_calls::PeerCalls};
 use hongyan_interfaces::sign_in::{MAX_NAME, SignIns};
@@ -56,6 +58,9 @@ const LIST_READS: usize = 2;
 const LIST_TIME: u32 = 250;
 /// Sign-ins of one address that wait for providers at a time.
 const EXCHANGES_PER_ADDRESS: usize = 32;
+/// Days until a login from a provider expires, unless `tokens.lifetime` is set. The provider is asked only at
+/// a sign-in, so this bounds how long a person stays whom it has removed.
+const PROVIDER_LOGIN_DAYS: u32 = 30;
 
 /// The sign-ins, devices and logouts at one node.
 pub struct SignIn {
@@ -71,7 +76,7 @@ pub struct SignIn {
     apps: SharedApps,
     node: NodeId,
     calls: PeerCalls,
-    /// `tokens.lifetime`. Zero: tokens never expire.
+    /// `tokens.lifetime`. Zero: only logins from a provider expire.
     lifetime: Duration,
     ledger: Arc<invitations::Ledger>,
     providers: hongyan_oidc::Providers,
@@ -97,6 +102,7 @@ fn hash(parts: &[&[u8]]) -> u128 {
     u128::from_be_bytes(std::array::from_fn(|i| digest[i]))
 }
 
+#[async_trait]
 impl SignIns for SignIn {
     fn providers(&self) -> Vec<serde_json::Value> {
         Self::providers(self)
@@ -104,6 +110,13 @@ impl SignIns for SignIn {
 
     fn is_signed_out(&self, user: &UserKey, issued: Timestamp) -> bool {
         self.sign_outs.contains(user, issued)
+    }
+
+    async fn login_end(&self, token: &Verified) -> Result<Option<Timestamp>, StoreError> {
+        if token.claims.expires.is_none() {
+            return Ok(None);
+        }
+        Ok(self.login_of(token).await?.and(token.claims.expires))
     }
 }
 
@@ -190,7 +203,12 @@ impl SignIn {
     ) -> Result<String, Failure> {
         let unknown = || Failure::new(Reason::NotConfigured, "the app is unknown or disabled");
         let secret = self.apps.secret(user.app()).ok_or_else(unknown)?;
-        let claims = Claims { user: user.clone(), issued, expires: self.expiry(created) };
+        let expires = match via {
+            Via::Provider => self.expiry(created).or(Some(created.plus(DAY * PROVIDER_LOGIN_DAYS))),
+            Via::Invitation | Via::Device => self.expiry(created),
+        };
+
+        let claims = Claims { user: user.clone(), issued, expires };
         self.remember(user, Login::new(&claims, &secret, via, label, created)).await;
         Ok(token::issue(&secret, &claims))
     }

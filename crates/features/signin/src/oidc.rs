@@ -229,6 +229,8 @@ impl SignIn {
 
         let times = self.hub.issue_token(&user).await?;
         let token = self.log_in(&user, times.issued, times.created, Via::Provider, label).await?;
+        // A node needs the record of the login to end its first session in time.
+        self.spread().await;
         Ok((user, token))
     }
 }

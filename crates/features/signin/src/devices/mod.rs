@@ -1,8 +1,8 @@
 //! A user's devices: the tokens that nodes have issued at a sign-in, called *logins*, and that are still
 //! valid. Each has a replicated record. Its time of issue identifies a token among those of its user.
 //!
-//! A token is valid with or without a record. The record only lists the token as a device, and lets it manage
-//! devices. A token without a record counts as that of a back end.
+//! A token is valid with or without a record. The record lists the token as a device, lets it manage devices,
+//! and ends its sessions when it expires. A token without a record counts as that of a back end.
 
 mod adding;
 mod code;
