@@ -121,7 +121,7 @@ impl App {
         if webhooks.before_send_texts && has_no_check {
             warnings.push("webhooks.before_send_texts has no effect without webhooks.before_send");
         }
-        if webhooks.before_send_failure == OnFailure::Refuse && has_no_check {
+        if webhooks.before_send_failure == OnFailure::Pass && has_no_check {
             warnings.push("webhooks.before_send_failure has no effect without webhooks.before_send");
         }
         if !webhooks.reports.is_empty() && self.reports == Switch::Off {

@@ -118,7 +118,7 @@ impl Hook {
 pub enum OnFailure {
     /// It is delivered.
     Pass,
-    /// The sender gets an error.
+    /// The check is repeated for a while, and then the sender gets an error.
     Refuse,
 }
 
@@ -169,7 +169,7 @@ pub struct Settings {
     /// How long a message waits for the answer of `before_send`, in seconds. 0.1..=10.
     #[serde(with = "formats::seconds")]
     pub before_send_timeout: Duration,
-    /// What happens without a valid answer.
+    /// What happens without a valid answer. Always written: release 0.6 reads a missing key as `"pass"`.
     pub before_send_failure: OnFailure,
     /// Whether `before_send` also gets names, reactions and the other texts of clients that are not messages.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -230,7 +230,7 @@ impl Default for Settings {
             unread_per_sender: false,
             before_send: String::new(),
             before_send_timeout: Duration::from_secs(3),
-            before_send_failure: OnFailure::Pass,
+            before_send_failure: OnFailure::Refuse,
             before_send_texts: false,
             server_messages: true,
             timeout: EVENT_TIMEOUT,

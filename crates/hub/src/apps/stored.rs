@@ -13,7 +13,7 @@ use super::{
 use anyhow::{Context as _, ensure};
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
-use hongyan_config::{self as config, Config};
+use hongyan_config::{self as config, Config, webhooks::OnFailure};
 use hongyan_core::model::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -200,6 +200,12 @@ impl Cipher {
                 serde_json::from_slice(plain).ok()?
             }
         };
-        Stored::decode(json).filter(|stored| stored.app.key == app && !stored.app.secret.is_empty())
+        let mut stored = Stored::decode(json)?;
+
+        // Releases up to 0.6 store their default `"pass"` with every app. Without a check, nobody has chosen it.
+        if stored.app.webhooks.before_send.is_empty() {
+            stored.app.webhooks.before_send_failure = OnFailure::Refuse;
+        }
+        (stored.app.key == app && !stored.app.secret.is_empty()).then_some(stored)
     }
 }
