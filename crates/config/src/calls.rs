@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// Whether users can call each other. `auto`: in local mode.
+    /// Whether users can call each other. `auto`: in local mode, unless the preset `public` lacks a relay.
     pub enabled: Switch,
     /// Whether media may go directly between the devices, which tells each user the other's address. `auto`:
-    /// unless the app has the preset `public`.
+    /// unless the app has the preset `public`. In a trial without a relay, always.
     pub direct: Switch,
 }
 
@@ -20,10 +20,14 @@ impl Settings {
     /// Which ways the media may take in an app with this policy. `None` if the app has no calls.
     #[must_use]
     pub const fn route(self, mode: Mode, policy: &Policy) -> Option<Route> {
-        if !self.enabled.or(mode.is_local) {
+        // Where anybody logs in under any name, there is no address to hide.
+        let hides_addresses = policy.is_public && (mode.has_relay || !mode.is_trial);
+        let lacks_relay = hides_addresses && !mode.has_relay && matches!(self.direct, Switch::Auto);
+
+        if !self.enabled.or(mode.is_local && !lacks_relay) {
             return None;
         }
-        Some(if self.direct.or(!policy.is_public) { Route::Any } else { Route::RelayOnly })
+        Some(if self.direct.or(!hides_addresses) { Route::Any } else { Route::RelayOnly })
     }
 }
 
@@ -43,6 +47,25 @@ mod tests {
         assert_eq!(route(true, ""), Some(Route::Any));
         assert_eq!(route(true, "calls.enabled = 'off'"), None);
         assert_eq!(route(false, "calls.enabled = 'on'\npolicy = 'public'"), Some(Route::RelayOnly));
-        assert_eq!(route(true, "calls.direct = 'on'\npolicy = 'public'"), Some(Route::Any));
+        assert_eq!(
+            route(false, "calls = { enabled = 'on', direct = 'on' }\npolicy = 'public'"),
+            Some(Route::Any)
+        );
+    }
+
+    #[test]
+    fn local_mode_needs_no_relay_and_shows_addresses_only_in_a_trial() {
+        assert_eq!(route(true, "policy = 'public'"), Some(Route::Any));
+        assert_eq!(route(true, "calls.direct = 'off'"), Some(Route::RelayOnly));
+
+        let public = |config: &Config| Settings::default().route(Mode::of(config), &Policy::public());
+        let mut trial = Config { local: true, ..Config::default() };
+        let mut container = Config { listen: "0.0.0.0:8080".parse().unwrap(), ..trial.clone() };
+        assert_eq!(public(&container), None);
+
+        for config in [&mut trial, &mut container] {
+            config.turn.urls.push("turn:relay.example.com".into());
+            assert_eq!(public(config), Some(Route::RelayOnly));
+        }
     }
 }

@@ -80,6 +80,9 @@ impl Default for Settings {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Mode {
     pub(crate) is_local: bool,
+    /// Local mode with logins by name, as on a developer's machine. A container can be in local mode without.
+    pub(crate) is_trial: bool,
+    pub(crate) has_relay: bool,
     has_user_search: bool,
     max_members: usize,
 }
@@ -90,6 +93,8 @@ impl Mode {
     pub fn of(config: &Config) -> Self {
         Self {
             is_local: config.local,
+            is_trial: config.local && config.dev_login_on(),
+            has_relay: config.turn.is_on(),
             has_user_search: config.user_search_on(),
             max_members: config.groups.max_members,
         }
