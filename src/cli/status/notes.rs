@@ -77,6 +77,8 @@ fn upkeep(status: &Status) -> Vec<String> {
             Some((at, directory)) => format!("Last complete backup: {}, in {directory}.", time(at)),
             None => "No scheduled backup is complete yet.".into(),
         });
+    } else if status.database.is_none() {
+        notes.push(format!("{} makes no backups. Set backup.to, see docs/backups.md.", status.node));
     }
     if let Some(at) = status.scrub.finished {
         notes.push(format!("Last check for damage: {}.", time(at)));
