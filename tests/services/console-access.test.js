@@ -418,7 +418,7 @@ test('another origin is refused even with a login, and gets no permission from a
 test('a login opens no route of commands or users, and the public address has no routes of commands', async () => {
   const form = { 'content-type': 'application/x-www-form-urlencoded' };
   const body = 'arguments={}';
-  for (const path of ['operations/logins.list', 'commands/purge', 'apps', 'migrate/5']) {
+  for (const path of ['operations/logins.list', 'commands/purge', 'apps', 'migrate/6']) {
     const withLogin = { ...form, 'hongyan-console-token': root.token, 'hongyan-admin-token': root.token };
     assert.equal((await send(`${east.admin}/${path}`, { headers: withLogin, body })).status, 403, path);
     const { status } = await send(`${east.url}/${path}`, {

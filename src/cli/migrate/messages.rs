@@ -10,7 +10,7 @@ use hongyan_migrate::{
     batch::{Copying, Field, Outcome, Reason, Sent},
     command::{Ending, Import},
     input::{
-        Entry, Options, Sink,
+        self, Entry, Options, Sink,
         logs::Logs,
         query::{Query, Source},
         rows, time,
@@ -41,7 +41,8 @@ pub(in crate::cli) struct Messages {
     /// A file with the app's secret in the other service [default: the same secret as here]
     #[arg(long, value_name = "FILE", requires = "from")]
     from_secret_file: Option<PathBuf>,
-    /// Query the messages from this time on, such as 2026-01-31 [default: six months ago]
+    /// Query the messages from this time on, such as 2026-01-31, in the zone of --timezone or
+    /// api.timezone [default: six months ago]
     #[arg(long, value_name = "TIME", requires = "from")]
     since: Option<String>,
     /// Queries per second, with --from
@@ -134,11 +135,6 @@ impl Messages {
         if has_table_options && self.from.is_none() {
             bail!(UsageError("--column, --where and --deleted apply to tables, not to logs".into()));
         }
-        if options.is_strict {
-            bail!(UsageError(
-                "--strict applies to the tables of users, groups, profiles, friends and owners".into()
-            ));
-        }
         Ok(rows::CONVERSATIONS.check(options).map_err(UsageError)?)
     }
 
@@ -156,22 +152,24 @@ impl Messages {
     /// conversations in the tables.
     pub fn run(&self, mut import: Import<'_>, app: &App, config: &Config) -> anyhow::Result<Ending> {
         import.settings.copying = self.copying(config)?;
-        let options = self.input.options(self.zone.minutes(config));
+        let options = self.input.options(self.zone.timezone);
         self.check_options(&options)?;
 
         let logs = Logs { key: self.from_key.clone().unwrap_or_else(|| app.key.clone()), options };
         let mut query = None;
+        let mut tables = Vec::new();
         if let Some(url) = &self.from {
-            let source = self.source(url, &logs.key, app, logs.options.zone)?;
+            let zone = self.zone.timezone.unwrap_or(i32::from(config.api.timezone) * 60);
+            let source = self.source(url, &logs.key, app, zone)?;
+            tables = self.input.sources(config);
             query = Some(Query::new(source, import.runtime.clone()));
         }
 
-        let read_input = &mut |sink: Sink<'_, Sent>| {
+        let read_input = |tables: &mut [input::Source], sink: Sink<'_, Sent>| {
             let mut filtered = |place, entry| sink(place, self.apply_skip_class(entry));
             let Some(query) = &mut query else {
                 return self.input.files.iter().try_for_each(|path| logs.read_file(path, &mut filtered));
             };
-            let mut tables = self.input.sources(config);
             tables.iter_mut().try_for_each(|table| query.read_table(table, &logs.options, &mut filtered))
         };
 
@@ -181,6 +179,6 @@ impl Messages {
         } else {
             &config.files.public_url
         };
-        Ok(import.messages(read_input, self.url.is_some().then_some(base)))
+        Ok(import.messages(&mut tables, &logs.options, read_input, self.url.is_some().then_some(base)))
     }
 }

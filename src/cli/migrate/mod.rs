@@ -97,7 +97,6 @@ impl Command {
             app: app.to_owned(),
             mode: self.mode(),
             is_complete: self.relations().is_some_and(|relations| relations.complete),
-            is_strict: self.input().strict,
             moves_tokens: matches!(self, Self::Users { move_tokens: true, .. }),
             ..Settings::default()
         }
@@ -140,7 +139,7 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
         runtime: runtime.handle().clone(),
     };
 
-    let zone = command.relations().map_or(0, |relations| relations.zone.minutes(config));
+    let zone = command.relations().and_then(|relations| relations.zone.timezone);
     let Ending { summary, problem } = match command {
         Command::Users { .. } => table(&import, &rows::USERS, input, zone, config)?,
         Command::Groups(_) => table(&import, &rows::MEMBERS, input, zone, config)?,
@@ -182,7 +181,7 @@ fn table<T: Row>(
     import: &Import<'_>,
     table: &Table<T>,
     input: &Input,
-    zone: i32,
+    zone: Option<i32>,
     config: &Config,
 ) -> Result<Ending, UsageError> {
     let options = input.options(zone);

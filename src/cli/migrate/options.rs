@@ -33,15 +33,14 @@ pub(in crate::cli) struct Input {
     /// Can be repeated
     #[arg(long = "where", value_name = "COLUMN=VALUE", value_parser = filter)]
     filters: Vec<Filter>,
-    /// Do not read this column of a table. Can be repeated
+    /// Confirm that this column of a table does not matter, and do not read it. Can be repeated
     #[arg(long, value_name = "COLUMN")]
     ignore: Vec<String>,
-    /// Import nothing of a table that has a doubt, a row that cannot be read, or a column about which no
-    /// option decides
-    #[arg(long, conflicts_with = "deleted")]
-    pub strict: bool,
-    /// With --strict, only warn of this doubt. Can be repeated
-    #[arg(long, value_name = "DOUBT", requires = "strict", value_parser = input::allowable_doubts())]
+    /// Has no effect
+    #[arg(long = "strict", hide = true)]
+    _strict: bool,
+    /// Import a table in spite of this doubt. Can be repeated
+    #[arg(long, value_name = "DOUBT", value_parser = input::allowable_doubts())]
     pub allow: Vec<String>,
     /// What to do with rows that a column such as isDeleted marks [default: refuse the table]
     #[arg(long, value_name = "ACTION")]
@@ -90,13 +89,12 @@ fn filter(text: &str) -> Result<Filter, &'static str> {
 
 impl Input {
     /// `zone`: in minutes east of UTC.
-    pub fn options(&self, zone: i32) -> Options {
+    pub fn options(&self, zone: Option<i32>) -> Options {
         Options {
             encoding: self.encoding,
             columns: self.column.clone(),
             filters: self.filters.clone(),
             ignored: self.ignore.clone(),
-            is_strict: self.strict,
             proposes: self.dry_run,
             deleted: self.deleted.map(|action| match action {
                 Deleted::Skip => input::Deleted::Skip,
@@ -134,18 +132,11 @@ pub(in crate::cli) struct Relations {
 /// The option for times without a zone.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Zone {
-    /// Time zone of times that name none, such as +8 or -03:30 [default: the value of api.timezone]
+    /// Time zone of times that name none, such as +8 or -03:30 [default: refuse such times]
     #[arg(long, value_name = "OFFSET", allow_hyphen_values = true, value_parser = zone)]
-    timezone: Option<i32>,
+    pub timezone: Option<i32>,
 }
 
 fn zone(text: &str) -> Result<i32, &'static str> {
     time::parse_zone(text).ok_or("must be hours east of UTC, such as +8 or -03:30")
-}
-
-impl Zone {
-    /// In minutes east of UTC.
-    pub fn minutes(&self, config: &Config) -> i32 {
-        self.timezone.unwrap_or(i32::from(config.api.timezone) * 60)
-    }
 }

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
 
 /// The route on the admin address. The number changes with the encoding.
-pub const PATH: &str = "/migrate/5";
+pub const PATH: &str = "/migrate/6";
 /// Largest encoded batch, in bytes.
 pub const MAX_BYTES: usize = 16 << 20;
 
@@ -30,9 +30,6 @@ pub struct Settings {
     /// Whether the table is declared complete (`--complete`), so that what earlier imports have made and it
     /// lacks is withdrawn.
     pub is_complete: bool,
-    /// Whether a doubt (a value that looks damaged) or a row that cannot be read keeps the whole table from
-    /// being imported. An empty cell then removes a value.
-    pub is_strict: bool,
     /// Whether a token is taken from another user.
     pub moves_tokens: bool,
     /// Which linked files are copied.

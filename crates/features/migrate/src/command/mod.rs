@@ -20,7 +20,7 @@ use crate::{
     input::{
         Entry, Options, Sink, Source, Stopped,
         doubts::{Cause, Doubt},
-        rows::Table,
+        rows::{self, Table},
     },
 };
 use connection::Connection;
@@ -57,8 +57,7 @@ pub struct Import<'a> {
     pub yields: bool,
     /// Whether ids that look rounded are right.
     pub trusts_ids: bool,
-    /// The doubts that cause only a warning in a strict import, see
-    /// [`allowable_doubts`](crate::input::allowable_doubts).
+    /// The doubts that cause only a warning, see [`allowable_doubts`](crate::input::allowable_doubts).
     pub allowed: &'a [String],
     /// Whether it withdraws without asking.
     pub is_confirmed: bool,
@@ -96,16 +95,28 @@ impl From<String> for Halt {
 type Input<'a, T> = &'a mut dyn FnMut(Sink<'_, T>) -> Result<(), Stopped>;
 
 impl Import<'_> {
-    /// Handles the messages of `input`, which is read once. `url` is the address that the operator has named
-    /// for copied files.
-    pub fn messages(&self, input: Input<'_, Sent>, url: Option<&str>) -> Ending {
+    /// Handles the messages that `read` finds. It is called once, with the `tables` of conversations after
+    /// their examination. Logs have no tables. `url` is the address that the operator has named for copied files.
+    pub fn messages(
+        &self,
+        tables: &mut [Source],
+        options: &Options,
+        mut read: impl FnMut(&mut [Source], Sink<'_, Sent>) -> Result<(), Stopped>,
+        url: Option<&str>,
+    ) -> Ending {
         self.run(Sent::NAME, &[], &mut |run| {
+            run.examine::<Sent>(&mut |sink| {
+                tables
+                    .iter_mut()
+                    .try_for_each(|table| rows::CONVERSATIONS.read_without_rows(table, options, sink))
+            })?;
+
             // An import warns before it writes links. A verification first has to find a link.
             let is_verification = self.settings.mode == Mode::Verify;
             if !is_verification && let Some(url) = url {
                 run.check_address(url);
             }
-            run.send(input, None)?;
+            run.send::<Sent>(&mut |sink| read(tables, sink), None)?;
             if is_verification && let Some(url) = url {
                 run.check_address(url);
             }
@@ -184,7 +195,7 @@ impl Run<'_, '_> {
                         run.stated.add(&row);
                     }
                     Entry::Columns(names) => run.stated.add_columns(&place, names),
-                    Entry::Decided(outcome @ Outcome::Failed(_)) if run.import.settings.is_strict => {
+                    Entry::Decided(outcome @ Outcome::Failed(_)) => {
                         is_refused = true;
                         run.outcomes.add(place, outcome)?;
                     }
@@ -209,27 +220,11 @@ impl Run<'_, '_> {
         if is_refused { Err(Halt::Refused("the table is refused, see above".into())) } else { Ok(total) }
     }
 
-    /// Whether a doubt keeps the table from being imported. Without `--strict`, only those do that could give
-    /// access to the wrong person, or show that the options do not fit the file.
+    /// Whether a doubt keeps the table from being imported. Each does, unless the operator has allowed it.
     fn is_grave(&self, cause: Cause) -> bool {
-        let Import { settings: Settings { is_strict, .. }, allowed, .. } = self.import;
-        let is_allowed = allowed.iter().any(|name| Some(name.as_str()) == cause.name());
-        match cause {
-            Cause::Deleted | Cause::NoSuchColumn | Cause::Rejected => true,
-            Cause::Merged => !self.import.trusts_ids,
-            // Without these options, only the later row with the token fails.
-            Cause::SharedToken => self.import.settings.moves_tokens || *is_strict,
-            Cause::Status
-            | Cause::Rounded
-            | Cause::Formatted
-            | Cause::Contradiction
-            | Cause::Absent
-            | Cause::EarlyTime
-            | Cause::DamagedText
-            | Cause::LineBreak
-            | Cause::Escape
-            | Cause::Trimmed => *is_strict && !is_allowed,
-        }
+        let is_trusted = cause == Cause::Merged && self.import.trusts_ids;
+        let is_allowed = self.import.allowed.iter().any(|name| Some(name.as_str()) == cause.name());
+        !is_trusted && !is_allowed
     }
 
     /// Asks the node about the users whom the latest rows mention, and notes the unknown ones.

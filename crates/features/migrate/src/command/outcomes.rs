@@ -201,7 +201,7 @@ impl<'a> Outcomes<'a> {
         if self.remaining_rows > 0 {
             self.terminal.say(format_args!(
                 "Rows that stay different: {}. An import keeps what was changed here. \
-                 --verify --strict lists all",
+                 --verify lists all",
                 self.remaining_rows
             ));
         }

@@ -97,7 +97,7 @@ impl Run<'_, '_> {
         Ok(self.outcomes.settle_recalls()?)
     }
 
-    /// If the input `is_examined`, its first rows and its remarks have been shown already.
+    /// If the input `is_examined`, its first rows have been shown already.
     fn send_batch<T: Row>(&mut self, entries: Entries<T>, is_examined: bool) -> Result<(), String> {
         let mut lines = Vec::new();
         let mut rows = Vec::new();
@@ -109,13 +109,12 @@ impl Run<'_, '_> {
                         self.outcomes.show(&place, &row);
                     }
                     let columns = self.stated.of(&place, &row);
-                    self.outcomes.remember(&row, if self.import.settings.is_strict { &columns } else { &[] });
+                    self.outcomes.remember(&row, &columns);
                     stated.push(columns);
                     rows.push(row);
                     lines.push(Line { place, decided: None });
                 }
                 Entry::Decided(outcome) => lines.push(Line { place, decided: Some(outcome) }),
-                Entry::Remark(text) if !is_examined => self.terminal.say(format_args!("{place}: {text}")),
                 Entry::Remark(_) | Entry::Doubt(..) | Entry::Columns(_) => {}
             }
         }

@@ -1,5 +1,5 @@
-//! Decides where an empty cell or a missing JSON key means that there is no value. A strict import then
-//! removes the old one.
+//! Decides where an empty cell or a missing JSON key means that there is no value. An import then removes
+//! the old one.
 //!
 //! A row *states* a column if its cell has the complete value. For example, an empty `name` then means that
 //! the user has no name. There are two exceptions: the file has no such column, or another row with the same

@@ -18,6 +18,7 @@ pub enum Cause {
     Contradiction,
     Absent,
     EarlyTime,
+    NoZone,
     DamagedText,
     LineBreak,
     Escape,
@@ -30,8 +31,9 @@ pub enum Cause {
 }
 
 impl Cause {
-    /// The doubts that an operator can allow in a strict import, by their names.
-    pub const ALLOWABLE: [(&str, Self); 9] = [
+    /// The doubts that an operator can allow, by their names.
+    pub const ALLOWABLE: [(&str, Self); 10] = [
+        ("inactive-rows", Self::Status),
         ("rounded-ids", Self::Rounded),
         ("formatted-ids", Self::Formatted),
         ("different-values", Self::Contradiction),
@@ -56,9 +58,7 @@ pub struct Doubt(pub Cause, pub String);
 impl fmt::Display for Doubt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let text = match self.0 {
-            Cause::Status => {
-                "may mark rows as pending or inactive, and is ignored. --where COLUMN=VALUE selects rows"
-            }
+            Cause::Status => "may mark rows as pending or inactive. --where COLUMN=VALUE selects rows",
             Cause::Rounded => "has ids that look rounded, as by a spreadsheet. Export it as text",
             Cause::Formatted => {
                 "has ids that look like formatted numbers or missing values, and stay as they are"
@@ -68,6 +68,9 @@ impl fmt::Display for Doubt {
                 "names users who are unknown or removed. Import the users first, with the same ids"
             }
             Cause::EarlyTime => "has times before the year 2000",
+            Cause::NoZone => {
+                "has times without a zone. Name their zone, as in --timezone +8 or --timezone UTC"
+            }
             Cause::DamagedText => {
                 "has text that looks damaged by a wrong encoding. Export it as UTF-8 (MySQL: utf8mb4), \
                  or see --encoding"
@@ -81,8 +84,7 @@ impl fmt::Display for Doubt {
                 "has ids with spaces or quotes around them, which are removed. JSON lines keep them"
             }
             Cause::Deleted => {
-                "marks rows as deleted. --deleted skip leaves them out, and --deleted import imports them. \
-                 With --strict, use --where or --ignore"
+                "marks rows as deleted. --deleted skip leaves them out, and --deleted import imports them"
             }
             Cause::Merged => {
                 "has different values for one id that looks rounded or damaged, so strangers would share it. \

@@ -34,6 +34,10 @@ const ARCHIVES: [&[u8]; 7] =
 /// So many bytes tell the kind of a file.
 const MAGIC_BYTES: u64 = 32;
 
+/// The zone of `dateTime` depends on RongCloud's data centre, which a log does not name.
+const NO_ZONE: &str = "dateTime has no zone. Add --timezone +8 for RongCloud's service in China, \
+                       and --timezone UTC for its others";
+
 /// What all logs of an import have in common.
 #[derive(Clone, Debug)]
 pub struct Logs {
@@ -102,13 +106,16 @@ pub(super) fn receivers(name: &str, field: Field<'_>) -> Result<Vec<String>, Str
 
 impl Line<'_> {
     /// The row for this line. `zone` is the time zone of `dateTime`.
-    fn message(&self, zone: i32) -> Result<Sent, Outcome> {
+    fn message(&self, zone: Option<i32>) -> Result<Sent, Outcome> {
         if self.is_undelivered() {
             return Err(Outcome::LeftOut(Reason::Undelivered));
         }
         let kind = self.kind()?;
         let to = self.target(kind)?;
         let (time_field, time_text) = self.time_field()?;
+        if zone.is_none() && time::lacks_zone(&time_text) {
+            return Err(Outcome::Failed(NO_ZONE.into()));
+        }
 
         Ok(Sent {
             id: required("msgUID", self.msg_uid)?,
@@ -116,7 +123,8 @@ impl Line<'_> {
             from: required("fromUserId", self.from_user_id)?,
             to,
             only: receivers("groupUserIds", self.group_user_ids)?,
-            at: time::parse(&time_text, zone).map_err(|why| format!("{time_field} {why}"))?,
+            at: time::parse(&time_text, zone.unwrap_or_default())
+                .map_err(|why| format!("{time_field} {why}"))?,
             rank: 0,
             class: required("classname", self.classname)?,
             content: content(self.content)?,
@@ -202,7 +210,7 @@ impl Logs {
     /// Reads a log, or all logs in a zip file.
     ///
     /// # Errors
-    /// If `sink` has stopped.
+    /// If `sink` has stopped, or a time needs a zone that the options do not name.
     pub fn read_file(&self, path: &Path, sink: Sink<'_, Sent>) -> Result<(), Stopped> {
         let place = Place::of_file(path.display());
         let open = || {
@@ -285,7 +293,12 @@ impl Logs {
                 Ok(text) => self.entry(text, &mut ranks),
                 Err(why) => Entry::failed(why),
             };
+            let lacks_zone = matches!(&entry, Entry::Decided(Outcome::Failed(why)) if why == NO_ZONE);
             sink(self.with_original(place.at(line.number), line.text), entry)?;
+            // All further lines would fail in the same way.
+            if lacks_zone {
+                return Err(Stopped);
+            }
         }
         Ok(())
     }

@@ -27,7 +27,7 @@ use std::{fmt, sync::Arc};
 
 /// The values of `--allow`.
 #[must_use]
-pub fn allowable_doubts() -> [&'static str; 9] {
+pub fn allowable_doubts() -> [&'static str; 10] {
     Cause::ALLOWABLE.map(|(name, _)| name)
 }
 
@@ -73,7 +73,7 @@ pub enum Entry<T> {
     Remark(String),
     /// A doubt about the next row, and the value that causes it.
     Doubt(Doubt, String),
-    /// The columns of the import that the table has. Only with `--strict`.
+    /// The columns of the import that the table has.
     Columns(Vec<&'static str>),
 }
 

@@ -227,7 +227,6 @@ impl Query {
                 }
                 Err(Failure::Stopped) => Err(Stopped),
             },
-            Err(Entry::Doubt(doubt, _)) => sink(place, Entry::Remark(doubt.to_string())),
             Err(other) => sink(place, other),
         })
     }

@@ -3,6 +3,7 @@
 
 use super::{
     Entry, Options, Sink, Source, Stopped,
+    doubts::{Cause, Doubt},
     table::{self, Cell, Column},
     time,
 };
@@ -103,8 +104,26 @@ impl<T> Table<T> {
                 Ok(cells) => cells,
                 Err(entry) => return sink(place, entry),
             };
-            let row = (self.row)(&mut Cells { rest: self.columns.iter().zip(cells), zone: options.zone });
+            let mut cells =
+                Cells { rest: self.columns.iter().zip(cells), zone: options.zone, without_zone: None };
+            let row = (self.row)(&mut cells);
+            if let Some((column, time)) = cells.without_zone {
+                sink(place.at(place.line), Entry::Doubt(Doubt(Cause::NoZone, column.into()), time))?;
+            }
             sink(place, Entry::from(row))
+        })
+    }
+
+    /// Reads only the doubts, failures and remarks, for the examination of a table whose rows are not imported.
+    pub(crate) fn read_without_rows<U>(
+        &self,
+        source: &mut Source,
+        options: &Options,
+        sink: Sink<'_, U>,
+    ) -> Result<(), Stopped> {
+        self.read(source, options, &mut |place, entry| match entry.into_row() {
+            Ok(_) => Ok(()),
+            Err(entry) => sink(place, entry),
         })
     }
 }
@@ -112,7 +131,9 @@ impl<T> Table<T> {
 /// The cells of a row. Each method takes the next one.
 struct Cells {
     rest: std::iter::Zip<std::slice::Iter<'static, Column>, std::vec::IntoIter<Cell>>,
-    zone: i32,
+    zone: Option<i32>,
+    /// The column and the text of a time whose zone is not known.
+    without_zone: Option<(&'static str, String)>,
 }
 
 impl Cells {
@@ -136,7 +157,10 @@ impl Cells {
         if is_missing {
             return Ok(None);
         }
-        time::parse(&text, self.zone).map(Some).map_err(|why| format!("{name} {why}"))
+        if self.zone.is_none() && time::lacks_zone(&text) {
+            self.without_zone = Some((name, text.clone()));
+        }
+        time::parse(&text, self.zone.unwrap_or_default()).map(Some).map_err(|why| format!("{name} {why}"))
     }
 
     /// A JSON list, an array of PostgreSQL, or ids with commas.

@@ -28,7 +28,11 @@ fn read<T>(
 }
 
 fn options() -> Options {
-    Options { zone: 480, ..Options::default() }
+    Options { zone: Some(480), ..Options::default() }
+}
+
+fn ignoring(columns: &[&str]) -> Options {
+    Options { ignored: columns.iter().map(|name| (*name).into()).collect(), ..options() }
 }
 
 fn table<T>(table: &rows::Table<T>, options: Options) -> impl Fn(&Path, Sink<'_, T>) -> Result<(), Stopped> {
@@ -76,20 +80,19 @@ fn tables_give_the_same_users_however_they_were_saved() {
         "{\"userId\":\"007\",\"name\":\"张三\",\"token\":null}\n\n{\"user_id\":\"bo\",\"name\":\"Bo, 联通\",\"x\":[]}".as_bytes(),
     ] {
         let expected = (vec![user("007", "张三"), user("bo", "Bo, 联通")], Vec::new());
-        assert_eq!(read(bytes, table(&rows::USERS, options())), expected, "{}", String::from_utf8_lossy(bytes));
+        let options = ignoring(&["bio", "x"]);
+        assert_eq!(read(bytes, table(&rows::USERS, options)), expected, "{}", String::from_utf8_lossy(bytes));
     }
 }
 
 #[test]
 fn options_name_a_column_without_a_name_by_its_number() {
     let text = ",userId,name\n0,ann,Ann\n";
-    let strict = Options { is_strict: true, ..options() };
-    assert_failures(&read(text, table(&rows::USERS, strict.clone())).1, &[(2, "add --ignore 1")]);
+    assert_failures(&read(text, table(&rows::USERS, options())).1, &[(2, "add --ignore 1")]);
 
-    let ignoring = Options { ignored: vec!["1".into()], ..strict.clone() };
-    assert_eq!(read(text, table(&rows::USERS, ignoring)), (vec![user("ann", "Ann")], Vec::new()));
+    assert_eq!(read(text, table(&rows::USERS, ignoring(&["1"]))), (vec![user("ann", "Ann")], Vec::new()));
 
-    let reading = Options { columns: vec![("userId".into(), "1".into())], ..strict };
+    let reading = Options { columns: vec![("userId".into(), "1".into())], ..options() };
     assert_eq!(
         read(",name\nann,Ann\n", table(&rows::USERS, reading)),
         (vec![user("ann", "Ann")], Vec::new())
@@ -280,7 +283,8 @@ fn two_stray_quotes_give_nobody_the_token_of_another_row() {
         "userId,name,email,token\nann,\"Ann,ann.lee@example.com,\nbo, Bo\",bo@example.com,2\n",
         "userId,name,token\nann,\"Ann,abcdefghij.klmno@example.com\nbo,Bo\",2\n",
     ] {
-        let (users, outcomes) = read(text, table(&rows::USERS, options()));
+        let options = ignoring(&["bio", "city", "note", "email", "age"]);
+        let (users, outcomes) = read(text, table(&rows::USERS, options));
         assert_eq!(users, []);
         assert_failures(&outcomes, &[(2, "stray quotes")]);
     }
@@ -306,7 +310,7 @@ fn two_stray_quotes_put_nobody_into_the_group_of_another_row() {
         "club,\"hi,张三\nteam,hello,cy\n二班,bye\",bo",
     ] {
         let text = format!("groupId,notice,userId\n{rows}\n");
-        let (members, outcomes) = read(text, table(&rows::MEMBERS, options()));
+        let (members, outcomes) = read(text, table(&rows::MEMBERS, ignoring(&["notice"])));
         assert!(members.is_empty(), "{rows}");
         assert_failures(&outcomes, &[(2, "stray quotes")]);
     }

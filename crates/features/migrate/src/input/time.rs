@@ -29,6 +29,11 @@ pub fn parse(text: &str, zone: i32) -> Result<Timestamp, String> {
     })
 }
 
+/// Whether the text is a time whose meaning depends on a zone that it does not name.
+pub(super) fn lacks_zone(text: &str) -> bool {
+    parse(text, 0) != parse(text, 60)
+}
+
 fn is_digits(text: &str) -> bool {
     text.bytes().all(|byte| byte.is_ascii_digit())
 }

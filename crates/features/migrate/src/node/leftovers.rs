@@ -1,7 +1,6 @@
 //! Finds *leftovers*: values that an earlier import has set, and that a row no longer has.
 //!
-//! A strict import removes them, and a strict verification fails. Otherwise, they cause a warning. A value
-//! that was changed in Hongyan is no leftover.
+//! An import removes them, and a verification lists them. A value that was changed in Hongyan is no leftover.
 //!
 //! A row *states* a column if its cell is the whole value, so that an empty cell means that there is none.
 //! Only stated columns are searched.
@@ -24,7 +23,6 @@ use hongyan_core::{
     replica::Request,
     store::Result as StoreResult,
 };
-use std::collections::BTreeMap;
 
 /// Adds the leftovers of a row.
 pub(super) type Finder<T> = fn(&mut Search<'_>, &T) -> Result<(), Skipped>;
@@ -39,15 +37,7 @@ pub(super) struct Search<'a> {
     requests: Vec<(UserKey, Request)>,
 }
 
-/// What becomes of the leftovers of a batch.
-#[derive(Default)]
-pub(super) struct Settled {
-    pub removals: Vec<(UserKey, Request)>,
-    /// What stays, by the position of the row.
-    pub kept: BTreeMap<usize, String>,
-}
-
-/// Changes the `outcomes` of the rows that have leftovers.
+/// Changes the `outcomes` of the rows that have leftovers, and returns the requests that remove these.
 pub(super) fn settle<T: Row>(
     view: View<'_>,
     rules: &Rules,
@@ -55,9 +45,9 @@ pub(super) fn settle<T: Row>(
     stated: &[Vec<String>],
     find: Finder<T>,
     outcomes: &mut [Outcome],
-) -> StoreResult<Settled> {
-    let mut settled = Settled::default();
-    for (at, ((row, stated), outcome)) in rows.iter().zip(stated).zip(outcomes).enumerate() {
+) -> StoreResult<Vec<(UserKey, Request)>> {
+    let mut removals = Vec::new();
+    for ((row, stated), outcome) in rows.iter().zip(stated).zip(outcomes) {
         if stated.is_empty()
             || !matches!(outcome, Outcome::Imported | Outcome::Present | Outcome::Different(_))
         {
@@ -73,13 +63,6 @@ pub(super) fn settle<T: Row>(
         }
 
         let text = format!("the row lacks what an earlier import has set: {}", search.names.join(", "));
-        if !rules.settings.is_strict {
-            let described =
-                row.made().last().map(|subject| format!("{subject}: {text}. --strict removes that"));
-            settled.kept.extend(described.map(|text| (at, text)));
-            continue;
-        }
-
         *outcome = match (&*outcome, row.made().last()) {
             (Outcome::Different(known), _) => Outcome::Different(format!("{known}; {text}")),
             (_, Some(subject)) if rules.settings.mode == Mode::Verify => {
@@ -87,9 +70,9 @@ pub(super) fn settle<T: Row>(
             }
             _ => Outcome::Imported,
         };
-        settled.removals.extend(search.requests);
+        removals.extend(search.requests);
     }
-    Ok(settled)
+    Ok(removals)
 }
 
 impl Search<'_> {

@@ -35,7 +35,7 @@ use hongyan_core::{
 use hongyan_hub::{Author, Hub, apps::SharedApps};
 use hongyan_interfaces::files::FileStore;
 use plan::{Plan, Rules, Skipped, check_length};
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::{
     sync::Mutex,
     time::{Instant, sleep},
@@ -281,8 +281,8 @@ impl Importer {
         if rules.settings.mode == Mode::Verify {
             let answer = self.hub.read(move |view| {
                 let mut outcomes = compare::all(view, &rules, &rows, planner, comparer)?;
-                let kept = leftovers::settle(view, &rules, &rows, &stated, finder, &mut outcomes)?.kept;
-                Ok(Answer { outcomes, differences: kept.into_iter().collect(), ..Answer::default() })
+                leftovers::settle(view, &rules, &rows, &stated, finder, &mut outcomes)?;
+                Ok(Answer { outcomes, ..Answer::default() })
             });
             return Ok(answer.await?);
         }
@@ -298,10 +298,10 @@ impl Importer {
         }
 
         let settling = self.hub.read(move |view| {
-            let settled = leftovers::settle(view, &rules, &rows, &stated, finder, &mut outcomes)?;
-            Ok((settled, outcomes, rules, rows))
+            let removals = leftovers::settle(view, &rules, &rows, &stated, finder, &mut outcomes)?;
+            Ok((removals, outcomes, rules, rows))
         });
-        let (leftovers::Settled { removals, kept }, outcomes, rules, rows) = settling.await?;
+        let (removals, outcomes, rules, rows) = settling.await?;
         if is_written {
             self.write(removals).await?;
         }
@@ -311,7 +311,7 @@ impl Importer {
             outcomes[*at] == Outcome::Present || is_written && outcomes[*at] == Outcome::Imported
         });
         let differences = self.hub.read(move |view| {
-            let mut differences = kept;
+            let mut differences = BTreeMap::new();
             for at in doubtful {
                 if let Outcome::Missing(text) | Outcome::Different(text) =
                     plan::outcome(comparer(view, &rules, &rows[at]), Outcome::Present)?

@@ -18,16 +18,14 @@ pub struct Options {
     pub columns: Vec<(String, String)>,
     /// The conditions that a row has to meet (`--where`).
     pub filters: Vec<Filter>,
-    /// The columns that are not read, and cause no warning.
+    /// The columns that do not matter, and are not read.
     pub ignored: Vec<String>,
-    /// Whether everything unclear is an error.
-    pub is_strict: bool,
     /// Whether to propose the options that decide about each column.
     pub proposes: bool,
     /// `None`: the operator has not decided.
     pub deleted: Option<Deleted>,
-    /// The zone of times without one, in minutes east of UTC.
-    pub zone: i32,
+    /// The zone of times without one, in minutes east of UTC. `None`: such times are refused.
+    pub zone: Option<i32>,
     /// Whether places get their [originals](crate::input::Place::original).
     pub keeps_originals: bool,
 }
@@ -180,9 +178,8 @@ impl Layout {
             self.marks.push((at, mark));
         }
 
-        let skips_rows =
-            options.deleted == Some(Deleted::Skip) && mark.is_some_and(|mark| mark.can_delete(""));
-        if is_filtered || skips_rows || self.is_of_rejected {
+        let is_covered = options.deleted.is_some() && mark.is_some_and(Mark::can_delete);
+        if is_filtered || is_covered || self.is_of_rejected {
             return;
         }
         if self.names[at].trim().is_empty() {

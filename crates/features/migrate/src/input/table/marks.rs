@@ -106,9 +106,9 @@ impl Mark {
         }
     }
 
-    /// Whether a column that has this value marks deleted rows.
-    pub fn can_delete(self, value: &str) -> bool {
-        matches!(self, Self::Deleted | Self::Left) || self.judge(value, value) == Some(Cause::Deleted)
+    /// Whether it marks deleted rows, whatever its values are.
+    pub const fn can_delete(self) -> bool {
+        matches!(self, Self::Deleted | Self::Left)
     }
 
     /// What a value says about its row. `first` is the value in the first row: a status that differs between

@@ -68,18 +68,10 @@ pub(super) fn read(
     options: &Options,
     sink: Sink<'_, Vec<Cell>>,
 ) -> Result<(), Stopped> {
-    let mut reader = Reader {
-        place,
-        columns,
-        options,
-        sink,
-        unread: Unread::default(),
-        first_values: BTreeMap::new(),
-        has_marks: false,
-    };
+    let mut reader =
+        Reader { place, columns, options, sink, unread: Unread::default(), first_values: BTreeMap::new() };
     reader.read_rows(text)?;
-    reader.report_unread()?;
-    reader.report_missing_marks()
+    reader.report_unread()
 }
 
 /// A cell of a column that can mark its row.
@@ -119,8 +111,6 @@ struct Reader<'a> {
     unread: Unread,
     /// The first value of each column that can mark a row.
     first_values: BTreeMap<String, String>,
-    /// Whether a column is known to mark rows as deleted.
-    has_marks: bool,
 }
 
 impl Reader<'_> {
@@ -136,15 +126,6 @@ impl Reader<'_> {
             }
             Some(_) => self.csv(lines),
         }
-    }
-
-    fn report_missing_marks(&mut self) -> Result<(), Stopped> {
-        if self.options.deleted != Some(Deleted::Skip) || self.has_marks {
-            return Ok(());
-        }
-        let warning = "warning: --deleted skip finds no column that marks rows as deleted. \
-                       If there is one, use --where COLUMN=VALUE";
-        self.pass(WHOLE_FILE, Entry::Remark(warning.into()))
     }
 
     fn pass(&mut self, line: u64, entry: Entry<Vec<Cell>>) -> Result<(), Stopped> {
@@ -182,15 +163,12 @@ impl Reader<'_> {
     }
 
     fn report_unread(&mut self) -> Result<(), Stopped> {
-        const ADVICE: &str = "Read one with --column, select rows by it with --where, \
-                              or confirm with --ignore that it does not matter";
+        const ADVICE: &str = "Read one with --column OURS=COLUMN, select rows by it with --where COLUMN=VALUE, \
+                              or confirm with --ignore COLUMN that it does not matter";
         let Some(names) = self.unread.names() else { return Ok(()) };
 
-        let entry = match self.options.is_strict {
-            true => Entry::failed(format!("no option decides about these columns: {names}. {ADVICE}")),
-            false => Entry::Remark(format!("warning: these columns are ignored: {names}. {ADVICE}")),
-        };
-        self.pass(WHOLE_FILE, entry)?;
+        let why = format!("no option decides about these columns: {names}. {ADVICE}");
+        self.pass(WHOLE_FILE, Entry::failed(why))?;
         if self.options.proposes {
             self.pass(WHOLE_FILE, Entry::Remark(self.unread.proposal()))?;
         }
@@ -215,7 +193,6 @@ impl Reader<'_> {
         }
 
         let marks = self.marks_of_row(layout, &value);
-        self.has_marks |= marks.iter().any(|cell| cell.mark.can_delete(&cell.value));
         if self.options.deleted == Some(Deleted::Skip) && marks.iter().any(MarkCell::says_deleted) {
             return self.pass(line, left_out(Reason::Deleted)).map(|()| false);
         }
@@ -230,12 +207,13 @@ impl Reader<'_> {
     fn marks_of_row<'l>(&self, layout: &'l Layout, value: impl Fn(usize) -> String) -> Vec<MarkCell<'l>> {
         let mut columns = self.columns.iter().zip(&layout.positions);
         let join_position = columns.find(|(column, _)| column.names[0] == "joinTime").and_then(|(_, at)| *at);
-        let joined = || super::time::parse(&value(join_position?), self.options.zone).ok();
+        let zone = self.options.zone.unwrap_or_default();
+        let joined = || super::time::parse(&value(join_position?), zone).ok();
 
         let mut cells = Vec::new();
         for (at, mark) in &layout.marks {
             let mut cell = MarkCell { column: &layout.names[*at], mark: *mark, value: value(*at) };
-            if cell.is_void_leave(self.options.zone, joined) {
+            if cell.is_void_leave(zone, joined) {
                 cell.mark = Mark::Doubtful;
             }
             // -1 can mean deleted in a flag, but means never in a column for a time.
@@ -351,7 +329,7 @@ impl Reader<'_> {
             return self.refuse(line, why);
         }
         // Files that were joined repeat the header.
-        if *cells == layout.names || used_cells(cells) == 0 {
+        if *cells == layout.names || cells.iter().all(|cell| cell.trim().is_empty()) {
             return Ok(());
         }
         if let Err(why) = self.check_cells(record, layout) {
@@ -392,15 +370,12 @@ impl Reader<'_> {
         }
 
         // Even an empty surplus cell is an error, because the other cells may have shifted.
-        let most = layout.names.len();
-        let fewest = if self.options.is_strict { most } else { used_cells(&layout.names) };
-        if !(fewest..=most).contains(&cells.len()) {
-            return Err(format!("the row has {} cells, but the header has {most}", cells.len()));
+        let expected = layout.names.len();
+        if cells.len() != expected {
+            return Err(format!("the row has {} cells, but the header has {expected}", cells.len()));
         }
 
-        if self.options.is_strict
-            && let Some(at) = layout.unnamed.iter().find(|at| !cells[**at].trim().is_empty())
-        {
+        if let Some(at) = layout.unnamed.iter().find(|at| !cells[**at].trim().is_empty()) {
             let advice = format!("If it does not matter, add --ignore {}", at + 1);
             return Err(format!("the row has a value in a column without a name. {advice}"));
         }
@@ -468,11 +443,6 @@ fn check_header(layout: &Layout) -> Result<(), String> {
         return Err(format!("it has no column {name:?}, which --column or --where names"));
     }
     Ok(())
-}
-
-/// The number of cells without the empty ones at the end.
-fn used_cells(row: &[String]) -> usize {
-    row.iter().rposition(|cell| !cell.trim().is_empty()).map_or(0, |last| last + 1)
 }
 
 fn doubt_of_cell(column: &Column, text: &str, line: &str, separator: u8) -> Option<Cause> {
