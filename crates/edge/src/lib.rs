@@ -31,6 +31,8 @@ use hongyan_config::{Config, contacts::Mode};
 use hongyan_core::{
     contacts::Rules,
     model::{NodeId, Timestamp},
+    replica::AppRules,
+    rights::Rule,
 };
 use hongyan_hub::{
     Hub,
@@ -44,7 +46,6 @@ use hongyan_interfaces::{
 use protocol::errors::Code;
 use session::{Client, End, Session, drain, idle, open, rate, registry::SessionRegistry};
 use std::{
-    collections::BTreeSet,
     sync::{
         Arc,
         atomic::{AtomicBool, AtomicUsize, Ordering},
@@ -120,12 +121,17 @@ pub struct Edge {
     pub closing: AtomicUsize,
 }
 
-/// The apps whose clients can send private messages only to friends.
-fn friends_only(apps: &Apps, config: &Config) -> BTreeSet<Arc<str>> {
-    apps.iter()
-        .filter(|app| app.contact_rules(Mode::of(config)).friends_only)
-        .map(|app| app.key.clone())
-        .collect()
+fn app_rules(apps: &Apps, config: &Config) -> AppRules {
+    let mut rules = AppRules::default();
+    for app in apps.iter() {
+        if app.contact_rules(Mode::of(config)).friends_only {
+            rules.friends_only.insert(app.key.clone());
+        }
+        if app.policy.forbids(Rule::CreateRooms) {
+            rules.lasting_rooms.insert(app.key.clone());
+        }
+    }
+    rules
 }
 
 impl Edge {
@@ -133,7 +139,7 @@ impl Edge {
     #[must_use]
     pub fn new(parts: Parts, config: Config, tracker: TaskTracker) -> Arc<Self> {
         let Parts { hub, apps, refusals, features, adapter, links } = parts;
-        hub.set_friends_only(friends_only(&apps.now(), &config));
+        hub.set_app_rules(app_rules(&apps.now(), &config));
         let registry = SessionRegistry::new(&config.limits);
         Arc::new(Self {
             hub,
@@ -212,7 +218,7 @@ impl Edge {
     pub fn replace_apps(&self, apps: Apps) {
         self.apps.replace(apps);
         let new = self.apps.now();
-        self.hub.set_friends_only(friends_only(&new, &self.config));
+        self.hub.set_app_rules(app_rules(&new, &self.config));
 
         for session in self.registry.all() {
             if !new.accepts(session.client.user.app(), &session.login.secret) {

@@ -15,7 +15,7 @@ use hongyan_core::{
     discussion::Requests,
     log::{Audience, Event, GroupKey, Hint},
     model::{UserId, UserKey},
-    replica::{Refused, Request},
+    replica::{AppRules, Refused, Request},
 };
 use parking_lot::Mutex;
 use std::{
@@ -84,9 +84,9 @@ pub(super) struct Shared {
     /// The two ends of the queue for [`Hub::unused_picture`].
     unused_sender: mpsc::Sender<Picture>,
     unused_receiver: tokio::sync::Mutex<mpsc::Receiver<Picture>>,
-    /// See [`Hub::set_friends_only`].
-    friends_only: Mutex<BTreeSet<Arc<str>>>,
-    has_friends_only_changed: AtomicBool,
+    /// See [`Hub::set_app_rules`].
+    app_rules: Mutex<AppRules>,
+    have_app_rules_changed: AtomicBool,
 }
 
 impl Shared {
@@ -97,17 +97,17 @@ impl Shared {
             unused_receiver: receiver.into(),
             locks: (0..LOCKS).map(|_| tokio::sync::Mutex::default()).collect(),
             listener: OnceLock::new(),
-            friends_only: Mutex::default(),
-            has_friends_only_changed: AtomicBool::new(false),
+            app_rules: Mutex::default(),
+            have_app_rules_changed: AtomicBool::new(false),
         }
     }
 
-    /// The apps of [`Hub::set_friends_only`], if they have changed since the last call.
-    pub fn take_friends_only(&self) -> Option<BTreeSet<Arc<str>>> {
+    /// The rules of [`Hub::set_app_rules`], if they have changed since the last call.
+    pub fn take_app_rules(&self) -> Option<AppRules> {
         // The driver asks in every round of its loop, and a load is cheaper than a swap.
-        let is_new = self.has_friends_only_changed.load(Ordering::Relaxed)
-            && self.has_friends_only_changed.swap(false, Ordering::Acquire);
-        is_new.then(|| self.friends_only.lock().clone())
+        let is_new = self.have_app_rules_changed.load(Ordering::Relaxed)
+            && self.have_app_rules_changed.swap(false, Ordering::Acquire);
+        is_new.then(|| self.app_rules.lock().clone())
     }
 }
 
@@ -257,14 +257,13 @@ impl Hub {
         self.inner.observers.contacts.listener.get_or_init(|| Box::new(listener));
     }
 
-    /// Names the apps whose clients can send private messages only to friends. It applies to all later
-    /// requests.
-    pub fn set_friends_only(&self, apps: BTreeSet<Arc<str>>) {
+    /// Sets the rules for all later requests.
+    pub fn set_app_rules(&self, rules: AppRules) {
         let shared = &self.inner.observers.contacts;
-        let mut known = shared.friends_only.lock();
-        if *known != apps {
-            *known = apps;
-            shared.has_friends_only_changed.store(true, Ordering::Release);
+        let mut known = shared.app_rules.lock();
+        if *known != rules {
+            *known = rules;
+            shared.have_app_rules_changed.store(true, Ordering::Release);
         }
     }
 }

@@ -25,7 +25,7 @@ use crate::{
     store::{Appended, Batch, StoreError},
 };
 use bytes::Bytes;
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 /// A session of a device on this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -106,6 +106,16 @@ impl Open {
     pub const NO_DEVICE: &str = "";
 }
 
+/// The settings of apps that the state machine needs apart from the rights of a session. Each field has the
+/// keys of apps.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct AppRules {
+    /// Their clients can send private messages only to friends.
+    pub friends_only: BTreeSet<Arc<str>>,
+    /// Their chatrooms close only if the back end asks for it, because clients cannot create them again.
+    pub lasting_rooms: BTreeSet<Arc<str>>,
+}
+
 /// An input of the state machine.
 #[derive(Clone, Debug)]
 pub enum Input {
@@ -134,8 +144,8 @@ pub enum Input {
     /// The changes of apps up to this position are in effect. Until then, the users of an app that another
     /// node has changed get nothing.
     AppsApplied(crate::store::Seq),
-    /// The apps whose clients can send private messages only to friends.
-    FriendsOnly(std::collections::BTreeSet<Arc<str>>),
+    /// The settings of the apps have changed.
+    AppRules(AppRules),
     /// The apps with the webhook `messages`, and the time that their receivers need for an event. See
     /// [`Pace`](super::Pace).
     EventTimes(std::collections::BTreeMap<Arc<str>, std::time::Duration>),

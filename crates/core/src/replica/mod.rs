@@ -81,7 +81,8 @@ pub use messages::{
 pub use options::Options;
 pub(crate) use presence::select;
 pub use query::{
-    Admission, ClosingRoom, Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage, StreamStart,
+    Admission, Closing, ClosingRoom, Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage,
+    StreamStart,
 };
 pub use rooms::{
     MAX_ROOMS, TOO_MANY_ROOMS,
@@ -111,7 +112,7 @@ use rooms::{Rooms, slow_mode::SlowMode};
 use serving::{clocks::WallClock, reserve::Reserve};
 use sessions::{Sessions, group_changes::GroupChanges, permission_changes::PermissionChanges};
 use std::{
-    collections::{BTreeMap, BTreeSet, VecDeque},
+    collections::{BTreeMap, VecDeque},
     sync::Arc,
     time::Duration,
 };
@@ -147,8 +148,7 @@ pub struct Replica {
     samples: Samples,
     group_changes: GroupChanges,
     permission_changes: PermissionChanges,
-    /// See [`Input::FriendsOnly`].
-    friends_only: BTreeSet<Arc<str>>,
+    app_rules: AppRules,
     /// See [`Input::EventTimes`].
     event_times: BTreeMap<Arc<str>, Duration>,
     pace: Pace,
@@ -182,7 +182,7 @@ impl Replica {
         Self {
             writer: Writer::new(&options, state, now),
             replication: Replication::new(&options, state, now),
-            friends_only: BTreeSet::new(),
+            app_rules: AppRules::default(),
             event_times: BTreeMap::new(),
             pace: Pace::default(),
             slow_mode: SlowMode::default(),
@@ -241,8 +241,8 @@ impl Replica {
             Input::AppsApplied(seq) => self.apps_applied(turn, seq),
             Input::LinkUp(peer) => self.link_up(turn, peer),
             Input::Level(peer, level) => self.cluster.announced(turn, peer, level),
-            Input::FriendsOnly(apps) => {
-                self.friends_only = apps;
+            Input::AppRules(rules) => {
+                self.app_rules = rules;
                 self.sessions.check_all_again();
             }
             Input::EventTimes(times) => self.event_times = times,

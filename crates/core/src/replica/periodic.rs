@@ -7,7 +7,7 @@
 //! the latest timestamp wins. A *turn* is one round of the state machine. `turn.steady` is a monotonic time
 //! for timers, `turn.now` is the wall time, and `self.clock` is the hybrid logical clock that dates facts.
 
-use super::{ClosingRoom, Effect, Query, Replica, RoomEventKind, RoomsPage, Turn};
+use super::{Closing, ClosingRoom, Effect, Query, Replica, RoomEventKind, RoomsPage, Turn};
 use crate::{
     log::{Body, Fact, FactKey, GroupKey, GroupSetting},
     model::{Timestamp, UserId},
@@ -42,6 +42,8 @@ pub(super) struct RoomScan {
     due: Timestamp,
     /// The last room of the previous page.
     after: Option<GroupKey>,
+    /// Whether a whole scan has ended. The first one can run before the node has loaded its apps.
+    is_repeated: bool,
 }
 
 impl Replica {
@@ -147,13 +149,15 @@ impl Replica {
 
     /// A page of chatrooms could not be read. The scan starts again later.
     pub(super) fn postpone_room_scan(&mut self, turn: &Turn) {
-        self.room_scan = RoomScan { due: turn.steady.plus(ROOMS_EVERY), after: None };
+        self.room_scan.due = turn.steady.plus(ROOMS_EVERY);
+        self.room_scan.after = None;
     }
 
     /// Closes the chatrooms of a page for which this node is responsible.
     pub(super) fn close_rooms(&mut self, turn: &Turn, page: RoomsPage) {
         let due = if page.next.is_some() { turn.steady } else { turn.steady.plus(ROOMS_EVERY) };
-        self.room_scan = RoomScan { due, after: page.next };
+        let knows_apps = self.room_scan.is_repeated;
+        self.room_scan = RoomScan { due, is_repeated: knows_apps || page.next.is_none(), after: page.next };
         if let Some(classes) = page.classes {
             self.rooms.set_classes(classes);
         }
@@ -161,16 +165,22 @@ impl Replica {
         // A room that is idle here may be in use at a node that this one has not heard from.
         // `everything` covers the items of all nodes, and is `None` while one of them is not linked.
         let is_informed = self.everything().is_some_and(|all| self.sessions.vector.includes(&all));
-        for ClosingRoom { room, is_due } in page.rooms {
+        for ClosingRoom { room, closing } in page.rooms {
             let id = room.conversation();
             // One node is responsible for each room. It is selected like the owner node of an offline user.
             if self.online.owner(UserId(id.0)) != self.options.node || !self.may_write(turn) {
                 continue;
             }
 
-            let is_empty = || self.rooms.count(id) == 0;
-            // `is_due`: the room's set closing time has come. The other rooms of the page are idle.
-            if is_due || is_informed && is_empty() {
+            let is_unused = is_informed && self.rooms.count(id) == 0;
+            let closes = match closing {
+                Closing::Due => true,
+                Closing::IdleAsRequested => is_unused,
+                Closing::Idle => {
+                    is_unused && knows_apps && !self.app_rules.lasting_rooms.contains(room.key.app())
+                }
+            };
+            if closes {
                 self.rooms.report(&room, None, RoomEventKind::Expired);
                 let now = self.clock.tick(turn.now);
                 self.remove_fact(FactKey::Group(GroupSetting::Created, room), now);

@@ -263,8 +263,19 @@ pub struct RoomsPage {
 pub struct ClosingRoom {
     /// The room.
     pub room: GroupKey,
-    /// Whether its time is over. Otherwise it closes only if it has no members.
-    pub is_due: bool,
+    /// Why it may have to be closed.
+    pub closing: Closing,
+}
+
+/// Why a chatroom may have to be closed. An idle room closes only if it has no members.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Closing {
+    /// Its time is over.
+    Due,
+    /// It is idle, and the back end has asked that it closes then.
+    IdleAsRequested,
+    /// It has been idle for the default time.
+    Idle,
 }
 
 /// Items for a stream.

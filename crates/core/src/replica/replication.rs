@@ -104,15 +104,6 @@ struct Link {
     wants: u32,
 }
 
-impl Link {
-    /// Whether the peer will get new items only after a long time, so that no answer should wait for it.
-    fn is_far_behind(&self, now: Timestamp) -> bool {
-        let is_copying_log = self.is_new && self.reported;
-        let is_catching_up = self.missed.is_some() && now.since(self.since) > CATCH_UP_WAIT;
-        is_copying_log || is_catching_up
-    }
-}
-
 /// Whether nodes that refuse messages count among those that can store an item.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum FullNodes {
@@ -515,6 +506,13 @@ impl Replication {
 }
 
 impl Link {
+    /// Whether the peer will get new items only after a long time, so that no answer should wait for it.
+    fn is_far_behind(&self, now: Timestamp) -> bool {
+        let is_copying_log = self.is_new && self.reported;
+        let is_catching_up = self.missed.is_some() && now.since(self.since) > CATCH_UP_WAIT;
+        is_copying_log || is_catching_up
+    }
+
     const fn stream(&mut self, source: Source) -> &mut Stream {
         match source {
             Source::Own => &mut self.own,

@@ -271,8 +271,8 @@ impl Driver {
     /// Passes the jobs of `received` to the state machine, and then the events of links. Returns whether a
     /// job asks the driver to stop.
     fn process_jobs(&mut self, turn: &mut Turn, received: &mut Vec<Job>) -> bool {
-        if let Some(apps) = self.observers.contacts.take_friends_only() {
-            self.replica.handle(turn, Input::FriendsOnly(apps));
+        if let Some(rules) = self.observers.contacts.take_app_rules() {
+            self.replica.handle(turn, Input::AppRules(rules));
         }
 
         self.metrics.hub_batch_inputs.observe(received.len() as f64);

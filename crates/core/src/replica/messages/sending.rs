@@ -113,7 +113,7 @@ pub(super) fn check_age(
 impl Replica {
     /// Whether the private messages of a caller need friendship.
     pub(super) fn needs_friendship(&self, caller: Caller, user: &UserKey) -> bool {
-        caller.is_client() && self.friends_only.contains(user.app())
+        caller.is_client() && self.app_rules.friends_only.contains(user.app())
     }
 
     /// Asks for the read of the store that yields the `MessageState` of the message `id`.

@@ -6,7 +6,8 @@
 //! `view.end`.
 
 use super::{
-    Admission, ClosingRoom, Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage, StreamStart,
+    Admission, Closing, ClosingRoom, Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage,
+    StreamStart,
 };
 use crate::{
     account,
@@ -281,7 +282,7 @@ fn closing(view: View<'_>, room: GroupKey, created: &Fact, now: Timestamp) -> Re
     let is_of_this_room = |setting: &Fact| setting.at >= created.at;
     if let Some(closes) = setting(GroupSetting::Closes)?.filter(is_of_this_room) {
         let is_due = closes.time().is_some_and(|time| time <= now);
-        return Ok(is_due.then_some(ClosingRoom { room, is_due }));
+        return Ok(is_due.then_some(ClosingRoom { room, closing: Closing::Due }));
     }
 
     let newest = view.store.messages(
@@ -297,9 +298,15 @@ fn closing(view: View<'_>, room: GroupKey, created: &Fact, now: Timestamp) -> Re
         Some(FactValue::Number(minutes)) => time::minutes(minutes),
         _ => ROOM_IDLE,
     };
-    let is_idle = last_used < now.minus(max_idle);
-    // Members are not checked here. A room that is not due closes only if it has none.
-    Ok(is_idle.then_some(ClosingRoom { room, is_due: false }))
+    if last_used >= now.minus(max_idle) {
+        return Ok(None);
+    }
+
+    // The back end asks for the default time by removing the mark that keeps a room open.
+    let mark = view.store.fact(&FactKey::Group(GroupSetting::KeptAlive, room.clone()))?;
+    let is_requested = max_idle != ROOM_IDLE || mark.as_ref().is_some_and(is_of_this_room);
+    let closing = if is_requested { Closing::IdleAsRequested } else { Closing::Idle };
+    Ok(Some(ClosingRoom { room, closing }))
 }
 
 /// The next items of the log for a peer.

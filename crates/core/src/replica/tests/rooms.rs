@@ -4,7 +4,7 @@ use super::{Node, WEST, user};
 use crate::{
     log::{FactKey, FactValue, GroupKey, GroupSetting, Vector},
     model::{Kind, Timestamp},
-    replica::{Answer, Caller, Effect, Frame, Input, Request, SessionId, Source},
+    replica::{Answer, AppRules, Caller, Effect, Frame, Input, Request, SessionId, Source},
     store::{Store as _, conformance::Author},
 };
 
@@ -70,4 +70,32 @@ fn idle_rooms_close_only_when_all_nodes_are_linked() {
     east.link(WEST, east.vector());
     east.wait(60_000_000);
     assert!(open(&east) < 20);
+}
+
+#[test]
+fn an_idle_room_that_clients_cannot_create_again_closes_only_on_request() {
+    let mut east = Node::new(false);
+    let key = |which, id| FactKey::Group(which, GroupKey::new(Kind::Chatroom, user(id)));
+    let set = |east: &mut Node, key, value| east.api(Request::Set { key, value, replaces: Timestamp::ZERO });
+    let rooms = ["plain", "short", "released"];
+    let now = Some(FactValue::Time(east.now));
+    for id in rooms {
+        set(&mut east, key(GroupSetting::Created, id), now.clone());
+    }
+    set(&mut east, key(GroupSetting::ClosesIdle, "short"), Some(FactValue::Number(5)));
+    set(&mut east, key(GroupSetting::KeptAlive, "released"), now);
+    set(&mut east, key(GroupSetting::KeptAlive, "released"), None);
+    let open = |east: &Node| {
+        rooms.map(|id| east.store.fact(&key(GroupSetting::Created, id)).unwrap().unwrap().value.is_some())
+    };
+
+    // The app gets its policy after the rooms were created.
+    east.feed(Input::AppRules(AppRules { lasting_rooms: ["app".into()].into(), ..AppRules::default() }));
+    east.wait(7_200_000_000);
+    east.wait(60_000_000);
+    assert_eq!(open(&east), [true, false, false]);
+
+    east.feed(Input::AppRules(AppRules::default()));
+    east.wait(60_000_000);
+    assert_eq!(open(&east), [false; 3]);
 }
