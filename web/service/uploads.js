@@ -33,7 +33,7 @@ import { fileIn, hasFile, mustWait, needsKeeping } from './upload-rules.js';
  * @property {(taken: number) => Promise<object>} [inline] a content that needs no upload, and leaves `taken` bytes for
  *   other fields
  * @property {Attachment} [original] the same photo in its full size, if this one is scaled down
- * @property {boolean} [mayHavePlace] it is a video, which is sent with its metadata
+ * @property {boolean} [mayHavePlace] it is a video from which the place could not be removed
  * @property {boolean} [needsConsent] it is a photo whose metadata cannot be removed. It is sent only if the user
  *   selects it
  */

@@ -6,6 +6,7 @@ import { FILE_LIMIT, isVeryTall } from './media.js';
 import { withoutMetadata } from './metadata.js';
 import { draw, isTransparent, shrinkBitmap, shrinkPicture, toBlob } from './shrink.js';
 import { audioType, has, imageType } from './sniff.js';
+import { withoutVideoMetadata } from './video-metadata.js';
 
 /** @typedef {import('../service/uploads.js').Attachment} Attachment */
 
@@ -50,7 +51,7 @@ export async function hasMediaContent(file) {
 
 /**
  * Chooses the kind of message by the file's first bytes, media type and name. A picture that cannot be converted keeps
- * its metadata, so it needs the user's consent. A video always keeps its metadata, which may name a place.
+ * its metadata, so it needs the user's consent. A video that may still name a place causes a warning.
  *
  * @param {File} file
  * @returns {Promise<Attachment>}
@@ -67,7 +68,8 @@ export async function prepare(file) {
   }
 
   if (!file.type.startsWith('video/') && !VIDEO_NAME.test(file.name)) return plainFile(file, file.name);
-  return { ...(await video(file).catch(() => plainFile(file, file.name))), mayHavePlace: true };
+  const { file: clean, mayHavePlace } = await withoutVideoMetadata(file);
+  return { ...(await video(clean).catch(() => plainFile(clean, clean.name))), mayHavePlace };
 }
 
 /** @param {Blob} blob @param {string} name @returns {Attachment} */
