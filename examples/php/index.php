@@ -7,4 +7,4 @@ header('Cache-Control: no-store'); // the page contains the token
 <!doctype html>
 <meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>Chat</title>
 <script type="module" src="<?= htmlspecialchars($hongyan->url) ?>/sdk/chat.js"></script>
-<hongyan-chat token="<?= htmlspecialchars($token) ?>" look="neutral"></hongyan-chat>
+<hongyan-chat token="<?= htmlspecialchars($token) ?>"></hongyan-chat>

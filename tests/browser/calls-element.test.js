@@ -29,7 +29,7 @@ test(
   async (t) => {
     const { origin } = Person.server;
     const policy = `default-src 'self'; script-src 'self' ${origin}; connect-src ${origin} ${origin.replace('http', 'ws')}`;
-    const bo = await visit(t, 'bo', 'floating look="neutral" disable="sound"', { policy });
+    const bo = await visit(t, 'bo', 'floating disable="sound"', { policy });
     const ann = await visit(t, 'ann', 'with="bo"');
     const loadedCalls = () => performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/call.js'));
     await button(ann.page, 'Voice call').waitFor();

@@ -1,4 +1,4 @@
-/** The neutral look is readable with any accent. */
+/** The element is readable with any accent. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -39,7 +39,7 @@ const mix = (one, share, other) => one.map((value, i) => value * share + other[i
 function greysOf(theme) {
   const rule = SHEET.split('}').find((one) => one.includes(`--hy-derived-${theme}-fill`)) ?? '';
   return Object.fromEntries(
-    [...rule.matchAll(/--hy-look-([\w-]+): (#\w+)/gu)].map(([, name, hex]) => [name, parse(hex)]),
+    [...rule.matchAll(/--hy-grey-([\w-]+): (#\w+)/gu)].map(([, name, hex]) => [name, parse(hex)]),
   );
 }
 
@@ -67,7 +67,7 @@ function assertReadable(accent, theme) {
   assert.ok(contrast(fill, thread) >= 1.3, `${accent}, ${theme}: an own bubble is visible`);
 }
 
-describe('the palette of the neutral look', () => {
+describe('the palette of the element', () => {
   it('has a contrast of 4.5 for any accent, in both themes', () => {
     const extremes = ['oklab(0 0 0)', 'oklab(1 0 0)', 'oklab(0.6 none none)', 'oklab(0.5 1e-7 -2.5e-8)'];
     const seeded = Array.from({ length: RUNS }, (_, seed) => accentOf(seed));

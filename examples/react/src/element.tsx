@@ -14,7 +14,7 @@ function Pages() {
       </nav>
       <p role="status">{unread} unread</p>
       {page === 'inbox' ? (
-        <Chat look="neutral" style={{ '--hongyan-accent': '#087ea4' }}>
+        <Chat style={{ '--hongyan-accent': '#087ea4' }}>
           <p slot="empty">Nobody has written to you yet.</p>
         </Chat>
       ) : (

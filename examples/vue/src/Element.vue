@@ -11,7 +11,7 @@ const unread = ref(0);
 <template>
   <template v-if="submitted">
     <p role="status">{{ unread }} unread</p>
-    <hongyan-chat look="neutral" :url="login.url" :token="login.token" @unread="unread = $event.detail.total" />
+    <hongyan-chat :url="login.url" :token="login.token" @unread="unread = $event.detail.total" />
   </template>
   <form v-else @submit.prevent="submitted = true">
     <label>Server <input v-model="login.url" name="url" type="url" required></label>
