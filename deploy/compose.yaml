@@ -36,7 +36,7 @@ services:
   # The relay for calls. It runs only with the line COMPOSE_PROFILES=relay in .env.
   relay:
     profiles: [relay]
-    image: ${TURN_IMAGE:-coturn/coturn:4.17.0}
+    image: ${TURN_IMAGE:-coturn/coturn:4.19.2}
     restart: unless-stopped
     # Docker would start a process for each of its thousands of ports.
     network_mode: host

@@ -48,7 +48,7 @@ test_tarball() {
     check_notices "$work/local"
     bash -ec 'source "$1"; complete -p hongyan' - "$work/local/share/bash-completion/completions/hongyan" >/dev/null
     bash -ec 'source "$1"; complete -p hongyanctl' - "$work/local/share/bash-completion/completions/hongyanctl" >/dev/null
-    exchange "$work/local/bin/hongyan" --config "$work/local/share/doc/hongyan/examples/hongyan.toml" --data "$work/local/data"
+    exchange "$work/local/bin/hongyan" --config "$work/local/share/doc/hongyan/examples/hongyan.toml" --data "$work/local/data" --set backup.to=
 }
 
 # Runs in a mount namespace of its own.

@@ -110,7 +110,7 @@ first_boot() {
     install_and_restore
 
     echo 'LABEL=backups /var/lib/hongyan-backup ext4 nofail 0 2' >>/etc/fstab
-    printf '[backup]\nto = "/var/lib/hongyan-backup/daily"\n' >>/etc/hongyan/hongyan.toml
+    sed -i 's#^to = .*#to = "/var/lib/hongyan-backup/daily"#' /etc/hongyan/hongyan.toml
     systemctl daemon-reload
     mount /var/lib/hongyan-backup
     install -d -o hongyan /var/lib/hongyan-backup/daily

@@ -25,11 +25,11 @@ site.test('local mode has calls, and clients learn when they are turned off', {}
 });
 
 site.test(
-  'a missing relay is reported if calls may not go directly',
-  [{ ...CALLS, ...PUBLIC }, { ...CALLS, 'calls.direct': false }, PUBLIC_CALLS],
+  'local mode reports a missing relay only if calls are told not to go directly',
+  [PUBLIC, { ...CALLS, 'calls.direct': false }, PUBLIC_CALLS],
   async (...apps) => {
     const dial = async (app) => (await app.connect('ann')).outcome(invitation(BO));
-    assert.deepEqual(await Promise.all(apps.map(dial)), ['no_relay', 'no_relay', 'ok']);
+    assert.deepEqual(await Promise.all(apps.map(dial)), ['ok', 'no_relay', 'ok']);
   },
 );
 

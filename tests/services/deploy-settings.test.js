@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -241,4 +241,26 @@ test('check and status report an app whose calls need a missing relay', async (t
   );
   await machine.start();
   assert.deepEqual(await problems(), []);
+});
+
+test('Compose names a coturn whose UDP answers pass a router, and no option that it lacks', () => {
+  const read = (name) => readFileSync(join(root, 'deploy', name), 'utf8');
+  const [, version] = /coturn\/coturn:([\d.]+)/.exec(read('compose.yaml'));
+  assert.ok(version.localeCompare('4.19.2', 'en', { numeric: true }) >= 0, version);
+  assert.doesNotMatch(read('turnserver.conf'), /^no-(cli|dtls|stun-backward-compatibility)$/m);
+});
+
+test('the configuration of the packages makes backups, and status says if a node makes none', async (t) => {
+  const machine = await Machine.create(t);
+  machine.configure('');
+  await machine.start();
+  assert.match((await machine.run('status')).out, /local makes no backups\. Set backup\.to/);
+  await machine.stop();
+
+  const shipped = readFileSync(join(root, 'config/hongyan.toml'), 'utf8').replace(/^admin_listen = .*/m, '');
+  mkdirSync(machine.path('hongyan-backup'));
+  machine.configure(shipped.replaceAll('/var/lib', machine.directory));
+  await machine.start();
+  await until(async () => (await machine.status()).backup?.at, 'a backup is complete');
+  assert.match((await machine.run('status')).out, /Last complete backup: .*hongyan-backup/);
 });
