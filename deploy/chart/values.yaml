@@ -39,7 +39,8 @@ backups:
   size: 60Gi
   storageClass: ""
 
-# Further settings as variables, such as HONGYAN_PROXY_TRUSTED: [10.0.0.0/8, 172.16.0.0/12].
+# Settings as variables. Required: the addresses of your Ingress, as in HONGYAN_PROXY_TRUSTED: [10.0.0.0/8, 172.16.0.0/12].
+# Write [] if clients connect without a proxy.
 settings: {}
 
 resources:

@@ -79,6 +79,10 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 {{- end }}
 
+{{- if not (hasKey $all "HONGYAN_PROXY_TRUSTED") }}
+{{- fail "set settings.HONGYAN_PROXY_TRUSTED to the addresses of your Ingress, such as 10.0.0.0/8, or to [] if there is none. Otherwise, all users share the limits of one address" }}
+{{- end }}
+
 {{- range $name, $value := $all }}
 - name: {{ $name }}
   value: {{ $value | quote }}

@@ -80,7 +80,7 @@ async function chatsThroughRestart(t, { pods, restart }, url) {
 }
 
 test('the chart refuses values with which nodes would serve apart, and keeps numbers whole', () => {
-  assert.throws(() => render(''), /set (publicUrl|image.repository|appsSecret)/);
+  assert.throws(() => render(''), /set (publicUrl|image.repository|appsSecret|settings.HONGYAN_PROXY_TRUSTED)/);
   for (const lacking of ['databaseSecret=', 'certificatesSecret=', 'bucket.url='])
     assert.throws(() => render(ONE + SEVERAL, lacking), /more than one node needs/);
 

@@ -12,15 +12,15 @@ import { root } from '../support/machine.js';
 
 const CHART = join(root, 'deploy/chart');
 const REQUIRED = ['image.repository=example.com/hongyan', 'publicUrl=https://chat.example.com', 'appsSecret=apps'];
+const PROXY = 'settings.HONGYAN_PROXY_TRUSTED=10.0.0.0/8';
 
 /**
  * The container of a node.
  * @param {string} values
- * @param {string} [chart]
- * @param {string} [prefix] of a subchart's keys
+ * @param {{chart?: string, prefix?: string, set?: string[]}} [options] `prefix`: of a subchart's keys
  */
-function render(values, chart = CHART, prefix = '') {
-  const words = ['template', 'chat', chart, '--values', '-', '--set', REQUIRED.map((one) => prefix + one).join()];
+function render(values, { chart = CHART, prefix = '', set = [...REQUIRED, PROXY] } = {}) {
+  const words = ['template', 'chat', chart, '--values', '-', '--set', set.map((one) => prefix + one).join()];
   const env = { ...process.env, KUBECONFIG: devNull };
   const rendered = execFileSync('helm', words, { input: values, env, encoding: 'utf8', stdio: 'pipe' });
   const objects = parseAllDocuments(rendered).map((document) => document.toJS());
@@ -44,9 +44,17 @@ describe('the values of the chart', { skip: needs('helm') }, () => {
       ['no_proxy', '[a.example, b.example]', 'a.example,b.example'],
     ];
     const lines = settings.map(([name, written]) => `  ${name}: ${written}\n`);
-    const { env, image } = render(`image: {tag: 20260101}\nsettings:\n${lines.join('')}`);
+    const { env, image } = render(`image: {tag: 20260101}\nsettings:\n${lines.join('')}`, { set: REQUIRED });
     for (const [name, , value] of settings) assert.equal(env.find((one) => one.name === name)?.value, value, name);
     assert.equal(image, 'example.com/hongyan:20260101');
+  });
+
+  test('the addresses of the Ingress are required, but there can be none', () => {
+    for (const values of ['', 'settings: null', 'settings: {HONGYAN_PROXY_TRUSTED: null}']) {
+      assert.throws(() => render(values, { set: REQUIRED }), /set settings.HONGYAN_PROXY_TRUSTED/);
+    }
+    const { env } = render('settings: {HONGYAN_PROXY_TRUSTED: []}', { set: REQUIRED });
+    assert.equal(env.find(({ name }) => name === 'HONGYAN_PROXY_TRUSTED').value, '');
   });
 
   test('a value that cannot have its effect is refused by its key', () => {
@@ -79,8 +87,11 @@ describe('the values of the chart', { skip: needs('helm') }, () => {
     cpSync(CHART, join(parent, 'charts/hongyan'), { recursive: true });
     writeFileSync(join(parent, 'Chart.yaml'), 'apiVersion: v2\nname: site\nversion: 1.0.0\n');
 
-    const values = '{x-disk: &disk {size: 5Gi}, volume: *disk, replicas: "1", settings: null, databaseSecret: null}';
+    const values = '{x-disk: &disk {size: 5Gi}, volume: *disk, replicas: "1", resources: null, databaseSecret: null}';
     assert.equal(render(values).name, 'hongyan');
-    assert.equal(render('{global: {team: chat}, hongyan: {enabled: true}}', parent, 'hongyan.').name, 'hongyan');
+    assert.equal(
+      render('{global: {team: chat}, hongyan: {enabled: true}}', { chart: parent, prefix: 'hongyan.' }).name,
+      'hongyan',
+    );
   });
 });
