@@ -156,7 +156,7 @@ export const enModeration = {
   'setting.rules.sends_per_minute': 'Messages per minute',
   'setting.rules.sends_per_minute.help': '“auto” is 60. Reactions and edits count, too.',
   'setting.rules.daily_writes': 'MiB to store in 24 hours, apart from files',
-  'setting.rules.daily_writes.help': '“auto” is 20.',
+  'setting.rules.daily_writes.help': '“auto” is 20, or 1,024 in a trusted app.',
   'setting.rules.daily_uploads': 'MiB to upload in 24 hours',
   'setting.rules.daily_uploads.help': '“auto” is 100.',
   'setting.reports': 'Users can report messages and people',
