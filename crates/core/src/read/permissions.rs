@@ -77,6 +77,47 @@ pub fn blocker_in_pair(view: View<'_>, group: &GroupKey, user: &UserKey) -> Resu
     Ok(is_blocked.then(|| other.id().into()))
 }
 
+/// The `receivers` of a message for some members, without those who have blocked `sender`. If no other member
+/// remains, the inner `Err` names one of the blockers.
+///
+/// Blocks count only if the sender and the receiver are both members. Otherwise, a user could list any id to
+/// learn who has blocked them.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn unblocked(
+    view: View<'_>,
+    group: &GroupKey,
+    sender: &UserKey,
+    receivers: &[Arc<str>],
+) -> Result<Unblocked> {
+    let conversation = group.conversation();
+    let is_member = |id: &str| view.store.member(conversation, id).map(|changes| changes.is_member());
+    if !is_member(sender.id())? {
+        return Ok(Ok(receivers.to_vec()));
+    }
+
+    let mut remaining = Vec::new();
+    let mut blocker = None;
+    let mut reaches_member = false;
+    for id in receivers {
+        let is_other_member = **id != *sender.id() && is_member(id)?;
+        if is_other_member
+            && let Ok(receiver) = sender.sibling(id)
+            && has_blocked(view, &receiver, sender.id())?
+        {
+            blocker = Some(id.clone());
+        } else {
+            reaches_member |= is_other_member;
+            remaining.push(id.clone());
+        }
+    }
+    Ok(blocker.filter(|_| !reaches_member).map_or(Ok(remaining), Err))
+}
+
+/// The result of [`unblocked`].
+pub type Unblocked = std::result::Result<Vec<Arc<str>>, Arc<str>>;
+
 /// Whether a user is muted in private conversations or in all groups at `now`. Such a user cannot reach
 /// others in new ways either.
 ///

@@ -218,11 +218,12 @@ pub struct MessageState {
     pub is_stranger: bool,
     /// The sender is muted in the group, or in private conversations.
     pub muted: bool,
-    /// The only other member of a discussion, or of a group with a subject, if that member has blocked the
-    /// sender.
-    pub blocker_in_pair: Option<Arc<str>>,
-    /// The group has a [subject](crate::read::Subject), which says what it is about.
-    pub has_subject: bool,
+    /// A member who has blocked the sender, if only such members would be reached: in a group that [heeds
+    /// blocks](Self::heeds_blocks), or by a change of a message that is for some members.
+    pub blocker: Option<Arc<str>>,
+    /// A block stops the messages of this group while it has two members. That holds for a discussion, and for
+    /// a group with a [subject](crate::read::Subject).
+    pub heeds_blocks: bool,
     /// Messages of the chatroom's members are discarded.
     pub stopped: bool,
     /// The interval of the chatroom's slow mode. Zero if it has none.

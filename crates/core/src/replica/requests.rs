@@ -328,9 +328,8 @@ impl Replica {
             && !state.is_stranger
             && !state.muted
             && !state.stopped
-            // In a group of two with a subject (a thing that it is about, such as a ticket), one member's
-            // block stops the other's messages. The cached permission would outlast such a block.
-            && !state.has_subject
+            // The cached permission would outlast a block, or the leave of a third member.
+            && !state.heeds_blocks
             && state.slow_mode.is_zero();
         let finished_lookup = std::mem::replace(&mut session.lookup, Lookup::Done(state));
 
@@ -340,8 +339,6 @@ impl Replica {
             && let Some((first, request)) = session.requests.front()
             && *first == number
             && let Some((kind, to)) = request.receiver()
-            // In a public app, the same holds for a discussion: a group that its members manage themselves.
-            && (kind != Kind::Discussion || !session.rights.policy().is_public)
             && let Some(user) = self.sessions.users.get_mut(&session.user)
             && finished_lookup == Lookup::Running(user.changes)
         {

@@ -7,12 +7,12 @@
 //! A *policy* is an app's set of rules for its clients. A session remembers its *partners*, whom it has
 //! contacted already, and the users who were *introduced* to it, whose names it may look up.
 
-use super::rooms;
+use super::{rights::GROUP_RECEIPT, rooms};
 use crate::{protocol::errors::ClientError, session::Session};
 use hongyan_core::{
     contacts::{groups::Group, requests::Request},
     log::GroupKey,
-    model::{Content, Kind, UserId, UserKey},
+    model::{Content, Flags, Kind, UserId, UserKey},
     read::{
         acquaintances::{self, Tie},
         permissions,
@@ -150,7 +150,13 @@ pub(super) async fn check_mentions(session: &Session, kind: Kind, target: &str, 
 
 /// Whether a message has to pass [`drop_blockers`].
 pub(super) fn needs_directed_check(session: &Session, message: &Outgoing) -> bool {
-    session.rights().policy().is_public && !message.only.is_empty()
+    // Among users who trust each other, a read receipt passes a block, as at RongCloud.
+    let is_receipt = &*message.class == GROUP_RECEIPT
+        && !message.flags.has(Flags::STORED)
+        && !message.flags.has(Flags::COUNTED)
+        && message.push.as_ref().is_none_or(|push| push.text.is_empty());
+    let passes = is_receipt && !session.rights().policy().is_public;
+    !message.only.is_empty() && !passes
 }
 
 /// Removes the members who have blocked the sender from the receivers of a *directed* message, one that is
@@ -162,44 +168,15 @@ pub(super) async fn drop_blockers(session: &Session, message: &mut Outgoing) -> 
     let user = session.client.user.clone();
     let Ok(key) = user.sibling(&message.to) else { return Ok(()) };
 
-    let group = GroupKey::new(message.kind, key).conversation();
+    let group = GroupKey::new(message.kind, key);
     let receivers = message.only.clone();
-    let read = session.hub.read(move |view| {
-        let is_member =
-            |user: &UserKey| view.store.member(group, user.id()).map(|changes| changes.is_member());
-        let mut blockers = BTreeSet::<Arc<str>>::new();
-        let mut has_others = false;
-
-        // Blocks count only if the sender and the receiver are both members. Otherwise, a user could list any
-        // id in a directed message to learn who has blocked them.
-        let receivers = if is_member(&user)? { &receivers[..] } else { &[] };
-        for receiver in receivers.iter().filter_map(|id| user.sibling(id).ok()) {
-            if receiver == user || !is_member(&receiver)? {
-                continue;
-            }
-            if permissions::has_blocked(view, &receiver, user.id())? {
-                blockers.insert(receiver.id().into());
-            } else {
-                has_others = true;
-            }
-        }
-        Ok((blockers, has_others))
-    });
-
-    let (blockers, has_others) = read.await?;
-    if !has_others && let Some(to) = blockers.first() {
-        return Err((&Refused::Blocked { to: to.clone() }).into());
-    }
-    message.only = message.only.iter().filter(|id| !blockers.contains(*id)).cloned().collect();
+    let read = session.hub.read(move |view| permissions::unblocked(view, &group, &user, &receivers));
+    message.only = read.await?.map_err(|to| ClientError::from(&Refused::Blocked { to }))?.into();
     Ok(())
 }
 
-/// In a public app, refuses a change of a discussion whose only other member has blocked the user.
+/// Refuses a change of a discussion whose only other member has blocked the user.
 pub(super) async fn check_pair(session: &Session, discussion: &GroupKey) -> Result {
-    if !session.rights().policy().is_public {
-        return Ok(());
-    }
-
     let key = discussion.clone();
     let user = session.client.user.clone();
     match session.hub.read(move |view| permissions::blocker_in_pair(view, &key, &user)).await? {

@@ -5,7 +5,7 @@
 //!
 //! Users change only messages that they see, and only where they may write. Only the sender edits. The back
 //! end, which calls the server API in a user's name, can *lock* a message. Clients can then only react to it,
-//! as they can to the notices of the server. Deleting for oneself is always allowed.
+//! as they can to the notices of the server. They never edit what it has sent. Deleting for oneself is always allowed.
 //!
 //! The amendments of one message are limited in number and size. The sender, reactions and the back end each
 //! have an allowance beyond the common limit, so that no user can block them by using it up.
@@ -18,7 +18,7 @@ use super::sending::check_age;
 use crate::{
     access::{Access, MAX_ID_AHEAD},
     log::{Amend, Amended, Amendment, Body, GroupKey, Item, Keys},
-    model::{Conversation, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey},
+    model::{Conversation, Flags, Kind, Message, MessageId, Origin, Timestamp, UserId, UserKey},
     read::{self, View},
     replica::{
         Answer, Caller, MessageState, Query, Refused, Replica, Turn,
@@ -89,6 +89,8 @@ pub struct Target {
     own_keys: BTreeSet<Arc<str>>,
     /// Whether clients can only react to it.
     is_locked: bool,
+    /// Whether readers see it as a message of the server, whose content no client may replace.
+    is_from_server: bool,
     /// Whether it is the record of a call. Then the back end, too, can only react to it.
     is_call: bool,
 }
@@ -128,6 +130,7 @@ pub fn target(
         own: Used::by(own.clone()),
         own_keys: current_keys(own, &amended),
         is_locked: amended.protects(message),
+        is_from_server: message.origin() == Some(Origin::Server),
         is_call: message.is_call(),
         amended,
     }))
@@ -194,6 +197,12 @@ impl Target {
         &self.template.sender
     }
 
+    /// The users who see it, if it is for some members of a group. Otherwise, the list is empty.
+    pub(in crate::replica) fn audience(&self) -> Vec<Arc<str>> {
+        let Amendment { only, sender, .. } = &self.template;
+        if only.is_empty() { Vec::new() } else { only.iter().chain([sender]).cloned().collect() }
+    }
+
     /// Whether the user who amends the message has sent it.
     fn is_own_message(&self) -> bool {
         self.sender() == self.template.by.id()
@@ -228,6 +237,9 @@ impl Target {
                 Err(Refused::NotAllowed("only its sender can edit a message"))
             }
             Amend::Edit(_) | Amend::Expansion(_) if self.is_locked && is_client => Err(LOCKED),
+            Amend::Edit(_) if self.is_from_server && is_client => {
+                Err(Refused::NotAllowed("only the application can edit a message that it has sent"))
+            }
             Amend::Reaction(emoji, true) => self.check_reaction(caller, emoji),
             Amend::Expansion(keys) => self.admit_keys(caller, keys),
             _ => Ok(()),

@@ -166,12 +166,8 @@ impl Replica {
 
         match state? {
             MessageState { blocked: true, .. } => Some(Refused::Blocked { to: to.clone() }),
-            // A block between the only two members stops a discussion in a public app, and a group with a
-            // subject (it is about something) in any app. This check does not apply to the back end. The
-            // server API makes its own on request.
-            MessageState { blocker_in_pair: Some(blocker), has_subject, .. }
-                if self.policy(caller).is_public || *has_subject && caller.is_client() =>
-            {
+            // This does not apply to the back end. The server API makes its own check on request.
+            MessageState { blocker: Some(blocker), .. } if caller.is_client() => {
                 Some(Refused::Blocked { to: blocker.clone() })
             }
             MessageState { is_stranger: true, .. } => Some(Refused::strangers(to)),

@@ -14,11 +14,11 @@ use crate::{
     log::{Amended, ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, Vector},
     model::{Conversation, ConversationId, Flags, Kind, MessageId, Timestamp, UserId, UserKey},
     read::{self, Attribute, CatchUp, GroupLimits, Page, View, calls::CallQuery},
-    replica::{Caller, Welcome, target},
+    replica::{Caller, Target, Welcome, target},
     store::{Result, ScanOrder},
     time::{self, HOUR},
 };
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 /// Items that are read for a stream at a time.
 const STREAM_ITEMS: usize = crate::small_in_tests(1_024, 4);
@@ -127,6 +127,9 @@ impl MessageLookup<'_> {
         let mut state = MessageState::default();
         self.read_restrictions(view, &mut state)?;
         self.read_stored(view, &mut state)?;
+
+        let receivers = state.only.clone();
+        self.read_blocker(view, &receivers, &mut state)?;
         Ok(state)
     }
 
@@ -139,7 +142,22 @@ impl MessageLookup<'_> {
     ) -> Result<MessageState> {
         let mut state = self.state(view)?;
         state.target = target(view, caller, self.from, conversation, self.id)?.map(Box::new);
+
+        let audience = state.target.as_deref().map_or_default(Target::audience);
+        self.read_blocker(view, &audience, &mut state)?;
         Ok(state)
+    }
+
+    /// Fills in whether a change of a message that only `audience` sees would reach nobody but blockers.
+    fn read_blocker(&self, view: View<'_>, audience: &[Arc<str>], state: &mut MessageState) -> Result<()> {
+        if audience.is_empty() || state.blocker.is_some() {
+            return Ok(());
+        }
+        let Ok(group) = self.from.sibling(self.to) else { return Ok(()) };
+
+        let group = GroupKey::new(self.kind, group);
+        state.blocker = read::permissions::unblocked(view, &group, self.from, audience)?.err();
+        Ok(())
     }
 
     /// Fills in what can keep the user from writing to the conversation, such as blocks and mutes.
@@ -175,11 +193,9 @@ impl MessageLookup<'_> {
     ) -> Result<()> {
         state.muted = read::is_muted(view, group, self.from, self.now)?;
 
-        state.has_subject = read::subject(view, group)?.is_some();
-        // A subject is a thing that the group is about, such as a ticket. While such a group or a discussion
-        // has only two members, one member's block can stop the other's messages.
-        if state.has_subject || self.kind == Kind::Discussion {
-            state.blocker_in_pair = read::permissions::blocker_in_pair(view, group, self.from)?;
+        state.heeds_blocks = self.kind == Kind::Discussion || read::subject(view, group)?.is_some();
+        if state.heeds_blocks {
+            state.blocker = read::permissions::blocker_in_pair(view, group, self.from)?;
         }
 
         state.stopped = read::group_setting(view, group, GroupSetting::Stopped)?.is_some();

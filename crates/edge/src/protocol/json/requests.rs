@@ -12,7 +12,7 @@ use crate::protocol::{
 use bytes::Bytes;
 use hongyan_core::{
     calls::{Invitation, MAX_SIGNAL, Step},
-    log::{Amend, Vector},
+    log::Amend,
     model::{Content, ContentError, Conversation, DeviceId, Kind, Push, PushOptions, Timestamp, check_id},
     notification::Level,
 };
@@ -58,7 +58,7 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
         "send" => ClientRequest::Send(new_message(frame, max_content)?),
         "read" | "remove" => ClientRequest::Read {
             conversation: conversation(frame)?,
-            upto: upto(frame)?,
+            upto: boundary(frame, "upto")?,
             newest: optional(frame, "id")?,
             removed: t == "remove",
         },
@@ -208,10 +208,10 @@ fn unknown(t: &str) -> ClientError {
     ClientError::field("t:", format_args!("{} is not a frame type", shorten(t, MAX_QUOTED_TYPE)))
 }
 
-/// The cursor of a read mark, if the frame has one. An empty text is an error: its client has no cursor yet,
-/// and does not mean all messages.
-fn upto(frame: &Fields<'_>) -> Result<Option<Vector>> {
-    frame.json("upto")?.map(|_| required(frame, "upto")).transpose()
+/// A cursor or an id whose absence means all messages. An empty text is an error: its client has none yet, and
+/// does not mean all.
+fn boundary<T: FromStr<Err: Display>>(frame: &Fields<'_>, name: &str) -> Result<Option<T>> {
+    frame.json(name)?.map(|_| required(frame, name)).transpose()
 }
 
 fn history(frame: &Fields<'_>) -> Result<ClientRequest> {
@@ -315,10 +315,20 @@ fn new_message(frame: &Fields<'_>, max_content: usize) -> Result<NewMessage> {
         push: frame.get::<Option<PushFields>>("push")?.map(|PushFields { text, data, title, disabled }| {
             Box::new(Push { text, data, options: PushOptions { disabled, title } })
         }),
-        only: frame.or_default("to")?,
+        only: receivers(frame)?,
         again: frame.flag("again", false)?,
         follows: frame.get("follows")?,
     })
+}
+
+/// The members for whom a message is. An empty list is an error: its client has found no receiver, and does not
+/// mean all members.
+fn receivers(frame: &Fields<'_>) -> Result<Vec<Arc<str>>> {
+    let receivers: Vec<Arc<str>> = frame.or_default("to")?;
+    if receivers.is_empty() && frame.json("to")?.is_some() {
+        return Err(ClientError::field("to", "is empty. Omit it to reach all members"));
+    }
+    Ok(receivers)
 }
 
 fn content(frame: &Fields<'_>, max_content: usize) -> Result<Content> {
@@ -345,7 +355,7 @@ fn json_field(frame: &Fields<'_>, name: &str, max_bytes: usize) -> Result<Conten
 }
 
 fn amend(frame: &Fields<'_>, change: Amend) -> Result<ClientRequest> {
-    Ok(ClientRequest::Amend(conversation(frame)?, optional(frame, "id")?, change))
+    Ok(ClientRequest::Amend(conversation(frame)?, boundary(frame, "id")?, change))
 }
 
 fn call(frame: &Fields<'_>, step: Step) -> Result<ClientRequest> {
