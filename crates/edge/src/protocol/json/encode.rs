@@ -178,7 +178,7 @@ fn welcome(out: &mut Vec<u8>, user: &UserKey, start: &Welcome<'_>) {
     if start.takes_requests {
         object.bool("requests", true);
     }
-    if *start.rights != Rights::default() {
+    if !start.rights.is_plain() {
         rights(object.key("rights"), start.rights, start.ends);
     }
 
