@@ -20,7 +20,7 @@ use hongyan_core::{
     replica::{Outgoing, Refused},
     rights::{Action, Rule, Spending},
 };
-use std::{collections::BTreeSet, sync::Arc};
+use std::collections::BTreeSet;
 
 type Result<T = (), E = ClientError> = std::result::Result<T, E>;
 
