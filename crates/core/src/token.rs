@@ -21,10 +21,13 @@
 
 pub mod jwt;
 pub mod order;
+mod push;
+
+pub use push::PushLifetime;
 
 use crate::{
     model::{Timestamp, UserKey},
-    rights::Scope,
+    rights::{Policy, Rights, Scope},
     signature::{LENGTH as SIGNATURE, Purpose},
 };
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
@@ -62,19 +65,12 @@ pub struct Verified {
 }
 
 impl Verified {
-    /// When the sessions of this token end. Those of a token with a scope end when it expires. `None` if they
-    /// outlive the token.
+    /// The rights of this token in an app with this policy. Those of a JWT end with it. The sessions of other
+    /// tokens outlive them, as at RongCloud.
     #[must_use]
-    pub fn ends(&self) -> Option<Timestamp> {
-        if self.scope.is_some() { self.claims.expires } else { None }
-    }
-
-    /// When its push registrations end: with its sessions, or later if it asks for that. Nothing that was
-    /// made with the token lasts longer. `None` if they have no end.
-    #[must_use]
-    pub fn push_ends(&self) -> Option<Timestamp> {
-        let ends = self.ends()?;
-        Some(self.push_expires.map_or(ends, |asked| asked.max(ends)))
+    pub fn rights(&self, policy: Policy) -> Rights {
+        let is_jwt = self.introduction.is_some();
+        Rights::new(policy, self.scope.clone()).until(self.claims.expires.filter(|_| is_jwt))
     }
 }
 

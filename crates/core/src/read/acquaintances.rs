@@ -97,7 +97,7 @@ pub fn ties(view: View<'_>, observer: &Observer, others: &[UserKey]) -> Result<V
         return Ok(ties);
     }
 
-    let own_groups = groups(view, user)?;
+    let own_groups = if observer.rights.has_mailbox() { groups(view, user)? } else { Groups::new() };
     if !own_groups.is_empty() {
         for (tie, other) in ties.iter_mut().zip(others) {
             if *tie < Tie::Presence {
@@ -159,8 +159,13 @@ fn newest(view: View<'_>, conversation: ConversationId, count: usize) -> Result<
 /// `other` has written in it, and the observer may still write to `other`.
 fn personal_tie(view: View<'_>, observer: &Observer, other: &UserKey) -> Result<Tie> {
     let user = &observer.user;
-    if user == other || friends::are_friends(view, user, other)? {
+    if user == other || observer.rights.may(Action::ReadContacts) && friends::are_friends(view, user, other)?
+    {
         return Ok(Tie::Presence);
+    }
+    // A tie would reveal with whom the user chats.
+    if !observer.rights.has_mailbox() {
+        return Ok(Tie::None);
     }
 
     // A private conversation has the messages of both users. A system conversation has only those of `other`.

@@ -112,6 +112,8 @@ pub struct CatchUp {
     erased: Option<Timestamp>,
     /// What the device had when it connected.
     known: Arc<Vector>,
+    /// See [`Self::start`].
+    start: Vector,
     /// What it has after the pages so far.
     cursor: Vector,
     /// The next page begins after this position.
@@ -348,6 +350,7 @@ impl CatchUp {
             erased: view.reader(user)?.erased(),
             known,
             cursor,
+            start: start.vector.clone(),
             after: start.seq,
             end: view.end.clone(),
             group_rows: Vec::new(),
@@ -364,6 +367,11 @@ impl CatchUp {
     #[must_use]
     pub const fn known(&self) -> &Arc<Vector> {
         &self.known
+    }
+
+    /// Covers the items before the checkpoint at which it begins.
+    pub(crate) const fn start(&self) -> &Vector {
+        &self.start
     }
 
     /// When an earlier user with the same id was erased.

@@ -12,7 +12,7 @@
 //! one.
 //!
 //! A *revocation* (`TokensBefore`) invalidates the tokens that a user got before some time. By itself, it
-//! ends only sessions whose tokens have a scope (a list of rights). The others go on until a ban ends them.
+//! ends only the sessions of JWTs. The others go on until a ban ends them.
 //!
 //! A node that was cut off can receive a ban after it has been lifted. It then ends only the sessions with
 //! revoked tokens, because all others could have reconnected. The ban and the revocation can
@@ -115,7 +115,7 @@ impl Replica {
             // A revocation is not confirmed. It waits for a read of the user's ban, see `check_tokens`.
             FactKey::TokensBefore(user) => {
                 if let Some(before) = fact.time() {
-                    self.sessions.kick_scoped(turn, UserId::of(user), before);
+                    self.sessions.kick_jwts(turn, UserId::of(user), before);
                 }
                 self.unconfirmed.revocations.entry(user.clone()).or_default().push(fact.clone());
                 self.unconfirmed.to_read.insert(FactKey::Banned(user.clone()));

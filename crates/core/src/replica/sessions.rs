@@ -16,6 +16,8 @@
 //! Delivery waits in two further cases. A session is *held* until its device has named its cursor. A user
 //! is *in doubt* while the node checks a ban or a similar *fact* (a replicated setting), see [`doubts`].
 //!
+//! A session whose token may not read the mailbox gets no entries, and its cursor stays where it is.
+//!
 //! Invariants: a session gets an item once, unless the device had it when it connected; a cursor covers
 //! exactly what the device has (R4 in ARCHITECTURE.md).
 
@@ -34,7 +36,7 @@ use crate::{
     hash::{Map, map},
     log::{Item, Vector},
     model::{ConversationId, DeviceId, Kind, Message, NodeId, Timestamp, UserId},
-    read::{CatchUp, Entry, Page},
+    read::{CatchUp, Entry, NotResumed, Page},
     rights::Rights,
     store::{Result, Seq},
 };
@@ -255,7 +257,7 @@ impl Sessions {
             return false;
         };
         let admission = admission.map_or(Err(Kick::Failed), |admission| admission.map_err(Kick::from));
-        let opened = match admission {
+        let mut opened = match admission {
             Ok(opened) => *opened,
             Err(why) => {
                 turn.push(Effect::Kick(id, why));
@@ -272,6 +274,14 @@ impl Sessions {
             }
         }
         session.known = opened.catch_up.known().clone();
+        if !session.rights.has_mailbox() {
+            // A later session with a wider token catches up, and learns then whether that is complete. A new
+            // device needs a cursor now, so it gets that of the position at which it would have begun.
+            opened.welcome.why.take_if(|why| *why != NotResumed::NewDevice);
+            if opened.welcome.why.is_some() {
+                session.known = Arc::new(opened.catch_up.start().clone());
+            }
+        }
         session.feed = Feed::Paused(Resume::Next(Box::new(opened.catch_up)));
 
         if !self.load_groups(turn, user, &opened.groups) {
@@ -303,6 +313,13 @@ impl Sessions {
             session.unacked.len() * 2 <= session.window && session.unacked_bytes * 2 <= self.window_bytes;
         let is_in_doubt = self.doubts.contains_key(&session.user);
         if !has_room || is_in_doubt || session.is_held() || !matches!(session.feed, Feed::Paused(_)) {
+            return;
+        }
+
+        if !session.rights.has_mailbox() {
+            session.feed = Feed::Live;
+            turn.push(Effect::Cursor(id, session.sent, session.known.clone()));
+            turn.push(Effect::Live(id));
             return;
         }
 
@@ -402,11 +419,10 @@ impl Sessions {
         });
     }
 
-    /// Ends the sessions of a user whose tokens have a *scope* (a list of what they may do) and were issued
-    /// before a time. A scope can grant rights, so it must not outlive its token.
-    pub fn kick_scoped(&mut self, turn: &mut Turn, user: UserId, before: Timestamp) {
+    /// Like [`Self::kick_revoked`], but only for the sessions whose rights end with their token: those of JWTs.
+    pub fn kick_jwts(&mut self, turn: &mut Turn, user: UserId, before: Timestamp) {
         self.kick_if(turn, user, Kick::TokenRevoked, |session| {
-            session.rights.scope().is_some() && session.token_issued < before && !session.has_ended()
+            session.rights.ends().is_some() && session.token_issued < before && !session.has_ended()
         });
     }
 

@@ -6,9 +6,11 @@
 //! bot's exemptions from the policy. A token without a scope is limited by the policy alone, but cannot
 //! moderate.
 //!
-//! Policy and scope do not apply to the *back end*, the application's own server. Nor do they hide messages
-//! that the user receives: a device's cursor, which marks what it has received, would move past such
-//! messages, and the device would never get them, even with a wider token.
+//! Policy and scope do not apply to the *back end*, the application's own server.
+//!
+//! A session reads the user's *mailbox*, which is all conversations except chatrooms, either completely or not
+//! at all. A filter would move the device's cursor past the hidden messages, and the device would never get
+//! them, even with a wider token.
 
 mod budget;
 mod policy;
@@ -19,7 +21,10 @@ pub use policy::{Policy, Rule};
 pub(crate) use scope::text_or_integer;
 pub use scope::{Partners, RoomRight, Scope};
 
-use crate::{model::Kind, refused::Refused};
+use crate::{
+    model::{Kind, Timestamp},
+    refused::Refused,
+};
 
 /// The feature level that policies, reports, slow mode and restricted chatrooms need.
 pub const LEVEL: u32 = 5;
@@ -29,6 +34,10 @@ pub const LEVEL: u32 = 5;
 pub enum Action<'a> {
     /// Send, change or recall a message in the conversation of this kind and target.
     Write(Kind, &'a str),
+    /// Read private chats, groups and system messages, or learn anything about them.
+    ReadMailbox,
+    /// Read the user's friends and requests, and the cards of users.
+    ReadContacts,
     /// Block a user, or report a message.
     BlockOrReport,
     /// Follow who is online.
@@ -53,11 +62,20 @@ pub enum Action<'a> {
     Guarded(Rule),
 }
 
+impl<'a> Action<'a> {
+    /// What it needs to read the conversation of this kind and target.
+    #[must_use]
+    pub fn read(kind: Kind, target: &'a str) -> Self {
+        if kind == Kind::Chatroom { Self::ReadRoom(target) } else { Self::ReadMailbox }
+    }
+}
+
 /// The rights of a session. The default has no limits.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Rights {
     policy: Policy,
     scope: Option<Scope>,
+    ends: Option<Timestamp>,
 }
 
 impl Rights {
@@ -72,7 +90,25 @@ impl Rights {
                 policy.forbid(Rule::Lookup);
             }
         }
-        Self { policy, scope }
+        Self { policy, scope, ends: None }
+    }
+
+    /// The same rights with this [end](Self::ends).
+    #[must_use]
+    pub fn until(self, ends: Option<Timestamp>) -> Self {
+        Self { ends, ..self }
+    }
+
+    /// When the token expires, if the session ends with its token. A revocation then ends it too.
+    #[must_use]
+    pub const fn ends(&self) -> Option<Timestamp> {
+        self.ends
+    }
+
+    /// Whether [`Action::ReadMailbox`] is allowed.
+    #[must_use]
+    pub fn has_mailbox(&self) -> bool {
+        self.scope().is_none_or(Scope::has_mailbox)
     }
 
     /// The policy, as it applies to this session.
@@ -154,7 +190,7 @@ const MODERATE: &str = "\"moderate\" for this chatroom in rooms";
 
 /// Fails unless a scope covers an action. The refusal says what the scope needs for that.
 fn check_scope(scope: &Scope, action: Action<'_>) -> Result<(), Refused> {
-    let has_chats = scope.groups || scope.private != Partners::Nobody;
+    let has_chats = scope.groups || scope.private.includes_somebody();
     // A higher right includes the lower ones, and `None` is below all.
     let has_room = |room, right| scope.room(room) >= Some(right);
 
@@ -165,6 +201,8 @@ fn check_scope(scope: &Scope, action: Action<'_>) -> Result<(), Refused> {
             Kind::Chatroom => (has_room(target, RoomRight::Write), "\"write\" for this chatroom in rooms"),
             Kind::System | Kind::CustomerService => (has_chats, "private or groups"),
         },
+        Action::ReadMailbox => (scope.has_mailbox(), "private or groups"),
+        Action::ReadContacts => (scope.has_mailbox() || scope.contacts, "private, groups or contacts"),
         Action::BlockOrReport => {
             let writes_in_room = scope.rooms.values().any(|right| *right >= RoomRight::Write);
             (has_chats || scope.contacts || writes_in_room, "a right to write")
@@ -176,8 +214,8 @@ fn check_scope(scope: &Scope, action: Action<'_>) -> Result<(), Refused> {
         Action::Contacts => (scope.contacts, "contacts"),
         Action::Profile => (scope.profile, "profile"),
         Action::Upload => (scope.uploads, "uploads"),
-        Action::Push => (scope.push, "push"),
-        Action::Call => (scope.calls, "calls"),
+        Action::Push => (scope.push, "push, with private or groups"),
+        Action::Call => (scope.calls, "calls, with private or groups"),
         // `Rights::check` has decided on these.
         Action::Guarded(_) => (true, ""),
     };

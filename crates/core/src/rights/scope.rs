@@ -33,7 +33,7 @@ pub enum RoomRight {
 /// To whom a token may send private messages.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Partners {
-    /// To nobody.
+    /// To nobody. Unlike an empty list, this gives no [mailbox](Scope::has_mailbox).
     #[default]
     Nobody,
     /// To the users with these ids.
@@ -53,12 +53,19 @@ impl Partners {
         }
     }
 
+    pub(super) fn includes_somebody(&self) -> bool {
+        match self {
+            Self::Nobody => false,
+            Self::Only(ids) => !ids.is_empty(),
+            Self::Anybody => true,
+        }
+    }
+
     fn parse(value: &Value) -> Option<Self> {
         let id = |value| text_or_integer(value).filter(|id| check_id(id).is_ok());
         match value {
             Value::Bool(true) => Some(Self::Anybody),
             Value::Bool(false) => Some(Self::Nobody),
-            Value::Array(ids) if ids.is_empty() => Some(Self::Nobody),
             Value::Array(ids) => ids.iter().map(id).collect::<Option<_>>().map(Self::Only),
             Value::Null | Value::Number(_) | Value::String(_) | Value::Object(_) => None,
         }
@@ -139,7 +146,23 @@ impl Scope {
         if scope.bot && scope.guest {
             return Err("scope.bot and scope.guest exclude each other".into());
         }
+
+        // `all` reads the mailbox, even if the other keys take away all writing.
+        if is_all && !scope.has_mailbox() {
+            scope.private = Partners::Only(BTreeSet::new());
+        }
+        // Notifications and calls show what arrives in the mailbox.
+        if !scope.has_mailbox() {
+            scope.push = false;
+            scope.calls = false;
+        }
         Ok(scope)
+    }
+
+    /// Whether the token reads the user's private chats, groups and system messages.
+    #[must_use]
+    pub fn has_mailbox(&self) -> bool {
+        self.groups || self.private != Partners::Nobody
     }
 
     /// What a token without a scope may do, except calls.

@@ -105,8 +105,6 @@ pub struct Welcome<'a> {
     pub takes_requests: bool,
     /// What the session may do.
     pub rights: &'a hongyan_core::rights::Rights,
-    /// When the session ends, because its token expires.
-    pub ends: Option<Timestamp>,
 }
 
 /// The response to a request.

@@ -23,6 +23,9 @@ pub(super) async fn answer(session: Arc<Session>, conversation: Conversation) ->
     let Conversation { kind, target } = &conversation;
     let id = session.client.user.sibling(target).map_err(|bad| ClientError::field("target", bad))?;
 
+    if *kind != Kind::Chatroom && !session.rights().has_mailbox() {
+        return Ok(response(Reading::Refused, Some(Restriction::lasting(Reason::OutOfScope))));
+    }
     if *kind == Kind::Chatroom
         && let Some(restriction) = rooms::keeps_out(&session, &GroupKey::new(*kind, id.clone())).await?
     {
@@ -45,8 +48,7 @@ pub(super) async fn answer(session: Arc<Session>, conversation: Conversation) ->
     Ok(response(Reading::Allowed, restriction))
 }
 
-/// Whether the user may read the conversation. Only a chatroom can refuse that: everything else is the user's
-/// own mailbox.
+/// Whether the user may read the conversation.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Reading {
     Allowed,

@@ -23,7 +23,7 @@ use hongyan_interfaces::push::Removal;
 
 /// The class of the message with which RongCloud's SDKs answer a request for read receipts in a group. That
 /// message goes only to the sender of the request.
-const GROUP_RECEIPT: &str = "RC:RRRspMsg";
+pub(super) const GROUP_RECEIPT: &str = "RC:RRRspMsg";
 /// What a profile or the texts of a group can need at most, in bytes.
 const TEXTS_BYTES: usize = 24 << 10;
 /// What a name and its notice need, in bytes.
@@ -58,13 +58,8 @@ fn write(conversation: &Conversation) -> Action<'_> {
     Action::Write(conversation.kind, &conversation.target)
 }
 
-/// Reading is limited only in chatrooms. Everything else that a user can read is the user's own mailbox.
 fn may_read(rights: &Rights, conversation: &Conversation) -> Result<(), Refused> {
-    if conversation.kind == Kind::Chatroom {
-        rights.check(Action::ReadRoom(&conversation.target))
-    } else {
-        Ok(())
-    }
+    rights.check(Action::read(conversation.kind, &conversation.target))
 }
 
 fn allows(rights: &Rights, request: &ClientRequest) -> Result<(), Refused> {
@@ -98,13 +93,17 @@ fn allows(rights: &Rights, request: &ClientRequest) -> Result<(), Refused> {
         | Request::HistoryAt { conversation, .. }
         | Request::Imported(conversation, _)
         | Request::Conversation(conversation, _) => may_read(rights, conversation),
-        Request::Search(search) => search.conversation.iter().try_for_each(|within| may_read(rights, within)),
+        Request::Search(search) => match &search.conversation {
+            Some(within) => may_read(rights, within),
+            None => all(&[Action::ReadMailbox]),
+        },
         Request::Conversations { .. }
         | Request::Unread { .. }
         | Request::Groups { .. }
         | Request::Members { .. }
-        | Request::Readers(..)
-        | Request::Blocks
+        | Request::Readers(..) => all(&[Action::ReadMailbox]),
+        // A client needs these to show a chatroom.
+        Request::Blocks
         | Request::IsBlocked(_)
         | Request::Profile
         | Request::Permission(_)
@@ -172,10 +171,10 @@ const fn contact_actions(request: &ContactRequest) -> &'static [Action<'static>]
         ContactRequest::Card { handle: None, .. }
         | ContactRequest::Contacts { .. }
         | ContactRequest::FriendRemarks { .. }
-        | ContactRequest::Requests { .. }
-        | ContactRequest::HostedGroups { .. }
+        | ContactRequest::Requests { .. } => &[Action::ReadContacts],
+        ContactRequest::HostedGroups { .. }
         | ContactRequest::HostedMembers { .. }
-        | ContactRequest::HostedPins { .. } => &[],
+        | ContactRequest::HostedPins { .. } => &[Action::ReadMailbox],
 
         ContactRequest::CardSet { .. } => &[Action::Profile],
         ContactRequest::Directory { .. } => &[Action::Contacts, Action::Guarded(Rule::Lookup)],

@@ -42,7 +42,7 @@ use hongyan_core::{
     read::acquaintances::Observer,
     replica::{Caller, Input, Request, SessionId},
     rights::{Policy, Rights},
-    token::Introduction,
+    token::{Introduction, PushLifetime},
 };
 use hongyan_hub::{Hub, apps::Secret};
 use kept::{Held, KeptOrder, People};
@@ -162,11 +162,8 @@ pub(crate) struct Login {
     pub secret: Secret,
     /// When the token was issued.
     pub issued: Timestamp,
-    /// When the session ends because its token expires. `None` for a token without a scope (a list of
-    /// rights), whose session outlives it.
-    pub ends: Option<Timestamp>,
     /// When the push registrations of the token end. `None` if they have no end.
-    pub push_ends: Option<Timestamp>,
+    pub push_lifetime: Option<PushLifetime>,
     /// The policy that the app had when the session began.
     pub policy: Policy,
     /// The app's route for calls when the session began. `None` if calls were off.

@@ -16,8 +16,8 @@ use hongyan_core::{
     log::Vector,
     model::{Timestamp, UserKey},
     replica::{Input, Open},
-    rights::{Action, Rights, Rule},
-    token::TokenError,
+    rights::{Action, Rule},
+    token::{PushLifetime, TokenError},
 };
 use hongyan_hub::apps::Apps;
 use hongyan_interfaces::webhooks::SessionEnd;
@@ -125,14 +125,15 @@ async fn log_in(edge: &Edge, token: &str) -> Result<(UserKey, Login), ClientErro
 
     let app = apps.get(token.claims.user.app());
     let policy = app.map_or_default(|app| app.policy);
+    let rights = token.rights(policy);
+    let ends = login_end.or(rights.ends());
     let login = Login {
         secret,
         issued: token.claims.issued,
-        ends: login_end.or(token.ends()),
-        push_ends: login_end.or(token.push_ends()),
+        push_lifetime: login_end.map(PushLifetime::until).or(token.push_lifetime()),
         policy,
         calls: app.and_then(|app| app.call_route(Mode::of(&edge.config))),
-        rights: Arc::new(Rights::new(policy, token.scope)),
+        rights: Arc::new(rights.until(ends)),
         introduction: token.introduction.map(Box::new),
     };
     Ok((token.claims.user, login))
@@ -259,14 +260,14 @@ impl Session {
         app.policy == self.login.policy && app.call_route(Mode::of(&self.edge.config)) == self.login.calls
     }
 
-    /// Ends the session if its token has a scope and has expired.
+    /// Ends the session if its rights have ended with its token.
     pub(crate) fn end_if_expired(&self) {
-        if let Some(at) = self.login.ends.filter(|at| *at <= self.hub.now()) {
+        if let Some(at) = self.rights().ends().filter(|at| *at <= self.hub.now()) {
             self.end(End::Code(Code::TokenExpired), &TokenError::Expired { at }.to_string());
         }
     }
 
-    /// Fails if its token would no longer be admitted. A session outlives the revocation of its token, but
+    /// Fails if its token would no longer be admitted. A session can outlive the revocation of its token, but
     /// must not gain access that lasts longer.
     pub async fn check_token(&self) -> Result<(), ClientError> {
         let user = self.client.user.clone();

@@ -11,7 +11,7 @@ use crate::{
 };
 use hongyan_core::{
     calls::{self, Signal},
-    log::{Body, ConversationSetting, Item, Recall, Vector},
+    log::{Body, ConversationSetting, Hint, Item, Recall, Vector},
     model::{Conversation, Message, MessageId, UserKey},
     read::{Attribute, Entry, GroupLimits},
     replica::{Answer, CallAnswer, Kick, Piece, Refused, RoomEnd, Welcome},
@@ -20,6 +20,13 @@ use hongyan_core::{
 };
 use hongyan_hub::{Encoded, Port, ReadQuota};
 use std::{sync::Arc, time::Duration};
+
+impl Session {
+    /// Whether the session may learn of something that happens in this conversation.
+    fn may_read(&self, conversation: &Conversation) -> bool {
+        self.rights().may(Action::read(conversation.kind, &conversation.target))
+    }
+}
 
 impl Port for Session {
     fn read_quota(&self) -> Option<&Arc<ReadQuota>> {
@@ -91,7 +98,6 @@ impl Port for Session {
                 && self.rights().may(Action::Call),
             takes_requests: state.first_requests.is_some(),
             rights: self.rights(),
-            ends: self.login.ends,
         };
         self.push(&mut state, &ServerFrame::Welcome(welcome));
         drop(state);
@@ -108,7 +114,10 @@ impl Port for Session {
     }
 
     fn cursor(&self, n: u64, cursor: &Vector) {
-        self.seen.cursor(self.edge.push(), &self.client.user, n, cursor);
+        // Without a mailbox, the session has shown none of the messages that its cursor covers.
+        if self.rights().has_mailbox() {
+            self.seen.cursor(self.edge.push(), &self.client.user, n, cursor);
+        }
 
         let mut state = self.state.lock();
         match state.cursor.as_ref().and_then(|last| cursor.changes_since(last)) {
@@ -126,7 +135,9 @@ impl Port for Session {
     }
 
     fn status(&self, message: &Message) {
-        self.queue_unless_busy(&ServerFrame::Status(message));
+        if self.rights().may(Action::read(message.kind, &message.to)) {
+            self.queue_unless_busy(&ServerFrame::Status(message));
+        }
     }
 
     fn signal(&self, signal: &Signal) {
@@ -140,13 +151,13 @@ impl Port for Session {
     }
 
     fn piece(&self, piece: &Piece) {
-        if self.client.streams {
+        if self.client.streams && self.rights().has_mailbox() {
             self.queue_unless_busy(&ServerFrame::Piece(piece));
         }
     }
 
     fn delivered(&self, conversation: &Conversation, id: MessageId) {
-        if self.client.delivered {
+        if self.client.delivered && self.may_read(conversation) {
             self.queue_unless_busy(&ServerFrame::Delivered(conversation, id));
         }
     }
@@ -195,25 +206,32 @@ impl Port for Session {
     }
 
     fn group_changed(&self, group: &Conversation) {
-        if self.client.group_changes && self.is_welcomed() {
+        if self.client.group_changes && self.is_welcomed() && self.may_read(group) {
             self.queue_unless_busy(&ServerFrame::GroupChanged(group));
         }
     }
 
     fn permission_changed(&self, conversation: Option<&Conversation>) {
-        if self.client.permissions && self.is_welcomed() {
+        let may_read = conversation.is_none_or(|conversation| self.may_read(conversation));
+        if self.client.permissions && self.is_welcomed() && may_read {
             self.queue(&ServerFrame::PermissionChanged(conversation));
         }
     }
 
-    fn hint(&self, hint: &hongyan_core::log::Hint) {
-        if self.is_welcomed() {
+    fn hint(&self, hint: &Hint) {
+        let needed = match hint {
+            Hint::Contacts | Hint::Requests => Action::ReadContacts,
+            Hint::Group(_) => Action::ReadMailbox,
+        };
+        if self.is_welcomed() && self.rights().may(needed) {
             self.queue_unless_busy(&ServerFrame::Changed(hint));
         }
     }
 
     fn setting(&self, conversation: &Conversation, setting: ConversationSetting, on: bool) {
-        self.queue(&ServerFrame::Setting(conversation, setting, on));
+        if self.may_read(conversation) {
+            self.queue(&ServerFrame::Setting(conversation, setting, on));
+        }
     }
 
     fn kick(&self, why: Kick) {

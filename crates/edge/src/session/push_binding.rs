@@ -11,17 +11,13 @@ use hongyan_core::{
 };
 use hongyan_interfaces::push::{Registration, Removal, Service, fingerprint};
 
-/// The feature level from which `push_exp` takes effect. An older node ignores the logout of an expired token,
-/// so the registration would survive the logout.
-const PUSH_EXP_LEVEL: u32 = 6;
-
 impl Session {
     /// Gives a registration the device and the token of this session, and the end that the token allows.
     pub(crate) async fn bound_to_token(
         &self,
         registration: Registration,
     ) -> Result<Registration, ClientError> {
-        let expires = if self.hub.level() >= PUSH_EXP_LEVEL { self.login.push_ends } else { self.login.ends };
+        let expires = self.login.push_lifetime.map(|lifetime| lifetime.end(self.hub.level()));
         if expires.is_some() {
             // A node of an older release does not know that registrations expire, and would go on notifying.
             self.hub.require_level(rights::LEVEL).await.map_err(|why| ClientError::from(&why))?;

@@ -25,6 +25,13 @@ fn upload_secret(secret: &str) -> Arc<str> {
     format!("hongyan-upload\0{secret}").into()
 }
 
+fn refused_token(error: TokenError) -> FileError {
+    match error {
+        TokenError::Expired { .. } => FileError::new(Code::TokenExpired, error.to_string()),
+        _ => FileError::new(Code::BadToken, error.to_string()),
+    }
+}
+
 impl Files {
     /// A token for RongCloud's upload script, for a user at this address. `issued` is when the user's own
     /// token was issued, so revoking that token revokes this one too.
@@ -41,7 +48,7 @@ impl Files {
     }
 
     /// Like [`Self::upload_token`], but the token expires at `ends` at the latest. An upload token must not
-    /// outlast a user token that has a scope (a list of limited rights).
+    /// outlast a JWT.
     pub(super) async fn upload_token_until(
         &self,
         user: &UserKey,
@@ -61,27 +68,20 @@ impl Files {
 
     /// The claims of a user token, and its rights.
     pub(super) async fn claims(&self, token: &str) -> Result<(Claims, Rights)> {
-        let verified = self.hub.verify_token(&self.apps.now(), token).await?;
-        let scope = verified.as_ref().ok().and_then(|(token, _)| token.scope.clone());
-        let claims = self.admitted(verified.map(|(token, _)| token.claims)).await?;
-
-        let rights = Rights::new(self.policy(&claims.user), scope);
-        Ok((claims, rights))
+        let (token, _) = self.hub.verify_token(&self.apps.now(), token).await?.map_err(refused_token)?;
+        let rights = token.rights(self.policy(&token.claims.user));
+        Ok((self.admitted(token.claims).await?, rights))
     }
 
     /// The user of an upload token.
     pub(super) async fn uploader(&self, token: &str) -> Result<UserKey> {
         let claims = self.apps.now().verify_derived(token, self.hub.now(), |secret| upload_secret(secret));
-        Ok(self.admitted(claims.map(|(claims, _)| claims)).await?.user)
+        let (claims, _) = claims.map_err(refused_token)?;
+        Ok(self.admitted(claims).await?.user)
     }
 
     /// Refuses the same users as a new session does.
-    async fn admitted(&self, claims: std::result::Result<Claims, TokenError>) -> Result<Claims> {
-        let claims = claims.map_err(|error| match error {
-            TokenError::Expired { .. } => FileError::new(Code::TokenExpired, error.to_string()),
-            _ => FileError::new(Code::BadToken, error.to_string()),
-        })?;
-
+    async fn admitted(&self, claims: Claims) -> Result<Claims> {
         self.wait_for_index().await?;
         let user = claims.user.clone();
         let issued = claims.issued;

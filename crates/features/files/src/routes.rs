@@ -139,7 +139,10 @@ impl Files {
                 Ok(json!({}))
             }
             ("GET", ["files"]) => {
-                let (claims, _) = self.caller(request).await?;
+                // The list has the links of files that were sent to private chats and groups.
+                let (claims, rights) = self.caller(request).await?;
+                let may_list = rights.check(Action::ReadMailbox);
+                may_list.map_err(|why| FileError::new(Code::OutOfScope, why.to_string()))?;
                 self.list(&claims.user, request).await
             }
             ("POST", ["uploads", "token"]) => self.issue_upload_token(request).await,
@@ -155,16 +158,14 @@ impl Files {
 
     /// Gives the caller a token for RongCloud's upload script.
     async fn issue_upload_token(&self, request: &Parts) -> Result<Value> {
-        let (Claims { user, issued, expires }, rights) = self.uploading_caller(request).await?;
+        let (Claims { user, issued, .. }, rights) = self.uploading_caller(request).await?;
         if rights.is_guest() {
             let why = "guests get no upload token, because it would not count for their address";
             return Err(FileError::new(Code::OutOfScope, why));
         }
 
-        // An upload token must not outlast a user token with limited rights.
-        let ends = if rights.scope().is_some() { expires } else { None };
         let address = Caller::of(&request.extensions).address;
-        let token = self.upload_token_until(&user, issued, ends, address).await?;
+        let token = self.upload_token_until(&user, issued, rights.ends(), address).await?;
         Ok(json!({ "token": token.token, "expires": token.expires.millis() }))
     }
 

@@ -17,7 +17,7 @@ impl SignIn {
     pub(crate) async fn log_out(&self, token: &Verified, address: IpAddr) -> Result<(), Failure> {
         let user = &token.claims.user;
         let issued = token.claims.issued;
-        let ends = token.push_ends();
+        let ends = token.push_lifetime().map(|lifetime| lifetime.latest_end());
         if ends.is_some_and(|ends| ends <= self.hub.now()) {
             return Ok(());
         }

@@ -1,7 +1,7 @@
 //! Revokes single tokens. Each has a record, and every node has all of them in memory, so a new session needs
 //! no further read.
 //!
-//! Some tokens have an [end](hongyan_core::token::Verified::push_ends) after which nothing that they have
+//! Some tokens have an [end](hongyan_core::token::PushLifetime::latest_end) after which nothing that they have
 //! created is valid. Their records are removed after that time. The records of other tokens stay even after
 //! the token expires, because its push registrations have no end.
 

@@ -182,9 +182,10 @@ impl Sessions {
 }
 
 impl Session {
-    /// Whether the session is live, and its device wants this item and lacks it.
+    /// Whether the session is live and has a mailbox, and its device wants this item and lacks it.
     fn awaits(&self, item: &Item) -> bool {
         matches!(self.feed, Feed::Live)
+            && self.rights.has_mailbox()
             && !self.known.covers(item.id)
             && (self.amendments || item.amendment().is_none())
     }

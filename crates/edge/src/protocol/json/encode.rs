@@ -10,7 +10,7 @@ use crate::protocol::{Node, ServerFrame, Welcome, errors::ClientError};
 use hongyan_core::{
     calls,
     log::{ConversationSetting, Hint},
-    model::{MessageId, Timestamp, UserKey},
+    model::{MessageId, UserKey},
     read::NotResumed,
     replica::RoomEnd,
     rights::{Rights, Rule},
@@ -179,7 +179,7 @@ fn welcome(out: &mut Vec<u8>, user: &UserKey, start: &Welcome<'_>) {
         object.bool("requests", true);
     }
     if !start.rights.is_plain() {
-        rights(object.key("rights"), start.rights, start.ends);
+        rights(object.key("rights"), start.rights);
     }
 
     nodes(object.key("nodes"), start.nodes);
@@ -194,7 +194,7 @@ const fn not_resumed_word(why: NotResumed) -> &'static str {
 }
 
 /// What a session may do.
-fn rights(out: &mut Vec<u8>, rights: &Rights, ends: Option<Timestamp>) {
+fn rights(out: &mut Vec<u8>, rights: &Rights) {
     let policy = rights.policy();
     let forbidden: Vec<_> = Rule::switches().filter(|rule| policy.forbids(*rule)).map(Rule::word).collect();
 
@@ -209,7 +209,7 @@ fn rights(out: &mut Vec<u8>, rights: &Rights, ends: Option<Timestamp>) {
     if let Some(scope) = rights.scope() {
         object.key("scope").extend_from_slice(serde_json::json!(scope).to_string().as_bytes());
     }
-    if let Some(ends) = ends {
+    if let Some(ends) = rights.ends() {
         object.number("expires", ends.millis());
     }
     object.end();
