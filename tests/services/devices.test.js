@@ -4,9 +4,11 @@ import assert from 'node:assert/strict';
 import { createHmac, randomUUID } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
 import jsQR from 'jsqr';
+import { Cluster } from '../support/cluster.js';
 import { open } from '../support/frame-client.js';
 import { binary } from '../support/node-process.js';
 import { Regions } from '../support/regions.js';
+import { SECRET } from '../support/server-api.js';
 import { isRecent } from '../support/time.js';
 import { until } from '../support/wait.js';
 import { Backend } from './support/backend.js';
@@ -40,6 +42,14 @@ function isSignedWith(secret, token) {
     .update(bytes.subarray(0, -32))
     .digest()
     .equals(bytes.subarray(-32));
+}
+
+/** The same token with another expiry, in milliseconds. */
+function withExpiry(token, time) {
+  const signed = Buffer.from(token, 'base64url').subarray(0, -32);
+  signed.writeBigUInt64BE(BigInt(time) * 1000n, 9);
+  const signature = createHmac('sha256', SECRET).update('hongyan-token').update(signed).digest();
+  return Buffer.concat([signed, signature]).toString('base64url');
 }
 
 async function hello(node, token) {
@@ -331,4 +341,33 @@ describe('two nodes', () => {
     assert.equal((await status(west, token, code)).state, 'expired');
     await until(async () => (await list(west, token)).devices.length === 2, 'both devices are listed');
   });
+});
+
+test('a login from a provider ends after 30 days, with its sessions and its added devices', async (t) => {
+  const provider = await startProvider();
+  const cluster = new Cluster(binary, ['east']);
+  t.after(() => Promise.all([provider.stop(), cluster.stop()]));
+  await cluster.start();
+  const [node] = cluster.nodes.values();
+  await levelReached(node);
+  await useProvider(node, 'test', provider);
+
+  const token = await signIn(node, 'ann');
+  const added = await add(node, token);
+  assert.ok(isRecent(Number(expiryOf(token) / 1000n) - 30 * 86_400_000));
+  assert.equal(expiryOf(added), expiryOf(token));
+  assert.equal(expiryOf((await accept(node, await invite(node, 'bo'))).token), 0n);
+
+  const tokens = [token, added, await run(node, 'token', '--user', 'ann', '--app', 'test')];
+  const [first, second, ofBackEnd] = await until(async () => {
+    const end = Date.now() + 1500;
+    const opening = tokens.map((one, n) => open(node.url, { token: withExpiry(one, end), device: `device-${n}` }));
+    const sessions = await Promise.all(opening);
+    t.after(() => sessions.forEach(({ close }) => close()));
+    return sessions.every((session) => session.first.t === 'welcome') && sessions;
+  }, 'the sessions begin before their tokens expire');
+
+  for (const { next } of [first, second])
+    assert.equal((await next((frame) => frame.t === 'kick')).code, 'token_expired');
+  assert.equal((await ofBackEnd.ask({ t: 'ping' })).t, 'pong');
 });

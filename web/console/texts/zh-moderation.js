@@ -148,7 +148,7 @@ export const zhModeration = {
   'setting.rules.sends_per_minute': '每分钟可发送的消息数',
   'setting.rules.sends_per_minute.help': 'auto 为 60。表情回应和编辑也计入。',
   'setting.rules.daily_writes': '24 小时内可写入的数据量（MiB，不含文件）',
-  'setting.rules.daily_writes.help': 'auto 为 20，未开启公开策略时为 1,024。',
+  'setting.rules.daily_writes.help': 'auto 为 20，可信应用为 1,024。',
   'setting.rules.daily_uploads': '24 小时内可上传的文件量（MiB）',
   'setting.rules.daily_uploads.help': 'auto 为 100。',
   'setting.reports': '允许用户举报消息和他人',
