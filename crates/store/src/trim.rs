@@ -33,8 +33,6 @@ use std::ops::{
 
 /// Maximum size of the items that one call reads, in bytes.
 const MAX_BYTES: usize = 64 << 20;
-/// If a call does not reach the end, old tables are dropped only after this many items.
-const DROP_TABLES_EVERY: u64 = 1 << 16;
 /// Maximum number of checkpoints that one call reads.
 const MAX_CHECKPOINTS: usize = 256;
 /// Rows for which memory is reserved, per deleted item.
@@ -42,11 +40,19 @@ const ROWS_PER_ITEM: usize = 5;
 
 impl Embedded {
     /// Deletes up to `limit` items that are older than `before`. Returns whether there may be more.
+    ///
+    /// Each call also frees the space of all items that are trimmed by then, because a crash or a running
+    /// read can have kept an earlier call from that.
     pub(crate) fn trim_log(&self, before: Timestamp, limit: usize) -> Result<bool> {
-        let trimmed = self.state.read().trimmed;
+        let trimmed_before = self.state.read().trimmed;
         let more = self.trim_items(before, limit)?;
+        let trimmed = self.state.read().trimmed;
+        self.drop_tables(trimmed)?;
+
         if matches!(self.space.left(), Space::Reserve | Space::Exhausted) {
-            let is_last = !more && self.state.read().trimmed > trimmed;
+            // `more` is also true if the last old item has filled the page.
+            let is_last =
+                trimmed > trimmed_before && checkpoints_before(&self.view(), trimmed, before)?.is_empty();
             self.free_space(is_last)?;
         }
         Ok(more)
@@ -92,15 +98,8 @@ impl Embedded {
         state.trimmed = trimmed;
         rows.state(&state)?;
         rows.commit(&mut writer, Purpose::Delete)?;
-        let trimmed_before = std::mem::replace(&mut *self.state.write(), state.clone()).trimmed;
-
-        // Dropping tables waits for merges. Other writes can continue in the meantime.
-        drop(writer);
-        let more = is_page_full || checkpoints.len() == MAX_CHECKPOINTS;
-        if !more || trimmed_before / DROP_TABLES_EVERY != trimmed / DROP_TABLES_EVERY {
-            self.drop_tables(trimmed)?;
-        }
-        Ok(more)
+        *self.state.write() = state;
+        Ok(is_page_full || checkpoints.len() == MAX_CHECKPOINTS)
     }
 
     /// Adds the deletions of those `old` items that need not be kept.
@@ -145,13 +144,22 @@ impl Embedded {
 
     /// Deletes the tables of `log` that contain only rows up to `trimmed`. The one with the last row stays,
     /// because that row shows which batches reached the tables.
+    ///
+    /// This waits for merges, so the caller must not hold the writer.
     pub(crate) fn drop_tables(&self, trimmed: Seq) -> Result<()> {
         let tree = &self.keyspaces[LOG].tree;
-        let last_key =
-            tree.current_version().iter_tables().map(|table| table.metadata.key_range.max().clone()).max();
-        let Some(Ok(last_row)) = last_key.map(|key| codec::read_seq(&key)) else { return Ok(()) };
+        let last_rows: Vec<Seq> = tree
+            .current_version()
+            .iter_tables()
+            .filter_map(|table| codec::read_seq(table.metadata.key_range.max()).ok())
+            .collect();
+        let Some(last_row) = last_rows.iter().max() else { return Ok(()) };
 
         let end = trimmed.min(last_row.saturating_sub(1));
+        // The engine would write its list of tables even if it dropped none.
+        if last_rows.iter().all(|last| *last > end) {
+            return Ok(());
+        }
         tree.drop_range(..=end.to_be_bytes()).map_err(|error| self.write_error(error.into()))
     }
 }
@@ -169,4 +177,64 @@ fn checkpoints_before(view: &View<'_>, after: Seq, before: Timestamp) -> Result<
         Ok(if found.len() == MAX_CHECKPOINTS { Break(()) } else { Continue(()) })
     })?;
     Ok(found)
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Embedded, Options, codec::LOG};
+    use hongyan_core::{
+        model::{Kind, Timestamp},
+        store::{Batch, Store as _, conformance::Author, trim_with_amendments},
+    };
+    use hongyan_test_support::wait::until_blocking;
+    use std::{fs, path::Path};
+
+    const TABLES: usize = 4;
+
+    /// A store with ten messages in each table, whose disk is full but for the space of deletions.
+    fn full_store(path: &Path) -> Embedded {
+        let store = Embedded::open(path, &Options { reserve: 0, ..Options::default() }).unwrap();
+        let mut east = Author::new(1);
+        for table in 1..=TABLES as u64 {
+            let message = |number| east.message("ann", Kind::Private, "bo", table * 1_000 + number, "hi");
+            store.append(&Batch { items: (0..10).map(message).collect(), ..Batch::default() }).unwrap();
+            store.flush(&store.keyspaces[LOG]).unwrap();
+        }
+        store.write_checkpoint(Timestamp::from_seconds(10)).unwrap();
+
+        store.space.set_reserve(store.space.free().unwrap() / 2 * 3);
+        assert_eq!(table_files(&store), TABLES);
+        store
+    }
+
+    fn table_files(store: &Embedded) -> usize {
+        fs::read_dir(store.keyspaces[LOG].path().join("tables")).unwrap().count()
+    }
+
+    /// Repeats the runs of retention, as a node does.
+    fn retain_until_freed(store: &Embedded, limit: usize) {
+        until_blocking("only the table with the last row is left", || {
+            while trim_with_amendments(store, Timestamp::MAX, limit).unwrap() {}
+            table_files(store) == 1
+        });
+    }
+
+    #[test]
+    fn retention_frees_a_full_disk_wherever_its_pages_end() {
+        for limit in [7, 10, 200] {
+            let directory = tempfile::tempdir().unwrap();
+            let store = full_store(directory.path());
+            retain_until_freed(&store, limit);
+        }
+    }
+
+    #[test]
+    fn retention_frees_the_tables_of_items_that_were_trimmed_before_a_crash() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = full_store(directory.path());
+        store.trim_items(Timestamp::MAX, 200).unwrap();
+        assert_eq!(table_files(&store), TABLES);
+
+        retain_until_freed(&store, 200);
+    }
 }

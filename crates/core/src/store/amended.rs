@@ -35,7 +35,8 @@ pub fn trim_with_amendments(store: &dyn Store, before: Timestamp, limit: usize) 
     let trimmed = store.state()?.trimmed;
     let end = cleanup::last_checkpoint(store, before)?.seq;
     if end <= trimmed {
-        return Ok(false);
+        // This deletes no item, but lets the store free the space of those that are trimmed.
+        return store.trim(Timestamp::ZERO, limit);
     }
 
     let page = store.log(trimmed, end, limit, MAX_BYTES)?;

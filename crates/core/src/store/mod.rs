@@ -440,7 +440,7 @@ pub trait Store: Send + Sync {
 
     /// Deletes items up to the last checkpoint that is older than `before`, except those that are
     /// [kept](index::is_kept), beginning with the oldest. Stops after `limit` items. Returns whether there
-    /// are more.
+    /// may be more. A call that deletes nothing can still free the space of items that are trimmed.
     fn trim(&self, before: Timestamp, limit: usize) -> Result<bool>;
 
     /// The first `limit` notes in a range, in order.
