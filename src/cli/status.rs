@@ -319,6 +319,7 @@ ap-1 lacks 1 item, the oldest for 1 min 5 s.
 us-1 lacks more than 8192 items, the oldest for 17 s.
 Feature level 0. It cannot rise while these nodes run an older version or are not linked: ap-1.
 If a node is gone for good, remove it: hongyan node remove ap-1
+eu-1 makes no backups. Set backup.to, see docs/backups.md.
 
 ! link to ap-1 refused: the clock of ap-1 is 3600 s ahead";
         assert_eq!(table(&status()), expected);
