@@ -383,7 +383,7 @@ impl Replica {
     /// Answers the request for a newly stored item. Also moves the clock past the item. Returns the session
     /// that has written the item, and so need not get it.
     fn acknowledge(&mut self, turn: &mut Turn, item: &Item) -> Option<SessionId> {
-        if !self.clock.observe(turn.horizon, item.at()) {
+        if !self.follow_timestamp(turn, item.id.series.node, item.at()) {
             self.skewed += 1;
         }
 
@@ -485,7 +485,7 @@ impl Replica {
                 self.enter_room(turn, &user, &room);
             }
             Frame::Session { user, device, at } => {
-                self.clock.observe(turn.horizon, at);
+                self.follow_timestamp(turn, from, at);
                 self.end_older(turn, UserId::of(&user), &device, at);
             }
             Frame::Presence(news) => {

@@ -74,6 +74,19 @@ pub struct Observations {
     pub name_refused: Duration,
 }
 
+impl Observations {
+    /// Whether a node whose clock was set back would follow the future timestamps of `author` in vain: the
+    /// clock of `author` is still ahead, and another member has the right time and follows neither.
+    pub(super) fn is_ahead_of_right_member(&self, author: NodeId) -> bool {
+        let is_skewed =
+            |peer: &PeerClock| Duration::from_millis(peer.ahead_ms.unsigned_abs()) > Clock::MAX_SKEW;
+        let is_ahead = |peer: &PeerClock| peer.node == author && peer.ahead_ms > 0 && is_skewed(peer);
+        let is_right =
+            |peer: &PeerClock| !is_skewed(peer) && peer.lead.is_some_and(|lead| lead <= Clock::MAX_LEAD);
+        self.clocks.iter().any(is_ahead) && self.clocks.iter().any(is_right)
+    }
+}
+
 /// Whether the members follow the future timestamps of a node. Each answer says whether a peer [has
 /// reached](PeerClock::has_reached) them.
 ///

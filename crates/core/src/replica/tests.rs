@@ -1,5 +1,6 @@
 //! Cases that the simulator does not reach.
 
+mod clocks;
 mod facts;
 mod hostile_peer;
 mod levels;

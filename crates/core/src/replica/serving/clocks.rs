@@ -20,7 +20,7 @@
 //! * Each new timestamp is later than every timestamp that this node has written to its store.
 
 use crate::{
-    model::{Clock, Timestamp},
+    model::{Clock, NodeId, Timestamp},
     replica::{Fault, Replica, Turn},
 };
 use std::time::Duration;
@@ -128,6 +128,20 @@ impl Replica {
         // because a machine that has slept gets items with the new time before it has adopted that time.
         let horizon = self.clock.advance_horizon(now.max(system));
         Turn { now, system, steady, horizon, ..Turn::default() }
+    }
+
+    /// Moves the clock past a timestamp of `author`. Returns false if that is too far ahead to follow.
+    pub(in crate::replica) fn follow_timestamp(
+        &mut self,
+        turn: &Turn,
+        author: NodeId,
+        at: Timestamp,
+    ) -> bool {
+        let usual = turn.now.max(turn.system).plus(Clock::MAX_SKEW);
+        // Following would only renew this node's future timestamps, and so prolong its suspension.
+        let is_in_vain =
+            at > usual && !self.is_followed && self.observations.is_ahead_of_right_member(author);
+        self.clock.observe(if is_in_vain { usual } else { turn.horizon }, at)
     }
 
     /// The latest timestamp of this node.
