@@ -146,6 +146,7 @@ impl Services {
         tasks.spawn("directories", edge, Edge::drop_unused_directories);
         tasks.spawn("group_pictures", edge, Edge::release_pictures);
         tasks.spawn("dismissals", &self.hub, Hub::complete_dismissals);
+        tasks.spawn("deletions", &self.hub, Hub::complete_deletions);
         tasks.spawn("reports", &self.hub, Hub::expire_reports);
         tasks.spawn("device_offers", &self.sign_in, SignIn::sweep_offers);
 

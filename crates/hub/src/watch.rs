@@ -13,7 +13,7 @@ use futures_util::{FutureExt as _, future::select_all};
 use hongyan_core::{
     files::uses,
     log::{Body, FactKey, Item, Table},
-    model::{Kind, UserKey},
+    model::{Kind, Timestamp, UserKey},
 };
 use hongyan_support::throttle::Throttle;
 use parking_lot::Mutex;
@@ -203,6 +203,8 @@ enum Watched {
 pub(super) struct Watchers {
     senders: Arc<Mutex<BTreeMap<Watched, broadcast::Sender<Change>>>>,
     activities: Arc<Mutex<Vec<Weak<Activity>>>>,
+    /// See [`Hub::watch_messages_until`].
+    deleted_until: Arc<Mutex<Timestamp>>,
     items_with_files: Arc<OnceLock<broadcast::Sender<Arc<Item>>>>,
 }
 
@@ -234,6 +236,8 @@ impl Watchers {
 
     /// Announces newly stored items to the subscriptions that they concern.
     pub fn stored(&self, items: &[Arc<Item>]) {
+        self.announce_late_messages(items);
+
         for item in items {
             if uses::is_relevant(item)
                 && let Some(sender) = self.items_with_files.get()
@@ -256,6 +260,18 @@ impl Watchers {
                 }
                 _ => {}
             }
+        }
+    }
+
+    /// Lets the watcher of deletions read all of them again, if they may cover one of these items.
+    fn announce_late_messages(&self, items: &[Arc<Item>]) {
+        let deleted_until = *self.deleted_until.lock();
+        let mut messages = items.iter().filter_map(|item| item.message());
+        if messages.any(|message| message.at <= deleted_until && !message.kind.is_between_two())
+            && let Some(sender) = self.senders.lock().get(&Watched::Table(Table::DELETIONS))
+        {
+            // An error means that nobody watches any more.
+            let _ = sender.send(Change::Unknown);
         }
     }
 
@@ -282,6 +298,12 @@ impl Hub {
         let sender =
             self.inner.watchers.items_with_files.get_or_init(|| broadcast::Sender::new(MAX_WAITING_ITEMS));
         ItemsWithFiles(sender.subscribe())
+    }
+
+    /// From now on, the watcher of [`Table::DELETIONS`] gets [`Changed::All`] whenever this node stores a
+    /// message to a group or chatroom that was accepted up to this time.
+    pub(crate) fn watch_messages_until(&self, time: Timestamp) {
+        *self.inner.watchers.deleted_until.lock() = time;
     }
 
     /// The registrations of users from now on. Each change has the user as its owner, and no name.

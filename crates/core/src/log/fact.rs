@@ -204,6 +204,7 @@ impl FactKey {
             | Self::Record(Table::REPORTS | Table::LAST_TOKENS, ..) => 5,
             Self::Conversation(ConversationSetting::MarkedUnread, ..)
             | Self::Record(Table::FILE_USES, ..) => 6,
+            Self::Record(Table::DELETIONS, ..) => 7,
             Self::Record(table, ..) if table.is_of_contacts() => 3,
             Self::Record(..) => 2,
             Self::Banned(_)

@@ -157,6 +157,9 @@ tables! {
     /// The [final dismissals](super::dismissal) of a group. The owner is the group, and the name is the node
     /// that has made them.
     FINAL_DISMISSALS = 161, Data::Shared;
+    /// The deletions of a user's recent messages, while further ones of these messages can arrive. The owner
+    /// is the group or chatroom, and the name is a new id.
+    DELETIONS = 162, Data::Shared;
     /// The ids of the clusters that `hongyan node invite` has founded with this log. The owner is the
     /// cluster, and the name is the id.
     CLUSTER_IDS = 170, Data::Shared;

@@ -102,8 +102,8 @@ fn candidates(
     Ok(candidates)
 }
 
-/// The ids of the messages that `sender` has sent since a time, newest first. Only about the newest `rows`
-/// messages of the conversation are searched.
+/// The ids of the messages that `sender` has sent in a period, newest first. Only about the last `rows`
+/// messages that the conversation has up to then are searched.
 ///
 /// # Errors
 /// If the store cannot be read.
@@ -111,13 +111,14 @@ pub fn recently_sent(
     view: View<'_>,
     sender: UserId,
     conversation: ConversationId,
-    since: Timestamp,
+    period: &RangeInclusive<Timestamp>,
     rows: usize,
 ) -> Result<Vec<MessageId>> {
-    let ids = MessageId::at(since.minus(MAX_ID_AGE))..=MessageId::MAX;
-    let is_wanted = |row: &Row| row.sender == sender.short() && row.at >= since;
+    let lowest = MessageId::at(period.start().minus(MAX_ID_AGE));
+    let highest = MessageId::last_at(period.end().plus(MAX_ID_AHEAD));
+    let is_wanted = |row: &Row| row.sender == sender.short() && period.contains(&row.at);
 
-    let mut scan = Rows::new(view, conversation, ids, ScanOrder::Descending);
+    let mut scan = Rows::new(view, conversation, lowest..=highest, ScanOrder::Descending);
     let mut sent = Vec::new();
     let mut searched = 0;
     while searched < rows

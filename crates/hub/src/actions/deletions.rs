@@ -8,17 +8,17 @@
 use crate::{ActionError, Hub};
 use hongyan_core::{
     discussion::Requests,
-    log::{Amend, Amended, ConversationSetting, FactKey, GroupKey, RecallMarks},
-    model::{Flags, MessageId, Origin, Timestamp, UserId, UserKey},
+    log::{Amend, Amended, ConversationSetting, FactKey, GroupKey, Item, RecallMarks},
+    model::{Flags, Message, MessageId, Origin, Timestamp, UserId, UserKey},
     read::{self, View},
     replica::Request,
     store::{ScanOrder, StoreError},
     time::DAY,
 };
-use std::{sync::Arc, time::Duration};
+use std::{ops::RangeInclusive, sync::Arc, time::Duration};
 
 /// A message is recent if it is at most this old, and among this many of the newest ones in its conversation.
-const RECENT_AGE: Duration = DAY;
+pub(super) const RECENT_AGE: Duration = DAY;
 const RECENT_MESSAGES: usize = 100_000;
 /// Maximum number of a user's messages that one call deletes.
 const MAX_DELETED: usize = 500;
@@ -38,27 +38,56 @@ pub struct Deleted {
 }
 
 impl Hub {
-    /// Deletes the recent messages of users in a group or chatroom, newest first.
+    /// Deletes the recent messages of users in a group or chatroom, newest first. The result is about the
+    /// messages that this node has. Those that arrive later are deleted then (`late_deletions.rs`).
     pub async fn delete_recent_messages(
         &self,
         group: &GroupKey,
         users: &[UserKey],
     ) -> Result<Deleted, ActionError> {
-        let since = self.now().minus(RECENT_AGE);
-        let mut deleted = Deleted::default();
-        for user in users {
-            let group = group.clone();
-            let user = user.clone();
-            let mut recalls = self.read(move |view| recent_recalls(view, &group, &user, since)).await?;
-            deleted.has_more |= recalls.len() > MAX_DELETED;
-            recalls.truncate(MAX_DELETED);
+        let senders: Vec<_> = users.iter().map(UserId::of).collect();
+        let period = self.now().minus(RECENT_AGE)..=Timestamp::MAX;
 
-            for batch in recalls.chunks(BATCH) {
-                self.write(batch.to_vec()).await?;
-            }
-            deleted.count += recalls.len();
+        let mut deleted = Deleted::default();
+        for sender in &senders {
+            let Deleted { count, has_more } =
+                self.delete_sent(group, *sender, period.clone(), MAX_DELETED).await?;
+            deleted.count += count;
+            deleted.has_more |= has_more;
         }
+
+        self.record_deletions(group, &senders).await?;
         Ok(deleted)
+    }
+
+    /// Deletes up to `limit` of the messages that a user has sent in a period, newest first.
+    pub(super) async fn delete_sent(
+        &self,
+        group: &GroupKey,
+        sender: UserId,
+        period: RangeInclusive<Timestamp>,
+        limit: usize,
+    ) -> Result<Deleted, ActionError> {
+        let conversation = group.conversation();
+        let read =
+            self.read(move |view| read::recently_sent(view, sender, conversation, &period, RECENT_MESSAGES));
+        let ids = read.await?;
+
+        let mut count = 0;
+        for batch in ids.chunks(BATCH) {
+            let group = group.clone();
+            let batch = batch.to_vec();
+            let mut recalls = self.read(move |view| recalls_of(view, &group, sender, &batch)).await?;
+
+            let has_more = recalls.len() > limit - count;
+            recalls.truncate(limit - count);
+            count += recalls.len();
+            self.write(recalls).await?;
+            if has_more {
+                return Ok(Deleted { count, has_more });
+            }
+        }
+        Ok(Deleted { count, has_more: false })
     }
 
     /// Removes a dismissed group from the lists and histories of all who have been its members.
@@ -95,39 +124,32 @@ impl Hub {
     }
 }
 
-/// The recalls of a user's recent messages. It stops at one more than [`MAX_DELETED`], so that the caller can
-/// tell that some are left.
-fn recent_recalls(
+/// The recalls of those of a user's messages that are [deletable](is_deletable).
+fn recalls_of(
     view: View<'_>,
     group: &GroupKey,
-    user: &UserKey,
-    since: Timestamp,
+    sender: UserId,
+    ids: &[MessageId],
 ) -> Result<Requests, StoreError> {
     let mut recalls = Vec::new();
-    for id in read::recently_sent(view, UserId::of(user), group.conversation(), since, RECENT_MESSAGES)? {
-        if recalls.len() > MAX_DELETED {
-            break;
-        }
-        if is_deletable(view, group, user, id)? {
+    for &id in ids {
+        let item = read::message(view, group.conversation(), id, |item| item.concerned().user == sender)?;
+        if let Some(item) = item
+            && let Some(message) = item.message()
+            && is_deletable(view, &item, message)?
+        {
             let to = group.key.id().into();
-            recalls.push((
-                user.clone(),
-                Request::Recall { kind: group.kind, to, id, extra: "".into(), marks: RECALL_MARKS },
-            ));
+            let recall = Request::Recall { kind: group.kind, to, id, extra: "".into(), marks: RECALL_MARKS };
+            recalls.push((message.from.clone(), recall));
         }
     }
     Ok(recalls)
 }
 
-/// Whether a message of the banned `user` is deleted. Locked messages stay, and so do the notices that the
-/// server has written in the user's name. A message that its sender has recalled is deleted too, because its
-/// notice and its files would stay.
-fn is_deletable(view: View<'_>, group: &GroupKey, user: &UserKey, id: MessageId) -> Result<bool, StoreError> {
-    let conversation = group.conversation();
-    let item = read::message(view, conversation, id, |item| item.concerned().user == UserId::of(user))?;
-    let Some(item) = item else { return Ok(false) };
-    let Some(message) = item.message() else { return Ok(false) };
-
+/// Whether a message of a banned user is deleted. Locked messages stay, and so do the notices that the server
+/// has written in the user's name. A message that its sender has recalled is deleted too, because its notice
+/// and its files would stay.
+fn is_deletable(view: View<'_>, item: &Item, message: &Message) -> Result<bool, StoreError> {
     let is_deleted = item.recalled_as().includes(RECALL_MARKS.into());
     if is_deleted {
         return Ok(false);
@@ -139,7 +161,8 @@ fn is_deletable(view: View<'_>, group: &GroupKey, user: &UserKey, id: MessageId)
     }
 
     // The back end can also lock a message later, with an amendment.
-    let amended = Amended::of(&read::amendments(view, conversation, id)?, message.marks.locked);
+    let ids = item.concerned();
+    let amended = Amended::of(&read::amendments(view, ids.conversation, ids.message)?, message.marks.locked);
     Ok(!amended.unwrap_or_default().protects_from_moderators(message))
 }
 

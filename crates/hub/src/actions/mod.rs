@@ -10,6 +10,7 @@ mod deletions;
 mod dismissals;
 mod groups;
 mod joins;
+mod late_deletions;
 mod members;
 mod moderation;
 mod reports;
