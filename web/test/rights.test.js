@@ -276,11 +276,11 @@ test('pictures, sound, video and PDF are recognised by their type or their name'
   );
 });
 
-test('each refusal by a policy or a scope has a text', () => {
+test('each refusal by a policy, a scope or a failed check has a text', () => {
   const manual = readFileSync(new URL('../../docs/protocol.md', import.meta.url), 'utf8');
   const codes = [...manual.matchAll(/`(policy_\w+)`/g)].map(([, code]) => code);
   assert.ok(codes.length > 10);
-  for (const code of [...codes, 'policy_daily_uploads', 'out_of_scope', 'slow_mode'])
+  for (const code of [...codes, 'policy_daily_uploads', 'out_of_scope', 'slow_mode', 'check_failed'])
     assert.ok(english.has(`error.${code}`), code);
 });
 

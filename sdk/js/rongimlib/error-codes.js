@@ -57,6 +57,7 @@ const CODES = new Map([
   ['policy_open_rooms', ErrorCode.NOT_IN_CHATROOM],
   ['policy_recall_time', ErrorCode.RECALL_MESSAGE],
   ['busy', ErrorCode.RC_MSG_SEND_FAIL],
+  ['check_failed', ErrorCode.RC_MSG_SEND_FAIL],
   ['not_allowed', ErrorCode.RC_MSG_UNAUTHORIZED],
   ['not_supported', ErrorCode.NOT_SUPPORT],
   ['not_member', ErrorCode.NOT_IN_GROUP],
