@@ -17,8 +17,8 @@ mod encoding;
 
 use super::{Amend, Amended, Amendment, Fact, FactKey, ItemId, Membership, Vector};
 use crate::model::{
-    Conversation, ConversationId, Flags, Kind, Message, MessageId, Origin, RecalledAs, Timestamp, UserId,
-    UserKey, is_directed_at,
+    Content, Conversation, ConversationId, Flags, Kind, Message, MessageId, Origin, RecalledAs, Timestamp,
+    UserId, UserKey, is_directed_at,
 };
 use bytes::Bytes;
 use encoding::{decode, encode, is_valid};
@@ -326,7 +326,13 @@ impl Item {
         Arc::new(Self { amended: Some(Arc::new(amended)), ..item })
     }
 
-    /// A short form of the message, for conversation lists: a [preview](crate::model::Content::preview) of
+    /// The message with another content, to be shown to a user.
+    #[must_use]
+    pub fn with_content(&self, content: Content) -> Arc<Self> {
+        Arc::new(self.showing(|message| message.content = content))
+    }
+
+    /// A short form of the message, for conversation lists: a [preview](Content::preview) of
     /// its content, and no reactions and expansion if they are large. `None` if nothing is large.
     #[must_use]
     pub fn preview(&self) -> Option<Arc<Self>> {

@@ -10,7 +10,7 @@
 //! `at`, the time when a node accepted the item. A message that was sent again has several items with one id:
 //! its *copies*.
 
-use super::{Shown, View, rows::Rows};
+use super::{Shown, View, quotes::without_recalled_quote, rows::Rows};
 use crate::{
     access::Reader,
     log::{Amended, Item},
@@ -227,7 +227,8 @@ impl Amendments {
         if item.message().is_some_and(|message| !message.flags.has(Flags::RECALLED)) {
             seqs.extend(self.rows(view, item.concerned().message)?.iter().map(|row| row.seq));
         }
-        apply_stored(view, reader, item, &seqs)
+        let (amended, cost) = apply_stored(view, reader, item, &seqs)?;
+        Ok((without_recalled_quote(view, amended)?, cost))
     }
 
     /// The rows of the amendments of a message that all its users see.
@@ -236,7 +237,7 @@ impl Amendments {
     }
 }
 
-/// Does the work of [`Amendments::apply`] with the amendments at these positions.
+/// Applies the amendments at these positions. The result is as that of [`Amendments::apply`].
 pub(super) fn apply_stored(
     view: View<'_>,
     reader: Reader<'_>,

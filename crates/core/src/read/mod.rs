@@ -31,6 +31,7 @@ mod mentions;
 pub mod names;
 mod penalties;
 pub mod permissions;
+mod quotes;
 mod receipts;
 pub mod records;
 pub mod restrictions;
