@@ -180,6 +180,7 @@ def level_6_reads(to, kept):
         for group in "pair", "removed":
             to.ask(user, "history", kind=GROUP, target=group)
             to.ask(user, "permission", kind=GROUP, target=group)
+    to.ask("una", "history", kind=PRIVATE, target="vic")
 
 
 def api_reads(to):

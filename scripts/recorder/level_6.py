@@ -2,7 +2,7 @@
 
 import json
 
-from .clients import GROUP, PRIVATE, Backend, fetch
+from .clients import GROUP, PRIVATE, Backend, Device, fetch
 from .level_5 import PUBLIC_APP, jwt
 from .processes import until
 
@@ -28,9 +28,20 @@ def write(story):
     vic("report_user", user="una", reason="fake profile")
     record = una("call", kind=PRIVATE, target="vic", id=una.clock.cid(), video=True)["message"]
     una("call_end", kind=PRIVATE, target="vic", id=record["id"], reason="cancelled")
+    answered_call(story, una)
     ended_file(east, api)
     for device in devices:
         device.close()
+
+
+def answered_call(story, una):
+    """A voice call that Vic answers on a second device, and ends."""
+    laptop = Device(story.east, story.kept.tokens["vic"], "laptop")
+    record = una("call", kind=PRIVATE, target="vic", id=una.clock.cid())["message"]
+    laptop("call_answer", kind=PRIVATE, target="una", id=record["id"])
+    una("call_select", kind=PRIVATE, target="vic", id=record["id"], device="laptop")
+    laptop("call_end", kind=PRIVATE, target="una", id=record["id"], reason="hangup")
+    laptop.close()
 
 
 def ended_file(east, api):

@@ -21,7 +21,7 @@ use tempfile::TempDir;
 use webhooks::Receiver;
 
 const FIRST_RELEASE: &str = "463ddd3";
-const LAST_RELEASE: &str = "4a8c6ec";
+const LAST_RELEASE: &str = "b4b95d8";
 
 /// The directories of all recorded versions.
 fn fixtures() -> Vec<PathBuf> {
