@@ -16,6 +16,8 @@ import { memory, report, startNode } from './support/api-load.js';
 import { options } from './support/webhooks.js';
 
 const { members, rounds } = options({ members: 1_000_000, rounds: 3 });
+/** The members are not imported as users. */
+const ALLOW = '--allow=unknown-users';
 
 function* table() {
   yield 'groupId,userId,groupName,joinTime\n';
@@ -59,7 +61,7 @@ async function measure(program, runs) {
 const all = [];
 while (all.length < rounds) {
   const [old] = process.env.TEST_BASELINE ? await measure(process.env.TEST_BASELINE, [[]]) : [];
-  const [imported, verified] = await measure(process.env.TEST_HONGYAN, [[], ['--verify']]);
+  const [imported, verified] = await measure(process.env.TEST_HONGYAN, [[ALLOW], [ALLOW, '--verify']]);
   all.push({
     'import, s': imported.seconds,
     'verification, s': verified.seconds,

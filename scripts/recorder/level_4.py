@@ -104,6 +104,6 @@ def withdrawals(story):
         story.kept.tokens[user] = api("user/getToken", userId=user, name=user.title())["token"]
     members(*users)
     migrate("messages", [{"fromUserId": "stays", "targetId": "trial", "targetType": GROUP, "classname": "RC:TxtMsg",
-                          "content": {"content": "imported"}, "dateTime": "2019-06-01 08:00:00", "msgUID": "TRIAL-1"}])
+                          "content": {"content": "imported"}, "dateTime": "2019-06-01 08:00:00+08:00", "msgUID": "TRIAL-1"}])
     members("stays")
     members("stays", "returns")

@@ -270,12 +270,12 @@ class Story:
 
         def line(number, words, **fields):
             return {"fromUserId": "jo", "targetId": "kim", "targetType": PRIVATE, "classname": "RC:TxtMsg", "content": {"content": words},
-                    "dateTime": f"2019-06-01 08:00:0{number}", "msgUID": f"OLD-{number}", **fields}
+                    "dateTime": f"2019-06-01 08:00:0{number}+08:00", "msgUID": f"OLD-{number}", **fields}
 
         self.kept.tokens.update({user: f"an+old/token+of+{user}=@nav.example.com" for user in ("jo", "kim")})
         migrate("users", [{"userId": user, "name": user.title(), "token": self.kept.tokens[user]} for user in ("jo", "kim")])
         migrate("groups", [{"groupId": "moved", "userId": "jo", "groupName": "Moved"},
-                           {"groupId": "moved", "userId": "kim", "joinTime": "2019-06-01 08:00:04"}])
+                           {"groupId": "moved", "userId": "kim", "joinTime": "2019-06-01 08:00:04+08:00"}])
         group = {"targetType": GROUP, "targetId": "moved"}
         self.api("message/recall", fromUserId="jo", targetId="kim", conversationType=PRIVATE, messageUID="OLD-0", sentTime=1)
         migrate("messages", [line(0, "recalled before its import"), line(1, "old"), line(2, "recalled"), line(3, "before kim", **group), line(5, "with kim", **group)])

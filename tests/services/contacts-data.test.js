@@ -223,7 +223,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       'ann,cy,,,2023-03-01 08:00:00',
       'di,ann,Annie,,2025-03-01 08:00:00',
     ]);
-    await migrate(node, 'friends', [friends, '--dry-run']);
+    await migrate(node, 'friends', [friends, '--timezone', '+08:00', '--dry-run']);
     assert.deepEqual(await ann.friends(), []);
     const importAll = async () => [
       (await migrate(node, 'profiles', profiles)).counts.imported,
@@ -287,7 +287,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
 
   test('gives imported groups their owners, managers and nicknames', async (t) => {
     const { node, api, connect } = await start(t);
-    const [ann, bo] = await connect('ann bo');
+    const [ann, bo] = await connect('ann bo cy di');
     await migrate(
       node,
       'groups',

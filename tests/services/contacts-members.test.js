@@ -139,6 +139,7 @@ describe('a user who is gone', { concurrency: 3 }, () => {
 test('an import gives roles to those who are members now, and only once', async (t) => {
   const { node, api, backend } = await start(t);
   const call = (path, userId) => backend.call(`group/${path}`, { groupId: 'club', groupName: 'Club', userId });
+  for (const user of ['bo', 'cy']) await backend.token(user);
   await call('create', ['ann', 'bo', 'cy']);
   for (const user of ['bo', 'cy']) await call('quit', user);
   const owners = file(node, [{ groupId: 'club', owner: 'bo', managers: 'cy' }]);

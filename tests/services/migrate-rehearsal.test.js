@@ -96,7 +96,9 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
 
         assert.match((await run('groups', members('ann'), ['--complete'], 1)).text, /2 would be withdrawn.*--yes/);
         assert.match((await run('groups', members(), COMPLETE, 1)).text, /is empty/);
-        assert.match((await run('groups', members('ann', ''), COMPLETE, 1)).text, /failed rows/);
+        assert.match((await run('groups', members('ann', ''), COMPLETE, 1)).text, /table is refused/);
+        const future = ['groupId,userId,joinTime', 'club,ann,', `club,bo,${NOW + 9 * DAY}`];
+        assert.match((await run('groups', future, COMPLETE, 1)).text, /failed rows/);
         assert.deepEqual(await texts(bo), ['old']);
         assert.equal((await run('groups', members('ann'), COMPLETE)).counts.withdrawn, 2);
         await verify('groups', members('ann'));

@@ -65,6 +65,9 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     });
     const list = file(node, ['type,userId,targetId', '1,ann,nobody', 'private,ann,bo']);
     const from = [list, '--from', `http://${vendor.host}`, '--since', `${NOW - 60 * DAY}`, '--rate', '50'];
+    const unclear = file(node, ['type,userId,targetId,ended_at', 'private,ann,bo,']);
+    assert.match((await migrate(node, 'messages', from.with(0, unclear), 1)).text, /"ended_at"[^]*Nothing was changed/);
+    assert.equal(vendor.paths.length, 0);
     const refused = await migrate(node, 'messages', from.slice(0, 3), 1);
     assert.match(refused.text, /covers the time since \d{4}-.*--since/);
     assert.match(refused.text, /code 1001: "wrong key". The import stops here/);

@@ -5,17 +5,16 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { succeeds } from './support/features.js';
-import { file } from './support/migrate.js';
-import { COMPLETE, members, rehearsal, token } from './support/rehearsal.js';
-
-const STRICT = '--strict';
+import { DAY, UNKNOWN_USERS, file, line } from './support/migrate.js';
+import { COMPLETE, NOW, members, rehearsal, token } from './support/rehearsal.js';
 
 /** The options that a dry run proposes. */
 const proposed = (text) => [...text.matchAll(/^ {2}(--\w+) (\S+)/gm)].flatMap(([, option, value]) => [option, value]);
 
 describe('hongyan migrate', { concurrency: 3 }, () => {
-  test('a column that nothing reads is a warning, and with --strict an error', async (t) => {
+  test('a column that nothing reads is an error until an option decides about it', async (t) => {
     const { run, verify } = await rehearsal(t);
+    await run('users', ['userId', 'ann', 'bo', 'cy']);
     const ENDINGS = [
       ['removed_from_group', '0', '1'],
       ['ended_at', '', '2024-01-31'],
@@ -24,52 +23,93 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     ];
     for (const [column, current, ended] of ENDINGS) {
       const table = [`groupId,userId,${column}`, `club,ann,${current}`, `club,bo,${current}`, `club,cy,${ended}`];
-      assert.match((await run('groups', table, [STRICT], 1)).text, /no option decides[^]*Nothing was changed/);
+      assert.match((await run('groups', table, [], 1)).text, /no option decides[^]*Nothing was changed/);
 
-      const { text } = await run('groups', table, [STRICT, '--dry-run'], 1);
+      const { text } = await run('groups', table, ['--dry-run'], 1);
       const options = proposed(text);
       assert.ok(text.includes(` or --ignore ${column} `), text);
       assert.deepEqual(options, ['--where', `${column}=${current}`]);
-      await run('groups', table, [STRICT, ...options, '--allow', 'unknown-users']);
+      await run('groups', table, options);
       await verify('groups', ['groupId,userId', 'club,ann', 'club,bo']);
     }
 
     const noted = ['userId,note', 'ann,hi'];
-    assert.match((await run('users', noted)).text, /warning: these columns are ignored: "note"/);
-    assert.doesNotMatch((await run('users', noted, [STRICT, '--ignore', 'note'])).text, /warning/);
+    assert.match((await run('users', noted, [], 1)).text, /columns: "note".* --ignore COLUMN/);
+    assert.doesNotMatch((await run('users', noted, ['--ignore', 'note'])).text, /warning/);
+    await run('users', noted, ['--strict', '--ignore', 'note']);
+  });
+
+  test('--deleted decides about a well-known mark, and about no other column', async (t) => {
+    const { run, verify } = await rehearsal(t);
+    await run('users', ['userId', 'ann', 'bo', 'cy']);
+    const SKIP = ['--deleted', 'skip'];
+    const ended = ['groupId,userId,isDeleted,ended_at', 'club,cy,0,2024-01-31'];
+    assert.match((await run('groups', ended, SKIP, 1)).text, /these columns: "ended_at"\./);
+
+    // Bo has joined again.
+    const table = ['groupId,userId,joinTime,quit_time', 'club,ann,,', `club,bo,${NOW},${NOW - DAY}`, `club,cy,,${NOW}`];
+    assert.match((await run('groups', table, SKIP, 1)).text, /--allow inactive-rows/);
+    await run('groups', table, [...SKIP, '--allow', 'inactive-rows']);
+    await verify('groups', ['groupId,userId,joinTime', 'club,ann,', `club,bo,${NOW}`]);
+    assert.equal((await run('groups', table, ['--deleted', 'import', '--allow', 'inactive-rows'])).counts.imported, 1);
+  });
+
+  test('a time without a zone needs --timezone', async (t) => {
+    const { run, verify } = await rehearsal(t);
+    await run('users', ['userId', 'ann', 'bo']);
+    const TABLES = {
+      groups: ['groupId,userId,joinTime', 'club,ann,2024-01-31 08:00:00Z', 'club,bo,2024-01-31 08:00:00'],
+      friends: ['userId,targetId,time', 'ann,bo,2024-01-31'],
+      owners: ['groupId,owner,createTime', 'club,ann,2024/1/31 8:00'],
+    };
+    for (const [kind, table] of Object.entries(TABLES))
+      assert.match((await run(kind, table, [], 1)).text, /without a zone.*--timezone[^]*Nothing was changed/, kind);
+
+    const joined = ['groupId,userId,joinTime', ...['ann', 'bo'].map((id) => `club,${id},${Date.UTC(2024, 0, 31, 8)}`)];
+    await verify('groups', joined, /^missing/, /^missing/);
+    await run('groups', TABLES.groups, ['--timezone', 'UTC']);
+    await verify('groups', joined);
+
+    const log = ['one', 'two'].map((id) => line(id, undefined, { dateTime: '2024-01-31 08:00:00' }));
+    const { text, counts } = await run('messages', log, [], 1);
+    assert.match(text, /:1: dateTime has no zone. Add --timezone/);
+    assert.deepEqual(counts, { imported: 0, failed: 1 });
+    await run('messages', log, ['--timezone', '-5']);
+    await verify('messages', [line('one', Date.UTC(2024, 0, 31, 13)), line('two', Date.UTC(2024, 0, 31, 13))]);
   });
 
   test('a dry run proposes similar columns, and --verify names what it has not compared', async (t) => {
     const { run } = await rehearsal(t);
     const table = ['userId,name,rong_token', `ann,Ann,${token('ann')}`];
-    const { text } = await run('users', table, ['--dry-run']);
+    const { text } = await run('users', table, ['--dry-run'], 1);
     assert.deepEqual(proposed(text), ['--column', 'token=rong_token']);
     assert.ok(!text.includes(token('ann')), text);
 
-    await run('users', table);
-    assert.match((await run('users', table, ['--verify'])).text, /Not compared.*token in 1/);
-    const groups = await run('groups', ['groupId,userId,join_date', 'club,ann,2024-01-31'], ['--dry-run']);
+    const ignoring = ['--ignore', 'rong_token'];
+    await run('users', table, ignoring);
+    assert.match((await run('users', table, [...ignoring, '--verify'])).text, /Not compared.*token in 1/);
+    const groups = await run('groups', ['groupId,userId,join_date', 'club,ann,2024-01-31'], ['--dry-run'], 1);
     assert.deepEqual(proposed(groups.text), ['--column', 'joinTime=join_date']);
   });
 
-  test('a row with shifted cells fails, and with --strict the whole table does', async (t) => {
-    const { run } = await rehearsal(t);
+  test('a row with shifted cells keeps the whole table from being imported', async (t) => {
+    const { run, verify } = await rehearsal(t);
     const header = 'userId|name|portraitUri|token';
     const shifted = [header, 'ann|Ann | Sales|https://example.com/pictures/ann.png|', 'bo|Bo||'];
-    assert.match((await run('users', shifted, [STRICT], 1)).text, /has 5 cells[^]*Nothing was changed/);
-    assert.deepEqual((await run('users', shifted, [], 1)).counts, { imported: 1, failed: 1 });
+    assert.match((await run('users', shifted, [], 1)).text, /has 5 cells[^]*Nothing was changed/);
+    await verify('users', ['userId', 'bo'], /^missing/);
 
     const url = [header, 'cy|Cy||https://example.com/pictures/cy.png'];
     assert.match((await run('users', url, [], 1)).text, /token is a URL/);
     const compact = ['groupId,userId,joinTime', 'club,bo,202401310800'];
-    assert.deepEqual((await run('groups', compact, [], 1)).counts.failed, 1);
+    assert.match((await run('groups', compact, UNKNOWN_USERS, 1)).text, /:2: joinTime is "202401310800"/);
   });
 
-  test('with --strict, a doubt is an error until it is allowed', async (t) => {
+  test('a doubt is an error until it is allowed', async (t) => {
     const { run } = await rehearsal(t);
     const table = ['userId,name', 'ann,???'];
-    assert.match((await run('users', table, [STRICT], 1)).text, /--allow damaged-text[^]*Nothing was changed/);
-    assert.equal((await run('users', table, [STRICT, '--allow', 'damaged-text'])).counts.imported, 1);
+    assert.match((await run('users', table, [], 1)).text, /--allow damaged-text[^]*Nothing was changed/);
+    assert.equal((await run('users', table, ['--allow', 'damaged-text'])).counts.imported, 1);
   });
 
   test('the import names a user who stays although the table now leaves them out', async (t) => {
@@ -78,7 +118,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     await run('users', table(0));
     for (const options of [
       ['--deleted', 'skip'],
-      [STRICT, '--where', 'isDeleted=0'],
+      ['--where', 'isDeleted=0'],
     ])
       assert.match((await run('users', table(1), options)).text, /1 were imported earlier, and stay[^]*"bo"/);
   });
@@ -86,16 +126,18 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
   test('a file of rejected rows is not a complete table', async (t) => {
     const { node, run, verify } = await rehearsal(t);
     const rejected = join(node.group.directory, 'rejected.csv');
-    const table = ['groupId,userId,joinTime', 'club,ann,', 'club,bo,yesterday'];
+    await run('users', ['userId', 'ann', 'bo']);
+    const future = NOW + 9 * DAY;
+    const table = ['groupId,userId,joinTime', 'club,ann,', `club,bo,${future}`];
     await run('groups', table, ['--rejected', rejected], 1);
 
-    const mended = [readFileSync(rejected, 'utf8').replaceAll('yesterday', '')];
+    const mended = [readFileSync(rejected, 'utf8').replaceAll(`${future}`, `${NOW}`)];
     assert.match((await run('groups', mended, COMPLETE, 1)).text, /not a complete table/);
     await run('groups', mended);
-    await verify('groups', ['groupId,userId', 'club,ann', 'club,bo']);
+    await verify('groups', ['groupId,userId,joinTime', 'club,ann,', `club,bo,${NOW}`]);
   });
 
-  test('with --strict, a value that was cleared since the trial is listed, and then removed', async (t) => {
+  test('a value that was cleared since the trial is listed, and then removed', async (t) => {
     const { api, run } = await rehearsal(t);
     const TABLES = {
       users: [
@@ -128,20 +170,16 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       ],
     };
     for (const [kind, [trial, final, cleared]] of Object.entries(TABLES)) {
-      await run(kind, trial, [STRICT]);
-      for (const options of [[], ['--verify']]) {
-        const kept = `an earlier import has set: ${cleared}. --strict removes that`;
-        assert.ok((await run(kind, final, options)).text.includes(kept), `${kind} ${options}`);
-      }
-      const { text } = await run(kind, final, [STRICT, '--verify'], 1);
+      await run(kind, trial);
+      const { text } = await run(kind, final, ['--verify'], 1);
       assert.deepEqual(
         [...text.matchAll(/an earlier import has set: (.*)/g)].map(([, names]) => names),
         [cleared],
       );
 
-      await run(kind, final, [STRICT]);
-      await run(kind, final, [STRICT, '--verify']);
-      assert.doesNotMatch((await run(kind, final, [STRICT])).text, /[1-9] imported/, kind);
+      await run(kind, final);
+      await run(kind, final, ['--verify']);
+      assert.doesNotMatch((await run(kind, final)).text, /[1-9] imported/, kind);
     }
 
     const [group] = (await api.call('entrust/group/profile/query', { groupIds: 'club' })).profiles;
@@ -149,27 +187,27 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     assert.equal((await api.call('user/info', { userId: 'ann' })).userName, '');
   });
 
-  test('with --strict, a missing direction of a friendship loses its remark if the table is complete', async (t) => {
+  test('a missing direction of a friendship loses its remark if the table is complete', async (t) => {
     const { node, run } = await rehearsal(t);
     await run('users', ['userId', 'ann', 'bo']);
     const [header, ofAnn, ofBo] = ['userId,targetId,remarkName', 'ann,bo,B', 'bo,ann,A'];
-    await run('friends', [header, ofAnn, ofBo], [STRICT]);
+    await run('friends', [header, ofAnn, ofBo]);
 
-    await run('friends', [header, ofBo], [STRICT, ...COMPLETE, file(node, ['userId,targetId', 'ann,bo'])]);
-    await run('friends', [header, ofBo], [STRICT]);
-    assert.match((await run('friends', [header, ofBo], [STRICT, '--verify'], 1)).text, /the friend's remarkName/);
-    await run('friends', [header, ofBo], [STRICT, ...COMPLETE]);
-    await run('friends', [header, ofBo], [STRICT, '--verify']);
+    await run('friends', [header, ofBo], [...COMPLETE, file(node, ['userId,targetId', 'ann,bo'])]);
+    await run('friends', [header, ofBo]);
+    assert.match((await run('friends', [header, ofBo], ['--verify'], 1)).text, /the friend's remarkName/);
+    await run('friends', [header, ofBo], COMPLETE);
+    await run('friends', [header, ofBo], ['--verify']);
   });
 
-  test('with --strict, an absent column and a value that was set here stay', async (t) => {
+  test('an absent column and a value that was set here stay', async (t) => {
     const { api, node, run } = await rehearsal(t);
-    await run('users', ['userId,name', 'ann,Ann', 'bo,Bo'], [STRICT]);
+    await run('users', ['userId,name', 'ann,Ann', 'bo,Bo']);
     await api.call('user/refresh', { userId: 'bo', name: 'Robert' });
 
-    await run('users', ['userId', 'ann'], [STRICT, file(node, ['userId,name', 'bo,'])]);
-    await run('profiles', [{ userId: 'ann', userProfile: { name: null } }], [STRICT]);
-    await run('users', ['userId,name', 'ann,Ann', 'bo,Robert'], [STRICT, '--verify']);
+    await run('users', ['userId', 'ann'], [file(node, ['userId,name', 'bo,'])]);
+    await run('profiles', [{ userId: 'ann', userProfile: { name: null } }]);
+    await run('users', ['userId,name', 'ann,Ann', 'bo,Robert'], ['--verify']);
   });
 
   test('a group gets its owner although a manager was erased', async (t) => {

@@ -9,7 +9,7 @@ import { text } from '../support/sdk-client.js';
 import { until } from '../support/wait.js';
 import { history } from './support/backend.js';
 import { marksBelow, start, succeeds, vendorClient } from './support/features.js';
-import { DAY, file, inGroup, line, migrate } from './support/migrate.js';
+import { DAY, UNKNOWN_USERS, file, inGroup, line, migrate } from './support/migrate.js';
 import { postgres } from './support/postgres.js';
 import { absent } from './support/push.js';
 const NOW = Date.now();
@@ -177,7 +177,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     assert.deepEqual((await listed(bo))[0], ['cy', 1, 'later']);
   });
 
-  test('a later import adds the time of a join, and names the columns that it ignores', async (t) => {
+  test('a later import adds the time of a join', async (t) => {
     const { node, users } = await start(t);
     await migrate(
       node,
@@ -189,7 +189,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     );
     const bo = await users.connect(node, 'bo');
     const add = (fields) => migrate(node, 'groups', file(node, [{ groupId: 'club', userId: 'bo', ...fields }]));
-    assert.match((await add({ since: NOW })).text, /these columns are ignored: "since"/);
+    await add({});
     assert.deepEqual(await history(bo, 3, 'club'), ['9', '6', '3']);
     for (const [days, expected] of [
       [4, ['3']],
@@ -200,8 +200,9 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       await add({ joinTime: days && NOW - days * DAY });
       assert.deepEqual(await history(bo, 3, 'club'), expected);
     }
+    const cy = await users.connect(node, 'cy');
     await migrate(node, 'groups', file(node, ['groupId,userId,joinTime', `club,cy,${NOW - 4 * DAY}`, 'club,cy,']));
-    assert.deepEqual(await history(await users.connect(node, 'cy'), 3, 'club'), ['3']);
+    assert.deepEqual(await history(cy, 3, 'club'), ['3']);
     await node.backend.call('message/group/publish', {
       fromUserId: 'ann',
       toGroupId: 'club',
@@ -218,6 +219,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       users,
     } = await start(t);
     const ids = Array.from({ length: 300 }, (_, n) => `g${n}`);
+    await backend.token('bo');
     let isRunning = true;
     const running = migrate(
       node,
@@ -287,7 +289,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     const messages = file(node, [line('by ann', NOW - DAY), line('by cy', NOW - DAY, { fromUserId: 'cy' })]);
     const all = async () => [
       await migrate(node, 'users', table),
-      await migrate(node, 'groups', members),
+      await migrate(node, 'groups', [members, ...UNKNOWN_USERS]),
       await migrate(node, 'messages', messages),
     ];
     const admitted = () => Promise.all([second, ...Object.values(tokens)].map((token) => isAdmitted(node, token)));

@@ -387,7 +387,7 @@ site.test('the id of a dismissed hosted group gets no subject', CONTACTS, async 
 });
 
 site.test('a group with a subject cannot become a hosted one', CONTACTS, async (app) => {
-  await app.register('ann', 'bo');
+  await app.register('ann', 'bo', 'eve');
   await prepare(app);
 
   await assert.rejects(app.operate('groups.transfer', { group: 'bike', user: 'ann' }), /cannot have an owner/);

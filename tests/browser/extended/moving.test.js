@@ -72,11 +72,9 @@ for (const [file, sdks] of [
     for (const [, name, table] of guide.matchAll(/`(\w+\.csv)`.\s+```csv\n(.*?)```/gs))
       node.write(name, table.replace(/^ +/gm, ''));
     node.write('old-secret', `${OLD_SECRET}\n`);
-    // The log of the second node has its times in UTC.
     const env = {
       PATH: `${dirname(binary)}:${process.env.PATH}`,
       HONGYAN_CONFIG: 'hongyan.toml',
-      HONGYAN_API_TIMEZONE: '0',
     };
     const commands = [...guide.matchAll(/```sh\n(.*?)```/gs)]
       .map(([, lines]) => lines)

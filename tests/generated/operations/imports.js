@@ -105,18 +105,19 @@ export const IMPORTS = [
     // The model does not change, so the readers find a friend who stays, and any other friendship that is withdrawn.
     async run(step) {
       const kept = { userId: 'imported-1', targetId: 'imported-2' };
+      const unknown = '--allow=unknown-users';
       const node = step.node();
       step.did(
         `${node} imports a friend of ${step.subject}`,
-        await migrate(node, 'friends', [{ ...kept, userId: step.subject.id }]),
+        await migrate(node, 'friends', [{ ...kept, userId: step.subject.id }], unknown),
       );
       const withdrawn = step.did(
         `${node} withdraws that friend`,
-        await migrate(node, 'friends', [kept], '--complete', '--yes'),
+        await migrate(node, 'friends', [kept], unknown, '--complete', '--yes'),
       );
       if (!withdrawn.isOk) return step.violation('a healthy cluster withdraws no friend', `${withdrawn}`);
       await step.share(node);
-      const verified = await migrate(step.node(), 'friends', [kept], '--verify');
+      const verified = await migrate(step.node(), 'friends', [kept], unknown, '--verify');
       if (!verified.isOk) step.violation('a complete table differs after its import', `${verified}`);
     },
   },

@@ -3,7 +3,7 @@
  * scene replaces with its own ids. Words in capitals stand for results of earlier steps, such as MESSAGE and LINK.
  */
 
-import { file } from '../support/migrate.js';
+import { UNKNOWN_USERS, file } from '../support/migrate.js';
 import { RongClient, encode } from '../support/rong-client.js';
 import { newId } from '../support/wire.js';
 
@@ -93,9 +93,10 @@ export function command(name, flags) {
   );
 }
 
+/** Allows unknown users, so that the node decides about a row with a removed one. */
 export function imported(table, ...rows) {
   return new Step('command', `migrate ${table}`, (scene) =>
-    scene.command('migrate', table, '--app', 'test', file(scene.stage.node, scene.fill(rows))),
+    scene.command('migrate', table, '--app', 'test', file(scene.stage.node, scene.fill(rows)), ...UNKNOWN_USERS),
   );
 }
 

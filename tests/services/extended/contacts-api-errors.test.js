@@ -8,7 +8,7 @@ import { RealNode } from '../../support/real-node.js';
 import { SECRET } from '../../support/server-api.js';
 import { Backend } from '../support/backend.js';
 import { Api, PATHS, becomes, ids, numbered, setApp, start } from '../support/contacts.js';
-import { file, migrate } from '../support/migrate.js';
+import { UNKNOWN_USERS, file, migrate } from '../support/migrate.js';
 import { newId } from '../support/wire.js';
 
 /** The fields that any of the paths requires, except `groupId`. */
@@ -105,14 +105,8 @@ describe('the server API refuses', { concurrency: 3 }, () => {
     const { node, api, connect } = await start(t);
     const [ann, bo, cy] = await connect('ann bo cy di');
     await cy.ok('friend_add', { user: 'ann' });
-    await migrate(
-      node,
-      'friends',
-      file(
-        node,
-        numbered('user', 2999).map((targetId) => ({ userId: 'ann', targetId })),
-      ),
-    );
+    const friends = numbered('user', 2999).map((targetId) => ({ userId: 'ann', targetId }));
+    await migrate(node, 'friends', [file(node, friends), ...UNKNOWN_USERS]);
     await api.befriend('ann', 'di');
     await api.refused('friend/add', { userId: 'ann', targetId: 'bo', optType: 2 }, 25_467);
     await api.refused('friend/add', { userId: 'bo', targetId: 'ann', optType: 2 }, 25_468);

@@ -6,16 +6,17 @@ import { describe, test } from 'node:test';
 import { until } from '../../support/wait.js';
 import { startWithRelay } from '../support/contacts.js';
 import { succeeds } from '../support/features.js';
-import { DAY, file, inGroup, line, migrate } from '../support/migrate.js';
+import { DAY, UNKNOWN_USERS, file, inGroup, line, migrate } from '../support/migrate.js';
 import { COMPLETE, NOW, members, rehearsal, texts, token } from '../support/rehearsal.js';
 
 describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
-  test('a table that would give access to the wrong person is refused, and other doubts are warnings', async (t) => {
+  test('a table that would give access to the wrong person is refused, and so is each doubt until it is allowed', async (t) => {
     const { run, verify } = await rehearsal(t);
     const rounded = ['userId,name', 'ann,Ann', '1234567890123450000,Bo', '1234567890123450000,Cy'];
     assert.match((await run('users', rounded, [], 1)).text, /--trust-ids\n.*:4: .* has "Cy", unlike in .*:3\n/);
     await verify('users', ['userId', 'ann'], /^missing/);
-    await run('users', rounded, ['--trust-ids']);
+    await run('users', rounded, ['--trust-ids', '--allow', 'rounded-ids']);
+    await run('users', ['userId', 'bo']);
 
     const marked = ['groupId,userId,isDeleted', 'club,ann,0', 'club,bo,1'];
     for (const flags of [[], ['--where', 'isDeleted!=true']])
@@ -25,15 +26,24 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
       'left out: marked as deleted': 1,
     });
 
-    const { text } = await run('groups', ['groupId,userId,groupName,joinTime,status', 'g, 7,???,1985-01-01,pending']);
-    for (const doubt of [
-      'pending or inactive',
-      'unknown or removed',
-      'before the year 2000',
-      'wrong encoding',
-      'spaces or quotes',
-    ])
-      assert.match(text, new RegExp(`^warning: .*${doubt}`, 'm'));
+    const doubtful = ['groupId,userId,groupName,joinTime,status', 'g, 7,???,1985-01-01,pending'];
+    const options = ['--timezone', 'UTC', '--where', 'status!=left'];
+    const DOUBTS = {
+      'inactive-rows': 'pending or inactive',
+      'unknown-users': 'unknown or removed',
+      'early-times': 'before the year 2000',
+      'damaged-text': 'wrong encoding',
+      'trimmed-ids': 'spaces or quotes',
+    };
+    const refused = await run('groups', doubtful, options, 1);
+    const allowed = await run('groups', doubtful, [
+      ...options,
+      ...Object.keys(DOUBTS).map((name) => `--allow=${name}`),
+    ]);
+    for (const doubt of Object.values(DOUBTS)) {
+      assert.match(refused.text, new RegExp(`^error: .*${doubt}`, 'm'));
+      assert.match(allowed.text, new RegExp(`^warning: .*${doubt}`, 'm'));
+    }
     const shown = (await run('users', ['id,token', `007,${token('x')}`], ['--dry-run', '--column', 'userId=id'])).text;
     assert.match(shown, /:2: read as userId "007", name "", portraitUri "", token \*\*\* \(22 characters\)\n/);
   });
@@ -82,7 +92,7 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
       [{ userId: 'ann', userProfile, userExtProfile: { team: '20261226123456789012345' } }],
       /"ann": birthday is "", not "1990"; location is "Oslo", not "Rome"$/,
     );
-    await run('profiles', [{ userId: 'only', userProfile }]);
+    await run('profiles', [{ userId: 'only', userProfile }], UNKNOWN_USERS);
     assert.match(await succeeds(node, 'user', 'export', '--app', 'test', '--user', 'only'), /Rome/);
   });
 
@@ -121,6 +131,7 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
 
   test('an old table does not give a withdrawn member a new group with the same id', async (t) => {
     const { backend, connect, run } = await rehearsal(t);
+    await run('users', ['userId', 'ann', 'bo']);
     await run('groups', members('ann', 'bo'));
     await run('groups', members('ann'), COMPLETE);
     await backend.call('group/dismiss', { groupId: 'club', userId: 'ann' });
@@ -142,6 +153,7 @@ describe('a rehearsal of hongyan migrate', { concurrency: 3 }, () => {
       nodes: [east, west],
       links,
     } = await startWithRelay(t);
+    await migrate(east, 'users', file(east, ['userId', 'ann', 'bo']));
     await migrate(east, 'groups', file(east, members('ann', 'bo')));
     await until(async () => (await west.backend.call('group/user/query', { groupId: 'club' })).users.length === 2);
     links.setCut(east, true);

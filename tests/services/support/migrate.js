@@ -5,6 +5,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export const DAY = 86_400_000;
+/** For a table whose users are not registered. */
+export const UNKNOWN_USERS = ['--allow', 'unknown-users'];
 let count = 0;
 
 /** Writes lines to a new file beside the data of a node. Objects become JSON. */
