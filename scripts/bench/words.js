@@ -35,7 +35,7 @@ while (words.size < Number(values.words)) words.add(random(5) ? chinese(2 + rand
 function texts(create) {
   const has = (/** @type {string} */ text) =>
     [...text].some((_, at) => [2, 3, 4, 5, 6, 7, 8, 9, 10].some((length) => words.has(text.slice(at, at + length))));
-  return Array.from({ length: 3000 }, create).filter((text) => !has(text));
+  return Array.from({ length: 3000 }, create).filter((text) => !has(text.replaceAll('，', '')));
 }
 
 const languages = {

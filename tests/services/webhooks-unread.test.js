@@ -336,26 +336,18 @@ site.test('what a chat does not show as a message has no event, and suppresses n
   assert.deepEqual(await reported(), ['bo: an offer']);
 });
 
-site.test(
-  'with unread_per_sender, a notice does not use up the event for an answer',
-  [{ ...HOOK, 'webhooks.unread_per_sender': true }, HOOK],
-  async (...apps) => {
-    const events = [];
-    for (const app of apps) {
-      const ann = await app.connect('ann');
-      await app.createGroup('club', ['ann', 'visitor']);
-      for (const text of ['handed over', 'taken']) await app.publish('assistant', CLUB, text);
-      await app.publish('ann', CLUB, 'automatic greeting');
-      for (const text of ['answer', 'second answer']) await ann.say(CLUB, text);
-      events.push((await reported()).filter((event) => event.startsWith('visitor')));
-    }
+site.test("the back end's messages do not use up the event for a person's answer", HOOK, async (app) => {
+  const [ann, bo] = await app.users('ann', 'bo');
+  await app.createGroup('club', ['ann', 'bo', 'visitor']);
+  for (const text of ['handed over', 'taken']) await app.publish('assistant', CLUB, text);
+  await app.publish('ann', CLUB, 'automatic greeting');
+  for (const text of ['answer', 'second answer']) await ann.say(CLUB, text);
+  await bo.say(CLUB, 'answer of a colleague');
+  await app.publish('assistant', CLUB, 'closed');
 
-    assert.deepEqual(events, [
-      ['visitor: answer', 'visitor: automatic greeting', 'visitor: handed over'],
-      ['visitor: handed over'],
-    ]);
-  },
-);
+  const events = (await reported()).filter((event) => event.startsWith('visitor'));
+  assert.deepEqual(events, ['visitor: answer', 'visitor: handed over']);
+});
 
 site.test('if the message of a failed event is recalled, the next one has the event', HOOK, async (app) => {
   const ann = await app.connect('ann');

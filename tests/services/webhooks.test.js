@@ -384,29 +384,61 @@ describe('webhooks', { concurrency: 4 }, () => {
     assert.match(await outcome(ann.send(text('large'))), /^not_allowed: .* the limit is/);
   });
 
-  for (const failure of ['pass', 'refuse']) {
-    test(`without a valid answer, before_send_failure = "${failure}" decides`, async (t) => {
-      const { receiver, connect } = await setUp(t, ['before_send'], {
-        before_send_timeout: 0.3,
-        before_send_failure: failure,
-      });
-      const [ann, expected] = [await connect('ann'), failure === 'pass' ? /^sent$/ : /^not_allowed: .* cannot check/];
-      for (const answer of [
-        never,
-        () => 500,
-        () => 302,
-        () => 'OK',
-        () => [],
-        () => ({ pass: 7 }),
-        () => 'x'.repeat(2_000_000),
-      ]) {
-        receiver.answer = answer;
-        assert.match(await outcome(ann.send(text('hello'))), expected, `${answer}`);
-      }
-      receiver.stop();
-      assert.match(await outcome(ann.send(text('hello'))), expected);
+  test('a message waits for a receiver of before_send that restarts', async (t) => {
+    const { receiver, connect } = await setUp(t, ['before_send']);
+    const [ann, bo] = [await connect('ann'), await connect('bo')];
+    const failed = new Set();
+    receiver.answer = ({ text }) => {
+      if (failed.has(text)) return { pass: Number(text !== 'advert') };
+      failed.add(text);
+      return 502;
+    };
+
+    const sent = await Promise.all(['one', 'advert', 'two'].map((words) => outcome(ann.send(text(words)))));
+    assert.deepEqual(sent, ['sent', 'not_allowed: the application has refused the message', 'sent']);
+    await until(() => bo.texts().includes('two'));
+    assert.deepEqual(bo.texts(), ['one', 'two']);
+    assert.equal(new Set(receiver.requests.map(({ headers }) => headers['webhook-id'])).size, 3);
+  });
+
+  const INVALID_ANSWERS = [
+    never,
+    () => 500,
+    () => 302,
+    () => 'OK',
+    () => [],
+    () => ({ pass: 7 }),
+    () => 'x'.repeat(2_000_000),
+  ];
+
+  test('without a valid answer of before_send, a message fails, and its sender is told why', async (t) => {
+    const { receiver, node, connect } = await setUp(t, ['before_send'], { before_send_timeout: 0.3 });
+    const ann = await connect('ann');
+    for (const answer of INVALID_ANSWERS) {
+      receiver.answer = answer;
+      assert.match(await outcome(ann.send(text('hello'))), /^check_failed: .* cannot check/, `${answer}`);
+    }
+
+    receiver.stop();
+    const vendor = await RongClient.connect(node.url, await node.token('cy'));
+    assert.equal(await vendor.say('ann', 'hello'), 30_014);
+    await vendor.close();
+    assert.deepEqual((await ann.conversations()).conversations, []);
+  });
+
+  test('with before_send_failure = "pass", a message without a valid answer is sent', async (t) => {
+    const { receiver, connect } = await setUp(t, ['before_send'], {
+      before_send_timeout: 0.3,
+      before_send_failure: 'pass',
     });
-  }
+    const ann = await connect('ann');
+    for (const answer of INVALID_ANSWERS) {
+      receiver.answer = answer;
+      assert.equal(await outcome(ann.send(text('hello'))), 'sent', `${answer}`);
+    }
+    receiver.stop();
+    assert.equal(await outcome(ann.send(text('hello'))), 'sent');
+  });
 
   test('invalid settings are explained without the URL', async (t) => {
     const { node } = await setUp(t, []);

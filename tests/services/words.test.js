@@ -168,14 +168,14 @@ test('a word applies on all nodes', async (t) => {
   await until(async () => (await said('casino', di)) === 'casino');
 });
 
-test('api.whole_words spares longer words and links, and sees through separators', async (t) => {
-  const whole = new RealNode(binary, { ...SETTINGS, HONGYAN_API_WHOLE_WORDS: 'true' });
-  const calls = new Backend(whole);
-  t.after(() => calls.close().then(() => whole.remove()));
-  await whole.start();
-  await calls.call('sensitiveword/add', { word: 'ass', replaceWord: '***' });
-  await calls.call('sensitiveword/add', { word: '加微信' });
-  const sender = await calls.connect('ann');
-  assert.equal(await said('password ass https://a.example/ass', sender), 'password *** https://a.example/ass');
-  assert.equal(await said('加 微 信', sender), 'sensitive_word');
+test('a word spares longer words and links unless it has stars, and separators do not hide it', async () => {
+  await backend.call('sensitiveword/add', { word: 'ass', replaceWord: '***' });
+  await backend.call('sensitiveword/add', { word: '加微信' });
+  assert.equal(await said('password ass https://a.example/ass'), 'password *** https://a.example/ass');
+  assert.equal(await said('加 微 信'), 'sensitive_word');
+
+  await backend.call('sensitiveword/add', { word: 'gambl*' });
+  assert.deepEqual([await said('Gambling'), await said('nongambler')], ['sensitive_word', 'nongambler']);
+  await backend.call('sensitiveword/delete', { word: 'gambl*' });
+  assert.equal(await said('Gambling'), 'Gambling');
 });

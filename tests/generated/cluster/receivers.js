@@ -71,7 +71,6 @@ export class Receivers {
       ...(beforeSend && {
         before_send: `${this.url}/before_send`,
         before_send_timeout: 10,
-        before_send_failure: 'refuse',
       }),
     };
   }

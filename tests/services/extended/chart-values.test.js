@@ -35,7 +35,7 @@ describe('the values of the chart', { skip: needs('helm') }, () => {
       ['HONGYAN_MESH_LISTEN', 'off', 'off'],
       ['HONGYAN_LOG', 'off', 'off'],
       ['HONGYAN_STORE_HEAL', 'off', 'false'],
-      ['HONGYAN_API_WHOLE_WORDS', 'yes', 'true'],
+      ['HONGYAN_SEARCH_ENABLED', 'yes', 'true'],
       ['HONGYAN_API_MAX_WORDS', '1000000', '1000000'],
       ['HONGYAN_API_TIMEZONE', '0', '0'],
       ['HONGYAN_BACKUP_TO', '""', ''],

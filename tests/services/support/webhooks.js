@@ -10,7 +10,7 @@ export class Receiver {
    */
   requests = [];
   accepted = [];
-  /** Returns a status, a body for the status 200, or nothing. */
+  /** Returns a status, a body for the status 200, or nothing, which accepts the request. */
   answer = () => {};
   port = 0;
 
@@ -36,7 +36,7 @@ export class Receiver {
     const text = event.content?.startsWith('{') ? JSON.parse(event.content).content : event.content;
     const request = { hook: url.pathname.slice(1), url, headers, body, event, text };
     this.requests.push(request);
-    const answer = (await this.answer(request)) ?? 200;
+    const answer = (await this.answer(request)) ?? (request.hook === 'before_send' ? { pass: 1 } : 200);
     response.statusCode = typeof answer === 'number' ? answer : 200;
     if (response.statusCode === 200) this.accepted.push(request);
     response.end(typeof answer === 'object' ? JSON.stringify(answer) : `${answer}`);
@@ -51,7 +51,7 @@ export class Receiver {
    * Returns an app's `webhooks` settings, with this receiver as the URL of each webhook in `names`.
    *
    * The timeouts are the longest allowed, because other tests in this process can delay the receiver's answers.
-   * After a timeout, a node repeats the event, or delivers the message without a check.
+   * After a timeout, a node repeats the request.
    */
   hooks(...names) {
     const urls = Object.fromEntries(names.map((name) => [name, `http://127.0.0.1:${this.port}/${name}`]));

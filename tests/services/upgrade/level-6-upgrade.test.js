@@ -16,12 +16,7 @@ import { newId, to } from '../support/wire.js';
 
 const program = process.env.TEST_AT_LEVEL_5;
 const skip = !program && 'scripts/test-upgrade.sh runs this';
-const SETTINGS = [
-  'calls.enabled=true',
-  'files_end_with_messages=true',
-  'webhooks.changes=http://127.0.0.1:1/',
-  'webhooks.unread_per_sender=true',
-];
+const SETTINGS = ['calls.enabled=true', 'files_end_with_messages=true', 'webhooks.changes=http://127.0.0.1:1/'];
 const REQUESTS = [
   { t: 'mark_unread', ...to('bo') },
   { t: 'report_user', user: 'bo' },
