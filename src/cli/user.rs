@@ -66,6 +66,8 @@ pub(super) enum Command {
         #[arg(long, value_name = "ID")]
         device: Option<String>,
     },
+    /// Remove the user's name and picture, and delete the picture's file
+    ResetProfile(Which),
     /// End the user's access for good, and keep what the user has written. `user restore` undoes it
     Remove {
         #[command(flatten)]
@@ -127,6 +129,9 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
             let note =
                 if device.is_some() { " The device is signed out." } else { " All devices are signed out." };
             change(which, "users.sign-out", json!({ "device": device }), note, config)
+        }
+        Command::ResetProfile(which) => {
+            change(which, "users.reset-profile", json!({}), " The name and the picture are removed.", config)
         }
         Command::Remove { which, force } => {
             let note = " The messages are kept. The command `user restore` undoes this.";

@@ -29,6 +29,7 @@ impl Deletion {
         if self.is_wanted != Some(true) {
             return Ok(response);
         }
+        context.retry(|| context.hub.note_deletion_by_site(group, users, None)).await?;
         let deleted = context.retry(|| context.hub.delete_recent_messages(group, users)).await?;
         Ok(response.with("deletedMessages", deleted.count).with("hasMoreMessages", deleted.has_more))
     }

@@ -354,6 +354,8 @@ pub(super) struct Deletion {
 
 /// Deletes all recent messages of users who can no longer write in a group or chatroom.
 pub(super) async fn delete_recent(call: &Call, group: &GroupKey, users: &[UserKey]) -> Result<Deletion> {
+    call.hub.note_deletion_by_site(group, users, None).await?;
+
     let mut count = 0;
     loop {
         let deleted = call.hub.delete_recent_messages(group, users).await?;

@@ -116,6 +116,7 @@ operations! {
     "users.ban": Manager, App, Change, users::ban;
     "users.unban": Manager, App, Change, users::unban;
     "users.sign-out": Manager, App, Change, users::sign_out;
+    "users.reset-profile": Manager, App, Change, users::reset_profile;
     "users.remove": Manager, App, Change, users::remove;
     "users.restore": Manager, App, Change, users::restore;
     "users.erase": Manager, App, Change, users::erase;

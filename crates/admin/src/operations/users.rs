@@ -1,6 +1,6 @@
 //! Users: lists, and the ways to end their access.
 
-use super::{Call, groups, invalid_position, page_size};
+use super::{Call, groups, invalid_position, page_size, reports::files::of_picture};
 use crate::{
     answers::{Device, Erasure, ExportPage, User, UserChange, UserDetails, UserPage, word},
     error::{Code, Error, Result},
@@ -15,12 +15,14 @@ use hongyan_core::{
     model::{Timestamp, UserId, UserKey},
     read::{self, FindFrom, View},
     replica::{Answer, Request},
+    reports::people,
     store::Result as StoreResult,
     text::fold,
 };
 use hongyan_push::Tested;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use std::collections::BTreeSet;
 
 /// Groups that the page of a user lists.
 const MAX_LISTED_GROUPS: usize = 200;
@@ -339,6 +341,28 @@ pub(super) async fn sign_out(call: &Call, SignOut { user, device }: SignOut) -> 
     } else {
         call.hub.sign_out(&user).await?;
     }
+    call.changed(&user).await
+}
+
+/// Removes a user's name and picture. Deletes the picture's file and the reported earlier ones, if the user has
+/// uploaded them.
+pub(super) async fn reset_profile(call: &Call, Which { user }: Which) -> Result<UserChange> {
+    let user = call.known_user(&user).await?;
+    let key = user.clone();
+    let now = call.hub.now();
+    let pictures = call.hub.read(move |view| {
+        let current = read::profile(view, &key)?.portrait;
+        let case = people::case(view, key.app(), &people::case_id(&key), now)?;
+        let reported = case.iter().flat_map(people::PersonCase::pictures);
+        let pictures: BTreeSet<_> = reported.chain([&*current]).filter_map(of_picture).collect();
+        Ok(pictures)
+    });
+
+    // The files go first, so that a repeated call still finds them.
+    for picture in pictures.await? {
+        call.parts.files.delete_own(picture, &user).await?;
+    }
+    call.hub.rename_user(&user, None, Some("".into()), Some("".into())).await?;
     call.changed(&user).await
 }
 

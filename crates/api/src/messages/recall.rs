@@ -10,7 +10,7 @@ use hongyan_api_framework::{
     sending::message_parameters::{ConversationType, StoredUid},
 };
 use hongyan_core::{
-    log::{FactValue, RecallMarks},
+    log::{FactValue, GroupKey, RecallMarks},
     model::{Conversation, ConversationId, Kind, MessageId, OldId, Timestamp, UserId, UserKey},
     read,
     replica::{Refused, Request},
@@ -70,6 +70,11 @@ impl Recall {
             delete: self.delete.unwrap_or(false),
             keeps_last: self.keeps_last.unwrap_or(false),
         };
+        if marks.admin && kind == Kind::Group {
+            let group = GroupKey::new(kind, self.to.clone());
+            let sender = std::slice::from_ref(&self.from);
+            context.retry(|| context.hub.note_deletion_by_site(&group, sender, Some(id))).await?;
+        }
         context.call(self.from, Request::Recall { kind, to: self.to.id().into(), id, extra, marks }).await?;
         Ok(Fields::none())
     }

@@ -26,16 +26,21 @@ pub fn has_links(class: &str) -> bool {
     !fields(class).is_empty()
 }
 
-/// The files in a content of this class. They may not exist, or belong to somebody else than the sender.
+/// The links in a content of this class.
 #[must_use]
-pub fn linked(class: &str, content: &str) -> Vec<Id> {
+pub fn links_in(class: &str, content: &str) -> Vec<String> {
     if !has_links(class) {
         return Vec::new();
     }
 
     let content = json::parse_content(content);
-    let links = fields(class).iter().filter_map(|field| content[field].as_str());
-    let mut files: Vec<_> = links.filter_map(named_by).collect();
+    fields(class).iter().filter_map(|field| content[field].as_str()).map(str::to_owned).collect()
+}
+
+/// The files in a content of this class. They may not exist, or belong to somebody else than the sender.
+#[must_use]
+pub fn linked(class: &str, content: &str) -> Vec<Id> {
+    let mut files: Vec<_> = links_in(class, content).iter().filter_map(|link| named_by(link)).collect();
     files.dedup();
     files
 }

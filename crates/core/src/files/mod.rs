@@ -14,6 +14,7 @@
 //! | `jobs` | the work that waits or runs |
 //! | `expiry` | when files end, and which node removes their records |
 //! | `links`, `uses`, `fate` | the download links in a message, and when their files end with it |
+//! | `copiers`, `deletions` | who has forwarded a file; which deletions in groups end it in all chats |
 //! | `holds` | the files that are kept for users' complaints about messages |
 //!
 //! Invariants:
@@ -24,7 +25,9 @@
 //! * A file without a checksum gets one only if all nodes have answered and all copies are equal. A checksum
 //!   never changes.
 
+mod copiers;
 mod copy;
+pub mod deletions;
 mod expiry;
 mod fate;
 mod fault;
@@ -39,19 +42,20 @@ pub mod uses;
 
 pub use copy::{CopyState, Digest, Readings, Stamp};
 pub use expiry::{Ending, Lifetimes};
-pub use fate::{Cause, Standing, Status, fate};
+pub use fate::{Cause, Standing, Status, Use, fate};
 pub use fault::Fault;
 pub use holds::{Holds, reported};
 pub use keeper::{Keeper, Options};
-pub use links::{has_links, linked, named_by};
+pub use links::{has_links, linked, links_in, named_by};
 pub use summary::Summary;
 
 use crate::model::{NodeId, UserId};
 use serde::{Deserialize, Serialize};
 
-/// The feature level that hidden files and the setting `files_end_with_messages` need. A cluster has a level
-/// once all its nodes can read the data of that level.
+/// The feature level that hidden files and the records of uses need.
 pub const LEVEL: u32 = 6;
+/// The feature level from which a forwarded copy keeps a file.
+pub const COPIES_LEVEL: u32 = 7;
 
 /// The id of a file.
 pub type Id = u128;

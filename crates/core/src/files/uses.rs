@@ -1,9 +1,8 @@
-//! Records the *uses* of each uploaded file. A use is a message of the uploader, or the subject of a group
-//! (the card that shows what the group is about), that has or had the file's download link. Uses need
-//! records, because a recall erases the content of a message, and the link with it.
+//! Records the *uses* of each uploaded file. A use is a message, or the subject of a group, that has or had
+//! the file's download link. Uses need records, because a recall erases the content of a message, and the link
+//! with it.
 //!
-//! An *item* is an entry of the replicated log. A *record* is a *fact*: an item with a key and a value. Of
-//! two facts with one key, the later one wins.
+//! The use in a message belongs to its sender, so a node can record it before it knows the file.
 //!
 //! | name of the record in [`Table::FILE_USES`] | value |
 //! | --- | --- |
@@ -14,20 +13,20 @@
 //! a *revision*: its timestamp follows from the message and not from the clock, so a node that is behind
 //! cannot undo what another one has recorded later.
 
-use super::{Id, Status, has_links, linked, named_by};
+use super::{Id, Status, Use, copiers, deletions, has_links, linked, links_in, named_by};
 use crate::{
     log::{Amend, Amended, Body, FactKey, FactValue, GroupSetting, Item, Table},
-    model::{ConversationId, Kind, Message, MessageId, RecalledAs, Timestamp, UserId, UserKey},
+    model::{ConversationId, Kind, Message, MessageId, Timestamp, UserId, UserKey},
     read::{self, Subject, View, records},
     store::{self, Result},
 };
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use std::{fmt, sync::Arc};
 
 /// Where a file is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Place {
-    /// In a message of its uploader.
+    /// In a message.
     Message(ConversationId, MessageId),
     /// In the subject of any group.
     Subject,
@@ -42,30 +41,26 @@ impl fmt::Display for Place {
     }
 }
 
+impl Place {
+    fn parse(text: &str) -> Option<Self> {
+        let Some((conversation, id)) = text.split_once('-') else { return Some(Self::Subject) };
+        Some(Self::Message(ConversationId(hexadecimal(conversation)?), MessageId(hexadecimal(id)?)))
+    }
+}
+
+fn hexadecimal(text: &str) -> Option<u128> {
+    u128::from_str_radix(text, 16).ok()
+}
+
 /// Identifies a use.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct UseKey {
-    /// The uploader.
+    /// The sender of the message. For a subject, the uploader.
     pub owner: UserKey,
     /// The file.
     pub file: Id,
     /// Where it is used.
     pub place: Place,
-}
-
-/// The value of the record of a use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Use {
-    /// Its state.
-    pub status: Status,
-    /// When the message was accepted.
-    pub sent: Timestamp,
-    /// When the message, or its latest edit with the link, was accepted. An item with the link *names* the
-    /// file.
-    pub named: Timestamp,
-    /// The receiver, if it is a system message. Erasing that user's data ends the use.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub receiver: Option<UserId>,
 }
 
 /// A link in an item.
@@ -75,6 +70,8 @@ pub struct Link {
     pub by: UserKey,
     /// The file that it names.
     pub file: Id,
+    /// The link as it is written.
+    pub url: String,
     place: Place,
     value: Use,
 }
@@ -89,6 +86,16 @@ pub struct Revision {
     /// The time of the fact that it replaces, or of the item with the link if that is later or there is no
     /// fact.
     pub replaces: Timestamp,
+}
+
+impl Revision {
+    /// The erasure of `user` covers the record.
+    pub(super) fn new(key: FactKey, user: &UserKey, value: &impl Serialize, replaces: Timestamp) -> Self {
+        // Encoding these types cannot fail.
+        let value = serde_json::to_string(value).unwrap_or_default().into();
+        let value = FactValue::Attribute { value, by: user.id().into(), auto_delete: false };
+        Self { key, value, replaces }
+    }
 }
 
 /// Whether an item can begin or end a use. It does not parse the content, so it is cheap enough for every
@@ -142,12 +149,13 @@ fn system_receiver(item: &Item, message: &Message) -> Option<UserId> {
 pub fn links(view: View<'_>, item: &Item) -> Result<Vec<Link>> {
     let Some(by) = sender(item) else { return Ok(Vec::new()) };
     let place = place(item);
-    let mut value = Use { status: Status::Shown, sent: item.at(), named: item.at(), receiver: None };
+    let at = item.at();
+    let mut value = Use { status: Status::Shown, has_expired: false, sent: at, named: at, receiver: None };
 
-    let files = match &item.body {
+    let urls = match &item.body {
         Body::Message(message) => {
             value.receiver = system_receiver(item, message);
-            linked(&message.class, &message.content.text())
+            links_in(&message.class, &message.content.text())
         }
         Body::Amendment(amendment) => {
             // Only the original has the class. If it is missing here, the node that has accepted the edit
@@ -159,35 +167,56 @@ pub fn links(view: View<'_>, item: &Item) -> Result<Vec<Link>> {
             let Some(message) = original.message() else { return Ok(Vec::new()) };
             value.sent = message.at;
             value.receiver = system_receiver(&original, message);
-            linked(&message.class, &content.text())
+            links_in(&message.class, &content.text())
         }
         Body::Fact(_, fact) => {
             value.status = Status::Subject;
             let Some(Subject { picture, link, .. }) = records::value(fact) else { return Ok(Vec::new()) };
-            picture.iter().chain(&link).filter_map(|link| named_by(link)).collect()
+            picture.iter().chain(&link).map(ToString::to_string).collect()
         }
         Body::Recall(_) | Body::Read(_) | Body::Membership(_) | Body::Event(_) | Body::Unreadable => {
             Vec::new()
         }
     };
-    Ok(files.into_iter().map(|file| Link { by: by.clone(), file, place, value }).collect())
+    let link = |url: String| Some(Link { by: by.clone(), file: named_by(&url)?, url, place, value });
+    let mut links: Vec<_> = urls.into_iter().filter_map(link).collect();
+    links.dedup_by_key(|link| link.file);
+    Ok(links)
 }
 
 impl Link {
-    /// The records for this link to a file of `owner`. Empty if they are up to date, or if the link is in
-    /// somebody else's message.
+    /// The records for this link. Empty if they are up to date.
+    ///
+    /// * `uploader`: `None` if this node does not know the file yet.
+    /// * `with_copies`: whether the message of another user than the uploader can keep the file.
     ///
     /// # Errors
     /// If the store cannot be read.
-    pub fn revisions(&self, view: View<'_>, owner: &UserKey) -> Result<Vec<Revision>> {
-        let is_use = match self.place {
-            Place::Message(..) => self.by == *owner,
-            Place::Subject => self.by.app() == owner.app() && !owner.id().is_empty(),
-        };
-        if !is_use {
+    pub fn revisions(
+        &self,
+        view: View<'_>,
+        uploader: Option<&UserKey>,
+        with_copies: bool,
+    ) -> Result<Vec<Revision>> {
+        // A back end has an empty id, and its files stay.
+        if uploader.is_some_and(|uploader| uploader.app() != self.by.app() || uploader.id().is_empty()) {
             return Ok(Vec::new());
         }
 
+        match (self.place, uploader) {
+            (Place::Subject, Some(uploader)) => self.revisions_of(view, uploader),
+            (Place::Message(..), Some(uploader)) if *uploader == self.by => self.revisions_of(view, uploader),
+            (Place::Message(..), _) if with_copies => {
+                let copier = copiers::revision(view, self.file, &self.by, self.value.named)?;
+                Ok(copier.into_iter().chain(self.revisions_of(view, &self.by)?).collect())
+            }
+            (Place::Message(..), None) => self.revisions_of(view, &self.by),
+            // No recall erases a subject, so the node with the file will see this one.
+            (Place::Subject, None) | (Place::Message(..), Some(_)) => Ok(Vec::new()),
+        }
+    }
+
+    fn revisions_of(&self, view: View<'_>, owner: &UserKey) -> Result<Vec<Revision>> {
         let use_key = UseKey { owner: owner.clone(), file: self.file, place: self.place };
         let named = self.value.named;
         Ok(match use_key.read(view)? {
@@ -208,15 +237,8 @@ impl UseKey {
     /// The use whose `file/…` record has this owner and name. `None` for other names.
     #[must_use]
     pub fn parse(owner: &UserKey, name: &str) -> Option<Self> {
-        let number = |text| u128::from_str_radix(text, 16).ok();
         let (file, place) = name.strip_prefix("file/")?.split_once('/')?;
-        let place = match place.split_once('-') {
-            Some((conversation, id)) => {
-                Place::Message(ConversationId(number(conversation)?), MessageId(number(id)?))
-            }
-            None => Place::Subject,
-        };
-        Some(Self { owner: owner.clone(), file: number(file)?, place })
+        Some(Self { owner: owner.clone(), file: hexadecimal(file)?, place: Place::parse(place)? })
     }
 
     fn record(&self, name: String) -> FactKey {
@@ -233,18 +255,8 @@ impl UseKey {
         self.record(format!("message/{}/{:032x}", self.place, self.file))
     }
 
-    /// The keys of its records.
-    #[must_use]
-    pub fn records(&self) -> [FactKey; 2] {
-        [self.key_by_message(), self.key_by_file()]
-    }
-
     fn revision(&self, key: FactKey, value: &impl Serialize, replaces: Timestamp) -> Revision {
-        // Encoding these types cannot fail.
-        let value = serde_json::to_string(value).unwrap_or_default().into();
-        // This form of value names a user, so that the erasure of the uploader covers the record.
-        let value = FactValue::Attribute { value, by: self.owner.id().into(), auto_delete: false };
-        Revision { key, value, replaces }
+        Revision::new(key, &self.owner, value, replaces)
     }
 
     /// The recorded use, and the time of its fact.
@@ -260,36 +272,53 @@ impl UseKey {
     /// If the store cannot be read.
     pub fn check(&self, view: View<'_>) -> Result<Option<(Use, Option<Revision>)>> {
         let Some((known, at)) = self.read(view)? else { return Ok(None) };
-        // Here the state only moves on: from shown to anything, and from ended to moderated. Only a later
-        // edit with the link moves it back, in `Link::revisions`.
-        let status = match (known.status, self.observe(view, &known)?) {
-            (Status::Shown, seen) | (Status::Ended, seen @ Status::Moderated) => seen,
-            // Otherwise the record stays, because the node that wrote it may have seen more than this one.
-            (recorded @ (Status::Ended | Status::Moderated | Status::Subject), _) => recorded,
+        let seen = self.observe(view, known)?;
+        // Here the state only moves on: from shown to expired, to recalled, to moderated. The node that has
+        // written the record may have seen more than this one. Only a later edit with the link moves it back.
+        let moves_on = match (known.status, seen.status) {
+            (Status::Shown, _) | (Status::Ended, Status::Moderated) => true,
+            (Status::Ended, Status::Ended) => !seen.has_expired,
+            (Status::Ended | Status::Moderated | Status::Subject, _) => false,
         };
 
-        let current = Use { status, ..known };
+        let current = if moves_on { seen } else { known };
         let revision = (current != known).then(|| self.revision(self.key_by_file(), &current, at));
         Ok(Some((current, revision)))
     }
 
-    /// The state of the message at this node. One that has not arrived yet counts as shown.
-    fn observe(&self, view: View<'_>, known: &Use) -> Result<Status> {
+    /// The revision for a recall that comes after the expiry of its message, which [`Self::check`] cannot see.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn recall_expired(&self, view: View<'_>) -> Result<Option<Revision>> {
+        let expired = self.read(view)?.filter(|(known, _)| known.has_expired);
+        Ok(expired
+            .map(|(known, at)| self.revision(self.key_by_file(), &Use { has_expired: false, ..known }, at)))
+    }
+
+    /// The use as this node sees its message. One that has not arrived yet counts as shown.
+    fn observe(&self, view: View<'_>, known: Use) -> Result<Use> {
+        let with = |status| Use { status, has_expired: false, ..known };
         if let Some(receiver) = known.receiver
             && view.store.erasure(receiver)? >= Some(known.sent)
         {
-            return Ok(Status::Ended);
+            return Ok(with(Status::Ended));
         }
 
         let Some(item) = message(view, &self.owner, self.place)? else {
-            return Ok(if known.sent <= expired_until(view)? { Status::Ended } else { Status::Shown });
+            let has_expired = known.sent <= expired_until(view)?;
+            return Ok(if has_expired {
+                Use { has_expired, ..with(Status::Ended) }
+            } else {
+                with(Status::Shown)
+            });
         };
-        if item.recalled_as().has(RecalledAs::ADMIN) {
-            return Ok(Status::Moderated);
+        if deletions::is_deleted_by_site(view, &item)? {
+            return Ok(with(Status::Moderated));
         }
         // A message is blank if its content was removed, as by a recall.
-        let has_ended = item.is_blank() || self.is_edited_out(view, &item, known)?;
-        Ok(if has_ended { Status::Ended } else { Status::Shown })
+        let has_ended = item.is_blank() || self.is_edited_out(view, &item, &known)?;
+        Ok(with(if has_ended { Status::Ended } else { Status::Shown }))
     }
 
     /// Whether the current content is a later edit without the link.
@@ -323,23 +352,55 @@ pub fn of_message(view: View<'_>, item: &Item) -> Result<Vec<UseKey>> {
     let (Some(owner), place @ Place::Message(..)) = (sender(item), place(item)) else {
         return Ok(Vec::new());
     };
-    let prefix = format!("message/{place}/");
-    let entries = records::below::<bool>(view, Table::FILE_USES, &owner, &prefix)?;
-
-    let files = entries.iter().filter_map(|record| named_by(&record.name));
-    Ok(files.map(|file| UseKey { owner: owner.clone(), file, place }).collect())
+    at_places(view, &owner, &place.to_string())
 }
 
-/// All uses of a file, with their recorded states.
+/// The uses that a change of the record with this owner and name concerns.
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn of_file(view: View<'_>, owner: &UserKey, file: Id) -> Result<Vec<(UseKey, Status)>> {
-    let uses = records::below::<Use>(view, Table::FILE_USES, owner, &format!("file/{file:032x}/"))?;
-    Ok(uses
-        .iter()
-        .filter_map(|record| Some((UseKey::parse(owner, &record.name)?, record.value.status)))
-        .collect())
+pub fn of_record(view: View<'_>, owner: &UserKey, name: &str) -> Result<Vec<UseKey>> {
+    match name.strip_prefix(deletions::PREFIX) {
+        Some(places) => at_places(view, owner, places),
+        None => Ok(UseKey::parse(owner, name).into_iter().collect()),
+    }
+}
+
+/// The uses of `owner` whose places begin with `prefix`.
+fn at_places(view: View<'_>, owner: &UserKey, prefix: &str) -> Result<Vec<UseKey>> {
+    let parse = |name: &str| {
+        let (place, file) = name.strip_prefix("message/")?.split_once('/')?;
+        Some(UseKey { owner: owner.clone(), file: hexadecimal(file)?, place: Place::parse(place)? })
+    };
+    let entries = records::below::<bool>(view, Table::FILE_USES, owner, &format!("message/{prefix}"))?;
+    Ok(entries.iter().filter_map(|record| parse(&record.name)).collect())
+}
+
+/// All recorded uses of a file: those of its uploader, and the copies of other users.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn of_file(view: View<'_>, uploader: &UserKey, file: Id) -> Result<Vec<(UseKey, Use)>> {
+    let prefix = format!("file/{file:032x}/");
+    let mut uses = Vec::new();
+    for owner in copiers::of(view, uploader, file)?.iter().chain([uploader]) {
+        let records = records::below::<Use>(view, Table::FILE_USES, owner, &prefix)?;
+        uses.extend(
+            records.iter().filter_map(|record| Some((UseKey::parse(owner, &record.name)?, record.value))),
+        );
+    }
+    Ok(uses)
+}
+
+/// The keys of all records about the uses of a file.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn records_of_file(view: View<'_>, uploader: &UserKey, file: Id) -> Result<Vec<FactKey>> {
+    let uses = of_file(view, uploader, file)?;
+    let of_uses = uses.iter().flat_map(|(key, _)| [key.key_by_message(), key.key_by_file()]);
+    // The copiers come last, so that an interrupted removal finds their uses again.
+    Ok(of_uses.chain(copiers::keys(view, uploader.app(), file)?).collect())
 }
 
 #[cfg(test)]

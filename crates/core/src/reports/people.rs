@@ -158,7 +158,9 @@ impl PersonCase {
     }
 }
 
-fn case_id(person: &UserKey) -> String {
+/// The id of the case about a person.
+#[must_use]
+pub fn case_id(person: &UserKey) -> String {
     format!("{PREFIX}{:032x}", UserId::of(person).0)
 }
 

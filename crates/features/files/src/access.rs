@@ -112,7 +112,7 @@ impl Files {
         Ok(self.secrets(user)?.into_iter().map(sign).collect())
     }
 
-    /// The signatures of a key that a page has chosen for a file. A new file uses the first.
+    /// The signatures with which the ids of older files with this key begin (see `keys`).
     pub(super) fn key_signatures(&self, user: &UserKey, key: &str) -> Result<Vec<FileId>> {
         let signatures = self.sign(user, Purpose::FileKey, &format!("{}\0{key}", user.app()))?;
         Ok(signatures.into_iter().map(|signature| FileId(u128::from_be_bytes(signature))).collect())

@@ -26,24 +26,16 @@ use std::{
 /// Bytes that are read from a bucket at a time.
 const BUCKET_READ: u64 = 1 << 20;
 
-/// How long browsers may cache a response, and so still use it after its file was deleted.
-struct Lifetimes {
-    /// `Cache-Control` of a file.
-    file: &'static str,
-    /// `Cache-Control` of a redirect to the bucket.
-    redirect: &'static str,
-    /// The [period](Signing::period) of the bucket's URL. It must outlast the cached redirect.
-    signature: u64,
-}
+/// `Cache-Control` of a file and of a redirect. A browser can use them for this long after a recall.
+const CACHING: &str = "private, max-age=60";
+/// The [period](Signing::period) of a bucket's URL, in seconds. It must outlast the cached redirect.
+const SIGNATURE_PERIOD: u64 = 120;
 
-const LONG_CACHING: Lifetimes = Lifetimes {
-    file: "private, max-age=86400, immutable",
-    redirect: "private, max-age=600",
-    signature: LINK_LIFETIME,
-};
-/// For apps with `files_end_with_messages`, where a recall should soon end the link to the message's file.
-const SHORT_CACHING: Lifetimes =
-    Lifetimes { file: "private, max-age=60", redirect: "private, max-age=60", signature: 120 };
+/// The period of a bucket's URL for a file. A player requests ranges from one URL for as long as it plays.
+fn signature_period(media_type: &str) -> u64 {
+    let is_played = media_type.starts_with("video/") || media_type.starts_with("audio/");
+    if is_played { LINK_LIFETIME } else { SIGNATURE_PERIOD }
+}
 
 fn set(response: &mut Response, name: HeaderName, value: &str) {
     if let Ok(value) = HeaderValue::from_bytes(value.as_bytes()) {
@@ -107,16 +99,14 @@ impl Files {
 
         self.check_owner(&stored).await?;
 
-        let lifetimes =
-            if self.ends_with_messages(stored.owner.app()) { SHORT_CACHING } else { LONG_CACHING };
         let is_cached = Validators::of(id, &stored).is_cached(request);
         if matches!(stored.place, Place::Bucket(_)) && request.method == Method::GET && !is_cached {
             let Presentation { name, disposition } = self.presentation(&stored, request)?;
-            let signing = Signing { now: self.now() / 1_000, period: lifetimes.signature };
+            let signing = Signing { now: self.now() / 1_000, period: signature_period(&stored.media_type) };
             let link = self.bucket()?.link(id, &stored.media_type, &name, disposition, signing).await;
-            return Ok(redirect(link.as_str(), lifetimes.redirect));
+            return Ok(redirect(link.as_str()));
         }
-        self.respond_with(id, &stored, request, lifetimes.file).await
+        self.respond_with(id, &stored, request, CACHING).await
     }
 
     /// Answers the request of an administrator of `app`. The bytes pass through this node, so that no further
@@ -132,11 +122,6 @@ impl Files {
             return Err(FileError::not_found());
         }
         self.respond_with(id, &stored, request, "no-store").await
-    }
-
-    /// Whether an app has the setting `files_end_with_messages`.
-    pub(super) fn ends_with_messages(&self, app: &str) -> bool {
-        self.apps.now().get(app).is_some_and(|app| app.files_end_with_messages)
     }
 
     /// The name of a download, and whether the browser may show it.
@@ -226,11 +211,11 @@ impl Files {
     }
 }
 
-fn redirect(link: &str, caching: &str) -> Response {
+fn redirect(link: &str) -> Response {
     let mut response = Response::new(Body::empty());
     *response.status_mut() = StatusCode::FOUND;
     set(&mut response, header::LOCATION, link);
-    set(&mut response, header::CACHE_CONTROL, caching);
+    set(&mut response, header::CACHE_CONTROL, CACHING);
     response
 }
 

@@ -1,7 +1,7 @@
 //! Receives a file in one request: as the whole body, or as a field of a multipart form.
 
 use super::{
-    Code, FileError, FileId, FileInfo, Files, Result,
+    Code, FileError, FileInfo, Files, Result,
     anonymous::Share,
     media,
     policy::Sender,
@@ -9,6 +9,7 @@ use super::{
     shares::Payer,
     source::{self, Source},
     spool::Spool,
+    uploads::Entrance,
 };
 use axum::{
     body::Body,
@@ -86,7 +87,7 @@ impl Files {
     /// # Errors
     /// If it is empty or exceeds a limit, or the disk or the bucket fails.
     pub async fn store_received(&self, owner: UserKey, name: &str, received: Received) -> Result<FileInfo> {
-        self.store(FileId::random(), owner, None, name, received.spool).await
+        self.store(owner, Entrance::Plain, name, received.spool).await
     }
 
     /// Receives a file of at least `announced` bytes.

@@ -39,11 +39,10 @@ impl Files {
         }
     }
 
-    /// Whether a deleted file should only be hidden: a report keeps it, or its app lets files wait for a
-    /// report. Always `false` until all nodes are upgraded, because older ones would serve a hidden file.
+    /// Whether a deleted file should only be hidden: a report keeps it, or its app has reports, of which
+    /// one may follow. Always `false` until all nodes are upgraded, because older ones would serve a hidden file.
     pub(super) fn may_be_reported(&self, id: FileId, owner: &UserKey) -> bool {
-        let awaits_reports = self.policy(owner).has_reports && self.ends_with_messages(owner.app());
-        self.hub.level() >= files::LEVEL && (awaits_reports || self.is_held(id, owner))
+        self.hub.level() >= files::LEVEL && (self.policy(owner).has_reports || self.is_held(id, owner))
     }
 
     /// Whether a report keeps a file.

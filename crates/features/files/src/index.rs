@@ -73,7 +73,6 @@ pub(super) struct Entry {
     pub in_bucket: bool,
     pub kept: bool,
     key: Option<OwnKey>,
-    is_tracked: bool,
     pub hidden: Option<Hidden>,
     /// When an unfinished upload last made progress at this node, in milliseconds since 1970.
     pub active_at: u64,
@@ -106,8 +105,6 @@ pub(super) struct Index {
     pub claims: Claims,
     /// Which files the reports of users keep for moderators. `None` until the reports have been read.
     pub holds: Option<Holds>,
-    /// The number of files with [`Stored::is_tracked`].
-    tracked: usize,
     /// For each file that is in a message, when the oldest of them was sent.
     sent: HashMap<FileId, Timestamp>,
     /// Removed files that still count towards the daily limit, because they have ended with their messages.
@@ -146,7 +143,6 @@ impl Index {
         owner.bytes += bytes;
         owner.files.insert(id);
         *self.apps.entry(key.app().to_owned()).or_default() += bytes;
-        self.tracked += usize::from(stored.is_tracked);
 
         let entry = Entry {
             owner: key,
@@ -158,7 +154,6 @@ impl Index {
             in_bucket: matches!(stored.place, Place::Bucket(_)),
             kept: stored.kept,
             key: stored.key,
-            is_tracked: stored.is_tracked,
             hidden: stored.hidden,
             active_at: stored.at,
         };
@@ -168,7 +163,6 @@ impl Index {
 
     /// Removes a file from the lists that its former entry was in.
     fn forget(&mut self, id: FileId, old: &Entry) {
-        self.tracked -= usize::from(old.is_tracked);
         let Some(owner) = self.owners.get_mut(&old.owner) else { return };
         owner.files.remove(&id);
         if owner.files.is_empty() {
@@ -311,8 +305,8 @@ impl Index {
         self.holds.as_ref().is_none_or(|holds| holds.keeps(id.0, owner))
     }
 
-    pub const fn has_tracked(&self) -> bool {
-        self.tracked > 0
+    pub fn is_empty(&self) -> bool {
+        self.entries.is_empty()
     }
 
     /// Notes that a message of this time has the file.
@@ -335,9 +329,6 @@ impl Index {
         stored: &Stored,
         arrival: Arrival,
     ) -> Result<()> {
-        if self.entries.contains_key(&id) {
-            return Err(FileError::new(Code::Exists, "a file with this key exists"));
-        }
         self.check_owner(limits, &stored.owner, stored.size)?;
         if arrival == Arrival::Announced {
             self.check_app(limits.config, &stored.owner, stored.size)?;

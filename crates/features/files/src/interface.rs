@@ -1,11 +1,11 @@
 //! What the edge and the server API use.
 
-use super::{Files, policy::Sender, shares::Payer, source::Source};
+use super::{Files, policy::Sender, shares::Payer, source::Source, uploads::Entrance};
 use async_trait::async_trait;
 use axum::{http::request::Parts, response::Response};
 use futures_util::TryStreamExt as _;
 use hongyan_core::model::{Timestamp, UserKey};
-use hongyan_interfaces::files::{FileError, FileId, FileInfo, FilePage, FileStore, UploadToken};
+use hongyan_interfaces::files::{Code, FileError, FileId, FileInfo, FilePage, FileStore, UploadToken};
 use sha2::{Digest as _, Sha256};
 use std::{net::IpAddr, sync::Arc};
 
@@ -23,7 +23,7 @@ impl FileStore for Files {
         mut bytes: Source<'static>,
     ) -> Result<FileInfo, FileError> {
         let spool = self.receive_all(owner, Sender::Client, size, &mut bytes).await?;
-        self.store(FileId::random(), owner.clone(), None, name, spool).await
+        self.store(owner.clone(), Entrance::Import, name, spool).await
     }
 
     async fn info(&self, id: FileId) -> Result<FileInfo, FileError> {
@@ -64,6 +64,13 @@ impl FileStore for Files {
 
     async fn stop_keeping(&self, id: FileId, owner: &UserKey) -> Result<(), FileError> {
         self.set_kept(id, owner, false).await
+    }
+
+    async fn delete_own(&self, id: FileId, owner: &UserKey) -> Result<(), FileError> {
+        match self.delete(id, |uploader| uploader == owner).await {
+            Err(error) if matches!(error.code, Code::NotFound | Code::NotAllowed) => Ok(()),
+            result => result,
+        }
     }
 
     async fn delete_all_of(&self, user: &UserKey) -> Result<usize, FileError> {

@@ -1,8 +1,7 @@
 //! Ends files with their messages. [`hongyan_core::files`] has the rules.
 //!
 //! A *use* is a place that links to a file, usually a message: [`hongyan_core::files::uses`] defines it.
-//! To *review* a file is to hide it if no use is left, or to show it again. This applies to apps with the
-//! setting `files_end_with_messages`.
+//! To *review* a file is to hide it if no use is left, or to show it again.
 //!
 //! There are three steps. A stored message adds a record for each use of a file. A recall, an edit or
 //! retention changes that record. Each change of a record makes every node review the file.
@@ -30,18 +29,18 @@ use hongyan_core::{
 use hongyan_hub::{Changed, follow};
 use hongyan_support::throttle::Throttle;
 use serde::de::IgnoredAny;
-use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 use tokio::time::sleep;
 
 /// The name of the reader of the log.
 const READER: &str = "files";
-/// The pause between two checks of the apps and of retention, and after a failure.
+/// The pause between two checks of the index and of retention, and after a failure.
 const TICK: Duration = Duration::from_secs(1);
 /// The reader of the log is this much behind, so that it usually finds the records written.
 const READER_DELAY: Duration = Duration::from_millis(100);
-/// A node that has just caught up may have got newer settings of apps from its cluster. It waits this long
-/// for them to take effect before it concludes that no app needs the reader.
-const APPS_LOAD_TIME: Duration = Duration::from_secs(10);
+/// A node that has just caught up waits this long for the files of its cluster to reach the index, before it
+/// concludes that there are none.
+const RETIREMENT_DELAY: Duration = Duration::from_secs(10);
 
 impl Files {
     /// Follows all sources of changes to the uses of files. Never returns.
@@ -55,17 +54,14 @@ impl Files {
         );
     }
 
-    /// The apps that have the setting `files_end_with_messages`.
-    pub(super) fn apps_with_setting(&self) -> BTreeSet<Arc<str>> {
-        self.apps.now().iter().filter(|app| app.files_end_with_messages).map(|app| app.key.clone()).collect()
-    }
-
-    /// Whether uses are recorded. That continues after the setting is turned off, so that it can be turned on
-    /// again.
+    /// Whether all nodes can read the records of uses.
     fn is_tracking(&self) -> bool {
         self.hub.level() >= files::LEVEL
-            && (self.index.lock().has_tracked()
-                || self.apps.now().iter().any(|app| app.files_end_with_messages))
+    }
+
+    /// Whether the reader of the log is needed. A cluster without files saves its work.
+    fn needs_reader(&self) -> bool {
+        self.is_tracking() && !self.index.lock().is_empty()
     }
 
     /// Records the uses in items as soon as they are stored.
@@ -85,8 +81,8 @@ impl Files {
 
     /// Runs the reader of the log while it is needed.
     async fn follow_log(&self) {
-        let until_tracking_is = async |wanted| {
-            while self.is_tracking() != wanted {
+        let until_need_is = async |wanted| {
+            while self.needs_reader() != wanted {
                 sleep(TICK).await;
             }
         };
@@ -97,10 +93,12 @@ impl Files {
             }
         };
         // Retention keeps all items after the position of a reader, so the position of an unneeded reader is
-        // removed. This never returns, so that the `select!` below ends only when tracking begins.
+        // removed. This never returns, so that the `select!` below ends only when it is needed.
         let retire = async || {
-            follow::ready(&self.hub).await;
-            sleep(APPS_LOAD_TIME).await;
+            while self.wait_for_index().await.is_err() {
+                sleep(TICK).await;
+            }
+            sleep(RETIREMENT_DELAY).await;
             follow::stop(&self.hub, READER).await;
             std::future::pending::<()>().await;
         };
@@ -108,11 +106,11 @@ impl Files {
         loop {
             tokio::select! {
                 () = retire() => {}
-                () = until_tracking_is(true) => {}
+                () = until_need_is(true) => {}
             }
             tokio::select! {
                 () = follow::run(self.hub.clone(), READER, READER_DELAY, consume) => {}
-                () = until_tracking_is(false) => {}
+                () = until_need_is(false) => {}
             }
         }
     }
@@ -123,9 +121,7 @@ impl Files {
         loop {
             let changed = watch.next().await;
             follow::ready(&self.hub).await;
-            if self.is_tracking() {
-                watch.done("end files with their messages", self.apply_changes(changed).await);
-            }
+            watch.done("end files with their messages", self.apply_changes(changed).await);
         }
     }
 
@@ -135,31 +131,33 @@ impl Files {
             return Ok(());
         };
 
-        let mut keys = Vec::new();
+        let mut changed_uses = Vec::new();
         for (table, owner, name) in records {
             match (table, name.parse()) {
-                (Table::FILE_USES, _) => keys.extend(UseKey::parse(&owner, &name)),
+                (Table::FILE_USES, _) => changed_uses.push((owner, name)),
                 (Table::FILES, Ok(id)) => self.review(id).await?,
                 // An erasure also covers the system messages that others have sent to its user.
                 _ => self.scan_request.notify_one(),
             }
         }
-        self.apply_uses(keys).await
+
+        let keys = self.hub.read(move |view| {
+            let mut keys = Vec::new();
+            for (owner, name) in &changed_uses {
+                keys.extend(uses::of_record(view, owner, name)?);
+            }
+            Ok(keys)
+        });
+        self.apply_uses(keys.await?).await
     }
 
-    /// Checks the files whose oldest message has expired. Also scans all uses when an app gets the setting.
+    /// Checks the files whose oldest message has expired.
     async fn follow_retention(&self) {
-        let mut apps = BTreeSet::new();
         let mut checked = Timestamp::ZERO;
         loop {
             sleep(TICK).await;
-            if !self.hub.is_ready() || !self.is_tracking() {
+            if !self.hub.is_ready() || !self.needs_reader() {
                 continue;
-            }
-
-            let earlier = std::mem::replace(&mut apps, self.apps_with_setting());
-            if !apps.is_subset(&earlier) {
-                self.scan_request.notify_one();
             }
 
             let Ok(until) = self.hub.read(uses::expired_until).await else { continue };

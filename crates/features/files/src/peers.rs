@@ -187,15 +187,6 @@ impl Files {
         self.calls.call::<_, Result<Digest>>(node, VERIFY, &(id, size), timeout).await?
     }
 
-    /// Whether a linked node says within a second that it runs a version without checksums.
-    pub(super) async fn has_peer_without_checksums(&self) -> bool {
-        let nothing = Vec::<FileId>::new();
-        let timeout = Duration::from_secs(1);
-        let ask = |node| self.calls.call::<_, ()>(node, CHANGED, &nothing, timeout);
-        let calls: Vec<_> = self.calls.linked().into_iter().map(ask).collect();
-        future::join_all(calls).await.contains(&Err(CallError::UnknownService))
-    }
-
     /// Asks the linked nodes to check now whether these files have enough good copies. A node that misses the
     /// call checks them at the regular time.
     pub(super) async fn announce(&self, ids: Vec<FileId>) {

@@ -53,7 +53,8 @@ fn owner<'de, D: Deserializer<'de>>(deserializer: D) -> std::result::Result<User
     }
 }
 
-/// The record of a file or of an unfinished upload.
+/// The record of a file or of an unfinished upload. The replica reads `state` and `hidden` too, to recognise a
+/// revocation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Stored {
     /// The uploader, or [`back_end`].
@@ -75,8 +76,7 @@ pub(super) struct Stored {
     /// The hash of the name that a page has chosen for the file, by which its owner finds it (see `keys`).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<OwnKey>,
-    /// Whether its app had the setting `files_end_with_messages` when the upload began, so that the nodes
-    /// know every message that links to the file.
+    /// Whether the nodes record every message that links to the file.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_tracked: bool,
     /// Set if the link of a complete file has ended before its bytes.
@@ -103,11 +103,6 @@ impl PartSpan {
     pub const fn range(self) -> Range<u64> {
         self.start..self.start + self.len
     }
-}
-
-/// The record of a file, unless it is unknown or was removed.
-pub(super) fn read(view: View<'_>, id: FileId) -> store::Result<Option<Stored>> {
-    records::get(view, Table::FILES, &UserKey::of_cluster(), &id.to_string())
 }
 
 impl Stored {
@@ -140,15 +135,20 @@ pub(super) enum Found {
     Stored(Stored),
 }
 
+/// Reads what the store knows about an id.
+pub(super) fn find(view: View<'_>, id: FileId) -> store::Result<Found> {
+    let key = FactKey::Record(Table::FILES, UserKey::of_cluster(), id.to_string().into());
+    Ok(match view.store.fact(&key)? {
+        None => Found::Unknown,
+        Some(fact) if fact.text().is_none() => Found::Removed,
+        // A record of a later version must not count as removed, because its bytes would be deleted.
+        Some(fact) => records::value(&fact).map_or(Found::Unknown, Found::Stored),
+    })
+}
+
 impl Files {
     pub(super) async fn find(&self, id: FileId) -> Result<Found> {
-        let key = FactKey::Record(Table::FILES, UserKey::of_cluster(), id.to_string().into());
-        Ok(match self.hub.read(move |view| view.store.fact(&key)).await? {
-            None => Found::Unknown,
-            Some(fact) if fact.text().is_none() => Found::Removed,
-            // A record of a later version must not count as removed, because its bytes would be deleted.
-            Some(fact) => records::value(&fact).map_or(Found::Unknown, Found::Stored),
-        })
+        Ok(self.hub.read(move |view| find(view, id)).await?)
     }
 
     /// The record of a file or an upload whose bytes are still needed. It can be hidden.
@@ -214,7 +214,9 @@ impl Files {
         let files = self.hub.read(move |view| {
             let mut files = Vec::new();
             for id in ids {
-                files.extend(read(view, id)?.map(|stored| stored.info(id)));
+                if let Found::Stored(stored) = find(view, id)? {
+                    files.push(stored.info(id));
+                }
             }
             Ok(files)
         });

@@ -36,6 +36,17 @@ pub(super) const REPLICATION: Duration = Duration::from_secs(2);
 /// How often a request looks for the record during [`REPLICATION`].
 pub(super) const REPLICATION_POLL: Duration = Duration::from_millis(REPLICATION.as_millis() as u64 / 20);
 
+/// How a file has come to the node.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Entrance {
+    /// By an upload without a key.
+    Plain,
+    /// Through RongCloud's upload script, under a key.
+    WithKey(OwnKey),
+    /// With imported messages, whose uses are not recorded.
+    Import,
+}
+
 /// The size of the parts of an upload to disk.
 pub(super) fn disk_part_size(size: u64) -> u64 {
     size.div_ceil(MAX_PARTS).next_multiple_of(MIB).max(DISK_PART)
@@ -96,7 +107,7 @@ impl Files {
         &self,
         id: FileId,
         (owner, policy): (UserKey, &Policy),
-        key: Option<OwnKey>,
+        entrance: Entrance,
         name: &str,
         size: u64,
         claim: Option<Claim>,
@@ -106,8 +117,8 @@ impl Files {
 
         let smallest = if self.bucket.is_some() { BUCKET_PART } else { DISK_PART };
         // The messages with a file can be recorded only once all nodes can read such records.
-        let is_tracked =
-            self.ends_with_messages(owner.app()) && self.hub.require_level(files::LEVEL).await.is_ok();
+        let is_tracked = entrance != Entrance::Import && self.hub.require_level(files::LEVEL).await.is_ok();
+        let key = if let Entrance::WithKey(key) = entrance { Some(key) } else { None };
         let mut stored = Stored {
             owner,
             name: content::name(name)?,
@@ -174,7 +185,7 @@ impl Files {
     ) -> Result<(FileId, Stored)> {
         let id = FileId::random();
         if self.bucket.is_some() {
-            return Ok((id, self.create(id, (owner, policy), None, name, size, None).await?));
+            return Ok((id, self.create(id, (owner, policy), Entrance::Plain, name, size, None).await?));
         }
         self.check_limits(&owner, size, policy)?;
 
@@ -185,7 +196,7 @@ impl Files {
         let unfinished = self.index.lock().files_of(&owner, |entry| entry.state == State::Uploading);
         self.disk.check_room_after(unfinished, size).await?;
 
-        let stored = self.create(id, (owner, policy), None, name, size, None).await?;
+        let stored = self.create(id, (owner, policy), Entrance::Plain, name, size, None).await?;
         self.or_remove(id, self.disk.begin(id, &stored).await).await?;
         Ok((id, stored))
     }
@@ -365,9 +376,8 @@ impl Files {
     /// Stores a file that has arrived in one request.
     pub(super) async fn store(
         &self,
-        id: FileId,
         owner: UserKey,
-        key: Option<OwnKey>,
+        entrance: Entrance,
         name: &str,
         mut spool: Spool,
     ) -> Result<FileInfo> {
@@ -376,7 +386,9 @@ impl Files {
         if spool.claim.is_none() {
             self.make_room(&owner, Some(spool.size()), &policy).await?;
         }
-        let stored = self.create(id, (owner, &policy), key, name, spool.size(), spool.claim.take()).await?;
+        let id = FileId::random();
+        let stored =
+            self.create(id, (owner, &policy), entrance, name, spool.size(), spool.claim.take()).await?;
         let finished = self.put_whole(id, &stored, spool, sender).await;
         Ok(self.or_remove(id, finished).await?.info(id))
     }

@@ -14,31 +14,55 @@ use hongyan_core::{
         self, Cause, Standing, Status,
         uses::{self, Revision, UseKey},
     },
-    log::Item,
+    log::{Body, Item},
     model::{Timestamp, UserKey},
-    read,
+    read::{self, View},
     replica::{Refused, Request},
+    store,
 };
 use std::{collections::BTreeSet, sync::Arc};
 
 /// Records that are read or written at a time.
 pub(super) const PAGE: usize = 256;
 
+/// The records that follow from the item itself, and not from the state of its message.
+fn revisions_for(view: View<'_>, item: &Item, counts_copies: bool) -> store::Result<Vec<Revision>> {
+    let mut revisions = Vec::new();
+    for link in uses::links(view, item)? {
+        match record::find(view, FileId(link.file))? {
+            Found::Stored(stored) => {
+                revisions.extend(link.revisions(
+                    view,
+                    Some(&stored.owner),
+                    counts_copies && stored.is_tracked,
+                )?);
+            }
+            // The file can be at a node that is cut off. Links to other servers leave no records.
+            Found::Unknown if FileId::in_link(&link.url).is_some() => {
+                revisions.extend(link.revisions(view, None, counts_copies)?);
+            }
+            Found::Unknown | Found::Removed => {}
+        }
+    }
+
+    if matches!(item.body, Body::Recall(_)) {
+        for key in uses::of_message(view, item)? {
+            revisions.extend(key.recall_expired(view)?);
+        }
+    }
+    Ok(revisions)
+}
+
 impl Files {
     /// Records the uses that these items begin or end.
     pub(super) async fn follow_items(&self, items: Vec<Arc<Item>>) -> Result<()> {
         // First, record a use for each link in the items.
-        let apps = self.apps_with_setting();
+        let counts_copies = self.hub.level() >= files::COPIES_LEVEL;
         let items_to_read = items.clone();
         let revisions = self.hub.read(move |view| {
             let mut revisions = Vec::new();
             for item in &items_to_read {
-                for link in uses::links(view, item)? {
-                    let Some(stored) = record::read(view, FileId(link.file))? else { continue };
-                    if stored.is_tracked || apps.contains(stored.owner.app()) {
-                        revisions.extend(link.revisions(view, &stored.owner)?);
-                    }
-                }
+                revisions.extend(revisions_for(view, item, counts_copies)?);
             }
             Ok(revisions)
         });
@@ -120,7 +144,7 @@ impl Files {
         let cause = stored.hidden.map(|hidden| hidden.cause);
         // A file that was deleted or moderated stays hidden.
         let depends_on_uses = stored.state == State::Complete && matches!(cause, None | Some(Cause::Unused));
-        if !depends_on_uses || !self.ends_with_messages(stored.owner.app()) {
+        if !depends_on_uses {
             return Ok(());
         }
 
@@ -134,10 +158,15 @@ impl Files {
             let standing = match (is_kept || is_portrait, is_tracked) {
                 (true, _) => Standing::Picture,
                 (false, true) => Standing::Tracked,
-                (false, false) => Standing::Older,
+                (false, false) => Standing::Untracked,
             };
-            let uses = uses::of_file(view, &owner, id.0)?;
-            Ok(files::fate(standing, &uses.iter().map(|(_, status)| *status).collect::<Vec<_>>()))
+
+            let mut own = Vec::new();
+            let mut copies = Vec::new();
+            for (key, value) in uses::of_file(view, &owner, id.0)? {
+                if key.owner == owner { own.push(value) } else { copies.push(value) }
+            }
+            Ok(files::fate(standing, &own, &copies))
         });
 
         let fate = fate.await?;
@@ -148,8 +177,8 @@ impl Files {
     /// Removes the uses of a file that no longer exists.
     pub(super) async fn forget_uses(&self, id: FileId, owner: &UserKey) -> Result<()> {
         let owner = owner.clone();
-        for page in self.hub.read(move |view| uses::of_file(view, &owner, id.0)).await?.chunks(PAGE) {
-            let removals = page.iter().flat_map(|(key, _)| key.records()).map(|key| (key, None));
+        for page in self.hub.read(move |view| uses::records_of_file(view, &owner, id.0)).await?.chunks(PAGE) {
+            let removals = page.iter().map(|key| (key.clone(), None));
             self.hub.set(removals.collect()).await.map_err(Refused::from)?;
         }
         Ok(())

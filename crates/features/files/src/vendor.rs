@@ -15,7 +15,7 @@
 //! length. A *spool* is a temporary file, and a *claim* reserves its bytes in the owner's quotas.
 
 use super::{
-    Code, FileError, FileId, Files, Result,
+    Code, FileError, Files, Result,
     blocks::{Context, MAX_BLOCKS},
     content::{self, ESCAPED},
     form,
@@ -24,6 +24,7 @@ use super::{
     shares::Payer,
     source::{self, Source},
     spool::Spool,
+    uploads::Entrance,
 };
 use axum::http::{HeaderMap, Method, header, request::Parts};
 use base64::{
@@ -231,7 +232,7 @@ impl Files {
         let name = name.unwrap_or_default();
         let file = match &key {
             Some(key) => self.store_with_key(owner, key, &name, spool).await?,
-            None => self.store(FileId::random(), owner, None, &name, spool).await?,
+            None => self.store(owner, Entrance::Plain, &name, spool).await?,
         };
         Ok(json!({
             "hash": file.id.to_string(),
@@ -249,7 +250,7 @@ impl Files {
     /// * `base`: see [`Self::link`].
     ///
     /// # Errors
-    /// If the app has no such file.
+    /// If the user has no such file.
     pub async fn link_of_key(
         &self,
         user: &UserKey,

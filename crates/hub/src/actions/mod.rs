@@ -8,6 +8,7 @@
 
 mod deletions;
 mod dismissals;
+mod files;
 mod groups;
 mod joins;
 mod late_deletions;

@@ -19,8 +19,8 @@ pub trait FileStore: Send + Sync {
     /// The link to a file. `base` is the public address at which the caller has reached this node.
     fn link(&self, id: FileId, base: &str) -> String;
 
-    /// Stores a file of `owner`, within the limits of uploads. `size` is its announced size. `bytes` has to
-    /// tolerate being polled again after it has ended.
+    /// Stores an imported file of `owner`, within the limits of uploads. `size` is its announced size. `bytes`
+    /// has to tolerate being polled again after it has ended.
     async fn add(
         &self,
         owner: &UserKey,
@@ -57,6 +57,9 @@ pub trait FileStore: Send + Sync {
 
     /// Ends the exemption that [`Self::keep`] has made.
     async fn stop_keeping(&self, id: FileId, owner: &UserKey) -> Result<(), FileError>;
+
+    /// Deletes a file if `owner` has uploaded it. Any other id has no effect.
+    async fn delete_own(&self, id: FileId, owner: &UserKey) -> Result<(), FileError>;
 
     /// Deletes all files and uploads of a user, and returns their number.
     async fn delete_all_of(&self, user: &UserKey) -> Result<usize, FileError>;

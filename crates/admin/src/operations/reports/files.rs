@@ -30,7 +30,7 @@ pub(super) fn of_message(evidence: &Evidence) -> Vec<FileId> {
 }
 
 /// The file that the link of a profile picture names.
-pub(super) fn of_picture(link: &str) -> Option<FileId> {
+pub(in crate::operations) fn of_picture(link: &str) -> Option<FileId> {
     named_by(link).map(FileId)
 }
 

@@ -12,8 +12,9 @@ use crate::{
     error::{Code, Error, Result},
 };
 use hongyan_core::{
+    files::deletions::is_deleted_by_site,
     log::GroupKey,
-    model::{ConversationId, Flags, RecalledAs, Timestamp, UserKey},
+    model::{ConversationId, Flags, Timestamp, UserKey},
     read::{self, View},
     reports::{self, Case, Evidence, Report},
     store::Result as StoreResult,
@@ -133,7 +134,7 @@ fn describe(
         message,
         copy: evidence.json(),
         files: files::of_message(evidence).iter().map(ToString::to_string).collect(),
-        is_moderated: stored.as_ref().is_some_and(|item| item.recalled_as().has(RecalledAs::ADMIN)),
+        is_moderated: stored.as_ref().map_or(Ok(false), |item| is_deleted_by_site(view, item))?,
         reports: newest.map(|report| describe_report(view, app, report)).collect::<StoreResult<_>>()?,
         total: reports.len(),
     })

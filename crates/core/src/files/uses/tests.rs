@@ -18,6 +18,8 @@ struct Node {
     store: MemoryStore,
     end: Position,
     author: Author,
+    /// `None` if the node does not know the file.
+    uploader: Option<UserKey>,
 }
 
 impl Node {
@@ -26,6 +28,7 @@ impl Node {
             store: MemoryStore::new(Indexer::default()),
             end: Position::default(),
             author: Author::new(id),
+            uploader: Some(user("ann")),
         }
     }
 
@@ -51,7 +54,8 @@ impl Node {
         for item in items {
             self.append(item.clone());
             for link in links(self.view(), item).unwrap() {
-                written.extend(self.write(link.revisions(self.view(), &user("ann")).unwrap()));
+                written
+                    .extend(self.write(link.revisions(self.view(), self.uploader.as_ref(), true).unwrap()));
             }
             for (key, _) in of_file(self.view(), &user("ann"), FILE).unwrap() {
                 let (_, revision) = key.check(self.view()).unwrap().unwrap();
@@ -62,7 +66,7 @@ impl Node {
     }
 
     fn statuses(&self) -> Vec<Status> {
-        of_file(self.view(), &user("ann"), FILE).unwrap().into_iter().map(|(_, status)| status).collect()
+        of_file(self.view(), &user("ann"), FILE).unwrap().into_iter().map(|(_, value)| value.status).collect()
     }
 }
 
@@ -110,6 +114,22 @@ fn a_node_that_is_behind_does_not_undo_a_recall() {
 }
 
 #[test]
-fn the_message_of_another_user_leaves_no_record() {
-    assert_eq!(Node::new(1).receive(&[photo("eve")]), []);
+fn a_node_that_lacks_the_file_records_its_recall() {
+    let message = photo("ann");
+    let mut west = Node { uploader: None, ..Node::new(2) };
+    let records = west.receive(&[message.clone(), Author::new(9).recall(&message, 2_000)]);
+
+    let mut east = Node::new(1);
+    east.receive(&records);
+    assert_eq!(east.statuses(), [Status::Ended]);
+}
+
+#[test]
+fn the_message_of_another_user_is_a_use_of_that_user() {
+    let mut node = Node::new(1);
+    let written = node.receive(&[photo("eve")]);
+
+    let uses = of_file(node.view(), &user("ann"), FILE).unwrap();
+    assert_eq!(uses.into_iter().map(|(key, _)| key.owner).collect::<Vec<_>>(), [user("eve")]);
+    assert_eq!(records_of_file(node.view(), &user("ann"), FILE).unwrap().len(), written.len());
 }

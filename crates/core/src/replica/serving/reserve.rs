@@ -71,6 +71,8 @@ fn claim_of_fact(key: &FactKey, fact: &Fact) -> Claim {
         | FactKey::Level(_)
         | FactKey::Forgotten(_) => Claim::Always,
         FactKey::Group(GroupSetting::SlowMode | GroupSetting::NeedsToken, _) => Claim::Always,
+        // These records end the files of recalled and expired messages. Only new messages add further ones.
+        FactKey::Record(Table::FILE_USES, ..) => Claim::Always,
         // Clients cause reports, so the next arm must not admit them.
         FactKey::Record(Table::REPORTS, ..) if fact.value.is_some() => Claim::Never,
         // Records that only back ends, operators and the node itself write.
