@@ -8,7 +8,8 @@ import { createHmac, randomUUID } from 'node:crypto';
  *
  * @typedef {object} Scope
  * @property {Record<string, 'read' | 'write' | 'moderate'>} [rooms] The right in each chatroom.
- * @property {boolean | (string | number)[]} [private] Private messages to anybody, or to these users.
+ * @property {boolean | (string | number)[]} [private] Private messages to anybody, or to these users. With
+ *   this key or `groups`, the token reads all chats of its user. An empty list reads without writing.
  * @property {boolean} [groups] Writing in the user's groups.
  * @property {boolean} [contacts] Finding users and making friends.
  * @property {boolean} [profile] Changing the user's profile.
@@ -27,7 +28,7 @@ import { createHmac, randomUUID } from 'node:crypto';
  * @property {Scope | null} [scope] Without it, the token has all rights of a user.
  * @property {number} [expiresIn] In seconds. Default: 3,600.
  * @property {number | null} [pushExpiresIn] How long a push registration with this token lasts, in seconds from now.
- *   Default: as long as a token with a scope.
+ *   Only for a token with a scope. Default: 30 days.
  */
 
 const MIN_SECRET_BYTES = 32;
@@ -62,8 +63,8 @@ export function signToken({ key, secret }, userId, options) {
   if (!Number.isSafeInteger(expiresIn) || expiresIn <= 0) {
     throw new TypeError('The lifetime of a token must be a whole number of seconds, more than 0.');
   }
-  if (pushExpiresIn != null && (!Number.isSafeInteger(pushExpiresIn) || pushExpiresIn < expiresIn)) {
-    throw new TypeError("The lifetime of push must be a whole number of seconds, at least the token's lifetime.");
+  if (pushExpiresIn != null && (!Number.isSafeInteger(pushExpiresIn) || pushExpiresIn <= 0)) {
+    throw new TypeError('The lifetime of push must be a whole number of seconds, more than 0.');
   }
   if (Buffer.byteLength(secret) < MIN_SECRET_BYTES) {
     throw new TypeError(`To sign tokens, the app's secret needs ${MIN_SECRET_BYTES} characters or more.`);

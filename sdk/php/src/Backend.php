@@ -55,7 +55,7 @@ final class Backend
      * @param ?array<string, mixed> $scope What the token allows. Without it, the token has all rights of a user.
      * @param int $expiresIn In seconds.
      * @param ?int $pushExpiresIn How long a push registration with this token lasts, in seconds from now.
-     *     Default: as long as a token with a scope.
+     *     Only for a token with a scope. Default: 30 days.
      */
     public function token(
         string|int $userId,

@@ -30,9 +30,9 @@ final class Token
                 'The lifetime of a token must be a whole number of seconds, more than 0.',
             );
         }
-        if ($pushExpiresIn !== null && $pushExpiresIn < $expiresIn) {
+        if ($pushExpiresIn !== null && $pushExpiresIn <= 0) {
             throw new InvalidArgumentException(
-                "The lifetime of push must be a whole number of seconds, at least the token's lifetime.",
+                'The lifetime of push must be a whole number of seconds, more than 0.',
             );
         }
         if (strlen($app->secret) < self::MIN_SECRET_BYTES) {

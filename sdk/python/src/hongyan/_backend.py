@@ -62,7 +62,7 @@ class Backend:
             scope: What the token allows. Without it, the token has all rights of a user.
             expires_in: In seconds.
             push_expires_in: How long a push registration with this token lasts, in seconds from now.
-                Default: as long as a token with a scope.
+                Only for a token with a scope. Default: 30 days.
         """
         return sign_token(self._app, user_id, name, picture, scope, expires_in, push_expires_in)
 

@@ -42,8 +42,8 @@ def sign_token(
         raise TypeError("The scope of a token must be a dictionary.")
     if not is_whole_number(expires_in) or expires_in <= 0:
         raise ValueError("The lifetime of a token must be a whole number of seconds, more than 0.")
-    if push_expires_in is not None and (not is_whole_number(push_expires_in) or push_expires_in < expires_in):
-        raise ValueError("The lifetime of push must be a whole number of seconds, at least the token's lifetime.")
+    if push_expires_in is not None and (not is_whole_number(push_expires_in) or push_expires_in <= 0):
+        raise ValueError("The lifetime of push must be a whole number of seconds, more than 0.")
     if len(app.secret.encode()) < MIN_SECRET_BYTES:
         raise ValueError(f"To sign tokens, the app's secret needs {MIN_SECRET_BYTES} characters or more.")
 
