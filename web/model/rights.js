@@ -65,6 +65,11 @@ export class Rights {
     return this.mayWrite(m) && (isNote || Math.max(0, now - m.time) < seconds * 1000);
   }
 
+  /** Whether the session reads private chats and groups. Without that, it has only chatrooms. */
+  get hasMailbox() {
+    return this.grants('groups') || Boolean(this.#scope?.private);
+  }
+
   /** Whether the user can follow other users' online state. */
   get mayWatch() {
     return this.#hasChats || this.grants('contacts');
@@ -161,9 +166,10 @@ export class Rights {
     return features.filter(([, isAllowed]) => !isAllowed).map(([feature]) => feature);
   }
 
-  /** Whether the scope allows any conversation other than chatrooms. */
+  /** Whether the scope lets the user write to any conversation other than chatrooms. */
   get #hasChats() {
-    return this.grants('groups') || Boolean(this.#scope?.private);
+    const partners = this.#scope?.private;
+    return this.grants('groups') || (Array.isArray(partners) ? partners.length > 0 : partners === true);
   }
 
   /**

@@ -6,6 +6,7 @@
  * sync.js loads it again. A *key* names a conversation.
  */
 
+import { code } from '../errors.js';
 import { keyOf, KIND, LIST_PAGE, parseKey } from '../model/conversation.js';
 
 /** So many conversations are loaded until the user asks for more. */
@@ -33,6 +34,14 @@ const stampOf = (c) =>
  * @param {import('../model/types.js').Conversation} c
  */
 const isReceived = ({ last }) => last !== null && !last.cached && last.stored !== false;
+
+/**
+ * A token that may read only chatrooms has an empty list.
+ * @template T
+ * @param {Promise<T>} request
+ * @param {T} empty
+ */
+const orEmpty = (request, empty) => request.catch((e) => (code(e) === 'out_of_scope' ? empty : Promise.reject(e)));
 
 export class List {
   /** Whether the node has answered once. */
@@ -62,11 +71,8 @@ export class List {
 
     let loaded = 0;
     do {
-      const { conversations, more, next } = await this.client.conversations({
-        limit: LIST_PAGE,
-        before,
-        preview: true,
-      });
+      const request = this.client.conversations({ limit: LIST_PAGE, before, preview: true });
+      const { conversations, more, next } = await orEmpty(request, { conversations: [], more: false });
       for (const entry of conversations) {
         const key = keyOf(entry.kind, entry.target);
         listed.add(key);
@@ -98,7 +104,7 @@ export class List {
     const { kind, target } = parseKey(key);
     if (kind === KIND.room) return;
     const stamp = stampOf(this.store.conversations.get(key));
-    this.#take(key, await this.client.conversation(kind, target, { preview: true }), stamp);
+    this.#take(key, await orEmpty(this.client.conversation(kind, target, { preview: true }), null), stamp);
     this.isLoaded = true;
   }
 
