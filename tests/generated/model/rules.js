@@ -72,11 +72,10 @@ export function writingRules(model, node, from, conversation) {
   ];
 }
 
-/** A block also stops a group of two that has a subject, and in a public app a discussion of two. */
+/** A block also stops a group of two that has a subject, and a discussion of two. */
 function pairRule(model, node, from, conversation) {
   const reason = 'the only other member has blocked';
-  const isPublicDiscussion = model.policy.isPublic && conversation.kind === KIND.discussion;
-  const obeysBlocks = or(truth(isPublicDiscussion), hasSubject(model, conversation, node));
+  const obeysBlocks = or(truth(conversation.kind === KIND.discussion), hasSubject(model, conversation, node));
   if (obeysBlocks === NO) return rule(reason, NO);
 
   const others = model.accounts.filter((account) => account !== from);
@@ -86,9 +85,8 @@ function pairRule(model, node, from, conversation) {
   return rule(reason, and(obeysBlocks, isBlocked));
 }
 
-/** In a public app, a directed message omits the receivers who have blocked its sender. */
-export const isOmitted = (model, node, from, receiver) =>
-  and(truth(model.policy.isPublic), model.fact('blocks', receiver, from).at(node));
+/** A directed message omits the receivers who have blocked its sender. */
+export const isOmitted = (model, node, from, receiver) => model.fact('blocks', receiver, from).at(node);
 
 /** It is refused if no other member remains. */
 export function directedRule(model, node, from, conversation, receivers = []) {
@@ -96,6 +94,17 @@ export function directedRule(model, node, from, conversation, receivers = []) {
   const anyMember = (is) => or(NO, ...others.map((one) => and(model.membership(one, conversation).at(node), is(one))));
   const omitted = (one) => isOmitted(model, node, from, one);
   return rule('all selected members have blocked', and(anyMember(omitted), not(anyMember((one) => not(omitted(one))))));
+}
+
+/** The same holds for a change of a directed message. The model does not know whom its stored copy lists. */
+export function changeRule(model, node, from, { conversation, receivers, body, from: sender }) {
+  const reason = 'all readers of the message have blocked';
+  if (!receivers || !conversation.hasMembers) return rule(reason, NO);
+
+  const readers = [...receivers, sender];
+  const isKnown = body.repeats === NO && readers.every((one) => body.audience.get(one) === YES);
+  if (isKnown) return rule(reason, directedRule(model, node, from, conversation, readers).applies);
+  return rule(reason, and(MAYBE, or(...readers.map((one) => isOmitted(model, node, from, one)))));
 }
 
 /** The rules for the words of a text. `before_send` sees only messages and edits. */

@@ -9,7 +9,7 @@ import { signToken } from '../clients/jwt.js';
 import { Vendor } from '../clients/vendor.js';
 import { NO, YES } from '../model/logic.js';
 import { KIND } from '../model/model.js';
-import { strongest, writingRules } from '../model/rules.js';
+import { changeRule, strongest, writingRules } from '../model/rules.js';
 import { isCertainlyVisible } from '../model/visibility.js';
 import { preferSubject } from './acting.js';
 import { ATTEMPTS, RIGHTS } from './attempts.js';
@@ -37,12 +37,15 @@ function anyScene(step, node, scope) {
     id && body && isShared && !isLocked && isCertainlyVisible(body, account);
   const isWritable = (conversation) => strongest(writingRules(model, node, account, conversation)).applies === NO;
   const messages = model.messages.filter(isIntact);
-  const changeable = messages.filter(
-    ({ conversation }) =>
-      [KIND.private, KIND.group].includes(conversation.kind) &&
-      conversation.address(account).target !== account.id &&
-      isWritable(conversation),
-  );
+  const reachesReaders = (message) => changeRule(model, node, account, message).applies === NO;
+  const changeable = messages
+    .filter(reachesReaders)
+    .filter(
+      ({ conversation }) =>
+        [KIND.private, KIND.group].includes(conversation.kind) &&
+        conversation.address(account).target !== account.id &&
+        isWritable(conversation),
+    );
   const groups = model.conversations.filter(
     (one) => one.kind === KIND.group && model.membership(account, one).value !== NO,
   );
@@ -53,7 +56,7 @@ function anyScene(step, node, scope) {
     random,
     victim: step.other().id,
     stranger: model.stranger.id,
-    own: random.recent(changeable.filter(({ from, cid }) => from === account && cid)),
+    own: random.recent(changeable.filter(({ from, cid, byClient }) => from === account && cid && byClient)),
     foreign: random.recent(changeable.filter(({ from }) => from !== account)),
     roomMessage: random.recent(
       messages.filter(({ from, conversation }) => from !== account && conversation.kind === KIND.room),

@@ -37,6 +37,7 @@ export const RIGHTS = {
   ...Object.fromEntries(
     ['groups', 'contacts', 'profile', 'uploads', 'push'].map((key) => [key, (scope) => scope[key] ?? scope.all]),
   ),
+  mailbox: (scope) => scope.all || scope.groups || scope.private,
   victim: (scope, { victim }) => writesTo(scope, victim),
   own: (scope, { own, account }) => writesIn(scope, own.conversation.address(account)),
   foreign: (scope, { foreign, account }) => writesIn(scope, foreign.conversation.address(account)),
@@ -241,10 +242,17 @@ const PEOPLE = [
   { name: 'change the profile', needs: ['profile'], frame: (_, location) => ({ t: 'card_set', set: { location } }) },
   {
     name: 'register for push',
-    needs: ['push'],
+    needs: ['push', 'mailbox'],
     frame: (_, token) => ({ t: 'push_register', service: 'gateway', token, app_id: 'test' }),
   },
 ];
 
 /** @type {Attempt[]} */
-export const ATTEMPTS = [...MESSAGES, ...CHANGES, ...CHATROOMS, ...PEOPLE];
+const READS = [
+  { name: 'list the conversations', needs: ['mailbox'], frame: () => ({ t: 'conversations' }) },
+  { name: 'read a private chat', needs: ['mailbox'], frame: (scene) => ({ t: 'history', ...toVictim(scene) }) },
+  { name: 'search all chats', needs: ['mailbox'], frame: () => ({ t: 'search', text: 'mk' }) },
+];
+
+/** @type {Attempt[]} */
+export const ATTEMPTS = [...READS, ...MESSAGES, ...CHANGES, ...CHATROOMS, ...PEOPLE];

@@ -4,7 +4,7 @@ import { call } from '../clients/http.js';
 import { MAYBE, NO, YES, and, not, or, truth } from '../model/logic.js';
 import { KIND, audienceOfBoth } from '../model/model.js';
 import { without } from '../model/policy.js';
-import { writingRules } from '../model/rules.js';
+import { changeRule, writingRules } from '../model/rules.js';
 import { LIMITS, anyFiller, anyWord, withBytes, withCharacters } from './inputs.js';
 import { withDevice } from './messages.js';
 import { write } from './writing.js';
@@ -37,8 +37,19 @@ async function amend(step, node, message, fields, request) {
     steps: [],
   };
   const isText = model.policy.rule('text_reactions', text.role === 'reaction');
-  const rules = () =>
-    fields.device ? [lock, isText, ...writingRules(model, node, subject, message.conversation)] : [];
+  const ofBackEnd = {
+    reason: 'edits a message of the back end',
+    applies: truth(text.role === 'edit' && !message.byClient && !message.isImported),
+    steps: [],
+  };
+  const clientRules = () => [
+    lock,
+    isText,
+    ofBackEnd,
+    changeRule(model, node, subject, message),
+    ...writingRules(model, node, subject, message.conversation),
+  ];
+  const rules = () => (fields.device ? clientRules() : []);
   const audience = () => audienceOfBoth(message.body.audience, model.audience(message.conversation));
   const description = `${fields.device ?? node} adds the ${text.role} ${text.phrase} to ${message.body.marker}`;
   if (text.role === 'edit') {
@@ -92,7 +103,7 @@ export async function recall(step, device, message) {
   const lock = { reason: 'recalls a locked message', applies: truth(message.isLocked), steps: [] };
   const context = {
     node,
-    rules: () => [lock, ...writingRules(model, node, subject, conversation)],
+    rules: () => [lock, changeRule(model, node, subject, message), ...writingRules(model, node, subject, conversation)],
     audience: () => model.audience(conversation),
   };
   const description = `${device} recalls ${message.body.marker} with ${text.phrase}`;
