@@ -13,11 +13,13 @@
 import { group, room } from '../apps.js';
 import { newId, say, to } from '../wire.js';
 
-/** No right: the user's own mailbox and lists, which no scope hides. */
 const NOTHING = '';
+const MAILBOX = 'mailbox';
+const PEOPLE = 'mailbox | contacts';
 const ANY_CHAT = 'private:bo | groups | contacts';
 /** Any right to write also allows blocks and reports. */
 const PROTECTION = `${ANY_CHAT} | write`;
+const REPORT_IN_CHAT = 'private:bo | groups | mailbox + contacts | mailbox + write';
 
 const [BO, DI, CLUB, SHOW] = [to('bo'), to('di'), group('club'), room('show')];
 const TYPING = { type: 'RC:TypSts' };
@@ -74,16 +76,16 @@ export const requests = ({ own, others, discussion, request, cursor, subscriptio
   [NOTHING,             { t: 'room_leave', target: 'show' }],
 
   // The user's own mailbox.
-  [NOTHING,             { t: 'conversations' }],
-  [NOTHING,             { t: 'conversation', ...BO }],
-  [NOTHING,             { t: 'unread' }],
-  [NOTHING,             { t: 'history', ...BO }],
-  [NOTHING,             { t: 'history', ...CLUB }],
-  [NOTHING,             { t: 'imported', ...BO, old_id: 'A' }],
-  [NOTHING,             { t: 'search', text: 'hello' }],
-  [NOTHING,             { t: 'groups' }],
-  [NOTHING,             { t: 'members', ...CLUB }],
-  [NOTHING,             { t: 'readers', ...own.group }],
+  [MAILBOX,             { t: 'conversations' }],
+  [MAILBOX,             { t: 'conversation', ...BO }],
+  [MAILBOX,             { t: 'unread' }],
+  [MAILBOX,             { t: 'history', ...BO }],
+  [MAILBOX,             { t: 'history', ...CLUB }],
+  [MAILBOX,             { t: 'imported', ...BO, old_id: 'A' }],
+  [MAILBOX,             { t: 'search', text: 'hello' }],
+  [MAILBOX,             { t: 'groups' }],
+  [MAILBOX,             { t: 'members', ...CLUB }],
+  [MAILBOX,             { t: 'readers', ...own.group }],
 
   // Private chats.
   ['private',           { t: 'users', ids: ['di'], new_chat: true }],
@@ -96,15 +98,15 @@ export const requests = ({ own, others, discussion, request, cursor, subscriptio
   ['private:bo',        { t: 'expand', ...own.private, expansion: { a: 'b' } }],
   ['private:bo',        { t: 'expand', ...others.private, expansion: { a: 'b' } }, { policy: 'policy_expansions' }],
   ['private:bo',        { t: 'recall', ...own.private }],
-  [PROTECTION,          { t: 'report', ...others.private }],
-  [NOTHING,             { t: 'read', ...others.private, upto: cursor }],
-  [NOTHING,             { t: 'setting', ...BO, dnd: true }],
-  [NOTHING,             { t: 'mark_unread', ...BO }],
+  [REPORT_IN_CHAT,      { t: 'report', ...others.private }],
+  [MAILBOX,             { t: 'read', ...others.private, upto: cursor }],
+  [MAILBOX,             { t: 'setting', ...BO, dnd: true }],
+  [MAILBOX,             { t: 'mark_unread', ...BO }],
   [NOTHING,             { t: 'permission', ...BO }],
   [PROTECTION,          { t: 'report_user', user: 'bo' }],
-  [NOTHING,             { t: 'hide', ...others.private }],
-  [NOTHING,             { t: 'clear', ...BO }],
-  [NOTHING,             { t: 'remove', ...BO, upto: cursor }],
+  [MAILBOX,             { t: 'hide', ...others.private }],
+  [MAILBOX,             { t: 'clear', ...BO }],
+  [MAILBOX,             { t: 'remove', ...BO, upto: cursor }],
 
   // Calls. The steps name a message that is no record.
   ['calls + private:bo', { t: 'call', ...BO, id: newId() }],
@@ -126,9 +128,9 @@ export const requests = ({ own, others, discussion, request, cursor, subscriptio
   ['groups',            { t: 'edit', ...own.group, content: { content: 'edited' } }],
   ['groups',            { t: 'react', ...others.group, emoji: '👍' }],
   ['groups',            { t: 'recall', ...own.group }],
-  [NOTHING,             { t: 'read', ...others.group, upto: cursor }],
-  [NOTHING,             { t: 'setting', ...CLUB, pinned: true }],
-  [PROTECTION,          { t: 'report', ...others.group }],
+  [MAILBOX,             { t: 'read', ...others.group, upto: cursor }],
+  [MAILBOX,             { t: 'setting', ...CLUB, pinned: true }],
+  [REPORT_IN_CHAT,      { t: 'report', ...others.group }],
 
   // Discussions.
   ['contacts + groups', { t: 'group_create', name: 'Party', users: ['bo'] }, { policy: 'policy_discussions' }],
@@ -138,9 +140,9 @@ export const requests = ({ own, others, discussion, request, cursor, subscriptio
   ['groups',            { t: 'group_remove', ...discussion, users: ['cy'] }],
 
   // Hosted groups.
-  [NOTHING,             { t: 'hosted_groups' }],
-  [NOTHING,             { t: 'hosted_members', target: 'club' }],
-  [NOTHING,             { t: 'hosted_pins', target: 'club' }],
+  [MAILBOX,             { t: 'hosted_groups' }],
+  [MAILBOX,             { t: 'hosted_members', target: 'club' }],
+  [MAILBOX,             { t: 'hosted_pins', target: 'club' }],
   ['contacts + groups', { t: 'hosted_create', id: newId(), name: 'New', users: ['bo'] }],
   ['contacts + groups', { t: 'hosted_join', target: 'open' }],
   ['contacts + groups', { t: 'hosted_invite', target: 'club', users: ['di'] }],
@@ -164,10 +166,10 @@ export const requests = ({ own, others, discussion, request, cursor, subscriptio
 
   // Other people. `users` and `watch` leave out the strangers of a session that may not look them up.
   [NOTHING,             { t: 'users', ids: ['bo'] }],
-  [NOTHING,             { t: 'card', user: 'bo' }],
-  [NOTHING,             { t: 'contacts' }],
-  [NOTHING,             { t: 'friend_remarks' }],
-  [NOTHING,             { t: 'requests' }],
+  [PEOPLE,              { t: 'card', user: 'bo' }],
+  [PEOPLE,              { t: 'contacts' }],
+  [PEOPLE,              { t: 'friend_remarks' }],
+  [PEOPLE,              { t: 'requests' }],
   [NOTHING,             { t: 'blocks' }],
   [NOTHING,             { t: 'blocked', user: 'bo' }],
   [ANY_CHAT,            { t: 'watch', users: ['bo'] }],

@@ -16,7 +16,7 @@ const NOTHING = '';
  */
 // prettier-ignore
 export const routes = ({ token, upload, abandoned, code }) => [
-  [NOTHING,   'GET /v1/files'],
+  ['mailbox', 'GET /v1/files'],
   ['uploads', 'POST /v1/uploads',             { body: { name: 'b.png', size: PNG.length } }],
   ['uploads', 'POST /v1/uploads/token'],
   ['uploads', 'GET /v1/uploads',              { query: '?key=unknown', answer: 'not_found' }],

@@ -5,7 +5,7 @@ import { PAGE, accept, offer } from '../devices.js';
 import { CONTACTS, group, room } from '../apps.js';
 import { newId, to } from '../wire.js';
 
-const FULL = ['private', 'private:bo', 'groups', 'read', 'write', 'contacts', 'profile', 'uploads', 'push'];
+const FULL = ['mailbox', 'private', 'private:bo', 'groups', 'read', 'write', 'contacts', 'profile', 'uploads', 'push'];
 /** The scope `all` lacks `calls`. */
 const UNSCOPED = [...FULL, 'calls'];
 
@@ -16,20 +16,26 @@ const UNSCOPED = [...FULL, 'calls'];
  */
 export const SESSIONS = [
   { name: 'an empty scope', scope: {}, has: [] },
-  { name: 'the right private', scope: { private: true }, has: ['private', 'private:bo'] },
-  { name: 'the right private for one user', scope: { private: ['bo'] }, has: ['private:bo'] },
-  { name: 'the right groups', scope: { groups: true }, has: ['groups'] },
+  { name: 'the right private', scope: { private: true }, has: ['mailbox', 'private', 'private:bo'] },
+  { name: 'the right private for one user', scope: { private: ['bo'] }, has: ['mailbox', 'private:bo'] },
+  { name: 'an empty list in private', scope: { private: [] }, has: ['mailbox'] },
+  { name: 'the right groups', scope: { groups: true }, has: ['mailbox', 'groups'] },
   { name: 'the right to read a room', scope: { rooms: { show: 'read' } }, has: ['read'] },
   { name: 'the right to write in a room', scope: { rooms: { show: 'write' } }, has: ['read', 'write'] },
   { name: 'the right to moderate a room', scope: { rooms: { show: 'moderate' } }, has: ['read', 'write', 'moderate'] },
   { name: 'the right contacts', scope: { contacts: true }, has: ['contacts'] },
   { name: 'the right profile', scope: { profile: true }, has: ['profile'] },
   { name: 'the right uploads', scope: { uploads: true }, has: ['uploads'] },
-  { name: 'the right push', scope: { push: true }, has: ['push'] },
-  { name: 'the right calls', scope: { calls: true }, has: ['calls'] },
+  { name: 'the right push', scope: { push: true, private: [] }, has: ['mailbox', 'push'] },
+  { name: 'the right calls', scope: { calls: true, private: [] }, has: ['mailbox', 'calls'] },
+  { name: 'push and calls without chats', scope: { push: true, calls: true }, has: [] },
   { name: 'a bot without rights', scope: { bot: true }, has: [] },
   { name: 'a guest without rights', scope: { guest: true }, has: [] },
-  { name: 'the rights contacts and groups', scope: { contacts: true, groups: true }, has: ['contacts', 'groups'] },
+  {
+    name: 'the rights contacts and groups',
+    scope: { contacts: true, groups: true },
+    has: ['mailbox', 'contacts', 'groups'],
+  },
   { name: 'the scope all', scope: { all: true }, has: FULL },
   { name: 'a JWT without a scope', has: UNSCOPED },
   { name: 'the token of a sign-in', signsIn: true, has: [...UNSCOPED, 'sign-in'] },
