@@ -40,30 +40,32 @@ async function notified(app, user, subscription) {
 
 describe('the end of a JWT', { concurrency: true }, () => {
   site.test(
-    'at exp, a scoped session ends with its registrations and upload tokens, and others go on',
+    "at exp, the session of each JWT ends with its upload tokens, and so does a guest's registration",
     {},
     async (app) => {
       const exp = seconds() + SHORT;
-      const scope = { push: true, uploads: true };
+      const scope = { private: [], push: true, uploads: true };
       const short = (user, claims) => app.sign(user, { exp, ...claims });
-      const [scoped, full, subscription, lasting, upload] = await Promise.all([
+      const [scoped, full, subscription, lasting, upload, fullUpload] = await Promise.all([
         short('ann', { scope }).then((token) => app.connectWith(token)),
         short('bo').then((token) => app.connectWith(token)),
-        short('cy', { scope }).then((token) => app.subscribe(token)),
-        app.sign('di', { scope }).then((token) => app.subscribe(token)),
+        short('cy', { scope: { ...scope, guest: true } }).then((token) => app.subscribe(token)),
+        short('di', { scope }).then((token) => app.subscribe(token)),
         short('ann', { scope }).then((token) => request(app.node, token, 'POST', '/v1/uploads/token')),
+        short('bo').then((token) => request(app.node, token, 'POST', '/v1/uploads/token')),
       ]);
-      assert.equal(upload.expires, exp * 1000);
+      assert.deepEqual([upload.expires, fullUpload.expires], [exp * 1000, exp * 1000]);
       assert.equal((await vendorUpload(app.node, upload.token, 'early', PNG)).status, 200);
 
       assert.equal(await scoped.kicked(), 'token_expired');
+      assert.equal(await full.kicked(), 'token_expired');
       await until(() => seconds() >= exp, 'the time has passed for this process, too');
       await assertRefused(app, scoped.token, 'token_expired');
       assert.equal((await vendorUpload(app.node, upload.token, 'late', PNG)).status, 401);
       assert.deepEqual(await notified(app, 'cy', subscription), []);
       assert.deepEqual(await notified(app, 'di', lasting), ['news']);
 
-      await full.say(to('ann'), 'still here');
+      await (await app.connectWith(await app.sign('bo'))).say(to('ann'), 'back again');
       const renewed = await app.scoped('ann', scope);
       assert.equal((await renewed.messages(to('bo'))).length, 1);
     },
@@ -71,7 +73,7 @@ describe('the end of a JWT', { concurrency: true }, () => {
 
   site.test('a logout ends one token, and a login in the same second works', {}, async (app) => {
     const times = { iat: seconds(), exp: seconds() + 600 };
-    const sign = () => app.sign('ann', { ...times, scope: { push: true } });
+    const sign = () => app.sign('ann', { ...times, scope: { private: [], push: true } });
     const [laptop, phone] = [await app.connectWith(await sign()), await app.connectWith(await sign())];
     const subscription = site.service.subscribe();
     await laptop.ok(subscription.frame());
@@ -94,6 +96,15 @@ describe('the end of a JWT', { concurrency: true }, () => {
     assert.equal(await app.admission(await app.token('ann')), 'welcome');
     await signedInAgain(app, 'ann');
     for (const token of tokens) await assertRefused(app, token, 'token_expired');
+  });
+
+  site.test('a revocation ends the session of a JWT, but not that of user/getToken', {}, async (app) => {
+    const ordinary = await app.connect('ann');
+    const signed = await app.connectWith(await app.sign('ann'));
+    await app.call('user/token/expire', { userId: 'ann', time: Date.now() + 1 });
+
+    assert.equal(await signed.kicked(), 'token_expired');
+    await ordinary.ok({ t: 'ping' });
   });
 
   site.test('a ban ends the session of a viewer who was never registered', {}, async (app) => {

@@ -57,10 +57,45 @@ site.test(
     await site.settled();
 
     const [narrow, second] = await resume(app.west, await app.sign('ann', { scope: VIEWER }), first);
-    assert.deepEqual(narrow, { resumed: true, outcome: 'out_of_scope', received: ['private'] });
+    assert.deepEqual(narrow, { resumed: true, outcome: 'out_of_scope', received: [] });
+    assert.equal(second, first);
 
     const [wide] = await resume(app, full, second);
-    assert.deepEqual(wide, { resumed: true, outcome: 'ok', received: [] });
+    assert.deepEqual(wide, { resumed: true, outcome: 'ok', received: ['private'] });
+
+    // The same holds for a device whose first token is narrow.
+    const [, initial] = await resume(app, await app.sign('ann', { scope: VIEWER }));
+    const [widened] = await resume(app, full, initial);
+    assert.deepEqual(widened.received, ['private']);
+  },
+);
+
+site.test(
+  'a token for a room learns nothing of the chats of its user, unlike one with `private: []`',
+  {},
+  async (app) => {
+    const [ann, bo, host] = await app.users('ann', 'bo', 'host');
+    await host.enter('show');
+    const hello = { amendments: true, streams: true, group_changes: true, permissions: true };
+    const connect = async (scope) => app.connectWith(await app.sign('ann', { scope }), hello);
+    const [viewer, reader] = [await connect(VIEWER), await connect({ ...VIEWER, private: [] })];
+    await viewer.enter('show');
+
+    await app.createGroup('club', ['ann', 'bo']);
+    await bo.say(group('club'), 'for members');
+    await bo.ok({ t: 'react', ...(await bo.say(to('ann'), 'for Ann')), emoji: '👍' });
+    await bo.ok(say(to('ann'), '', { type: 'RC:TypSts' }));
+    await bo.ok({ ...say(to('ann'), ''), t: 'piece', seq: 1, text: 'Hel' });
+    await ann.ok({ t: 'setting', ...to('bo'), dnd: true });
+
+    const types = ['msg', 'amend', 'piece', 'setting', 'group_changed', 'permission_changed'];
+    for (const type of types) await until(() => reader.frames.some(({ t }) => t === type), type);
+    await host.say(SHOW, 'for all');
+    await viewer.next(({ m }) => m?.content.content === 'for all');
+
+    const aboutChats = viewer.frames.filter(({ t, m }) => types.includes(t) && m?.from !== 'host');
+    assert.deepEqual(aboutChats, []);
+    assert.deepEqual([await viewer.names(['bo']), await reader.names(['bo'])], [[], ['BO']]);
   },
 );
 
@@ -181,6 +216,7 @@ site.test('a viewer reaches no other room and no other user through a side door'
     { t: 'history', ...STAFF },
     { t: 'search', ...STAFF, text: 'words' },
     { t: 'conversation', ...STAFF },
+    { t: 'search', text: 'words' },
     { t: 'watch', users: ['boss'] },
     { t: 'users', ids: ['boss'], new_chat: true },
     { t: 'card', user: 'boss' },
@@ -195,8 +231,7 @@ site.test('a viewer reaches no other room and no other user through a side door'
     doors.map(() => 'out_of_scope'),
   );
 
-  const found = async (where) => (await viewer.ok({ t: 'search', text: 'words', ...where })).messages.length;
-  assert.deepEqual([await found(SHOW), await found({})], [1, 0]);
+  assert.equal((await viewer.ok({ t: 'search', text: 'words', ...SHOW })).messages.length, 1);
   assert.deepEqual(await viewer.names(['boss', 'host']), ['HOST']);
 });
 

@@ -18,7 +18,9 @@ site.test('a JWT without a scope is an ordinary token, and registers its user', 
   const picture = 'https://example.com/ann.png';
   const ann = await app.connectWith(await app.sign('ann', { name: '安', picture }));
   const { user, name, portrait, rights } = ann.welcome;
-  assert.deepEqual({ user, name, portrait, rights }, { user: 'ann', name: '安', portrait: picture, rights: undefined });
+  assert.deepEqual({ user, name, portrait }, { user: 'ann', name: '安', portrait: picture });
+  assert.deepEqual(rights, { public: false, reports: false, forbidden: [], expires: rights.expires });
+  assert.ok(rights.expires > Date.now());
 
   const bo = await app.connect('bo');
   assert.deepEqual(await bo.names(['ann']), ['安']);
@@ -162,7 +164,7 @@ site.test(
       assert.equal((await visitor.enter('show')).messages.length, 1);
       assert.deepEqual(await visitor.names(['host']), ['HOST']);
       assert.equal((await visitor.messages(SHOW)).length, 1);
-      await visitor.ok({ t: 'conversations' });
+      await visitor.ok({ t: 'blocks' });
       return visitor;
     };
     const viewer = await visit('viewer', { rooms: { '*': 'read' } });
