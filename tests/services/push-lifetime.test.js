@@ -19,7 +19,8 @@ const HOUR = 3600;
 const DAY = 24 * HOUR;
 
 /** A token that expires in an hour, and whose registrations last for a day. */
-const sign = (app, user, claims) => app.sign(user, { scope: { push: true }, push_exp: seconds() + DAY, ...claims });
+const sign = (app, user, claims) =>
+  app.sign(user, { scope: { private: [], push: true }, push_exp: seconds() + DAY, ...claims });
 
 /** The user's phone connects, makes these requests, and goes offline. */
 async function visit(app, token, ...frames) {
@@ -95,21 +96,22 @@ site.test(
       ...names.map((id) => registered(app, id)),
       registered(app, 'unscoped', { scope: undefined }),
       registered(app, 'without-claim', { push_exp: undefined }),
+      registered(app, 'left-without-claim', { push_exp: undefined }),
+      registered(app, 'guest', { push_exp: undefined, scope: { private: [], push: true, guest: true } }),
       registered(app, 'short-claim', { push_exp: seconds() + 1.5 * HOUR }),
     ]);
     const user = (name) => users.find(({ id }) => id === name);
-    await signOut(app, user('left-early').token);
+    for (const id of ['left-early', 'left-without-claim']) await signOut(app, user(id).token);
 
     await bootAhead(asMachine(app.node), 2 * HOUR);
     assert.equal(await app.admission(user('stays').token), 'token_expired');
     // The record of the early logout has to outlast the token.
     await job(app.node, 'logout_expiry').run();
     await app.node.command('purge');
-    const lasting = ['stays', 'left', 'unregistered', 'banned', 'revoked', 'erased', 'unscoped'];
+    const lasting = ['stays', 'left', 'unregistered', 'banned', 'revoked', 'erased', 'unscoped', 'without-claim'];
     assert.deepEqual(await notified(app, ...users), lasting);
 
-    await signOut(app, user('left').token);
-    await signOut(app, user('unscoped').token);
+    for (const id of ['left', 'unscoped', 'without-claim']) await signOut(app, user(id).token);
     const { token, subscription } = user('unregistered');
     assert.equal((await app.single(token, { t: 'push_unregister', endpoint: subscription.endpoint })).status, 200);
     await app.call('user/block', { userId: 'banned', minute: 60 });

@@ -301,7 +301,7 @@ describe('native push in the SDK', { concurrency: true }, () => {
 
   test('a renewed token keeps it, and one with a narrower scope ends it', async (t) => {
     const phone = newPhone(t);
-    const scopes = [{ push: true }, {}];
+    const scopes = [{ private: [], push: true }, {}];
     const getToken = () => shopToken('ed', { scope: scopes.shift() });
     const app = await phone.registered(shopToken('ed', { scope: { all: true } }), { getToken });
 
