@@ -59,7 +59,7 @@ test('nothing is silently ignored while a node runs 0.5, and all works after its
     const service = await PushService.start();
     t.after(() => service.stop());
     const exp = seconds() + 4;
-    const token = await shop.sign('cy', { scope: { push: true }, exp, push_exp: exp + 3600 });
+    const token = await shop.sign('cy', { scope: { private: [], push: true }, exp, push_exp: exp + 3600 });
     assert.equal((await shop.single(token, service.subscribe().frame())).status, 200);
     const isRegistered = async () =>
       /webpush/.test((await east.command('push', 'test', '--app', 'shop', '--user', 'cy')).text);

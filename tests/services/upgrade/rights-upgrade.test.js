@@ -26,7 +26,7 @@ test(
     const { east, west, shop, forum, upgrade } = await mixedCluster(t, { program: old, level: 4 }, PUBLIC);
     const service = await PushService.start();
     t.after(() => service.stop());
-    const viewer = await shop.sign('viewer', { scope: { push: true, rooms: { show: 'read' } } });
+    const viewer = await shop.sign('viewer', { scope: { private: [], push: true, rooms: { show: 'read' } } });
     const close = () => shop.backend.try('chatroom/settings/set', { chatroomId: 'staff', needsToken: true });
     const problems = async () => (await east.status()).problem_details.filter(({ kind }) => kind === 'policy_ignored');
     await shop.createRoom('show');
