@@ -36,7 +36,7 @@ site.test(
 site.test('a scope needs the key calls, and a callee no right to write', CALLS, async (app) => {
   const ann = await device(app, 'ann', 'web', { private: ['bo'], calls: true });
   assert.deepEqual(ann.welcome.calls, { ring: 60 });
-  const call = await RawCall.connect(site, ann, await device(app, 'bo', 'phone', { calls: true }));
+  const call = await RawCall.connect(site, ann, await device(app, 'bo', 'phone', { private: [], calls: true }));
 
   const narrower = await device(app, 'bo', 'phone', { all: true });
   assert.equal(narrower.welcome.calls, undefined);

@@ -117,7 +117,6 @@ test('a call survives the expiry of a token', { skip }, async () => {
   await lab.twoLans();
   const [node] = await lab.nodes({ settings: RELAY_SETTINGS });
   const bo = await lab.person(lab.firefox, node);
-  // Only a token with a scope ends its session when it expires.
   const claims = { seconds: 30, scope: { private: true, calls: true } };
   const ann = await lab.person(lab.chromium, node, { claims });
   await ann.run((person, token) => {
