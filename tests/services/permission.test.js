@@ -102,7 +102,7 @@ site.test('it names the scope and the daily limits', { ...PUBLIC, 'rules.new_cha
   await app.createRoom('backstage', { needsToken: true });
   const viewer = await connect(app, 'viewer', { rooms: { '*': 'read' } });
   assert.deepEqual(await permission(viewer, SHOW), refused('out_of_scope'));
-  assert.deepEqual(await permission(viewer, to('bo')), refused('out_of_scope'));
+  assert.deepEqual(await permission(viewer, to('bo')), refused('out_of_scope', false));
   assert.deepEqual(await permission(viewer, room('backstage')), refused('out_of_scope', false));
   assert.deepEqual(await permission(viewer, room('missing')), refused('not_member', false));
 
