@@ -113,7 +113,7 @@ site.test(
 
     const outcomes = [];
     for (const id of numbered('viewer', 8)) {
-      const viewer = await app.scoped(id, { rooms: { show: 'read' } });
+      const viewer = await app.scoped(id, { private: [], rooms: { show: 'read' } });
       outcomes.push(Object.keys(await atOnce(viewer, marks)).join());
     }
     assert.deepEqual([outcomes[0], outcomes.at(-1)], ['ok', 'policy_daily_writes']);
