@@ -200,6 +200,7 @@ site.test(
       const discussion = async (users) => to((await eve.ok({ t: 'group_create', name: 'Us', users })).target, 2);
       const [two, three] = [await discussion(['bo']), await discussion(['bo', 'cy'])];
       const earlier = await eve.say(two, 'hello');
+      const directed = await eve.say(CLUB, 'hello', { to: ['bo'] });
       await bo.ok({ t: 'block', user: 'eve' });
 
       const whispers = await eve.outcomes(
@@ -208,6 +209,7 @@ site.test(
         { t: 'group_set', ...two, name: 'psst' },
         { t: 'group_add', ...two, users: ['nobody'] },
         say(CLUB, 'psst', { to: ['bo', 'nobody'] }),
+        { t: 'edit', ...directed, content: { content: 'psst' } },
       );
       const others = await eve.outcomes(say(three, 'hi'), say(CLUB, 'hi'), {
         t: 'group_remove',
@@ -216,8 +218,7 @@ site.test(
       });
       return [tally(whispers), tally(others)];
     };
-    assert.deepEqual(await attempt(trusted), [{ ok: 5 }, { ok: 3 }]);
-    assert.deepEqual(await attempt(strict), [{ blocked: 5 }, { ok: 3 }]);
+    for (const app of [trusted, strict]) assert.deepEqual(await attempt(app), [{ blocked: 6 }, { ok: 3 }]);
   },
 );
 
