@@ -309,7 +309,10 @@ describe('the rules for texts', { concurrency: true }, () => {
       assert.equal((await ann.ok(say(to('bo'), 'mine', { id: cid }))).dup, true);
     for (const { cid } of (await messages(ann, to('bo'))).filter(({ locked }) => locked))
       await refused(ann, { t: 'recall', cid, ...to('bo') }, 'not_allowed');
-    await ann.ok({ t: 'edit', id: free.messageUID, content: { content: 'edited' }, ...to('bo') });
+    // Without a lock, clients expand a message of the back end, but only the back end edits it.
+    await refused(ann, { t: 'edit', id: free.messageUID, content: { content: 'mine' }, ...to('bo') }, 'not_allowed');
+    await ann.ok({ t: 'expand', id: free.messageUID, expansion: { seen: 'yes' }, ...to('bo') });
+    await modify(free.messageUID, 'edited');
     await modify(paid.messageUID, 'refunded');
     await node.stop();
     await node.start();
