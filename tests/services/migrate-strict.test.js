@@ -115,7 +115,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
   test('the import names a user who stays although the table now leaves them out', async (t) => {
     const { run } = await rehearsal(t);
     const table = (deleted) => ['userId,name,isDeleted', 'ann,Ann,0', `bo,Bo,${deleted}`];
-    await run('users', table(0));
+    await run('users', table(0), ['--deleted', 'skip']);
     for (const options of [
       ['--deleted', 'skip'],
       ['--where', 'isDeleted=0'],
@@ -217,7 +217,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     await succeeds(node, 'user', 'erase', '--app', 'test', '--user', 'cy', '--yes');
 
     const owners = [{ groupId: 'club', owner: 'ann', managers: ['bo', 'cy'] }];
-    assert.match((await run('owners', owners)).text, /"cy"/);
+    assert.match((await run('owners', owners, UNKNOWN_USERS)).text, /"cy"/);
     await verify('owners', ['groupId,owner,managers', 'club,ann,bo']);
   });
 });
