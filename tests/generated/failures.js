@@ -8,13 +8,17 @@
 
 import { existsSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { http } from './clients/http.js';
 import { filesBelow } from './cluster/disk.js';
 import { RESERVE_MIB } from './cluster/node.js';
 import { isAlive } from './model/files.js';
-import { YES } from './model/logic.js';
+import { NO, YES } from './model/logic.js';
 import { CONDITIONS } from './model/visibility.js';
 import { erase } from './operations/accounts.js';
+import { recallAsBackEnd } from './operations/changes.js';
+import { deleteFile } from './operations/files.js';
 import { keepWriting } from './operations/index.js';
+import { sendNewFile } from './operations/links.js';
 import { goodCopy } from './readers/files.js';
 
 /** Stops a node while a user writes. */
@@ -79,6 +83,37 @@ async function heal(step, node) {
   node.state = 'healthy';
 }
 
+/** A file is uploaded on one side of a cut. Its link is sent and recalled on the other. */
+async function recallAcrossCut(step, cutOff) {
+  const message = await sendNewFile(step, (node) => (node === cutOff ? step.cluster.healthy[0] : cutOff));
+  if (message) await recallAsBackEnd(step, message, message.node);
+}
+
+const canFill = ({ cluster }) => !cluster.database && cluster.nodes.every((node) => node.disk.canFill);
+
+/** Leaves a node this share of its reserve. */
+async function fill(step, node, share) {
+  await step.settle();
+  node.disk.fill(Math.floor(RESERVE_MIB * share));
+  await step.expect(async () => (await node.readiness()) === 503, 'a full node says that it is ready', node);
+}
+
+/** A link ends while a node can store nothing. No other operation runs, because any ban would suspend that node. */
+async function exhaust(step, node) {
+  const message = await sendNewFile(step);
+  if (!message) return;
+  await fill(step, node, 0.2);
+  node.state = 'down';
+
+  const { file } = message;
+  await (step.random.chance(0.5) ? deleteFile(step, file) : recallAsBackEnd(step, message));
+  const hasEnded = async () => (await http(node, 'GET', file.path)).status !== 200;
+  if (isAlive(step.model, file) === NO) await step.expect(hasEnded, 'a full node serves a link that has ended', node);
+
+  node.state = 'healthy';
+  node.disk.makeRoom();
+}
+
 export const FAILURES = [
   {
     name: 'kill and restart at once',
@@ -119,6 +154,7 @@ export const FAILURES = [
       node.state = 'cut';
       step.cluster.links.setCut(node, true);
       if (step.random.chance(0.7)) await awaitLoss(step, node);
+      await recallAcrossCut(step, node);
       await meanwhile();
       step.cluster.links.setCut(node, false);
       node.state = 'healthy';
@@ -126,17 +162,16 @@ export const FAILURES = [
   },
   {
     name: 'fill the disk',
-    needs: ({ cluster }) => !cluster.database && cluster.nodes.every((node) => node.disk.canFill),
+    needs: canFill,
     async run(step, node, meanwhile) {
-      await step.settle();
-      node.disk.fill(Math.floor(RESERVE_MIB * 0.8));
-      await step.expect(async () => (await node.readiness()) === 503, 'a full node says that it is ready', node);
+      await fill(step, node, 0.8);
       node.state = 'full';
       await meanwhile();
       node.state = 'healthy';
       node.disk.makeRoom();
     },
   },
+  { name: 'fill the disk and its reserve', needs: canFill, run: exhaust },
   {
     name: 'damage the copy of a file',
     needs: ({ model }) => model.files.some((file) => isAlive(model, file) === YES),

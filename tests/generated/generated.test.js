@@ -9,9 +9,9 @@ import { COMPARED } from '../services/support/agreement.js';
 import { needs } from '../support/needs.js';
 import { REACH, play } from './play.js';
 
-test('with embedded stores and files that end with their messages, all readers agree with the model after a partition and a purge', async (context) => {
+test('with embedded stores, all readers agree with the model after a partition and a purge', async (context) => {
   const reach = [REACH.mostOperations, REACH.eachReader, REACH.endedLink, REACH.call];
-  const report = await play(context, 26, ['cut the links', 'erase and purge'], { files: 'end', reach });
+  const report = await play(context, 26, ['cut the links', 'erase and purge'], { reach });
   assert.ok(report.counts.get(COMPARED), 'the nodes have compared their data between the failures');
 });
 

@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { binary } from '../support/node-process.js';
-import { FILE_MODES, POLICIES } from './model/policy.js';
+import { POLICIES } from './model/policy.js';
 import { summarise } from './report.js';
 import { DEFAULTS, runSeed } from './run.js';
 
@@ -16,7 +16,6 @@ const USAGE = `Usage: scripts/test-generated.sh [OPTION…]
   --operations N  operations of a phase before its failure. Default: ${DEFAULTS.operations}
   --failure NAME  use only this failure of failures.js. It can be repeated
   --policy NAME   of the app: ${Object.keys(POLICIES).join(', ')}. Default: the seed chooses
-  --files MODE    ${FILE_MODES.join(' or ')}: whether files end with their messages. Default: the seed chooses
   --postgres      the nodes share a PostgreSQL database
   --program PATH  default: TEST_HONGYAN, or target/debug/hongyan
   --quick         leave out the slow operations and failures
@@ -35,7 +34,6 @@ const { values } = parseArgs({
     operations: text,
     failure: { type: 'string', multiple: true, default: DEFAULTS.failures },
     policy: text,
-    files: text,
     program: text,
     postgres: flag,
     quick: flag,
@@ -58,7 +56,6 @@ function number(name, otherwise) {
 }
 
 if (values.policy && !Object.hasOwn(POLICIES, values.policy)) refuse(`there is no policy ${values.policy}`);
-if (values.files && !FILE_MODES.includes(values.files)) refuse(`--files must be ${FILE_MODES.join(' or ')}`);
 
 if (values.help) {
   console.log(USAGE);
@@ -76,7 +73,6 @@ const options = {
   operations: number('operations', DEFAULTS.operations),
   failures: values.failure,
   policy: values.policy,
-  files: values.files,
   postgres: values.postgres,
   quick: values.quick,
   plant: values.plant,
@@ -95,7 +91,7 @@ try {
     const report = await runSeed(seed, options);
     reports.push(report);
     console.log(
-      `seed ${seed} (${report.policy.name}, files ${report.policy.endsFiles ? 'end' : 'stay'}): ${report.violations.length} violations, at most ${report.peakMib} MiB per node (${seconds()} s so far)`,
+      `seed ${seed} (${report.policy.name}): ${report.violations.length} violations, at most ${report.peakMib} MiB per node (${seconds()} s so far)`,
     );
     if (values.verbose) console.log(Object.fromEntries([...report.counts].sort()));
     seed += 1;

@@ -37,7 +37,6 @@ export async function play(context, seed, failures, { reach = [], ...options } =
   const defaults = {
     program: binary,
     policy: 'trusted',
-    files: 'stay',
     quick: true,
     retention: false,
     signal: context.signal,

@@ -61,12 +61,11 @@ export class Report {
 
   /** The command that runs this seed again. */
   get command() {
-    const { phases, operations, failures, retention, policy, files } = this.options;
+    const { phases, operations, failures, retention, policy } = this.options;
     const flags = [
       `--seed ${this.seed} --phases ${phases} --operations ${operations}`,
       ...['postgres', 'quick', 'plant'].filter((name) => this.options[name]).map((name) => `--${name}`),
       ...(policy ? [`--policy ${policy}`] : []),
-      ...(files ? [`--files ${files}`] : []),
       ...(retention ? [] : ['--no-retention']),
       ...(failures.length < FAILURES.length ? failures.map((name) => `--failure '${name}'`) : []),
     ];

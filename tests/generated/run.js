@@ -7,7 +7,7 @@ import { Cluster } from './cluster/cluster.js';
 import { expire, plantDifference } from './comparison.js';
 import { FAILURES } from './failures.js';
 import { Model } from './model/model.js';
-import { FILE_MODES, Policy } from './model/policy.js';
+import { Policy } from './model/policy.js';
 import { OPERATIONS, keepWriting, populate } from './operations/index.js';
 import { Random } from './random.js';
 import { read } from './readers/index.js';
@@ -26,8 +26,6 @@ export const DEFAULTS = {
   failures: FAILURES.map(({ name }) => name),
   /** A key of `POLICIES`. Without it, the seed chooses. */
   policy: undefined,
-  /** One of `FILE_MODES`. Without it, the seed chooses. */
-  files: undefined,
   postgres: false,
   /**
    * Whether the rows that are marked `isSlow` are left out, and the well-meaning user comes only in the first phase.
@@ -65,11 +63,10 @@ class Run {
 
   constructor(seed, options) {
     const policy = options.policy ?? new Random(seed, 'policy').pick(SEED_POLICIES);
-    const files = options.files ?? new Random(seed, 'files').pick(FILE_MODES);
     this.shared = {
       seed,
       options,
-      model: new Model(new Policy(policy, new Random(seed, 'rules'), files)),
+      model: new Model(new Policy(policy, new Random(seed, 'rules'))),
       cluster: new Cluster(options),
       report: new Report(seed, options),
     };

@@ -42,7 +42,7 @@ export class Cluster {
       const settings = {
         // In a trusted app, this setting would make `group/prepare` fail.
         'groups.client_join': policy.isPublic,
-        ...(policy.endsFiles && { 'files.deletion_delay': 0 }),
+        'files.deletion_delay': 0,
         ...this.links.settingsOf(node),
         'mesh.certs': certs,
         'push.gateway_url': this.receivers.url,

@@ -75,7 +75,10 @@ export class Node extends NodeProcess {
       url: `http://127.0.0.1:${ports.clients}`,
       admin: `http://127.0.0.1:${ports.admin}`,
       configuration: join(directory, `${name}.toml`),
-      disk: new Disk(join(directory, name), failures.includes('fill the disk')),
+      disk: new Disk(
+        join(directory, name),
+        failures.some((failure) => failure.startsWith('fill the disk')),
+      ),
     });
   }
 

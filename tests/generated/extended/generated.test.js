@@ -23,7 +23,7 @@ for (const first of process.env.TEST_LONG ? [3, 13, 23] : [3]) {
     `seed ${first + 2}: all readers agree with the model while a disk is full`,
     { skip: needs('linux', 'mounts') },
     async (context) => {
-      await play(context, first + 2, ['fill the disk'], { policy: 'loosened' });
+      await play(context, first + 2, ['fill the disk', 'fill the disk and its reserve'], { policy: 'loosened' });
     },
   );
 

@@ -1,4 +1,4 @@
-/** What becomes of a file whose link is in messages. Only seeds with `files_end_with_messages` send links. */
+/** What becomes of a file whose link is in messages. */
 
 import { MAYBE, NO, YES, and, not, or } from './logic.js';
 import { hasCase } from './reports.js';

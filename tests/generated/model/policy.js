@@ -25,19 +25,15 @@ const LIMITS = ['new_chats', 'sends_per_minute', 'daily_writes', 'daily_uploads'
 /** For each kind of policy, the probability that it has a rule. `loosened` is `public` without some of its rules. */
 export const POLICIES = { trusted: 0, public: 1, loosened: 0.5 };
 
-/** Whether files stay after their messages, or the app has `files_end_with_messages`. */
-export const FILE_MODES = ['stay', 'end'];
-
 /** The `fits` of an operation that this rule forbids. */
 export const without = (name) => (policy) => !policy.has(name);
 
 export class Policy {
   #rules;
 
-  /** @param {keyof POLICIES} name @param {import('../random.js').Random} random @param {string} files one of `FILE_MODES` */
-  constructor(name, random, files) {
+  /** @param {keyof POLICIES} name @param {import('../random.js').Random} random */
+  constructor(name, random) {
     this.name = name;
-    this.endsFiles = files === 'end';
     this.isPublic = name !== 'trusted';
     this.#rules = [...SWITCHES, 'recall_time'].filter(() => random.chance(POLICIES[name]));
   }
@@ -54,8 +50,7 @@ export class Policy {
 
   /** The settings of the app. */
   get settings() {
-    const files = this.endsFiles ? { files_end_with_messages: true } : {};
-    const features = { ...files, 'calls.enabled': true, 'calls.direct': true };
+    const features = { 'calls.enabled': true, 'calls.direct': true };
     if (!this.isPublic) return features;
     return {
       ...features,
@@ -67,7 +62,6 @@ export class Policy {
   }
 
   toString() {
-    const rules = this.name === 'loosened' ? `public with ${this.#rules.join(', ')}` : this.name;
-    return this.endsFiles ? `${rules}; files end with their messages` : rules;
+    return this.name === 'loosened' ? `public with ${this.#rules.join(', ')}` : this.name;
   }
 }

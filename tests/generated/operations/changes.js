@@ -71,12 +71,15 @@ function amendAsClient(step, device, message, fields, frame) {
   );
 }
 
-/** `marks` has the keys of `Message.recallMarks`. A node that knows an earlier recall ignores them. */
-export function noteRecall(step, message, done, marks = {}) {
+/**
+ * `marks` has the keys of `Message.recallMarks`. A node that knows an earlier recall ignores them. `isBySite`: whether
+ * the deletion ends the message's file in all chats.
+ */
+export function noteRecall(step, message, done, marks = {}, isBySite = marks.admin) {
   const isFirst = or(not(message.recalled), MAYBE);
   for (const name of Object.keys(marks).filter((one) => marks[one]))
     message.recallMarks[name] = or(message.recallMarks[name], and(done, isFirst));
-  if (marks.admin) message.moderated = or(message.moderated, done);
+  if (isBySite) message.moderated = or(message.moderated, done);
   message.recalled = or(message.recalled, done);
   message.steps.push(step);
 }
@@ -111,8 +114,7 @@ export async function recall(step, device, message) {
   noteRecall(step, message, outcome.done);
 }
 
-export async function recallAsBackEnd(step, message) {
-  const node = step.node();
+export async function recallAsBackEnd(step, message, node = step.node()) {
   const marks = { admin: step.random.chance(0.5), delete: step.random.chance(0.5) };
   const fields = {
     ...named(message),

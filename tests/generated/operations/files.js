@@ -52,9 +52,8 @@ export const ENTRIES = {
 };
 
 /** Returns the file, if a node has accepted it. */
-async function upload(step, entry, sizes = SIZES) {
+async function upload(step, entry, sizes = SIZES, node = step.node()) {
   const { model, random, subject } = step;
-  const node = step.node();
   const token = subject.validTokens.at(-1);
   if (!token) return;
   const text = model.write(step, { role: 'file', author: subject });
@@ -74,7 +73,20 @@ async function upload(step, entry, sizes = SIZES) {
   return file;
 }
 
-export const uploadSmall = (step) => upload(step, 'in parts', [2000]);
+export const uploadSmall = (step, node) => upload(step, 'in parts', [2000], node);
+
+/** The owner or the back end deletes a file. */
+export async function deleteFile(step, file) {
+  const { model, random } = step;
+  const node = step.node();
+  const token = file.owner.validTokens.at(-1);
+  const byOwner = token && model.fact('banned', file.owner).at() === NO && random.chance(0.5);
+  const request = () =>
+    byOwner ? asUser(node, token, 'DELETE', file.path) : call(node, 'file/delete', { url: node.url + file.path });
+  await step.change(node, [[file.exists, NO]], () =>
+    step.insist(`${byOwner ? file.owner : 'the back end'} at ${node} deletes ${file.text.marker}`, request),
+  );
+}
 
 export const FILES = [
   ...Object.keys(ENTRIES).map((entry) => ({
@@ -96,15 +108,7 @@ export const FILES = [
     async run(step) {
       const { model, random } = step;
       const file = random.pick(model.files.filter(({ exists }) => exists.value === YES && exists.isShared));
-      if (!file) return;
-      const node = step.node();
-      const token = file.owner.validTokens.at(-1);
-      const byOwner = token && model.fact('banned', file.owner).at() === NO && random.chance(0.5);
-      const request = () =>
-        byOwner ? asUser(node, token, 'DELETE', file.path) : call(node, 'file/delete', { url: node.url + file.path });
-      await step.change(node, [[file.exists, NO]], () =>
-        step.insist(`${byOwner ? file.owner : 'the back end'} at ${node} deletes ${file.text.marker}`, request),
-      );
+      if (file) await deleteFile(step, file);
     },
   },
 ];

@@ -19,13 +19,31 @@ const asUser = (step, account) => Object.assign(step.aside(), { subject: account
 /** Returns the message, if all healthy nodes have it. */
 async function sendLink(step, file, conversation = anyConversation(step)) {
   const device = await step.device();
-  if (!device) return undefined;
+  return device && sendLinkFrom(step, device, file, conversation);
+}
+
+async function sendLinkFrom(step, device, file, conversation) {
   if (conversation.kind === KIND.room) await device.ask({ t: 'room_join', target: conversation.target });
 
   await send(step, device, conversation, { form: 'with a link', file });
   await step.share(device.node);
   const message = step.model.messages.findLast((one) => one.file === file);
   return message.body.accepted === YES ? message : undefined;
+}
+
+/**
+ * Any user who can sends a new file. `uploadNode` takes the node of the user's device, and chooses that of the upload.
+ * Returns the message.
+ */
+export async function sendNewFile(step, uploadNode = (node) => node) {
+  for (const account of step.model.accounts) {
+    const aside = asUser(step, account);
+    const device = await aside.device();
+    const file = device && (await uploadSmall(aside, uploadNode(device.node)));
+    const message = file && (await sendLinkFrom(aside, device, file, anyConversation(aside)));
+    if (message) return message;
+  }
+  return undefined;
 }
 
 /** A new file of the subject, or one that is alive. Whether a message restores an ended link depends on the time. */
@@ -136,4 +154,4 @@ export const LINKS = [
       await banAndDelete(step, room);
     },
   },
-].map((row) => ({ ...row, fits: (policy) => policy.endsFiles }));
+];

@@ -101,7 +101,7 @@ export async function deleteAsModerator(step, caller, message) {
       rule('deletes a locked message', truth(message.isLocked)),
     ],
   });
-  noteRecall(step, message, done, { admin: true });
+  noteRecall(step, message, done, { admin: true }, conversation.kind === KIND.room);
 }
 
 /** Chooses a penalty and its user. It often lifts one, so that most users can write most of the time. */

@@ -39,7 +39,7 @@ const filesThat = (check, exist) =>
  * after an erasure.
  */
 function keepsBytes(check, file) {
-  if (!check.model.policy.endsFiles || file.owner.erased === YES) return NO;
+  if (file.owner.erased === YES) return NO;
   return check.inFailure ? MAYBE : isHeld(check.model, file);
 }
 
@@ -105,7 +105,7 @@ export const FILES = [
     inFailure: true,
     async read(check) {
       const { running } = check.cluster;
-      if (check.model.policy.endsFiles && !check.inFailure) await sweep(check.cluster);
+      if (!check.inFailure) await sweep(check.cluster);
       for (const file of filesThat(check, NO)) {
         const holders = running.filter((node) => readIfPresent(pathIn(node.disk.path, file)));
         const kinds = ['a deleted file stays on a disk', 'no disk has the file of an open report'];
