@@ -61,6 +61,32 @@ test('a scope says where the user can write, and a room of its own takes precede
   );
 });
 
+test('an empty list in `private` reads the chats, and allows nothing else', () => {
+  const allowed = ({ hasMailbox, mayWatch, mayBlock }) => [hasMailbox, mayWatch, mayBlock];
+  assert.deepEqual(allowed(new Rights(scoped({ private: [] }))), [true, false, false]);
+  assert.deepEqual(allowed(new Rights(scoped({ rooms: { show: 'read' } }))), [false, false, false]);
+});
+
+test('a token for chatrooms has an empty list, and a chat that it cannot read is empty', async (t) => {
+  const [client, store] = [new FakeClient(), storeWith(scoped({ rooms: { show: 'read' } }))];
+  for (const name of ['conversations', 'conversation', 'history']) client.answers[name] = error('out_of_scope');
+  const chat = new Chat(client, store, () => 'reading');
+  t.after(() => chat.stop());
+  await chat.refresh();
+  assert.equal(chat.isStarted, true);
+
+  const { key } = store.conversation(1, 'bo');
+  await chat.list.loadOne(key);
+  chat.openConversation(key);
+  await settle();
+  assert.equal(store.thread(key).loaded, true);
+});
+
+test('a message that the back end has sent in the name of the user cannot be edited', () => {
+  const own = (over) => menu(null, message(1, { from: 'ann', to: 'bo', mine: true, ...over }));
+  assert.deepEqual([own().includes('Edit'), own({ origin: 'server' }).includes('Edit')], [true, false]);
+});
+
 test('functions are withheld by the policy and the scope, and none without them', () => {
   assert.deepEqual(new Rights(null).withheld, []);
   assert.deepEqual(new Rights(PUBLIC).withheld, ['any-file']);
