@@ -240,6 +240,23 @@ describe('the element in a site', () => {
     await gil.leave();
   });
 
+  it('goes on with a new JWT when its session ends, and loads the chats when the token begins to read them', async (t) => {
+    await say('bo', 'gil', 'before');
+    const sign = (claims) => jwt(Person.server, 'gil', claims);
+    const [narrow, first, second] = [sign({ scope: { rooms: { show: 'read' } } }), sign(), sign()];
+    const gil = await visit(t, `<hongyan-chat token="${narrow}"></hongyan-chat>`);
+    await gil.page.getByText('No chats yet').waitFor();
+
+    await gil.run((chat, token) => (chat.token = token), first);
+    await gil.page.locator('.chat-item', { hasText: 'before' }).waitFor();
+
+    await gil.run((chat, token) => void (chat.getToken = () => token), second);
+    await fetch(`${Person.server.origin}/v1/sign-out`, { method: 'POST', body: JSON.stringify({ token: first }) });
+    await say('bo', 'gil', 'afterwards');
+    await gil.page.locator('.chat-item', { hasText: 'afterwards' }).waitFor();
+    await gil.leave();
+  });
+
   it("shows a room in compact rows, and the site's child in place of the text field while it may only read", async (t) => {
     const host = await connect(t, 'host');
     await host.joinRoom('show');
