@@ -108,6 +108,7 @@ class Run {
     const victim = this.random.pick(this.cluster.nodes);
     const meanwhile = async () => {
       await this.#operate(this.options.operationsInFailure);
+      for (const operation of this.operations.filter((row) => row.inEveryFailure)) await this.#carryOut(operation);
       await this.#step('read during the failure', (step) => read(step, victim));
     };
     await this.#step(failure.name, async (step) => {

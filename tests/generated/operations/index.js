@@ -7,6 +7,7 @@
  * @property {number} [inFailure] a factor of the weight during a failure
  * @property {number} [concurrent] the probability that its subject writes messages meanwhile
  * @property {boolean} [inEveryPhase] whether it also runs once before each failure
+ * @property {boolean} [inEveryFailure] whether it also runs once during each failure that lasts
  * @property {boolean} [isSlow] whether quick runs leave it out
  * @property {(policy: import('../model/policy.js').Policy) => boolean} [fits] whether a seed with this policy has it
  * @property {(run: {model: object, cluster: object}) => boolean} [needs] whether it is possible now

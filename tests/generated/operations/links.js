@@ -7,7 +7,7 @@ import { KIND } from '../model/model.js';
 import { noteRecall, recall, recallAsBackEnd } from './changes.js';
 import { uploadSmall } from './files.js';
 import { ROOMS, anyConversation } from './inputs.js';
-import { send } from './messages.js';
+import { publish, send } from './messages.js';
 import { deleteAsModerator, inRoom, report } from './moderation.js';
 
 /** The files that a phase sends and takes back, beside those of the chosen operations. */
@@ -107,11 +107,12 @@ async function banAndDelete(step, room) {
       return step.did(`${node} calls ${path} for ${subject} with ${JSON.stringify(fields)}`, outcome);
     });
 
-  // A node deletes only the messages that it has, and skips those that are recalled.
-  const isCertain = (message) => message.recalled === NO && !message.isPending && message.isShared;
+  // The ban covers all messages up to its time, whichever node has them.
+  const written = () => model.messages.filter((one) => one.from === subject && one.conversation === room);
+  const covered = written().filter((message) => message.recalled === NO && !message.isPending);
   const { done } = await change(YES, 'chatroom/user/block/add', { minute: 60, deleteMessages: 1 });
-  for (const message of model.messages.filter((one) => one.from === subject && one.conversation === room))
-    noteRecall(step, message, and(done, isCertain(message) ? YES : MAYBE), { admin: true, delete: true });
+  for (const message of written())
+    noteRecall(step, message, and(done, covered.includes(message) ? YES : MAYBE), { admin: true, delete: true });
 
   await change(NO, 'chatroom/user/block/rollback', {});
 }
@@ -148,9 +149,11 @@ export const LINKS = [
   {
     name: 'ban from a chatroom, and delete the messages',
     weight: 0.5,
+    inEveryFailure: true,
     async run(step) {
       const room = anyRoom(step);
       await spread(step, room);
+      for (const node of step.cluster.running) await publish(step, node, step.subject, room);
       await banAndDelete(step, room);
     },
   },

@@ -115,6 +115,7 @@ export async function publish(step, node, from, conversation, { form = 'plain', 
     [KIND.private]: ['message/private/publish', { toUserId: target, isIncludeSender: 1 }],
     [KIND.group]: toGroup,
     [KIND.discussion]: toGroup,
+    [KIND.room]: ['message/chatroom/publish', { toChatroomId: target, isIncludeSender: 1 }],
     [KIND.system]: ['message/system/publish', { toUserId: only?.map(String) }],
   }[kind];
   const fields = {
