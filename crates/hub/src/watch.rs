@@ -349,6 +349,22 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn all_deletions_are_read_after_a_message_that_they_may_cover() {
+        let watchers = Watchers::default();
+        let mut watch = Watch::new(&watchers, &[Table::DELETIONS], Duration::ZERO);
+        watch.next().await;
+        *watchers.deleted_until.lock() = Timestamp::from_millis(2_000);
+        let mut west = hongyan_core::store::conformance::Author::new(2);
+
+        watchers.stored(&[west.message("eve", Kind::Private, "bo", 2_000, "private")]);
+        watchers.stored(&[west.message("eve", Kind::Group, "club", 2_001, "later")]);
+        assert_eq!(watch.next().now_or_never(), None);
+
+        watchers.stored(&[west.message("eve", Kind::Group, "club", 2_000, "covered")]);
+        assert_eq!(watch.next().now_or_never(), Some(Changed::All));
+    }
+
+    #[tokio::test]
     async fn all_records_are_read_after_too_many_changes_and_after_a_failure() {
         let watchers = Watchers::default();
         let mut watch = Watch::new(&watchers, &[Table::FILES], Duration::ZERO);
