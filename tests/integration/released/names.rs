@@ -40,7 +40,10 @@ fn released_commands_and_flags_exist() {
         let help = String::from_utf8(output.stdout).unwrap();
         let words: Vec<_> = help.split(|c: char| !c.is_ascii_alphanumeric() && c != '-').collect();
         for flag in texts(&released["flags"]) {
-            assert!(words.contains(&flag), "hongyan {command:?} has no {flag}");
+            // The help does not list a flag that has no effect.
+            let is_accepted =
+                || hongyan().args(&command).args([flag, "--help"]).output().unwrap().status.success();
+            assert!(words.contains(&flag) || is_accepted(), "hongyan {command:?} has no {flag}");
         }
     }
 }
