@@ -209,3 +209,21 @@ impl Cipher {
         (stored.app.key == app && !stored.app.secret.is_empty()).then_some(stored)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stored_pass_counts_only_with_a_check_and_the_key_is_always_written() {
+        let cipher = Cipher(None);
+        for (url, expected) in [("", "refuse"), ("https://example.com/check", "pass")] {
+            let webhooks = json!({"before_send": url, "before_send_failure": "pass"});
+            let record = json!({"app": {"key": "shop", "secret": "not-a-secret", "webhooks": webhooks}});
+            let stored = cipher.open("shop", Sealed::Plain(record)).unwrap();
+
+            let Sealed::Plain(written) = cipher.seal(&stored).unwrap() else { panic!("it is encrypted") };
+            assert_eq!(written["app"]["webhooks"]["before_send_failure"], expected);
+        }
+    }
+}
