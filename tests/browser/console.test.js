@@ -1,6 +1,7 @@
 /** The console, as a new administrator uses it: without a terminal after the first link. */
 
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { after, before, describe } from 'node:test';
 import { ulid } from '../../sdk/js/ulid.js';
 import { apiUpload } from '../services/support/files.js';
@@ -42,6 +43,7 @@ describe('the console', () => {
     await other.press('登录');
     await other.sees('链接已被使用');
     await other.inspect('console-sign-in');
+    assert.deepEqual(await other.weakContrasts('sign-in'), []);
     await other.leave();
   });
 
@@ -258,6 +260,67 @@ describe('the console', () => {
     await admin.inspect('console-ban');
     await admin.confirm('from the chatroom?', 'Ban from the chatroom');
     await admin.page.getByText('Deleted messages: 2').waitFor();
+  });
+
+  it('rows show a running ban or mute, and no dialog replaces one without naming it', async () => {
+    const painter = '<u>Painter</u> (painter)';
+    const dialog = admin.page.getByRole('dialog');
+    const banButtons = admin.page.getByRole('button', { name: `Ban from the app: ${painter}` });
+    await admin.sees('Banned until');
+    await banButtons.first().click();
+    await dialog.getByLabel('Duration').selectOption('No end');
+    assert.equal(await dialog.getByText('already').count(), 0);
+    await admin.confirm('from the app?', 'Ban from the app');
+
+    await admin.page.getByText('Banned from the app with no end').nth(1).waitFor();
+    await banButtons.last().click();
+    await dialog.getByText('They are already banned with no end.').waitFor();
+    await admin.inspect('console-second-ban');
+    assert.deepEqual(await admin.weakContrasts('second-ban'), []);
+    await admin.confirm('from the app?', 'Cancel');
+
+    // Another moderator is faster.
+    await admin.press(`Mute: ${painter}`);
+    await dialog.waitFor();
+    await demo.server.api('chatroom/user/gag/add', { chatroomId: 'gallery', userId: 'painter', minute: 600 });
+    await dialog.getByRole('button', { name: 'Mute' }).click();
+    await dialog.getByText('They are already muted until').waitFor();
+    await admin.confirm('Mute', 'Cancel');
+
+    await admin.press('gallery');
+    await admin.press('Ban a user');
+    await dialog.getByLabel('User ID').fill('painter');
+    await dialog.getByLabel('Duration').selectOption('No end');
+    await dialog.getByRole('button', { name: 'Ban a user' }).click();
+    await dialog.getByText('They are already banned until').waitFor();
+    await dialog.getByText('Nothing has changed yet.').waitFor();
+    await admin.confirm('Ban a user from', 'Ban a user');
+    await admin.sees('Banned with no end');
+  });
+
+  it('each page has the contrast of WCAG AA in both themes', async () => {
+    const source = await readFile(new URL('../../web/console/routes.js', import.meta.url), 'utf8');
+    const routes = [...source.matchAll(/^ +(\w+): \{\s+draw:/gm)].map(([, name]) => name);
+    assert.ok(routes.includes('overview'));
+    await admin.open('Reports');
+    const trace = await admin.page.getByRole('link', { name: 'Trace' }).getAttribute('href');
+    const addresses = {
+      user: '#/user?id=painter',
+      group: '#/group?id=bike',
+      room: '#/room?id=gallery',
+      message: trace,
+    };
+
+    const found = [];
+    for (const name of routes) {
+      const shown = await admin.page.locator('main').elementHandle();
+      await admin.page.evaluate((hash) => void (location.hash = hash), addresses[name] ?? `#/${name}`);
+      await shown.waitForElementState('hidden');
+      assert.ok((await admin.page.evaluate('location.hash')).startsWith(`#/${name}?`), name);
+      assert.equal(await admin.page.getByRole('button', { name: 'Try again' }).count(), 0, name);
+      found.push(...(await admin.weakContrasts(name)));
+    }
+    assert.deepEqual(found, []);
   });
 
   it('a list of words is checked whole, and an interrupted save says how far it came', async () => {

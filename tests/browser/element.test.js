@@ -91,10 +91,12 @@ describe('the element', () => {
     const look = await di.run(({ shadowRoot }) => {
       const bubble = shadowRoot.querySelector('.bubble .text').parentElement;
       const { fontSize, fontFamily, textTransform, letterSpacing, direction } = getComputedStyle(bubble);
-      const { backgroundColor } = getComputedStyle(shadowRoot.querySelector('#send'));
-      return [fontSize, fontFamily, textTransform, letterSpacing, direction, backgroundColor];
+      const pen = new OffscreenCanvas(1, 1).getContext('2d');
+      pen.fillStyle = getComputedStyle(shadowRoot.querySelector('#send')).backgroundColor;
+      pen.fillRect(0, 0, 1, 1);
+      return [fontSize, fontFamily, textTransform, letterSpacing, direction, [...pen.getImageData(0, 0, 1, 1).data]];
     });
-    assert.deepEqual(look, ['15px', 'monospace', 'none', 'normal', 'ltr', 'rgb(255, 179, 217)']);
+    assert.deepEqual(look, ['15px', 'monospace', 'none', 'normal', 'ltr', [255, 179, 217, 255]]);
     assert.deepEqual(
       await Promise.all(['#side', '#back', '#record', '#attach', '#emoji'].map((id) => page.locator(id).isVisible())),
       [false, false, false, false, true],

@@ -1,4 +1,4 @@
-/** The look of the chat: long texts on a narrow screen, right-to-left layout, and the contrast of the neutral look. */
+/** The look of the chat: long texts on a narrow screen, right-to-left layout, and the contrast of the element. */
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
@@ -124,7 +124,7 @@ describe('in Arabic', () => {
   });
 });
 
-describe('the neutral look', () => {
+describe('the colours of the element', () => {
   /** Sets accent and theme, and waits for the derived colours. */
   async function paint(visitor, accent, theme) {
     const derived = () => visitor.page.locator('.shell').getAttribute('style');
@@ -142,8 +142,8 @@ describe('the neutral look', () => {
     if (isNew) await until(async () => (await derived()) !== before, `the colours for ${accent}`);
   }
 
-  it('has the contrast of WCAG AA with any accent, in both themes', async (t) => {
-    const visitor = await visit(t, 'nia', 'look="neutral"', DESK);
+  it('have the contrast of WCAG AA with any accent, in both themes', async (t) => {
+    const visitor = await visit(t, 'nia', '', DESK);
     const found = [];
     async function checkAccents(screen) {
       for (const accent of ACCENTS) {
@@ -163,13 +163,12 @@ describe('the neutral look', () => {
     await visitor.leave();
   });
 
-  it('leaves no colour of the default look', async (t) => {
-    const visitor = await visit(t, 'oli', 'style="--hongyan-accent: #555"', DESK);
+  it('are only greys and the accent, whatever the attribute `look` says', async (t) => {
+    const visitor = await visit(t, 'oli', 'look="default" style="--hongyan-accent: green"', DESK);
     await visitor.open('Hike');
     await visitor.page.locator('.mine .bubble').last().waitFor();
     assert.match(String(await measure(visitor, tinted)), /bubble-text/);
 
-    await visitor.run((chat) => chat.setAttribute('look', 'neutral'));
     for (const theme of ['light', 'dark']) {
       await paint(visitor, '#555', theme);
       assert.deepEqual(await measure(visitor, tinted), [], theme);

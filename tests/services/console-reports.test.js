@@ -140,3 +140,32 @@ site.test("a ban or a removal deletes the user's recent messages only on request
   for (const where of [SHOW, CLUB])
     assert.deepEqual(JSON.stringify(await bo.messages(where)).match(/of \w+/g), ['of fay']);
 });
+
+site.test(
+  'the console learns the running penalties of users, in the app and in one place each',
+  PUBLIC,
+  async (app) => {
+    const FOR_EVER = Date.UTC(9999, 0);
+    await app.users('eve', 'bo');
+    await app.operate('groups.add', { group: 'club', name: 'Club', users: ['eve', 'bo'] });
+    await app.operate('groups.mute', { group: 'club', user: 'eve', seconds: 3600 });
+    await app.operate('users.ban', { user: 'eve' });
+
+    const of = [
+      { user: 'eve', group: 'club' },
+      { user: 'eve', room: 'club' },
+      { user: 'bo', group: 'club' },
+      { user: 'nobody' },
+    ];
+    const [inGroup, inRoom, ...others] = (await app.operate('users.penalties', { of })).penalties;
+    assert.ok(inGroup.bannedFromApp > FOR_EVER);
+    assert.ok(inGroup.muted > Date.now());
+    assert.ok(inGroup.muted < FOR_EVER);
+    assert.deepEqual(inRoom, { bannedFromApp: inGroup.bannedFromApp, muted: null, banned: null });
+    assert.deepEqual(others, Array(2).fill({ bannedFromApp: null, muted: null, banned: null }));
+
+    const login = await manager(app);
+    for (const invalid of [[], Array(1001).fill({ user: 'eve' }), [{ user: 'eve', group: 'club', room: 'show' }]])
+      await login.refused('users.penalties', { of: invalid }, 'invalid');
+  },
+);

@@ -38,6 +38,21 @@ async function connect(t, site, session) {
   return one;
 }
 
+/** Signs out in one tab, and expects that the chat of another tab ends. */
+async function signOutBesideAnotherTab(site, path, account) {
+  const person = await site.visit(path, account);
+  const other = await person.context.newPage();
+  await other.goto(site.origin + path);
+  const stateOf = (page) => page.locator('hongyan-chat').evaluate((chat) => chat.state);
+  for (const page of [person.page, other]) await until(async () => (await stateOf(page)) === 'connected', 'a session');
+  await other.locator('.frame').waitFor();
+
+  await person.page.getByRole('button', { name: 'Sign out' }).click();
+  await person.page.getByText('Sign in as').first().waitFor();
+  await other.locator('.frame').waitFor({ state: 'detached' });
+  assert.notEqual(await stateOf(other), 'connected');
+}
+
 describe('the live room', () => {
   let site;
   before(async () => (site = await ExampleSite.start('live-room')));
@@ -59,6 +74,8 @@ describe('the live room', () => {
     await visitor.message('Buy followers').waitFor({ state: 'detached' });
     await Promise.all([visitor.leave(), ann.leave()]);
   });
+
+  it('signing out ends the chat of another tab', () => signOutBesideAnotherTab(site, '/', 'cy'));
 
   it('the role decides what a token allows', async () => {
     const scopeOf = async (account) => claimsOf(await tokenOf(await site.session(account))).scope;
@@ -113,6 +130,8 @@ describe('the marketplace', { skip: needs('php') }, () => {
     await shows(ann.page.locator('main h2'), ['Road bike', 'Guitar']);
     await Promise.all([ann.leave(), bo.leave()]);
   });
+
+  it('signing out ends the chat of another tab', () => signOutBesideAnotherTab(site, '/inbox', 'cy'));
 
   it('only a buyer who has signed in begins a conversation, and only about a listing', async (t) => {
     const [nobody, bo, cy] = await Promise.all([site.session(), site.session('bo'), site.session('cy')]);
@@ -244,6 +263,8 @@ describe('the help desk', () => {
     assert.deepEqual(further, []);
     await Promise.all([visitor.leave(), ann.leave()]);
   });
+
+  it('signing out ends the chat of another tab', () => signOutBesideAnotherTab(site, '/', 'bo'));
 
   it('if the model fails, the agents get the ticket. One of them takes it, and only that one closes it', async (t) => {
     const { session: visitor, ticket } = await ask(t, site, 'Is anybody there?');

@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { NodeProcess } from '../../support/node-process.js';
 import { assertAccessible } from './accessibility.js';
 import { collectErrors, CONNECTION_ERRORS, newPage } from './browser.js';
+import { weakContrasts } from './measure.js';
 import { DESK, Person } from './person.js';
 import { binary, Server } from './server.js';
 
@@ -150,6 +151,19 @@ export class Admin extends Person {
     await this.sees('1 in total');
     await this.press(name);
     await this.sees('Connected now');
+  }
+
+  /** Lists the texts with too little contrast, in both themes. @param {string} name of what the page shows */
+  async weakContrasts(name) {
+    const found = [];
+    for (const colorScheme of ['dark', 'light']) {
+      await this.page.emulateMedia({ colorScheme });
+      const body = this.page.locator(`body[data-theme="${colorScheme}"]`);
+      await body.waitFor();
+      await this.shot(`console-${name}-${colorScheme}`);
+      found.push(...(await body.evaluate(weakContrasts)).map((fault) => `${name}, ${colorScheme}: ${fault}`));
+    }
+    return found;
   }
 
   /**

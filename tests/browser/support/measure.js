@@ -148,7 +148,7 @@ export function tinted(frame) {
       pen.fillStyle = colour;
       pen.fillRect(0, 0, 1, 1);
     }
-    // The greys of the neutral look are slightly blue.
+    // The greys of the element are slightly blue.
     const [red, green, blue] = pen.getImageData(0, 0, 1, 1).data;
     return Math.abs(red - green) > 3 || blue < green || blue > red + 8;
   }
