@@ -123,10 +123,12 @@ impl Rights {
         self.scope.as_ref()
     }
 
-    /// Whether the token has no scope, and the app has added no rule to the preset `trusted`.
+    /// Whether the session has neither a scope nor an end, and the app has added no rule to the preset `trusted`.
     #[must_use]
     pub fn is_plain(&self) -> bool {
-        self.scope.is_none() && [Policy::trusted(), Policy::default()].contains(&self.policy)
+        self.scope.is_none()
+            && self.ends.is_none()
+            && [Policy::trusted(), Policy::default()].contains(&self.policy)
     }
 
     /// Whether anybody can get a new id like this one, so that limits per user are not enough.
