@@ -185,7 +185,7 @@ async function logInAs(name) {
 async function logIn(account) {
   current = account;
   login.busy(() => t('login.busy'));
-  const own = (link = new Link({ url: home(), waitOnLimits: true }));
+  const own = (link = new Link({ url: home() }));
   own.addEventListener('state', ({ detail: { state, retryIn = 0 } }) => {
     if (state !== 'waiting' || isShown) return;
     const until = performance.now() + retryIn;

@@ -170,6 +170,6 @@ function openViewer(page, chosen) {
 
   player(ui).stop();
   if (index < 0) return;
-  const media = viewable.map(({ what }) => what);
+  const media = viewable.map(({ item, what }) => ({ ...what, id: item.id }));
   page.whenLoaded(parts.pictures(), ({ Viewer }) => new Viewer(ui, media, index));
 }

@@ -127,6 +127,11 @@ export class Page {
     this.actions = new Actions(this);
     this.sync = new Sync(this, { showsChat: () => !this.visibility.isHidden && host.isVisible(), showsThread: () => this.reading.isInView() });
     client.addEventListener('unsent', (e) => this.#unsent(/** @type {CustomEvent} */ (e).detail));
+    client.addEventListener('recall', (e) => {
+      const { id } = /** @type {CustomEvent} */ (e).detail;
+      if (player(ui).key === `m:${id}`) player(ui).stop();
+      ui.dispatchEvent(new CustomEvent('recall', { detail: id }));
+    });
     client.addEventListener('notificationclick', (e) => {
       const { kind, target } = /** @type {CustomEvent} */ (e).detail;
       if (target) this.#wanted = store.conversation(kind, target).key;

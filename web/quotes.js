@@ -3,7 +3,8 @@
  * messages, and those that wait for an upload. `referMsgUid` is the id of the quoted message.
  */
 
-import { keyOf } from './model/conversation.js';
+import { smallestUlid, ulidTime } from '../sdk/js/ulid.js';
+import { keyOf, parseKey } from './model/conversation.js';
 import { isGone, withoutQuote } from './model/replies.js';
 
 /** @param {import('./page.js').Page} page */
@@ -23,9 +24,27 @@ export function withdrawQuotes(page) {
     page.composer?.replyChanged(key);
   }
 
+  /** The quote of a draft about which the node was last asked. */
+  let asked = '';
+
+  /** A draft can be older than this page, and its original older than the loaded messages. @param {string} key */
+  async function checkOldOriginal(key) {
+    const id = page.memory.quoted(key);
+    const thread = store.threads.get(key);
+    if (!id || id === asked || key !== store.open || !thread?.loaded) return;
+    if (thread.items.some((item) => item.id === id)) return;
+
+    asked = id;
+    const { kind, target } = parseKey(key);
+    const { messages } = await client.history(kind, target, { after: smallestUlid(ulidTime(id)) });
+    check(key, (quoted) => messages.some((m) => m.id === quoted && m.recalled));
+  }
+
   store.addEventListener('change', (e) => {
     const { part, key } = /** @type {CustomEvent} */ (e).detail;
-    if (part === 'thread') check(key, (id) => isGone(store.threads.get(key), id));
+    if (part !== 'thread') return;
+    check(key, (id) => isGone(store.threads.get(key), id));
+    checkOldOriginal(key).catch(() => {}); // the node still takes the quote out of the sent reply
   });
   // The page may not have loaded the message.
   const recalled = (/** @type {Event} */ e) => {

@@ -55,15 +55,7 @@ client.addEventListener('message', async ({ detail: message }) => {
   if (message.mine || message.recalled || message.kind !== PRIVATE || message.type !== 'RC:TxtMsg') return;
   const content = { content: `You wrote: ${message.content.content}` };
   const answer = { kind: PRIVATE, target: message.from, type: 'RC:TxtMsg', content, id: answerId(message.id) };
-  for (;;) {
-    try {
-      return void (await client.send(answer));
-    } catch (error) {
-      const { code, retryAfter } = /** @type {import('hongyan').HongyanError} */ (error);
-      if (code !== 'rate_limited') return console.error(`cannot answer ${message.id}: ${code}`);
-      await new Promise((resolve) => setTimeout(resolve, retryAfter ?? 1000));
-    }
-  }
+  await client.send(answer).catch((error) => console.error(`cannot answer ${message.id}: ${error.code}`));
 });
 
 client.addEventListener('kick', ({ detail }) => {

@@ -85,7 +85,6 @@ export class Client extends Emitter {
   #link;
   /** Counts the calls of `connect`. */
   #connects = 0;
-  #waitOnLimits;
   #prefetched;
   /** The result of `renewToken`, while it runs. @type {Promise<boolean> | null} */
   #renewal = null;
@@ -93,17 +92,15 @@ export class Client extends Emitter {
   /**
    * @param {import('./link.js').Link} link it can already be connected, and can have another client
    * @param {object} [overrides] for the calls of this client
-   * @param {boolean} [overrides.waitOnLimits] replaces the option of the link
    * @param {(frame: any) => Promise<any> | undefined} [overrides.prefetched] returns the answer to a request that was
    *   made in advance
    */
-  constructor(link, { waitOnLimits, prefetched } = {}) {
+  constructor(link, { prefetched } = {}) {
     super();
     const { url, options } = link;
     // The first client of a link owns the push registration. Further clients share it, and repeat its clicks.
     const first = /** @type {Client | undefined} */ (link.client);
     this.#link = link;
-    this.#waitOnLimits = waitOnLimits;
     this.#prefetched = prefetched;
     this.#driver = link.driver;
     this.#files = new Files({
@@ -112,7 +109,6 @@ export class Client extends Emitter {
       token: () => this.#driver.token,
       user: () => this.user,
       fetch: options.fetch,
-      waitOnLimits: waitOnLimits ?? options.waitOnLimits,
     });
     this.#push = first ? first.#push : new PushRegistration(this, this.#request, link);
     /** Cards, friends, the directory and requests. @readonly */
@@ -293,7 +289,7 @@ export class Client extends Emitter {
    *   stored?: boolean, status?: boolean, mentioned?: boolean, push?: {text?: string, data?: string, title?: string,
    *   disabled?: boolean}, id?: string, waitOnLimits?: boolean}} message `to`: the only members of the group or
    *   discussion who receive the message; `id`: the `cid` of an earlier attempt, so that the server stores the message
-   *   only once; `waitOnLimits`: replaces the client's option
+   *   only once; `waitOnLimits`: false rejects instead of waiting for a limit
    * @returns {Promise<Message>} resolves when the server has written the message to disk
    */
   async send(message) {
@@ -303,7 +299,6 @@ export class Client extends Emitter {
     // Copied, because the page may change the object later.
     /** @type {any} */
     const frame = { t: 'send', kind, target, type, content: JSON.parse(JSON.stringify(content)) };
-    if (this.#waitOnLimits !== undefined) frame.waitOnLimits = this.#waitOnLimits;
     for (const name of SEND_OPTIONS) {
       const value = /** @type {any} */ (message)[name];
       if (value !== undefined) frame[name] = value;
@@ -878,7 +873,6 @@ export class Client extends Emitter {
 
   /** @param {any} frame @returns {Promise<any>} the `ok` frame */
   #request = (frame) => {
-    frame.waitOnLimits ??= this.#waitOnLimits;
     for (const name of Object.keys(frame)) if (frame[name] === undefined) delete frame[name];
     return this.#prefetched?.(frame) ?? this.#driver.request(frame);
   };

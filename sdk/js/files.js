@@ -26,7 +26,6 @@ import { hasShortPause, pauseAfter } from './waiting.js';
  * @property {() => string | undefined} token undefined: the client is not connected
  * @property {() => string | null} user
  * @property {typeof fetch} [fetch]
- * @property {boolean} [waitOnLimits]
  */
 
 const LINK = /\/v1\/files\/[0-9a-f]{32}(\?[^#]*)?$/;
@@ -214,7 +213,7 @@ export class Files {
     const error = signal?.aborted ? signal.reason : caught;
     const code = signal?.aborted ? '' : error?.code;
     // A limit of the server that ends soon: wait for it, without counting a failure.
-    if (code && this.#access.waitOnLimits && hasShortPause(error)) {
+    if (code && hasShortPause(error)) {
       await sleep(pauseAfter(error), signal);
       return;
     }

@@ -38,7 +38,7 @@ export const CHATROOM = 4;
  * @property {number} [amended] time of the latest edit, reaction or expansion that the server has included, microseconds
  * @property {boolean} [preview] the long strings of `content` are shortened; only in the `last` of a conversation
  * @property {boolean} [dup] the server had already stored this message
- * @property {boolean} [dropped] the chatroom was at its rate limit, and nobody receives this message
+ * @property {boolean} [dropped] only in `discarded` of the error `dropped`: nobody receives this message
  *
  * @typedef {object} Conversation
  * @property {number} kind

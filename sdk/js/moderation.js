@@ -76,7 +76,7 @@ export class Moderation {
     const fields = { user, seconds, delete_messages: true };
     let { deleted, more } = await this.#about('ban', place, fields);
     while (more) {
-      const next = await this.#about('ban', place, { ...fields, waitOnLimits: true });
+      const next = await this.#about('ban', place, fields);
       deleted += next.deleted ?? 0;
       more = next.more;
     }

@@ -84,13 +84,13 @@ export class Outbox {
   #requests;
 
   /**
-   * @param {{waitOnLimits?: boolean, sendTimeout: number}} options
+   * @param {{sendTimeout: number}} options
    * @param {(detail: import('./events.js').Events['delayed']) => void} onDelay is called when sends begin to wait for a limit
    */
   constructor(options, onDelay) {
     this.#options = options;
     this.#onDelay = onDelay;
-    this.#requests = new RequestQueue(options, this.#pauses);
+    this.#requests = new RequestQueue(this.#pauses);
   }
 
   /**
@@ -212,7 +212,7 @@ export class Outbox {
       if (!pause) continue;
 
       const { code, message } = pause.error;
-      if (waitsOnLimits(send.frame, this.#options)) {
+      if (waitsOnLimits(send.frame)) {
         if (send.deadline > 0) send.deadline = pause.until + this.#options.sendTimeout;
       } else if (isStatus(send.frame) || (pause.isChosen && !isAlwaysRepeated(send, code))) {
         this.#sends.delete(send.key);
@@ -305,7 +305,7 @@ export class Outbox {
       return this.#repeat(send);
     }
 
-    const isChosen = waitsOnLimits(send.frame, this.#options) && endsSoon(error);
+    const isChosen = waitsOnLimits(send.frame) && endsSoon(error);
     if (!isChosen && !isAlwaysRepeated(send, code)) {
       this.#remove(send);
       return { send, error };
@@ -471,7 +471,7 @@ export class Outbox {
 }
 
 /**
- * Whether a refused send is repeated even without `waitOnLimits`. `rate_limited` is reported to the page, which can then send more
+ * Whether a refused send is repeated even with `waitOnLimits: false`. `rate_limited` is reported to the page, which can then send more
  * slowly, unless the send had to wait for a connection or a busy server.
  *
  * @param {Send} send

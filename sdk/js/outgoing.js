@@ -11,14 +11,9 @@ export function isStatus(frame) {
   return typeof frame.status === 'boolean' ? frame.status : frame.type === 'RC:TypSts';
 }
 
-/**
- * Whether a send or a request has the option `waitOnLimits`.
- *
- * @param {any} frame
- * @param {{waitOnLimits?: boolean}} options those of the client, which the frame can override
- */
-export function waitsOnLimits(frame, options) {
-  return !isStatus(frame) && Boolean(frame.waitOnLimits ?? options.waitOnLimits);
+/** Whether a send or a request is repeated after a refusal that ends soon. @param {any} frame */
+export function waitsOnLimits(frame) {
+  return !isStatus(frame) && frame.waitOnLimits !== false;
 }
 
 /** The frame as the server gets it. @param {any} frame */

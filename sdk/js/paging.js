@@ -24,8 +24,7 @@ const DEFAULT_FOUND = 20;
 export async function historyPage(request, query) {
   const direction = query.after === undefined ? 'before' : 'after';
   let ok = await request({ t: 'history', ...query });
-  while (ok.more && ok.messages.length === 0)
-    ok = await further(request, { t: 'history', ...query, [direction]: ok.next });
+  while (ok.more && ok.messages.length === 0) ok = await request({ t: 'history', ...query, [direction]: ok.next });
   return ok;
 }
 
@@ -39,7 +38,7 @@ export async function historyPage(request, query) {
 export async function conversationPage(request, query) {
   let ok = await request({ t: 'conversations', ...query });
   while (ok.more && ok.next && ok.conversations.length === 0)
-    ok = await further(request, { t: 'conversations', ...query, before: ok.next });
+    ok = await request({ t: 'conversations', ...query, before: ok.next });
   const { conversations, more } = ok;
   if (!more) return { conversations, more };
   // Older nodes send no `next`, so continue before the oldest message of this page. Pinned conversations do not count,
@@ -53,7 +52,7 @@ export async function allGroups(request) {
   let ok = await request({ t: 'groups', limit: GROUPS_PAGE });
   const { groups } = ok;
   while (ok.more) {
-    ok = await further(request, { t: 'groups', limit: GROUPS_PAGE, after: ok.next });
+    ok = await request({ t: 'groups', limit: GROUPS_PAGE, after: ok.next });
     groups.push(...ok.groups);
   }
   return groups;
@@ -71,7 +70,7 @@ export async function allUsers(request, ids, newChat) {
 
   const { users } = await request({ ...frame, ids: ids.slice(0, USERS_PAGE) });
   for (let at = USERS_PAGE; at < ids.length; at += USERS_PAGE) {
-    const page = await further(request, { ...frame, ids: ids.slice(at, at + USERS_PAGE) });
+    const page = await request({ ...frame, ids: ids.slice(at, at + USERS_PAGE) });
     users.push(...page.users);
   }
   return users;
@@ -84,7 +83,7 @@ export async function allUsers(request, ids, newChat) {
  */
 export async function userPage(request, query) {
   const frame = { t: 'find', ...query };
-  const { users, more, next } = await (query.after === undefined ? request(frame) : further(request, frame));
+  const { users, more, next } = await request(frame);
   return more ? { users, more, next } : { users, more: false };
 }
 
@@ -100,7 +99,7 @@ export async function searchPage(request, { text, from, kind, target, since, unt
   let ok = await request({ ...frame, before });
   let indexing = ok.indexing === true;
   while (ok.more && ok.messages.length === 0) {
-    ok = await further(request, { ...frame, before: ok.next });
+    ok = await request({ ...frame, before: ok.next });
     indexing ||= ok.indexing === true;
   }
   return { messages: ok.messages, more: ok.more, ...(ok.more && { next: ok.next }), indexing };
@@ -115,8 +114,8 @@ export async function searchPage(request, { text, from, kind, target, since, unt
  * @returns {Promise<any>} the entries, `more`, and `next` and `total` if the answer has them
  */
 export async function listPage(request, frame, field) {
-  let ok = await (frame.after === undefined ? request(frame) : further(request, frame));
-  while (ok.more && ok[field].length === 0) ok = await further(request, { ...frame, after: ok.next });
+  let ok = await request(frame);
+  while (ok.more && ok[field].length === 0) ok = await request({ ...frame, after: ok.next });
   return {
     [field]: ok[field],
     more: ok.more === true,
@@ -140,14 +139,4 @@ export async function matchingUsers(request, text, limit) {
     if (!page.more || users.size >= wanted) return [...users.values()].slice(0, wanted);
     page = await userPage(request, { text, limit, after: page.next });
   }
-}
-
-/**
- * Requests a further page, and waits if the server's rate limit refuses it. The application has made only one call, so
- * it could not slow down these requests itself.
- * @param {Request} request
- * @param {any} frame
- */
-function further(request, frame) {
-  return request({ ...frame, waitOnLimits: true });
 }

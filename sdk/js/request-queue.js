@@ -25,6 +25,9 @@ const MAX_REQUESTS_IN_FLIGHT = 8;
 /** Requests that the client does not send again, because the server would carry them out twice. */
 const NOT_REPEATED = new Set(['group_create']);
 
+/** Reads of which a page makes many at once for one conversation. Their order does not matter. */
+const UNORDERED = new Set(['history', 'imported', 'readers', 'search']);
+
 /**
  * @typedef {object} Request
  * @property {number | string} key chosen by the caller
@@ -43,15 +46,10 @@ export class RequestQueue {
   /** @type {Map<number | string, Request>} oldest first */
   #requests = new Map();
   #inFlight = 0;
-  #options;
   #pauses;
 
-  /**
-   * @param {{waitOnLimits?: boolean}} options
-   * @param {import('./waiting.js').Pauses} pauses
-   */
-  constructor(options, pauses) {
-    this.#options = options;
+  /** @param {import('./waiting.js').Pauses} pauses */
+  constructor(pauses) {
     this.#pauses = pauses;
   }
 
@@ -118,25 +116,32 @@ export class RequestQueue {
   /**
    * The requests that wait neither for a pause nor for an earlier request, oldest first.
    *
-   * The server keeps the order of messages after a refusal (their field `follows`), but not that of requests. So two
+   * The server keeps the order of messages after a refusal (their field `follows`), but not that of requests. So these
    * rules keep a later request from overtaking one that is repeated:
    * - A refused request holds back its whole lane.
-   * - A request with `waitOnLimits` may yet be refused. It holds back those of its lane with the same *subject*: the
+   * - A request in flight may yet be refused. It holds back those of its lane with the same *subject*: the
    *   same conversation or user.
+   * - A request that waits for such an answer holds back all requests with its subject, so that they keep their order.
    *
    * @param {Session} session
    */
   *#ready({ isHeld }) {
-    /** @type {Set<string>} lanes, and subjects within a lane, whose next request has to wait for an earlier one */
-    const occupied = new Set();
+    /** @type {Set<string>} lanes with a refused request */
+    const refusedLanes = new Set();
+    /** @type {Map<string, Request>} the oldest request of each subject within a lane */
+    const oldest = new Map();
+    const heldSubjects = new Set();
     for (const request of this.#requests.values()) {
       const { frame } = request;
       const lane = requestLane(frame);
       const subject = frame.target ?? frame.user;
-      const isBehind = occupied.has(lane) || occupied.has(`${lane} ${subject}`);
+      const isOrdered = subject !== undefined && waitsOnLimits(frame) && !UNORDERED.has(frame.t);
+      const earlier = isOrdered ? oldest.get(`${lane} ${subject}`) : undefined;
+      const isBehind = refusedLanes.has(lane) || earlier !== undefined || (isOrdered && heldSubjects.has(subject));
 
-      if (request.wasRefused) occupied.add(lane);
-      if (subject !== undefined && waitsOnLimits(frame, this.#options)) occupied.add(`${lane} ${subject}`);
+      if (request.wasRefused) refusedLanes.add(lane);
+      if (isOrdered && !earlier) oldest.set(`${lane} ${subject}`, request);
+      if (earlier && earlier.r !== 0 && !earlier.wasRefused) heldSubjects.add(subject);
       if (request.r === 0 && !isBehind && !this.#pauses.get(lane) && !isHeld(frame)) yield request;
     }
   }
@@ -155,7 +160,7 @@ export class RequestQueue {
     if (!request) return null;
 
     const error = frame.t === 'ok' ? null : HongyanError.fromFrame(frame);
-    if (error && waitsOnLimits(request.frame, this.#options) && endsSoon(error)) {
+    if (error && waitsOnLimits(request.frame) && endsSoon(error)) {
       this.#pauses.add(requestLane(request.frame), { until: now + pauseAfter(error), error, isChosen: true });
       request.r = 0;
       request.wasRefused = true;

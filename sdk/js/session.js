@@ -108,7 +108,7 @@ export class Session {
 
   /**
    * @param {{url: string, transports: string[], node?: 'nearest' | 'home', secure?: boolean, window?: number,
-   *   delivered?: boolean, sendTimeout?: number, waitOnLimits?: boolean, reconnect?: boolean, sdk?: string, random?: () => number,
+   *   delivered?: boolean, sendTimeout?: number, reconnect?: boolean, sdk?: string, random?: () => number,
    *   times?: Partial<typeof TIMING>, getToken?: unknown}} options
    */
   constructor(options) {
@@ -464,6 +464,7 @@ export class Session {
     const { send, request, ok, error } = result ?? {};
     if (send) {
       const message = ok ? sentMessage(send.frame, ok, this.user ?? '') : undefined;
+      if (message?.dropped) return this.#settleSend(send, undefined, droppedError(message));
       if (message?.kind === CHATROOM) this.#rooms.sent(message);
       else if (message) this.#inbox.receivedIds.addMessage(message);
       this.#settleSend(send, message, error);
@@ -582,6 +583,12 @@ export class Session {
 /** Rights as a text, without the time that each token changes. @param {import('./events.js').Rights | null} rights */
 function limitsOf(rights) {
   return JSON.stringify({ ...rights, expires: 0 });
+}
+
+/** @param {import('./message.js').Message} discarded */
+function droppedError(discarded) {
+  const why = 'the chatroom has discarded the message: it is at its rate limit (groups.room_rate), or stopped';
+  return Object.assign(new HongyanError('dropped', why), { discarded });
 }
 
 function notConnected() {

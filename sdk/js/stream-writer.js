@@ -138,7 +138,8 @@ export class StreamWriter {
     const { id, kind, target, type } = this.#head;
     const head = whole ? this.#head : { id, kind, target, type, content: {} };
     const text = this.#text.slice(whole ? 0 : this.#sent, end);
-    return { ...head, t: 'piece', seq: this.#seq, whole, text };
+    // A piece that waited for a limit would be outdated, and could arrive after the finished message.
+    return { ...head, t: 'piece', seq: this.#seq, whole, text, waitOnLimits: false };
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
  * Decides after which refusals of the server a frame is repeated by the *outbox* (the unanswered sends and requests),
- * and keeps the resulting pauses. It implements the option `waitOnLimits`.
+ * and keeps the resulting pauses.
  *
  * A pause holds back one *lane*, whose frames keep their order: all messages, the messages to one chatroom, or the
  * requests of one type.
@@ -67,7 +67,7 @@ export function endsSoon(error) {
  * @typedef {object} Pause
  * @property {number} until ms
  * @property {HongyanError} error the refusal
- * @property {boolean} isChosen the refused frame has `waitOnLimits`. Otherwise, it is a message that the SDK repeats in
+ * @property {boolean} isChosen the refused frame waits for limits. Otherwise, it is a message that the SDK repeats in
  *   any case
  */
 

@@ -3,11 +3,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from '../support/wait.js';
-import { button, CHROMIUM_ONLY, inState, isSounding, plays, released, useCalls } from './support/calls.js';
+import { button, CHROMIUM_ONLY, devicesOf, inState, isSounding, plays, released, useCalls } from './support/calls.js';
 import { Person } from './support/person.js';
 import { Visitor } from './support/site.js';
 
 useCalls();
+
+const PAGE_BAR = '.hongyan-call-bar';
 
 /** Opens a site with an element for a user. */
 async function visit(t, user, attributes, options) {
@@ -61,6 +63,7 @@ test(
     await bo.event('unread', { total: 0 });
     await bo.run((chat) => chat.close());
     await bo.page.locator('.shell-call[aria-label="Back to the call"]').waitFor();
+    await bo.page.locator(PAGE_BAR).waitFor();
     await plays(bo.page, '.call-sound');
 
     await bo.run((chat) => {
@@ -68,6 +71,7 @@ test(
       chat.remove();
     });
     await Promise.all([released(bo.page), released(ann.page)]);
+    assert.equal(await bo.page.locator(PAGE_BAR).count(), 0);
     // Without Bo's hang-up, the call would fail after a long silence.
     await ann
       .message('Voice call')
@@ -125,3 +129,60 @@ test(
     await Promise.all([cy.leave(), di.leave()]);
   },
 );
+
+/** What a page can do to an element. Each function returns one that undoes it. */
+const WAYS_TO_HIDE = {
+  'parked, as by a ChatProvider': (chat) => {
+    const parking = Object.assign(document.createElement('span'), { hidden: true });
+    chat.after(parking);
+    parking.append(Object.assign(chat, { hidden: true }));
+    return () => parking.replaceWith(Object.assign(chat, { hidden: false }));
+  },
+  'invisible': (chat) => {
+    chat.parentNode.style.visibility = 'hidden';
+    return () => chat.parentNode.removeAttribute('style');
+  },
+  'transparent': (chat) => {
+    chat.style.opacity = 0;
+    return () => chat.removeAttribute('style');
+  },
+  'off the screen': (chat) => {
+    chat.style.marginTop = '300vh';
+    return () => chat.removeAttribute('style');
+  },
+  'covered': () => {
+    const cover = document.body.appendChild(document.createElement('div'));
+    cover.style.cssText = 'position: fixed; inset: 0; background: white';
+    return () => cover.remove();
+  },
+};
+
+test('however the page hides an element, its open microphone is seen or ends', CHROMIUM_ONLY, async (t) => {
+  await Person.server.token('gil');
+  const fay = await visit(t, 'fay', 'with="gil"');
+  const { page } = fay;
+  const bar = page.locator(PAGE_BAR);
+
+  await page.locator('#record').click();
+  await page.locator('#recording').waitFor();
+  await fay.run((chat) => (chat.parentNode.hidden = true));
+  await released(page);
+  await fay.run((chat) => (chat.parentNode.hidden = false));
+  assert.equal(await page.locator('#recording').isVisible(), false);
+
+  await button(page, 'Voice call').click();
+  await inState(page, 'dialing');
+  for (const [way, hide] of Object.entries(WAYS_TO_HIDE)) {
+    const undo = await page.locator('hongyan-chat').evaluateHandle(hide);
+    await until(() => bar.isVisible(), `the bar of a chat that is ${way}`);
+    await undo.evaluate((show) => show());
+    await bar.waitFor({ state: 'detached' });
+  }
+
+  await page.evaluate(() => document.body.appendChild(document.createElement('dialog')).showModal());
+  assert.deepEqual(await devicesOf(page), ['audio']);
+  await button(bar, 'Hang up').click();
+  await released(page);
+  await bar.waitFor({ state: 'detached' });
+  await fay.leave();
+});

@@ -74,7 +74,11 @@ describe('an album', () => {
     const [, copy] = await until(() => cal.log.find(([name, m]) => name === 'message' && m.from === 'ava'), 'the copy');
     assert.deepEqual([copy.type, Object.keys(copy.content).sort()], ['RC:ImgMsg', ['content', 'imageUri']]);
 
+    await photo(ben, 4).locator('.photo').tap();
+    await ben.page.locator('.viewer-stage img').waitFor();
     await act(photo(ava, 4), 'Recall');
+    await ben.page.locator('.viewer-stage').getByText('This file is no longer available.').waitFor();
+    await ben.page.keyboard.press('Escape');
     await hasAlbum(ben, [2, 2]);
     await ben.page.locator('.album-caption').dispatchEvent('contextmenu', { clientX: 150, clientY: 300 });
     await ben.page.getByRole('menuitem', { name: 'Delete for me' }).tap();

@@ -32,10 +32,11 @@ describe('everyday use of a public app', () => {
     const outcome = await ann.run(async (chat) => {
       const client = await chat.getClient();
       const saying = (words) => ({ type: 'RC:TxtMsg', content: { content: words } });
+      const filler = { ...saying('Filler'), waitOnLimits: false };
       const lastCode = async (n, send) =>
         (await Promise.allSettled(Array.from({ length: n }, send))).at(-1).reason?.code;
-      const ofElement = await lastCode(40, () => chat.send(saying('Filler')));
-      const ofClient = await lastCode(5, () => client.send({ ...saying('Filler'), kind: 1, target: 'sue' }));
+      const ofElement = await lastCode(40, () => chat.send(filler));
+      const ofClient = await lastCode(5, () => client.send({ ...filler, kind: 1, target: 'sue' }));
 
       const input = chat.shadowRoot.querySelector('#input');
       for (const words of ['One', 'Two']) Object.assign(input, { value: words }).form.requestSubmit();
@@ -45,7 +46,7 @@ describe('everyday use of a public app', () => {
         if (notes.size && !dispatchEvent(new Event('beforeunload', { cancelable: true }))) notes.add('warns');
       };
       new MutationObserver(note).observe(chat.shadowRoot, { childList: true, subtree: true });
-      await chat.send({ ...saying('Three'), waitOnLimits: true });
+      await chat.send(saying('Three'));
       return [ofElement, ofClient, ...notes];
     });
     assert.deepEqual(outcome, ['rate_limited', 'rate_limited', 'Waiting. It will be sent shortly.', 'warns']);

@@ -86,6 +86,29 @@ test('events and history agree on edits, reactions and expansions, in both regio
   );
 });
 
+test('a reply loses its quote with the recall of the original, also for a member who cannot read that', async () => {
+  await group('quotes', ['ann-q', 'bo-q']);
+  const [ann, bo, cy] = await Promise.all(['ann-q', 'bo-q', 'cy-q'].map((user) => users.connect(east, user)));
+  const where = { kind: 3, target: 'quotes' };
+  const original = await ann.send({ ...text('The code is 4711'), ...where });
+  await east.api('group/join', { groupId: 'quotes', userId: 'cy-q' });
+
+  const quote = { referMsgUid: original.id, referMsgUserId: 'ann-q', referMsg: original.content };
+  const reply = (content) => bo.send({ ...where, type: 'RC:ReferenceMsg', content: { content, ...quote } });
+  await reply('Wrong chat?');
+  await bo.edit(await reply('Realy?'), { content: 'Really?', ...quote });
+  const seenByCy = async () => {
+    const { last } = await cy.conversation(3, 'quotes');
+    return [...(await history(cy, 3, 'quotes')), last].map(({ content }) => content);
+  };
+  const replies = (fields) => ['Wrong chat?', 'Really?', 'Really?'].map((content) => ({ content, ...fields }));
+  assert.deepEqual(await seenByCy(), replies(quote));
+
+  await ann.recall(original);
+  const erased = { ...quote, objName: 'RC:TxtMsg', referMsg: { content: '' }, referMsgStatus: 2 };
+  assert.deepEqual(await seenByCy(), replies(erased));
+});
+
 test('an emoji with and without U+FE0F is one reaction, also for clients that compare strings', async () => {
   const [ann, bo] = [await users.connect(east, 'ann-emoji'), await users.connect(west, 'bo-emoji')];
   const sent = await ann.send(text('hi', 'bo-emoji'));

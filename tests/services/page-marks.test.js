@@ -94,7 +94,8 @@ test('an old message of a chatroom that was recalled during an outage disappears
   await viewer.rooms.join('show');
   const insult = await writer.client.send(text('An insult', 'show', { kind: 4 }));
   // A chatroom drops what exceeds its rate.
-  const isAccepted = async (words) => !(await writer.client.send(text(words, 'show', { kind: 4 }))).dropped;
+  const ifDropped = ({ code }) => assert.equal(code, 'dropped');
+  const isAccepted = (words) => writer.client.send(text(words, 'show', { kind: 4 })).catch(ifDropped);
   for (let i = 0; i < 55; i++) await until(() => isAccepted(`Chat ${i}`));
   await until(() => viewer.store.thread(key).items.length === 56);
 

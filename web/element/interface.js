@@ -6,7 +6,6 @@
  * conversation to which the element is limited, or ''.
  */
 
-import { Client } from '../../sdk/js/client.js';
 import { readNotification } from '../../sdk/js/notification.js';
 import { code } from '../errors.js';
 import { layersOf } from '../layers.js';
@@ -85,18 +84,14 @@ export class Interface {
   #renewed = new Set();
   #site = new Site();
   #element;
-  #link;
   #hearsPerson;
   #registration;
-  /** @type {Client | undefined} */
-  #client;
 
   /** @param {Place} place */
   constructor({ element, parent, link, texts, scope, signal, hearsPerson, navigated, pushFailed, host }) {
     const frame = h('div', { class: 'frame', tabindex: -1 });
     parent.append(frame);
     this.#element = element;
-    this.#link = link;
     this.#hearsPerson = hearsPerson;
     this.ui = new Ui({ frame, texts, preferences: local.part(scope), signal });
     this.ui.renderers = new Renderers(element, frame, signal);
@@ -115,11 +110,6 @@ export class Interface {
       this.page.stop();
       frame.remove();
     });
-  }
-
-  /** The session for the site's own code. Unlike the chat, it gets the refusals of limits. */
-  get client() {
-    return (this.#client ??= new Client(this.#link, { waitOnLimits: false }));
   }
 
   /** Applies the attributes and properties of the element. @param {string} only key of the only conversation, or '' */
@@ -314,8 +304,7 @@ export class Interface {
   async send(key, message) {
     const { client, chat } = this.page;
     const { signal } = this.ui;
-    // A program gets the refusal of a limit, unless it has chosen to wait.
-    const addressed = { ...message, ...parseKey(key), waitOnLimits: message.waitOnLimits ?? false };
+    const addressed = { ...message, ...parseKey(key) };
     if (addressed.kind === KIND.room) await this.#enter(key);
 
     // The site may have to create the group first.

@@ -62,7 +62,7 @@ export class Session {
   constructor(url, owner, lifecycle) {
     this.owner = owner;
     const { WebSocket } = this.#earlySocket;
-    this.link = new Link({ url, getToken: () => this.#nextToken(), waitOnLimits: true, lifecycle, WebSocket });
+    this.link = new Link({ url, getToken: () => this.#nextToken(), lifecycle, WebSocket });
     this.link.addEventListener('renewed', () => this.#resumed());
     this.link.addEventListener('kick', ({ detail }) => {
       this.#wasEnded = true;

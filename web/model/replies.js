@@ -15,7 +15,9 @@ const QUOTED_LENGTH = 200;
 /** Size of the other fields of the original in a reply, characters of JSON. */
 const QUOTED_FIELDS_SIZE = 8000;
 /** The fields of a reply that name the original. */
-const QUOTE_FIELDS = ['referMsg', 'referMsgUid', 'referMsgUserId', 'objName'];
+const QUOTE_FIELDS = ['referMsg', 'referMsgUid', 'referMsgUserId', 'referMsgStatus', 'objName'];
+/** What replaces the quote of a recalled original, as in the node's history. */
+const RECALLED_QUOTE = { objName: 'RC:TxtMsg', referMsg: { content: '' }, referMsgStatus: 2 };
 /** Fields that concern the first sender and conversation. */
 const PERSONAL = ['mentionedInfo', 'user', 'extra', 'forwardedFrom', ...QUOTE_FIELDS];
 
@@ -67,19 +69,25 @@ export function referenceTo(m) {
 
 /**
  * What the quote of a reply shows. The reply's sender can have forged the quote, so the original is shown if the page
- * has it. If its author has recalled the original, the quote stays, and counts as unverified.
+ * has it.
  *
  * @param {import('./rows.js').Bubble} row
- * @param {boolean} isPublic the app's users are strangers. A quote then does not keep what a moderator has deleted
  * @returns {{message: Message, from: string, isUnverified: boolean} | undefined} undefined: it is no reply
  */
-export function shownQuote({ item, what: { quote }, original }, isPublic) {
+export function shownQuote({ item, what: { quote }, original }) {
   if (!quote) return undefined;
-  if (original && (!original.recalled || (original.admin && isPublic)))
-    return { message: original, from: original.from, isUnverified: false };
-  if (item.isOriginalDeleted && isPublic)
-    return { message: { ...quoted(item, quote), recalled: true, admin: true }, from: quote.from, isUnverified: false };
-  return { message: quoted(item, quote), from: quote.from, isUnverified: !item.mine && quote.from !== '' };
+  if (original) return { message: original, from: original.from, isUnverified: false };
+
+  const message = quoted(item, quote);
+  if (objectOf(item.content).referMsgStatus === RECALLED_QUOTE.referMsgStatus)
+    return { message: { ...message, recalled: true }, from: '', isUnverified: false };
+  return { message, from: quote.from, isUnverified: !item.mine && quote.from !== '' };
+}
+
+/** Takes the quotes of recalled messages out of their replies. @param {(Message | null | undefined)[]} messages @param {string[]} ids */
+export function eraseQuotes(messages, ids) {
+  for (const m of messages)
+    if (m && ids.includes(m.content?.referMsgUid)) m.content = { ...m.content, ...RECALLED_QUOTE };
 }
 
 /** Class and content of a reply without its quote. @param {{type: string, content: any}} reply */

@@ -13,7 +13,8 @@ import { announcesChange, emptyConversation, keyOf, KIND, parseKey } from './con
 import { mentions } from './mentions.js';
 import { People } from './people.js';
 import { Rights } from './rights.js';
-import { dividerOf, dropOldest, emptyThread, newestId, nextSeq, noteDeleted, putMessage, sortThread } from './thread.js';
+import { eraseQuotes } from './replies.js';
+import { dividerOf, dropOldest, emptyThread, newestId, nextSeq, putMessage, sortThread } from './thread.js';
 
 /** @typedef {import('./types.js').Message} Message */
 /** @typedef {import('./types.js').Item} Item */
@@ -286,7 +287,6 @@ export class Store extends EventTarget {
     const [first] = messages;
     if (first && !isShown(first) && !(t.oldestHidden && t.oldestHidden < first.id)) t.oldestHidden = first.id;
     for (const m of messages) if (isShown(m)) putMessage(t, m);
-    noteDeleted(t, messages.filter((m) => m.delete && m.admin).map((m) => m.id));
     sortThread(t);
     t.more = more;
     t.loading = '';
@@ -296,6 +296,7 @@ export class Store extends EventTarget {
       if (!c.last && c.kind !== KIND.room) this.outdate('conversation', key); // a hidden conversation has a history, too
       c.last = last;
     }
+    eraseQuotes([...t.items, c?.last], messages.filter((m) => m.recalled).map((m) => m.id));
     if (newest) {
       // What has failed before the thread had messages belongs below them.
       for (const item of t.items) if (item.state === 'failed' && !t.detached) item.after ||= newestId(t);
@@ -468,6 +469,7 @@ export class Store extends EventTarget {
     }
     const c = this.conversations.get(key);
     if (c?.last?.id === id) c.last = { ...c.last, ...recalled };
+    eraseQuotes([...(this.threads.get(key)?.items ?? []), c?.last], [id]);
     this.#bothChanged(key);
   }
 
@@ -501,15 +503,15 @@ export class Store extends EventTarget {
     this.#changed('thread', t.key);
   }
 
-  /** Removes a message without a trace. @param {string} key @param {string} id @param {boolean} [admin] as in `recall` */
-  deleteMessage(key, id, admin = false) {
+  /** Removes a message without a trace. @param {string} key @param {string} id */
+  deleteMessage(key, id) {
     const t = this.thread(key);
-    if (admin) noteDeleted(t, [id]);
     const at = t.items.findIndex((i) => i.id === id);
     if (at >= 0) t.items.splice(at, 1);
     if (t.divider === id) t.divider = t.items[at]?.id ?? '';
     const c = this.conversations.get(key);
     if (c?.last?.id === id) Object.assign(c, { touched: c.last.time, last: t.items.findLast((i) => i.id) ?? null });
+    eraseQuotes([...t.items, c?.last], [id]);
     this.#bothChanged(key);
   }
 

@@ -60,11 +60,6 @@ export function dropOldest(thread, kept) {
   delete thread.oldestHidden;
 }
 
-/** Marks the replies to messages that a moderator has deleted without a notice. @param {Thread} thread @param {string[]} ids */
-export function noteDeleted(thread, ids) {
-  for (const item of thread.items) if (ids.includes(item.content?.referMsgUid)) item.isOriginalDeleted = true;
-}
-
 /** The id before which the history continues. A whole page can consist of messages that are not shown. @param {Thread} thread */
 export function oldestId({ items, oldestHidden }) {
   const shown = items.find((i) => i.state === 'sent')?.id;

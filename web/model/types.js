@@ -33,7 +33,6 @@
  * @property {boolean} [streamed] its text was streamed
  * @property {boolean} [unfinished] its text is still being streamed
  * @property {boolean} [cached] it comes from a snapshot, and may be outdated
- * @property {boolean} [dropped] the chatroom had too many messages, and nobody receives this one
  */
 
 /** @typedef {{users: string[], total: number}} Readers members who have read a message, and the number of members without the sender */
@@ -47,7 +46,6 @@
  * @property {string} [local] identifies a message that was sent from this page
  * @property {import('../../sdk/js/message.js').SendOptions} [options] of each attempt to send it
  * @property {boolean} [isQuoteGone] it is not sent yet, and the message that it has quoted was recalled or removed
- * @property {boolean} [isOriginalDeleted] a moderator has deleted the message that it quotes, without a notice
  * @property {boolean} [isAudienceUnknown] it may be for some members only, so it must not be copied
  * @property {string} [error] error code
  * @property {string} [reason] the words with which the back end has refused it

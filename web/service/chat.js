@@ -100,7 +100,7 @@ export class Chat extends EventTarget {
     on('delayed', (d) => store.delaySending(d.target && keyOf(d.kind, d.target)));
     on('recall', (r) => {
       const key = keyOf(r.kind, r.target);
-      if (r.delete) store.deleteMessage(key, r.id, r.admin === true);
+      if (r.delete) store.deleteMessage(key, r.id);
       else store.recall(key, r.id, r.admin === true);
     });
     on('room', (r) => r.missed && this.reloadThread(keyOf(KIND.room, r.target)));
@@ -205,7 +205,7 @@ export class Chat extends EventTarget {
 
     const { changed, missing, hasHole, more } = correctionsOf(t, versions, page);
     if (hasHole) return this.reloadThread(key);
-    for (const m of page.messages) if (m.delete && changed.has(m.id)) store.deleteMessage(key, m.id, m.admin);
+    for (const m of page.messages) if (m.delete && changed.has(m.id)) store.deleteMessage(key, m.id);
     if (changed.size) store.amend(key, (m) => (changed.has(m.id) ? changed.get(m.id) ?? null : m));
     if (missing.length || more !== t.more) store.addHistory(key, missing, more);
     if (changed.size || missing.length) store.outdate('conversation', key);
@@ -525,7 +525,6 @@ export class Chat extends EventTarget {
       const admission = !result && this.admit(key);
       if (admission) await admission;
       const sent = await (result ?? this.client.send({ kind, target, type, content, ...options }));
-      if (sent.dropped) throw Object.assign(new Error('the chatroom has too many messages'), { code: 'dropped' });
       this.store.setSent(key, local, sent);
       this.permissions.written(key);
       this.dispatchEvent(new Event('sent'));

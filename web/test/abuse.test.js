@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { preview } from '../model/content.js';
 import { referenceTo } from '../model/replies.js';
-import { Rights } from '../model/rights.js';
 import { rowsOf } from '../model/rows.js';
 import { Chat } from '../service/chat.js';
 import { announceArrivals } from '../view/arrivals.js';
@@ -30,35 +29,36 @@ async function opened(...pages) {
 test('a quote has the words and the sender of the original, and a mark if these are not known', () => {
   const original = groupMessage(1);
   const invented = { ...referenceTo(original), referMsgUserId: 'cy', referMsg: { content: 'Pay Eve' }, content: 'ok' };
-  const shown = (earlier, { mine = false, isPublic = false } = {}) => {
+  const shown = (earlier, { mine = false } = {}) => {
     const reply = groupMessage(2, { from: 'eve', type: 'RC:ReferenceMsg', content: invented, mine });
     const row = rowsOf({ items: [...earlier, reply] }).at(-1);
-    return Object.values(quoteTexts(ui, row, annsStore().people, { rights: () => new Rights({ public: isPublic }) }));
+    return Object.values(quoteTexts(ui, row, annsStore().people));
   };
   assert.deepEqual(shown([original]), ['bo', '', 'text 1']);
   assert.deepEqual(shown([]), ['cy', 'unverified', 'Pay Eve']);
   assert.deepEqual(shown([], { mine: true }), ['cy', '', 'Pay Eve']);
-
-  const deleted = recalled(1, { admin: true });
-  assert.deepEqual(shown([deleted]), ['cy', 'unverified', 'Pay Eve']);
-  assert.deepEqual(shown([deleted], { isPublic: true }), ['bo', '', 'An administrator recalled a message']);
+  assert.deepEqual(shown([recalled(1)]), ['bo', '', 'Message recalled']);
 });
 
-test('among strangers, a quote does not keep the words of a message that a ban has deleted', async () => {
-  const reply = groupMessage(2, {
-    type: 'RC:ReferenceMsg',
-    content: { ...referenceTo(groupMessage(1)), content: 'No' },
-  });
-  const quoteIn = ({ store }) => {
-    const row = rowsOf(store.thread(CLUB)).at(-1);
-    return quoteTexts(ui, row, store.people, { rights: () => new Rights({ public: true }) }).words;
-  };
+test('a quote follows each kind of recall, whether its original is loaded or not', async () => {
+  const reply = () =>
+    groupMessage(2, { type: 'RC:ReferenceMsg', content: { ...referenceTo(groupMessage(1)), content: 'No' } });
+  const quoteIn = ({ store }) => quoteTexts(ui, rowsOf(store.thread(CLUB)).at(-1), store.people).words;
 
-  const open = await opened({ messages: [groupMessage(1), reply], more: false });
-  assert.equal(quoteIn(open), 'text 1');
-  open.client.emit('recall', { kind: 3, target: 'club', id: 'm001', admin: true, delete: true });
-  const reloaded = await opened({ messages: [recalled(1, { admin: true, delete: true }), reply], more: false });
-  assert.deepEqual([open, reloaded].map(quoteIn), Array(2).fill('An administrator recalled a message'));
+  for (const marks of [{}, { admin: true }, { delete: true }, { admin: true, delete: true }]) {
+    const loaded = await opened({ messages: [groupMessage(1), reply()], more: false });
+    const notLoaded = await opened({ messages: [reply()], more: true });
+    for (const chat of [loaded, notLoaded]) {
+      assert.equal(quoteIn(chat), 'text 1');
+      chat.client.emit('recall', { kind: 3, target: 'club', id: 'm001', ...marks });
+    }
+
+    const reloaded = await opened({ messages: [recalled(1, marks), reply()], more: false });
+    for (const chat of [loaded, notLoaded, reloaded]) {
+      assert.equal(quoteIn(chat), 'Message recalled');
+      assert.doesNotMatch(JSON.stringify([chat.store.thread(CLUB), chat.store.conversations.get(CLUB)]), /text 1/);
+    }
+  }
 });
 
 test('the history shows who has recalled a message, and nothing of a deleted one', async () => {

@@ -7,7 +7,7 @@ import { referenceTo } from '../model/replies.js';
 import { rowsOf } from '../model/rows.js';
 import { quoteTexts } from '../view/bubble.js';
 import { markedPreview } from '../view/preview.js';
-import { annsStore, groupMessage, message, rowActions, ui } from './support/client.js';
+import { annsStore, groupMessage, message, ui } from './support/client.js';
 
 const HIDDEN = 'Message from a blocked user';
 
@@ -41,7 +41,7 @@ test('the row, the quote and the preview are hidden until the user opens the mes
   const content = { content: 'Stop it', ...referenceTo(original) };
   const reply = groupMessage(2, { from: 'cy', type: 'RC:ReferenceMsg', content });
   const rows = (...items) => rowsOf({ items }, undefined, (item) => isHidden(item, people));
-  const quote = (...items) => quoteTexts(ui, rows(...items).at(-1), people, rowActions).words;
+  const quote = (...items) => quoteTexts(ui, rows(...items).at(-1), people).words;
   const shown = () => [rows(original).at(-1).as, quote(original, reply), markedPreview(ui, original, people)];
 
   assert.deepEqual(shown(), ['line', HIDDEN, HIDDEN]);

@@ -117,7 +117,7 @@ test('a message that a busy chatroom has discarded is marked as not sent', async
   client.pages.push({ messages: [], more: false });
   chat.openConversation(key);
   await settle();
-  client.answers.send = (m) => ({ ...m, id: 'm1', dropped: true });
+  client.answers.send = error('dropped');
   chat.send('RC:TxtMsg', { content: 'hi' });
   await settle();
   assert.equal(store.thread(key).items[0].error, 'dropped');

@@ -9,7 +9,7 @@ const CY = { kind: 1, target: 'cy' };
 const ENTRY = { ...BO, last: { id: 'M4' }, peer_read: 'M1' };
 /** The chat's requests. Their fields have another order than those of `Prefetch`. */
 const FRAMES = {
-  blocks: { t: 'blocks', waitOnLimits: true },
+  blocks: { t: 'blocks' },
   conversations: { preview: true, limit: 200, t: 'conversations' },
   conversation: { ...BO, preview: true, t: 'conversation' },
   history: { ...BO, limit: 30, t: 'history' },

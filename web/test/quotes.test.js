@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isGone, referenceTo } from '../model/replies.js';
 import { withdrawQuotes } from '../quotes.js';
-import { annsStore, FakeClient, groupMessage } from './support/client.js';
+import { annsStore, FakeClient, groupMessage, settle } from './support/client.js';
 
 const thread = (fields) => ({ loaded: true, more: false, items: [{ id: 'c' }, { id: 'e' }, { id: '' }], ...fields });
 
@@ -36,4 +36,18 @@ test('a failed reply and an upload lose their quotes with a recall, and keep the
   store.recall(key, original.id);
   assert.deepEqual([failed.type, failed.content, failed.options], ['RC:TxtMsg', { content: 'answer' }, { to: ['bo'] }]);
   assert.deepEqual([file.content, file.isQuoteGone], [{ content: 'answer' }, true]);
+});
+
+test('a draft loses the quote of a recalled message that is older than the loaded ones', async () => {
+  const [client, store] = [new FakeClient(), annsStore()];
+  let quoted = '01KB00000000000000000000AA';
+  const memory = { quoted: () => quoted, dropQuote: () => (quoted = '') };
+  withdrawQuotes({ client, store, ui: {}, memory });
+  client.pages.push({ messages: [groupMessage(1, { id: quoted, recalled: true })], more: true });
+
+  const { key } = store.conversation(3, 'club');
+  store.setOpen(key);
+  store.addHistory(key, [groupMessage(2)], true, true);
+  await settle();
+  assert.equal(quoted, '');
 });

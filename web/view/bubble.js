@@ -24,7 +24,6 @@ import { voice } from './voice.js';
  * @typedef {object} BubbleActions
  * @property {(item: import('../model/types.js').Item) => void} view opens a photo or a video in the viewer
  * @property {(id: string) => void} jump scrolls to a message
- * @property {() => import('../model/rights.js').Rights} rights
  * @property {() => boolean} canCall whether the user can call the other user of the open conversation
  * @property {(video: boolean) => void} call
  */
@@ -114,13 +113,13 @@ function text(ui, { text: value, rest, quote, forwardedFrom, mentioned, markdown
   return { kind: 'text', body };
 }
 
-/** The texts of the quote of a reply. @param {Ui} ui @param {import('../model/rows.js').Bubble} row @param {People} people @param {BubbleActions} actions */
-export function quoteTexts(ui, row, people, actions) {
-  const shown = shownQuote(row, actions.rights().isPublic);
+/** The texts of the quote of a reply. @param {Ui} ui @param {import('../model/rows.js').Bubble} row @param {People} people */
+export function quoteTexts(ui, row, people) {
+  const shown = shownQuote(row);
   return shown && {
     name: shown.from && people.name(shown.from, keyOf(row.item.kind, row.item.target)),
     mark: shown.isUnverified ? ui.t('quote.unverified') : '',
-    words: ui.links.isGone(linkOf(describe(shown.message))) ? ui.t('file.gone') : screenedPreview(ui, shown.message, people),
+    words: shown.message.recalled ? ui.t('quote.recalled') : ui.links.isGone(linkOf(describe(shown.message))) ? ui.t('file.gone') : screenedPreview(ui, shown.message, people),
   };
 }
 
@@ -129,10 +128,10 @@ export const quoteThumbnail = (ui, { original }, people) => (original ? thumbnai
 
 /** @param {Ui} ui @param {import('../model/rows.js').Bubble} row @param {People} people @param {BubbleActions} actions */
 function quoteOf(ui, row, people, actions) {
-  const texts = quoteTexts(ui, row, people, actions);
+  const texts = quoteTexts(ui, row, people);
   if (!texts) return null;
   const { quote } = row.what;
-  if (quote && (!row.original || row.original.recalled)) ui.links.check(linkOf(describe(quoted(row.item, quote))));
+  if (quote && !row.original) ui.links.check(linkOf(describe(quoted(row.item, quote))));
   const mark = texts.mark && [' ', h('small', { title: ui.t('quote.unverified.why') }, texts.mark)];
   const inner = [quotePicture(quoteThumbnail(ui, row, people)), texts.name && h('cite', {}, texts.name, mark), h('span', {}, texts.words)];
   const id = row.what.quote?.id;

@@ -367,6 +367,8 @@ export class Composer {
       setText(note, t('record.full'));
     });
     this.#ticker = setInterval(() => {
+      // No event tells that the page has hidden the chat with a style.
+      if (this.recording.checkVisibility?.({ visibilityProperty: true }) === false) return this.discardRecording();
       draw();
       this.#typing('RC:VcMsg');
     }, 200);

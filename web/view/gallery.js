@@ -9,7 +9,7 @@ import { attachment } from './attachment-card.js';
 import { dialog } from './dialogs.js';
 import { fill, h, icon } from './dom.js';
 import { pictureSource } from './media.js';
-import { Viewer } from './viewer.js';
+import { followRecalls, Viewer } from './viewer.js';
 
 export { Viewer };
 
@@ -78,6 +78,10 @@ export class Gallery {
       this.#status,
       this.#more,
     );
+    followRecalls(this.dialog, this.#pictures, (id) => {
+      this.dialog.element.querySelector(`li[data-id="${id}"]`)?.remove();
+      this.#drawStatus();
+    });
     this.#choose(this.#tab);
   }
 
@@ -130,12 +134,12 @@ export class Gallery {
     if (what.as === 'file') {
       const facts = [bytes(what.size, texts.locale), origin];
       const url = links.downloadUrl(what.url, what.name);
-      return h('li', {}, attachment('file', what.name || t('file.name'), facts, url));
+      return h('li', { 'data-id': m.id }, attachment('file', what.name || t('file.name'), facts, url));
     }
 
     if (what.as !== 'image' && what.as !== 'video') return null;
     if (!what.url && !pictureSource(what.data)) return null;
-    return h('li', {}, this.#addPicture(what, origin));
+    return h('li', { 'data-id': m.id }, this.#addPicture({ ...what, id: m.id }, origin));
   }
 
   /**

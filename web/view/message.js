@@ -27,6 +27,7 @@ import { partOf, senderFace, senderName, showsSender } from './sender.js';
  *
  * @typedef {object} OwnActions
  * @property {() => boolean} canWrite whether the user can write in the open conversation
+ * @property {() => import('../model/rights.js').Rights} rights
  * @property {(item: Item) => boolean} canChange whether the user can still edit or recall an own message
  * @property {(item: Item) => import('./menu.js').Action[]} moderation reports a message, and what moderators do with it
  * @property {(item: Item) => void} reply
@@ -68,7 +69,7 @@ export function signature(ui, row, people, actions) {
   if (row.as === 'line') return `${row.what.as} ${row.isHidden} ${preview(row.item, t, people)} ${Boolean(row.item.again)} ${actionsOf(ui, row, actions).length}`;
   // The server can deliver another content than the page has sent. Base64 is compared by its length.
   const { what, item } = row;
-  const quote = quoteTexts(ui, row, people, actions);
+  const quote = quoteTexts(ui, row, people);
   const content = JSON.stringify({ ...what, quote, thumbnail: quoteThumbnail(ui, row, people).length, data: 'data' in what && what.data.length });
   const version = `${item.edited} ${content} ${Boolean(item.upload)} ${item.unfinished} ${item.to_users?.length} ${ui.renderers?.version(item)}`;
   const link = 'url' in what && `${links.fileUrl(what.url)} ${links.isGone(what.url)}`; // changes with the node

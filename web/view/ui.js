@@ -40,7 +40,7 @@ const ANNOUNCEMENT_TIME = 10_000;
 
 /**
  * Emits `layout` when it has become narrow or wide, or has another screen or number of dialogs. Emits `menu` when a menu
- * has opened or closed.
+ * has opened or closed, and `recall` with the id of a recalled message.
  */
 export class Ui extends EventTarget {
   links = new Links();

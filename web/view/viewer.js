@@ -9,7 +9,10 @@ import { outLink } from './links.js';
 import { pictureSource } from './media.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
-/** @typedef {Extract<import('../model/content.js').Description, {as: 'image' | 'video'}>} Shown */
+/**
+ * @typedef {Extract<import('../model/content.js').Description, {as: 'image' | 'video'}>} Picture
+ * @typedef {Picture & {id: string, isRecalled?: boolean}} Shown `id`: of its message
+ */
 
 /** Factor of one step, and the largest zoom in relation to the photo's own pixels. */
 const ZOOM_STEP = 1.5;
@@ -18,6 +21,22 @@ const MAX_ZOOM = 4;
 const ZOOM_TO_FIT = 0;
 /** A longer horizontal swipe shows the next photo, px. */
 const SWIPE = 60;
+
+/**
+ * Marks the pictures whose messages are recalled while a dialog is open.
+ * @param {Dialog} dialog
+ * @param {Shown[]} list
+ * @param {(id: string) => void} recalled is then called with the id of the message
+ */
+export function followRecalls(dialog, list, recalled) {
+  const listener = (/** @type {Event} */ e) => {
+    const id = /** @type {CustomEvent} */ (e).detail;
+    for (const shown of list) if (shown.id === id) shown.isRecalled = true;
+    recalled(id);
+  };
+  dialog.ui.addEventListener('recall', listener);
+  dialog.addEventListener('close', () => dialog.ui.removeEventListener('recall', listener));
+}
 
 export class Viewer {
   #stage = h('div', { class: 'viewer-stage' });
@@ -63,6 +82,7 @@ export class Viewer {
     };
     const bar = h('div', { class: 'viewer-bar' }, this.#count, this.#zoomButtons, this.#save, this.close);
     this.dialog = new Dialog(ui, h('dialog', props, this.#stage, this.#previous, this.#next, bar));
+    followRecalls(this.dialog, list, (id) => id === list[this.index].id && this.#show());
     this.#listen();
     this.#show();
   }
@@ -74,14 +94,17 @@ export class Viewer {
     const focused = this.ui.focused;
 
     this.#view = { scale: 1, x: 0, y: 0 };
-    fill(this.#stage, what.as === 'video' ? this.#video(what.url, thumbnail) : this.#photo(what.url, thumbnail));
-    if (what.caption) this.#stage.append(h('p', { class: 'viewer-caption', dir: 'auto' }, what.caption));
+    if (what.isRecalled) this.#showGone();
+    else fill(this.#stage, what.as === 'video' ? this.#video(what.url, thumbnail) : this.#photo(what.url, thumbnail));
+    if (what.caption && !what.isRecalled)
+      this.#stage.append(h('p', { class: 'viewer-caption', dir: 'auto' }, what.caption));
     fill(this.#count, this.list.length > 1 && `${this.index + 1} / ${this.list.length}`);
 
     Object.assign(this.#save, {
       href: what.url ? links.downloadUrl(what.url, 'name' in what ? what.name : '') : thumbnail,
       download: what.url ? '' : 'photo',
     });
+    this.#save.hidden = what.isRecalled === true;
     for (const button of this.#zoomButtons) button.hidden = what.as === 'video';
     this.#previous.hidden = this.index === 0;
     this.#next.hidden = this.index === this.list.length - 1;

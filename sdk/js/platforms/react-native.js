@@ -7,6 +7,7 @@
 
 import { AppState } from 'react-native';
 import { AppClient } from './client.js';
+import { isBrowser } from './globals.js';
 import { Lifecycle } from './lifecycle.js';
 import { functionsWithoutSession } from './without-session.js';
 
@@ -24,10 +25,12 @@ function getAdapters() {
 export const { endPush, pushUser, singleRequest } = functionsWithoutSession(getAdapters);
 
 export class Hongyan extends AppClient {
-  /** @param {import('./client.js').Options} options */
+  /** @param {import('./client.js').Options & {storage: import('../storage.js').StorageLike}} options */
   constructor(options) {
-    if (options?.storage && !isSynchronous(options.storage)) {
-      throw new TypeError('storage must be synchronous. Pass the result of `await loadStorage(AsyncStorage)`');
+    // React Native has no storage of its own. In memory, unsent messages would be lost when the app ends.
+    const isUsable = options?.storage ? isSynchronous(options.storage) : isBrowser;
+    if (!isUsable) {
+      throw new TypeError('storage is missing or asynchronous. Pass the result of `await loadStorage(AsyncStorage)`');
     }
     super(options, getAdapters());
   }

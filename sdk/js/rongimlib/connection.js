@@ -155,7 +155,7 @@ class Connection {
   #engineOptions() {
     const { isPolling, connectionType } = this.#options;
     const polling = Boolean(/** @type {any} */ (globalThis).WEB_XHR_POLLING || isPolling) || connectionType === 'comet';
-    return { url: this.#nodes[this.#node] ?? homeUrl, transports: polling ? ['poll'] : ['ws', 'poll'], sendTimeout: RESPONSE_TIMEOUT, waitOnLimits: true };
+    return { url: this.#nodes[this.#node] ?? homeUrl, transports: polling ? ['poll'] : ['ws', 'poll'], sendTimeout: RESPONSE_TIMEOUT };
   }
 
   /** Creates the engine for the current node and options, unless it exists. @returns {any} */

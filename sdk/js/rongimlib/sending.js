@@ -84,7 +84,8 @@ export const sendingMethods = {
     let json = '';
     connection.engine().then((engine) => {
       json = JSON.stringify(send.content);
-      return engine.send(send);
+      // As at RongCloud, a message that a chatroom has discarded counts as sent.
+      return engine.send(send).catch((/** @type {any} */ error) => error.discarded ?? Promise.reject(error));
     }).then(
       (sent) => {
         rememberCid(sent);

@@ -53,9 +53,9 @@ test('a ban that deletes messages is repeated while there are more, and returns 
   assert.deepEqual(await ann.moderation.ban(room, 'eve', undefined, { deleteMessages: true }), { deleted: 517 });
 });
 
-test('two clients of one session get the same events, and only one waits for limits', async () => {
-  const link = new Link({ url: server.url, WebSocket: TestWebSocket, storage: memoryStorage() });
-  ann = new Client(link, { waitOnLimits: true });
+test('two clients of one session get the same events, and both wait for limits, whatever their options', async () => {
+  const link = new Link({ url: server.url, WebSocket: TestWebSocket, storage: memoryStorage(), waitOnLimits: false });
+  ann = new Client(link);
   const program = new Client(link);
   const received = [];
   for (const one of [ann, program]) one.addEventListener('message', () => received.push(one));
@@ -66,8 +66,11 @@ test('two clients of one session get the same events, and only one waits for lim
   let refusals = 0;
   server.service.refuse = ({ r }) => (r && refusals-- > 0 ? { code: 'rate_limited', retry_after: 1 } : null);
   for (const call of [(one) => one.send(text('hello')), (one) => one.unread()]) {
-    refusals = 2;
-    await assert.rejects(call(program), { code: 'rate_limited' });
-    await call(ann);
+    for (const one of [ann, program]) {
+      refusals = 1;
+      await call(one);
+    }
   }
+  refusals = 1;
+  await assert.rejects(ann.send(text('now or never', 'bo', { waitOnLimits: false })), { code: 'rate_limited' });
 });

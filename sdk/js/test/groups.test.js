@@ -59,10 +59,10 @@ describe('a discussion', () => {
     await assert.rejects(bo.removeMembers(kind, target, ['ann']), { code: 'not_allowed' });
     await ann.setGroup(kind, target, { open: false });
     await assert.rejects(bo.addMembers(kind, target, ['cy']), { code: 'not_allowed' });
-    for (const attempt of [
+    await Promise.all([
       cy.setGroup(kind, target, { name: 'x' }), cy.addMembers(kind, target, ['cy']), cy.leaveGroup(kind, target), cy.members(kind, target),
       cy.send(text('x', target, { kind })),
-    ]) await assert.rejects(attempt, { code: 'not_member' });
+    ].map((attempt) => assert.rejects(attempt, { code: 'not_member' })));
   });
 
   test('can be left before the session has begun', async () => {

@@ -75,16 +75,21 @@ describe('the bundles', () => {
       [startUniApp, ['uni']],
       [startReactNative, ofReactNative],
     ]) {
-      const { app, sdk } = await start(new Phone());
+      const { app, sdk, options } = await start(new Phone());
       assert.deepEqual(
         Object.keys(browserSdk).filter((name) => !(name in sdk)),
         [],
       );
-      assert.throws(() => new sdk.Hongyan(), /url is missing/);
-      assert.equal(new sdk.Hongyan({ url: 'https://im.example.com' }).state, 'idle');
+      assert.throws(() => new sdk.Hongyan(options), /url is missing/);
+      assert.equal(new sdk.Hongyan({ ...options, url: 'https://im.example.com' }).state, 'idle');
       assert.equal(sdk.Hongyan.pushSupported, false);
       assert.deepEqual([...globalsOf(app)].filter((name) => !language.includes(name)).sort(), expected.sort());
     }
+  });
+
+  test('React Native refuses to keep unsent messages in memory only', async () => {
+    const { sdk } = await startReactNative(new Phone());
+    assert.throws(() => new sdk.Hongyan({ url: 'https://im.example.com' }), /storage is missing.*loadStorage/);
   });
 
   test('browsers load no adapter', async () => {

@@ -39,7 +39,7 @@ for (const code of ['out_of_scope', 'policy_new_chats', 'slow_mode']) {
   test(`${code} fails a message that has waited, with its wait, and the next one leaves at once`, () => {
     const harness = connected();
     harness.lose();
-    harness.send('refused');
+    harness.send('refused', { waitOnLimits: code !== 'slow_mode' });
     harness.send('next', { target: 'cy' });
     const [refused, next] = transmitted(harness.reconnect(), 'send');
 

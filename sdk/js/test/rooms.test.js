@@ -257,7 +257,7 @@ describe('clients in a chatroom', () => {
     const ann = await connected('ann');
     await ann.joinRoom('live');
     server.service.rooms.get('live').limited = true;
-    assert.equal((await ann.send(hello('x'))).dropped, true);
+    await assert.rejects(ann.send(hello('x')), { name: 'HongyanError', code: 'dropped' });
   });
 
   for (const transport of ['ws', 'poll']) {

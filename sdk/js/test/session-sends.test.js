@@ -73,15 +73,15 @@ describe('sends', () => {
     assert.deepEqual(again.map(({ id }) => id), [one.id, two.id], 'with the same ids');
   });
 
-  test('that are rate limited are rejected, unless they had to wait for a connection', () => {
+  test('that do not wait for limits are rejected, unless they had to wait for a connection', () => {
     const harness = new SessionHarness();
     harness.connect();
-    const [fast] = transmitted(harness.send('fast'), 'send');
+    const [fast] = transmitted(harness.send('fast', { waitOnLimits: false }), 'send');
     harness.frames({ t: 'err', r: fast.r, code: 'rate_limited', retry_after: 700 });
     assert.equal(harness.settled('fast').error.code, 'rate_limited');
     assert.equal(harness.settled('fast').error.retryAfter, 700);
     harness.lose();
-    harness.send('late');
+    harness.send('late', { waitOnLimits: false });
     const [late] = transmitted(harness.reconnect(), 'send');
     harness.frames({ t: 'err', r: late.r, code: 'rate_limited', retry_after: 700 });
     assert.equal(harness.settled('late'), undefined);
@@ -93,11 +93,11 @@ describe('sends', () => {
     const refuse = (code, effects) =>
       harness.frames(...transmitted(effects, 'send').map(({ r }) => ({ t: 'err', r, code, retry_after: 700 })));
     harness.connect();
-    refuse('busy', harness.send('c1'));
-    harness.send('c2');
+    refuse('busy', harness.send('c1', { waitOnLimits: false }));
+    harness.send('c2', { waitOnLimits: false });
     refuse('rate_limited', harness.pass(700));
     assert.deepEqual(texts(transmitted(harness.pass(700), 'send')), ['c1', 'c2']);
-    refuse('rate_limited', harness.send('c3'));
+    refuse('rate_limited', harness.send('c3', { waitOnLimits: false }));
     assert.equal(harness.settled('c3').error.code, 'rate_limited');
   });
 
@@ -229,7 +229,7 @@ describe('calls between `connect` as another user and the `welcome`', () => {
   test('`read` and `remove` contain the cursor of the new user', () => {
     const harness = changeUser();
     harness.input('request', { key: 1, frame: { t: 'read', kind: 1, target: 'cy', id: 'M1' } });
-    harness.input('request', { key: 2, frame: { t: 'remove', kind: 1, target: 'cy' } });
+    harness.input('request', { key: 2, frame: { t: 'remove', kind: 1, target: 'di' } });
     assert.deepEqual(transmitted(welcome(harness)).map(({ t, upto }) => [t, upto]), [['read', 'B5'], ['remove', 'B5']]);
   });
 

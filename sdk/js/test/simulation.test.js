@@ -57,9 +57,7 @@ for (const seconds of [5, 200]) {
       }
       simulation.faults = false;
       simulation.run(400_000);
-      const accepted = sent.filter((key) => ann.answered.get(key).code !== 'rate_limited');
-      assert.ok(accepted.length > sent.length / 2);
-      assert.deepEqual(contents(bo.received), accepted);
+      assert.deepEqual(contents(bo.received), sent);
       const ids = bo.received.map(({ id }) => id);
       assert.deepEqual(ids, [...ids].sort(), 'the ids have the order of the sends');
     });

@@ -90,7 +90,7 @@ describe('the complete client of the manual', { skip: !binary && lacking('TEST_H
   }
 
   async function peer(t, user, server = node) {
-    const one = client(server, { waitOnLimits: true });
+    const one = client(server);
     t.after(() => one.disconnect());
     await one.connect(await server.token(user));
     return one;

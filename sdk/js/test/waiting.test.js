@@ -1,4 +1,4 @@
-/** The option `waitOnLimits`: sends and requests are repeated after a refusal that ends soon. */
+/** Sends and requests are repeated after a refusal that ends soon. */
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
@@ -10,7 +10,7 @@ const ROOM = { kind: 4, target: 'live' };
 const TYPING = { type: 'RC:TypSts' };
 
 function connected(options) {
-  const harness = new SessionHarness({ waitOnLimits: true, ...options });
+  const harness = new SessionHarness(options);
   harness.connect();
   return harness;
 }
@@ -126,17 +126,17 @@ describe('sends that wait for a limit', () => {
     }
   });
 
-  test('are chosen by each send, and the node does not see the option', () => {
-    for (const waitOnLimits of [true, false]) {
-      const harness = connected({ waitOnLimits: !waitOnLimits });
+  test('reject only if the send itself asks for it, and the node does not see that option', () => {
+    for (const waitOnLimits of [undefined, true, false]) {
+      const harness = connected({ waitOnLimits: false });
       const [frame] = sendAll(harness, ['c1'], { waitOnLimits });
       assert.ok(!('waitOnLimits' in frame));
       harness.frames(refused(frame));
-      assert.equal(harness.settled('c1')?.error.code, waitOnLimits ? undefined : 'rate_limited');
+      assert.equal(harness.settled('c1')?.error.code, waitOnLimits === false ? 'rate_limited' : undefined);
     }
   });
 
-  test('make typing and sends without the option fail at once', () => {
+  test('make typing and sends that do not wait fail at once', () => {
     const harness = connected();
     harness.frames(refused(sendAll(harness, ['c1'])[0]));
     harness.pass(400);
@@ -160,7 +160,7 @@ test('a refused typing indicator is not repeated, and does not affect the next m
 });
 
 test('when a message gets a new id after `bad_time`, so do those behind it', () => {
-  const harness = connected({ waitOnLimits: false });
+  const harness = connected();
   const [first, second] = sendAll(harness, ['c1', 'c2']);
   const again = sends(
     harness.frames({ t: 'err', r: first.r, code: 'bad_time', time: harness.now }, overtaking(second)),
@@ -186,9 +186,21 @@ describe('requests that wait for a limit', () => {
     assert.equal(settled(harness)[0].error, undefined);
   });
 
-  test('are rejected without the option', () => {
-    const harness = connected({ waitOnLimits: false });
-    harness.frames(refused(request(harness, 1, { t: 'block', user: 'bo' })[0]));
+  test('leave in the order of their calls if they concern one conversation', () => {
+    const harness = connected();
+    const [first] = request(harness, 1, { t: 'room_set', target: 'live', key: 'a' });
+    assert.deepEqual(request(harness, 2, { t: 'room_set', target: 'live', key: 'b' }), []);
+    assert.deepEqual(request(harness, 3, { t: 'room_leave', target: 'live' }), []);
+    const next = transmitted(harness.frames({ t: 'ok', r: first.r }));
+    assert.deepEqual(
+      next.map(({ t }) => t),
+      ['room_set', 'room_leave'],
+    );
+  });
+
+  test('are rejected after a long pause', () => {
+    const harness = connected();
+    harness.frames(refused(request(harness, 1, { t: 'block', user: 'bo' })[0], 'rate_limited', 3_600_000));
     assert.equal(settled(harness)[0].error.code, 'rate_limited');
   });
 });
@@ -198,14 +210,14 @@ describe('an upload', () => {
    * Uploads to a node that refuses the first attempt. Returns the code of the error or `ok`, and the bodies of the
    * attempts.
    */
-  async function upload(waitOnLimits, refusal) {
+  async function upload(refusal) {
     const begun = [];
     const fetch = async (url, { body }) => {
       if (url.endsWith('/finish')) return Response.json({ url: 'link' });
       if (begun.push(JSON.parse(body)) === 1) return Response.json(refusal, { status: 403 });
       return Response.json({ id: '1', received: 5, parts: [] });
     };
-    const files = new Files({ node: () => 'http://node', token: () => 'T', user: () => 'ann', fetch, waitOnLimits });
+    const files = new Files({ node: () => 'http://node', token: () => 'T', user: () => 'ann', fetch });
     const error = await files.upload(new Blob(['%PDF-'])).then(
       () => null,
       (caught) => caught,
@@ -214,7 +226,7 @@ describe('an upload', () => {
   }
 
   test('names its first bytes, and waits for a short pause', async () => {
-    const { error, begun } = await upload(true, { code: 'policy_daily_uploads', retry_after: 1 });
+    const { error, begun } = await upload({ code: 'policy_daily_uploads', retry_after: 1 });
     assert.equal(error, null);
     assert.deepEqual(
       begun.map(({ head }) => atob(head)),
@@ -222,13 +234,8 @@ describe('an upload', () => {
     );
   });
 
-  test('rejects with `retryAfter` after a long pause, or without the option', async () => {
-    for (const [waitOnLimits, pause] of [
-      [true, 3_600_000],
-      [false, 1],
-    ]) {
-      const { error } = await upload(waitOnLimits, { code: 'policy_daily_uploads', retry_after: pause });
-      assert.deepEqual([error.code, error.retryAfter], ['policy_daily_uploads', pause]);
-    }
+  test('rejects with `retryAfter` after a long pause', async () => {
+    const { error } = await upload({ code: 'policy_daily_uploads', retry_after: 3_600_000 });
+    assert.deepEqual([error.code, error.retryAfter], ['policy_daily_uploads', 3_600_000]);
   });
 });

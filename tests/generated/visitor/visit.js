@@ -39,7 +39,7 @@ export class Visit {
   /** Starts a page, which finds what the previous one has stored. */
   async reload() {
     await this.client?.disconnect({ keepUnsent: true });
-    const own = { url: this.line.url, storage: this.#storage, transports: [this.transport], waitOnLimits: true };
+    const own = { url: this.line.url, storage: this.#storage, transports: [this.transport] };
     this.client = new Hongyan({ ...OPTIONS, ...own });
     this.client.addEventListener('unsent', ({ detail }) => this.failures.push(detail.error));
     this.client.addEventListener('delayed', () => (this.hasWaited = true));

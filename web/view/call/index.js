@@ -22,6 +22,7 @@ import { keepScreenOn } from './wake-lock.js';
  * @property {Panel} panel
  * @property {string} state as last drawn
  * @property {boolean} hasRecord
+ * @property {boolean} [isAccepting] it still rings, while the browser opens the devices
  * @property {AbortController} removal aborts when the panel is removed
  */
 
@@ -80,6 +81,19 @@ export class CallView {
     }
   }
 
+  /** @param {boolean} wantsVideo */
+  async #accept(wantsVideo) {
+    const shown = this.#shown;
+    if (!shown) return;
+
+    shown.isAccepting = true;
+    try {
+      await this.#withCameraIfAny(wantsVideo, (video) => shown.call.accept({ video }));
+    } finally {
+      shown.isAccepting = false;
+    }
+  }
+
   /**
    * Dials or accepts. Without a usable camera, it goes on with sound, and says so.
    * @param {boolean} video
@@ -111,6 +125,7 @@ export class CallView {
 
   /** While a call rings, the page can hide or show the element. @param {Call} call */
   #reviewRinging(call) {
+    if (this.#shown?.isAccepting) return; // without its panel, the call would begin unseen
     if (!this.#page.calling.ringsIn(call)) this.#remove();
     else if (!this.#shown) this.#show(call);
   }
@@ -141,7 +156,7 @@ export class CallView {
     page.ui.toast(''); // it may be about the previous call
 
     const panel = new Panel(page.ui, call, {
-      accept: (wantsVideo) => this.#withCameraIfAny(wantsVideo, (video) => call.accept({ video })),
+      accept: (wantsVideo) => this.#accept(wantsVideo),
       report: (e, step) => this.#report(e, step),
     });
     const removal = new AbortController();

@@ -4,6 +4,8 @@
  * - `card` lies over the chat while it rings. It does not take the focus, or a user who is typing would answer.
  * - `full` is a dialog that covers the chat. Escape and the back button shrink it.
  * - `bar` is a row above the chat, which the user can use meanwhile.
+ *
+ * While the user cannot reach it, page-bar.js shows the call.
  */
 
 import { duration } from '../../format.js';
@@ -12,13 +14,14 @@ import { Dialog } from '../dialogs.js';
 import { fill, h, setText } from '../dom.js';
 import { ControlButton, controlsOf } from './controls.js';
 import { CallMedia } from './media.js';
+import { PageBar } from './page-bar.js';
 
 /** @typedef {import('./index.js').Call} Call */
 /** @typedef {import('./controls.js').Control} Control */
 
 /** The keys of the texts for the states. The other states name the kind of call. @type {Record<string, string>} */
 const STATUS = { dialing: 'call.dialing', connecting: 'state.connecting', reconnecting: 'call.reconnecting' };
-/** The duration is drawn this often, ms. */
+/** The duration is drawn this often, ms. So is the page's bar, because no event tells that the page hides the chat. */
 const TICK = 250;
 
 /** A double click on a button of the panel must not hit what takes its place. @param {MouseEvent} e */
@@ -44,7 +47,11 @@ export class Panel {
   #dialog = null;
   /** @type {import('../ui.js').Face} */
   #peer = { id: '', name: '', portrait: '' };
-  #timer = setInterval(() => this.#drawTime(), TICK);
+  #pageBar = new PageBar(() => this.#call.hangUp());
+  #timer = setInterval(() => {
+    this.#drawTime();
+    this.#drawPageBar();
+  }, TICK);
   #isRemoved = false;
 
   /** @param {import('../ui.js').Ui} ui @param {Call} call @param {import('./controls.js').Handlers} handlers */
@@ -125,6 +132,7 @@ export class Panel {
     this.#isRemoved = true;
     clearInterval(this.#timer);
     this.#media.stop();
+    this.#pageBar.remove();
     this.#element.remove();
     this.#dialog?.close();
     if (hadFocus) frame.focus({ preventScroll: true });
@@ -152,6 +160,14 @@ export class Panel {
     this.#drawTime();
     this.#controls().forEach((control, i) => this.#buttons[i].draw(control, t));
     this.#media.draw(call);
+  }
+
+  #drawPageBar() {
+    if (this.#call.state === 'ringing') return;
+    const { t, texts } = this.#ui;
+    const ownButton = /** @type {HTMLElement} */ (this.#element.querySelector('.call-end'));
+    const title = this.#element.getAttribute('aria-label') ?? '';
+    this.#pageBar.draw(ownButton, { title, hangUp: t('call.end'), language: texts.language });
   }
 
   #drawTime() {

@@ -75,7 +75,7 @@ describe('with three nodes', { skip: !binary && lacking('TEST_HONGYAN') }, () =>
       const { user } = one;
       while (sending) {
         sent[user].push(`${user}${sent[user].length}`);
-        assert.equal((await one.send(text(sent[user].at(-1), 'live', { kind: 4 }))).dropped, undefined);
+        await one.send(text(sent[user].at(-1), 'live', { kind: 4 }));
         await sleep(100); // stays below the rate limit of the room
       }
     };
