@@ -69,8 +69,8 @@ impl Kept {
 }
 
 call! {
-    /// Discards the messages of a chatroom's members. Their clients get no error. Messages of the server API
-    /// are delivered.
+    /// Discards the messages of a chatroom's members. RongCloud's clients get no error, and Hongyan's SDK
+    /// rejects with `dropped`. Messages of the server API are delivered.
     Stop("chatroom/message/stopDistribution") {
         /// The room.
         room: UserKey = "chatroomId",
