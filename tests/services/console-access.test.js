@@ -85,6 +85,7 @@ const OPERATIONS = [
   ['users.ban', MANAGERS, ({ app, user }) => ({ app, user })],
   ['users.unban', MANAGERS, ({ app, other }) => ({ app, user: other })],
   ['users.sign-out', MANAGERS, ({ app, user }) => ({ app, user })],
+  ['users.reset-profile', MANAGERS, ({ app, user }) => ({ app, user })],
   ['users.remove', MANAGERS, ({ app, user }) => ({ app, user })],
   ['users.restore', MANAGERS, ({ app, removed }) => ({ app, user: removed })],
   ['users.erase', MANAGERS, ({ app, user }) => ({ app, user })],

@@ -16,7 +16,7 @@ import { newId, to } from '../support/wire.js';
 
 const program = process.env.TEST_AT_LEVEL_5;
 const skip = !program && 'scripts/test-upgrade.sh runs this';
-const SETTINGS = ['calls.enabled=true', 'files_end_with_messages=true', 'webhooks.changes=http://127.0.0.1:1/'];
+const SETTINGS = ['calls.enabled=true', 'webhooks.changes=http://127.0.0.1:1/'];
 const REQUESTS = [
   { t: 'mark_unread', ...to('bo') },
   { t: 'report_user', user: 'bo' },
@@ -24,7 +24,7 @@ const REQUESTS = [
 const dial = () => ({ t: 'call', id: newId(), ...to('bo') });
 
 test('nothing is silently ignored while a node runs 0.5, and all works after its upgrade', { skip }, async (t) => {
-  const forumSettings = { ...PUBLIC, 'files_end_with_messages': true, 'calls.enabled': true, 'calls.direct': true };
+  const forumSettings = { ...PUBLIC, 'calls.enabled': true, 'calls.direct': true };
   const { east, west, shop, forum, upgrade } = await mixedCluster(t, { program, level: 5 }, forumSettings);
   const ann = await forum.connect('ann');
 
@@ -32,8 +32,7 @@ test('nothing is silently ignored while a node runs 0.5, and all works after its
     for (const setting of SETTINGS) await assertFails(east, ['app', 'set', 'shop', setting], OUTDATED);
     await assertFails(east, ['app', 'share', 'forum'], OUTDATED);
 
-    const isReported = async () =>
-      /files_end_with_messages of the app forum.*: west/.test((await east.command('status')).text);
+    const isReported = async () => /calls\.enabled of the app forum.*: west/.test((await east.command('status')).text);
     await until(isReported, 'status names the setting');
   });
 

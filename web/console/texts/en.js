@@ -360,6 +360,10 @@ export const en = {
   'device.sign-out': 'Sign out',
   'device.sign-out.title': 'Sign out the device {name}?',
   'device.sign-out.text': 'Its chats close at once. The other devices stay signed in.',
+  'users.reset-profile': 'Reset name and picture',
+  'users.reset-profile.title': 'Reset the name and picture of {name}?',
+  'users.reset-profile.text':
+    'Both are removed, and the links of the uploaded and reported pictures stop working. This cannot be undone. The user or your back end can set new ones.',
   'users.remove': 'Remove',
   'users.remove.title': 'Remove {name}?',
   'users.remove.text':
@@ -706,6 +710,7 @@ export const en = {
   'action.users.ban': 'Ban',
   'action.users.unban': 'Lift a ban',
   'action.users.sign-out': 'Sign a user out',
+  'action.users.reset-profile': 'Reset the name and picture of a user',
   'action.users.remove': 'Remove a user',
   'action.users.restore': 'Restore a user',
   'action.users.erase': 'Erase a user',

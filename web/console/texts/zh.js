@@ -346,6 +346,10 @@ export const zh = {
   'device.sign-out': '下线',
   'device.sign-out.title': '将设备“{name}”下线？',
   'device.sign-out.text': '该设备将立即退出登录，其他设备不受影响。',
+  'users.reset-profile': '重置昵称和头像',
+  'users.reset-profile.title': '重置“{name}”的昵称和头像？',
+  'users.reset-profile.text':
+    '昵称和头像将被清除，当前头像及被举报头像的链接随即失效，且无法恢复。用户或应用后端可以重新设置。',
   'users.remove': '操作离职',
   'users.remove.title': '将“{name}”设为离职？',
   'users.remove.text':
@@ -678,6 +682,7 @@ export const zh = {
   'action.users.ban': '封禁',
   'action.users.unban': '解除封禁',
   'action.users.sign-out': '强制下线',
+  'action.users.reset-profile': '重置昵称和头像',
   'action.users.remove': '操作离职',
   'action.users.restore': '恢复账号',
   'action.users.erase': '彻底删除用户',

@@ -14,7 +14,7 @@ import { fullName, userLink } from '../parts/people.js';
 import { reportedPicture } from '../parts/reported-file.js';
 import { reportersCell } from '../parts/reporters.js';
 import { profileFacts } from './contacts.js';
-import { banOptions } from './user.js';
+import { banOptions, resetProfileButton } from './user.js';
 
 /** @typedef {import('../types.js').View} View */
 /** @typedef {import('../types.js').PersonCase} PersonCase */
@@ -70,6 +70,7 @@ function copyBlock(view, id, { name, portraitUri, file, profile }) {
 /** @param {View} view @param {PersonCase} reportCase */
 function caseButtons(view, { id, user }) {
   return actions(
+    resetProfileButton(view, user, { isInRow: true }),
     operation(view, 'users.ban', { key: 'reports.ban', ...banOptions(user), isInRow: true }),
     operation(view, 'reports.close', {
       key: 'reports.close-person',

@@ -100,14 +100,21 @@ export const banOptions = (user) => ({
   isDanger: true,
 });
 
+/** @param {View} view @param {{id: string, name: string}} user @param {{isInRow?: boolean}} [options] */
+export function resetProfileButton(view, user, options) {
+  const request = () => ({ user: user.id });
+  return operation(view, 'users.reset-profile', { target: fullName(user), request, isDanger: true, ...options });
+}
+
 /** @param {View} view @param {User} user */
 function accessButtons(view, user) {
   const common = { target: fullName(user), request: () => ({ user: user.id }) };
   const admit = { ...common, done: reportReach('user.pending.admit') };
   const exclude = { ...common, done: reportReach('user.pending.exclude'), isDanger: true };
-  if (user.isRemoved) return actions(operation(view, 'users.restore', admit));
+  if (user.isRemoved) return actions(operation(view, 'users.restore', admit), resetProfileButton(view, user));
   return actions(
     view.may('push.test') && button(t('push.test'), () => testPush(view, user)),
+    resetProfileButton(view, user),
     operation(view, 'users.sign-out', exclude),
     isBanned(user, Date.now()) ? operation(view, 'users.unban', admit) : operation(view, 'users.ban', banOptions(user)),
     operation(view, 'users.remove', exclude),
