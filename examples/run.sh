@@ -74,7 +74,6 @@ key = "$HY_KEY"
 secret = "$HY_SECRET"
 api_edition = 2
 policy = "public"
-files_end_with_messages = true
 webhooks = $webhooks
 TOML
 
