@@ -8,7 +8,7 @@
 import { parseArgs } from 'node:util';
 import { App, LEVEL, SECRET, configureApps, room } from '../../tests/services/support/apps.js';
 import { at, download } from '../../tests/services/support/files.js';
-import { ENDING, becomes, post, upload } from '../../tests/services/support/photos.js';
+import { becomes, post, upload } from '../../tests/services/support/photos.js';
 import { Nodes } from '../../tests/support/configured-nodes.js';
 import { until } from '../../tests/support/wait.js';
 import { spread, withCleanup } from './support/files.js';
@@ -27,7 +27,7 @@ await withCleanup(async (t) => {
   t.after(() => cluster.remove());
   t.after(() => app.disconnect());
 
-  const apps = [{ key: app.key, secret: SECRET, ...ENDING }];
+  const apps = [{ key: app.key, secret: SECRET }];
   const settings = { 'store.reserve': 16, 'files.reserve': 16 };
   const nodes = await cluster.start(3, {}, settings, (all) => all.forEach((node) => configureApps(node, apps)));
   for (const node of nodes) await until(async () => (await node.status()).level >= LEVEL);

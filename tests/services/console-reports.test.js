@@ -46,7 +46,7 @@ async function reportFile(app, type, field, name, bytes) {
 
 site.test(
   'the console opens a reported picture after its sender has deleted it, until the report is closed',
-  { ...PUBLIC, files_end_with_messages: true },
+  PUBLIC,
   async (app) => {
     const { url, token } = await reportFile(app, 'RC:ImgMsg', 'imageUri', 'abuse.png', PNG);
     const unreported = basename((await app.upload(token, 'other.png', PNG)).url);
@@ -75,6 +75,26 @@ site.test("the console opens a reported person's picture after the person has de
   await site.settled();
   await request(app.node, eve.token, 'DELETE', `/v1/files/${basename(url)}`);
   assert.equal((await download(url)).status, 410);
+
+  const [{ id, copies }] = (await app.operate('reports.people')).cases;
+  assert.deepEqual((await open(await manager(app), id, copies[0].file)).bytes, PNG);
+});
+
+site.test("a reset ends a person's name and pictures, but no file of somebody else", PUBLIC, async (app) => {
+  const [eve, bo] = await app.users('eve', 'bo');
+  const upload = async ({ token }) => (await app.upload(token, 'face.png', PNG)).url;
+  const [reported, current, foreign] = [await upload(eve), await upload(eve), await upload(bo)];
+  await app.call('user/refresh', { userId: 'eve', portraitUri: reported });
+  await bo.ok({ t: 'report_user', user: 'eve' });
+  await site.settled();
+
+  for (const portraitUri of [current, foreign]) {
+    await app.call('user/refresh', { userId: 'eve', name: 'Rude', portraitUri });
+    const { user } = await app.operate('users.reset-profile', { user: 'eve' });
+    assert.deepEqual([user.name, user.portrait], ['', '']);
+  }
+  const statuses = await Promise.all([reported, current, foreign].map(async (url) => (await download(url)).status));
+  assert.deepEqual(statuses, [410, 410, 200]);
 
   const [{ id, copies }] = (await app.operate('reports.people')).cases;
   assert.deepEqual((await open(await manager(app), id, copies[0].file)).bytes, PNG);

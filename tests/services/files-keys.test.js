@@ -1,11 +1,9 @@
 /** Pages that use a key twice, and the names of files as HTTP libraries send them. */
 
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { describe, test } from 'node:test';
 import { beginForm } from './support/features.js';
-import { MIB, apiUpload, assertContent, download, request, restart, startCluster, startNode } from './support/files.js';
-import { startBucket } from './support/bucket.js';
+import { apiUpload, assertContent, download, request, restart, startCluster, startNode } from './support/files.js';
 
 /** A user of a page that uses the name of a file as its key. */
 async function page(node, name) {
@@ -18,27 +16,8 @@ async function page(node, name) {
 }
 
 describe('keys and names', { concurrency: true }, () => {
-  for (const place of ['disk', 'bucket']) {
-    test(`the same user can send the same file again, and nobody replaces it: ${place}`, async (t) => {
-      const node = await startNode(t, place === 'bucket' ? await startBucket(t) : {});
-      const [ann, bo, bytes] = [await page(node, 'ann'), await page(node, 'bo'), randomBytes(2 * MIB + 1)];
-      const first = await ann.upload(bytes);
-      assert.equal(first.status, 200);
-      assert.deepEqual(await ann.upload(bytes), first);
-      const changed = Buffer.from(bytes);
-      changed[2 * MIB] ^= 1;
-      for (const [user, content] of [
-        [ann, changed],
-        [ann, bytes.subarray(1)],
-        [bo, bytes],
-      ])
-        assert.equal((await user.upload(content)).code, 'exists');
-      await assertContent((await bo.find()).url, bytes);
-    });
-  }
-
-  test('with files.key_scope = user, each user finds the newest own file at any node', async (t) => {
-    const [a, b] = await startCluster(t, ['a', 'b'], { 'files.key_scope': 'user' });
+  test('each user finds the newest own file at any node', async (t) => {
+    const [a, b] = await startCluster(t, ['a', 'b']);
     const [ann, bo, cy] = [await page(a, 'ann'), await page(a, 'bo'), await page(a, 'cy')];
     const sent = [];
     for (const [user, content, from, to] of [
@@ -54,16 +33,6 @@ describe('keys and names', { concurrency: true }, () => {
     assert.equal((await cy.find()).code, 'not_found');
     await restart(b);
     await assertContent((await bo.find(b)).url, 'of bo');
-  });
-
-  test('the keys of the app are still found after a change to files.key_scope = user', async (t) => {
-    const [node] = await startCluster(t, ['a']);
-    const [ann, bo] = [await page(node, 'ann'), await page(node, 'bo')];
-    await ann.upload('old');
-    await restart(node, { 'files.key_scope': 'user' });
-    await ann.upload('new');
-    await assertContent((await ann.find()).url, 'new');
-    await assertContent((await bo.find()).url, 'old');
   });
 
   test('a file keeps its name in the forms of .NET and of Windows', async (t) => {

@@ -4,30 +4,19 @@ import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { job } from '../support/admin.js';
 import { until } from '../support/wait.js';
-import { PUBLIC, Site, room } from './support/apps.js';
+import { CONTACTS, PUBLIC, Site, group, room } from './support/apps.js';
 import { download, has, request } from './support/files.js';
-import {
-  ENDING,
-  assertAlive,
-  becomes,
-  post,
-  postAndRecall,
-  recall,
-  statuses,
-  sweep,
-  upload,
-} from './support/photos.js';
+import { assertAlive, becomes, post, postAndRecall, recall, statuses, sweep, upload } from './support/photos.js';
 import { to } from './support/wire.js';
 
 const site = new Site({ count: 2, settings: { 'files.deletion_delay': 0 } });
 const isStored = (link) => site.nodes.some((node) => has(node, link));
 
-site.test('a recall ends the link on all nodes, and the bytes follow', [ENDING, {}], async (app, other) => {
-  const [ann, bo] = [await app.connect('ann'), await other.connect('bo')];
-  const [link, unsent, lasting] = [await upload(app, ann), await upload(app, ann), await upload(other, bo)];
+site.test('a recall ends the link on all nodes, and the bytes follow', {}, async (app) => {
+  const ann = await app.connect('ann');
+  const [link, unsent] = [await upload(app, ann), await upload(app, ann)];
   assert.equal((await download(link)).headers.get('cache-control'), 'private, max-age=60');
 
-  await postAndRecall(bo, to('ann'), lasting);
   await postAndRecall(ann, to('bo'), link);
   await becomes(app, link, 410);
   const { files } = await request(app.node, ann.token, 'GET', '/v1/files');
@@ -38,10 +27,10 @@ site.test('a recall ends the link on all nodes, and the bytes follow', [ENDING, 
 
   await sweep(site);
   await until(() => !isStored(link), 'the bytes are deleted');
-  await assertAlive(app, unsent, lasting);
+  await assertAlive(app, unsent);
 });
 
-site.test('each standard class and each spelling of a link counts', ENDING, async (app) => {
+site.test('each standard class and each spelling of a link counts', {}, async (app) => {
   const ann = await app.connect('ann');
   for (const [type, field, spell] of [
     ['RC:FileMsg', 'fileUrl', (link) => `${link}?name=a.png&download`],
@@ -56,7 +45,7 @@ site.test('each standard class and each spelling of a link counts', ENDING, asyn
   }
 });
 
-site.test('a file ends with the last message of its uploader, at whichever nodes', ENDING, async (app) => {
+site.test('a file ends with the last message of its uploader, at whichever nodes', {}, async (app) => {
   const [east, west, bo] = [await app.connect('ann'), await app.west.connect('ann'), await app.connect('bo')];
   const link = await upload(app, east);
   const messages = [
@@ -73,7 +62,7 @@ site.test('a file ends with the last message of its uploader, at whichever nodes
   await becomes(app, link, 410);
 });
 
-site.test("nobody ends another user's file", ENDING, async (app) => {
+site.test("nobody ends another user's file", {}, async (app) => {
   const [ann, eve] = await app.users('ann', 'eve');
   const link = await upload(app, ann);
 
@@ -90,7 +79,7 @@ site.test("nobody ends another user's file", ENDING, async (app) => {
   await assertAlive(app, link);
 });
 
-site.test('no copy keeps the photo that a moderator deletes', { ...PUBLIC, ...ENDING }, async (app) => {
+site.test('no copy keeps the photo that a moderator deletes', PUBLIC, async (app) => {
   await app.createRoom('show');
   const eve = await app.connect('eve');
   const moderator = await app.west.scoped('mo', { rooms: { show: 'moderate' } });
@@ -108,7 +97,7 @@ site.test('no copy keeps the photo that a moderator deletes', { ...PUBLIC, ...EN
   assert.deepEqual(await statuses(app, link), [410, 410]);
 });
 
-site.test('neither a recall nor an odd value hides a photo from a moderator', { ...PUBLIC, ...ENDING }, async (app) => {
+site.test('neither a recall nor an odd value hides a photo from a moderator', PUBLIC, async (app) => {
   await app.createRoom('show');
   const eve = await app.connect('eve');
   const moderator = await app.scoped('mo', { rooms: { show: 'moderate' } });
@@ -132,7 +121,50 @@ site.test('neither a recall nor an odd value hides a photo from a moderator', { 
   }
 });
 
-site.test("the back end sends and recalls in a user's name", ENDING, async (app) => {
+site.test(
+  "a group's owner deletes a photo only there, and the site in all chats",
+  { ...PUBLIC, ...CONTACTS },
+  async (app) => {
+    const [ann, eve] = await app.users('ann', 'eve');
+    const club = group('club');
+    await app.createHosted('club', 'eve', ['ann']);
+    const [onlyHere, deleted, banned] = [await upload(app, ann), await upload(app, ann), await upload(app, ann)];
+    for (const link of [deleted, banned]) await post(ann, to('bo'), link);
+    const messages = [await post(ann, club, onlyHere), await post(ann, club, deleted)];
+    await post(ann, club, banned);
+
+    for (const { id } of messages) await eve.ok({ t: 'delete', ...club, id });
+    await becomes(app, onlyHere, 410);
+    await eve.ok({ t: 'ban', ...club, user: 'ann', delete_messages: true });
+    await assertAlive(app, deleted, banned);
+
+    await app.operate('messages.recall', { kind: 'group', from: 'ann', to: 'club', id: messages[1].id });
+    await becomes(app, deleted, 410);
+    await assertAlive(app, banned);
+    await app.call('group/quit', { groupId: 'club', userId: 'ann', deleteMessages: 1 });
+    await becomes(app, banned, 410);
+  },
+);
+
+site.test(
+  'no picture keeps the photo that the site deletes',
+  { ...CONTACTS, 'profile.portrait': true },
+  async (app) => {
+    const [eve] = await app.users('eve', 'bo');
+    await app.createHosted('club', 'eve', ['bo']);
+    const [portrait, ofGroup] = [await upload(app, eve), await upload(app, eve)];
+    await eve.ok({ t: 'profile_set', portrait });
+    await eve.ok({ t: 'hosted_set', target: 'club', set: { portrait: ofGroup } });
+
+    for (const link of [ofGroup, portrait]) {
+      const { id } = await post(eve, to('bo'), link);
+      await app.operate('messages.recall', { kind: 'private', from: 'eve', to: 'bo', id });
+      await becomes(app, link, 410);
+    }
+  },
+);
+
+site.test("the back end sends and recalls in a user's name", {}, async (app) => {
   const link = await upload(app, await app.connect('ann'));
   const publish = (target) =>
     app.publish('ann', to(target), '', { objectName: 'RC:ImgMsg', content: { imageUri: link } });
@@ -153,7 +185,7 @@ site.test("the back end sends and recalls in a user's name", ENDING, async (app)
   await becomes(app, link, 410);
 });
 
-site.test('an edit replaces the file of a message, and a new message restores a link', ENDING, async (app) => {
+site.test('an edit replaces the file of a message, and a new message restores a link', {}, async (app) => {
   const ann = await app.connect('ann');
   const [first, second] = [await upload(app, ann), await upload(app, ann)];
   await Promise.all(site.nodes.map((node) => job(node, 'file_expiry').hold()));
@@ -169,7 +201,7 @@ site.test('an edit replaces the file of a message, and a new message restores a 
   await becomes(app, second, 200);
 });
 
-site.test('pictures of users and of subjects stay', { ...ENDING, 'profile.portrait': true }, async (app) => {
+site.test('pictures of users and of subjects stay', { 'profile.portrait': true }, async (app) => {
   const [ann, bo] = await app.users('ann', 'bo');
   const [chosen, assigned, picture] = [await upload(app, ann), await upload(app, bo), await upload(app, ann)];
   await ann.ok({ t: 'profile_set', portrait: chosen });
@@ -182,7 +214,7 @@ site.test('pictures of users and of subjects stay', { ...ENDING, 'profile.portra
   await assertAlive(app, chosen, assigned, picture);
 });
 
-site.test('a recalled file still counts for the day', { ...ENDING, 'rules.daily_uploads': 1 }, async (app) => {
+site.test('a recalled file still counts for the day', { 'rules.daily_uploads': 1 }, async (app) => {
   const ann = await app.connect('ann');
   const link = await upload(app, ann, 600_000);
   await postAndRecall(ann, to('bo'), link);
@@ -194,37 +226,33 @@ site.test('a recalled file still counts for the day', { ...ENDING, 'rules.daily_
   await assert.rejects(upload(app, ann, 600_000), /policy_daily_uploads/);
 });
 
-site.test(
-  'the bytes wait for the messages and reports of a node that is away',
-  { ...ENDING, reports: true },
-  async (app) => {
-    const [east, west] = site.nodes;
-    const ann = await app.connect('ann');
-    const [resent, reported] = [await upload(app, ann), await upload(app, ann)];
-    const messages = [await post(ann, to('bo'), resent), await post(ann, to('bo'), reported)];
-    await site.settled();
+site.test('the bytes wait for the messages and reports of a node that is away', { reports: true }, async (app) => {
+  const [east, west] = site.nodes;
+  const ann = await app.connect('ann');
+  const [resent, reported] = [await upload(app, ann), await upload(app, ann)];
+  const messages = [await post(ann, to('bo'), resent), await post(ann, to('bo'), reported)];
+  await site.settled();
 
-    await west.stop('SIGTERM');
-    for (const message of messages) await recall(ann, message);
-    for (const link of [resent, reported]) await becomes(app, link, 410);
-    await sweep(site);
-    assert.ok(has(east, resent));
+  await west.stop('SIGTERM');
+  for (const message of messages) await recall(ann, message);
+  for (const link of [resent, reported]) await becomes(app, link, 410);
+  await sweep(site);
+  assert.ok(has(east, resent));
 
-    await east.stop();
-    await west.start();
-    await post(await app.west.connect('ann'), to('cy'), resent);
-    await (await app.west.connect('bo')).ok({ t: 'report', ...to('ann'), id: messages[1].id });
-    await east.start();
-    await becomes(app, resent, 200);
+  await east.stop();
+  await west.start();
+  await post(await app.west.connect('ann'), to('cy'), resent);
+  await (await app.west.connect('bo')).ok({ t: 'report', ...to('ann'), id: messages[1].id });
+  await east.start();
+  await becomes(app, resent, 200);
 
-    await site.settled();
-    await sweep(site);
-    assert.deepEqual(await statuses(app, reported), [410, 410]);
-    assert.ok(has(east, reported));
-  },
-);
+  await site.settled();
+  await sweep(site);
+  assert.deepEqual(await statuses(app, reported), [410, 410]);
+  assert.ok(has(east, reported));
+});
 
-site.test('a crash after a recall and retention both end a link', ENDING, async (app) => {
+site.test('a crash after a recall and retention both end a link', {}, async (app) => {
   const ann = await app.connect('ann');
   const [recalled, expiring] = [await upload(app, ann), await upload(app, ann)];
   const message = await post(ann, to('bo'), recalled);

@@ -47,12 +47,15 @@ test('a form with its token after the file, and a picture in base64', async (t) 
     [200, 'k1.png', '照片 "1".png', bytes.length],
   );
   await assertContent(await link('k1.png', null), bytes);
-  assert.equal(await link('k1.png'), await (await connected(t, node, 'bo')).link('k1.png', posted.name));
+  const bo = await connected(t, node, 'bo');
+  assert.deepEqual(plain(await ask(bo.page, 'getFileUrl', 4, 'k1.png', null, '$cb')), { error: [41002] });
+  assert.equal(await link('k1.png'), await bo.link(posted.hash, posted.name));
   assert.match(
     (await download(await link('k1.png', 'a b.png'))).headers.get('content-disposition'),
     /filename="a b\.png"/,
   );
-  assert.equal((await post(node.url, form({ token, key: 'k1.png', file: new Blob(['other']) }))).code, 'exists');
+  await post(node.url, form({ token, key: 'k1.png', file: new Blob(['other']) }));
+  await assertContent(await link('k1.png', null), 'other');
 
   const { hash } = await post(`${node.url}/putb64/-1`, bytes.toString('base64'), token);
   await assertContent(await link(hash, null), bytes);

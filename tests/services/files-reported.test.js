@@ -7,7 +7,7 @@ import { until } from '../support/wait.js';
 import { PUBLIC, Site } from './support/apps.js';
 import { startBucket } from './support/bucket.js';
 import { has, request } from './support/files.js';
-import { ENDING, becomes, post, recall, statuses, sweep, upload } from './support/photos.js';
+import { becomes, post, recall, statuses, sweep, upload } from './support/photos.js';
 import { to } from './support/wire.js';
 
 const SETTINGS = { 'files.deletion_delay': 0 };
@@ -29,41 +29,32 @@ async function isStoredAfterSweep(app, link) {
   return has(app.node, link);
 }
 
-site.test(
-  'a report keeps a file that its sender deletes, before or after it',
-  { ...PUBLIC, ...ENDING },
-  async (app) => {
-    const [eve, bo] = await app.users('eve', 'bo');
-    const [early, late, unreported] = [await upload(app, eve), await upload(app, eve), await upload(app, eve)];
-
-    await report(bo, 'eve', await post(eve, to('bo'), early));
-    const message = await post(eve, to('bo'), late);
-    for (const link of [early, late, unreported]) await remove(app, eve, link);
-    await report(bo, 'eve', message);
-
-    assert.equal(await isStoredAfterSweep(app, unreported), false);
-    await app.node.stop();
-    await app.node.start();
-    for (const link of [early, late]) {
-      assert.deepEqual(await statuses(app, link), [410]);
-      assert.equal(await isStoredAfterSweep(app, link), true);
-    }
-
-    await closeCases(app);
-    for (const link of [early, late]) assert.equal(await isStoredAfterSweep(app, link), false);
-  },
-);
-
-site.test('without the setting, only an open report delays a deletion', PUBLIC, async (app) => {
+site.test('a report keeps a file that its sender deletes, before or after it', PUBLIC, async (app) => {
   const [eve, bo] = await app.users('eve', 'bo');
-  const [reported, unreported] = [await upload(app, eve), await upload(app, eve)];
-  await report(bo, 'eve', await post(eve, to('bo'), reported));
-  await site.settled();
+  const [early, late, unreported] = [await upload(app, eve), await upload(app, eve), await upload(app, eve)];
 
-  for (const link of [reported, unreported]) await remove(app, eve, link);
-  assert.equal(has(app.node, unreported), false);
-  assert.deepEqual(await statuses(app, reported), [410]);
-  assert.equal(await isStoredAfterSweep(app, reported), true);
+  await report(bo, 'eve', await post(eve, to('bo'), early));
+  const message = await post(eve, to('bo'), late);
+  for (const link of [early, late, unreported]) await remove(app, eve, link);
+  await report(bo, 'eve', message);
+
+  assert.equal(await isStoredAfterSweep(app, unreported), false);
+  await app.node.stop();
+  await app.node.start();
+  for (const link of [early, late]) {
+    assert.deepEqual(await statuses(app, link), [410]);
+    assert.equal(await isStoredAfterSweep(app, link), true);
+  }
+
+  await closeCases(app);
+  for (const link of [early, late]) assert.equal(await isStoredAfterSweep(app, link), false);
+});
+
+site.test('in an app without reports, a deletion removes the bytes at once', {}, async (app) => {
+  const eve = await app.connect('eve');
+  const link = await upload(app, eve);
+  await remove(app, eve, link);
+  assert.equal(has(app.node, link), false);
 });
 
 site.test("a report of somebody else's message does not keep a file", PUBLIC, async (app) => {
@@ -75,7 +66,7 @@ site.test("a report of somebody else's message does not keep a file", PUBLIC, as
   assert.equal(await isStoredAfterSweep(app, link), false);
 });
 
-site.test('an erasure deletes a reported file', { ...PUBLIC, ...ENDING }, async (app) => {
+site.test('an erasure deletes a reported file', PUBLIC, async (app) => {
   const [eve, bo] = await app.users('eve', 'bo');
   const link = await upload(app, eve);
   const message = await post(eve, to('bo'), link);
@@ -90,7 +81,7 @@ site.test('an erasure deletes a reported file', { ...PUBLIC, ...ENDING }, async 
 
 site.test(
   'a deleted file makes room for the day, unless it is reported',
-  { ...PUBLIC, ...ENDING, 'rules.daily_uploads': 1 },
+  { ...PUBLIC, 'rules.daily_uploads': 1 },
   async (app) => {
     const [eve, bo] = await app.users('eve', 'bo');
     const first = await upload(app, eve, 600_000);
@@ -105,25 +96,21 @@ site.test(
   },
 );
 
-withBucket.test(
-  'a bucket has short links, and keeps a recalled file for its report',
-  { ...PUBLIC, ...ENDING },
-  async (app) => {
-    const [eve, bo] = await app.users('eve', 'bo');
-    const link = await upload(app, eve);
-    const signed = (await fetch(link, { redirect: 'manual' })).headers.get('location');
-    assert.equal(new URL(signed).searchParams.get('X-Amz-Expires'), '240');
+withBucket.test('a bucket has short links, and keeps a recalled file for its report', PUBLIC, async (app) => {
+  const [eve, bo] = await app.users('eve', 'bo');
+  const link = await upload(app, eve);
+  const signed = (await fetch(link, { redirect: 'manual' })).headers.get('location');
+  assert.equal(new URL(signed).searchParams.get('X-Amz-Expires'), '240');
 
-    const message = await post(eve, to('bo'), link);
-    await report(bo, 'eve', message);
-    await recall(eve, message);
-    await becomes(app, link, 410);
-    await sweep(withBucket);
-    assert.equal((await fetch(signed)).status, 200);
+  const message = await post(eve, to('bo'), link);
+  await report(bo, 'eve', message);
+  await recall(eve, message);
+  await becomes(app, link, 410);
+  await sweep(withBucket);
+  assert.equal((await fetch(signed)).status, 200);
 
-    await closeCases(app);
-    await withBucket.settled();
-    await sweep(withBucket);
-    assert.equal((await fetch(signed)).status, 404);
-  },
-);
+  await closeCases(app);
+  await withBucket.settled();
+  await sweep(withBucket);
+  assert.equal((await fetch(signed)).status, 404);
+});

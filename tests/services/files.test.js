@@ -60,7 +60,7 @@ test('downloads have ranges and validators', async (t) => {
   assert.deepEqual([beyond.status, beyond.headers.get('content-range')], [416, `bytes */${size}`]);
   const { headers } = await fetch(url, { method: 'HEAD' });
   assert.deepEqual([headers.get('content-length'), headers.get('accept-ranges')], [`${size}`, 'bytes']);
-  assert.match(headers.get('cache-control'), /private, max-age=\d+, immutable/);
+  assert.equal(headers.get('cache-control'), 'private, max-age=60');
   for (const [sent, status] of [
     [{ 'if-none-match': `W/${headers.get('etag')}` }, 304],
     [{ 'if-modified-since': headers.get('last-modified') }, 304],
@@ -256,13 +256,6 @@ test('cancelled and unfinished uploads and old files are deleted', async (t) => 
   await until(() => onDisk(node).length === 0);
   assert.deepEqual(await refusal(fetch(url)), [410, 'gone']);
   assert.equal((await request(node, ann.userToken, 'GET', `/v1/uploads/${id}`)).code, 'gone');
-});
-
-test('a recall leaves the file', async (t) => {
-  const ann = await user(t, await startNode(t), 'ann');
-  const { url } = await ann.upload(new Blob(['x']));
-  await ann.recall(await ann.send({ kind: 1, target: 'bo', type: 'RC:FileMsg', content: { fileUrl: url } }));
-  await assertContent(url, 'x');
 });
 
 test('a failed upload continues with the next call', async (t) => {

@@ -87,11 +87,10 @@ describe('access to files', { concurrency: true }, () => {
       for (const [name, content] of [
         ['ann', 'of ann'],
         ['bo', 'of bo'],
-        ['cy', 'of ann'],
       ]) {
         await assertContent((await request(node, tokens[name], 'GET', '/v1/uploads?key=photo')).url, content);
       }
-      assert.equal((await upload(node, 'cy')).code, 'exists');
+      assert.equal((await request(node, tokens.cy, 'GET', '/v1/uploads?key=photo')).code, 'not_found');
     }
   });
 
@@ -126,8 +125,7 @@ describe('access to files', { concurrency: true }, () => {
 
     assert.equal((await fetch(west.url + upload.parts[0].url, { method: 'PUT', body: 'part' })).status, 200);
     await assertContent((await request(west, token, 'POST', `/v1/uploads/${upload.id}/finish`)).url, 'part');
-    assert.equal((await request(west, await current.token('bo'), 'GET', '/v1/uploads?key=early')).url, at(west, url));
-    assert.equal((await beginForm(west, 'other', { key: 'early' }).finish(uploadToken)).code, 'exists');
+    assert.equal((await request(west, await current.token('ann'), 'GET', '/v1/uploads?key=early')).url, at(west, url));
     assert.equal((await beginForm(west, 'late', { key: 'late' }).finish(uploadToken)).status, 200);
 
     await succeeds(west, 'app', 'rotate', KEY, '--overlap', '0');

@@ -9,7 +9,7 @@ import { job } from '../../support/admin.js';
 import { needs } from '../../support/needs.js';
 import { text } from '../../support/sdk-client.js';
 import { until } from '../../support/wait.js';
-import { MIB, apiUpload, startNode, user, has, randomFile } from '../support/files.js';
+import { MIB, apiUpload, download, startNode, user, has, randomFile } from '../support/files.js';
 
 const skip = needs('linux', 'user namespaces');
 
@@ -59,4 +59,18 @@ test('a deletion and the retention free the space of a full node', { skip }, asy
   assert.ok(has(disk, expired.url));
   await expiry.release();
   await until(() => !has(disk, expired.url), 'the expired file is gone');
+});
+
+test('a recall at a full node ends the link', { skip }, async (t) => {
+  const node = await startOnSmallDisk(t, { 'store.reserve': 100, 'files.reserve': 0 });
+  const disk = { data: `/proc/${node.process.pid}/root${node.data}` };
+  const ann = await user(t, node, 'ann');
+  const { url } = await ann.upload(new Blob(['x']));
+  const message = await ann.send({ kind: 1, target: 'bo', type: 'RC:FileMsg', content: { fileUrl: url } });
+  const { bavail, bsize } = statfsSync(disk.data);
+  writeFileSync(join(disk.data, 'other'), Buffer.alloc(bavail * bsize - 90 * MIB));
+  await job(disk, 'free_space').run();
+
+  await ann.recall(message);
+  await until(async () => (await download(url)).status === 410, 'the link has ended');
 });

@@ -5,8 +5,6 @@ import { job } from '../../support/admin.js';
 import { until } from '../../support/wait.js';
 import { PNG, at, download } from './files.js';
 
-export const ENDING = { files_end_with_messages: true };
-
 /** Uploads a picture of a connected user, and returns its link. */
 export async function upload(app, user, size = PNG.length) {
   const { url, code } = await app.upload(user.token, 'photo.png', Buffer.concat([PNG], size));

@@ -1,6 +1,6 @@
 /**
  * Files of a version without checksums, and clusters in which it still runs. `TEST_WITHOUT_CHECKSUMS` names its
- * program.
+ * program. And the files of any release, whose program is `TEST_UPGRADE_FROM`.
  */
 
 import assert from 'node:assert/strict';
@@ -23,9 +23,11 @@ import {
   request,
   restart,
   startCluster,
+  user,
 } from '../support/files.js';
 
 const old = process.env.TEST_WITHOUT_CHECKSUMS;
+const release = process.env.TEST_UPGRADE_HAS_LEVEL_2 && process.env.TEST_UPGRADE_FROM;
 
 function upgrade(node) {
   node.cluster.binary = binary;
@@ -69,10 +71,10 @@ describe('an upgrade', { concurrency: true, skip: !old && 'TEST_WITHOUT_CHECKSUM
     const haveCopies = () => files.every(({ url, bytes }) => hasBytes(a, url, bytes) && hasBytes(b, url, bytes));
     assert.ok(haveCopies());
     const token = await a.token('ann');
-    const keyed = await beginForm(a, 'keyed', { key: 'k' }).finish(
-      (await request(a, token, 'POST', '/v1/uploads/token')).token,
+    const keyed = await beginForm(b, 'keyed', { key: 'k' }).finish(
+      (await request(b, token, 'POST', '/v1/uploads/token')).token,
     );
-    assert.equal((await request(b, token, 'GET', '/v1/uploads?key=k')).url, at(b, keyed.url));
+    assert.equal((await request(a, token, 'GET', '/v1/uploads?key=k')).url, at(a, keyed.url));
     await a.kill();
     rmSync(a.data, { recursive: true });
     await a.start();
@@ -94,3 +96,28 @@ describe('an upgrade', { concurrency: true, skip: !old && 'TEST_WITHOUT_CHECKSUM
     );
   });
 });
+
+test(
+  'after the upgrade, an older key belongs to its user, and an older file outlasts its message',
+  { skip: !release && 'scripts/test-upgrade.sh runs this' },
+  async (t) => {
+    const [node] = await startCluster(t, ['a'], {}, release);
+    const [ann, bo] = [await node.token('ann'), await node.token('bo')];
+    const find = (token) => request(node, token, 'GET', '/v1/uploads?key=k');
+    const upload = async (token, content) =>
+      beginForm(node, content, { key: 'k' }).finish((await request(node, token, 'POST', '/v1/uploads/token')).token);
+    const older = await upload(ann, 'older');
+
+    await upgrade(node);
+    await assertContent((await find(ann)).url, 'older');
+    assert.equal((await find(bo)).code, 'not_found');
+    const newer = await upload(ann, 'newer');
+    await assertContent((await find(ann)).url, 'newer');
+
+    const client = await user(t, node, 'ann');
+    for (const { url } of [older, newer])
+      await client.recall(await client.send({ kind: 1, target: 'bo', type: 'RC:FileMsg', content: { fileUrl: url } }));
+    await until(async () => (await download(newer.url)).status === 410, 'the newer link has ended');
+    await assertContent(at(node, older.url), 'older');
+  },
+);
