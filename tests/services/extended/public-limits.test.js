@@ -1,4 +1,4 @@
-/** The limits of `policy = "public"` at their real size. */
+/** The limits of the presets at their real size. */
 
 import assert from 'node:assert/strict';
 import { PUBLIC, Site } from '../support/apps.js';
@@ -7,6 +7,7 @@ import { ANY_RATE } from '../support/policy.js';
 import { say, to } from '../support/wire.js';
 
 const site = new Site();
+const metered = new Site({ settings: { 'limits.bytes_per_second': 1024 * MIB } });
 
 site.test(
   'by default, a user stores 20 MiB a day, on all devices together, and a bot more',
@@ -27,3 +28,20 @@ site.test(
     assert.equal(await note(await app.scoped('eve', { private: true, bot: true })), 'ok');
   },
 );
+
+/** Uses up about `mib` of a user's `daily_writes`. Each of these requests costs over 24 KiB, although it is refused. */
+async function spend({ device }, mib) {
+  const change = () => device.ask({ t: 'friend_set', user: 'bo', set: { remark: 'x' } });
+  for (let spent = 0; spent < mib; spent += 10) await Promise.all(Array.from({ length: 424 }, change));
+}
+
+metered.test('a user of a trusted app stores 1 GiB a day', { 'contacts.enabled': false }, async (app) => {
+  const [eve, bo] = await app.users('eve', 'bo');
+  const note = (user) => user.outcome(say(to(user.welcome.user), 'x'.repeat(30_000)));
+  assert.equal(eve.welcome.rights, undefined);
+
+  await spend(eve, 950);
+  assert.equal(await note(eve), 'ok');
+  await spend(eve, 100);
+  assert.deepEqual([await note(eve), await note(bo)], ['policy_daily_writes', 'ok']);
+});
