@@ -36,6 +36,9 @@ async function startRelay(machine) {
     'db=db',
     // Without this, coturn ignores an allowed-peer-ip on loopback.
     'allow-loopback-peers',
+    // Debian's coturn 4.6 needs these lines of docs/calls.md.
+    'no-cli',
+    'no-dtls',
   ];
   machine.write('turnserver.conf', `${shipped}${own.join('\n')}\n`);
 

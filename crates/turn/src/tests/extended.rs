@@ -36,7 +36,8 @@ impl Coturn {
     /// With the shipped configuration, and further arguments.
     fn shipped(more: &[&str]) -> Self {
         let secret = format!("--static-auth-secret={SECRET}");
-        Self::start(&[&["-c", SHIPPED, &secret], more].concat())
+        // coturn 4.6 allows peers on loopback only without its command line.
+        Self::start(&[&["-c", SHIPPED, &secret, "--no-cli"], more].concat())
     }
 
     fn start(arguments: &[&str]) -> Self {
