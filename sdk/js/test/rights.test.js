@@ -184,6 +184,7 @@ test('RongIMLib reports the closest code of the original', () => {
     policy_new_chats: 20406,
     policy_of_a_later_release: 20406,
     slow_mode: 20604,
+    check_failed: 30014,
     policy_create_rooms: 23410,
     policy_open_rooms: 23406,
     policy_recall_time: 25101,
