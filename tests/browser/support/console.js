@@ -156,12 +156,12 @@ export class Admin extends Person {
   /** Lists the texts with too little contrast, in both themes. @param {string} name of what the page shows */
   async weakContrasts(name) {
     const found = [];
-    for (const colorScheme of ['dark', 'light']) {
-      await this.page.emulateMedia({ colorScheme });
-      const body = this.page.locator(`body[data-theme="${colorScheme}"]`);
-      await body.waitFor();
-      await this.shot(`console-${name}-${colorScheme}`);
-      found.push(...(await body.evaluate(weakContrasts)).map((fault) => `${name}, ${colorScheme}: ${fault}`));
+    const body = this.page.locator('body');
+    for (const theme of ['dark', 'light']) {
+      // Playwright cannot change the system's theme in Firefox.
+      await body.evaluate(({ dataset }, chosen) => void (dataset.theme = chosen), theme);
+      await this.shot(`console-${name}-${theme}`);
+      found.push(...(await body.evaluate(weakContrasts)).map((fault) => `${name}, ${theme}: ${fault}`));
     }
     return found;
   }
