@@ -8,21 +8,21 @@
 //! | `GET /status` | JSON, see [`Status`](crate::node::status::Status) |
 //! | `POST /backup?directory=/path` | 200 after a copy of the data has been written to this new directory |
 //! | `POST /forget?nodes=eu-2,us-3` | 200 after these lost nodes have left the cluster, or 409 with the reason |
-//! | `POST /apps` | lists and changes apps, see `node::commands`. Needs the token of [`access`] |
+//! | `POST /apps` | lists and changes apps, see `node::commands` |
 //! | `POST /drain` | 202. The node drains and shuts down, as after SIGTERM. `?timeout=60` limits that to 60 s |
 //!
-//! The other `POST` requests need that token only if `admin_require_token` is set. `node::operator` adds
-//! the routes of commands and the console.
+//! `node::operator` requires the token of [`access`] for each `POST`, and adds the routes of commands and the
+//! console.
 //!
-//! Web pages can send requests to loopback addresses. `POST` requests from browsers are therefore refused,
-//! and `only_local_names` prevents pages from reading responses.
+//! Web pages can send requests to loopback addresses. They lack the token, and `only_local_names` prevents
+//! them from reading responses.
 
 pub mod access;
 
 use axum::{
     Json, Router,
     extract::{Query, Request, State},
-    http::{HeaderMap, StatusCode, header},
+    http::{StatusCode, header},
     middleware::Next,
     response::{IntoResponse as _, Response},
     routing::{get, post},
@@ -71,18 +71,6 @@ struct DrainQuery {
     timeout: Option<u64>,
 }
 
-/// Refuses the requests of browsers to these routes, except for `GET`.
-pub(crate) fn without_browsers(routes: Router) -> Router {
-    routes.layer(axum::middleware::from_fn(|request: Request, next: Next| async move {
-        if !request.method().is_safe()
-            && let Some(refused) = refuse_browsers(request.headers())
-        {
-            return refused;
-        }
-        next.run(request).await
-    }))
-}
-
 /// The routes of the admin server.
 pub fn router<N: Operations>(metrics: Arc<Metrics>, node: Arc<N>) -> Router {
     Router::new()
@@ -110,37 +98,16 @@ async fn status<N: Operations>(State(node): State<Arc<N>>) -> Response {
     Json(node.status().await).into_response()
 }
 
-async fn backup<N: Operations>(
-    State(node): State<Arc<N>>,
-    headers: HeaderMap,
-    Query(query): Query<BackupQuery>,
-) -> Response {
-    if let Some(refused) = refuse_browsers(&headers) {
-        return refused;
-    }
+async fn backup<N: Operations>(State(node): State<Arc<N>>, Query(query): Query<BackupQuery>) -> Response {
     respond(node.backup(query.directory).await, "complete\n", StatusCode::INTERNAL_SERVER_ERROR)
 }
 
-async fn forget<N: Operations>(
-    State(node): State<Arc<N>>,
-    headers: HeaderMap,
-    Query(query): Query<ForgetQuery>,
-) -> Response {
-    if let Some(refused) = refuse_browsers(&headers) {
-        return refused;
-    }
+async fn forget<N: Operations>(State(node): State<Arc<N>>, Query(query): Query<ForgetQuery>) -> Response {
     let nodes = query.nodes.split(',').map(str::to_owned).collect();
     respond(node.forget(nodes).await, "forgotten\n", StatusCode::CONFLICT)
 }
 
-async fn drain<N: Operations>(
-    State(node): State<Arc<N>>,
-    headers: HeaderMap,
-    Query(query): Query<DrainQuery>,
-) -> Response {
-    if let Some(refused) = refuse_browsers(&headers) {
-        return refused;
-    }
+async fn drain<N: Operations>(State(node): State<Arc<N>>, Query(query): Query<DrainQuery>) -> Response {
     if let Some(timeout) = query.timeout.filter(|timeout| *timeout > MAX_DRAIN) {
         let error = format!("timeout={timeout} must be 0 to {MAX_DRAIN} seconds\n");
         return (StatusCode::BAD_REQUEST, error).into_response();
@@ -165,14 +132,6 @@ pub(crate) async fn only_local_names(request: Request, next: Next) -> Response {
     }
     let why = "admin_listen is a loopback address, so the host has to be localhost or 127.0.0.1\n";
     (StatusCode::FORBIDDEN, why).into_response()
-}
-
-/// The refusal, if the request comes from a browser. `None` for all other requests.
-fn refuse_browsers(headers: &HeaderMap) -> Option<Response> {
-    // Browsers send at least one of these headers with every POST request.
-    let is_browser = headers.contains_key(header::ORIGIN) || headers.contains_key("sec-fetch-site");
-    let refused = "requests from browsers are refused. Use the commands of hongyan\n";
-    is_browser.then(|| (StatusCode::FORBIDDEN, refused).into_response())
 }
 
 #[cfg(test)]
@@ -248,23 +207,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn drain_requests_from_browsers_and_with_invalid_timeouts_are_refused() {
+    async fn drain_requests_with_invalid_timeouts_are_refused() {
         let node = Arc::new(FakeNode::default());
         let router = router(Arc::default(), node.clone());
         let post = |uri: &str| Request::post(uri).body(Body::empty()).unwrap();
         assert_eq!(get(&router, "/drain").await.0, 405);
-        for (name, value) in
-            [("origin", "http://127.0.0.1:9090"), ("origin", "null"), ("sec-fetch-site", "same-origin")]
-        {
-            let mut request = post("/drain");
-            request.headers_mut().insert(name, value.parse().unwrap());
-            assert_eq!(send(&router, request).await.0, 403, "{name}: {value}");
-            for path in ["/backup?directory=/x", "/forget?nodes=x"] {
-                let mut request = post(path);
-                request.headers_mut().insert(name, value.parse().unwrap());
-                assert_eq!(send(&router, request).await.0, 403, "{name}: {value}");
-            }
-        }
         for invalid in ["/drain?timeout=3601", "/drain?timeout=-1", "/drain?timeout=soon"] {
             assert_eq!(send(&router, post(invalid)).await.0, 400, "{invalid}");
         }

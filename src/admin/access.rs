@@ -1,6 +1,6 @@
 //! Proof that a request to the admin server comes from somebody who can read the data directory.
 //!
-//! Monitoring systems can reach the admin address, so routes that reveal or change secrets need more. A
+//! Monitoring systems can reach the admin address, so routes that change something need more. A
 //! running node writes its admin address and a random token to a private file in its data directory, where
 //! commands find them.
 

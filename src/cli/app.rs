@@ -1,19 +1,20 @@
 //! `hongyan app`: create, list and change apps.
 //!
 //! An app is *configured* if it is in the files of one node, and *stored* if the cluster has it. A stored app
-//! replaces a configured one with the same key.
+//! replaces a configured one with the same key, and receives its later changes.
 
 mod node;
 mod settings;
 
 use super::{
+    UsageError,
     operator::{self, Audited},
     output,
 };
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
 use hongyan_admin::answers::AppListing;
-use hongyan_config::{App, Config, apps_file, policy::Preset};
+use hongyan_config::{App, Config, Origin, apps_file, former::FormerKey, policy::Preset};
 use hongyan_hub::apps::cluster::Change;
 use hongyan_support::note;
 use std::path::{Path, PathBuf};
@@ -62,9 +63,8 @@ pub(super) struct CreateArguments {
     /// File with the secret [default: a random secret]
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
-    /// Edition of the server API. Choose 2 for a new back end; it needs version 0.4 or newer on all nodes. 1
-    /// keeps the behaviour of version 0.3 for existing scripts [default: 1]
-    #[arg(long, value_name = "EDITION", value_parser = clap::value_parser!(u8).range(1..=2))]
+    /// Has no effect
+    #[arg(long, hide = true)]
     api_edition: Option<u8>,
     /// Who the users are: "public" limits what strangers can do to each other, and needs version 0.5 or newer
     /// on all nodes [default: trusted]
@@ -94,7 +94,8 @@ pub(super) struct UpdateArguments {
     /// Display name
     #[arg(long, required_unless_present = "file")]
     name: Option<String>,
-    /// TOML file with the app's table. It replaces all settings except the secret and disabled
+    /// TOML file with the app's table. It replaces all settings except the secret and disabled. The policy
+    /// stays unless the file names one
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
 }
@@ -156,31 +157,16 @@ fn store(key: &str, state: Storing, config: &Config) -> anyhow::Result<()> {
     Ok(output::line(&format!("The app {key} {done}."))?)
 }
 
-/// Removes an app from the cluster. If this node has it configured, warns of what changes with that.
+/// Removes an app from the cluster.
 fn unshare(key: &str, config: &Config) -> anyhow::Result<()> {
-    let find = |apps: Vec<App>| apps.into_iter().find(|app| app.key == key);
-    let stored = find(listing(config).stored);
-    let configured = find(config.all_apps()?);
+    let is_configured = config.all_apps()?.iter().any(|app| app.key == key);
     node::change(config, key, &Change::Unshare)?;
     output::line(&format!("The app {key} is removed from the cluster."))?;
 
-    let Some(configured) = configured else { return Ok(()) };
-    note!(
-        "This node now uses the app from its own files. \
-         Settings that only the cluster had, such as webhooks and rules, are gone."
-    );
-    if stored.as_ref().is_none_or(|stored| stored.secret != configured.secret) {
+    if is_configured {
         note!(
-            "Warning: the secret in these files is valid again, and so are its tokens. \
-             If it was stolen, run: hongyan app rotate {key} --overlap 0"
-        );
-    }
-    if !configured.disabled && stored.as_ref().is_some_and(|stored| stored.disabled) {
-        note!("Warning: the app is no longer disabled. To disable it, run: hongyan app disable {key}");
-    }
-    if configured.policy != Preset::Public && stored.is_some_and(|stored| stored.policy == Preset::Public) {
-        note!(
-            "Warning: the app has lost its policy. To restore it, run: hongyan app set {key} policy=public"
+            "This node now uses the app from its own files. \
+             Settings that only the cluster had, such as webhooks and rules, are gone."
         );
     }
     Ok(())
@@ -189,15 +175,19 @@ fn unshare(key: &str, config: &Config) -> anyhow::Result<()> {
 /// Changes the name of an app, or replaces its settings. Afterwards, names the settings that had other values
 /// than their defaults and have lost them.
 fn update(UpdateArguments { key, name, file }: UpdateArguments, config: &Config) -> anyhow::Result<()> {
-    let settings = file.map(|file| apps_file::settings(&file, &key).map(Box::new)).transpose()?;
-    let mut dropped = if settings.is_some() { settings::non_default(config, &key) } else { Vec::new() };
+    let Some(file) = file else {
+        node::change(config, &key, &Change::Update { name, disabled: None, settings: None })?;
+        return Ok(output::line(&format!("The app {key} is changed."))?);
+    };
+
+    let before = settings::current(config, &key)?;
+    let settings = Some(Box::new(apps_file::settings(&file, &key, settings::policy(&before))?));
     node::change(config, &key, &Change::Update { name, disabled: None, settings })?;
     output::line(&format!("The app {key} is changed."))?;
 
-    if !dropped.is_empty() {
-        let kept = settings::non_default(config, &key);
-        dropped.retain(|name| !kept.contains(name));
-    }
+    let kept = settings::non_default(&settings::current(config, &key)?);
+    let mut dropped = settings::non_default(&before);
+    dropped.retain(|name| !kept.contains(name));
     if !dropped.is_empty() {
         note!(
             "These settings now have their defaults, because the file replaces all settings: {}.\n\
@@ -245,7 +235,6 @@ impl CreateArguments {
         let is_public = self.policy.as_deref() == Some("public");
         App {
             name: self.name.clone(),
-            api_edition: self.api_edition.unwrap_or_default(),
             policy: if is_public { Preset::Public } else { Preset::Trusted },
             ..App::default()
         }
@@ -261,6 +250,14 @@ impl CreateArguments {
 
 /// Adds an app to `apps.toml`, and stores it in the cluster if there is one.
 fn create(arguments: &CreateArguments, config: &Config) -> anyhow::Result<()> {
+    if let Some(edition) = arguments.api_edition {
+        let former = FormerKey::new("api_edition", &edition.into(), Origin::Flag("--api-edition".into()));
+        if let Some(why) = former.refusal() {
+            anyhow::bail!(UsageError(why.into()));
+        }
+        note!("Warning: {former}.");
+    }
+
     let known = listing(config);
     if let Some(key) = &arguments.key
         && arguments.is_taken(key, &known, config)
@@ -292,7 +289,7 @@ fn create(arguments: &CreateArguments, config: &Config) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Prints the key and the secret, and explains the defaults that the operator has not chosen.
+/// Prints the key and the secret, and explains the policy if the operator has not chosen one.
 fn print_created(app: &App, arguments: &CreateArguments, config: &Config) -> anyhow::Result<()> {
     let key = &app.key;
     let secret = if arguments.show_secret {
@@ -302,12 +299,6 @@ fn print_created(app: &App, arguments: &CreateArguments, config: &Config) -> any
     };
     output::line(&format!("App key     {key}\nApp secret  {secret}"))?;
 
-    if arguments.api_edition.is_none() {
-        note!(
-            "The app has edition 1 of the server API, so that scripts for older versions keep working. \
-             Edition 2 corrects a few calls. For a new back end, run: hongyan app set {key} api_edition=2"
-        );
-    }
     if arguments.policy.is_none() {
         note!(
             "The app trusts its users like colleagues. \
@@ -359,7 +350,7 @@ fn list(show_secrets: bool, config: &Config) -> anyhow::Result<()> {
     output::line(&table(&apps, show_secrets))?;
     if !stored.is_empty() {
         let keys: Vec<_> = stored.iter().map(|app| app.key.as_str()).collect();
-        note!("Stored in the cluster, so that the configuration has no effect on them: {}", keys.join(", "));
+        note!("Stored in the cluster: {}", keys.join(", "));
     }
     Ok(())
 }

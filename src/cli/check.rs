@@ -66,7 +66,6 @@ fn print_warnings(config: &Config, sources: &Sources, apps: &[App]) {
     let mut warnings = config::overridden(sources);
     warnings.extend(config::idle_settings(config, apps));
     warnings.extend(start::caveat(config));
-    warnings.extend(config::open_admin_routes(config));
     warnings.extend(unnamed_cluster(config));
     for warning in warnings {
         note!("Warning: {warning}.");

@@ -259,7 +259,8 @@ fn run(Arguments { settings, command }: Arguments) -> anyhow::Result<()> {
 
     let mut loaded = config::load(&sources)?;
     if matches!(command, Command::Serve(_) | Command::Check) {
-        let warnings = [loaded.former_keys(), config::ignored_variables(&sources)].concat();
+        let mut warnings: Vec<_> = loaded.former_keys().iter().map(ToString::to_string).collect();
+        warnings.extend(config::ignored_variables(&sources));
         for warning in warnings.into_iter().chain(config::unusual_https_port(&loaded)) {
             eprintln!("hongyan: warning: {warning}");
         }

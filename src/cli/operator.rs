@@ -155,8 +155,15 @@ pub(super) fn post(
     http::post_within(timeout, http::connect_address(access.address), path, &headers, form)
 }
 
-/// Sends a request that needs the token only with `admin_require_token`. The token goes only to the node that
-/// has written it.
+/// The access to the node at an admin address, from the data directory that its status names. `None` if this
+/// user cannot read it there. A file with another address is ignored, so a token goes only to its own node.
+pub(super) fn access_of_node(address: SocketAddr) -> Option<Access> {
+    let identity: Identity = serde_json::from_str(&http::get(address, "/status").ok()?.body).ok()?;
+    let access = Access::read(&identity.data?).ok()??;
+    (http::connect_address(access.address) == address).then_some(access)
+}
+
+/// Sends a request with the token to the node at an admin address.
 pub(super) fn post_to(
     config: &Config,
     address: SocketAddr,
@@ -167,8 +174,12 @@ pub(super) fn post_to(
         return post(&access, timeout, path, &[]).with_context(|| unreachable(address));
     }
 
-    let response =
-        http::post_within(timeout, address, path, &[], &[]).with_context(|| unreachable(address))?;
+    let response = match access_of_node(address) {
+        Some(access) => post(&access, timeout, path, &[]),
+        // The node's refusal says what is missing.
+        None => http::post_within(timeout, address, path, &[], &[]),
+    };
+    let response = response.with_context(|| unreachable(address))?;
     if hongyan_store::exists(&config.store_directory()) {
         let data = config.data.display();
         eprintln!("Warning: the node at {address} is not that of the data directory {data}.");

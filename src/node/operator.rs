@@ -1,11 +1,8 @@
 //! Assembles the admin server: the routes of [`admin`], those of commands, and the console.
 //!
-//! | request | body | needs the token of [`access`] |
-//! | --- | --- | --- |
-//! | those of [`commands`] | a form | yes |
-//! | the route of `hongyan migrate` | a batch. The status 503 says that it can be repeated | yes |
-//! | the `POST` requests of [`progress`] | | yes |
-//! | other `POST` requests, except those of the console | | with `admin_require_token` |
+//! Each request that is not a `GET` needs the token of [`access`]. Only the console has logins instead.
+//!
+//! The route of `hongyan migrate` takes a batch. The status 503 says that it can be repeated.
 
 use super::{collector::Collector, commands, progress};
 use crate::{
@@ -41,56 +38,38 @@ pub(super) struct Operator {
     pub assets: Assets,
     /// `None` if the file could not be written. No request has the token then.
     pub access: Option<Arc<AccessFile>>,
-    /// `admin_require_token`.
-    pub requires_token: bool,
-}
-
-/// What [`admit`] needs to check the token of a request.
-#[derive(Clone)]
-struct Gate {
-    access: Option<Arc<AccessFile>>,
-    requires_token: bool,
 }
 
 impl Operator {
     /// `is_local`: whether the admin address is a loopback address.
     pub fn router(self, metrics: Arc<Metrics>, collector: Arc<Collector>, is_local: bool) -> Router {
-        let Self { services, console, assets, access, requires_token } = self;
-        let gate = Gate { access, requires_token };
-        let strict_gate = Gate { requires_token: true, ..gate.clone() };
-
-        // `open` needs the token only with `admin_require_token`, and `private` always does. `GET` requests
-        // never need it.
-        let open = console
+        let Self { services, console, assets, access } = self;
+        let with_token = console
             .audited(admin::router(metrics, collector).merge(services.admin_routes()))
-            .route_layer(middleware::from_fn_with_state(gate, admit));
-        let private = commands::router(console.clone())
+            .merge(commands::router(console.clone()))
             .merge(import_route(&services))
             .merge(progress::router(services.clone()))
-            .route_layer(middleware::from_fn_with_state(strict_gate, admit));
+            .route_layer(middleware::from_fn_with_state(access, admit));
 
-        let routes =
-            admin::without_browsers(open).merge(private).merge(console.routes()).merge(assets.console());
+        let routes = with_token.merge(console.routes()).merge(assets.console());
         if is_local { routes.layer(middleware::from_fn(admin::only_local_names)) } else { routes }
     }
 }
 
 /// Checks the token of a request that is not a `GET`, and adds its [`Actor`].
-async fn admit(State(gate): State<Gate>, mut request: Request, next: Next) -> Response {
+async fn admit(State(access): State<Option<Arc<AccessFile>>>, mut request: Request, next: Next) -> Response {
     if request.method().is_safe() {
         return next.run(request).await;
     }
-    let has_token = gate.access.is_some_and(|access| access.admits(request.headers()));
-    if gate.requires_token && !has_token {
+    if !access.is_some_and(|access| access.admits(request.headers())) {
         let why =
             "this needs access to the data directory. Use the commands of hongyan, with --data or --config\n";
         return (StatusCode::FORBIDDEN, why).into_response();
     }
 
-    // Only a caller with the token is trusted to name the operator.
     let actor = Actor {
-        who: if has_token { operator_name(request.headers()) } else { String::new() },
-        via: if has_token { Via::Command } else { Via::Route },
+        who: operator_name(request.headers()),
+        via: Via::Command,
         address: request.extensions().get::<ConnectInfo<SocketAddr>>().map(|peer| peer.ip()),
     };
     request.extensions_mut().insert(actor);

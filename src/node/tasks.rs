@@ -171,7 +171,6 @@ impl Node {
             console: components.console.clone(),
             assets: self.assets.clone(),
             access: self.access.take(),
-            requires_token: self.config.admin_require_token,
         };
         let routes = operator.router(self.metrics.clone(), collector, is_local);
 

@@ -41,7 +41,7 @@ pub enum Via {
     Console,
     /// With the token in `admin.json`.
     Command,
-    /// Through a route of the admin address that needs no token.
+    /// Through a route of the admin address without the token. Only entries of release 0.6 and earlier have it.
     Route,
 }
 

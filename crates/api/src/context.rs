@@ -11,7 +11,6 @@ use hongyan_core::{
 };
 use hongyan_hub::{Hub, apps::SharedApps, supervisor::Supervisor};
 use hongyan_interfaces::files::FileStore;
-use parking_lot::Mutex;
 use std::{collections::BTreeSet, ops::Deref, sync::Arc};
 
 /// The state and the background work of these calls.
@@ -25,9 +24,6 @@ pub struct Services {
     pub(crate) files: Arc<dyn FileStore>,
     /// The users of each app in the order of their registration, for lists.
     pub(crate) registrations: Arc<Registrations>,
-    /// The warnings about editions of the server API that were logged already, by app and text. See
-    /// `edition`.
-    pub(crate) edition_warnings: Mutex<BTreeSet<(Arc<str>, &'static str)>>,
 }
 
 impl Services {
@@ -40,7 +36,6 @@ impl Services {
             message_logs: MessageLogs::new(hub, apps, i32::from(config.api.timezone) * 60),
             files,
             registrations: Arc::default(),
-            edition_warnings: Mutex::default(),
         })
     }
 

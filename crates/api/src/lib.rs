@@ -8,7 +8,6 @@ mod broadcasts;
 mod context;
 mod conversations;
 mod deletion;
-mod edition;
 mod groups;
 mod hosted;
 mod ignored;
@@ -19,6 +18,7 @@ mod settings;
 mod shapes;
 pub mod subjects;
 pub mod tags;
+mod times;
 pub mod users;
 
 pub use context::Services;

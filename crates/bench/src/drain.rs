@@ -11,12 +11,10 @@ use super::{
     server::Server,
     stats::{Phase, Shared, Times},
 };
-use crate::http;
 use anyhow::{Context as _, bail};
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
-    net::SocketAddr,
     time::{Duration, Instant},
 };
 
@@ -76,7 +74,6 @@ pub(super) async fn run(load: &Load, target: &Target, mut nodes: Vec<Server>) ->
     let (mut sessions, pairs) = load::open(load, Transport::Ws, target, load::Placement::Roaming).await?;
     let shared = sessions.shared.clone();
     let first = nodes.first_mut().context("no node")?;
-    let admin = first.admin.context("the node has no admin address")?;
 
     shared.enter(Phase::Warming);
     sessions.watch(load.warmup).await?;
@@ -85,7 +82,7 @@ pub(super) async fn run(load: &Load, target: &Target, mut nodes: Vec<Server>) ->
     sessions.watch(load.measure).await?;
     let before = Latencies::take(&shared, &pairs)?;
 
-    let seconds = drain(first, admin, &mut sessions).await?.as_secs_f64();
+    let seconds = drain(first, &mut sessions).await?.as_secs_f64();
     sessions.watch(COOLDOWN).await?;
     sessions.all_live(load.users).await?;
     let during = Latencies::take(&shared, &pairs)?;
@@ -107,14 +104,10 @@ pub(super) async fn run(load: &Load, target: &Target, mut nodes: Vec<Server>) ->
     })
 }
 
-/// Drains a node through its admin address while the sessions run. Returns the time until its process has
-/// ended.
-async fn drain(node: &mut Server, admin: SocketAddr, sessions: &mut Sessions) -> anyhow::Result<Duration> {
+/// Drains a node while the sessions run. Returns the time until its process has ended.
+async fn drain(node: &mut Server, sessions: &mut Sessions) -> anyhow::Result<Duration> {
     let start = Instant::now();
-    let response = tokio::task::spawn_blocking(move || http::post(admin, "/drain", &[], &[])).await??;
-    if response.status != 202 {
-        bail!("cannot drain the node: {} {}", response.status, response.body.trim());
-    }
+    node.terminate().context("cannot drain the node")?;
 
     if !sessions.until(DRAIN_TIMEOUT, || node.exit_status().is_some()).await? {
         bail!("the node has not shut down within {} s", DRAIN_TIMEOUT.as_secs());

@@ -50,6 +50,11 @@ impl Server {
         self.declared_dead.load(Relaxed)
     }
 
+    /// Sends it SIGTERM. A node then drains, and shuts down.
+    pub(super) fn terminate(&self) -> std::io::Result<()> {
+        Ok(kill_process(Pid::from_child(&self.process), Signal::TERM)?)
+    }
+
     /// How it has ended. `None` while it runs.
     pub(super) fn exit_status(&mut self) -> Option<process::ExitStatus> {
         self.process.try_wait().ok().flatten()
@@ -63,7 +68,7 @@ impl Drop for Server {
             && std::env::var_os("LLVM_PROFILE_FILE").is_some()
             && self.exit_status().is_none()
         {
-            let _ = kill_process(Pid::from_child(&self.process), Signal::TERM);
+            let _ = self.terminate();
             let _ = self.process.wait();
         }
         kill(&mut self.process);

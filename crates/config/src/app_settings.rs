@@ -17,8 +17,6 @@ pub enum Type {
     Count,
     /// A whole number, `unlimited` or `auto`.
     Limit,
-    /// An edition of the server API.
-    Edition,
     /// A list of texts.
     List,
     /// Texts by name.
@@ -47,7 +45,6 @@ const SWITCH: &[&str] = &["auto", "on", "off"];
 pub static SETTINGS: &[AppSetting] = &[
     setting("name", Type::Text),
     setting("disabled", Type::Flag),
-    setting("api_edition", Type::Edition),
     setting("policy", Type::Choice(&["trusted", "public"])),
     setting("rules.allow", Type::List),
     setting("rules.new_chats", Type::Limit),
@@ -56,7 +53,6 @@ pub static SETTINGS: &[AppSetting] = &[
     setting("rules.daily_writes", Type::Limit),
     setting("rules.daily_uploads", Type::Limit),
     setting("reports", Type::Choice(SWITCH)),
-    setting("files_end_with_messages", Type::Flag),
     setting("profile.name", Type::Flag),
     setting("profile.portrait", Type::Flag),
     setting("contacts.enabled", Type::Choice(SWITCH)),
@@ -78,7 +74,6 @@ pub static SETTINGS: &[AppSetting] = &[
     setting("webhooks.changes", Type::Text),
     setting("webhooks.unread", Type::Text),
     setting("webhooks.unread_delay", Type::Number),
-    setting("webhooks.unread_per_sender", Type::Flag),
     setting("webhooks.before_send", Type::Text),
     setting("webhooks.before_send_timeout", Type::Number),
     setting("webhooks.before_send_failure", Type::Choice(&["pass", "refuse"])),
@@ -110,9 +105,7 @@ impl Type {
                 unquoted(text).to_ascii_lowercase().parse().ok().map(Value::Boolean)
             }
 
-            (Self::Edition | Self::Count, Value::String(text)) => {
-                unquoted(text).parse().ok().map(Value::Integer)
-            }
+            (Self::Count, Value::String(text)) => unquoted(text).parse().ok().map(Value::Integer),
             (Self::Limit, Value::String(text)) => {
                 let word = unquoted(text).to_ascii_lowercase();
                 Some(word.parse().map_or(Value::String(word), Value::Integer))
@@ -143,7 +136,6 @@ impl Type {
         match (self, value) {
             (Self::Text, Value::String(_))
             | (Self::Flag, Value::Boolean(_))
-            | (Self::Edition, Value::Integer(0..=2))
             | (Self::Count | Self::Limit, Value::Integer(0..=0xffff_ffff))
             | (Self::Number, Value::Integer(_) | Value::Float(_)) => true,
             (Self::Limit, Value::String(word)) => word == "auto" || word == "unlimited",
@@ -159,7 +151,6 @@ impl Type {
         match self {
             Self::Text => "a text".into(),
             Self::Flag => "true or false".into(),
-            Self::Edition => "1 or 2".into(),
             Self::Number => "a number of seconds".into(),
             Self::Count => "a whole number".into(),
             Self::Limit => "a whole number without a unit, unlimited or auto".into(),
@@ -239,6 +230,18 @@ impl AppSetting {
     }
 }
 
+/// The names and values of the settings that do not have their defaults in an app.
+#[must_use]
+pub fn non_default(app: &App) -> Vec<(&'static str, Value)> {
+    let mut values = table(app);
+    let mut defaults = table(&App::default());
+    let differing = |setting: &AppSetting| {
+        let value = setting.slot(&mut values)?.clone();
+        (setting.slot(&mut defaults).as_deref() != Some(&value)).then_some((setting.name, value))
+    };
+    SETTINGS.iter().filter_map(differing).collect()
+}
+
 /// All values of an app, including those that are not written while they have their defaults.
 fn table(app: &App) -> Table {
     let mut all = Table::try_from(app).unwrap_or_default();
@@ -251,8 +254,6 @@ fn table(app: &App) -> Table {
         ("reports", Value::try_from(app.reports)),
     ];
     all.extend(optional.into_iter().filter_map(|(name, value)| Some((name.into(), value.ok()?))));
-    all.insert("files_end_with_messages".into(), app.files_end_with_messages.into());
-    all.insert("api_edition".into(), app.api_edition.into());
 
     if let Some(Value::Table(webhooks)) = all.get_mut("webhooks") {
         add_omitted_webhook_settings(webhooks, app);
@@ -268,7 +269,6 @@ fn add_omitted_webhook_settings(webhooks: &mut Table, app: &App) {
         ("changes", "".into()),
         ("unread", "".into()),
         ("unread_delay", Value::Integer(app.webhooks.unread_delay.as_secs().cast_signed())),
-        ("unread_per_sender", Value::Boolean(false)),
         ("before_send_texts", Value::Boolean(false)),
         ("timeout", Value::Integer(app.webhooks.timeout.as_secs().cast_signed())),
         ("concurrency", app.webhooks.concurrency.into()),
@@ -364,7 +364,7 @@ mod tests {
             profile = { name = "true" }
             oidc = { client_id = 123, allow = "groups=chat" }"#;
         std::fs::write(&path, text).unwrap();
-        let app = crate::apps_file::settings(&path, "shop").unwrap();
+        let app = crate::apps_file::settings(&path, "shop", crate::policy::Preset::Trusted).unwrap();
         assert_eq!([app.disabled, app.webhooks.server_messages, app.profile.name], [true, false, true]);
         assert_eq!(app.webhooks.before_send_timeout, Duration::from_secs(2));
         assert_eq!((app.oidc.client_id.as_str(), app.oidc.allow), ("123", vec!["groups=chat".to_owned()]));

@@ -7,10 +7,9 @@ use crate::{
     contacts::{Mode, Switch},
     policy::Preset,
     sign_in::{Editable, Oidc},
-    webhooks::OnFailure,
 };
 use hongyan_core::{
-    calls, files,
+    calls,
     rights::{self, Policy},
 };
 use serde::{Deserialize, Serialize};
@@ -28,9 +27,6 @@ pub struct App {
     pub name: String,
     /// Whether its users and back ends are refused.
     pub disabled: bool,
-    /// The edition of the server API: 1 or 2. 0: not chosen, which works like 1.
-    #[serde(skip_serializing_if = "is_unset")]
-    pub api_edition: u8,
     /// Where its events are sent.
     pub webhooks: crate::webhooks::Settings,
     /// Its OpenID Connect provider.
@@ -52,9 +48,6 @@ pub struct App {
     /// Whether users can report messages. `auto`: with the preset `public`, or with the webhook `reports`.
     #[serde(skip_serializing_if = "is_unset")]
     pub reports: Switch,
-    /// Whether the link to a file ends with its uploader's last message that has it.
-    #[serde(skip_serializing_if = "is_unset")]
-    pub files_end_with_messages: bool,
 }
 
 fn is_unset<T: Default + PartialEq>(value: &T) -> bool {
@@ -72,18 +65,12 @@ impl fmt::Debug for App {
 }
 
 impl App {
-    /// The feature level that edition 2 of the server API needs.
-    pub const EDITION_2_LEVEL: u32 = 4;
-
     /// The feature level that the cluster must have for these settings, because an older node would ignore
     /// them. The highest levels are tested first.
     #[must_use]
     pub fn level(&self) -> u32 {
         if self.calls.enabled == Switch::On {
             return calls::LEVEL;
-        }
-        if self.files_end_with_messages {
-            return files::LEVEL;
         }
         if self.webhooks.needs_changes_level() {
             return crate::webhooks::CHANGES_LEVEL;
@@ -92,7 +79,16 @@ impl App {
         if self.client_policy() != Policy::trusted() || has_new_hook {
             return rights::LEVEL;
         }
-        if self.api_edition == 2 { Self::EDITION_2_LEVEL } else { 0 }
+        0
+    }
+
+    /// The sentence if a protection cannot take effect on a node in this mode.
+    #[must_use]
+    pub const fn idle_protection(&self, mode: Mode) -> Option<&'static str> {
+        if self.contacts.friends_only && !self.contacts.is_on(mode) {
+            return Some("contacts.friends_only has no effect without contacts.enabled");
+        }
+        None
     }
 
     /// One sentence for each valid setting that has no effect.
@@ -100,13 +96,9 @@ impl App {
     pub fn warnings(&self, mode: Mode) -> Vec<&'static str> {
         let Self { webhooks, contacts, rules, .. } = self;
         let has_no_contacts = !contacts.is_on(mode);
-        let has_no_check = webhooks.before_send.is_empty();
         let has_directory = contacts.directory == Switch::On;
-        let mut warnings = Vec::new();
+        let mut warnings = Vec::from_iter(self.idle_protection(mode));
 
-        if contacts.friends_only && has_no_contacts {
-            warnings.push("contacts.friends_only has no effect without contacts.enabled");
-        }
         if has_directory && has_no_contacts {
             warnings.push("contacts.directory has no effect without contacts.enabled");
         }
@@ -118,12 +110,6 @@ impl App {
             warnings.push("calls.direct has no effect without calls.enabled");
         }
 
-        if webhooks.before_send_texts && has_no_check {
-            warnings.push("webhooks.before_send_texts has no effect without webhooks.before_send");
-        }
-        if webhooks.before_send_failure == OnFailure::Pass && has_no_check {
-            warnings.push("webhooks.before_send_failure has no effect without webhooks.before_send");
-        }
         if !webhooks.reports.is_empty() && self.reports == Switch::Off {
             warnings.push("webhooks.reports has no effect while reports is off");
         }
@@ -138,9 +124,6 @@ impl App {
     #[must_use]
     pub fn problems(&self) -> Vec<(&'static str, &'static str)> {
         let mut problems = Vec::new();
-        if self.api_edition > 2 {
-            problems.push(("api_edition", "must be 1 or 2"));
-        }
         if !is_name(&self.key) {
             problems.push(("key", "must be 1 to 64 letters, digits or - _ ."));
         }
@@ -193,6 +176,25 @@ pub(super) fn problems<'a>(apps: impl IntoIterator<Item = (&'a App, Origin)>) ->
         }
     }
     problems
+}
+
+/// One problem for each app that would lose a protection, because the source `later` has it without settings.
+pub(super) fn lost_protections(
+    replaced: &[(App, Origin)],
+    replacing: &[(App, Origin)],
+    later: &Origin,
+) -> Vec<Problem> {
+    let is_protected =
+        |app: &App| app.policy == Preset::Public || app.disabled || !app.webhooks.before_send.is_empty();
+    let is_lost = |app: &App| replacing.iter().any(|(other, _)| other.key == app.key && !is_protected(other));
+    let problem = |(app, origin): &(App, Origin)| {
+        let why = format!(
+            "{later} replaces the app {} with all its settings, and leaves it unprotected. Remove one of the two",
+            app.key
+        );
+        Problem::new("apps", None, why).with_origin(origin.clone())
+    };
+    replaced.iter().filter(|(app, _)| is_protected(app) && is_lost(app)).map(problem).collect()
 }
 
 /// Combines the apps of the configuration with those of `apps.toml`. The configuration takes precedence.

@@ -5,7 +5,7 @@
 //! Invariants: only its owner can read the file. It is replaced atomically. An invalid file never replaces
 //! the apps of a running node.
 
-use super::{App, Problem, Problems, apps, source};
+use super::{App, Problem, Problems, apps, former::FormerKey, policy::Preset, source};
 use hongyan_support::data_directory::DataDirectory;
 use std::{
     fs::{self, DirBuilder, File, OpenOptions},
@@ -89,17 +89,25 @@ pub fn load(data: &Path) -> Result<Vec<App>, AppsFileError> {
     }
 }
 
+/// The former keys of the apps of the data directory `data`. A file that cannot be read has none.
+pub(super) fn former_keys(data: &Path) -> Vec<FormerKey> {
+    source::file(&path(data)).former
+}
+
 /// Reads the app with this key from any file with `[[apps]]`. It need not have a secret.
+///
+/// * `policy`: the app's policy if the file names none.
 ///
 /// # Errors
 /// If the file cannot be read, is invalid, or does not have the app.
-pub fn settings(path: &Path, key: &str) -> Result<App, AppsFileError> {
+pub fn settings(path: &Path, key: &str, policy: Preset) -> Result<App, AppsFileError> {
     let parsed = source::file(path);
     if !parsed.problems.is_empty() {
         return Err(Problems(parsed.problems).into());
     }
     let mut apps = parsed.apps.into_iter().flatten().map(|(app, _)| app);
-    apps.find(|app| app.key == key).ok_or_else(|| AppsFileError::Missing(path.into()))
+    let app = apps.find(|app| app.key == key).ok_or_else(|| AppsFileError::Missing(path.into()))?;
+    Ok(if parsed.with_policy.contains(&app.key) { app } else { App { policy, ..app } })
 }
 
 /// A new secret for an app.
@@ -126,7 +134,7 @@ pub fn create(
     create_with(data, key, secret, App { name: name.to_owned(), ..App::default() })
 }
 
-/// Like [`create`], with the name, the edition and the policy of `settings`.
+/// Like [`create`], with the name and the policy of `settings`.
 ///
 /// # Errors
 /// As for [`create`].
@@ -141,7 +149,6 @@ pub fn create_with(
         key: or_random(key, KEY_LENGTH).map_err(failed_at(data))?,
         secret: or_random(secret, SECRET_LENGTH).map_err(failed_at(data))?,
         name: settings.name,
-        api_edition: settings.api_edition,
         policy: settings.policy,
         ..App::default()
     };
@@ -193,10 +200,7 @@ fn table(app: &App) -> String {
     if !app.name.is_empty() {
         text.push_str(&format!("name = {}\n", quoted(&app.name)));
     }
-    if app.api_edition != 0 {
-        text.push_str(&format!("api_edition = {}\n", app.api_edition));
-    }
-    if app.policy == crate::policy::Preset::Public {
+    if app.policy == Preset::Public {
         text.push_str("policy = \"public\"\n");
     }
     text

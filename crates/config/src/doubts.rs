@@ -23,6 +23,7 @@ pub fn mistakes(config: &Config, apps: &[App]) -> Vec<String> {
     for app in apps.iter().filter(|app| !app.disabled) {
         let route = app.calls.route(Mode::of(config), &app.client_policy());
         mistakes.extend(missing_relay(&config.turn, &app.key, route));
+        mistakes.extend(app.idle_protection(Mode::of(config)).map(|why| in_app(app, why)));
     }
     mistakes
 }
@@ -118,7 +119,7 @@ fn empty_log(config: &Config) -> Option<String> {
 
 /// The warning if browsers are sent to the port of `listen`, which a container often publishes as 443.
 #[must_use]
-pub fn unusual_https_port(Loaded { config, origins }: &Loaded) -> Option<String> {
+pub fn unusual_https_port(Loaded { config, origins, .. }: &Loaded) -> Option<String> {
     let is_derived = !config.tls.domains.is_empty() && !origins.contains_key("mesh.public_url");
     if !is_derived || matches!(config.listen.port(), 0 | 443) {
         return None;
@@ -132,14 +133,19 @@ pub fn unusual_https_port(Loaded { config, origins }: &Loaded) -> Option<String>
     ))
 }
 
-/// One warning for each setting of these apps that has no effect.
+/// One warning for each setting of these apps that has no effect, and is not among the [`mistakes`].
 #[must_use]
 pub fn idle_settings(config: &Config, apps: &[App]) -> Vec<String> {
+    let mode = Mode::of(config);
     let of_app = |app: &App| {
-        let warnings = app.warnings(Mode::of(config)).into_iter();
-        warnings.map(|warning| format!("in the app {}, {warning}", app.key)).collect::<Vec<_>>()
+        let warnings = app.warnings(mode).into_iter().filter(|why| Some(*why) != app.idle_protection(mode));
+        warnings.map(|why| in_app(app, why)).collect::<Vec<_>>()
     };
     apps.iter().flat_map(of_app).collect()
+}
+
+fn in_app(app: &App, why: &str) -> String {
+    format!("in the app {}, {why}", app.key)
 }
 
 /// One sentence for each value of the configuration file that an environment variable replaces. Container
@@ -197,19 +203,6 @@ pub fn ignored_variables(sources: &Sources) -> Vec<String> {
         format!("{name} has no effect. Set an address with a port, such as {variable}={example}")
     };
     variables.filter(is_set_by_person).map(sentence).collect()
-}
-
-/// A warning if other machines can change something through the admin address without a token.
-#[must_use]
-pub fn open_admin_routes(config: &Config) -> Option<String> {
-    let address = config.admin_listen?;
-    if address.ip().is_loopback() || config.admin_require_token {
-        return None;
-    }
-    Some(format!(
-        "everybody who reaches admin_listen = {address} can drain this node, forget others and write backups. \
-         Set admin_require_token = true"
-    ))
 }
 
 #[cfg(test)]

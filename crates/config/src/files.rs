@@ -4,16 +4,6 @@ use super::formats;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
-/// Who shares the keys under which pages upload files.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum KeyScope {
-    /// A key names one file in its app, and all users can look it up.
-    App,
-    /// Each user has own keys, and can use them again. A key names the user's newest file with it.
-    User,
-}
-
 /// `[files]`: uploaded files.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -41,8 +31,6 @@ pub struct FilesConfig {
     pub deletion_delay: Duration,
     /// The address in links, such as `https://im.example.com`. Empty: the one that the uploader has used.
     pub public_url: String,
-    /// Who shares the keys of RongCloud's upload script.
-    pub key_scope: KeyScope,
     /// URL of an S3-compatible bucket for new files. Empty: the data directory.
     pub s3_url: String,
     /// URL at which clients reach the bucket. Empty: `s3_url`.
@@ -67,7 +55,6 @@ impl Default for FilesConfig {
             repair_delay: Duration::from_secs(300),
             deletion_delay: Duration::from_secs(60),
             public_url: String::new(),
-            key_scope: KeyScope::App,
             s3_url: String::new(),
             s3_public_url: String::new(),
             s3_region: "us-east-1".into(),

@@ -1,160 +1,143 @@
-//! *Former keys*: names that settings had in an early version (commit `921edc7`). They are translated to the
-//! current keys before validation, so that old configurations still work.
+//! *Former keys*: the settings of release 0.6 that have only one right value.
+//!
+//! Every source may have them, and they have no effect. Only `api_edition = 1` is refused, because a back
+//! end that relies on it would misread the answers.
 
-use super::{
-    Loaded, Origin, Problem,
-    keys::Key,
-    source::{self, Entry, Parsed},
-};
-use std::{collections::BTreeMap, ffi::OsString};
+use super::{Loaded, Origin, apps_file, keys, typed::unquoted};
+use std::fmt;
 use toml::Value;
 
-const RETENTION: &str = "retention.messages";
-/// The keys that [`RETENTION`] has replaced.
-const FORMER_RETENTIONS: [&str; 2] = ["retention.private", "retention.system"];
-/// Former and current names.
-const RENAMED: [(&str, &str); 4] = [
-    ("sessions.ping", "sessions.ping_interval"),
-    ("sessions.poll_wait_max", "sessions.poll_timeout"),
-    ("store.cache", "store.cache_size"),
-    ("store.journals", "store.journal_size"),
-];
-/// Keys without an effect.
-const REMOVED: [&str; 2] = ["limits.mailboxes", "retention.mailbox"];
+/// From this feature level on, no node of the cluster reads these keys.
+pub const LEVEL: u32 = 7;
 
-/// The names of all former keys.
-fn names() -> impl Iterator<Item = &'static str> {
-    RENAMED.into_iter().map(|(name, _)| name).chain(FORMER_RETENTIONS).chain(REMOVED)
+/// The former keys of a node.
+const NODE_KEYS: [&str; 3] = ["admin_require_token", "api.whole_words", "files.key_scope"];
+/// The former settings of an app.
+pub const APP_KEYS: [&str; 3] = ["api_edition", "files_end_with_messages", "webhooks.unread_per_sender"];
+
+const EDITION_1: &str = "edition 1 of the server API has been removed. Adapt the back end to edition 2, \
+    and then remove the setting. See docs/upgrade.md";
+
+/// A former key that a source has set.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FormerKey {
+    /// The key of the app, if it is a setting of one.
+    pub app: Option<String>,
+    /// Its full name, such as `files.key_scope`.
+    pub name: &'static str,
+    /// Its value in lower case and without quotes, such as `true`, `2` or `user`.
+    pub value: String,
+    /// The source of the value.
+    pub origin: Origin,
 }
 
-/// Like [`source::environment`], but knows the variables of former keys.
-pub(super) fn environment(variables: &[(OsString, OsString)]) -> Parsed {
-    let mut entries = Vec::new();
-    let mut current = Vec::new();
-    for (name, value) in variables {
-        let variable = |key: &str| format!("HONGYAN_{}", key.replace('.', "_").to_uppercase());
-        match names().find(|key| *name == *variable(key)) {
-            Some(_) if value.is_empty() => {}
-            Some(key) => {
-                let value = Value::String(value.to_string_lossy().into());
-                entries.push(Entry { key: key.into(), value, origin: Origin::Variable(variable(key)) });
-            }
-            None => current.push((name.clone(), value.clone())),
+impl FormerKey {
+    /// A former key without an app.
+    #[must_use]
+    pub fn new(name: &'static str, value: &Value, origin: Origin) -> Self {
+        let text = value.as_str().map_or_else(|| value.to_string(), |text| unquoted(text).to_owned());
+        Self { app: None, name, value: text.to_ascii_lowercase(), origin }
+    }
+
+    /// Why its value is refused. `None` if it is accepted.
+    #[must_use]
+    pub fn refusal(&self) -> Option<&'static str> {
+        (self.name == "api_edition" && self.value == "1").then_some(EDITION_1)
+    }
+}
+
+impl fmt::Display for FormerKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name)?;
+        if let Some(app) = &self.app {
+            write!(f, " of the app {app}")?;
         }
-    }
-
-    let mut parsed = source::environment(&current);
-    parsed.entries.splice(..0, entries);
-    parsed
-}
-
-/// Translates the former keys in all sources. Returns the origins of those that were set.
-pub(super) fn translate(sources: &mut [Parsed]) -> BTreeMap<String, Origin> {
-    let mut former = FormerKeys::default();
-    for parsed in &mut *sources {
-        former.translate(parsed);
-    }
-
-    if !former.origins.is_empty() {
-        convert_pending_limit(sources);
-    }
-    // The translated retention comes first, so that the current key overrides it in any source.
-    if let Some(retention) = former.retention()
-        && let Some(first) = sources.first_mut()
-    {
-        first.entries.insert(0, retention);
-    }
-    former.origins
-}
-
-/// What the sources have said with former keys so far.
-#[derive(Default)]
-struct FormerKeys {
-    /// The origin of each key that was set.
-    origins: BTreeMap<String, Origin>,
-    /// The values of [`FORMER_RETENTIONS`]. 0 keeps messages for ever.
-    retention_days: [f64; 2],
-    /// The origin of the last valid one of these values.
-    retention_origin: Option<Origin>,
-}
-
-impl FormerKeys {
-    /// Renames the former keys of one source, and takes out those of retention and those without an effect.
-    fn translate(&mut self, parsed: &mut Parsed) {
-        let (former, current): (Vec<_>, Vec<_>) =
-            parsed.entries.drain(..).partition(|entry| names().any(|name| name == entry.key));
-
-        for Entry { key, value, origin } in former {
-            self.origins.insert(key.clone(), origin.clone());
-            let Some(successor) = successor(&key) else { continue };
-
-            let value = match value {
-                Value::String(text) => successor.kind.parse(&text),
-                typed => typed,
-            };
-            if !successor.kind.allows(&value) {
-                let why = format!("must be {}", successor.kind.allowed());
-                parsed.problems.push(Problem::new(key, Some(&value), why).with_origin(origin));
-            } else if let Some(index) = FORMER_RETENTIONS.iter().position(|name| *name == key) {
-                let days = value.as_float().or(value.as_integer().map(|days| days as f64));
-                self.retention_days[index] = days.unwrap_or(0.0);
-                self.retention_origin = Some(origin);
-            } else {
-                parsed.entries.push(Entry { key: successor.name.into(), value, origin });
-            }
+        if self.origin != Origin::Default {
+            write!(f, " ({})", self.origin)?;
         }
-
-        // Within a source, the current name wins, because it comes later.
-        parsed.entries.extend(current);
-    }
-
-    /// The entry for [`RETENTION`], if one of [`FORMER_RETENTIONS`] is set. It has the longer period, so that
-    /// nothing is deleted earlier than it was configured.
-    fn retention(&self) -> Option<Entry> {
-        let origin = self.retention_origin.clone()?;
-        let [private, system] = self.retention_days;
-        let is_for_ever = self.retention_days.contains(&0.0);
-        let days = if is_for_ever { 0.0 } else { private.max(system) };
-        Some(Entry { key: RETENTION.into(), value: Value::Float(days), origin })
+        f.write_str(" has no effect in this version")
     }
 }
 
-/// The key that has replaced a former one. `None` if that has no effect any more.
-fn successor(former: &str) -> Option<&'static Key> {
-    if FORMER_RETENTIONS.contains(&former) {
-        return Key::find(RETENTION);
-    }
-    let (_, current) = RENAMED.iter().find(|(name, _)| *name == former)?;
-    Key::find(current)
+/// The former key of a node with this name.
+pub(super) fn of_node(name: &str) -> Option<&'static str> {
+    NODE_KEYS.into_iter().find(|key| *key == name)
 }
 
-/// In a configuration with former keys, a small value of `limits.pending` counts writes instead of bytes, and
-/// is converted. A value is small if it is below 1 MiB, the lowest valid number of bytes.
-fn convert_pending_limit(sources: &mut [Parsed]) {
-    const BYTES_PER_WRITE: i64 = 1_024;
+/// The former key that this environment variable sets.
+pub(super) fn of_variable(variable: &str) -> Option<&'static str> {
+    NODE_KEYS.into_iter().find(|key| keys::variable(key) == variable)
+}
 
-    for entry in sources.iter_mut().flat_map(|parsed| &mut parsed.entries) {
-        if entry.key == "limits.pending"
-            && let Value::Integer(count @ 1_024..1_048_576) = &mut entry.value
-        {
-            *count *= BYTES_PER_WRITE;
-        }
+/// The former setting of an app with this name.
+#[must_use]
+pub fn of_app(name: &str) -> Option<&'static str> {
+    APP_KEYS.into_iter().find(|key| *key == name)
+}
+
+/// Splits a field of `[[apps]]` into the former key that it is or contains, and the rest of its value.
+pub(super) fn split(field: &str, mut value: Value, origin: Origin) -> (Option<FormerKey>, Option<Value>) {
+    if let Some(name) = of_app(field) {
+        return (Some(FormerKey::new(name, &value, origin)), None);
     }
+
+    let nested = APP_KEYS.into_iter().find_map(|name| {
+        let key = name.strip_prefix(field)?.strip_prefix('.')?;
+        Some((name, value.as_table_mut()?.remove(key)?))
+    });
+    (nested.map(|(name, value)| FormerKey::new(name, &value, origin)), Some(value))
 }
 
 impl Loaded {
-    /// One warning for each former key that is set.
+    /// The former keys that the configuration and `apps.toml` set. If several sources set one, the last in
+    /// the list has the highest precedence.
     #[must_use]
-    pub fn former_keys(&self) -> Vec<String> {
-        let warning = |name: &str| match RENAMED.iter().find(|(former, _)| *former == name) {
-            Some((_, current)) => format!("{name} is the former name of {current}"),
-            None if FORMER_RETENTIONS.contains(&name) => format!(
-                "{name} is replaced by {RETENTION}, which covers all messages. \
-                 Its value is {} (days; 0 is for ever)",
-                self.config.retention.messages.as_secs_f64() / 86_400.0
-            ),
-            None => format!("{name} has no effect"),
-        };
-        names().filter(|name| self.origins.contains_key(*name)).map(warning).collect()
+    pub fn former_keys(&self) -> Vec<FormerKey> {
+        [apps_file::former_keys(&self.config.data), self.former.clone()].concat()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Loaded, Problems, Setting, Sources, load};
+
+    /// Loads an app from the configuration and from `apps.toml`, with a former variable and a former flag.
+    fn load_app(settings: &str) -> Result<(Loaded, Vec<String>), Problems> {
+        let data = tempfile::tempdir().unwrap();
+        let file = crate::apps_file::path(data.path());
+        std::fs::write(&file, format!("[[apps]]\nkey = 'shop'\nsecret = 'long-enough'\n{settings}")).unwrap();
+
+        let flag = Setting { flag: "--set".into(), key: "files.key_scope".into(), value: "User".into() };
+        let loaded = load(&Sources {
+            file: Some(file),
+            environment: vec![
+                ("HONGYAN_DATA".into(), data.path().into()),
+                ("HONGYAN_API_WHOLE_WORDS".into(), "false".into()),
+            ],
+            flags: vec![flag],
+        })?;
+        let former = loaded.former_keys().iter().map(|key| format!("{}={}", key.name, key.value)).collect();
+        Ok((loaded, former))
+    }
+
+    #[test]
+    fn former_keys_of_all_sources_are_listed_and_have_no_effect() {
+        let (plain, former) = load_app("").unwrap();
+        assert_eq!(former, ["api.whole_words=false", "files.key_scope=user"]);
+
+        let settings = "api_edition = 2\nfiles_end_with_messages = false\nwebhooks.unread_per_sender = true";
+        let (loaded, former) = load_app(settings).unwrap();
+        assert_eq!(loaded.config.apps, plain.config.apps);
+        let of_app = ["api_edition=2", "files_end_with_messages=false", "webhooks.unread_per_sender=true"];
+        assert_eq!(former[..3], of_app, "apps.toml");
+        assert_eq!(former[3..6], of_app, "the configuration");
+    }
+
+    #[test]
+    fn edition_1_is_refused_with_its_upgrade_step() {
+        for settings in ["api_edition = 1", "api_edition = '1'"] {
+            let text = load_app(settings).unwrap_err().to_string();
+            assert!(text.contains("apps.toml:4): edition 1 of the server API has been removed"), "{text}");
+        }
     }
 }

@@ -105,8 +105,13 @@ impl Key {
     /// Its environment variable.
     #[must_use]
     pub fn variable(&self) -> String {
-        format!("HONGYAN_{}", self.name.replace('.', "_").to_uppercase())
+        variable(self.name)
     }
+}
+
+/// The environment variable of the key with this name.
+pub(crate) fn variable(key: &str) -> String {
+    format!("HONGYAN_{}", key.replace('.', "_").to_uppercase())
 }
 
 impl Kind {

@@ -18,7 +18,7 @@ pub mod contacts;
 mod doubts;
 mod files;
 pub mod formats;
-mod former;
+pub mod former;
 pub mod keys;
 mod load;
 pub mod logging;
@@ -43,11 +43,8 @@ pub mod webhooks;
 pub use apps::{App, is_name, merged};
 pub use backup::BackupConfig;
 pub use base_url::BaseUrl;
-pub use doubts::{
-    idle_settings, ignored_variables, missing_relay, mistakes, open_admin_routes, overridden,
-    unusual_https_port,
-};
-pub use files::{FilesConfig, KeyScope};
+pub use doubts::{idle_settings, ignored_variables, missing_relay, mistakes, overridden, unusual_https_port};
+pub use files::FilesConfig;
 pub use load::{Loaded, Setting, Sources, Stored, load, load_with, need_restart, non_default};
 pub use network::parse_network;
 pub use problem::{Origin, Problem, Problems};
@@ -76,8 +73,6 @@ pub struct Config {
     /// Address for health checks, metrics and administration. `None` is written as `off`.
     #[serde(with = "formats::address_or_off")]
     pub admin_listen: Option<SocketAddr>,
-    /// Whether all routes of the admin address that change something need the token in `admin.json`.
-    pub admin_require_token: bool,
     /// Data directory, with the store and `apps.toml`.
     pub data: PathBuf,
     /// Unique name of this node, which clients see. 1 to 64 letters, digits, `-`, `_`, `.`.
@@ -153,7 +148,6 @@ impl Default for Config {
         Self {
             listen: SocketAddr::from((Ipv4Addr::LOCALHOST, 8080)),
             admin_listen: Some(SocketAddr::from((Ipv4Addr::LOCALHOST, 9090))),
-            admin_require_token: false,
             data: "./data".into(),
             node: hongyan_core::model::NodeId::DEFAULT_NAME.into(),
             cluster: String::new(),

@@ -7,7 +7,8 @@
 //! data directory when a node becomes a member of a cluster.
 
 use super::{
-    App, Config, Origin, Problem, Problems, apps, cluster, former,
+    App, Config, Origin, Problem, Problems, apps, cluster,
+    former::{self, FormerKey},
     keys::{KEYS, Key, similar},
     source::{self, Entry},
     typed,
@@ -50,6 +51,8 @@ pub struct Loaded {
     pub config: Config,
     /// The source of each key that was set.
     pub origins: BTreeMap<String, Origin>,
+    /// The former keys that were set. [`Self::former_keys`] adds those of `apps.toml`.
+    pub former: Vec<FormerKey>,
 }
 
 /// Where the settings are that `hongyan node` has stored.
@@ -95,13 +98,11 @@ pub fn load(sources: &Sources) -> Result<Loaded, Problems> {
 /// # Errors
 /// The problems of all sources.
 pub fn load_with(sources: &Sources, stored: Stored<'_>) -> Result<Loaded, Problems> {
-    let mut sources_in_order = [
+    let sources_in_order = [
         sources.file.as_deref().map_or_default(source::file),
-        former::environment(&sources.environment),
+        source::environment(&sources.environment),
         source::flags(&sources.flags),
     ];
-    // Keys of an early version get their current names.
-    let former_origins = former::translate(&mut sources_in_order);
     let stored_file = stored.file(&sources_in_order);
 
     // The stored settings come first, so that all other sources override them.
@@ -114,7 +115,7 @@ pub fn load_with(sources: &Sources, stored: Stored<'_>) -> Result<Loaded, Proble
     }
     // Builds the configuration from the valid values, even if there are problems, so that conflicts are
     // reported too.
-    let Merged { valid, invalid, apps, mut problems } = merged;
+    let Merged { valid, invalid, apps, former, mut problems } = merged;
 
     let mut config = build(&valid).unwrap_or_else(|why| {
         problems.push(Problem::of_source(Origin::Default, why));
@@ -122,7 +123,6 @@ pub fn load_with(sources: &Sources, stored: Stored<'_>) -> Result<Loaded, Proble
     });
 
     let mut origins: BTreeMap<_, _> = valid.into_iter().map(|(key, (_, origin))| (key, origin)).collect();
-    origins.extend(former_origins);
     if let Some((_, origin)) = apps.first() {
         origins.insert("apps".into(), origin.clone());
     }
@@ -135,7 +135,7 @@ pub fn load_with(sources: &Sources, stored: Stored<'_>) -> Result<Loaded, Proble
     config.apps = apps.into_iter().map(|(app, _)| app).collect();
 
     problems.extend(conflicts(&config, &origins, &invalid));
-    if problems.is_empty() { Ok(Loaded { config, origins }) } else { Err(Problems(problems)) }
+    if problems.is_empty() { Ok(Loaded { config, origins, former }) } else { Err(Problems(problems)) }
 }
 
 /// The values of several sources, each validated by itself.
@@ -147,6 +147,7 @@ struct Merged {
     invalid: BTreeSet<String>,
     /// The apps of the last source that configures apps.
     apps: Vec<(App, Origin)>,
+    former: Vec<FormerKey>,
     problems: Vec<Problem>,
 }
 
@@ -154,17 +155,26 @@ impl Merged {
     /// Adds a source, which overrides the earlier ones.
     fn add(&mut self, parsed: source::Parsed) {
         self.problems.extend(parsed.problems);
+        self.former.extend(parsed.former);
         for entry in parsed.entries {
             self.add_entry(entry);
         }
 
         if let Some(list) = parsed.apps {
             self.problems.extend(apps::problems(list.iter().map(|(app, origin)| (app, origin.clone()))));
+            if let Some((_, later)) = list.first() {
+                self.problems.extend(apps::lost_protections(&self.apps, &list, later));
+            }
             self.apps = list;
         }
     }
 
     fn add_entry(&mut self, Entry { key, value, origin }: Entry) {
+        if let Some(name) = former::of_node(&key) {
+            self.former.push(FormerKey::new(name, &value, origin));
+            return;
+        }
+
         let value = match Key::find(&key) {
             Some(known) => typed::normalised(&known.kind, value),
             None => value,
@@ -374,7 +384,7 @@ mod tests {
             ],
             &[("limits.queue", "300"), ("sessions.ping_interval", "0.5e1"), ("dev_login", "false")],
         );
-        let Loaded { config, origins } = load(&sources).unwrap();
+        let Loaded { config, origins, .. } = load(&sources).unwrap();
         assert_eq!((config.region.as_str(), config.node.as_str()), ("file", "variable"));
         assert_eq!((config.limits.queue, config.limits.window, config.limits.content), (300, 8, 2_000));
         assert_eq!(config.sessions.ping_interval.as_secs(), 5);
@@ -426,6 +436,28 @@ mod tests {
         let (_directory, invalid) =
             sources(None, &[], &[("limits.frame", "x"), ("limits.content", "500000")]);
         assert_eq!(load(&invalid).unwrap_err().0.len(), 1);
+    }
+
+    #[test]
+    fn a_protection_that_cannot_take_effect_is_a_problem() {
+        let problems = |settings: &str, environment: &[(&str, &str)]| {
+            let file = format!("[[apps]]\nkey = 'a'\nsecret = 'long-enough'\n{settings}");
+            let (_directory, sources) = sources(Some(&file), environment, &[]);
+            load(&sources).err().map_or_default(|problems| problems.to_string())
+        };
+
+        for setting in ["webhooks.before_send_failure = 'refuse'", "webhooks.before_send_texts = true"] {
+            assert!(problems(setting, &[]).contains("needs webhooks.before_send"), "{setting}");
+            assert_eq!(problems(&format!("{setting}\nwebhooks.before_send = 'http://a/'"), &[]), "");
+        }
+        assert_eq!(
+            problems("webhooks = { before_send_failure = 'pass', before_send_texts = false }", &[]),
+            ""
+        );
+
+        let variable = [("HONGYAN_APPS", "a:another-secret")];
+        assert!(problems("policy = 'public'", &variable).contains("HONGYAN_APPS replaces the app a"));
+        assert_eq!(problems("name = 'A'", &variable), "");
     }
 
     #[test]

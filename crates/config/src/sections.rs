@@ -265,20 +265,11 @@ pub struct ApiConfig {
     pub calls_per_second: u32,
     /// Largest number of sensitive words of an app. 0..=1,000,000.
     pub max_words: usize,
-    /// Whether sensitive words match as people read them: Latin words only whole, and Chinese words also
-    /// across separators. Links are not changed.
-    pub whole_words: bool,
 }
 
 impl Default for ApiConfig {
     fn default() -> Self {
-        Self {
-            timezone: 8,
-            timestamp_skew: Duration::ZERO,
-            calls_per_second: 0,
-            max_words: 100_000,
-            whole_words: false,
-        }
+        Self { timezone: 8, timestamp_skew: Duration::ZERO, calls_per_second: 0, max_words: 100_000 }
     }
 }
 

@@ -2,11 +2,16 @@
 
 use super::{
     App, Origin, Problem,
+    former::{self, FormerKey},
     keys::{KEYS, Key, similar},
     load::Setting,
     secret_files, syntax,
 };
-use crate::{app_settings, sign_in::from_table, webhooks::Settings};
+use crate::{
+    app_settings,
+    sign_in::from_table,
+    webhooks::{OnFailure, Settings},
+};
 use serde::Deserialize as _;
 use std::{ffi::OsString, ops::Range, path::Path};
 use toml::{
@@ -17,21 +22,9 @@ use toml::{
 const PREFIX: &str = "HONGYAN_";
 /// Variables without a key of the same name. `HONGYAN_LOG` is short for `HONGYAN_LOG_FILTER`.
 const SPECIAL: [&str; 3] = ["HONGYAN_CONFIG", "HONGYAN_APPS", "HONGYAN_LOG"];
-const APP_FIELDS: [&str; 14] = [
-    "key",
-    "secret",
-    "name",
-    "disabled",
-    "webhooks",
-    "oidc",
-    "profile",
-    "contacts",
-    "calls",
-    "api_edition",
-    "policy",
-    "rules",
-    "reports",
-    "files_end_with_messages",
+const APP_FIELDS: [&str; 12] = [
+    "key", "secret", "name", "disabled", "webhooks", "oidc", "profile", "contacts", "calls", "policy",
+    "rules", "reports",
 ];
 
 /// A value and its origin.
@@ -47,6 +40,10 @@ pub(super) struct Parsed {
     pub(super) entries: Vec<Entry>,
     /// `None` if the source does not configure apps.
     pub(super) apps: Option<Vec<(App, Origin)>>,
+    /// The keys of the apps that name their `policy`.
+    pub(super) with_policy: Vec<String>,
+    /// The former keys of the apps.
+    pub(super) former: Vec<FormerKey>,
     pub(super) problems: Vec<Problem>,
 }
 
@@ -87,8 +84,8 @@ pub(super) fn file(path: &Path) -> Parsed {
         let name = name.get_ref().to_string();
         match value.get_ref() {
             DeValue::Array(list) if name == "apps" => {
-                let apps = list.iter().filter_map(|item| app(item, &origin_of, &mut parsed.problems));
-                parsed.apps = Some(apps.collect());
+                let apps = list.iter().filter_map(|item| app(item, &origin_of, &mut parsed)).collect();
+                parsed.apps = Some(apps);
             }
             _ if name == "apps" => {
                 let why = "must be a list of tables. Write each app below its own [[apps]]";
@@ -126,32 +123,47 @@ fn line_number(text: &str, offset: usize) -> usize {
     1 + text.bytes().take(offset).filter(|&b| b == b'\n').count()
 }
 
-/// Parses an `[[apps]]` table. Adds all unknown fields and wrong types to `problems`.
+/// Parses an `[[apps]]` table. Adds its former keys, unknown fields and wrong types to `parsed`.
 fn app(
     item: &Spanned<DeValue<'_>>,
     origin_of: &impl Fn(Range<usize>) -> Origin,
-    problems: &mut Vec<Problem>,
+    parsed: &mut Parsed,
 ) -> Option<(App, Origin)> {
     let origin = origin_of(item.span());
     let DeValue::Table(fields) = item.get_ref() else {
         let why = "must be a table with key and secret";
-        problems.push(Problem::new("apps", None, why).with_origin(origin));
+        parsed.problems.push(Problem::new("apps", None, why).with_origin(origin));
         return None;
     };
 
     let mut app = App::default();
-    let before = problems.len();
+    let mut former_keys = Vec::new();
+    let mut names_policy = false;
+    let before = parsed.problems.len();
     for (name, value) in fields {
         let field: &str = name.get_ref().as_ref();
-        let result = to_value(value.clone()).and_then(|value| set_field(&mut app, field, value));
+        names_policy |= field == "policy";
+
+        let result = to_value(value.clone()).and_then(|value| {
+            let (former, rest) = former::split(field, value, origin_of(name.span()));
+            if let Some(why) = former.as_ref().and_then(FormerKey::refusal) {
+                return Err(why.into());
+            }
+            former_keys.extend(former);
+            rest.map_or(Ok(()), |value| set_field(&mut app, field, value))
+        });
         if let Err(why) = result {
             let problem = Problem::new(format!("apps.{field}"), None, why);
-            problems.push(problem.with_origin(origin_of(name.span())));
+            parsed.problems.push(problem.with_origin(origin_of(name.span())));
         }
     }
 
+    parsed.former.extend(former_keys.into_iter().map(|key| FormerKey { app: Some(app.key.clone()), ..key }));
+    if names_policy {
+        parsed.with_policy.push(app.key.clone());
+    }
     // Without this, a misspelt field would also be reported as missing.
-    (problems.len() == before).then_some((app, origin))
+    (parsed.problems.len() == before).then_some((app, origin))
 }
 
 /// Sets a field of an app. The error says what is wrong with the name or the value.
@@ -165,15 +177,19 @@ fn set_field(app: &mut App, field: &str, value: Value) -> Result<(), String> {
         ("disabled", Value::Boolean(is_disabled)) => app.disabled = is_disabled,
         ("disabled", _) => return Err("must be true or false".into()),
 
-        ("api_edition", Value::Integer(edition @ 0..=2)) => app.api_edition = edition as u8,
-        ("api_edition", _) => return Err("must be 1 or 2".into()),
-
         // The message of the decoder would repeat the value, and a URL can contain a secret.
         ("webhooks", Value::String(_)) => {
             return Err("must be a table such as { messages = \"https://example.com/hook\" }".into());
         }
         ("webhooks", value) => {
+            let names_failure = value.get("before_send_failure").is_some();
             app.webhooks = Settings::deserialize(value).map_err(|error| error.message().to_owned())?;
+
+            // `pass` promises no protection, so a file that lists all keys can have it.
+            let asks_refusal = names_failure && app.webhooks.before_send_failure == OnFailure::Refuse;
+            if let Some((field, why)) = app.webhooks.missing_check(asks_refusal) {
+                return Err(format!("{field} {why}"));
+            }
         }
         ("oidc", value) => app.oidc = from_table(value)?,
         ("profile", value) => app.profile = from_table(value)?,
@@ -187,9 +203,6 @@ fn set_field(app: &mut App, field: &str, value: Value) -> Result<(), String> {
         }
         ("reports", value) => {
             app.reports = value.try_into().map_err(|_| "must be true, false or \"auto\"")?;
-        }
-        ("files_end_with_messages", value) => {
-            app.files_end_with_messages = value.as_bool().ok_or("must be true or false")?;
         }
 
         (unknown, _) => {
@@ -242,6 +255,8 @@ fn add_variable(parsed: &mut Parsed, name: &str, value: &str, origin: Origin) {
     };
     if let Some(key) = key {
         parsed.entries.push(Entry { key: key.name.to_owned(), value: key.kind.parse(value), origin });
+    } else if let Some(key) = former::of_variable(name) {
+        parsed.entries.push(Entry { key: key.to_owned(), value: value.into(), origin });
     } else if name == "HONGYAN_APPS" {
         let (apps, problems) = app_list(value, &origin);
         parsed.apps = Some(apps);

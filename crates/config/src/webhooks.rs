@@ -9,7 +9,7 @@ use std::{
     time::Duration,
 };
 
-/// The feature level that `changes` and `unread_per_sender` need.
+/// The feature level that `changes` needs.
 pub const CHANGES_LEVEL: u32 = 6;
 
 /// Longest URL, in bytes.
@@ -161,9 +161,6 @@ pub struct Settings {
     /// How long a message has to be unread before `unread` reports it, in seconds. 0.1..=86,400.
     #[serde(with = "formats::seconds", skip_serializing_if = "is_default_unread_delay")]
     pub unread_delay: Duration,
-    /// Whether `unread` reports a conversation once for each sender, instead of once.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub unread_per_sender: bool,
     /// URL for [`Hook::BeforeSend`].
     pub before_send: String,
     /// How long a message waits for the answer of `before_send`, in seconds. 0.1..=10.
@@ -227,7 +224,6 @@ impl Default for Settings {
             changes: String::new(),
             unread: String::new(),
             unread_delay: UNREAD_DELAY,
-            unread_per_sender: false,
             before_send: String::new(),
             before_send_timeout: Duration::from_secs(3),
             before_send_failure: OnFailure::Refuse,
@@ -268,7 +264,30 @@ impl Settings {
     /// Whether they need [`CHANGES_LEVEL`], because an older node would ignore them or could not read them.
     #[must_use]
     pub fn needs_changes_level(&self) -> bool {
-        !self.changes.is_empty() || self.unread_per_sender || self.guarded.contains(&Hook::Changes)
+        !self.changes.is_empty() || self.guarded.contains(&Hook::Changes)
+    }
+
+    /// The field that asks for something of `before_send` although that is off, and the reason.
+    ///
+    /// * `names_failure`: whether the operator has asked for the value of `before_send_failure`.
+    #[must_use]
+    pub fn missing_check(&self, names_failure: bool) -> Option<(&'static str, &'static str)> {
+        const WHY: &str = "needs webhooks.before_send, or no message is checked";
+        if !self.before_send.is_empty() {
+            return None;
+        }
+        if self.before_send_texts {
+            return Some(("webhooks.before_send_texts", WHY));
+        }
+        names_failure.then_some(("webhooks.before_send_failure", WHY))
+    }
+
+    /// If `before_send` is off, gives the fields that need it their defaults.
+    pub fn reset_missing_check(&mut self) {
+        if self.before_send.is_empty() {
+            self.before_send_texts = false;
+            self.before_send_failure = Self::default().before_send_failure;
+        }
     }
 
     /// All invalid fields and the reasons.
@@ -296,6 +315,7 @@ impl Settings {
             problems.push(("webhooks.concurrency", "must be 1 to 256"));
         }
 
+        problems.extend(self.missing_check(false));
         problems.extend(header_problem(&self.headers).map(|why| ("webhooks.headers", why)));
         problems
     }

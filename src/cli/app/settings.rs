@@ -6,7 +6,7 @@ use crate::cli::{
 };
 use clap::Args;
 use hongyan_admin::answers::{AppSettings, Setting};
-use hongyan_config::Config;
+use hongyan_config::{Config, policy::Preset};
 use serde_json::{Map, Value, json};
 use std::path::PathBuf;
 
@@ -95,22 +95,24 @@ pub(super) fn set(
         values.insert(name.clone(), super::read_secret(&PathBuf::from(file))?.into());
     }
     let app: AppSettings = operator::run(config, "apps.set", &json!({ "app": key, "settings": values }))?;
-
-    // Only an operator who has written the app into the node's settings could expect that entry to apply.
-    if app.is_stored && config.apps.iter().any(|configured| configured.key == *key) {
-        eprintln!(
-            "Saved in the cluster. The entry for this app in [[apps]] or HONGYAN_APPS no longer applies."
-        );
-    }
     print_warnings(&app);
 
     let named = app.settings.iter().filter(|setting| values.contains_key(&setting.name));
     form.one(&summary(&app), || named.map(line).collect::<Vec<_>>().join("\n"))
 }
 
-/// The names of an app's settings that do not have their defaults. Empty if the node cannot say.
-pub(super) fn non_default(config: &Config, key: &str) -> Vec<String> {
-    let app: AppSettings = operator::run(config, "apps.show", &json!({ "app": key })).unwrap_or_default();
+/// The settings that the running node has for an app.
+pub(super) fn current(config: &Config, key: &str) -> anyhow::Result<AppSettings> {
+    operator::run(config, "apps.show", &json!({ "app": key }))
+}
+
+pub(super) fn policy(app: &AppSettings) -> Preset {
+    let is_public = app.settings.iter().any(|setting| setting.name == "policy" && setting.value == "public");
+    if is_public { Preset::Public } else { Preset::Trusted }
+}
+
+/// The names of an app's settings that do not have their defaults.
+pub(super) fn non_default(app: &AppSettings) -> Vec<String> {
     let changed = app.settings.iter().filter(|setting| setting.value != setting.default);
     changed.map(|setting| text(&setting.name)).collect()
 }

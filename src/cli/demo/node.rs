@@ -5,7 +5,7 @@
 
 use super::plan::{Addresses, Layout};
 use crate::{
-    cli::{http, status, subprocess},
+    cli::{operator, status, subprocess},
     node::status::{Link, State, Status},
 };
 use anyhow::{Context as _, bail};
@@ -152,7 +152,8 @@ impl NodeProcess {
         let admin = self.admin;
         let drain = move || {
             // This fails if the node does not listen yet. It then ends when its standard input is closed.
-            let _ = http::post(admin, "/drain?timeout=0", &[], &[]);
+            let Some(access) = operator::access_of_node(admin) else { return };
+            let _ = operator::post(&access, Some(SHUTDOWN_TIMEOUT), "/drain?timeout=0", &[]);
             // After the drain, the node continues until its result is read, for at most two seconds.
             while status::fetch(admin).is_ok_and(|status| !status.drain.is_some_and(|drain| drain.done)) {
                 std::thread::sleep(POLL_INTERVAL / 4);

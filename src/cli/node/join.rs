@@ -218,7 +218,7 @@ fn check_repetition(arguments: &Arguments, config: &Config) -> anyhow::Result<()
 /// Finds mistakes before the invitation is used.
 fn check_settings(
     arguments: &Arguments,
-    Loaded { config, origins }: &Loaded,
+    Loaded { config, origins, .. }: &Loaded,
     invitation: &Invitation,
 ) -> anyhow::Result<()> {
     let node = invitation.node();

@@ -10,7 +10,7 @@ use super::{
 use crate::node::status::{State, Status};
 use hongyan_config::{contacts::Switch, missing_relay, webhooks::CHANGES_LEVEL};
 use hongyan_core::{
-    calls, files,
+    calls,
     replica::Suspension,
     rights::{self, Policy},
 };
@@ -36,6 +36,7 @@ impl Collector {
 
         problems.extend(Kind::Push.each(status.push.iter().flat_map(PushStatus::problems)));
         problems.extend(Kind::AppsDiffer.each(self.apps.problems(&self.node, |node| seen.names.get(node))));
+        problems.extend(Kind::AppSecret.each(self.apps.own().secret_problems(&self.node)));
         problems.extend(Kind::PolicyIgnored.each(self.ignored_settings(status)));
         problems.extend(Kind::NoRelay.each(self.missing_relays()));
         problems.extend(Kind::Task.each(self.services.failures.problems(&self.node)));
@@ -104,10 +105,8 @@ impl Collector {
         for app in apps.iter() {
             let settings = [
                 ("the policy", app.policy != Policy::trusted(), rights::LEVEL),
-                ("files_end_with_messages", app.files_end_with_messages, files::LEVEL),
                 ("calls.enabled", app.calls.enabled == Switch::On, calls::LEVEL),
                 ("webhooks.changes", !app.webhooks.changes.is_empty(), CHANGES_LEVEL),
-                ("webhooks.unread_per_sender", app.webhooks.unread_per_sender, CHANGES_LEVEL),
             ];
             for (name, is_set, level) in settings {
                 if is_set && status.level < Some(level) {

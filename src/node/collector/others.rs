@@ -62,6 +62,7 @@ fn is_repeated(reported: &Problem, own: &[Problem]) -> bool {
         | Kind::AdmitsRemoved
         | Kind::PolicyIgnored
         | Kind::NoRelay
+        | Kind::AppSecret
         | Kind::Epochs => own.iter().any(|problem| problem.text == reported.text),
         Kind::Overloaded
         | Kind::StoreFailed

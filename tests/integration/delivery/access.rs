@@ -2,7 +2,6 @@
 
 use crate::common::{BEGINNING, Device, TestNode, text_message, texts, user};
 use hongyan_core::{log::GroupKey, model::Kind};
-use hongyan_hub::Finality;
 use serde_json::{Value, json};
 
 const CLUB: (&str, &str) = ("groupId", "club");
@@ -85,7 +84,7 @@ async fn the_recall_of_an_unknown_message_or_one_of_a_dismissed_group_has_no_exp
         };
         let old = enter("ann").await.request(message(number, "old")).await;
         let author = hongyan_hub::Author::silent(user("club").app());
-        node.hub.dismiss(&author, &GroupKey::new(kind, user("club")), Finality::Ordinary).await.unwrap();
+        node.hub.dismiss(&author, &GroupKey::new(kind, user("club"))).await.unwrap();
         let mut bo = enter("bo").await;
         // The second one may have been for some members, at another node.
         for id in [old["id"].as_str().unwrap(), "01HF7YAT000000000000000000"] {
@@ -121,11 +120,7 @@ async fn a_group_that_is_created_again_starts_empty() {
     node.api().post("group/user/gag/add", &[CLUB, ("userId", "bo"), ("minute", "0")]).await;
     node.api().post("group/ban/add", &[CLUB]).await;
     node.hub
-        .dismiss(
-            &hongyan_hub::Author::silent(user("club").app()),
-            &GroupKey::new(Kind::Group, user("club")),
-            Finality::Ordinary,
-        )
+        .dismiss(&hongyan_hub::Author::silent(user("club").app()), &GroupKey::new(Kind::Group, user("club")))
         .await
         .unwrap();
     join(&node, &["ann", "bo", "di"]).await;
@@ -145,9 +140,7 @@ async fn final_dismissals_that_arrive_together_all_keep_their_time() {
     join(&node, &["ann"]).await;
     let (author, club) =
         (hongyan_hub::Author::silent(user("club").app()), GroupKey::new(Kind::Group, user("club")));
-    futures_util::future::try_join_all((0..5).map(|_| node.hub.dismiss(&author, &club, Finality::Final)))
-        .await
-        .unwrap();
+    futures_util::future::try_join_all((0..5).map(|_| node.hub.dismiss(&author, &club))).await.unwrap();
     let dismissals = node.hub.read(move |view| hongyan_core::read::dismissals(view, &club)).await.unwrap();
     assert_eq!(dismissals.finals.len(), 5);
 }
@@ -166,12 +159,16 @@ async fn a_room_that_is_created_again_starts_empty_and_a_ban_covers_its_history(
         .dismiss(
             &hongyan_hub::Author::silent(user("club").app()),
             &GroupKey::new(Kind::Chatroom, user("club")),
-            Finality::Ordinary,
         )
         .await
         .unwrap();
     assert_eq!(ann.frame("room").await["end"], "closed");
     assert_eq!(ann.request(enter).await["messages"], json!([]));
+    assert_eq!(ann.error_code(message(4, "muted")).await, "muted");
+    assert_eq!(bo.error_code(json!({ "t": "history", "kind": 4, "target": "club" })).await, "not_member");
+
+    node.api().post("chatroom/user/gag/rollback", &[room, ("userId", "ann")]).await;
+    node.api().post("chatroom/user/block/rollback", &[room, ("userId", "bo")]).await;
     ann.request(message(4, "new")).await;
     assert_eq!(history(&mut bo, 4).await, ["new"]);
 }

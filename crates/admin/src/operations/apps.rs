@@ -12,10 +12,11 @@ use crate::{
     error::{Code, Error, Result},
 };
 use hongyan_config::{
-    App,
+    App, Origin,
     app_settings::{AppSetting, SETTINGS, Type},
     apps_file,
     console::Role,
+    former::{self, FormerKey},
     webhooks::Hook,
 };
 use hongyan_core::replica::Refused;
@@ -59,7 +60,6 @@ const fn type_name(kind: &Type) -> &'static str {
     match kind {
         Type::Text => "text",
         Type::Flag => "flag",
-        Type::Edition => "edition",
         Type::Number => "number",
         Type::Count => "count",
         Type::Limit => "limit",
@@ -139,24 +139,20 @@ fn random_secret() -> Result<String> {
 pub(super) struct Create {
     name: String,
     key: Option<String>,
-    #[serde(default, rename = "apiEdition")]
-    api_edition: u8,
     #[serde(default)]
     policy: hongyan_config::policy::Preset,
-    #[serde(default, rename = "filesEndWithMessages")]
-    files_end_with_messages: bool,
 }
 
 impl Create {
     /// The new app, with a random secret. Its key is random too, unless one is given.
     fn into_app(self) -> Result<App> {
-        let Self { name, key, api_edition, policy, files_end_with_messages } = self;
+        let Self { name, key, policy } = self;
         let key = match key.filter(|key| !key.is_empty()) {
             Some(key) => key,
             None => random_secret()?[..KEY_LENGTH].to_owned(),
         };
         let secret = random_secret()?;
-        Ok(App { key, secret, name, api_edition, policy, files_end_with_messages, ..App::default() })
+        Ok(App { key, secret, name, policy, ..App::default() })
     }
 }
 
@@ -197,6 +193,16 @@ fn apply(app: &mut App, values: &[(&AppSetting, Option<toml::Value>)], role: &Ro
     let before = app.webhooks.clone();
     for (setting, value) in values {
         setting.set(app, value.clone()).map_err(|why| Code::Invalid.because(why))?;
+    }
+
+    // What depends on `before_send` ends with it, unless this change asks for it.
+    let is_named = |name| values.iter().any(|(setting, value)| setting.name == name && value.is_some());
+    let names_failure = is_named("webhooks.before_send_failure");
+    if !names_failure && !is_named("webhooks.before_send_texts") {
+        app.webhooks.reset_missing_check();
+    }
+    if let Some((field, why)) = app.webhooks.missing_check(names_failure) {
+        return Err(Error::field(field, why));
     }
 
     let sets_guarded_itself = values.iter().any(|(setting, _)| setting.name == "webhooks.guarded");
@@ -244,12 +250,21 @@ pub(super) struct Set {
 pub(super) async fn set(call: &Call, Set { settings }: Set) -> Result<AppSettings> {
     let role = &call.by.role;
     let mut values = Vec::new();
+    let mut former_keys = Vec::new();
     for (name, value) in settings {
+        if let Some(name) = former::of_app(&name) {
+            former_keys.extend(value.map(|value| FormerKey::new(name, &value, Origin::Default)));
+            continue;
+        }
         let setting = AppSetting::find(&name).map_err(|why| Code::Invalid.because(why))?;
         if !is_editable(role, setting) {
             return Err(Code::Forbidden.because(format_args!("only an operator can change {name}")));
         }
         values.push((setting, value));
+    }
+
+    if let Some(why) = former_keys.iter().find_map(FormerKey::refusal) {
+        return Err(Code::Invalid.because(why));
     }
 
     // Try the change on a copy, to check the URLs that it newly guards.
@@ -265,7 +280,10 @@ pub(super) async fn set(call: &Call, Set { settings }: Set) -> Result<AppSetting
     }
 
     call.parts.apps.edit(call.key(), |app| Ok(apply(app, &values, role)?)).await.map_err(refusal)?;
-    describe_app(call, Secrets::Hidden)
+
+    let mut answer = describe_app(call, Secrets::Hidden)?;
+    answer.warnings.extend(former_keys.iter().map(ToString::to_string));
+    Ok(answer)
 }
 
 #[derive(Deserialize)]

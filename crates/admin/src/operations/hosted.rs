@@ -20,7 +20,7 @@ use hongyan_core::{
     replica::Refused,
     store::{Result as StoreResult, ScanOrder},
 };
-use hongyan_hub::{Author, Finality};
+use hongyan_hub::Author;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -123,9 +123,7 @@ pub(super) struct Which {
 
 pub(super) async fn dismiss(call: &Call, Which { group }: Which) -> Result<Done> {
     let key = call.known_group(&group).await?;
-    let is_final = key.kind == Kind::Group && call.settings()?.api_edition == 2;
-    let finality = if is_final { Finality::Final } else { Finality::Ordinary };
-    call.hub.dismiss(&call.author()?, &key, finality).await?;
+    call.hub.dismiss(&call.author()?, &key).await?;
     Ok(Done {})
 }
 

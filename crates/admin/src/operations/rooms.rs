@@ -18,7 +18,7 @@ use hongyan_core::{
     store::Result as StoreResult,
     text::fold,
 };
-use hongyan_hub::{MAX_SLOW_MODE, Penalties, RoomSettings};
+use hongyan_hub::{MAX_SLOW_MODE, RoomSettings};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::sync::Arc;
@@ -355,9 +355,6 @@ pub(super) struct Which {
 
 pub(super) async fn close(call: &Call, Which { room }: Which) -> Result<Done> {
     let room = call.known_room(&room).await?;
-
-    // As in the server API, whose edition 2 keeps the mutes and bans of a closed room.
-    let penalties = if call.settings()?.api_edition == 2 { Penalties::Keep } else { Penalties::Lift };
-    call.hub.end_group(&room, penalties).await?;
+    call.hub.end_group(&room).await?;
     Ok(Done {})
 }

@@ -24,7 +24,7 @@ use hongyan_core::{
     read,
     replica::Refused,
 };
-use hongyan_hub::{ActionError, Author, Finality};
+use hongyan_hub::{ActionError, Author};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -171,14 +171,10 @@ call! {
 impl Dismiss {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let group = context.only_group(self.group).await?;
-        let is_final = context
-            .is_edition_2("group/dismiss misses the members whom a node that is cut off has added")
-            .await?;
-        let finality = if is_final { Finality::Final } else { Finality::Ordinary };
 
         let sent = self.announcement.send(&context, &group).await?;
         let author = Author::silent(&context.app.key);
-        context.retry(|| context.hub.dismiss(&author, &group, finality)).await?;
+        context.retry(|| context.hub.dismiss(&author, &group)).await?;
         if self.removes_conversation == Some(true) {
             context.retry(|| context.hub.remove_conversation(&group)).await?;
         }
@@ -311,25 +307,12 @@ impl Context {
         Ok(self.groups_or_discussions(vec![id]).await?.remove(0))
     }
 
-    /// The group or discussion with each id. If both exist, the app's edition of the server API decides:
-    /// edition 1 takes the group, and edition 2 the discussion.
+    /// The group or discussion with each id. If both exist, it is the discussion.
     async fn groups_or_discussions(&self, ids: Vec<UserKey>) -> Result<Vec<GroupKey>, ApiError> {
-        const DIFFERENCE: &str = "a group takes precedence over a discussion with the same id";
-        let lookup = self.hub.read(move |view| {
-            let find = |id: UserKey| {
-                let key = read::group_or_discussion(view, id.clone())?;
-                let is_both = key.kind == Kind::Discussion && read::group_exists(view, &group_key(id))?;
-                Ok((key, is_both))
-            };
-            ids.into_iter().map(find).collect::<Result<Vec<_>, _>>()
-        });
-
-        let mut keys = Vec::new();
-        for (key, is_both) in lookup.await? {
-            let is_group = is_both && !self.is_edition_2(DIFFERENCE).await?;
-            keys.push(if is_group { group_key(key.key) } else { key });
-        }
-        Ok(keys)
+        let lookup = self
+            .hub
+            .read(move |view| ids.into_iter().map(|id| read::group_or_discussion(view, id)).collect());
+        Ok(lookup.await?)
     }
 
     /// The group with this id. Fails for the id of a discussion.

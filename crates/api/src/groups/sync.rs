@@ -29,8 +29,8 @@ const FEW_PLACES: usize = 1_000;
 
 call! {
     /// Makes a user a member of exactly these groups. Groups that do not exist are created, existing ones
-    /// keep their names. If one of them is full (`groups.max_members`), the call is refused. With
-    /// `api_edition = 2`, the user stays in the groups that users have made.
+    /// keep their names. If one of them is full (`groups.max_members`), the call is refused. The user
+    /// stays in the groups that users have made.
     Sync("group/sync") {
         /// The user.
         user: UserKey = "userId",
@@ -50,13 +50,7 @@ impl Sync {
         let max = context.options.max_members;
         let now = context.hub.now();
         let plan = context.hub.read(move |view| Plan::read(view, &user, wanted, max, now)).await?;
-        let mut plan = plan.ok_or(Refused::Full { what: "members in a group (groups.max_members)", max })?;
-
-        const DIFFERENCE: &str = "group/sync also removes a user from the groups that users have made";
-        if !plan.made_by_users.is_empty() && !context.is_edition_2(DIFFERENCE).await? {
-            plan.leaves.append(&mut plan.made_by_users);
-        }
-
+        let plan = plan.ok_or(Refused::Full { what: "members in a group (groups.max_members)", max })?;
         plan.write(&context, &self.user).await
     }
 }
@@ -70,9 +64,6 @@ struct Plan {
     joins: Vec<GroupKey>,
     /// Groups to leave.
     leaves: Vec<GroupKey>,
-    /// Groups that the call does not name, and that users have made. Edition 1 of the server API removes the
-    /// user from them too, and edition 2 does not.
-    made_by_users: Vec<GroupKey>,
     /// Names of groups that have none.
     names: Vec<(FactKey, Option<FactValue>)>,
 }
@@ -123,7 +114,9 @@ impl Plan {
         for key in unwanted.iter().filter_map(|id| user.sibling(id).ok()).map(group_key) {
             // `needs_link` marks a group that a user has created: others need its join link.
             let is_made_by_user = Group::read(view, &key)?.is_some_and(|group| group.created.needs_link);
-            if is_made_by_user { plan.made_by_users.push(key) } else { plan.leaves.push(key) }
+            if !is_made_by_user {
+                plan.leaves.push(key);
+            }
         }
         Ok(Some(plan))
     }

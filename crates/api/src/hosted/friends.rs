@@ -91,8 +91,8 @@ call! {
         user: UserKey = "userId",
         /// The friend.
         other: UserKey = "targetId",
-        /// The user's own name for the friend, as in `user/remarks/set`. An empty one removes it. So does a
-        /// missing one with `api_edition = 2`. In edition 1, that changes nothing.
+        /// The user's own name for the friend, as in `user/remarks/set`. An empty or missing one removes
+        /// it.
         remark: super::Clearable<64, false> = "remarkName",
         /// A JSON object with keys from the app's setting `contacts.friend_keys`. An empty value removes its
         /// key.
@@ -103,16 +103,13 @@ call! {
 
 impl Edit {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        // In edition 2, a missing remark clears the stored one, as an empty one does.
-        let clears = self.remark.0.is_none()
-            && context.is_edition_2("friend/profile/set without remarkName keeps the remark").await?;
         context
             .change(self.user.clone(), move |plan| {
                 let attributes = vendor::members("friendExtProfile", text(self.attributes.as_ref()))?;
                 plan.edit_friend(
                     &self.user,
                     &self.other,
-                    self.remark.0.as_deref().or(clears.then_some("")),
+                    Some(self.remark.0.as_deref().unwrap_or_default()),
                     &attributes,
                 )
             })
@@ -162,8 +159,7 @@ impl List {
 }
 
 call! {
-    /// Tells whether users are friends of a user. With `api_edition = 2`, `result` is 4 for a friend and 1
-    /// for a stranger. In edition 1, it is 1 for a friend and 2 for a stranger.
+    /// Tells whether users are friends of a user. `result` is 4 for a friend and 1 for a stranger.
     Check("friend/check") {
         /// The user.
         user: UserKey = "userId",
@@ -176,16 +172,15 @@ call! {
 
 impl Check {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let is_corrected = context
-            .is_edition_2("friend/check answers 1 for a friend, which means a stranger to RongCloud")
-            .await?;
-        let (friend, stranger) = if is_corrected { (4, 1) } else { (1, 2) };
+        const FRIEND: u8 = 4;
+        const STRANGER: u8 = 1;
+
         context
             .read_contacts(move |view, _| {
                 let mut results: Vec<Value> = Vec::new();
                 for other in &self.others.0 {
                     let result =
-                        if friends::are_friends(view, &self.user, other)? { friend } else { stranger };
+                        if friends::are_friends(view, &self.user, other)? { FRIEND } else { STRANGER };
                     results.push(json!({ "userId": other.id(), "result": result }));
                 }
                 Ok(Fields::none().with("results", results))

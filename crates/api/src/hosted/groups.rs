@@ -246,7 +246,7 @@ call! {
 
 impl All {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let wanted = self.paging.of_groups(&context).await?;
+        let wanted = self.paging.of_groups()?;
         let app = context.app.key.clone();
         let page = context.read_contacts(move |view, _| Ok(groups::of_app(view, &app, &wanted)?)).await?;
 
@@ -286,7 +286,7 @@ call! {
 
 impl OfUser {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let wanted = self.paging.clone().of_groups(&context).await?;
+        let wanted = self.paging.of_groups()?;
         context.read_contacts(move |view, _| self.page(view, &wanted)).await
     }
 

@@ -102,9 +102,7 @@ impl Remove {
 }
 
 call! {
-    /// Removes a user from all hosted groups. A group that the user owns passes to its longest-serving
-    /// manager, or else to the member who joined first. With `api_edition = 2`, the user stays in such a
-    /// group.
+    /// Removes a user from all hosted groups, except those that the user owns.
     RemoveEverywhere("entrust/group/member/kick/all") {
         /// The user.
         user: UserKey = "userId",
@@ -116,12 +114,7 @@ call! {
 
 impl RemoveEverywhere {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let keeps_own = context
-            .is_edition_2("member/kick/all also removes a user from the groups that the user owns")
-            .await?;
-        context
-            .change(self.user.clone(), move |plan| plan.leave_all(&self.user, self.leaving.keep(), keeps_own))
-            .await
+        context.change(self.user.clone(), move |plan| plan.leave_all(&self.user, self.leaving.keep())).await
     }
 }
 
@@ -154,7 +147,7 @@ call! {
 
 impl List {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let wanted = self.paging.of_groups(&context).await?;
+        let wanted = self.paging.of_groups()?;
         context
             .read_contacts(move |view, _| {
                 let group = Group::require(view, &group_key(self.group.clone()))?;

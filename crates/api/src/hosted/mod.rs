@@ -78,24 +78,15 @@ parameters! {
         token: Option<Text<1_024>> = "pageToken",
         /// Rows per page. Default: 50.
         size: Option<Number<0, 1_000>> = "size",
-        /// 0: oldest first. 1: newest first. Default: 0, but 1 for the calls `entrust/*` with
-        /// `api_edition = 2`.
+        /// 0: oldest first. 1: newest first. Default: 0, but 1 for the calls `entrust/*`.
         newest_first: Option<bool> = "order",
     }
 }
 
 impl Paging {
-    /// The wanted page of a list of groups or members. Its default order depends on the app's edition of the
-    /// server API.
-    async fn of_groups(mut self, context: &Context) -> Result<Wanted, ApiError> {
-        if self.newest_first.is_none() {
-            self.newest_first = Some(
-                context
-                    .is_edition_2("the lists of entrust/* without order begin with the oldest row")
-                    .await?,
-            );
-        }
-        Ok(self.wanted()?)
+    /// The wanted page of a list of groups or members, which begins with the newest row by default.
+    fn of_groups(&self) -> Result<Wanted, Refused> {
+        Self { newest_first: self.newest_first.or(Some(true)), ..self.clone() }.wanted()
     }
 
     fn wanted(&self) -> Result<Wanted, Refused> {

@@ -3,7 +3,7 @@
 //! An expansion is a set of keys and values that is attached to a message. Each of these changes is stored as
 //! an amendment: an item of its own that refers to the message.
 
-use crate::{context::Context, shapes::messages::ExpansionValue};
+use crate::{context::Context, shapes::messages::ExpansionValue, times::check_milliseconds};
 use hongyan_api_framework::{
     call::{Outcome, call, parameters},
     error::ApiError,
@@ -290,7 +290,7 @@ impl Clear {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let kind =
             self.kind.0.ok_or_else(|| ApiError::parameter("conversationType", "must be 1, 2, 3, 4 or 6"))?;
-        context.check_milliseconds("msgTimestamp", self.upto.map_or(0, |upto| upto.0)).await?;
+        check_milliseconds("msgTimestamp", self.upto.map_or(0, |upto| upto.0))?;
 
         // The ids that this node gives to messages can be ahead of its clock. The time of a new id is later
         // than all of them, so the deletion covers those messages too.

@@ -7,6 +7,7 @@
 use crate::{
     context::Context,
     shapes::messages::{PageOfMessages, StoredMessage},
+    times::check_milliseconds,
 };
 use hongyan_api_framework::{
     call::{Outcome, call, parameters},
@@ -99,8 +100,8 @@ parameters! {
 
 impl Period {
     async fn query(self, context: &Context, kind: Kind) -> Outcome {
-        context.check_milliseconds("startTime", self.start.0).await?;
-        context.check_milliseconds("endTime", self.end.0).await?;
+        check_milliseconds("startTime", self.start.0)?;
+        check_milliseconds("endTime", self.end.0)?;
         let now = context.hub.now();
         if self.token.as_ref().is_some_and(|token| token.0.is_none()) {
             return Err(ApiError::parameter("pageToken", "is not that of an earlier page"));

@@ -28,7 +28,7 @@ use hongyan_core::{
     store::StoreError,
     time::MINUTE,
 };
-use hongyan_hub::{MAX_SLOW_MODE, Penalties, RoomSettings};
+use hongyan_hub::{MAX_SLOW_MODE, RoomSettings};
 use serde_json::{Value, json};
 use std::{sync::Arc, time::Duration};
 
@@ -83,8 +83,8 @@ impl Closing {
         self.kind.is_some() || self.minutes.is_some()
     }
 
-    /// Whether `chatroom/create_new` leaves the closing time of a room as it is. That is so in edition 2 of
-    /// the server API, if the call names no time and the room has one other than the default.
+    /// Whether `chatroom/create_new` leaves the closing time of a room as it is. That is so if the call
+    /// names no time and the room has one other than the default.
     async fn keeps_existing(&self, context: &Context, room: &GroupKey) -> Result<bool, ApiError> {
         if self.is_given() {
             return Ok(false);
@@ -95,8 +95,7 @@ impl Closing {
             Ok(read::group_setting(view, &room, GroupSetting::Closes)?.is_some()
                 || idle.is_some_and(|idle| idle.value != Some(FactValue::Number(DEFAULT_CLOSING_MINUTES))))
         });
-        Ok(has_own.await?
-            && context.is_edition_2("chatroom/create_new resets the closing time of a room").await?)
+        Ok(has_own.await?)
     }
 
     /// Stores when a room closes. Each of the two kinds of closing removes the other one.
@@ -229,7 +228,7 @@ impl SetClosing {
 
 call! {
     /// Closes chatrooms. Their members leave. A new room with the same id has none of their messages and
-    /// attributes. Edition 2 keeps the mutes and bans of users.
+    /// attributes. The mutes and bans of users stay.
     Close("chatroom/destroy") {
         /// The rooms.
         rooms: Users<100> = "chatroomId",
@@ -246,21 +245,8 @@ impl Close {
 }
 
 impl Context {
-    /// Closes a room. Edition 2 of the server API keeps the mutes and bans of its users, and edition 1 lifts
-    /// them.
     async fn close_room(&self, room: &GroupKey) -> Outcome {
-        // Asking for the edition logs a warning if the app has not chosen one (0). For such an app, ask only
-        // if the room has mutes or bans that have not ended.
-        let mut asks_edition = self.app.api_edition != 0;
-        for which in [MemberSetting::Muted, MemberSetting::Banned] {
-            let penalised = self.members_with(which, room.clone()).await?;
-            asks_edition |= penalised.iter().any(|(_, fact)| fact.time() > Some(self.hub.now()));
-        }
-
-        let keeps_penalties = asks_edition
-            && self.is_edition_2("chatroom/destroy also lifts the mutes and bans of the room").await?;
-        let penalties = if keeps_penalties { Penalties::Keep } else { Penalties::Lift };
-        self.retry(|| self.hub.end_group(room, penalties)).await?;
+        self.retry(|| self.hub.end_group(room)).await?;
         Ok(Fields::none())
     }
 }

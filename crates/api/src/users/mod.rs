@@ -9,7 +9,7 @@ mod listing;
 pub(crate) mod private_rules;
 pub(crate) mod registrations;
 
-use super::context::Context;
+use super::{context::Context, times::check_milliseconds};
 use hongyan_api_framework::{
     call::{Outcome, call},
     error::{ApiError, Code},
@@ -156,7 +156,7 @@ call! {
 
 impl RevokeTokens {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.check_milliseconds("time", self.before.0).await?;
+        check_milliseconds("time", self.before.0)?;
 
         // The back end's clock may differ from this node's. The time of its signature shows by how much.
         let named = Timestamp::from_millis(self.before.0);

@@ -17,10 +17,8 @@ pub static KEYS: &[Key] = &[
         "Address for clients and back ends. With port 0, the system selects a free port"),
     key("admin_listen", Kind::AddressOrOff,
         "Address for [health checks, metrics, commands and the console](monitoring.md#the-admin-address). \
-         Some of its routes need no token, so do not make it public. On a loopback address, it only \
+         The status and the metrics need no token, so do not make it public. On a loopback address, it only \
          answers requests to `localhost` and IP addresses of this machine"),
-    key("admin_require_token", Kind::Bool,
-        "Whether all routes of the admin address that change something need the token in `admin.json`"),
     key("data", Kind::Path { empty: false },
         "Data directory, with the store and `apps.toml`. Created with mode 0700 if it does not exist"),
     key("node", Kind::Name { empty: false },
@@ -185,9 +183,6 @@ pub static KEYS: &[Key] = &[
         "Average rate of requests per app. 0: no limit"),
     key("api.max_words", Kind::Integer(0..=1_000_000, "words"),
         "Largest number of [sensitive words](server-api.md#sensitive-words) of an app"),
-    key("api.whole_words", Kind::Bool,
-        "Whether Latin [sensitive words](server-api.md#sensitive-words) match only whole, separators do \
-         not hide Chinese ones, and links are not changed"),
 
     key("search.enabled", Kind::Bool,
         "Whether users can [search their messages](search.md) on this node. If not, it deletes its index"),
@@ -276,9 +271,6 @@ pub static KEYS: &[Key] = &[
     key("files.public_url", Kind::UrlWithPath,
         "The address in links. It should lead to any running node. Empty: the one that the uploader has \
          used"),
-    key("files.key_scope", Kind::Choice(&["app", "user"]),
-        "Who shares the [keys](files.md#keys) of RongCloud's upload script. `user` lets pages use the name \
-         of a file as its key"),
     key("files.s3_url", Kind::UrlWithPath,
         "S3-compatible bucket for new files. Its name is the end of the path, or else the beginning of the \
          host. Empty: the data directory"),

@@ -98,6 +98,9 @@ tables! {
     TAGGED_CONVERSATIONS = 68, Data::Personal("taggedConversations");
     /// The apps of the cluster, by key. With an app as the owner: its versions that no later one includes.
     APPS = 70, Data::Shared;
+    /// Hashes of what the files of each node say about an app. The owner is the app, and the name is the id
+    /// of the node. The record without a name has the hashes of the app's replaced secrets.
+    CONFIGURED_APPS = 71, Data::Shared;
     /// The last name that a user has given to each group or discussion. The name of the record is `kind:id`.
     GROUP_NAMES = 80, Data::Personal("groupNames");
     /// How often a user has invited an id that was not registered to a discussion. The record has no name.

@@ -2,8 +2,8 @@
 //!
 //! A *dismissal* ends a group, so that a new one can have its id. An ordinary dismissal removes the members,
 //! and then writes the fact (a replicated setting) that ends the group. A [*final*](dismissal) one also
-//! covers the members that were added at a node which is cut off. The dismissal of a *hosted group*, which
-//! has an owner and managers, is always final.
+//! covers the members that were added at a node which is cut off. The dismissal of a group is final, and
+//! that of a discussion is not.
 //!
 //! For a final dismissal, the fact comes first: a group whose members leave one by one would have a new owner
 //! in between. A *record* (a fact in a named table), written with it, marks the removal of the members as
@@ -36,25 +36,6 @@ const PAGE: usize = 1_000;
 /// Nodes wait this long before they complete a dismissal. By then, the dismissing node has usually done so.
 const COMPLETION_DELAY: Duration = Duration::from_secs(2);
 
-/// Which members a dismissal covers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Finality {
-    /// The members that this node knows.
-    Ordinary,
-    /// Also the members that were added earlier at a node which is cut off.
-    Final,
-}
-
-/// What happens to the mutes and bans of users when a group or chatroom ends.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Penalties {
-    /// They end with the group or chatroom.
-    Lift,
-    /// They stay, also those that this node does not know yet. This needs feature level 4 (the version
-    /// of the data that all nodes can read).
-    Keep,
-}
-
 /// The key of the record that marks the dismissal of this group as pending.
 fn pending_key(group: &GroupKey) -> FactKey {
     FactKey::Record(Table::DISMISSALS, group.key.clone(), PENDING.into())
@@ -63,14 +44,7 @@ fn pending_key(group: &GroupKey) -> FactKey {
 impl Hub {
     /// Dismisses a group or a discussion. A later one with the same id has none of its members, settings and
     /// messages.
-    ///
-    /// The dismissal of a hosted group is final, whatever `finality` says.
-    pub async fn dismiss(
-        &self,
-        author: &Author,
-        group: &GroupKey,
-        finality: Finality,
-    ) -> Result<(), ActionError> {
+    pub async fn dismiss(&self, author: &Author, group: &GroupKey) -> Result<(), ActionError> {
         if group.kind == Kind::Group && self.is_hosted(group).await? {
             let key = group.clone();
             self.change_contacts(author, vec![group.key.clone()], move |plan| plan.dismiss_group(&key))
@@ -81,8 +55,7 @@ impl Hub {
         // The holder of a lock must not wait for a quota.
         let hub = self.without_quota();
         let _locks = self.lock([&group.key]).await;
-        if finality == Finality::Final {
-            hub.require_level(dismissal::LEVEL).await?;
+        if group.kind == Kind::Group && hub.require_level(dismissal::LEVEL).await.is_ok() {
             return hub.dismiss_at_once(group, Vec::new()).await;
         }
         hub.dismiss_gradually(group).await
@@ -100,21 +73,21 @@ impl Hub {
             self.write(users.map(|user| (user, MemberChange::Leave.request(group))).collect()).await?;
         }
 
-        self.end_group(group, Penalties::Lift).await?;
+        self.end_group(group).await?;
         self.remove_dismissed(vec![group.clone()]).await?;
         Ok(())
     }
 
     /// Ends a chatroom, or a group without members. A later one with the same id has none of its messages and
-    /// settings.
-    pub async fn end_group(&self, group: &GroupKey, penalties: Penalties) -> Result<(), ActionError> {
+    /// settings. Only the mutes and bans in a chatroom stay, also those that this node does not know yet.
+    pub async fn end_group(&self, group: &GroupKey) -> Result<(), ActionError> {
         let key = group.clone();
         let read =
             self.read(move |view| Ok((read::all_settings(view, &key)?, read::penalties_since(view, &key)?)));
         let (mut settings, penalties_since) = read.await?;
 
         let (dismissal_key, mut dismissal_value) = self.dismissal_fact(group);
-        if penalties == Penalties::Keep {
+        if group.kind == Kind::Chatroom && self.require_level(dismissal::LEVEL).await.is_ok() {
             settings.retain(|key| !matches!(key, FactKey::Member(which, ..) if which.is_penalty()));
             // The value of a dismissal is usually a `Time`. A `Number` means that mutes and bans stay, and is
             // the time from which on they are valid.

@@ -20,7 +20,6 @@ mod tokens;
 mod users;
 
 pub use deletions::Deleted;
-pub use dismissals::{Finality, Penalties};
 pub(crate) use joins::Joins;
 pub use moderation::{MAX_SLOW_MODE, RoomSettings};
 pub use subjects::{Preparation, Prepared};

@@ -1,7 +1,7 @@
 //! The apps (tenants) of a node: those that the cluster stores, and those in the node's configuration.
 //!
 //! If both have an app with the same key, the stored one applies. Changing a configured app stores it
-//! in the cluster.
+//! in the cluster. Later changes of the configuration are applied to the stored app (`configured.rs`).
 //!
 //! After the rotation of a secret, the earlier one stays valid for a time: the *overlap*.
 //!
@@ -12,12 +12,13 @@
 
 use super::{
     App, Apps,
+    configured::{Entry, Memory},
     stored::{Cipher, Sealed, Stored},
     versions,
 };
 use crate::Hub;
 use anyhow::{Context as _, bail, ensure};
-use hongyan_config::{self as config, Config, contacts::Mode};
+use hongyan_config::{self as config, Config, contacts::Mode, former, policy::Preset};
 use hongyan_core::{
     log::Table,
     model::{Timestamp, UserKey},
@@ -31,12 +32,17 @@ use std::{
     sync::Arc,
     time::Duration,
 };
+use tokio::sync::Notify;
 use tracing::{error, info, warn};
 
 /// Earlier secrets of an app that can be valid at a time.
 const MAX_PREVIOUS_SECRETS: usize = 8;
 /// While an overlap runs, the node reads the clock at least this often, because the clock can be set.
 const CLOCK_INTERVAL: Duration = Duration::from_secs(60);
+/// The pause after the changes of this node's files could not be stored.
+const RETRY_PAUSE: Duration = Duration::from_secs(10);
+/// The name of the record with [`Memory::replaced`].
+const REPLACED: &str = "";
 
 const UNKNOWN_APP: &str = "this node has no app with this key. List them with: hongyan app list";
 
@@ -65,7 +71,8 @@ pub enum Change {
         /// For how many seconds the earlier secrets stay valid, at most.
         overlap: u64,
     },
-    /// Removes the app from the cluster. Nodes that have it in their configuration use that again.
+    /// Removes the app from the cluster. Nodes that have it in their configuration use that again, unless
+    /// it has a secret that was replaced.
     Unshare,
 }
 
@@ -77,8 +84,25 @@ pub(super) struct State {
     pub stored: BTreeMap<String, Option<Stored>>,
     /// The record names of each app's [`versions`], as last loaded. The next change removes these records.
     versions: BTreeMap<String, Vec<Arc<str>>>,
+    /// What the cluster remembers about the files with each app, as last loaded.
+    memories: BTreeMap<String, Memory>,
+    /// The configured apps that this node has served, until the cluster stores them and remembers their
+    /// entries.
+    served: BTreeMap<String, config::App>,
+    /// What the cluster has yet to store about this node's files, by app. It is in effect in `stored`.
+    unsaved: BTreeMap<String, Unsaved>,
+    /// The stored apps whose [entry](Entry::has_unknown_secret) in this node's files has an unknown secret.
+    unknown_secrets: BTreeSet<String>,
     /// The warnings about apps that have been logged, with the keys of these apps.
     warned: BTreeSet<(String, &'static str)>,
+}
+
+/// A new entry of this node's files.
+#[derive(Clone)]
+struct Unsaved {
+    entry: Entry,
+    /// The stored app, if the entry has changed it.
+    changed: Option<Stored>,
 }
 
 impl State {
@@ -87,9 +111,61 @@ impl State {
         self.stored.values().flatten()
     }
 
-    /// The configured apps that no app of the cluster replaces.
+    /// The configured apps that this node serves: those that the cluster does not store, unless they are
+    /// refused.
     fn only_configured(&self) -> impl Iterator<Item = &config::App> {
-        self.configured.iter().filter(|app| !self.stored.contains_key(&app.key))
+        self.configured.iter().filter(|app| !self.stored.contains_key(&app.key) && !self.is_refused(app))
+    }
+
+    /// Whether the cluster has replaced the secret of a configured app, and no longer stores the app.
+    fn is_refused(&self, app: &config::App) -> bool {
+        !self.stored.contains_key(&app.key)
+            && self.memories.get(&app.key).is_some_and(|memory| memory.has_replaced(&app.secret))
+    }
+
+    /// Applies the changes of this node's files to the stored apps, which have just been loaded.
+    fn follow_files(&mut self, node: &str, now: Timestamp) {
+        let no_memory = Memory::default();
+        self.unsaved.clear();
+        self.unknown_secrets.clear();
+
+        for file in &self.configured {
+            let Some(Some(stored)) = self.stored.get_mut(&file.key) else { continue };
+            let memory = self.memories.get(&file.key).unwrap_or(&no_memory);
+            let before = stored.clone();
+            let entry = memory.follow(node, file, self.served.get(&file.key), stored, now);
+
+            if entry.has_unknown_secret {
+                self.unknown_secrets.insert(file.key.clone());
+            }
+            let changed = (*stored != before).then(|| stored.clone());
+            if changed.is_some() || memory.entries.get(node).is_none_or(|(_, last)| *last != entry) {
+                self.unsaved.insert(file.key.clone(), Unsaved { entry, changed });
+            }
+        }
+    }
+
+    /// Fails if the app in this node's files is less safe than the stored one that it would replace.
+    fn check_unshare(&self, key: &str) -> anyhow::Result<()> {
+        ensure!(self.stored.contains_key(key), "the cluster does not store this app");
+        let (Some(Some(stored)), Some(file)) = (self.stored.get(key), self.configured_app(key)) else {
+            return Ok(());
+        };
+
+        ensure!(
+            file.secret == stored.app.secret || !stored.has_replaced(&file.secret),
+            "this node's files have a secret that was replaced. First write the current one there. \
+             See it with: hongyan app list --show-secret"
+        );
+        ensure!(
+            file.policy == Preset::Public || stored.app.policy != Preset::Public,
+            "this node's files would make the app trusted. First write policy = \"public\" there"
+        );
+        ensure!(
+            file.disabled || !stored.app.disabled,
+            "this node's files would enable the app. First write disabled = true there"
+        );
+        Ok(())
     }
 
     /// The app with this key, as the base of a change.
@@ -97,7 +173,7 @@ impl State {
         if let Some(stored) = self.stored.get(key) {
             return stored.clone().context("this node cannot decrypt the app. Check its store.key_file");
         }
-        let configured = self.configured_app(key).context(UNKNOWN_APP)?;
+        let configured = self.only_configured().find(|app| app.key == key).context(UNKNOWN_APP)?;
         Ok(Stored::new(configured.clone(), Timestamp::ZERO))
     }
 
@@ -108,7 +184,7 @@ impl State {
 
 /// Combines the configured apps with those of the cluster.
 pub struct ClusterApps {
-    hub: Hub,
+    pub(super) hub: Hub,
     cipher: Cipher,
     /// Decides which settings get a warning that they have no effect.
     mode: Mode,
@@ -118,6 +194,8 @@ pub struct ClusterApps {
     /// Held from a read of the store until its result is in effect, or until the change that depends on it is
     /// stored.
     updating: tokio::sync::Mutex<()>,
+    /// Notified if this node's files may have something that the cluster has yet to store.
+    reconfigured: Notify,
 }
 
 /// The key of the record in which the cluster stores an app.
@@ -180,6 +258,7 @@ impl ClusterApps {
             state: Mutex::new(State { configured: config.all_apps()?, ..State::default() }),
             replace: Box::new(replace),
             updating: tokio::sync::Mutex::default(),
+            reconfigured: Notify::new(),
         });
         apps.load().await?;
         Ok(apps)
@@ -188,16 +267,34 @@ impl ClusterApps {
     /// Replaces the apps of the configuration and of `apps.toml`.
     pub fn configure(&self, configured: Vec<config::App>) {
         let mut state = self.state.lock();
-        for app in configured.iter().filter(|app| state.stored.contains_key(&app.key)) {
-            if state.configured.iter().any(|old| old.key == app.key && old != app) {
-                warn!(
-                    app = app.key,
-                    "the changed app has no effect, because the cluster stores it. Use: hongyan app update"
-                );
-            }
-        }
         state.configured = configured;
         self.apply(&mut state);
+        self.reconfigured.notify_one();
+    }
+
+    /// One sentence for each secret in the files of this node that the operator has to correct.
+    ///
+    /// * `node`: the name of this node.
+    #[must_use]
+    pub fn secret_problems(&self, node: &str) -> Vec<String> {
+        let unknown = |key: &String| {
+            format!(
+                "the secret of the app {key} in the files of {node} has no effect, because the cluster stores \
+                 another one. To make it the only valid one, run: hongyan app rotate {key} --overlap 0 \
+                 --secret-file FILE. Otherwise, write the cluster's secret into these files"
+            )
+        };
+        let refused = |app: &config::App| {
+            format!(
+                "{node} refuses the app {}, because its files have a secret that was replaced. Write the \
+                 current one there",
+                app.key
+            )
+        };
+
+        let state = self.state.lock();
+        let refused = state.configured.iter().filter(|app| state.is_refused(app)).map(refused);
+        state.unknown_secrets.iter().map(unknown).chain(refused).collect()
     }
 
     /// Puts the apps of `state` into effect.
@@ -253,15 +350,99 @@ impl ClusterApps {
             stored.insert(name.to_string(), app);
         }
 
+        let memories = self.read_memories().await?;
         let mut state = self.state.lock();
         state.stored = stored;
         state.versions = version_names;
+        state.memories = memories;
+
+        // A node that is not ready may not have learnt yet that the cluster stores an app.
+        if self.hub.is_ready() {
+            let served: Vec<_> = state.only_configured().map(|app| (app.key.clone(), app.clone())).collect();
+            state.served.extend(served);
+        }
+        state.follow_files(&self.hub.node().to_string(), self.hub.now());
+        if !state.unsaved.is_empty() {
+            self.reconfigured.notify_one();
+        }
+
         self.apply(&mut state);
         Ok(())
     }
 
-    /// Follows the changes that any node makes, and ends overlaps. Never returns.
+    /// Reads what the cluster remembers about the files with each app.
+    async fn read_memories(&self) -> Result<BTreeMap<String, Memory>, StoreError> {
+        let mut records = Vec::new();
+        self.hub
+            .each_record::<Sealed>(Table::CONFIGURED_APPS, usize::MAX, |record| records.push(record))
+            .await?;
+
+        let mut memories = BTreeMap::<String, Memory>::new();
+        for Record { owner, name, at, value } in records {
+            let memory = memories.entry(owner.app().to_owned()).or_default();
+            if &*name == REPLACED {
+                memory.replaced = self.cipher.unseal(owner.app(), value).unwrap_or_default();
+            } else if let Some(entry) = self.cipher.unseal(owner.app(), value) {
+                memory.entries.insert(name, (at, entry));
+            }
+        }
+        Ok(memories)
+    }
+
+    /// Follows the changes of the cluster and of this node's files. Never returns.
     pub async fn run(self: Arc<Self>) {
+        tokio::join!(self.follow_cluster(), self.follow_files());
+    }
+
+    /// Stores the changes of this node's files in the cluster.
+    async fn follow_files(&self) {
+        loop {
+            crate::follow::ready(&self.hub).await;
+            match self.save_all().await {
+                Ok(()) => self.reconfigured.notified().await,
+                Err(error) => {
+                    warn!(%error, "cannot store the changes of the configured apps. Only this node has them");
+                    tokio::time::sleep(RETRY_PAUSE).await;
+                }
+            }
+        }
+    }
+
+    async fn save_all(&self) -> anyhow::Result<()> {
+        let _updating = self.updating.lock().await;
+        self.load().await?;
+
+        let keys: Vec<_> = self.state.lock().unsaved.keys().cloned().collect();
+        let mut result = Ok(());
+        for key in keys {
+            result = result.and(self.save(&key).await);
+        }
+        result
+    }
+
+    /// Stores what the last load has found in this node's files about one app, and loads the apps again.
+    async fn save(&self, key: &str) -> anyhow::Result<()> {
+        let unsaved = self.state.lock().unsaved.get(key).cloned();
+        let Some(Unsaved { entry, changed }) = unsaved else { return Ok(()) };
+        if entry.has_unknown_secret {
+            warn!(app = key, "the secret in the files has no effect, because the cluster stores another one");
+        }
+
+        // The app comes first. After a crash in between, the next start applies the change again.
+        if let Some(stored) = changed {
+            self.write_app(key, &stored).await?;
+            info!(app = key, "a changed file has changed an app of the cluster");
+        }
+        let entry = self.cipher.seal(key, serde_json::to_value(entry)?)?;
+        let node = self.hub.node().to_string();
+        self.hub.set_record(Table::CONFIGURED_APPS, &UserKey::of_app(key), &node, Some(&entry)).await?;
+
+        self.state.lock().served.remove(key);
+        Ok(self.load().await?)
+    }
+
+    /// Follows the changes that any node makes, and ends overlaps.
+    async fn follow_cluster(&self) {
         let mut watch = self.hub.watch(&[Table::APPS], Duration::ZERO);
         let mut loaded = self.hub.now();
         loop {
@@ -328,27 +509,59 @@ impl ClusterApps {
 
         let _updating = self.updating.lock().await;
         self.load().await?;
+        // A change of the files is earlier than this one, so it must not be applied after it.
+        self.save(key).await?;
         let Some(change) = change()? else { return Ok(()) };
-        let changed = self.after_change(key, change)?;
 
-        if let Some(stored) = &changed
-            && let Some((field, why)) = stored.app.problems().first()
-        {
-            bail!("app {field} {why}");
+        match self.after_change(key, change)? {
+            Some(stored) => self.write_app(key, &stored).await?,
+            None => self.unshare(key).await?,
         }
-        // All nodes have to be able to read the app's settings, which its feature level expresses.
-        let level = changed.as_ref().map_or(0, |stored| stored.app.level());
-        self.hub.require_level(level).await.map_err(crate::ActionError::from)?;
-
-        self.write_records(key, changed).await?;
         info!(app = key, "an app of the cluster was changed");
-        Ok(self.load().await?)
+
+        self.load().await?;
+        // The change itself has succeeded. After a failure here, `follow_files` tries again.
+        let _ = self.save(key).await;
+        Ok(())
     }
 
-    /// Writes the record of an app and a new version, and removes the versions that were loaded. Without an
-    /// `app`, it removes the record and those versions, and writes no new one.
-    async fn write_records(&self, key: &str, app: Option<Stored>) -> anyhow::Result<()> {
-        let sealed = app.map(|stored| self.cipher.seal(&stored)).transpose()?;
+    async fn write_app(&self, key: &str, stored: &Stored) -> anyhow::Result<()> {
+        // All nodes have to be able to read the app's settings, which its feature level expresses.
+        self.hub.require_level(stored.app.level()).await.map_err(crate::ActionError::from)?;
+
+        let sealed = self.cipher.seal(key, stored.encode(self.hub.level())?)?;
+        self.write_records(key, Some(sealed)).await
+    }
+
+    /// Removes an app from the cluster, which remembers only its replaced secrets.
+    async fn unshare(&self, key: &str) -> anyhow::Result<()> {
+        let (replaced, nodes) = {
+            let state = self.state.lock();
+            let no_memory = Memory::default();
+            let memory = state.memories.get(key).unwrap_or(&no_memory);
+            let stored = state.stored.get(key).and_then(Option::as_ref);
+            let nodes: Vec<_> = memory.entries.keys().cloned().collect();
+            (stored.map_or_default(|stored| memory.replaced_after(stored)), nodes)
+        };
+
+        let owner = UserKey::of_app(key);
+        if !replaced.is_empty() {
+            // An older node would accept these secrets from its files again.
+            self.hub.require_level(former::LEVEL).await.map_err(crate::ActionError::from)?;
+            let replaced = self.cipher.seal(key, replaced.into())?;
+            self.hub.set_record(Table::CONFIGURED_APPS, &owner, REPLACED, Some(&replaced)).await?;
+        }
+        self.write_records(key, None).await?;
+
+        for node in nodes {
+            self.hub.set_record::<Sealed>(Table::CONFIGURED_APPS, &owner, &node, None).await?;
+        }
+        Ok(())
+    }
+
+    /// Writes the record of an app and a new version, and removes the versions that were loaded. Without
+    /// `sealed`, it removes the record and those versions, and writes no new one.
+    async fn write_records(&self, key: &str, sealed: Option<Sealed>) -> anyhow::Result<()> {
         let mut records = vec![(UserKey::of_cluster(), key.into(), sealed.as_ref())];
 
         let owner = UserKey::of_app(key);
@@ -362,7 +575,8 @@ impl ClusterApps {
         Ok(self.hub.set_records(Table::APPS, records).await?)
     }
 
-    /// What the cluster stores after a change. `None` if it no longer stores the app.
+    /// What the cluster stores after a change. `None` if it no longer stores the app. Fails if the change is
+    /// invalid.
     fn after_change(&self, key: &str, change: Change) -> anyhow::Result<Option<Stored>> {
         let state = self.state.lock();
         let now = self.hub.now();
@@ -391,10 +605,18 @@ impl ClusterApps {
                 stored
             }
             Change::Unshare => {
-                ensure!(state.stored.contains_key(key), "the cluster does not store this app");
+                state.check_unshare(key)?;
                 return Ok(None);
             }
         };
+
+        if let Some((field, why)) = stored.app.problems().first() {
+            bail!("app {field} {why}");
+        }
+        // An app that already has this mistake can still get a new secret.
+        if let Some(why) = stored.app.idle_protection(self.mode) {
+            ensure!(state.current(key).is_ok_and(|old| old.app.idle_protection(self.mode).is_some()), why);
+        }
 
         stored.drop_ended(now);
         ensure!(

@@ -13,7 +13,7 @@ use crate::{
     peer_calls::{PeerCalls, Service},
 };
 use futures_util::future::join_all;
-use hongyan_config as config;
+use hongyan_config::{self as config, former};
 use hongyan_core::model::NodeId;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -86,6 +86,12 @@ fn remove_defaults(value: &mut Value, defaults: &Value) {
     });
 }
 
+/// Whether all nodes calculate the same hash for the same settings. Release 0.6 includes the former keys. Until
+/// it has left the cluster, this node tells no peer its summary, and compares only the rest of the peers'.
+fn compares_settings(apps: &ClusterApps) -> bool {
+    apps.hub.level() >= former::LEVEL
+}
+
 /// How the apps of other nodes differ from those of this one.
 pub struct Differences {
     apps: Arc<ClusterApps>,
@@ -101,7 +107,7 @@ impl Differences {
         // The handler belongs to `calls`, and must not keep the node alive.
         let own = Arc::downgrade(apps);
         calls.answer(SERVICE, move |_: NodeId, theirs: Hash| {
-            let own = own.upgrade().map(|apps| summary(&apps));
+            let own = own.upgrade().filter(|apps| compares_settings(apps)).map(|apps| summary(&apps));
             async move { own.filter(|own| hash(own) != theirs) }
         });
         Arc::new(Self { apps: apps.clone(), calls: calls.clone(), others: Mutex::default() })
@@ -137,6 +143,12 @@ impl Differences {
         self.others.lock().values().flat_map(|apps| apps.keys().cloned()).collect()
     }
 
+    /// The apps that it compares.
+    #[must_use]
+    pub fn own(&self) -> &ClusterApps {
+        &self.apps
+    }
+
     /// One sentence for each difference.
     ///
     /// * `node`: the name of this node.
@@ -159,7 +171,14 @@ impl Differences {
             let peer = name(*peer);
             let keys: BTreeSet<_> = own.keys().chain(theirs.keys()).collect();
             for key in keys {
-                problems.extend(app_problem(key, node, own.get(key), &peer, theirs.get(key)));
+                let mut theirs = theirs.get(key).copied();
+                if !compares_settings(&self.apps)
+                    && let Some(Entry::Configured { settings, .. }) = &mut theirs
+                    && let Some(Entry::Configured { settings: own_settings, .. }) = own.get(key)
+                {
+                    *settings = *own_settings;
+                }
+                problems.extend(app_problem(key, node, own.get(key), &peer, theirs.as_ref()));
             }
         }
         problems

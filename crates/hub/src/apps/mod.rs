@@ -1,6 +1,7 @@
 //! The apps of the service, by key. Each app is a tenant with its own secret and users.
 
 pub mod cluster;
+mod configured;
 pub mod differences;
 mod stored;
 mod versions;
@@ -53,8 +54,6 @@ pub struct App {
     pub previous: Vec<Secret>,
     /// Whether its requests and tokens are refused.
     pub disabled: bool,
-    /// See [`config::App::api_edition`].
-    pub api_edition: u8,
     /// Where its events are sent.
     pub webhooks: webhooks::Settings,
     /// Its OpenID Connect provider.
@@ -67,22 +66,18 @@ pub struct App {
     pub calls: config::calls::Settings,
     /// The rules for its clients.
     pub policy: Policy,
-    /// See [`config::App::files_end_with_messages`].
-    pub files_end_with_messages: bool,
 }
 
 impl From<&config::App> for App {
     fn from(app: &config::App) -> Self {
         Self {
             disabled: app.disabled,
-            api_edition: app.api_edition,
             webhooks: app.webhooks.clone(),
             oidc: app.oidc.clone(),
             profile: app.profile,
             contacts: app.contacts.clone(),
             calls: app.calls,
             policy: app.client_policy(),
-            files_end_with_messages: app.files_end_with_messages,
             ..Self::new(&app.key, &app.secret)
         }
     }
@@ -97,14 +92,12 @@ impl App {
             secret: secret.into(),
             previous: Vec::new(),
             disabled: false,
-            api_edition: 0,
             webhooks: webhooks::Settings::default(),
             oidc: Oidc::default(),
             profile: Editable::default(),
             contacts: config::contacts::Settings::default(),
             calls: config::calls::Settings::default(),
             policy: Policy::trusted(),
-            files_end_with_messages: false,
         }
     }
 

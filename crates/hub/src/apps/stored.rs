@@ -8,14 +8,14 @@
 
 use super::{
     Secret,
-    versions::{History, touch},
+    versions::{History, hash, touch},
 };
 use anyhow::{Context as _, ensure};
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
-use hongyan_config::{self as config, Config, webhooks::OnFailure};
+use hongyan_config::{self as config, Config, former};
 use hongyan_core::model::Timestamp;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use std::time::Duration;
@@ -104,6 +104,18 @@ impl Stored {
         }
     }
 
+    /// The hashes of the latest secrets that it has replaced, including those that are still valid.
+    pub fn replaced(&self) -> impl Iterator<Item = String> {
+        let ended = self.history.iter().flat_map(|history| &history.ended).cloned();
+        ended.chain(self.previous.iter().map(|(secret, _)| hash(secret)))
+    }
+
+    /// Whether this is one of the [`Self::replaced`] secrets.
+    pub fn has_replaced(&self, secret: &str) -> bool {
+        let secret = hash(secret);
+        self.replaced().any(|replaced| replaced == secret)
+    }
+
     /// The app with those earlier secrets that are still valid at the time `now`.
     pub fn at(&self, now: Timestamp) -> super::App {
         let valid = self.previous.iter().filter(|(_, until)| *until > now);
@@ -111,9 +123,28 @@ impl Stored {
         super::App { previous, ..super::App::from(&self.app) }
     }
 
-    /// Decodes the JSON that this or a later release has written. Settings that this release does not know
-    /// are left out.
+    /// Its JSON in a cluster with this feature level.
+    pub fn encode(&self, level: u32) -> serde_json::Result<Value> {
+        let mut stored = serde_json::to_value(self)?;
+        // Without these keys, a node of release 0.6 would behave differently.
+        if level < former::LEVEL {
+            stored["app"]["api_edition"] = json!(2);
+            stored["app"]["files_end_with_messages"] = json!(true);
+        }
+        Ok(stored)
+    }
+
+    /// Decodes the JSON that any release has written. Settings that this release does not know are left out.
     fn decode(mut stored: Value) -> Option<Self> {
+        for name in former::APP_KEYS {
+            let (table, key) = name.split_once('.').map_or((None, name), |(table, key)| (Some(table), key));
+            let app = stored.get_mut("app");
+            let parent = if let Some(table) = table { app.and_then(|app| app.get_mut(table)) } else { app };
+            if let Some(parent) = parent.and_then(Value::as_object_mut) {
+                parent.remove(key);
+            }
+        }
+
         if let Ok(stored) = Self::deserialize(&stored) {
             return Some(stored);
         }
@@ -136,11 +167,11 @@ impl Stored {
     }
 }
 
-/// The value of an app's record.
+/// The value of a record about an app.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Sealed {
-    /// A [`Stored`].
+    /// JSON, such as that of a [`Stored`].
     Plain(Value),
     /// Base64 of a nonce and the same JSON in AES-256-GCM. The app key is the associated data.
     Encrypted(String),
@@ -175,37 +206,37 @@ impl Cipher {
         Ok(Some(Sha256::new().chain_update(purpose).chain_update(bytes).finalize().into()))
     }
 
-    pub fn seal(&self, stored: &Stored) -> anyhow::Result<Sealed> {
-        let Some(key) = &self.0 else { return Ok(Sealed::Plain(serde_json::to_value(stored)?)) };
+    /// The value of a record about the app whose id is `app`.
+    pub fn seal(&self, app: &str, json: Value) -> anyhow::Result<Sealed> {
+        let Some(key) = &self.0 else { return Ok(Sealed::Plain(json)) };
 
-        let mut bytes = serde_json::to_vec(stored)?;
+        let mut bytes = serde_json::to_vec(&json)?;
         let mut nonce = [0; NONCE_LEN];
         getrandom::fill(&mut nonce).ok().context("the system provides no random bytes")?;
-        let app = Aad::from(stored.app.key.as_bytes());
+        let app = Aad::from(app.as_bytes());
         let sealed = key.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), app, &mut bytes);
         sealed.ok().context("cannot encrypt the app")?;
         Ok(Sealed::Encrypted(STANDARD.encode([&nonce[..], &bytes].concat())))
     }
 
-    /// Decodes the record of the app whose id is `app`. `None` if this node cannot decrypt or decode it, or
-    /// if it holds another app or no secret.
-    pub fn open(&self, app: &str, sealed: Sealed) -> Option<Stored> {
-        let json = match sealed {
-            Sealed::Plain(json) => json,
+    /// Reverses [`Self::seal`]. `None` if this node cannot decrypt or decode the record.
+    pub fn unseal<T: DeserializeOwned>(&self, app: &str, sealed: Sealed) -> Option<T> {
+        match sealed {
+            Sealed::Plain(json) => serde_json::from_value(json).ok(),
             Sealed::Encrypted(text) => {
                 let mut bytes = STANDARD.decode(text).ok()?;
                 let (nonce, rest) = bytes.split_first_chunk_mut::<NONCE_LEN>()?;
                 let nonce = Nonce::assume_unique_for_key(*nonce);
                 let plain = self.0.as_ref()?.open_in_place(nonce, Aad::from(app.as_bytes()), rest).ok()?;
-                serde_json::from_slice(plain).ok()?
+                serde_json::from_slice(plain).ok()
             }
-        };
-        let mut stored = Stored::decode(json)?;
-
-        // Releases up to 0.6 store their default `"pass"` with every app. Without a check, nobody has chosen it.
-        if stored.app.webhooks.before_send.is_empty() {
-            stored.app.webhooks.before_send_failure = OnFailure::Refuse;
         }
+    }
+
+    /// Decodes the record of the app whose id is `app`. `None` if this node cannot decrypt or decode it, or
+    /// if it holds another app or no secret.
+    pub fn open(&self, app: &str, sealed: Sealed) -> Option<Stored> {
+        let stored = Stored::decode(self.unseal(app, sealed)?)?;
         (stored.app.key == app && !stored.app.secret.is_empty()).then_some(stored)
     }
 }
@@ -215,14 +246,29 @@ mod tests {
     use super::*;
 
     #[test]
+    fn release_0_6_reads_the_right_values_and_its_apps_open_with_any() {
+        let app = config::App { key: "shop".into(), secret: "secret".into(), ..config::App::default() };
+        let stored = Stored::new(app, Timestamp::ZERO);
+        assert_eq!(stored.encode(former::LEVEL).unwrap()["app"].get("api_edition"), None);
+
+        let mut json = stored.encode(former::LEVEL - 1).unwrap();
+        assert_eq!(json["app"]["api_edition"], 2);
+        assert_eq!(json["app"]["files_end_with_messages"], true);
+
+        json["app"]["api_edition"] = json!(1);
+        json["app"]["webhooks"]["unread_per_sender"] = json!(true);
+        assert!(Stored::decode(json) == Some(stored));
+    }
+
+    #[test]
     fn a_stored_pass_counts_only_with_a_check_and_the_key_is_always_written() {
-        let cipher = Cipher(None);
         for (url, expected) in [("", "refuse"), ("https://example.com/check", "pass")] {
             let webhooks = json!({"before_send": url, "before_send_failure": "pass"});
             let record = json!({"app": {"key": "shop", "secret": "not-a-secret", "webhooks": webhooks}});
-            let stored = cipher.open("shop", Sealed::Plain(record)).unwrap();
+            let record = Cipher(None).open("shop", Sealed::Plain(record)).unwrap();
+            let stored = crate::apps::versions::merge(Timestamp::ZERO, record, Vec::new()).unwrap();
 
-            let Sealed::Plain(written) = cipher.seal(&stored).unwrap() else { panic!("it is encrypted") };
+            let written = stored.encode(former::LEVEL).unwrap();
             assert_eq!(written["app"]["webhooks"]["before_send_failure"], expected);
         }
     }

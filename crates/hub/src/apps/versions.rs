@@ -37,13 +37,12 @@ pub struct History {
     pub disabled: Timestamp,
     pub secret: Timestamp,
     /// Hashes of the latest secrets that have ended.
-    ended: Vec<String>,
+    pub ended: Vec<String>,
 }
 
 /// One version of an app.
 struct Version {
     history: History,
-    /// The app without its history.
     stored: Stored,
 }
 
@@ -148,8 +147,8 @@ fn merge_settings(app: &mut config::App, versions: &[Version]) -> Option<BTreeMa
     Some(times)
 }
 
-fn hash(secret: &str) -> String {
-    STANDARD.encode(Sha256::digest(secret))
+pub(super) fn hash(text: &str) -> String {
+    STANDARD.encode(Sha256::digest(text))
 }
 
 /// Merges the record of an app, which was written at `at`, with its versions. Each version comes with the
@@ -166,7 +165,12 @@ pub(super) fn merge(
     let for_name = last_to_change(|history| history.name)?;
     let for_settings = last_to_change(|history| history.settings)?;
     let for_disabled = last_to_change(|history| history.disabled)?;
-    let for_secret = last_to_change(|history| history.secret)?;
+    // A node that is cut off can take a secret from its file that another node has already replaced.
+    let is_outdated = |version: &Version| {
+        let secret = &version.stored.app.secret;
+        !version.stored.has_replaced(secret) && versions.iter().any(|other| other.stored.has_replaced(secret))
+    };
+    let for_secret = versions.iter().max_by_key(|version| (!is_outdated(version), version.history.secret))?;
 
     let previous = merge_previous_secrets(for_secret, &versions);
     let mut app = config::App {
@@ -176,6 +180,8 @@ pub(super) fn merge(
         ..for_settings.stored.app.clone()
     };
     let single = merge_settings(&mut app, &versions)?;
+    // Concurrent changes and earlier releases can leave these settings without their webhook.
+    app.webhooks.reset_missing_check();
 
     let history = History {
         name: for_name.history.name,
@@ -205,8 +211,8 @@ fn in_order_of_writing(
 
     let mut ordered = Vec::new();
     for (_, stored) in versions {
-        let mut stored = stored?;
-        let history = stored.history.take()?;
+        let stored = stored?;
+        let history = stored.history.clone()?;
         ordered.push(Version { history, stored });
     }
     Some(ordered)
@@ -328,6 +334,12 @@ mod tests {
         {
             assert_eq!(secrets(&merged(rotated(shop(), "second", overlap, 10), &later)), valid);
         }
+    }
+
+    #[test]
+    fn a_node_that_was_cut_off_brings_back_no_replaced_secret() {
+        let first = rotated(rotated(shop(), "second", 0, 5), "third", 0, 10);
+        assert_eq!(secrets(&merged(first, &rotated(shop(), "second", 0, 20))), ["third"]);
     }
 
     #[test]

@@ -188,12 +188,11 @@ impl Plan<'_> {
         Ok(users.iter().any(|user| group.owner.as_deref() == Some(user.id())))
     }
 
-    /// Removes a user from all hosted groups. Those that the user owns pass to a successor, unless
-    /// `keeps_own` is set.
-    pub fn leave_all(&mut self, user: &UserKey, keep: Keep, keeps_own: bool) -> Result<(), Refused> {
+    /// Removes a user from all hosted groups, except those that the user owns.
+    pub fn leave_all(&mut self, user: &UserKey, keep: Keep) -> Result<(), Refused> {
         for (key, _) in lists::of_user(self.view, user)? {
             let group = Group::require(self.view, &key)?;
-            if !keeps_own || group.role_of_member(user.id()) != Role::Owner {
+            if group.role_of_member(user.id()) != Role::Owner {
                 self.shut_out(&group, std::slice::from_ref(user), keep)?;
             }
         }
