@@ -28,6 +28,7 @@ export const VERSION = '0.7.0';
  * @property {boolean} [keepPush] for a page that shows only some conversations: what it receives still causes push
  *   notifications
  * @property {number} [sendTimeout] ms after which an unanswered send is rejected; 0 (default): never
+ * @property {boolean} [waitOnLimits] has no effect: a client always waits for limits that end soon
  * @property {boolean} [reconnect] default: true; false: one attempt with each transport, then `closed`
  * @property {any} [WebSocket] default: the global one
  * @property {typeof fetch} [fetch] default: the global one
