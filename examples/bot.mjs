@@ -1,7 +1,6 @@
 // A bot that answers private messages to the user "bot". It needs Node.js 26.
 //
 //   [[apps]]
-//   api_edition = 2
 //   webhooks = { messages = "http://127.0.0.1:3000/" }
 //
 //   APP_KEY=my-app APP_SECRET=… HONGYAN=http://127.0.0.1:8080 node examples/bot.mjs

@@ -72,7 +72,6 @@ sessions = { drain_timeout = 0 }
 [[apps]]
 key = "$HY_KEY"
 secret = "$HY_SECRET"
-api_edition = 2
 policy = "public"
 webhooks = $webhooks
 TOML

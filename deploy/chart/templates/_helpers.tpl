@@ -49,7 +49,6 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 
 {{- /* Probes and Prometheus reach the admin address, and so can other pods. */}}
 {{- $_ = set $all "HONGYAN_ADMIN_LISTEN" "[::]:9090" }}
-{{- $_ = set $all "HONGYAN_ADMIN_REQUIRE_TOKEN" "true" }}
 
 {{- if and .Values.backups.enabled (not .Values.databaseSecret) }}
 {{- $_ = set $all "HONGYAN_BACKUP_TO" "/backups" }}
