@@ -166,14 +166,6 @@ test('only changed settings are sent, with their types', () => {
   });
 });
 
-test('an edition is sent as a number, and 0 means that it is not set', () => {
-  const changed = (value, text) =>
-    changedSettings([{ name: 'edition', type: 'edition', value, isEditable: true }], { edition: text });
-  assert.deepEqual(changed(null, '2'), { edition: 2 });
-  assert.deepEqual(changed(2, ''), { edition: null });
-  for (const unset of [0, null]) assert.deepEqual(changed(unset, ''), {});
-});
-
 test('a limit is sent as a number or a word, and an empty field resets it', () => {
   const changed = (type, value, text) =>
     changedSettings([{ name: 'key', type, value, default: value, isEditable: true }], { key: text });

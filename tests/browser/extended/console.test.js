@@ -25,7 +25,7 @@ describe('the console', () => {
     await demo?.stop();
   });
 
-  it('it says so if people cannot find each other by name, and gives a new app edition 2 and the policy public', async (t) => {
+  it('it says so if people cannot find each other by name, and gives a new app the policy public', async (t) => {
     const server = await Server.start();
     t.after(() => server.remove());
     await server.stop();
@@ -44,19 +44,13 @@ describe('the console', () => {
     await dialog.getByLabel('App key').fill('shop');
     await newcomer.shot('console-new-app');
     await newcomer.confirm('Create an app', 'Create');
-    assert.match(server.command('app', 'show', 'shop'), /api_edition\W+2/);
     assert.match(server.command('app', 'show', 'shop'), /policy\W+public/);
-    assert.match(server.command('app', 'show', 'shop'), /files_end_with_messages = true/);
     await newcomer.page.reload();
-    const edition = newcomer.page.getByLabel('Server API edition');
-    assert.equal(await edition.inputValue(), '2');
-    await edition.selectOption('1');
     await newcomer.page.getByLabel('Policy', { exact: true }).selectOption('trusted');
     await newcomer.page.getByLabel('What users of a public app may do anyway').fill('lookup');
     await newcomer.page.getByLabel('Messages per minute').fill('20');
     await newcomer.press('Save');
     await newcomer.confirm('Shop', 'Save');
-    assert.match(server.command('app', 'show', 'shop'), /api_edition\W+1/);
     assert.match(server.command('app', 'show', 'shop'), /sends_per_minute = 20/);
     await newcomer.sees('rules.allow has no effect');
     await newcomer.leave();

@@ -13,8 +13,6 @@ import { linesOf } from './lists.js';
  */
 export function settingText({ type, value }) {
   if (type === 'flag') return value ? 'on' : '';
-  // The edition of the server API is 0 if it is not set.
-  if (type === 'edition' && value === 0) return '';
   if (value === null || value === undefined) return '';
   if (Array.isArray(value)) return value.join('\n');
   if (typeof value === 'object')
@@ -35,7 +33,6 @@ function settingValue(setting, text) {
   switch (setting.type) {
     case 'flag':
       return text !== '';
-    case 'edition':
     case 'number':
     case 'count':
       return text === '' ? null : Number(text);

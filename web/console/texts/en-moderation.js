@@ -161,15 +161,9 @@ export const enModeration = {
   'setting.rules.daily_uploads.help': '“auto” is 100.',
   'setting.reports': 'Users can report messages and people',
   'setting.reports.help': '“Automatic” allows it in a public app, and in one that has a URL for reports.',
-  'setting.files_end_with_messages': 'Files end with their messages',
-  'setting.files_end_with_messages.help':
-    'A file’s link ends when its last message is recalled, deleted or expires. This applies to files uploaded from now on.',
   'setting.webhooks.changes': 'URL for recalls, deletions, edits and blocks',
   'setting.webhooks.changes.help': 'It also gets reports of people.',
   'webhook.changes': 'Changes',
-  'setting.webhooks.unread_per_sender': 'Report unread messages of each sender',
-  'setting.webhooks.unread_per_sender.help':
-    'A notice then does not hold back the event for an answer that follows it.',
   'setting.webhooks.reports': 'URL for reports of messages',
   'webhook.reports': 'Reports',
 

@@ -272,6 +272,8 @@ export const en = {
   'problem.job_held.advice': 'Release the job, or restart the node.',
   'problem.apps_differ': 'The nodes have different apps',
   'problem.apps_differ.advice': 'Give all nodes the same apps in their configuration, and the same store.key_file.',
+  'problem.app_secret': 'A node’s files have an invalid secret for an app',
+  'problem.app_secret.advice': 'Give the app the same secret in the cluster and in the files of all nodes.',
   'problem.task': 'A background task has failed',
   'problem.task.advice':
     'This is a bug. The task starts again by itself. Please report the backtrace in the log of the node.',
@@ -568,7 +570,7 @@ export const en = {
   'app.none': 'There is no app yet.',
   'app.disabled': '{name} (disabled)',
   'app.unstored':
-    'This app comes from the configuration of the node. Your first change stores it in the cluster. After that, the file has no effect on it.',
+    'This app comes from the configuration of the node. Your first change stores it in the cluster. Later changes of the file also apply.',
   'app.credentials': 'Key and secret',
   'app.key': 'App key',
   'app.key.help': 'Leave it empty to get a random one.',
@@ -599,12 +601,6 @@ export const en = {
   'choice.repeated': 'Repeated fields',
   'choice.brackets': 'One field in brackets, for PHP',
   'setting.name': 'Name of the app',
-  'setting.api_edition': 'Server API edition',
-  'setting.api_edition.help':
-    'In edition 1, a few calls work differently from RongCloud. Choose 2, unless the back end relies on that. If a node still runs 0.3, choose “Not set”.',
-  'edition.2': '2: same as RongCloud',
-  'edition.1': '1: same as Hongyan 0.3',
-  'edition.unset': 'Not set (works like 1)',
   'setting.disabled': 'Disable the app',
   'setting.disabled.help': 'All users and back ends of a disabled app are refused.',
   'setting.webhooks.messages': 'URL for messages',

@@ -153,14 +153,9 @@ export const zhModeration = {
   'setting.rules.daily_uploads.help': 'auto 为 100。',
   'setting.reports': '允许用户举报消息和他人',
   'setting.reports.help': '选择“自动”时，公开应用和填写了举报回调地址的应用会开启举报。',
-  'setting.files_end_with_messages': '文件随消息失效',
-  'setting.files_end_with_messages.help':
-    '最后一条包含该文件的消息被撤回、删除或过期后，链接即失效。仅对此后上传的文件生效。',
   'setting.webhooks.changes': '撤回、删除、编辑和拉黑回调地址',
   'setting.webhooks.changes.help': '对用户的举报也发送到此地址。',
   'webhook.changes': '消息变更与拉黑',
-  'setting.webhooks.unread_per_sender': '按发送者分别回调未读消息',
-  'setting.webhooks.unread_per_sender.help': '开启后，先发出的通知不会影响随后回复的回调。',
   'setting.webhooks.reports': '举报回调地址',
   'webhook.reports': '举报',
 

@@ -8,7 +8,7 @@ import { changedSettings, settingText } from '../model/settings.js';
 import { ask, operation, toast } from '../parts/dialog.js';
 import { button, checkbox, choice, durations, field, form, textArea } from '../parts/form.js';
 import { actions, card, code, facts, hint, note, phrase } from '../parts/layout.js';
-import { appFrame, editionChoice, tellSecret } from './app-frame.js';
+import { appFrame, tellSecret } from './app-frame.js';
 
 /** @typedef {import('../types.js').View} View */
 /** @typedef {import('../types.js').Setting} Setting */
@@ -67,7 +67,7 @@ function warningsNote(warnings) {
  * @param {Setting} setting
  */
 function sectionOf({ name }) {
-  if (['policy', 'reports', 'files_end_with_messages'].includes(name)) return 'rules';
+  if (['policy', 'reports'].includes(name)) return 'rules';
   return name.includes('.') ? name.split('.')[0] : 'general';
 }
 
@@ -106,8 +106,6 @@ function settingField(setting) {
         choices.map((option) => [option, term('choice', option)]),
         { ...props, value },
       );
-    case 'edition':
-      return editionChoice(name, { ...props, value });
     case 'number':
       return field(label, name, { ...props, value, type: 'number', step: 'any' });
     case 'count':
