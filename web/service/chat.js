@@ -42,6 +42,12 @@ const SLOW = 3000;
 const SLOW_LINE = 4;
 
 /**
+ * Whether a history is refused, and so counts as empty: that of a former member, or a chat of a token that reads only chatrooms.
+ * @param {string} key @param {unknown} e
+ */
+const isUnreadable = (key, e) => code(e) === 'not_member' || (code(e) === 'out_of_scope' && parseKey(key).kind !== KIND.room);
+
+/**
  * Emits `arrived` (`{message, key}`) for new messages from others, `sent` when the server has stored a message, `slow` when it
  * takes long, and `failed` (the item) when a message is not sent.
  */
@@ -199,7 +205,7 @@ export class Chat extends EventTarget {
     const versions = versionsOf(t);
     const turn = this.#loads.get(key);
     const page = await this.#historyBackTo(key, isRoom ? oldestId(t) : undefined)
-      .catch((e) => (code(e) === 'not_member' ? { messages: [], more: false } : Promise.reject(e)));
+      .catch((e) => (isUnreadable(key, e) ? { messages: [], more: false } : Promise.reject(e)));
     if (this.#loads.get(key) !== turn || store.threads.get(key) !== t || !t.loaded || t.detached) return;
     if (/** @type {string} */ (t.loading) === 'busy') return store.outdate('thread', key, PATIENCE);
 
@@ -320,8 +326,7 @@ export class Chat extends EventTarget {
         if (key !== this.store.open) return this.store.forgetThread(key);
       }
     } catch (e) {
-      if (code(e) !== 'not_member') return this.store.setLoading(key, 'failed');
-      // Former members cannot read the history on every server.
+      if (!isUnreadable(key, e)) return this.store.setLoading(key, 'failed');
       this.store.addHistory(key, [], false, true);
     }
   }
