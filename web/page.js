@@ -306,7 +306,7 @@ export class Page {
       create: () => actions.create(),
       find: (text) => this.search.find(text),
       incomplete: () => this.search.incomplete,
-      hasMessages: () => this.search.hasMessages,
+      hasMessages: () => this.search.hasMessages && store.rights.hasMailbox,
       messages: async (text) => (await this.#loadSearch()).first(text),
       allMessages: (text) => this.searchMessages({ text }),
       more: () => ui.attempt(chat.loadConversations(store.nextConversations)),
