@@ -225,7 +225,7 @@ export function actionsOf(ui, row, actions) {
   const canRepeat = what.as !== 'call' && !item.isAudienceUnknown && !hasRoundedNumber(item.content);
   if (what.as !== 'unknown' && canRepeat && !('url' in what && ui.links.isGone(what.url)) && actions.canForward()) add('message.forward', 'forward', actions.forward);
   const canChange = item.mine && !item.locked && what.as !== 'call' && actions.canChange(item);
-  const canEdit = canAmend && canChange && canRepeat && !hasLongFraction(item.content);
+  const canEdit = canAmend && canChange && item.origin !== 'server' && canRepeat && !hasLongFraction(item.content);
   if (what.as === 'text' && canEdit && ui.has('edit')) add('message.edit', 'compose', actions.edit);
   const pinning = actions.pinning(item);
   if (pinning) add(`message.${pinning}`, 'pushpin', actions.pin);
