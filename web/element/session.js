@@ -183,7 +183,7 @@ export class Session {
     return client.renewToken().finally(() => (this.#isWidening = false));
   }
 
-  /** Whether the token has a scope, and its time is over. */
+  /** Whether the session ends with its token, and that time is over. */
   get #hasExpired() {
     const { session, clockOffset } = this.link.driver;
     return (session.rights?.expires ?? Infinity) <= Date.now() + clockOffset + CLOCK_ERROR;
