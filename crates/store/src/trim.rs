@@ -49,30 +49,30 @@ impl Embedded {
         let trimmed = self.state.read().trimmed;
         self.drop_tables(trimmed)?;
 
-        if matches!(self.space.left(), Space::Reserve | Space::Exhausted) {
-            // `more` is also true if the last old item has filled the page.
-            let is_last =
-                trimmed > trimmed_before && checkpoints_before(&self.view(), trimmed, before)?.is_empty();
-            self.free_space(is_last)?;
+        let is_full = matches!(self.space.left(), Space::Reserve | Space::Exhausted);
+        // `more` does not tell whether these were the last old items, because they can fill the page exactly.
+        if is_full
+            && trimmed > trimmed_before
+            && checkpoints_before(&self.view(), trimmed, before)?.is_empty()
+        {
+            self.free_journals(trimmed)?;
+        }
+
+        // By itself, the engine deletes dropped tables only after many new messages, for which there may be no
+        // space. Its list has the former sets of tables.
+        if (is_full || !more) && self.keyspaces[LOG].tree.version_free_list_len() > 0 {
+            self.collect()?;
         }
         Ok(more)
     }
 
-    /// Lets the engine delete dropped tables. By itself, the engine does that only after new messages, which
-    /// a node with a full disk refuses.
-    ///
-    /// * `is_last`: the last old items have just been deleted. Old journals are then deleted, too.
-    fn free_space(&self, is_last: bool) -> Result<()> {
-        // Flushing writes the rows in memory to tables, so they have to fit on the disk.
-        if is_last && self.space.check(self.db.write_buffer_size(), Purpose::Delete).is_ok() {
+    /// Writes the rows in memory to tables, if they fit on the disk, so that the engine deletes old journals.
+    fn free_journals(&self, trimmed: Seq) -> Result<()> {
+        if self.space.check(self.db.write_buffer_size(), Purpose::Delete).is_ok() {
             self.keyspaces.iter().try_for_each(|keyspace| self.flush(keyspace))?;
-            let trimmed = self.state.read().trimmed;
             self.drop_tables(trimmed)?;
         }
-        if is_last || self.keyspaces[LOG].tree.version_free_list_len() > 0 {
-            self.collect()?;
-        }
-        Ok(())
+        self.collect()
     }
 
     /// Finds the last checkpoint that is old enough, reads a page of items up to it, and commits their
@@ -226,6 +226,16 @@ mod tests {
             let store = full_store(directory.path());
             retain_until_freed(&store, limit);
         }
+    }
+
+    #[test]
+    fn retention_frees_the_remaining_tables_once_the_disk_is_no_longer_full() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = full_store(directory.path());
+        trim_with_amendments(&store, Timestamp::MAX, 10).unwrap();
+
+        store.space.set_reserve(0);
+        retain_until_freed(&store, 10);
     }
 
     #[test]
