@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { withToken } from '../support/admin.js';
 import { passes, until } from '../support/wait.js';
 import { Caller, OPERATOR, Site, administrator } from './support/console.js';
 
@@ -113,9 +114,9 @@ test('the log has each route that changes something, also if it fails', async ()
     '/webhooks/discard': 'events.discard',
     '/push/test': 'push.test',
   };
-  for (const path of Object.keys(routes)) await (await fetch(east.admin + path, { method: 'POST' })).text();
+  for (const path of Object.keys(routes)) await (await withToken(east, 'POST', path)).text();
 
-  const recorded = (await entries({ since })).filter(({ via }) => via === 'route');
+  const recorded = (await entries({ since })).filter(({ via, who }) => via === 'command' && !who);
   assert.deepEqual(recorded.map(({ action }) => action).sort(), Object.values(routes).sort());
 });
 

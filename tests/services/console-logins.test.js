@@ -3,9 +3,12 @@
  */
 
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
+import { promisify } from 'node:util';
 import { needs } from '../support/needs.js';
+import { binary } from '../support/node-process.js';
 import { passes, until } from '../support/wait.js';
 import {
   Caller,
@@ -361,8 +364,8 @@ describe('on one machine', () => {
     assert.ok([404, 405].includes((await new Caller(base, token).try('session')).status));
   });
 
-  test('admin_require_token guards each route that changes something, and the commands still work', async (t) => {
-    const machine = await start(t, 'admin_require_token = true');
+  test('each route that changes something needs the token, and the commands find it', async (t) => {
+    const machine = await start(t, '');
     const id = '01ARZ3NDEKTSV4RRFFQ69G5FAV';
     const copy = machine.path('copy');
     const routes = [
@@ -393,37 +396,9 @@ describe('on one machine', () => {
       assert.match(text, answer);
       assert.doesNotMatch(text, /403|needs access/);
     }
-    await machine.succeeds('drain');
-    assert.equal(await machine.ended, 0);
-  });
 
-  test('without that setting, the routes need no token, and the audit log names the route', async (t) => {
-    const machine = await start(t, '');
-    assert.equal(
-      (
-        await send(`${machine.adminUrl}/backup?directory=${machine.path('copy')}`, {
-          headers: { 'hongyan-operator': 'somebody' },
-        })
-      ).status,
-      200,
-    );
-    const { who, via, action, target } = JSON.parse(await machine.succeeds('audit', '--search', 'backup', '--json'));
-    assert.deepEqual([who, via, action, target], ['', 'route', 'backup', `directory=${machine.path('copy')}`]);
-    assert.equal((await send(`${machine.adminUrl}/drain`)).status, 202);
+    // Without a configuration, the command learns the data directory from the node.
+    await promisify(execFile)(binary, ['drain', '--admin-listen', `127.0.0.1:${machine.admin}`]);
     assert.equal(await machine.ended, 0);
-  });
-
-  test('check warns if those routes are open beyond loopback', async (t) => {
-    const machine = await Machine.create(t);
-    // `check` does not listen.
-    const everywhere = ['--admin-listen', `0.0.0.0:${machine.admin}`];
-    for (const [flags, warns] of [
-      [[], false],
-      [everywhere, true],
-      [[...everywhere, '--set', 'admin_require_token=true'], false],
-    ]) {
-      const { code, text } = await machine.run('check', ...flags);
-      assert.deepEqual([code, /can drain this node.*admin_require_token/.test(text)], [0, warns], text);
-    }
   });
 });

@@ -71,8 +71,8 @@ async function friends(expect) {
     { userId: 'ann', targetIds: ['bo', 'cy'] },
     {
       results: [
-        { userId: 'bo', result: 1 },
-        { userId: 'cy', result: 2 },
+        { userId: 'bo', result: 4 },
+        { userId: 'cy', result: 1 },
       ],
     },
   );
@@ -156,7 +156,11 @@ async function groups(expect, backend) {
     { ...club, remarkName: '周末', role: 2, count: 5, joinTime: NOW },
     { ...old, remarkName: '', role: 1, count: 3, joinTime: NOW },
   ];
-  await expect('entrust/joined/group/query', { userId: 'bo' }, { totalCount: 2, pageToken: '', groups: joined });
+  await expect(
+    'entrust/joined/group/query',
+    { userId: 'bo', order: 0 },
+    { totalCount: 2, pageToken: '', groups: joined },
+  );
   await inClub('remarkname/delete', { userId: 'bo' });
   await inClub('remarkname/query', { userId: 'bo' }, { remarkName: '' });
 
@@ -180,7 +184,7 @@ async function groups(expect, backend) {
   });
   await expect(
     'entrust/group/query',
-    {},
+    { order: 0 },
     {
       pageToken: '',
       groups: [listed('club', '棋社', 'bo', 'ann', '新公告'), listed('old', 'Imported', 'di', 'di', '公告')],
@@ -289,7 +293,7 @@ describe('the server API', { concurrency: 3 }, () => {
     await api.call('entrust/group/create', { groupId: 'plain', name: 'Plain', owner: 'ann', userIds: manager });
     for (const [role, expected] of [['large', 'own', 'plain'], ['plain'], ['large'], ['own']].entries()) {
       assert.deepEqual(
-        (await pages(api, 'entrust/joined/group/query', 'groups', { userId: manager, role, size: 1 })).flat(),
+        (await pages(api, 'entrust/joined/group/query', 'groups', { userId: manager, role, size: 1, order: 0 })).flat(),
         expected,
       );
     }
@@ -377,7 +381,7 @@ describe('the server API', { concurrency: 3 }, () => {
     await api.call('entrust/group/create', { groupId, name: 'Club', owner: 'ann' });
     for (const userId of ['ed', 'bo', 'cy', 'di']) await backend.call('group/join', { groupId, userId });
     for (const userIds of ['di', 'cy']) await api.call('entrust/group/manager/add', { groupId, userIds });
-    await api.call('entrust/group/member/kick/all', { userId: 'ann' });
+    await backend.call('group/quit', { groupId, userId: 'ann' });
     assert.deepEqual(await api.roles(groupId), { di: 'owner', cy: 'manager', ed: 'member', bo: 'member' });
     await backend.call('group/quit', { groupId, userId: ['di', 'cy'] });
     assert.deepEqual(await api.roles(groupId), { ed: 'owner', bo: 'member' });

@@ -200,7 +200,7 @@ describe('two nodes', { concurrency: true }, () => {
         ['ann', 'friend'],
         ['friend', 'ann'],
       ]) {
-        await becomes(async () => (await node.forms.call('friend/check', { userId, targetIds })).results[0].result, 1);
+        await becomes(async () => (await node.forms.call('friend/check', { userId, targetIds })).results[0].result, 4);
       }
       for (const sender of await connect('guest friend', node)) {
         await becomes(async () => (await sender.requests({ sent: true })).map(({ state }) => state), ['accepted']);

@@ -257,7 +257,6 @@ test('a member whom the back end or an operator has removed cannot return with t
   const { nodes, backend, owner, guest, club, isIn, linkOf } = await scene(t);
   for (const remove of [
     (groupId) => backend.call('group/quit', { groupId, userId: 'guest' }),
-    () => backend.call('group/sync', { userId: 'guest' }),
     (group) => nodes[0].command('group', 'remove', '--app', 'test', '--group', group, '--user', 'guest'),
   ]) {
     const target = await club({ join: 'open' });

@@ -58,7 +58,7 @@ describe('friends_only', { concurrency: 3 }, () => {
     for (const where of [discussion, to(target, 3)]) await ann.ok('send', say(where, 'members need not be friends'));
   });
 
-  test('applies to open sessions when it is switched on, and only while contacts are on', async (t) => {
+  test('applies to open sessions when it is switched on, and needs contacts', async (t) => {
     const { node, api, connect } = await start(t);
     const [ann] = await connect('ann friend stranger');
     await api.befriend('ann', 'friend');
@@ -67,7 +67,9 @@ describe('friends_only', { concurrency: 3 }, () => {
     assert.deepEqual(await outcomes(), ['ok', 'ok']);
     await setApp(node, 'test', 'contacts.friends_only=true');
     await becomes(outcomes, ['ok', 'not_friends']);
-    await setApp(node, 'test', 'contacts.enabled=off');
+    const { text: refusal } = await node.command('app', 'set', 'test', 'contacts.enabled=off');
+    assert.match(refusal, /^hongyan: contacts.friends_only has no effect without/m);
+    await setApp(node, 'test', 'contacts.enabled=off', 'contacts.friends_only=false');
     await becomes(outcomes, ['ok', 'ok']);
   });
 });

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { settled } from '../support/admin.js';
+import { settled, withToken } from '../support/admin.js';
 import { Device } from '../support/frame-client.js';
 import { call } from '../support/server-api.js';
 import { until } from '../support/wait.js';
@@ -38,8 +38,7 @@ test('nodes that create keys at the same time agree on one, and each key works e
   await until(async () => new Set(await keys()).size === 1, 'all nodes name the same key');
   for (const device of devices) device.close();
   for (const [n, subscription] of subscriptions.entries()) {
-    const test = async () =>
-      (await (await fetch(`${a.admin}/push/test?app=test&user=key-${n}`, { method: 'POST' })).json()).length;
+    const test = async () => (await (await withToken(a, 'POST', `/push/test?app=test&user=key-${n}`)).json()).length;
     await until(test, 'the registration has reached a');
     assert.equal((await subscription.next()).key, first[n]);
   }

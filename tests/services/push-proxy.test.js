@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
+import { withToken } from '../support/admin.js';
 import { environment } from '../support/real-node.js';
 import { PushService, absent, startNodes } from './support/push.js';
 
@@ -33,9 +34,7 @@ test('HTTP is forwarded, HTTPS is tunnelled, and loopback is reached directly', 
     ['cy', {}],
   ]) {
     await absent(node, service, user, more);
-    const [{ accepted }] = await (
-      await fetch(`${node.admin}/push/test?app=test&user=${user}`, { method: 'POST' })
-    ).json();
+    const [{ accepted }] = await (await withToken(node, 'POST', `/push/test?app=test&user=${user}`)).json();
     answers.push(accepted);
   }
   assert.deepEqual(answers, [true, false, true]);

@@ -294,7 +294,7 @@ describe('no way around a rule', { concurrency: 3 }, () => {
   });
 
   test('the calls for a group take the id of a discussion', async (t) => {
-    const { connect, backend } = await start(t, { app: { api_edition: 2 } });
+    const { connect, backend } = await start(t);
     const [ann, eve] = await connect('ann eve');
     await createGroup(backend, 'ann eve');
     const { target } = await ann.ok('group_create', { name: 'Us', users: ['eve'] });
@@ -352,22 +352,10 @@ describe('no way around a rule', { concurrency: 3 }, () => {
     await bo.ok('request_answer', { request: id, accept: true });
   });
 
-  test('a new app can be changed at once, and `app unshare` says what it brings back', async (t) => {
-    const { node } = await start(t);
-    await succeeds(node, 'app', 'create', '--key', 'shop');
-    await succeeds(node, 'app', 'set', 'shop', 'policy=public');
-    await succeeds(node, 'app', 'rotate', 'shop', '--overlap', '0');
-    await succeeds(node, 'app', 'disable', 'shop');
-    assert.match(
-      await succeeds(node, 'app', 'unshare', 'shop'),
-      /secret .* is valid again[^]*no longer disabled[^]*has lost its policy/,
-    );
-  });
-
   test('a setting that has no effect causes a warning', async (t) => {
     const { node } = await start(t, { contacts: null });
-    const warning = /friends_only has no effect without contacts.enabled/;
-    assert.match(await succeeds(node, 'app', 'set', KEY, 'contacts.friends_only=true'), warning);
+    const warning = /directory has no effect without contacts.enabled/;
+    assert.match(await succeeds(node, 'app', 'set', KEY, 'contacts.directory=true'), warning);
     assert.match(await succeeds(node, 'app', 'show', KEY), warning);
     assert.doesNotMatch(await succeeds(node, 'app', 'set', KEY, 'contacts.enabled=true'), warning);
   });

@@ -217,33 +217,31 @@ site.test('a history that the back end has closed stays closed', {}, async (app)
   assert.deepEqual(await texts(cy, BIKE), []);
 });
 
-site.test('a dismissal ends the subject, and its id starts anew', [{}, { api_edition: 2 }], async (...apps) => {
-  for (const app of apps) {
-    const [ann, bo, cy] = await app.users('ann', 'bo', 'cy');
-    const dismiss = () => app.call('group/dismiss', { groupId: 'bike', userId: 'ann' });
-    await prepare(app);
-    await app.call('group/remarks/set', { userId: 'ann', groupId: 'bike', remark: 'The red one' });
-    await ann.say(BIKE, 'first group');
-    await app.call('group/quit', { groupId: 'bike', userId: 'bo' });
+site.test('a dismissal ends the subject, and its id starts anew', {}, async (app) => {
+  const [ann, bo, cy] = await app.users('ann', 'bo', 'cy');
+  const dismiss = () => app.call('group/dismiss', { groupId: 'bike', userId: 'ann' });
+  await prepare(app);
+  await app.call('group/remarks/set', { userId: 'ann', groupId: 'bike', remark: 'The red one' });
+  await ann.say(BIKE, 'first group');
+  await app.call('group/quit', { groupId: 'bike', userId: 'bo' });
 
-    await dismiss();
-    await site.settled();
-    assert.deepEqual([await subjectOf(app), await subjectOf(app.west)], [null, null]);
+  await dismiss();
+  await site.settled();
+  assert.deepEqual([await subjectOf(app), await subjectOf(app.west)], [null, null]);
 
-    await app.createGroup('bike', ['ann', 'di']);
-    assert.deepEqual(await appearance(ann), { name: 'bike' });
-    await dismiss();
+  await app.createGroup('bike', ['ann', 'di']);
+  assert.deepEqual(await appearance(ann), { name: 'bike' });
+  await dismiss();
 
-    // The same subject as before has to be written again.
-    const { memberCount, leftUserIds } = await prepare(app, { userId: ['bo', 'cy'] });
-    assert.deepEqual({ memberCount, leftUserIds }, { memberCount: 2, leftUserIds: [] });
-    assert.deepEqual(await appearance(bo), { name: SUBJECT.title, subject: SUBJECT, peer: 'cy' });
-    assert.deepEqual(await texts(cy, BIKE), []);
+  // The same subject as before has to be written again.
+  const { memberCount, leftUserIds } = await prepare(app, { userId: ['bo', 'cy'] });
+  assert.deepEqual({ memberCount, leftUserIds }, { memberCount: 2, leftUserIds: [] });
+  assert.deepEqual(await appearance(bo), { name: SUBJECT.title, subject: SUBJECT, peer: 'cy' });
+  assert.deepEqual(await texts(cy, BIKE), []);
 
-    await cy.say(BIKE, 'third group');
-    await prepare(app, { userId: 'ed' });
-    assert.deepEqual(await texts(await app.connect('ed'), BIKE), ['third group']);
-  }
+  await cy.say(BIKE, 'third group');
+  await prepare(app, { userId: 'ed' });
+  assert.deepEqual(await texts(await app.connect('ed'), BIKE), ['third group']);
 });
 
 site.test('an erasure keeps the subject, and shows nothing to the next user of the id', {}, async (app) => {
@@ -356,20 +354,18 @@ site.test('a slow call does not undo the removal of a member whom another call h
   }
 });
 
-site.test('a call beside a dismissal leaves no group, or a whole one', [{}, { api_edition: 2 }], async (...apps) => {
-  for (const app of apps) {
-    const [bo, cy] = await app.users('bo', 'cy');
-    for (let round = 0; round < 24; round++) {
-      const groupId = `race-${round}`;
-      await prepare(app, { groupId, userId: 'ann' });
-      const dismiss = () => app.call('group/dismiss', { groupId, userId: 'ann' });
-      await Promise.all([sleep(4).then(() => prepare(app, { groupId })), sleep(round / 2).then(dismiss)]);
+site.test('a call beside a dismissal leaves no group, or a whole one', {}, async (app) => {
+  const [bo, cy] = await app.users('bo', 'cy');
+  for (let round = 0; round < 24; round++) {
+    const groupId = `race-${round}`;
+    await prepare(app, { groupId, userId: 'ann' });
+    const dismiss = () => app.call('group/dismiss', { groupId, userId: 'ann' });
+    await Promise.all([sleep(4).then(() => prepare(app, { groupId })), sleep(round / 2).then(dismiss)]);
 
-      await prepare(app, { groupId });
-      await bo.say(group(groupId), 'early');
-      await prepare(app, { groupId, userId: 'cy' });
-      assert.deepEqual(await texts(cy, group(groupId)), ['early']);
-    }
+    await prepare(app, { groupId });
+    await bo.say(group(groupId), 'early');
+    await prepare(app, { groupId, userId: 'cy' });
+    assert.deepEqual(await texts(cy, group(groupId)), ['early']);
   }
 });
 

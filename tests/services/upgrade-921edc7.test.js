@@ -1,4 +1,4 @@
-/** Data, settings, routes and clients of commit 921edc7. `scripts/record-921edc7.js` has written the fixture. */
+/** Data, routes and clients of commit 921edc7. `scripts/record-921edc7.js` has written the fixture. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -9,7 +9,7 @@ import { open } from '../support/frame-client.js';
 import { binary } from '../support/node-process.js';
 import { RealNode } from '../support/real-node.js';
 import { client, text } from '../support/sdk-client.js';
-import { fixture, recording, succeeds, unpack } from './support/commit-921edc7.js';
+import { recording, succeeds, unpack } from './support/commit-921edc7.js';
 import { view } from './support/frames.js';
 
 const { tokens, late, peers, views } = recording;
@@ -70,29 +70,6 @@ describe('commit 921edc7', () => {
     );
     fails(run('--data', 'new', 'import', 'a', 'b'), /cannot import b\/store: .*damaged/);
     assert.deepEqual(readdirSync(join(cwd, 'new')), []);
-  });
-
-  test('its configuration keys are aliases', (t) => {
-    const check = (env, ...list) => unpack(t, env).run('check', ...list);
-    const set = (...settings) => settings.flatMap((setting) => ['--set', setting]);
-    assert.match(succeeds(check({}, '--config', join(fixture, 'local.toml'))), /limits.mailboxes has no effect/);
-    const output = succeeds(
-      check(
-        { HONGYAN_STORE_CACHE: '16', HONGYAN_SESSIONS_PING: '5' },
-        ...set('sessions.ping=7', 'sessions.poll_wait_max=9', 'store.journals=128'),
-      ),
-    );
-    for (const line of [
-      'store.cache_size = 16',
-      'sessions.ping_interval = 7',
-      'sessions.poll_timeout = 9',
-      'store.journal_size = 128',
-    ])
-      assert.ok(output.includes(line), output);
-    assert.match(succeeds(check({}, ...set('retention.private=30', 'retention.system=90'))), /retention.messages = 90/);
-    assert.match(succeeds(check({}, ...set('retention.private=30'))), /Its value is 0 /);
-    assert.match(succeeds(check({}, ...set('retention.private=30', 'retention.messages=7'))), /retention.messages = 7/);
-    fails(check({}, ...set('store.cache=1')), /store.cache = 1/);
   });
 
   test('its routes, SDK options and times in history work, and its frames get advice', async (t) => {

@@ -1,7 +1,7 @@
 /**
  * The status, the metrics, the barrier and the periodic jobs of real nodes, through their admin addresses.
  *
- * For the last two, a node is an object with `data`, the path of its data directory. Its `admin.json` has the address
+ * For requests with the token, a node is an object with `data`, the path of its data directory. Its `admin.json` has the address
  * and the token.
  */
 
@@ -28,10 +28,15 @@ export async function metric(node, series) {
   return Number(lines.find((line) => line.startsWith(`${series} `))?.slice(series.length));
 }
 
+/** Sends a request with the admin token. @param {Node} node @param {string} method @param {string} path */
+export async function withToken(node, method, path) {
+  const { address, token } = JSON.parse(await readFile(join(node.data, 'admin.json'), 'utf8'));
+  return fetch(`http://${address}${path}`, { method, headers: { 'hongyan-admin-token': token } });
+}
+
 /** Sends a request with the admin token, and returns the JSON of the response. @param {Node} node */
 async function ask(node, method, path) {
-  const { address, token } = JSON.parse(await readFile(join(node.data, 'admin.json'), 'utf8'));
-  const response = await fetch(`http://${address}${path}`, { method, headers: { 'hongyan-admin-token': token } });
+  const response = await withToken(node, method, path);
   if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${await response.text()}`);
   return response.json();
 }

@@ -10,6 +10,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before } from 'node:test';
 import { PushService, expectOutcome, say, startNodes } from '../../services/support/push.js';
+import { withToken } from '../../support/admin.js';
 import { call } from '../../support/server-api.js';
 import { until } from '../../support/wait.js';
 import { launch } from '../support/browser.js';
@@ -159,7 +160,7 @@ it('a hidden page gets one notification per conversation, and a click opens it',
 it('a dead subscription is replaced; a logout or another user ends the registration', async () => {
   const { context, page, subscriptions, login } = await profile('cy');
   const registrations = async (user) =>
-    (await (await fetch(`${node.admin}/push/test?app=test&user=${user}`, { method: 'POST' })).json()).length;
+    (await (await withToken(node, 'POST', `/push/test?app=test&user=${user}`)).json()).length;
   subscriptions[0].answers = [[410]];
   await registrations('cy');
   await login('cy');

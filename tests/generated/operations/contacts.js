@@ -120,6 +120,8 @@ export const CONTACTS = [
       const friendship = model.friendship(subject, friend);
       const fields =
         name === 'remark' ? { remarkName: input.value } : { friendExtProfile: JSON.stringify({ note: input.value }) };
+      // A call of the server API without a remark removes it.
+      const cleared = caller.device || name === 'remark' ? [] : [friendField(model, subject, friend, 'remark')];
       // A concurrent add or removal can drop the text.
       const isKept = () => (friendship.isShared || friendship.node === caller.node ? YES : MAYBE);
       return act(step, caller, {
@@ -134,7 +136,7 @@ export const CONTACTS = [
           rule('describes a stranger', not(friendship.at(caller.node)), friendship),
           absence(model, caller.node, [subject, friend]),
         ],
-        changes: () => [[...setting(input), isKept]],
+        changes: () => [setting(input), ...cleared.map((field) => setting({ field }))].map((one) => [...one, isKept]),
       });
     },
   }),

@@ -126,7 +126,7 @@ export async function createHosted(step, caller, owner) {
   await changeLink(step, caller, group, 'get');
 }
 
-/** The ways in which the back end removes a member, and their events. Only the last two work for the owner. */
+/** The ways in which the back end removes a member, and their events. Only the last one works for the owner. */
 const EXITS = [
   { path: 'entrust/group/quit', event: 'group.left' },
   { path: 'entrust/group/member/kick', event: 'group.removed', isRemoval: true },
@@ -143,11 +143,16 @@ function removeAsBackEnd(step, caller, group) {
   const fields = event
     ? { groupId: group.target, userIds: subject.id }
     : { userId: subject.id, ...(!isEverywhere && { groupId: group.target }) };
-  // A user stays in a group that has lost its owner in a dismissal.
-  const leavingAll = (one) => [
-    ...expelling(model, subject, one).map((change) => [...change, () => or(MAYBE, new Roles(model, one).exists)]),
-    ...barring(model, node, subject, one),
-  ];
+  const leavingAll = (one) => {
+    const leaves = not(new Roles(model, one, node).owner(subject));
+    if (leaves === NO) return [];
+    // A user stays in a group that has lost its owner in a dismissal.
+    const isExpelled = () => and(leaves, or(MAYBE, new Roles(model, one).exists));
+    return [
+      ...expelling(model, subject, one).map((change) => [...change, isExpelled]),
+      ...barring(model, node, subject, one).map((change) => [...change, () => leaves]),
+    ];
+  };
   const leavingOne = () => [
     ...(keepsMute ? leaving : expelling)(model, subject, group),
     ...(isRemoval ? removing(model, node, subject, group) : []),

@@ -238,7 +238,7 @@ export const CONTACTS = [
         for (const other of others) {
           const [friend, checked] = [friends, results].map((list) => list.find(({ userId }) => userId === other.id));
           expectFriendship(check, account, other, Boolean(friend));
-          expectFriendship(check, account, other, checked?.result === 1);
+          expectFriendship(check, account, other, checked?.result === 4);
           if (friend) check.compareFields(undefined, friend, ['friend', account, other]);
         }
       }, model.accounts);

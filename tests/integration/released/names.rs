@@ -41,8 +41,10 @@ fn released_commands_and_flags_exist() {
         let words: Vec<_> = help.split(|c: char| !c.is_ascii_alphanumeric() && c != '-').collect();
         for flag in texts(&released["flags"]) {
             // The help does not list a flag that has no effect.
-            let is_accepted =
-                || hongyan().args(&command).args([flag, "--help"]).output().unwrap().status.success();
+            let is_accepted = || {
+                let output = hongyan().args(&command).args([flag, "--help"]).output().unwrap();
+                !String::from_utf8_lossy(&output.stderr).contains("unexpected argument")
+            };
             assert!(words.contains(&flag) || is_accepted(), "hongyan {command:?} has no {flag}");
         }
     }

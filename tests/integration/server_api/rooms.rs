@@ -175,7 +175,7 @@ async fn responses_have_the_types_that_the_java_and_go_sdks_read() {
 }
 
 #[tokio::test]
-async fn a_destroyed_room_starts_empty() {
+async fn a_destroyed_room_keeps_only_its_mutes_and_bans() {
     let api = TestApi::new().await;
     api.ok("chatroom/create_new", "chatroomId=a&destroyType=1&destroyTime=90&isBan=1&whiteUserIds=ann").await;
     api.ok("chatroom/user/gag/add", "chatroomId=a&userId=bo&minute=5").await;
@@ -184,13 +184,10 @@ async fn a_destroyed_room_starts_empty() {
     api.ok("chatroom/create", "chatroom[a]=").await;
     let room = api.ok("chatroom/get", "chatroomId=a").await;
     assert_eq!((&room["ban"], &room["destroyType"]), (&json!(false), &json!(0)));
-    for (list, field) in [("gag/list", "users"), ("block/list", "users"), ("ban/whitelist/query", "userIds")]
-    {
-        assert_eq!(
-            api.ok(&format!("chatroom/user/{list}"), "chatroomId=a").await[field],
-            json!([]),
-            "{list}"
-        );
+    assert_eq!(api.ok("chatroom/user/ban/whitelist/query", "chatroomId=a").await["userIds"], json!([]));
+    for (list, user) in [("gag/list", "bo"), ("block/list", "cy")] {
+        let answer = api.ok(&format!("chatroom/user/{list}"), "chatroomId=a").await;
+        assert_eq!(answer["users"][0]["userId"], user, "{list}");
     }
 }
 

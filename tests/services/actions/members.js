@@ -35,7 +35,7 @@ const olderJoins = [
   api('group/create', { ...BO, groupName: 'Other' }),
   api('group/sync', { userId: 'bo', group: { club: 'Other' } }),
 ];
-const olderRemovals = (userId) => [api('group/quit', { groupId: 'club', userId }), api('group/sync', { userId })];
+const olderRemoval = (userId) => api('group/quit', { groupId: 'club', userId });
 const joinOneself = frame('bo', 'group_add', { ...GROUP, users: ['bo'] });
 const leaveOneself = frame('bo', 'group_remove', { ...GROUP, users: ['bo'] });
 const importBo = imported('groups', BO);
@@ -219,7 +219,7 @@ export const MEMBERS = [
     action: 'remove a muted member (ordinary)',
     given: [...create.ordinary('bo', 'cy'), MUTE_BO],
     read: readMute,
-    ways: [leaveOneself, ...olderRemovals('bo'), ...operators('remove')],
+    ways: [leaveOneself, olderRemoval('bo'), api('group/sync', { userId: 'bo' }), ...operators('remove')],
     effects: LEFT,
     audit: REMOVAL,
   },
@@ -248,7 +248,7 @@ export const MEMBERS = [
       api('entrust/group/member/kick', BO_IN_LIST).but(...BACK_END, ENDS_MUTE),
       api('entrust/group/member/kick/all', { userId: 'bo' }).but(...BACK_END, ENDS_MUTE),
       ...all(operators('remove'), ...BACK_END),
-      ...all(olderRemovals('bo'), ...OLDER_CALL, KEEPS_EXEMPTION),
+      olderRemoval('bo').but(...OLDER_CALL, KEEPS_EXEMPTION),
     ],
     effects: { ...STRIPPED, findsGroup: false, messages: ['ann: Kicked bo'], events: ['group.removed bo by ann'] },
     audit: REMOVAL,
@@ -269,13 +269,7 @@ export const MEMBERS = [
   {
     action: 'take the owner out (hosted)',
     given: [...create.hosted('bo', 'cy'), hosted('ann', 'set', { set: { permissions: { join: 'owner' } } })],
-    ways: [
-      ...operators('remove', 'ann'),
-      ...all(olderRemovals('ann'), ...OLDER_CALL),
-      api('entrust/group/member/kick/all', { userId: 'ann' }).but(
-        because('protocol.md', 'except after `entrust/group/member/kick/all`', { frames: TOLD_HOSTED }),
-      ),
-    ],
+    ways: [...operators('remove', 'ann'), olderRemoval('ann').but(...OLDER_CALL)],
     effects: {
       members: 'bo cy',
       owner: 'bo',

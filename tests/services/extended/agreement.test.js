@@ -46,8 +46,8 @@ describe('agreement', { concurrency: true }, () => {
     }
   });
 
-  test('in edition 2, who joins at a node that is cut off is not in a later group with the same id', async (t) => {
-    const { nodes, setCut } = await startWithRelay(t, { app: { api_edition: 2 } });
+  test('who joins at a node that is cut off is not in a later group with the same id', async (t) => {
+    const { nodes, setCut } = await startWithRelay(t);
     const [east, west] = nodes;
     const change = (node, action, groupId, userId) =>
       node.backend.call(`group/${action}`, { groupId, userId, groupName: 'Club' });
@@ -93,8 +93,8 @@ describe('agreement', { concurrency: true }, () => {
     }
   });
 
-  test('in edition 2, chatroom/destroy keeps the bans that a cut-off node has made or lifted', async (t) => {
-    const { nodes, setCut } = await startWithRelay(t, { app: { api_edition: 2 } });
+  test('chatroom/destroy keeps the bans that a cut-off node has made or lifted', async (t) => {
+    const { nodes, setCut } = await startWithRelay(t);
     const [east, west] = nodes;
     const chatroomId = 'room';
     await east.forms.call('chatroom/create_new', { chatroomId });

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { withToken } from '../../support/admin.js';
 import { Cluster } from '../../support/cluster.js';
 import { binary } from '../../support/node-process.js';
 import { until } from '../../support/wait.js';
@@ -60,7 +61,7 @@ test('another node completes the broadcast of a forgotten one', async (t) => {
   await until(() => first.texts().length > 0);
   await east.node.kill();
   assert.deepEqual(last.texts(), []);
-  await until(async () => (await fetch(`${west.node.admin}/forget?nodes=east`, { method: 'POST' })).ok);
+  await until(async () => (await withToken(west.node, 'POST', '/forget?nodes=east')).ok);
   await until(() => last.texts().length > 0);
   assert.deepEqual(await receivers(west, begin), all);
 });

@@ -40,7 +40,7 @@ describe('the values of the chart', { skip: needs('helm') }, () => {
       ['HONGYAN_API_TIMEZONE', '0', '0'],
       ['HONGYAN_BACKUP_TO', '""', ''],
       ['HONGYAN_REGION', '', undefined],
-      ['HONGYAN_ADMIN_REQUIRE_TOKEN', '', 'true'],
+      ['HONGYAN_SESSIONS_DRAIN_TIMEOUT', '', '30'],
       ['no_proxy', '[a.example, b.example]', 'a.example,b.example'],
     ];
     const lines = settings.map(([name, written]) => `  ${name}: ${written}\n`);

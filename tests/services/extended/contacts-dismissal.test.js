@@ -67,7 +67,7 @@ describe('a dismissal', { concurrency: true }, () => {
   });
 
   test('that a node gets just after its start removes the member whom only that node knew', async (t) => {
-    const { nodes } = await start(t, { count: 2, app: { api_edition: 2 } });
+    const { nodes } = await start(t, { count: 2 });
     const [east, west] = nodes;
     const group = (node, path, userId) =>
       node.forms.call(`group/${path}`, { groupId: 'club', groupName: 'Club', userId });

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { statusOf } from '../../support/admin.js';
+import { statusOf, withToken } from '../../support/admin.js';
 import { Cluster } from '../../support/cluster.js';
 import { needs } from '../../support/needs.js';
 import { binary } from '../../support/node-process.js';
@@ -123,7 +123,7 @@ describe('full stores', { concurrency: 3 }, () => {
       const directory = await mkdtemp(join(tmpdir(), 'hongyan-backup-'));
       t.after(() => rmSync(directory, { recursive: true }));
       assert.match(
-        await (await fetch(`${east.node.admin}/backup?directory=${directory}/copy`, { method: 'POST' })).text(),
+        await (await withToken(east.node, 'POST', `/backup?directory=${directory}/copy`)).text(),
         /this node is behind/,
       );
     },

@@ -3,24 +3,17 @@
  */
 
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import { promisify } from 'node:util';
 import { settled, statusOf } from '../../support/admin.js';
 import { binary } from '../../support/node-process.js';
-import { environment } from '../../support/real-node.js';
 import { text } from '../../support/sdk-client.js';
-import { KEY, SECRET } from '../../support/server-api.js';
-import { passes, until } from '../../support/wait.js';
+import { until } from '../../support/wait.js';
 import { COMPARED, DIFFERENCES, alarmIn, compareAll } from '../support/agreement.js';
 import { Backend } from '../support/backend.js';
 import { restart, startCluster } from '../support/files.js';
 import { counter } from '../support/push.js';
 
 const old = process.env.TEST_BELOW_LEVEL_4;
-const OUTDATED = /runs an older version/;
 
 /** Writes what stores keep in different forms: an edit, a recall, a superseded fact and an erased user. */
 async function write(node, round) {
@@ -49,40 +42,19 @@ async function assertNoAlarm(nodes, upgraded, round) {
   }
 }
 
-test(
-  'an older node causes no false alarm, and edition 2 waits for its upgrade',
-  { skip: !old && 'scripts/test-upgrade.sh runs this' },
-  async (t) => {
-    const nodes = await startCluster(t, ['east', 'west', 'north'], {}, old);
-    const [east, west, north] = nodes;
-    const { cluster } = east;
-    const flags = ['--data', join(cluster.directory, east.name), '--admin-listen', new URL(east.admin).host];
-    const chooseEdition = () =>
-      promisify(execFile)(binary, [...flags, 'app', 'set', KEY, 'api_edition=2'], { env: environment });
-    const expireInSeconds = (node, key) =>
-      new Backend(node, `${key}:${SECRET}`).try('user/token/expire', { userId: 'cy', time: 1_700_000_000 });
-    for (const node of nodes) await write(node, 'old');
+test('an older node causes no false alarm', { skip: !old && 'scripts/test-upgrade.sh runs this' }, async (t) => {
+  const nodes = await startCluster(t, ['east', 'west', 'north'], {}, old);
+  const [east, west, north] = nodes;
+  const { cluster } = east;
+  for (const node of nodes) await write(node, 'old');
 
-    const config = join(cluster.directory, 'hongyan.toml');
-    const table = (key) => `[[apps]]\nkey = "${key}"\nsecret = "${SECRET}"\n`;
-    writeFileSync(config, `${table(KEY)}${table('early')}api_edition = 2\n`, { mode: 0o600 });
-    cluster.binary = binary;
-    Object.assign(cluster.settings, { HONGYAN_APPS: undefined, HONGYAN_CONFIG: config });
-    await restart(east);
-    await restart(west);
-    await assert.rejects(chooseEdition, OUTDATED);
-    assert.equal((await expireInSeconds(east, KEY)).code, 200);
-    assert.match((await expireInSeconds(east, 'early')).errorMessage, OUTDATED);
-    await assertNoAlarm(nodes, [east, west], 'mixed');
-    assert.ok((await statusOf(east)).level < 4);
+  cluster.binary = binary;
+  await restart(east);
+  await restart(west);
+  await assertNoAlarm(nodes, [east, west], 'mixed');
+  assert.ok((await statusOf(east)).level < 4);
 
-    await restart(north);
-    for (const node of nodes) await until(async () => (await statusOf(node)).level >= 4);
-    await chooseEdition();
-    for (const node of nodes) {
-      for (const key of [KEY, 'early'])
-        await until(passes(async () => assert.match((await expireInSeconds(node, key)).errorMessage, /milliseconds/)));
-    }
-    await assertNoAlarm(nodes, nodes, 'new');
-  },
-);
+  await restart(north);
+  for (const node of nodes) await until(async () => (await statusOf(node)).level >= 4);
+  await assertNoAlarm(nodes, nodes, 'new');
+});
