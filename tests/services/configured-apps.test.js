@@ -142,7 +142,8 @@ test('the example configuration of release 0.6 loads, and check names its former
   machine.write('hongyan.toml', readFileSync(join(import.meta.dirname, 'fixtures/local-0.6.toml')));
   const addresses = ['--listen', `127.0.0.1:${machine.port}`, '--admin-listen', `127.0.0.1:${machine.admin}`];
 
-  const text = await machine.succeeds('check', ...addresses);
+  const { code, text } = await machine.run('check', ...addresses);
+  assert.equal(code, 0, text);
   const named = [...text.matchAll(/warning: (\S+) \(.*\) has no effect/g)].map(([, key]) => key);
   assert.deepEqual(named.sort(), ['admin_require_token', 'api.whole_words', 'files.key_scope']);
 });
