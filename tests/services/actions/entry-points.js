@@ -25,7 +25,7 @@ const READS = {
     chatroom/user/{block,gag}/list`,
   console: `{api,audit,events,groups,logins,users,words}.list {apps,groups,users}.show apps.secrets history overview
     messages.{content,find,why} reports.{context,file,list,people} rooms.{list,messages,show} session
-    users.{export,friends}`,
+    users.{export,friends,penalties}`,
   command: `{app,console,group,user,webhooks}+list {app,group,user}+show audit check completions health status
     user+export why`,
 };

@@ -105,6 +105,13 @@ export const USERS = [
     audit: 'users.unban user=bo',
   },
   {
+    action: "reset a user's name and picture",
+    given: [api('user/refresh', { ...BO, name: 'Rude' })],
+    ways: operator('reset-profile'),
+    effects: { userNames: '', events: ['profile.changed bo'] },
+    audit: 'users.reset-profile user=bo',
+  },
+  {
     action: 'sign a user out',
     ways: operator('sign-out'),
     until: isKicked,
