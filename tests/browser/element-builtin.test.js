@@ -80,7 +80,7 @@ describe('the element as a built-in one', () => {
   });
 
   it('fills the screen of a phone, and does not cover the next page', async (t) => {
-    const html = `<hongyan-chat token="${await token('flo')}" with="bo" floating remember look="neutral"></hongyan-chat>`;
+    const html = `<hongyan-chat token="${await token('flo')}" with="bo" floating remember></hongyan-chat>`;
     const visitor = await Visitor.of(t, html, { device: PHONE });
     const { page } = visitor;
     const button = page.getByRole('button', { name: 'Chat', exact: true });
