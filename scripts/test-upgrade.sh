@@ -20,6 +20,8 @@ if git merge-base --is-ancestor 441222e "$1"; then export TEST_SINCE_LEVEL_3=$TE
 if git merge-base --is-ancestor 560cfffc "$1" && git merge-base --is-ancestor "$1" 560cfffc; then export TEST_WITHOUT_POLICIES=$TEST_UPGRADE_FROM; fi
 # The release 4a8c6ec1 is the only one with feature level 5.
 if git merge-base --is-ancestor 4a8c6ec1 "$1" && git merge-base --is-ancestor "$1" 4a8c6ec1; then export TEST_AT_LEVEL_5=$TEST_UPGRADE_FROM; fi
+# The release b4b95d84 is the only one with feature level 6.
+if git merge-base --is-ancestor b4b95d84 "$1" && git merge-base --is-ancestor "$1" b4b95d84; then export TEST_AT_LEVEL_6=$TEST_UPGRADE_FROM; fi
 cargo test --workspace --test mesh_faults -- --ignored --nocapture --test-threads 1 upgrade::
 # That run has built the program.
 source scripts/test/install.sh

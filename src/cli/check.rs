@@ -4,6 +4,7 @@
 //! Invariant: if it succeeds, `hongyan serve` starts as the same user, and each setting has its effect.
 
 mod start;
+mod upgrade;
 
 use super::{output, secrets};
 use crate::node::status::Database;
@@ -28,6 +29,7 @@ pub(super) fn run(loaded: &Loaded, sources: &Sources) -> anyhow::Result<()> {
     lines.extend(setting_lines(loaded));
     output::line(&lines.join("\n"))?;
     print_warnings(&loaded.config, sources, &apps);
+    upgrade::print_breaks(loaded, &apps);
 
     problems.extend(exposed_secrets(&loaded.config, sources));
     anyhow::ensure!(problems.is_empty(), problems.join("\nhongyan: "));

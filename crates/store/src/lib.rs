@@ -68,7 +68,7 @@ pub use embedded::Embedded;
 pub use loss::{accept_loss, has_lost_items, is_incomplete};
 pub use manifest::Table;
 pub use options::Options;
-pub use outside::{check_format, exists, has_manifests, is_open};
+pub use outside::{check_format, exists, has_manifests, is_open, is_outdated};
 pub use postgres::{Inspection, Postgres, Schema};
 pub use repair::{RepairReport, inspect, inspect_backup, repair, repair_derived};
 pub use salvage::is_derived_file;

@@ -14,6 +14,12 @@ pub fn check_format(directory: &Path) -> Result<()> {
     crate::format::check(directory)
 }
 
+/// Whether `directory` has a store that this program has yet to upgrade.
+#[must_use]
+pub fn is_outdated(directory: &Path) -> bool {
+    exists(directory) && check_format(directory).is_ok() && !crate::format::is_current(directory)
+}
+
 /// Whether a process has opened the store in `directory`. This call holds the engine's lock for a moment. A
 /// node that is starting is not harmed, because the engine tries again.
 #[must_use]
