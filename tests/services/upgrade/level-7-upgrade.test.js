@@ -1,0 +1,63 @@
+/** Release 0.6 and this version. `scripts/test-upgrade.sh` sets `TEST_AT_LEVEL_6` to the program of 0.6. */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { settled } from '../../support/admin.js';
+import { Nodes } from '../../support/configured-nodes.js';
+import { binary } from '../../support/node-process.js';
+import { KEY } from '../../support/server-api.js';
+import { until } from '../../support/wait.js';
+import { succeeds } from '../support/features.js';
+import { PNG } from '../support/files.js';
+import { mixedCluster } from '../support/mixed-cluster.js';
+import { to } from '../support/wire.js';
+
+const program = process.env.TEST_AT_LEVEL_6;
+const skip = !program && 'scripts/test-upgrade.sh runs this';
+
+test('check names the breaks that concern a node, until it is upgraded', { skip }, async (t) => {
+  const group = new Nodes();
+  t.after(() => group.remove());
+  const [node] = await group.start(1, {}, {}, ([one]) => (one.program = program));
+  await node.api('sensitiveword/add', { word: 'spam' });
+  await succeeds(node, 'app', 'set', 'other', 'api_edition=2', 'files_end_with_messages=true', 'policy=public');
+  node.program = binary;
+  const check = async () => (await node.command('--listen', new URL(node.url).host, 'check')).text;
+
+  const breaks = await check();
+  for (const topic of ['friend/check', 'whole words', 'ends with its message'])
+    assert.match(breaks, new RegExp(`App ${KEY}: .*${topic}`));
+  assert.match(breaks, /admin address need its token/);
+  assert.doesNotMatch(breaks, /App other|second node|before_send|lacks the apps/);
+
+  await node.stop('SIGTERM');
+  assert.match(await check(), /lacks the apps of the cluster[^]*friend\/check/);
+
+  await node.start();
+  assert.doesNotMatch(await check(), /Before you upgrade/);
+});
+
+test('a node of 0.6 follows the new defaults of an app that this version has stored', { skip }, async (t) => {
+  const { east, west, shop, upgrade } = await mixedCluster(t, { program, level: 6 }, {});
+  await succeeds(east, 'app', 'set', 'shop', 'profile.name=true');
+  const hasApp = async () => /files_end_with_messages = true/.test((await west.command('app', 'show', 'shop')).text);
+  await until(hasApp, 'the old node has the app');
+  assert.match((await west.command('app', 'show', 'shop')).text, /api_edition = 2/);
+
+  async function assertPhotoEnds(side) {
+    const ann = await side.connect('ann');
+    const { url } = await side.upload(ann.token, 'photo.png', PNG);
+    const photo = await ann.say(to('bo'), '', { type: 'RC:ImgMsg', content: { imageUri: url } });
+    await settled(east, west);
+    const links = [east, west].map((node) => node.url + new URL(url).pathname + new URL(url).search);
+    for (const link of links) assert.equal((await fetch(link)).status, 200);
+
+    await ann.ok({ t: 'recall', ...photo });
+    for (const link of links) await until(async () => (await fetch(link)).status === 410, 'the link has ended');
+  }
+  await assertPhotoEnds(shop);
+  await assertPhotoEnds(shop.west);
+
+  await upgrade();
+  await assertPhotoEnds(shop.west);
+});
