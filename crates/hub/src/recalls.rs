@@ -13,7 +13,7 @@ use hongyan_core::{
     log::{Body, Recall, RecallMarks, Vector},
     model::{ConversationId, NodeId},
     read::{self, View},
-    replica::{Refused, Request},
+    replica::{Input, Refused, Request},
     store::{Result, Seq},
 };
 use serde::{Deserialize, Serialize};
@@ -124,5 +124,10 @@ async fn repeat(hub: &Hub, calls: &PeerCalls, peer: NodeId, after: Option<Seq>) 
 
     let answers = hub.call_all(read.await.ok()?).await;
     let is_busy = answers.iter().any(|answer| matches!(answer, Err(Refused::Busy(_))));
-    (!is_busy).then_some((page.upto, page.more))
+    if is_busy {
+        // An error means that the node is stopping.
+        let _ = hub.submit(vec![Input::MissedRecall]).await;
+        return None;
+    }
+    Some((page.upto, page.more))
 }

@@ -173,6 +173,22 @@ describe('full stores', { concurrency: 3 }, () => {
     );
   });
 
+  test('a node serves nobody while it cannot store a recall', { skip: noMounts }, async (t) => {
+    const { east, west, leave } = await start(t);
+    const { messageUID } = await west.send('cy', 'bo', 'a mistake');
+    const bo = await east.connect('bo');
+    await until(async () => `${await history(bo, PRIVATE, 'cy')}` === 'a mistake', 'east has the message');
+    leave(RESERVE * 0.4);
+    await until(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
+
+    const recall = { fromUserId: 'cy', targetId: 'bo', conversationType: PRIVATE, messageUID, sentTime: Date.now() };
+    await west.call('message/recall', recall);
+    await until(async () => /suspended/.test(await readiness(east.node)), 'the node is suspended');
+
+    leave(RESERVE * 0.8);
+    await until(async () => `${await history(bo, PRIVATE, 'cy')}` === '(recalled)', 'the node obeys');
+  });
+
   test('a suspended node holds back the events that an erasure may cover', { skip: noMounts }, async (t) => {
     const receiver = await new Receiver().start();
     t.after(() => receiver.stop());

@@ -251,6 +251,7 @@ impl Replica {
             Input::Frame(from, frame) => self.frame(turn, from, frame),
             Input::Observed(observations) => self.observe_peers(turn, observations),
             Input::Gap => self.writer.has_gap = true,
+            Input::MissedRecall => self.writer.misses_recall = true,
             Input::LossAccepted => self.replication.accept_loss(),
             Input::Tick => self.tick(turn),
         }

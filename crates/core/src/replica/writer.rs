@@ -101,6 +101,8 @@ pub(super) struct Writer {
     pub space: Space,
     /// Covers the revocations, such as bans, that this node has accepted or received, and not stored.
     pub revocations: Vector,
+    /// See [`Input::MissedRecall`](super::Input::MissedRecall).
+    pub misses_recall: bool,
     /// Whether to start a batch even without items, see [`Self::request_read`].
     must_read: bool,
     /// When the store last returned the result of a batch, in steady time.
@@ -182,6 +184,7 @@ impl Writer {
             refused: false,
             space: Space::Free,
             revocations: Vector::new(),
+            misses_recall: false,
             must_read: false,
             read_at: now,
             progress: if state.complete { Progress::Recorded } else { Progress::Behind },
