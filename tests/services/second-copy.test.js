@@ -11,7 +11,7 @@ import { newId, to } from './support/wire.js';
 test('a sender waits for a frozen peer until its link is down, and the receiver does not', async (t) => {
   const cluster = new Nodes();
   t.after(() => cluster.remove());
-  const [east, west] = await cluster.start(2);
+  const [east, west] = await cluster.start(2, {});
   const [ann, bo] = [await Device.connect(east, 'ann'), await Device.connect(east, 'bo')];
   t.after(() => [ann, bo].forEach((device) => device.close()));
   await settled(east, west);
