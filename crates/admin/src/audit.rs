@@ -23,8 +23,8 @@ use hongyan_hub::{Hub, follow};
 use serde::{Deserialize, Serialize};
 use std::{net::IpAddr, ops::RangeInclusive, sync::Arc, time::Duration};
 
-/// How long an action waits for its entry.
-const WRITE_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long an action waits for its entry. That includes the wait for a peer that has just failed.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Records per read of the store.
 const ROWS_PER_READ: usize = 500;
 /// Records that a search examines for one page, at most.

@@ -166,7 +166,7 @@ pub enum Input {
     /// A peer has items of this node's current series that the store lacks, although its vector covers them.
     /// The node then serves nobody, because it may lack a ban. It still sends its peers what only it has.
     Gap,
-    /// This node has failed to store a recall that a peer has. It serves nobody until its store takes recalls.
+    /// This node has failed to store a recall that a peer has. It serves nobody until its space changes.
     MissedRecall,
     /// An operator has given up what a repair has dropped, see
     /// [`Options::doubtful`](super::Options::doubtful).

@@ -119,6 +119,8 @@ pub(super) struct Copies {
     pub stored: usize,
     /// The number of nodes that have the item or can store it.
     pub possible: usize,
+    /// The number of nodes that have the item, or can store it and are not far behind.
+    pub soon: usize,
 }
 
 /// The links of this node, and what it knows of the other nodes.
@@ -201,13 +203,16 @@ impl Replication {
 
     /// Counts the linked nodes that have this item, and those that can have it.
     pub fn copies(&self, item: ItemId, now: Timestamp, full_nodes: FullNodes) -> Copies {
-        let mut copies = Copies { stored: 0, possible: 0 };
+        let mut copies = Copies { stored: 0, possible: 0, soon: 0 };
         for link in self.links.values() {
             let has_item = link.have.covers(item);
+            let is_copying_log = link.is_new && link.reported;
             let is_full = link.refuses && full_nodes == FullNodes::Excluded;
+            let can_store = !is_copying_log && !is_full;
 
             copies.stored += usize::from(has_item);
-            copies.possible += usize::from(has_item || !link.is_far_behind(now) && !is_full);
+            copies.possible += usize::from(has_item || can_store);
+            copies.soon += usize::from(has_item || can_store && !link.is_far_behind(now));
         }
         copies
     }
@@ -506,11 +511,9 @@ impl Replication {
 }
 
 impl Link {
-    /// Whether the peer will get new items only after a long time, so that no answer should wait for it.
+    /// Whether the peer has returned with so much to catch up that it will get new items only much later.
     fn is_far_behind(&self, now: Timestamp) -> bool {
-        let is_copying_log = self.is_new && self.reported;
-        let is_catching_up = self.missed.is_some() && now.since(self.since) > CATCH_UP_WAIT;
-        is_copying_log || is_catching_up
+        self.missed.is_some() && now.since(self.since) > CATCH_UP_WAIT
     }
 
     const fn stream(&mut self, source: Source) -> &mut Stream {

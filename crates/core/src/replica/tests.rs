@@ -16,7 +16,7 @@ use super::{
     Refused, Replica, Request, SessionId, Source, Turn,
 };
 use crate::{
-    log::{Body, Item, ItemId, Series, Vector},
+    log::{Body, FactKey, FactValue, Item, ItemId, Series, Vector},
     model::{Content, Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
     read::{GroupLimits, View},
     store::{Batch, Indexer, MemoryStore, Store as _, StoreError, conformance::Author},
@@ -276,12 +276,8 @@ fn users_of_a_dead_node_do_not_stay_online_because_a_third_node_was_late() {
 #[test]
 fn a_banned_user_leaves_nothing_behind() {
     let mut east = Node::new(false);
-    let until = Some(crate::log::FactValue::Time(Timestamp::MAX));
-    let ban = Request::Set {
-        key: crate::log::FactKey::Banned(user("ann")),
-        value: until,
-        replaces: Timestamp::ZERO,
-    };
+    let until = Some(FactValue::Time(Timestamp::MAX));
+    let ban = Request::Set { key: FactKey::Banned(user("ann")), value: until, replaces: Timestamp::ZERO };
     east.feed(Input::Request(Caller::Api(1), user("ann"), ban));
     for n in 1..10 {
         let session = SessionId(n);
@@ -301,8 +297,8 @@ fn a_banned_user_leaves_nothing_behind() {
 fn blocks_of_a_user_do_not_apply_to_a_group_with_the_same_id() {
     let mut east = Node::new(false);
     let blocked = Request::Set {
-        key: crate::log::FactKey::Blocked(user("bo"), "ann".into()),
-        value: Some(crate::log::FactValue::Time(east.now)),
+        key: FactKey::Blocked(user("bo"), "ann".into()),
+        value: Some(FactValue::Time(east.now)),
         replaces: Timestamp::ZERO,
     };
     let joined = Request::Member { kind: Kind::Group, group: "bo".into(), joined: true };
@@ -376,6 +372,16 @@ fn a_sender_stops_waiting_for_a_peer_that_needs_long_to_catch_up() {
     assert_eq!(east.answers(), []);
     east.wait(2_000_000);
     assert_eq!(east.answers(), [(2, false)]);
+
+    // A ban still waits for the peer, up to its own timeout.
+    let (key, value) = (FactKey::Banned(user("cy")), Some(FactValue::Time(Timestamp::MAX)));
+    east.effects.clear();
+    east.feed(Input::Request(
+        Caller::Api(9),
+        user("cy"),
+        Request::Set { key, value, replaces: Timestamp::ZERO },
+    ));
+    assert!(!east.effects.iter().any(|effect| matches!(effect, Effect::Reply(..))));
 
     // Once the peer has what it has missed, it counts again.
     east.has(missed, false);

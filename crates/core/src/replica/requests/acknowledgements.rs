@@ -47,9 +47,9 @@ impl Waiting {
     /// Whether enough other nodes have the item. `replicated`: see [`Acknowledgements::replicated`].
     fn has_enough_copies(&self, now: Timestamp, replicated: bool, replication: &Replication) -> bool {
         // `stored` counts the linked peers that have the item. `possible` also counts the other linked peers,
-        // unless their store is full or they are far behind.
+        // unless their store is full or they are new and still copy the log.
         let copies = replication.copies(self.item, now, FullNodes::Excluded);
-        if replicated && copies.stored == 0 && copies.possible > 0 {
+        if replicated && copies.stored == 0 && copies.soon > 0 {
             return false;
         }
 

@@ -141,6 +141,8 @@ impl Reserve {
 impl Replica {
     /// The space of the store has changed.
     pub(in crate::replica) fn set_space(&mut self, space: Space) {
+        // With other space, the node tries again to store a recall that it has missed.
+        self.writer.misses_recall &= space == self.writer.space;
         self.writer.space = space;
         // `options.store` is `Some` for a database that several nodes share.
         match (space, self.options.store) {

@@ -108,10 +108,9 @@ impl Replica {
         let evidence = Evidence {
             has_gap: self.writer.has_gap && fault != Some(Fault::ServeWithGap),
             // A clogged stream has so many facts queued that the peer may be holding back a revocation.
-            lacks_revocation: is_stuck
-                && (!self.writer.revocations.is_empty()
-                    || self.writer.misses_recall
-                    || self.replication.is_clogged(&self.writer)),
+            lacks_revocation: self.writer.misses_recall
+                || is_stuck
+                    && (!self.writer.revocations.is_empty() || self.replication.is_clogged(&self.writer)),
             has_unconfirmed_future: self.has_future_timestamps(turn) && !self.is_followed,
             others: self.others,
             observations: &self.observations,
@@ -121,7 +120,7 @@ impl Replica {
 
     /// Begins or ends the suspension. Call it in each turn, before ended sessions are removed.
     pub(in crate::replica) fn check_suspension(&mut self, turn: &mut Turn) {
-        self.writer.misses_recall &= self.writer.is_blocked();
+        self.writer.misses_recall &= self.writer.refuses();
         self.suspension = self.due_suspension(turn);
         self.writer.has_future_timestamps = self.has_future_timestamps(turn);
         // Once the time has caught up, later future timestamps need a confirmation of their own.

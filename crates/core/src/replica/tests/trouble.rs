@@ -168,6 +168,21 @@ fn a_full_node_refuses_messages_and_stores_its_own_bans() {
 }
 
 #[test]
+fn a_node_that_has_missed_a_recall_serves_nobody_until_its_space_changes() {
+    for (space, more_space) in [(Space::Exhausted, Space::Reserve), (Space::Reserve, Space::Free)] {
+        let mut east = start(EAST, MemoryStore::new(Indexer::default()));
+        east.feed(Input::Space(space));
+        east.feed(Input::MissedRecall);
+        east.feed(Input::Space(space));
+        east.wait(10_000_000);
+        assert!(!east.replica.is_ready(), "{space:?}");
+
+        east.feed(Input::Space(more_space));
+        assert!(east.replica.is_ready(), "{more_space:?}");
+    }
+}
+
+#[test]
 fn clients_cannot_use_up_the_reserve() {
     let mut east = start(EAST, MemoryStore::new(Indexer::default()));
     east.feed(Input::Space(Space::Reserve));
