@@ -281,12 +281,12 @@ describe('no way around a rule', { concurrency: 3 }, () => {
     const subscription = await absent(node, service, 'bo');
     const [ann, eve] = await connect('ann eve');
     await createGroup(backend, 'ann bo eve');
-    const { target } = await eve.ok('group_create', { name: 'Us', users: ['bo'] });
+    const { target } = await eve.ok('group_create', { name: 'Us', users: ['ann', 'bo'] });
     await backend.call('user/blacklist/add', { userId: 'bo', blackUserId: 'eve' });
 
-    await eve.say('club', 'directed', { to: ['bo'] });
+    await eve.say('club', 'directed', { to: ['ann', 'bo'] });
     await eve.say('club', 'for all');
-    await eve.ok('send', say(to(target, 2), 'in a discussion of two'));
+    await eve.ok('send', say(to(target, 2), 'in a discussion'));
     await ann.ok('send', say(to('bo'), 'hello'));
     assert.equal((await subscription.next()).body, 'hello');
     await settled(node);

@@ -41,11 +41,17 @@ fn released_commands_and_flags_exist() {
         let words: Vec<_> = help.split(|c: char| !c.is_ascii_alphanumeric() && c != '-').collect();
         for flag in texts(&released["flags"]) {
             // The help does not list a flag that has no effect.
-            let is_accepted = || {
-                let output = hongyan().args(&command).args([flag, "--help"]).output().unwrap();
-                !String::from_utf8_lossy(&output.stderr).contains("unexpected argument")
+            let former: &[&str] = match flag {
+                "--strict" => &["--strict"],
+                "--api-edition" => &["--api-edition", "2"],
+                _ => &[],
             };
-            assert!(words.contains(&flag) || is_accepted(), "hongyan {command:?} has no {flag}");
+            if former.is_empty() {
+                assert!(words.contains(&flag), "hongyan {command:?} has no {flag}");
+            } else {
+                let output = hongyan().args(&command).args(former).arg("--help").output().unwrap();
+                assert!(output.status.success(), "hongyan {command:?} {flag}: {output:?}");
+            }
         }
     }
 }
