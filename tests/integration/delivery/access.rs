@@ -30,9 +30,12 @@ async fn a_status_message_reaches_only_the_current_members_that_it_names() {
         (node.connect("ann").await, node.connect("bo").await, node.connect("cy").await);
     let mut di = node.connect("di").await;
     node.api().post("group/quit", &[CLUB, ("userId", "di")]).await;
-    for (text, to) in [("for bo", json!(["bo", "di"])), ("for all", json!([]))] {
+    for (text, to) in [("for bo", Some(json!(["bo", "di"]))), ("for all", None)] {
         let mut status = message(3, text);
-        (status["status"], status["to"]) = (json!(true), to);
+        status["status"] = json!(true);
+        if let Some(to) = to {
+            status["to"] = to;
+        }
         ann.request(status).await;
     }
     assert_eq!([bo.hears().await, bo.hears().await, cy.hears().await], ["for bo", "for all", "for all"]);
