@@ -6,6 +6,7 @@ use hongyan_api_framework::{
     reply::Fields,
 };
 use hongyan_core::{log::GroupKey, model::UserKey};
+use hongyan_hub::Deleter;
 
 parameters! {
     /// Whether the messages of the users are deleted, too.
@@ -29,8 +30,8 @@ impl Deletion {
         if self.is_wanted != Some(true) {
             return Ok(response);
         }
-        context.retry(|| context.hub.note_deletion_by_site(group, users, None)).await?;
-        let deleted = context.retry(|| context.hub.delete_recent_messages(group, users)).await?;
+        let deleted =
+            context.retry(|| context.hub.delete_recent_messages(group, users, Deleter::Site)).await?;
         Ok(response.with("deletedMessages", deleted.count).with("hasMoreMessages", deleted.has_more))
     }
 }

@@ -47,7 +47,7 @@ pub mod supervisor;
 mod tests;
 mod watch;
 
-pub use actions::{Deleted, MAX_SLOW_MODE, Preparation, Prepared, RoomSettings};
+pub use actions::{Deleted, Deleter, MAX_SLOW_MODE, Preparation, Prepared, RoomSettings};
 pub use app_cache::AppCache;
 pub use contacts::{Author, EventListener};
 pub use driver::DriverEnd;

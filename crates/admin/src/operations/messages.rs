@@ -15,6 +15,7 @@ use hongyan_core::{
     read::{self, View},
     store::Result as StoreResult,
 };
+use hongyan_hub::Deleter;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::{
@@ -354,11 +355,9 @@ pub(super) struct Deletion {
 
 /// Deletes all recent messages of users who can no longer write in a group or chatroom.
 pub(super) async fn delete_recent(call: &Call, group: &GroupKey, users: &[UserKey]) -> Result<Deletion> {
-    call.hub.note_deletion_by_site(group, users, None).await?;
-
     let mut count = 0;
     loop {
-        let deleted = call.hub.delete_recent_messages(group, users).await?;
+        let deleted = call.hub.delete_recent_messages(group, users, Deleter::Site).await?;
         count += deleted.count;
         if !deleted.has_more {
             return Ok(Deletion { deleted: Some(count) });

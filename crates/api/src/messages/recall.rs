@@ -10,10 +10,10 @@ use hongyan_api_framework::{
     sending::message_parameters::{ConversationType, StoredUid},
 };
 use hongyan_core::{
-    log::{FactValue, GroupKey, RecallMarks},
+    log::{FactValue, RecallMarks},
     model::{Conversation, ConversationId, Kind, MessageId, OldId, Timestamp, UserId, UserKey},
     read,
-    replica::{Refused, Request},
+    replica::Refused,
 };
 use hongyan_hub::imported::early_recall;
 
@@ -70,12 +70,8 @@ impl Recall {
             delete: self.delete.unwrap_or(false),
             keeps_last: self.keeps_last.unwrap_or(false),
         };
-        if marks.admin && kind == Kind::Group {
-            let group = GroupKey::new(kind, self.to.clone());
-            let sender = std::slice::from_ref(&self.from);
-            context.retry(|| context.hub.note_deletion_by_site(&group, sender, Some(id))).await?;
-        }
-        context.call(self.from, Request::Recall { kind, to: self.to.id().into(), id, extra, marks }).await?;
+        let recall = || context.hub.recall_for_site(&self.from, kind, &self.to, id, extra.clone(), marks);
+        context.retry(recall).await?;
         Ok(Fields::none())
     }
 

@@ -19,7 +19,7 @@ use hongyan_core::{
     read,
     replica::{Answer, Refused, Request},
 };
-use hongyan_hub::RoomSettings;
+use hongyan_hub::{Deleter, RoomSettings};
 use serde_json::json;
 use std::{sync::Arc, time::Duration};
 
@@ -168,7 +168,7 @@ impl Moderated {
         self.penalise(MemberSetting::Banned, id, seconds).await?;
 
         let user = self.key.key.sibling(id).map_err(|bad| ClientError::field("user", bad))?;
-        let deleted = self.session.hub.delete_recent_messages(&self.key, &[user]).await?;
+        let deleted = self.session.hub.delete_recent_messages(&self.key, &[user], Deleter::Moderator).await?;
         Ok(Response::Fields(json!({ "deleted": deleted.count, "more": deleted.has_more })))
     }
 

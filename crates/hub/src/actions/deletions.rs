@@ -1,5 +1,5 @@
-//! Deletes many messages at once: those of a banned user for everybody, and those of a dismissed group for
-//! its members.
+//! Deletes messages: one, or those of a banned user, for everybody, and those of a dismissed group for its
+//! members.
 //!
 //! The first kind is a *recall*, which removes the content of a message. Unless it has the mark `delete`,
 //! clients show a notice in its place. The second kind removes no message: each member's history is cleared
@@ -8,8 +8,9 @@
 use crate::{ActionError, Hub};
 use hongyan_core::{
     discussion::Requests,
+    files,
     log::{Amend, Amended, ConversationSetting, FactKey, GroupKey, Item, RecallMarks},
-    model::{Flags, Message, MessageId, Origin, Timestamp, UserId, UserKey},
+    model::{Flags, Kind, Message, MessageId, Origin, Timestamp, UserId, UserKey},
     read::{self, View},
     replica::Request,
     store::{ScanOrder, StoreError},
@@ -37,14 +38,47 @@ pub struct Deleted {
     pub has_more: bool,
 }
 
+/// Who deletes the messages of other users.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Deleter {
+    /// The back end or an administrator. The files of the messages end in all chats.
+    Site,
+    /// A user who moderates the group or chatroom.
+    Moderator,
+}
+
 impl Hub {
+    /// Recalls a message of `from` for the back end or an administrator. With the mark `admin`, it is a
+    /// deletion by the [site](Deleter::Site).
+    pub async fn recall_for_site(
+        &self,
+        from: &UserKey,
+        kind: Kind,
+        to: &UserKey,
+        id: MessageId,
+        extra: Arc<str>,
+        marks: RecallMarks,
+    ) -> Result<(), ActionError> {
+        if marks.admin && kind == Kind::Group {
+            let group = GroupKey::new(kind, to.clone());
+            self.note_deletion_by_site(&group, std::slice::from_ref(from), Some(id)).await?;
+        }
+        self.call(from.clone(), Request::Recall { kind, to: to.id().into(), id, extra, marks }).await?;
+        Ok(())
+    }
+
     /// Deletes the recent messages of users in a group or chatroom, newest first. The result is about the
     /// messages that this node has. Those that arrive later are deleted then (`late_deletions.rs`).
     pub async fn delete_recent_messages(
         &self,
         group: &GroupKey,
         users: &[UserKey],
+        deleter: Deleter,
     ) -> Result<Deleted, ActionError> {
+        if deleter == Deleter::Site && group.kind == Kind::Group {
+            self.note_deletion_by_site(group, users, None).await?;
+        }
+
         let senders: Vec<_> = users.iter().map(UserId::of).collect();
         let period = self.now().minus(RECENT_AGE)..=Timestamp::MAX;
 
@@ -58,6 +92,23 @@ impl Hub {
 
         self.record_deletions(group, &senders).await?;
         Ok(deleted)
+    }
+
+    /// Records that [the site](files::deletions) deletes messages of `senders` in a group: one `message`, or
+    /// with `None` the recent ones. It has to precede the deletion.
+    async fn note_deletion_by_site(
+        &self,
+        group: &GroupKey,
+        senders: &[UserKey],
+        message: Option<MessageId>,
+    ) -> Result<(), ActionError> {
+        if self.level() < files::LEVEL {
+            return Ok(());
+        }
+
+        let conversation = group.conversation();
+        let records = senders.iter().map(|sender| files::deletions::record(sender, conversation, message));
+        self.set(records.map(|(key, value)| (key, Some(value))).collect()).await
     }
 
     /// Deletes up to `limit` of the messages that a user has sent in a period, newest first.

@@ -8,7 +8,6 @@
 
 mod deletions;
 mod dismissals;
-mod files;
 mod groups;
 mod joins;
 mod late_deletions;
@@ -19,7 +18,7 @@ mod subjects;
 mod tokens;
 mod users;
 
-pub use deletions::Deleted;
+pub use deletions::{Deleted, Deleter};
 pub(crate) use joins::Joins;
 pub use moderation::{MAX_SLOW_MODE, RoomSettings};
 pub use subjects::{Preparation, Prepared};
