@@ -155,6 +155,12 @@ impl Hub {
         tokio::time::timeout(SETTLE_TIMEOUT, settled).await.ok()?
     }
 
+    /// Whether this node has [settled](Self::settle) with all other members of the cluster.
+    pub async fn settle_with_all(&self) -> bool {
+        // The second check finds a member that has left meanwhile, or that only a peer has known.
+        self.is_linked_to_all().await && self.settle().await.is_some() && self.is_linked_to_all().await
+    }
+
     /// Waits until this node has stored all that the linked nodes have reported. Returns `false` if it
     /// cannot, or after 10 s.
     pub async fn catch_up(&self) -> bool {

@@ -14,7 +14,7 @@ fn prefix(file: Id) -> String {
 }
 
 /// The key has only a hash of the user, because keys remain after an erasure.
-fn key(file: Id, user: &UserKey) -> FactKey {
+pub(super) fn key(file: Id, user: &UserKey) -> FactKey {
     let name = format!("{}{:032x}", prefix(file), UserId::of(user).0);
     FactKey::Record(Table::FILE_USES, UserKey::of_app(user.app()), name.into())
 }
@@ -26,17 +26,10 @@ pub(super) fn revision(view: View<'_>, file: Id, user: &UserKey, at: Timestamp) 
     Ok((!exists).then(|| Revision::new(key, user, &user.id(), at)))
 }
 
-fn all(view: View<'_>, app: &str, file: Id) -> Result<Vec<UserKey>> {
-    let ids = records::below::<String>(view, Table::FILE_USES, &UserKey::of_app(app), &prefix(file))?;
-    Ok(ids.iter().filter_map(|id| UserKey::new(app, &id.value).ok()).collect())
-}
-
 /// The copiers of a file. A node that did not know the file can have recorded the uploader, who is left out.
 pub(super) fn of(view: View<'_>, uploader: &UserKey, file: Id) -> Result<Vec<UserKey>> {
-    Ok(all(view, uploader.app(), file)?.into_iter().filter(|user| user != uploader).collect())
-}
-
-/// The keys of all records for a file.
-pub(super) fn keys(view: View<'_>, app: &str, file: Id) -> Result<Vec<FactKey>> {
-    Ok(all(view, app, file)?.iter().map(|user| key(file, user)).collect())
+    let app = uploader.app();
+    let ids = records::below::<String>(view, Table::FILE_USES, &UserKey::of_app(app), &prefix(file))?;
+    let users = ids.iter().filter_map(|id| UserKey::new(app, &id.value).ok());
+    Ok(users.filter(|user| user != uploader).collect())
 }

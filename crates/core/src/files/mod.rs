@@ -12,6 +12,7 @@
 //! | `keeper`, `peers` | when files are reviewed, and which nodes are asked |
 //! | `review`, `summary` | what follows from the answers, for this node and for its status |
 //! | `jobs` | the work that waits or runs |
+//! | `state` | whether a file's record ends its link |
 //! | `expiry` | when files end, and which node removes their records |
 //! | `links`, `uses`, `fate` | the download links in a message, and when their files end with it |
 //! | `copiers`, `deletions` | who has forwarded a file; which deletions in groups end it in all chats |
@@ -37,6 +38,7 @@ mod keeper;
 mod links;
 mod peers;
 mod review;
+mod state;
 mod summary;
 pub mod uses;
 
@@ -47,6 +49,7 @@ pub use fault::Fault;
 pub use holds::{Holds, reported};
 pub use keeper::{Keeper, Options};
 pub use links::{has_links, linked, links_in, named_by};
+pub use state::{Hidden, State, ends_link};
 pub use summary::Summary;
 
 use crate::model::{NodeId, UserId};

@@ -13,11 +13,16 @@
 //! a *revision*: its timestamp follows from the message and not from the clock, so a node that is behind
 //! cannot undo what another one has recorded later.
 
-use super::{Id, Status, Use, copiers, deletions, has_links, linked, links_in, named_by};
+use super::{
+    Cause, Id, Standing, Status, Use, copiers, deletions, fate, has_links, linked, links_in, named_by,
+};
 use crate::{
     log::{Amend, Amended, Body, FactKey, FactValue, GroupSetting, Item, Table},
     model::{ConversationId, Kind, Message, MessageId, Timestamp, UserId, UserKey},
-    read::{self, Subject, View, records},
+    read::{
+        self, Subject, View,
+        records::{self, Record},
+    },
     store::{self, Result},
 };
 use serde::Serialize;
@@ -259,6 +264,17 @@ impl UseKey {
         Revision::new(key, &self.owner, value, replaces)
     }
 
+    /// The keys of its records that exist, for their removal when the file is gone. The one that a scan of the
+    /// uses finds comes last, so that an interrupted removal is repeated.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn records(&self, view: View<'_>) -> Result<Vec<FactKey>> {
+        let keys = [self.key_by_message(), copiers::key(self.file, &self.owner), self.key_by_file()];
+        let facts = view.store.facts_of(&keys)?;
+        Ok(keys.into_iter().zip(facts).filter_map(|(key, fact)| fact?.value.map(|_| key)).collect())
+    }
+
     /// The recorded use, and the time of its fact.
     fn read(&self, view: View<'_>) -> Result<Option<(Use, Timestamp)>> {
         let fact = view.store.fact(&self.key_by_file())?;
@@ -376,31 +392,44 @@ fn at_places(view: View<'_>, owner: &UserKey, prefix: &str) -> Result<Vec<UseKey
     Ok(entries.iter().filter_map(|record| parse(&record.name)).collect())
 }
 
+/// One user's recorded uses of a file.
+fn of_user(view: View<'_>, owner: &UserKey, file: Id) -> Result<Vec<Record<Use>>> {
+    records::below(view, Table::FILE_USES, owner, &format!("file/{file:032x}/"))
+}
+
 /// All recorded uses of a file: those of its uploader, and the copies of other users.
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn of_file(view: View<'_>, uploader: &UserKey, file: Id) -> Result<Vec<(UseKey, Use)>> {
-    let prefix = format!("file/{file:032x}/");
+pub fn of_file(view: View<'_>, uploader: &UserKey, file: Id) -> Result<Vec<UseKey>> {
     let mut uses = Vec::new();
     for owner in copiers::of(view, uploader, file)?.iter().chain([uploader]) {
-        let records = records::below::<Use>(view, Table::FILE_USES, owner, &prefix)?;
-        uses.extend(
-            records.iter().filter_map(|record| Some((UseKey::parse(owner, &record.name)?, record.value))),
-        );
+        let records = of_user(view, owner, file)?;
+        uses.extend(records.iter().filter_map(|record| UseKey::parse(owner, &record.name)));
     }
     Ok(uses)
 }
 
-/// The keys of all records about the uses of a file.
+/// The [`fate()`] of a file by its recorded uses. Any number of users can have copies, so these are read only
+/// if they can keep the file, and only until one does.
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn records_of_file(view: View<'_>, uploader: &UserKey, file: Id) -> Result<Vec<FactKey>> {
-    let uses = of_file(view, uploader, file)?;
-    let of_uses = uses.iter().flat_map(|(key, _)| [key.key_by_message(), key.key_by_file()]);
-    // The copiers come last, so that an interrupted removal finds their uses again.
-    Ok(of_uses.chain(copiers::keys(view, uploader.app(), file)?).collect())
+pub fn fate_of(view: View<'_>, standing: Standing, uploader: &UserKey, file: Id) -> Result<Option<Cause>> {
+    let uses_of = |user: &UserKey| -> Result<Vec<Use>> {
+        Ok(of_user(view, user, file)?.into_iter().map(|record| record.value).collect())
+    };
+    let own = uses_of(uploader)?;
+    let without_copies = fate(standing, &own, &[]);
+
+    if without_copies == Some(Cause::Unused) && own.iter().any(|one| one.has_expired) {
+        for copier in copiers::of(view, uploader, file)? {
+            if fate(standing, &own, &uses_of(&copier)?).is_none() {
+                return Ok(None);
+            }
+        }
+    }
+    Ok(without_copies)
 }
 
 #[cfg(test)]

@@ -3,10 +3,9 @@
 //! A node that knows of a revocation and cannot store it serves nobody (R8 in ARCHITECTURE.md).
 
 use crate::{
-    log::{Body, Fact, FactKey, MemberSetting, Table},
-    read::records,
+    files::ends_link,
+    log::{Body, FactKey, MemberSetting, Table},
 };
-use serde_json::Value;
 
 /// Whether an item is a revocation: a fact that ends somebody's access, or deletes a file or an hourly log.
 pub(super) fn is_revocation(body: &Body) -> bool {
@@ -17,11 +16,6 @@ pub(super) fn is_revocation(body: &Body) -> bool {
         FactKey::Record(Table::DELETED_LOGS | Table::CONSOLE_REVOCATIONS, ..) => true,
         _ => ends_access(body),
     }
-}
-
-/// Whether this value of a file's record ends its link: the file is removed, deleted or hidden.
-fn ends_link(fact: &Fact) -> bool {
-    records::value::<Value>(fact).is_none_or(|file| file["state"] == "deleted" || !file["hidden"].is_null())
 }
 
 /// Whether an item ends the access of a user or of an app.

@@ -74,11 +74,11 @@ pub use status::FilesStatus;
 use bucket::Bucket;
 use disk::Disk;
 use hongyan_config::{Config, FilesConfig};
-use hongyan_core::model::NodeId;
+use hongyan_core::{files::uses::UseKey, model::NodeId};
 use hongyan_hub::{Hub, ReadQuota, apps::SharedApps, peer_calls::PeerCalls};
 use hongyan_support::permits::Permits;
 use parking_lot::Mutex;
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 use tokio::sync::{Notify, OwnedSemaphorePermit, watch};
 
 type Result<T> = std::result::Result<T, FileError>;
@@ -111,6 +111,8 @@ pub struct Files {
     guests: policy::Guests,
     /// Requests a scan of all uses of files.
     scan_request: Notify,
+    /// The uses whose files this node did not know when it checked them.
+    unknown_uses: Mutex<BTreeSet<UseKey>>,
 }
 
 /// Limits the concurrent reads of the store, so that half of the threads for reads stay free for chat.
@@ -153,6 +155,7 @@ impl Files {
             anonymous: anonymous::Budget::default(),
             guests: policy::Guests::default(),
             scan_request: Notify::new(),
+            unknown_uses: Mutex::default(),
         });
 
         files.answer_peers();

@@ -29,14 +29,15 @@ use hongyan_core::{
 use hongyan_hub::{Changed, follow};
 use hongyan_support::throttle::Throttle;
 use serde::de::IgnoredAny;
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use tokio::time::sleep;
 
 /// The name of the reader of the log.
 const READER: &str = "files";
 /// The pause between two checks of the index and of retention, and after a failure.
 const TICK: Duration = Duration::from_secs(1);
-/// The reader of the log is this much behind, so that it usually finds the records written.
+/// The reader of the log is this much behind, so that it usually finds the records written, and reads many
+/// items at a time.
 const READER_DELAY: Duration = Duration::from_millis(100);
 /// A node that has just caught up waits this long for the files of its cluster to reach the index, before it
 /// concludes that there are none.
@@ -87,6 +88,10 @@ impl Files {
             }
         };
         let consume = |mut items: Vec<Arc<Item>>| async move {
+            // The consumer waits, because a reader with a delay reads each item about ten times until it is due.
+            let age = items.last().map_or(READER_DELAY, |newest| self.hub.now().since(newest.at()));
+            sleep(READER_DELAY.saturating_sub(age)).await;
+
             items.retain(|item| uses::is_relevant(item));
             while !items.is_empty() && warn_if_failed(self.follow_items(items.clone()).await) {
                 sleep(TICK).await;
@@ -109,7 +114,7 @@ impl Files {
                 () = until_need_is(true) => {}
             }
             tokio::select! {
-                () = follow::run(self.hub.clone(), READER, READER_DELAY, consume) => {}
+                () = follow::run(self.hub.clone(), READER, Duration::ZERO, consume) => {}
                 () = until_need_is(false) => {}
             }
         }
@@ -148,7 +153,8 @@ impl Files {
             }
             Ok(keys)
         });
-        self.apply_uses(keys.await?).await
+        let files = self.apply_uses(keys.await?).await?;
+        self.review_all(files).await
     }
 
     /// Checks the files whose oldest message has expired.
@@ -183,6 +189,8 @@ impl Files {
 
     async fn scan_uses(&self) -> Result<()> {
         self.wait_for_index().await?;
+        // The copies of one file are spread over all pages, so the reviews come last.
+        let mut files = BTreeSet::new();
         let mut after: Option<(UserKey, Arc<str>)> = None;
         loop {
             let page = self.hub.read(move |view| {
@@ -190,11 +198,11 @@ impl Files {
                 records::page::<IgnoredAny>(view, Table::FILE_USES, None, after, PAGE)
             });
             let page = page.await?;
-            let Some(last) = page.last() else { return Ok(()) };
+            let Some(last) = page.last() else { return self.review_all(files).await };
 
             after = Some((last.owner.clone(), last.name.clone()));
             let keys = page.iter().filter_map(|record| UseKey::parse(&record.owner, &record.name));
-            self.apply_uses(keys.collect()).await?;
+            files.extend(self.apply_uses(keys.collect()).await?);
         }
     }
 }

@@ -5,7 +5,6 @@
 
 use super::{FileError, FileId, FileInfo, FilePage, Files, Result, index::Entry, keys::OwnKey};
 use hongyan_core::{
-    files::Cause,
     log::{FactKey, Table},
     model::{NodeId, UserKey},
     read::{View, records},
@@ -14,14 +13,7 @@ use hongyan_core::{
 use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
 use std::ops::Range;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub(super) enum State {
-    Uploading,
-    Complete,
-    /// The link is dead, but the bucket may still have the bytes.
-    Deleted,
-}
+pub(super) use hongyan_core::files::{Hidden, State};
 
 /// Where the bytes are.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,8 +45,7 @@ fn owner<'de, D: Deserializer<'de>>(deserializer: D) -> std::result::Result<User
     }
 }
 
-/// The record of a file or of an unfinished upload. The replica reads `state` and `hidden` too, to recognise a
-/// revocation.
+/// The record of a file or of an unfinished upload. [`hongyan_core::files::ends_link`] reads it too.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Stored {
     /// The uploader, or [`back_end`].
@@ -82,14 +73,6 @@ pub(super) struct Stored {
     /// Set if the link of a complete file has ended before its bytes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hidden: Option<Hidden>,
-}
-
-/// When and why the link to a file has ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Hidden {
-    /// In milliseconds since 1970.
-    pub at: u64,
-    pub cause: Cause,
 }
 
 /// The offset and length of a part of an upload, in bytes.
@@ -135,10 +118,18 @@ pub(super) enum Found {
     Stored(Stored),
 }
 
+fn key(id: FileId) -> FactKey {
+    FactKey::Record(Table::FILES, UserKey::of_cluster(), id.to_string().into())
+}
+
+/// Whether the store has a record with this id, even one that this version cannot read.
+pub(super) fn exists(view: View<'_>, id: FileId) -> store::Result<bool> {
+    Ok(view.store.fact(&key(id))?.is_some_and(|fact| fact.value.is_some()))
+}
+
 /// Reads what the store knows about an id.
 pub(super) fn find(view: View<'_>, id: FileId) -> store::Result<Found> {
-    let key = FactKey::Record(Table::FILES, UserKey::of_cluster(), id.to_string().into());
-    Ok(match view.store.fact(&key)? {
+    Ok(match view.store.fact(&key(id))? {
         None => Found::Unknown,
         Some(fact) if fact.text().is_none() => Found::Removed,
         // A record of a later version must not count as removed, because its bytes would be deleted.
@@ -221,5 +212,43 @@ impl Files {
             Ok(files)
         });
         Ok(FilePage { files: files.await?, next })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use hongyan_core::{
+        files::{Cause, ends_link},
+        log::{Fact, FactValue},
+        model::Timestamp,
+    };
+
+    #[test]
+    fn the_replica_recognises_the_records_that_end_a_link() {
+        let ends = |state, hidden| {
+            let stored = Stored {
+                owner: back_end("app"),
+                name: "photo.png".into(),
+                size: 1,
+                part_size: 1,
+                media_type: String::new(),
+                at: 1,
+                state,
+                place: Place::Disk(NodeId(1)),
+                kept: false,
+                key: None,
+                is_tracked: true,
+                hidden,
+            };
+            let value = FactValue::Text(serde_json::to_string(&stored).unwrap().into());
+            ends_link(&Fact { at: Timestamp::ZERO, value: Some(value) })
+        };
+
+        assert!(!ends(State::Uploading, None));
+        assert!(!ends(State::Complete, None));
+        assert!(ends(State::Complete, Some(Hidden { at: 2, cause: Cause::Unused })));
+        assert!(ends(State::Deleted, None));
+        assert!(ends_link(&Fact { at: Timestamp::ZERO, value: None }));
     }
 }

@@ -215,8 +215,8 @@ impl Files {
         Ok(())
     }
 
-    /// Deletes expired files, uploads and blocks, and hidden files that have waited long enough. Never
-    /// returns.
+    /// Deletes expired files, uploads and blocks, hidden files that have waited long enough, and the uses of
+    /// files that do not exist. Never returns.
     pub(super) async fn expire_regularly(&self) {
         let lifetimes = self.lifetimes();
         let job = self.hub.jobs().register("file_expiry").lasting(hongyan_core::time::DAY);
@@ -233,6 +233,9 @@ impl Files {
             let mut result = self.expire_all(&lifetimes).await;
             let earlier_links = std::mem::replace(&mut links, self.calls.links());
             if let Err(error) = self.remove_hidden(&earlier_links).await {
+                result = Err(error.to_string());
+            }
+            if let Err(error) = self.forget_unknown_uses().await {
                 result = Err(error.to_string());
             }
             run.finish(&self.repeat_removals().await.and(result));

@@ -20,10 +20,15 @@ use hongyan_core::{
     replica::{Refused, Request},
     store,
 };
-use std::{collections::BTreeSet, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 /// Records that are read or written at a time.
 pub(super) const PAGE: usize = 256;
+/// Maximum number of uses of unknown files in memory. A scan finds the others again.
+const MAX_UNKNOWN: usize = 100_000;
 
 /// The records that follow from the item itself, and not from the state of its message.
 fn revisions_for(view: View<'_>, item: &Item, counts_copies: bool) -> store::Result<Vec<Revision>> {
@@ -115,24 +120,38 @@ impl Files {
         Ok(states)
     }
 
-    /// Checks uses, and reviews the files whose fate they can change.
-    pub(super) async fn apply_uses(&self, keys: Vec<UseKey>) -> Result<()> {
-        let mut files = BTreeSet::new();
+    /// Checks uses, and removes those of removed files. Returns the files whose fate the others can change.
+    pub(super) async fn apply_uses(&self, keys: Vec<UseKey>) -> Result<BTreeSet<FileId>> {
+        let mut by_file = BTreeMap::<_, Vec<_>>::new();
         for (key, status) in self.check_uses(keys).await? {
             let id = FileId(key.file);
             let is_visible = self.index.lock().get(id).is_some_and(|entry| entry.hidden.is_none());
             // A use that is shown cannot change anything for a file that is visible already.
             if status != Status::Shown || !is_visible {
-                files.insert((id, key.owner));
+                by_file.entry(id).or_default().push(key);
             }
         }
 
-        for (id, owner) in files {
+        let mut files = BTreeSet::new();
+        for (id, keys) in by_file {
             match self.find(id).await? {
-                Found::Stored(_) => self.review(id).await?,
-                Found::Removed => self.forget_uses(id, &owner).await?,
-                Found::Unknown => {}
+                Found::Stored(_) => {
+                    files.insert(id);
+                }
+                Found::Removed => self.remove_uses(&keys).await?,
+                Found::Unknown => {
+                    let mut unknown = self.unknown_uses.lock();
+                    let room = MAX_UNKNOWN - unknown.len();
+                    unknown.extend(keys.into_iter().take(room));
+                }
             }
+        }
+        Ok(files)
+    }
+
+    pub(super) async fn review_all(&self, files: BTreeSet<FileId>) -> Result<()> {
+        for id in files {
+            self.review(id).await?;
         }
         Ok(())
     }
@@ -160,13 +179,7 @@ impl Files {
                 (false, true) => Standing::Tracked,
                 (false, false) => Standing::Untracked,
             };
-
-            let mut own = Vec::new();
-            let mut copies = Vec::new();
-            for (key, value) in uses::of_file(view, &owner, id.0)? {
-                if key.owner == owner { own.push(value) } else { copies.push(value) }
-            }
-            Ok(files::fate(standing, &own, &copies))
+            uses::fate_of(view, standing, &owner, id.0)
         });
 
         let fate = fate.await?;
@@ -177,9 +190,49 @@ impl Files {
     /// Removes the uses of a file that no longer exists.
     pub(super) async fn forget_uses(&self, id: FileId, owner: &UserKey) -> Result<()> {
         let owner = owner.clone();
-        for page in self.hub.read(move |view| uses::records_of_file(view, &owner, id.0)).await?.chunks(PAGE) {
-            let removals = page.iter().map(|key| (key.clone(), None));
-            self.hub.set(removals.collect()).await.map_err(Refused::from)?;
+        let keys = self.hub.read(move |view| uses::of_file(view, &owner, id.0)).await?;
+        self.remove_uses(&keys).await
+    }
+
+    /// Removes the uses of files that no node has, such as those of invented links.
+    ///
+    /// The record of a file is older than any message with its link. If all nodes have stored a use, and this
+    /// node has all that they had by then, its file can therefore no longer arrive.
+    pub(super) async fn forget_unknown_uses(&self) -> Result<()> {
+        let keys: Vec<_> = self.unknown_uses.lock().iter().cloned().collect();
+        if keys.is_empty() || !self.hub.settle_with_all().await {
+            return Ok(());
+        }
+
+        for page in keys.chunks(PAGE) {
+            self.remove_uses(page).await?;
+            let mut unknown = self.unknown_uses.lock();
+            for key in page {
+                unknown.remove(key);
+            }
+        }
+        if keys.len() == MAX_UNKNOWN {
+            self.scan_request.notify_one();
+        }
+        Ok(())
+    }
+
+    /// Removes the records of these uses, unless their file exists.
+    async fn remove_uses(&self, keys: &[UseKey]) -> Result<()> {
+        for page in keys.chunks(PAGE) {
+            let keys = page.to_vec();
+            let removals = self.hub.read(move |view| {
+                let mut removals = Vec::new();
+                for key in &keys {
+                    if !record::exists(view, FileId(key.file))? {
+                        removals.extend(key.records(view)?.into_iter().map(|record| (record, None)));
+                    }
+                }
+                Ok(removals)
+            });
+            for page in removals.await?.chunks(PAGE) {
+                self.hub.set(page.to_vec()).await.map_err(Refused::from)?;
+            }
         }
         Ok(())
     }
@@ -190,7 +243,7 @@ impl Files {
         for id in due {
             let Found::Stored(stored) = self.find(id).await? else { continue };
             let uses = self.hub.read(move |view| uses::of_file(view, &stored.owner, id.0)).await?;
-            self.check_uses(uses.into_iter().map(|(key, _)| key).collect()).await?;
+            self.check_uses(uses).await?;
         }
         Ok(())
     }

@@ -82,9 +82,7 @@ impl Hub {
         }
 
         tokio::time::sleep(DELAY).await;
-        // The second check finds a member that has left meanwhile, or that only a peer has known.
-        let is_final =
-            self.is_linked_to_all().await && self.settle().await.is_some() && self.is_linked_to_all().await;
+        let is_final = self.settle_with_all().await;
 
         for Record { owner, name, at, value } in records {
             if is_final || !were_applied.contains(&name) {

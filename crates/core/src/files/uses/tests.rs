@@ -6,10 +6,11 @@ use crate::{
     model::Message,
     read::Position,
     store::{
-        Batch, Indexer, MemoryStore, Store as _,
+        Batch, Indexer, Intercepted, MemoryStore, Store as _,
         conformance::{Author, user},
     },
 };
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 const FILE: Id = 7;
 
@@ -57,7 +58,7 @@ impl Node {
                 written
                     .extend(self.write(link.revisions(self.view(), self.uploader.as_ref(), true).unwrap()));
             }
-            for (key, _) in of_file(self.view(), &user("ann"), FILE).unwrap() {
+            for key in of_file(self.view(), &user("ann"), FILE).unwrap() {
                 let (_, revision) = key.check(self.view()).unwrap().unwrap();
                 written.extend(self.write(revision.into_iter().collect()));
             }
@@ -66,7 +67,11 @@ impl Node {
     }
 
     fn statuses(&self) -> Vec<Status> {
-        of_file(self.view(), &user("ann"), FILE).unwrap().into_iter().map(|(_, value)| value.status).collect()
+        of_user(self.view(), &user("ann"), FILE)
+            .unwrap()
+            .into_iter()
+            .map(|record| record.value.status)
+            .collect()
     }
 }
 
@@ -130,6 +135,31 @@ fn the_message_of_another_user_is_a_use_of_that_user() {
     let written = node.receive(&[photo("eve")]);
 
     let uses = of_file(node.view(), &user("ann"), FILE).unwrap();
-    assert_eq!(uses.into_iter().map(|(key, _)| key.owner).collect::<Vec<_>>(), [user("eve")]);
-    assert_eq!(records_of_file(node.view(), &user("ann"), FILE).unwrap().len(), written.len());
+    assert_eq!(uses.iter().map(|key| key.owner.clone()).collect::<Vec<_>>(), [user("eve")]);
+    assert_eq!(uses[0].records(node.view()).unwrap().len(), written.len());
+}
+
+#[test]
+fn the_fate_of_a_recalled_file_needs_no_read_of_its_copies() {
+    let reads_with = |copiers: u32| {
+        let message = photo("ann");
+        let mut node = Node::new(1);
+        node.receive(&[message.clone(), Author::new(9).recall(&message, 2_000)]);
+        for number in 0..copiers {
+            let link = links(node.view(), &photo(&format!("copier{number}"))).unwrap().remove(0);
+            node.write(link.revisions(node.view(), Some(&user("ann")), true).unwrap());
+        }
+        assert_eq!(of_file(node.view(), &user("ann"), FILE).unwrap().len(), 1 + copiers as usize);
+
+        let reads = Arc::new(AtomicUsize::new(0));
+        let counter = reads.clone();
+        let store = Intercepted::new(node.store, move |_| {
+            counter.fetch_add(1, Ordering::Relaxed);
+            Ok(())
+        });
+        let view = View { store: &store, end: &node.end };
+        assert_eq!(fate_of(view, Standing::Tracked, &user("ann"), FILE).unwrap(), Some(Cause::Unused));
+        reads.load(Ordering::Relaxed)
+    };
+    assert_eq!(reads_with(20), reads_with(0));
 }
