@@ -220,6 +220,40 @@ describe('in a cluster', () => {
     await new Caller(east.admin, user.token).refused('session', {}, 'unauthorized');
   });
 
+  const signIn = async (claims) => {
+    const { token } = await visitor.call('sign-in.finish', provider.authorize(await begin(), claims));
+    return new Caller(east.admin, token);
+  };
+
+  test('revoking a login ends the links and logins that are derived from it, but signing out does not', async () => {
+    const [ann, sibling] = [await signIn(account('ann@example.com')), await root.admit({ name: 'Di', role: 'all' })];
+    for (const leaving of [ann, await root.admit({ name: 'Bo', role: 'all' })]) {
+      const child = await leaving.admit({ name: 'child', role: 'all' });
+      const grandchild = await child.admit({ name: 'grandchild', role: 'all' });
+      const { link } = await leaving.call('logins.link', { name: 'spare', role: 'all' });
+      await child.call('sign-out');
+      await grandchild.call('session');
+
+      await root.call('logins.revoke', { id: (await leaving.call('session')).login.id });
+
+      for (const login of [leaving, grandchild]) await login.refused('session', {}, 'unauthorized');
+      await visitor.refused('sign-in.link', { link }, 'link_invalid');
+    }
+    for (const login of [root, sibling]) await login.call('session');
+  });
+
+  test('a node refuses the logins of a rule that it has lost', async () => {
+    const [ann, cy] = [await signIn(account('ann@example.com')), await signIn(account('cy@example.com'))];
+    await until(passes(() => ann.at(west.admin).call('session')));
+
+    site.configure({ 'console.oidc_allow': RULES.slice(1).join(',') });
+    await site.restart(west);
+
+    await ann.at(west.admin).refused('session', {}, 'unauthorized');
+    for (const login of [cy, root]) await login.at(west.admin).call('session');
+    await ann.call('session');
+  });
+
   test('the role app cannot change what an operator decides', async () => {
     const manager = await root.admit({ name: 'manager', role: 'app', app: 'test' });
     const { settings } = await manager.call('apps.show');

@@ -7,8 +7,8 @@
 //!
 //! A record is written once and removed once, so no write can undo a revocation. But a node that is cut off
 //! does not see the removal. It can still turn a revoked link into a login, or let a revoked login create a
-//! link. Revoking a link, or all access, therefore also leaves a record in [`Table::CONSOLE_REVOCATIONS`],
-//! which ends everything that is derived from the revoked access.
+//! link. A revocation therefore also leaves a record in [`Table::CONSOLE_REVOCATIONS`], which ends
+//! everything that is derived from the revoked access.
 
 use crate::{
     Parts, answers,
@@ -64,16 +64,29 @@ pub(crate) struct Login {
     pub by: Option<String>,
     pub created: Timestamp,
     pub expires: Timestamp,
-    /// The ids of the links from which it is derived, oldest first. Revoking any of them ends it.
+    /// The [chain](Self::chain) of the link or login from which it is derived.
     #[serde(default)]
     pub links: Vec<String>,
     /// When the first link or login of the chain was created that has led to this one. `None` if this is the
     /// first.
     #[serde(default)]
     pub granted: Option<Timestamp>,
+    /// The element of `console.oidc_allow` that has granted a provider's login.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rule: Option<String>,
 }
 
 impl Login {
+    /// The ids whose revocation ends this and all that is derived from it, oldest first. The last one stands
+    /// for this record, whose name is `id`. A login that was made of a link shares the id of that link.
+    pub fn chain(&self, id: &str) -> Vec<String> {
+        let mut chain = self.links.clone();
+        if self.kind != Kind::LinkLogin || chain.is_empty() {
+            chain.push(id.into());
+        }
+        chain
+    }
+
     /// When the access began that has led to this one.
     pub fn granted(&self) -> Timestamp {
         self.granted.unwrap_or(self.created)
@@ -171,7 +184,13 @@ impl Logins {
     /// The login with this token.
     pub async fn of_token(&self, token: &str) -> Result<Login> {
         let login = self.get(&id(token)).await?.filter(|login| login.kind != Kind::Link);
-        login.ok_or_else(|| Code::Unauthorized.because("the login has expired or was revoked. Sign in again"))
+        // Nodes can have different rules, so the record stays. A node without a provider has none to judge by.
+        let rules = &self.parts.config.console.oidc_allow;
+        let is_allowed =
+            |login: &Login| rules.is_empty() || login.rule.as_ref().is_none_or(|rule| rules.contains(rule));
+        login
+            .filter(is_allowed)
+            .ok_or_else(|| Code::Unauthorized.because("the login has expired or was revoked. Sign in again"))
     }
 
     /// The valid links and logins with their ids, and the ids of those that have expired or were revoked.
@@ -210,14 +229,14 @@ impl Logins {
         Ok(secret)
     }
 
-    /// Ends links or logins.
+    /// Ends links or logins, but not what is derived from them.
     pub async fn revoke(&self, ids: Vec<Arc<str>>) -> Result<()> {
         self.write(ids.into_iter().map(|id| (UserKey::of_cluster(), id, None)).collect()).await
     }
 
-    /// Ends a link, and the login that another node has made of it.
-    pub async fn revoke_link(&self, id: &str) -> Result<()> {
-        self.record_revocation(id).await?;
+    /// Ends a link or a login, and all that any node has derived from it.
+    pub async fn revoke_with_derived(&self, id: &str, login: &Login) -> Result<()> {
+        self.record_revocation(login.chain(id).last().map_or(id, String::as_str)).await?;
         self.revoke(vec![id.into()]).await
     }
 
@@ -231,7 +250,7 @@ impl Logins {
         Ok((count, is_complete))
     }
 
-    /// Writes the revocation record for the id of a link, or for [`REVOKE_ALL`]. Returns `false`, and writes
+    /// Writes the revocation record for an id in a chain, or for [`REVOKE_ALL`]. Returns `false`, and writes
     /// nothing, if the cluster has nodes that are too old for it.
     async fn record_revocation(&self, name: &str) -> Result<bool> {
         let hub = &self.parts.hub;
@@ -259,10 +278,9 @@ impl Logins {
             return Err(invalid());
         }
         self.revoke(vec![id(secret).into()]).await?;
-        let granted = Some(link.granted());
         Ok(Login {
-            links: [link.links, vec![id(secret)]].concat(),
-            granted,
+            links: link.chain(&id(secret)),
+            granted: Some(link.granted()),
             ..self.login(Kind::LinkLogin, link.name, link.role, link.by)
         })
     }
@@ -303,7 +321,8 @@ impl Logins {
             return Err(Code::ProviderFailed
                 .because("the provider has left out a claim that console.oidc_allow needs"));
         }
-        Ok(self.login(Kind::ProviderLogin, name_in(&claims), role, None))
+        let rule = self.parts.config.console.oidc_allow.get(matched).cloned();
+        Ok(Login { rule, ..self.login(Kind::ProviderLogin, name_in(&claims), role, None) })
     }
 
     fn provider(&self) -> Result<hongyan_config::sign_in::Oidc> {
@@ -318,6 +337,6 @@ impl Logins {
     fn login(&self, kind: Kind, name: String, role: Role, by: Option<String>) -> Login {
         let created = self.parts.hub.now();
         let expires = created.plus(self.parts.config.console.login_time);
-        Login { kind, name, role, by, created, expires, links: Vec::new(), granted: None }
+        Login { kind, name, role, by, created, expires, links: Vec::new(), granted: None, rule: None }
     }
 }

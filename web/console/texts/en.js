@@ -764,5 +764,6 @@ export const en = {
     'The link works only where this address can be reached. For remote administrators, set console.public in the configuration.',
   'logins.revoke': 'Revoke',
   'logins.revoke.title': 'Revoke the access of {name}?',
-  'logins.revoke.text': 'This login or link stops working on all nodes.',
+  'logins.revoke.text':
+    'This login or link stops working on all nodes. So do all links and logins that are derived from it.',
 };

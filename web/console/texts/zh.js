@@ -735,5 +735,5 @@ export const zh = {
   'access.private': '对方需要能访问此地址。如需远程管理，请在配置文件中开启 console.public。',
   'logins.revoke': '撤销',
   'logins.revoke.title': '撤销“{name}”的访问权限？',
-  'logins.revoke.text': '撤销后，该登录或链接将在所有节点失效。',
+  'logins.revoke.text': '撤销后，该登录或链接将在所有节点失效，由它派生的链接和登录也一并失效。',
 };

@@ -120,9 +120,8 @@ pub(super) async fn link(call: &Call, NewLink { name, role, expires }: NewLink) 
         return Err(Error::field("expires", "must be between 1 second and 7 days"));
     }
 
-    // The new link remembers the links behind its creator's login, so that revoking one of them ends it too.
-    let creator = call.by.login.as_ref().map(|(_, login)| login);
-    let links = creator.map_or_default(|login| login.links.clone());
+    let creator = call.by.login.as_ref();
+    let links = creator.map_or_default(|(id, login)| login.chain(id));
     if links.len() >= MAX_CHAIN {
         return Err(Code::Conflict.because(format_args!(
             "this login is the last in a chain of {MAX_CHAIN} links. Create a link with: hongyan console"
@@ -132,7 +131,8 @@ pub(super) async fn link(call: &Call, NewLink { name, role, expires }: NewLink) 
     let created = call.hub.now();
     let link = Login {
         links,
-        granted: creator.map(Login::granted),
+        granted: creator.map(|(_, login)| login.granted()),
+        rule: None,
         kind: Kind::Link,
         name,
         role,
@@ -153,11 +153,10 @@ pub(super) struct Revocation {
 
 pub(super) async fn revoke(call: &Call, Revocation { id }: Revocation) -> Result<Done> {
     let (valid, _) = call.logins.all().await?;
-    match valid.into_iter().find(|(known, _)| **known == id) {
-        None => return Err(Code::NotFound.because("no valid login or link has this id")),
-        Some((id, Login { kind: Kind::Link, .. })) => call.logins.revoke_link(&id).await?,
-        Some((id, _)) => call.logins.revoke(vec![id]).await?,
-    }
+    let Some((_, login)) = valid.iter().find(|(known, _)| **known == id) else {
+        return Err(Code::NotFound.because("no valid login or link has this id"));
+    };
+    call.logins.revoke_with_derived(&id, login).await?;
     Ok(Done {})
 }
 
