@@ -201,6 +201,23 @@ site.test('a restricted room admits only tokens that name it, and puts others ou
   assert.equal((await eve.enter('staff')).messages.length, 1);
 });
 
+site.test('a room stays restricted after chatroom/destroy', {}, async (app) => {
+  const eve = await app.connect('eve');
+  const join = { t: 'room_join', target: 'staff' };
+  await app.createRoom('staff', { needsToken: true, slowMode: 10 });
+  await app.call('chatroom/destroy', { chatroomId: 'staff' });
+  await site.settled();
+  assert.deepEqual(tally(await eve.outcomes(join)), { out_of_scope: 1 });
+
+  await app.createRoom('staff');
+  const { needsToken, slowMode } = await app.call('chatroom/get', { chatroomId: 'staff' });
+  assert.deepEqual({ needsToken, slowMode }, { needsToken: true, slowMode: 0 });
+
+  await app.createRoom('staff', { needsToken: false });
+  await site.settled();
+  await eve.enter('staff');
+});
+
 site.test('a viewer reaches no other room and no other user through a side door', CONTACTS, async (app) => {
   const [host, boss] = await app.users('host', 'boss');
   await host.enter('show');

@@ -59,7 +59,7 @@ export const enModeration = {
   'rooms.close': 'Close the chatroom',
   'rooms.close.title': 'Close {name}?',
   'rooms.close.text':
-    'Everybody leaves the chatroom, and nobody sees its messages any more. Its settings and attributes are deleted. This cannot be undone.',
+    'Everybody leaves the chatroom, and nobody sees its messages any more. Its settings and attributes are deleted, but a restricted room stays restricted. This cannot be undone.',
 
   'nav.reports': 'Reports',
   'reports.text':

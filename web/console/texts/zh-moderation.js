@@ -57,7 +57,7 @@ export const zhModeration = {
   'rooms.remove-attribute.text': '删除后，聊天室中的所有人都看不到此属性。',
   'rooms.close': '关闭聊天室',
   'rooms.close.title': '关闭“{name}”？',
-  'rooms.close.text': '所有成员将被移出，历史消息不再可见，设置和属性也会删除，且无法恢复。',
+  'rooms.close.text': '所有成员将被移出，历史消息不再可见，设置和属性也会删除，且无法恢复。进入限制会保留。',
 
   'nav.reports': '举报',
   'reports.text': '用户举报时，服务器会留存消息副本，即使消息随后被编辑或撤回，这里仍能看到。最新的消息排在最前。',

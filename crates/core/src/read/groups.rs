@@ -2,8 +2,8 @@
 //!
 //! Settings are *facts*: of those with one key, the latest counts. A *dismissal* ends a group, and a new
 //! group can then have its id. A setting from before the last dismissal belongs to the earlier group, and is
-//! ignored. The exception is a dismissal that keeps the mutes and bans, see `penalties_since`. A fact without
-//! a value is a removed setting.
+//! ignored. The exception is a dismissal that keeps the mutes, the bans and the restriction of a chatroom, see
+//! `penalties_since`. A fact without a value is a removed setting.
 //!
 //! A `GroupKey` names a group, a discussion (which its members manage) or a chatroom. Its id, like that of a
 //! message class (a type of content), is kept in a `UserKey`: an app and an id.
@@ -59,20 +59,26 @@ pub fn penalties_since(view: View<'_>, group: &GroupKey) -> Result<Timestamp> {
     })
 }
 
-/// The time before which this setting for members belongs to an earlier group with the same id.
-fn valid_since(view: View<'_>, group: &GroupKey, which: MemberSetting) -> Result<Timestamp> {
-    if which.is_penalty() { penalties_since(view, group) } else { dismissed(view, group) }
+/// Whether a setting keeps users out or silent, and so stays when its chatroom is closed. Otherwise, they
+/// could create the room again without it.
+#[must_use]
+pub fn outlasts_room(key: &FactKey) -> bool {
+    match key {
+        FactKey::Member(which, ..) => which.is_penalty(),
+        FactKey::Group(GroupSetting::NeedsToken, _) => true,
+        _ => false,
+    }
+}
+
+/// The time before which this setting belongs to an earlier group with the same id.
+fn valid_since(view: View<'_>, group: &GroupKey, key: &FactKey) -> Result<Timestamp> {
+    if outlasts_room(key) { penalties_since(view, group) } else { dismissed(view, group) }
 }
 
 /// The fact of a setting of a group, unless it was removed or belongs to an earlier group with the same id.
 fn current(view: View<'_>, group: &GroupKey, key: FactKey) -> Result<Option<Fact>> {
     let Some(fact) = setting(view, key.clone())? else { return Ok(None) };
-    let since = if let FactKey::Member(which, ..) = key {
-        valid_since(view, group, which)?
-    } else {
-        dismissed(view, group)?
-    };
-    Ok((fact.at >= since).then_some(fact))
+    Ok((fact.at >= valid_since(view, group, &key)?).then_some(fact))
 }
 
 /// The latest fact with each key, removed or not. `None` if there is none, or if it is a member setting or an
@@ -83,7 +89,7 @@ fn current(view: View<'_>, group: &GroupKey, key: FactKey) -> Result<Option<Fact
 pub fn valid_facts(view: View<'_>, keys: &[FactKey]) -> Result<Vec<Option<Fact>>> {
     let valid = |(key, fact): (&FactKey, Option<Fact>)| {
         let since = match key {
-            FactKey::Member(which, group, _) => valid_since(view, group, *which)?,
+            FactKey::Member(_, group, _) => valid_since(view, group, key)?,
             // A chatroom that does not exist has no valid attributes, hence `Timestamp::MAX`.
             FactKey::Attribute(room, _) => {
                 group_setting(view, room, GroupSetting::Created)?.map_or(Timestamp::MAX, |created| created.at)
@@ -291,8 +297,9 @@ pub fn members_with(view: View<'_>, group: &GroupKey, which: MemberSetting) -> R
         FactKey::Member(setting, in_group, _) => *setting == which && in_group == group,
         _ => false,
     };
-    let facts = list(view, FactKey::Member(which, group.clone(), "".into()), ALL, in_list)?;
-    let since = valid_since(view, group, which)?;
+    let start = FactKey::Member(which, group.clone(), "".into());
+    let since = valid_since(view, group, &start)?;
+    let facts = list(view, start, ALL, in_list)?;
     let valid = facts.into_iter().filter(|(_, fact)| fact.at >= since);
     Ok(valid.filter_map(|(key, fact)| Some((key.other()?.clone(), fact))).collect())
 }

@@ -64,7 +64,7 @@ pub use find::{FindFrom, UsersPage, find_users};
 pub use groups::{
     Member, all_classes, all_settings, classes, dismissed, group_exists, group_name, group_or_discussion,
     group_setting, groups_with, invitations, is_muted, is_muted_alone, meant_kind, member_setting, members,
-    members_with, muted_in_all, penalties_since, slow_mode, valid_facts,
+    members_with, muted_in_all, outlasts_room, penalties_since, slow_mode, valid_facts,
 };
 pub use history::{Direction, HistoryPage, history};
 pub use imported::{imported, imported_anywhere, message_id};

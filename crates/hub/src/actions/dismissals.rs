@@ -79,7 +79,7 @@ impl Hub {
     }
 
     /// Ends a chatroom, or a group without members. A later one with the same id has none of its messages and
-    /// settings. Only the mutes and bans in a chatroom stay, also those that this node does not know yet.
+    /// settings. Only those that [outlast a chatroom](read::outlasts_room) stay, even if this node lacks them.
     pub async fn end_group(&self, group: &GroupKey) -> Result<(), ActionError> {
         let key = group.clone();
         let read =
@@ -88,8 +88,8 @@ impl Hub {
 
         let (dismissal_key, mut dismissal_value) = self.dismissal_fact(group);
         if group.kind == Kind::Chatroom && self.require_level(dismissal::LEVEL).await.is_ok() {
-            settings.retain(|key| !matches!(key, FactKey::Member(which, ..) if which.is_penalty()));
-            // The value of a dismissal is usually a `Time`. A `Number` means that mutes and bans stay, and is
+            settings.retain(|key| !read::outlasts_room(key));
+            // The value of a dismissal is usually a `Time`. A `Number` means that these settings stay, and is
             // the time from which on they are valid.
             dismissal_value = Some(FactValue::Number(penalties_since.0));
         }
