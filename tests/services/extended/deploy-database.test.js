@@ -16,6 +16,8 @@ const ACCESS = `local all all trust
 hostssl all secure all trust
 hostnossl all plain all trust
 hostssl all signed all cert
+hostssl all either all scram-sha-256
+hostnossl all either all trust
 host all known all scram-sha-256
 host all admin all trust
 `;
@@ -96,13 +98,22 @@ describe('store.url', { skip: needs('postgres', 'openssl') }, () => {
     // Another authority with the same name.
     machine.openssl('req -x509 -key other.key -subj /CN=ca -out forged.pem');
     await serveWith('modern');
-    const roles = ['secure', 'plain', 'signed', 'known'].map(
+    const roles = ['secure', 'plain', 'signed', 'known', 'either'].map(
       (name) => `create role ${name} login superuser password 'p@ss/w?rd';`,
     );
     assert.ok(await psql(url('admin'), roles.join('')));
   });
 
   after(() => machine?.remove());
+
+  it('prefers TLS by default, and does without if only that works', async () => {
+    // Channel binding needs TLS, and the server would accept this user without.
+    await likePsql([[url('known:p%40ss%2Fw%3Frd', 'channel_binding=require'), true]]);
+    for (const value of [url('plain'), url('either'), url('either:wrong'), url('plain', 'sslnegotiation=direct')]) {
+      const { code, err } = await check(value);
+      assert.equal(code, 0, `${value}: ${err}`);
+    }
+  });
 
   it('accepts and refuses what psql does', async () => {
     await likePsql([

@@ -20,7 +20,7 @@ use std::{
 use tls::Encryption;
 use tokio_postgres::{
     AsyncMessage, Config,
-    config::{SslMode, TargetSessionAttrs},
+    config::{SslMode, SslNegotiation, TargetSessionAttrs},
     error::SqlState,
 };
 use tokio_postgres_rustls::MakeRustlsConnect;
@@ -111,16 +111,19 @@ impl Connector {
 
     /// Connects with or without TLS. If both are allowed and the server refuses one, tries the other.
     async fn negotiate(&self, server: &Server, purpose: Purpose) -> Result<Session, Error> {
+        // A direct handshake does not ask the server whether it offers TLS.
+        let is_direct = self.config.get_ssl_negotiation() == SslNegotiation::Direct;
         let (mode, otherwise) = match self.encryption {
             _ if server.is_socket() => (SslMode::Disable, None),
             Encryption::Never => (SslMode::Disable, None),
             Encryption::IfDemanded => (SslMode::Disable, Some(SslMode::Require)),
+            Encryption::IfOffered if is_direct => (SslMode::Require, Some(SslMode::Disable)),
             Encryption::IfOffered => (SslMode::Prefer, Some(SslMode::Disable)),
             Encryption::Always => (SslMode::Require, None),
         };
 
         let first = self.open(server, mode, purpose).await;
-        let is_refused = matches!(&first, Err(Error::Database(error)) if concerns_encryption(error));
+        let is_refused = matches!(&first, Err(Error::Database(error)) if may_depend_on_encryption(error));
         match otherwise {
             Some(other_mode) if is_refused => match self.open(server, other_mode, purpose).await {
                 // Both kinds were refused. Report the error of the preferred one.
@@ -155,6 +158,16 @@ impl Connector {
         });
         Session::new(client, purpose, self.config.get_application_name().unwrap_or_default()).await
     }
+}
+
+/// Whether the other kind of connection can succeed. `pg_hba.conf` can ask each for other credentials, and a
+/// proxy can hang up on a request for TLS.
+fn may_depend_on_encryption(error: &tokio_postgres::Error) -> bool {
+    concerns_encryption(error)
+        || match error.code() {
+            Some(code) => [SqlState::INVALID_PASSWORD, SqlState::PROTOCOL_VIOLATION].contains(code),
+            None => !error.to_string().contains("connecting to server"),
+        }
 }
 
 /// Whether the handshake has failed, or `pg_hba.conf` or a pooler refuses this kind of connection.

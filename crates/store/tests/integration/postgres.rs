@@ -189,6 +189,13 @@ fn the_certificate_of_the_server_is_checked() {
         let error = open(host, ca).err().unwrap().to_string();
         assert!(error.contains("certificate"), "{host}: {error}");
     }
+
+    // Without any setting, a node uses the TLS that the server offers.
+    let _default =
+        Postgres::open(&format!("{admin}?application_name=default"), None, Indexer::default()).unwrap();
+    let encrypted = "select from pg_stat_ssl join pg_stat_activity using (pid) \
+                     where ssl and starts_with(application_name, 'default')";
+    assert_ne!(execute(&admin, encrypted), 0);
 }
 
 #[hongyan_test_needs::needs(postgres)]

@@ -73,8 +73,8 @@ fn mode(url: &Url, ca: Option<&Path>) -> Result<(Encryption, Verification), Stri
 
     Ok(match mode {
         Some("disable") => (Encryption::Never, Verification::Nothing),
-        None | Some("allow") if !has_authority => (Encryption::IfDemanded, Verification::Nothing),
-        Some("prefer") if !has_authority => (Encryption::IfOffered, Verification::Nothing),
+        Some("allow") if !has_authority => (Encryption::IfDemanded, Verification::Nothing),
+        None | Some("prefer") if !has_authority => (Encryption::IfOffered, Verification::Nothing),
         Some("verify-ca") if file.or(ca).is_some() => (Encryption::Always, Verification::Issuer),
         None | Some("allow" | "prefer" | "require") if file.is_some() => {
             (Encryption::Always, Verification::Issuer)
