@@ -23,6 +23,7 @@ import { messageKey } from './message.js';
  * @property {string} by the user who has made it
  * @property {number} at microseconds
  * @property {any} [content] with `edit` and `complete`
+ * @property {boolean} [locked] with `edit`: the back end has made it, and the message is locked
  * @property {string} [emoji] with `react`
  * @property {boolean} [on] with `react`: whether the reaction was added
  * @property {Record<string, string | null>} [expansion] with `expand`: the changed keys; null: removed
@@ -44,8 +45,9 @@ export const sameEmoji = (a, b) => plain(a) === plain(b);
  * @param {Amendment} edit
  * @returns {M}
  */
-function edited(message, { content, at }) {
+function edited(message, { content, at, locked }) {
   const result = { ...message, content, edited: at };
+  if (locked) result.locked = true;
   if (content?.mentionedInfo?.type === 1 || content?.mentionedInfo?.type === 2) result.mentioned = true;
   else delete result.mentioned;
   return result;

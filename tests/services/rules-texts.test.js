@@ -282,6 +282,25 @@ describe('the rules for texts', { concurrency: true }, () => {
     }
   });
 
+  test('keep the origin of an edited notice, and give a client with the id __system__ none of the server', async (t) => {
+    const { node } = await start(t);
+    const [system, bo] = [await device(t, node, '__system__'), await device(t, node, 'bo')];
+    const notice = { objectName: 'RC:InfoNtf', content: { message: 'Pay' }, isPersisted: 1 };
+    const { messageUID: msgUID } = await node.backend.send('__system__', 'bo', '', notice);
+    const edit = { fromUserId: '__system__', targetId: 'bo', msgUID, content: { message: 'Paid' } };
+    await node.backend.call('message/private/modify', edit);
+    await system.ok(say(to('bo'), '', { type: 'RC:InfoNtf', content: { message: 'Mine' } }));
+
+    const seen = await messages(bo, to('__system__'));
+    assert.deepEqual(
+      Object.fromEntries(seen.map(({ content, origin, locked }) => [content.message, [origin, locked]])),
+      {
+        Paid: ['server', true],
+        Mine: ['client', undefined],
+      },
+    );
+  });
+
   test('let the back end lock a message that it sends or edits', async (t) => {
     const {
       node,

@@ -54,8 +54,8 @@ const WITH_USERS = new Set(['added', 'removed', 'transferred', 'promoted', 'demo
 function trustOf(m) {
   if (m.origin === 'client') return 'client';
   if (m.kind === KIND.system || m.from === SYSTEM_USER) return 'server';
-  // Users can edit what the server has sent in their name.
-  if (m.edited) return 'client';
+  // The back end's edit of its own notice always locks. Any other edit can be a client's, at a node before 0.5.
+  if (m.edited && !m.locked) return 'client';
   return m.origin === 'server' ? 'server' : 'unknown';
 }
 

@@ -61,6 +61,11 @@ test('a notice without an origin is believed about its own sender, or if no clie
   assert.equal(line(INFO), 'Bo sent a notice: Pay');
 });
 
+test("a notice that the back end has edited stays the server's", () => {
+  assert.equal(line(INFO, { origin: 'server', edited: 5, locked: true }), 'Pay');
+  assert.equal(line(INFO, { origin: 'client', edited: 5, locked: true }), 'Bo sent a notice: Pay');
+});
+
 test("neither an edit nor a quote makes a user's text a notice of the server", () => {
   assert.equal(
     line(bulletin('boss'), { origin: 'server', edited: 5 }),

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { until } from '../../../tests/support/wait.js';
+import { applyAmendment } from '../amendments.js';
 import { plain } from './support/page.js';
 import { ask, rongPages } from './support/rong-pages.js';
 import { entry, SessionHarness, transmitted } from './support/session-harness.js';
@@ -19,6 +20,19 @@ test('messages have the origin and the lock of their frames', () => {
       [undefined, undefined],
     ],
   );
+});
+
+test('an edit that locks a message does so on the device', () => {
+  const harness = new SessionHarness();
+  harness.connect();
+  harness.push('C1', entry(1));
+  const [message] = harness.events('message');
+  const { kind, target, id } = message;
+  const edit = { t: 'amend', what: 'edit', kind, target, id, by: message.from, content: { content: 'new' } };
+  harness.push('C2', { ...edit, at: 5 }, { ...edit, at: 6, locked: true });
+
+  const locks = harness.events('amended').map((amendment) => applyAmendment(message, amendment).locked);
+  assert.deepEqual(locks, [undefined, true]);
 });
 
 test('an id that is used in two conversations is two messages, each with its own amendments', () => {
