@@ -272,8 +272,8 @@ export const en = {
   'problem.job_held.advice': 'Release the job, or restart the node.',
   'problem.apps_differ': 'The nodes have different apps',
   'problem.apps_differ.advice': 'Give all nodes the same apps in their configuration, and the same store.key_file.',
-  'problem.app_secret': 'A node’s files have an invalid secret for an app',
-  'problem.app_secret.advice': 'Give the app the same secret in the cluster and in the files of all nodes.',
+  'problem.app_setting': 'The secret or a setting of an app has no effect',
+  'problem.app_setting.advice': 'Correct the value that the details name, in the cluster or in the files.',
   'problem.task': 'A background task has failed',
   'problem.task.advice':
     'This is a bug. The task starts again by itself. Please report the backtrace in the log of the node.',
