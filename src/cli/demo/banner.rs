@@ -10,7 +10,7 @@ use crate::cli::{
     output::{self, bold, cyan},
     status::aligned,
 };
-use hongyan_config::{Config, apps_file};
+use hongyan_config::Config;
 use std::path::Path;
 
 /// A node and the ID of its process.
@@ -68,7 +68,10 @@ fn banner(
         "  sample group.".to_owned(),
         console,
         format!("  App key     {key}"),
-        format!("  App secret  in {}", apps_file::path(&layout.data(&first.name)).display()),
+        format!(
+            "  App secret  run: hongyan app list --show-secret --data {}",
+            layout.data(&first.name).display()
+        ),
         format!("  Logs        {}", layout.log("*").display()),
         String::new(),
         "  Commands to try in another terminal:".to_owned(),

@@ -21,14 +21,19 @@ pub(super) async fn announce(
 
     let mut console = None;
     if admin.is_some() {
-        let command = match config.data == Config::default().data {
-            true => "hongyan console".to_owned(),
-            false => format!("hongyan console --data {}", config.data.display()),
-        };
+        let command = command_line(config, "console");
         let config = config.clone();
         console = Some(tokio::task::spawn_blocking(move || console::announcement(&config, &command)).await?);
     }
     Ok(output::line(&banner(config, apps, address, admin, console))?)
+}
+
+/// What to type to run a command for this node.
+fn command_line(config: &Config, command: &str) -> String {
+    if config.data == Config::default().data {
+        return format!("hongyan {command}");
+    }
+    format!("hongyan {command} --data {}", config.data.display())
 }
 
 /// The text that is printed at the start in local mode. `console` is the line about the console.
@@ -42,7 +47,6 @@ fn banner(
     let scheme = if config.tls_files().is_some() { "https" } else { "http" };
     let host = if address.ip().is_unspecified() { "localhost".to_owned() } else { url_host(address) };
     let key = apps.first().map_or("none", |app| app.key.as_str());
-    let secrets = config.data_directory().apps();
     let login = if config.dev_login_on() {
         "Open it and log in with any name"
     } else {
@@ -57,7 +61,7 @@ fn banner(
         format!("              {login}"),
         format!("  Server API  {scheme}://{host}:{}/docs", address.port()),
         format!("  App key     {key}"),
-        format!("  App secret  in {}", secrets.display()),
+        format!("  App secret  run: {}", command_line(config, "app list --show-secret")),
     ];
     lines.extend(console);
     if let Some(admin) = admin {
@@ -94,5 +98,14 @@ mod tests {
                 && text.contains("hongyan token")
                 && text.contains(":9090/metrics")
         );
+    }
+
+    #[test]
+    fn the_banner_names_the_command_that_shows_the_current_secret() {
+        let text = |config: Config| banner(&config, &[], config.listen, None, None);
+        assert!(text(Config::default()).contains("App secret  run: hongyan app list --show-secret\n"));
+
+        let elsewhere = Config { data: "/srv/chat".into(), ..Config::default() };
+        assert!(text(elsewhere).contains("hongyan app list --show-secret --data /srv/chat\n"));
     }
 }

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { NodeProcess } from '../../support/node-process.js';
 import { assertAccessible } from './accessibility.js';
@@ -37,7 +37,7 @@ export class Demo extends NodeProcess {
     );
     const { output } = this;
     this.origins = [...output.matchAll(/^ +\w+ +\w+-1 +(http:\S+)\//gm)].map(([, origin]) => origin);
-    this.#data = dirname(/App secret +in (.+)/.exec(output)[1]);
+    this.#data = /hongyan console --data (.+)/.exec(output)[1];
     const apps = await readFile(join(this.#data, 'apps.toml'), 'utf8');
     this.server.origin = this.origins[0];
     this.server.key = /^key = "(.*)"$/m.exec(apps)[1];
