@@ -141,7 +141,8 @@ fn status(answer: &Answer) -> Outcome {
 }
 
 call! {
-    /// Revokes all tokens of some users that were issued before `time`. Existing sessions continue.
+    /// Revokes all tokens of some users that were issued before `time`. The sessions of JWTs end. Those
+    /// of tokens from `user/getToken` continue.
     RevokeTokens("user/token/expire") {
         /// The users.
         users: Users<20> = "userId",
