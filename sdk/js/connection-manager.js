@@ -41,7 +41,7 @@ const MAX_MOVE_AFTER = 3_600_000;
  * @property {() => void} disconnected the connection of the session is closed
  * @property {() => boolean} busy returns whether sends or requests are in flight
  * @property {() => number} unanswered returns their size in bytes
- * @property {(now: number, error: HongyanError) => number | null} expired the server has answered `token_expired`. Returns the pause before a new token, or null
+ * @property {(now: number, error: HongyanError) => number | null} refused the server has refused or ended the session. Returns the pause before a new token, or null
  * @property {() => boolean} needsToken returns whether the next attempt needs a new token
  * @property {(error: HongyanError) => void} ended the session has ended and the client does not reconnect
  */
@@ -189,7 +189,7 @@ export class ConnectionManager {
 
   /** Ends the session, unless a new token can help. @param {number} now @param {HongyanError} error */
   #end(now, error) {
-    const pause = error.code === 'token_expired' ? this.#listener.expired(now, error) : null;
+    const pause = this.#listener.refused(now, error);
     if (pause === null) return this.#listener.ended(error);
     if (pause === 0) return this.#retry(now);
     this.#closeAll(now);
@@ -222,7 +222,7 @@ export class ConnectionManager {
       this.#moving = false;
       // The current connection works until the node closes it.
       this.#moveAt = Math.max(now + this.#transports.nextDelay(), notBefore);
-    } else if (this.#refusal) this.#listener.ended(this.#refusal);
+    } else if (this.#refusal) this.#end(now, this.#refusal);
     else if (!this.#reconnect) this.#listener.ended(error);
     else this.#wait(Math.max(now + this.#transports.nextDelay(), notBefore), now, error);
   }

@@ -396,6 +396,8 @@ export class Driver {
   /** @param {string} token replaces that of the current `connect` */
   #useToken(token) {
     /** @type {ConnectCall} */ (this.#currentConnect).token = token;
+    // A wrong first token may have named no app.
+    if (this.session.user === null) this.#tab.store.useApp(appOf(token));
   }
 
   /** @param {Effect} effect */

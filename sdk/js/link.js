@@ -16,7 +16,7 @@ export const VERSION = '0.7.0';
  * @typedef {object} Options
  * @property {string} [url] `http(s)://host[:port][/path]` of a node; default: the node that served this module
  * @property {() => string | null | Promise<string | null>} [getToken] returns a new token when the server answers
- *   `token_expired`; null: there is none
+ *   `token_expired` or `bad_token`; null: there is none
  * @property {'nearest' | 'home'} [node] `nearest` (default): move to the nearest node of the service; `home`: stay at
  *   `url`
  * @property {'nearest' | 'home'} [relay] the former name of `node`

@@ -1,10 +1,9 @@
 /**
- * Decides whether and when the session asks the application for a new token, after the server has answered
- * `token_expired`.
+ * Decides whether and when the session asks the application for a new token, after the server has refused the last one.
  *
  * A new token usually works at once. But for about 6 s after a revocation, the server also refuses the user's new JWTs,
- * because `iat` has only seconds and the back end's clock can be ahead. A JWT is therefore replaced several times, with
- * pauses.
+ * because `iat` has only seconds and the back end's clock can be ahead. And after a rotation, the back end needs some
+ * seconds to get the new secret. A JWT is therefore replaced several times, with pauses.
  *
  * Pure: time is an argument.
  */
@@ -13,6 +12,8 @@ import { isJwt } from './token.js';
 
 /** @typedef {import('./errors.js').HongyanError} HongyanError */
 
+/** The refusals after which a new token can help. */
+const TOKEN_CODES = new Set(['bad_token', 'token_expired']);
 /** New JWTs that the server can refuse in a row. The pauses between them are 1, 2, 4 and 8 times `renewalDelay`. */
 const MAX_JWTS = 5;
 
@@ -40,15 +41,16 @@ export class Renewal {
   }
 
   /**
-   * The server has answered a token with `token_expired`.
+   * The server has refused or ended the session.
    *
    * @param {number} now
    * @param {string} token
    * @param {HongyanError} error
    * @returns {number | null} the pause before the next token, ms. null: the session ends
    */
-  expired(now, token, error) {
-    if (!this.#isPossible || this.#tokens >= (isJwt(token) ? MAX_JWTS : 1)) return null;
+  refused(now, token, error) {
+    if (!this.#isPossible || !TOKEN_CODES.has(error.code)) return null;
+    if (this.#tokens >= (isJwt(token) ? MAX_JWTS : 1)) return null;
     this.cause = error;
 
     // The first new token is requested at once, unless the last renewal was less than `renewalDelay` ago. Otherwise,

@@ -124,7 +124,7 @@ export class Session {
       disconnected: () => this.#disconnected(),
       busy: () => this.outbox.busy,
       unanswered: () => this.outbox.bytesInFlight,
-      expired: (now, error) => this.#renewal.expired(now, this.#token, error),
+      refused: (now, error) => this.#renewal.refused(now, this.#token, error),
       needsToken: () => this.#renewal.cause !== null,
       ended: (error) => this.#ended(error),
     });
@@ -160,6 +160,11 @@ export class Session {
   /** Whether the server has named the user of the current token. */
   get knowsUser() {
     return this.#restored;
+  }
+
+  /** The refusal for which the session needs a new token; null: it needs none. */
+  get tokenRefusal() {
+    return this.#renewal.cause;
   }
 
   /** Ids of the messages that the page has received. */

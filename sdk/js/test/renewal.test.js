@@ -152,6 +152,28 @@ describe('a session with getToken', () => {
     assert.equal(harness.events('kick')[0].code, 'token_expired');
   });
 
+  test('outlasts a back end that gets the new secret some seconds after a rotation', () => {
+    const harness = connected();
+    const began = harness.now;
+    harness.frames({ t: 'kick', code: 'bad_token' });
+    while (harness.now - began < 6000) {
+      assert.notEqual(harness.state, 'closed');
+      supply(harness, jwt(APP, 'ann'));
+      harness.frames({ t: 'err', code: 'bad_token' });
+      harness.pass(harness.session.deadline() - harness.now);
+    }
+
+    supply(harness, jwt({ ...APP, secret: 'new' }, 'ann'));
+    harness.welcome();
+    assert.deepEqual([harness.state, calls(harness), harness.events('kick')], ['connected', 4, []]);
+  });
+
+  test('asks for no token after a ban', () => {
+    const harness = connected();
+    harness.frames({ t: 'kick', code: 'banned' });
+    assert.deepEqual([harness.state, calls(harness)], ['closed', 0]);
+  });
+
   test('tries only one token of the server API', () => {
     const harness = connected();
     harness.frames(EXPIRED);
