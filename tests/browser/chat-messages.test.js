@@ -58,6 +58,22 @@ describe('the chat page', () => {
     await una.leave();
   });
 
+  it('takes a recalled text out of the announcements for screen readers', async (t) => {
+    const gus = await Person.login('Gus');
+    const hal = client({ url: Person.server.origin });
+    t.after(() => hal.disconnect());
+    await hal.connect(await Person.server.token('hal'));
+    const announced = (hasText) => gus.page.locator('#announce p', { hasText });
+
+    const sent = await hal.send(text('The code is 4711', 'gus'));
+    await announced('4711').waitFor({ state: 'attached' });
+    await hal.recall(sent);
+    await hal.send(text('Wrong chat', 'gus'));
+    await announced('Wrong chat').waitFor({ state: 'attached' });
+    assert.equal(await announced('4711').count(), 0);
+    await gus.leave();
+  });
+
   it('plays a sound for messages of other chats until it is muted, and leaves keys to the input method', async () => {
     const ed = await Person.login('Ed');
     await ed.page.evaluate(

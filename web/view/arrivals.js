@@ -11,6 +11,8 @@ import { fullName } from './subject.js';
 const NAME_WAIT = 500;
 /** A notification waits this long, because the user may be reading in another tab, ms. */
 const READ_WAIT = 800;
+/** How long the recall of a message is watched for, ms. It outlasts the announcement. */
+const RECALL_WAIT = 30_000;
 
 /** @param {import('../page.js').Page} page */
 export function announceArrivals(page) {
@@ -23,17 +25,31 @@ export function announceArrivals(page) {
     if (message.call && page.calling.ringsFor(message)) return;
 
     const delay = page.store.people.knows(message.from) ? 0 : NAME_WAIT;
-    setTimeout(() => announce(page, message, key), delay);
+    setTimeout(announce, delay, page, message, key, recallOf(page.ui, message.id));
   });
 }
 
-/** @param {import('../page.js').Page} page @param {import('../model/types.js').Message} m @param {string} key */
-async function announce(page, m, key) {
+/** A signal that aborts when a message is recalled. @param {EventTarget} ui @param {string} id */
+function recallOf(ui, id) {
+  const recall = new AbortController();
+  const listener = (/** @type {Event} */ e) => /** @type {CustomEvent} */ (e).detail === id && recall.abort();
+  ui.addEventListener('recall', listener);
+  setTimeout(() => ui.removeEventListener('recall', listener), RECALL_WAIT);
+  return recall.signal;
+}
+
+/**
+ * @param {import('../page.js').Page} page
+ * @param {import('../model/types.js').Message} m
+ * @param {string} key
+ * @param {AbortSignal} recalled
+ */
+async function announce(page, m, key, recalled) {
   const { ui, store, alerts } = page;
   const c = store.conversations.get(key);
   // A muted conversation (`dnd`) still announces a mention of the user, and messages of members whom the user follows.
   const isMuted = c?.dnd && c.mention !== m.id && !(await page.contacts?.hosted.follows(key, m.from));
-  if (!c || isMuted || ui.signal.aborted) return;
+  if (!c || isMuted || recalled.aborted || ui.signal.aborted) return;
 
   if (ui.has('sound') && (key !== store.open || page.reading.attention() !== 'reading')) alerts.sound();
 
@@ -46,6 +62,7 @@ async function announce(page, m, key) {
       group: group ?? '',
       text: markedPreview(ui, m, store.people),
     }),
+    recalled,
   );
 
   if (ui.has('notifications') && !document.hasFocus()) setTimeout(() => notify(page, c), READ_WAIT);

@@ -192,11 +192,16 @@ export class Ui extends EventTarget {
   /** Reports the error if an action fails. @type {<T>(action: Promise<T>) => Promise<T | void>} */
   attempt = (action) => action.catch((e) => this.toast(this.explain(e)));
 
-  /** Announces a text to screen readers. */
-  announce = (/** @type {string} */ text) => {
+  /**
+   * Announces a text to screen readers.
+   * @param {string} text
+   * @param {AbortSignal} [withdrawn] removes it early
+   */
+  announce = (text, withdrawn) => {
     const region = this.#announcements;
     const line = region.appendChild(h('p', {}, text));
     setTimeout(() => line.remove(), ANNOUNCEMENT_TIME);
+    withdrawn?.addEventListener('abort', () => line.remove());
     while (region.childElementCount > 5) region.firstElementChild?.remove();
   };
 
