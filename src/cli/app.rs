@@ -15,7 +15,7 @@ use anyhow::Context as _;
 use clap::{Args, Subcommand};
 use hongyan_admin::answers::AppListing;
 use hongyan_config::{App, Config, Origin, apps_file, former::FormerKey, policy::Preset};
-use hongyan_hub::apps::cluster::Change;
+use hongyan_hub::apps::{cluster::Change, fingerprint};
 use hongyan_support::note;
 use std::path::{Path, PathBuf};
 
@@ -94,8 +94,8 @@ pub(super) struct UpdateArguments {
     /// Display name
     #[arg(long, required_unless_present = "file")]
     name: Option<String>,
-    /// TOML file with the app's table. It replaces all settings except the secret and disabled. The policy
-    /// stays unless the file names one
+    /// TOML file with the app's table. It replaces all settings, but enables no app and changes no secret.
+    /// The policy stays unless the file names one
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
 }
@@ -181,11 +181,16 @@ fn update(UpdateArguments { key, name, file }: UpdateArguments, config: &Config)
     };
 
     let before = settings::current(config, &key)?;
-    let settings = Some(Box::new(apps_file::settings(&file, &key, settings::policy(&before))?));
-    node::change(config, &key, &Change::Update { name, disabled: None, settings })?;
+    let app = apps_file::settings(&file, &key, settings::policy(&before))?;
+    let disabled = app.disabled.then_some(true);
+    node::change(config, &key, &Change::Update { name, disabled, settings: Some(Box::new(app)) })?;
     output::line(&format!("The app {key} is changed."))?;
 
     let kept = settings::non_default(&settings::current(config, &key)?);
+    if kept.iter().any(|name| name == "disabled") {
+        note!("The app is disabled. To enable it, run: hongyan app enable {key}");
+    }
+
     let mut dropped = settings::non_default(&before);
     dropped.retain(|name| !kept.contains(name));
     if !dropped.is_empty() {
@@ -201,6 +206,13 @@ fn update(UpdateArguments { key, name, file }: UpdateArguments, config: &Config)
 /// The configured apps, and those of the cluster if a node is running.
 pub(super) fn all(config: &Config) -> anyhow::Result<Vec<App>> {
     Ok(combined(config.all_apps()?, &listing(config).stored))
+}
+
+/// The values of apps that have no effect on the running node. Empty if that node has not loaded these
+/// `configured` apps, because they can be the correction.
+pub(super) fn problems(config: &Config, configured: &[App]) -> Vec<String> {
+    let listing = node::listing(config).ok().flatten().unwrap_or_default();
+    if listing.files == fingerprint(configured) { listing.problems } else { Vec::new() }
 }
 
 /// The apps that the running node knows. Empty if it cannot be asked.

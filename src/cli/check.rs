@@ -21,6 +21,7 @@ pub(super) fn run(loaded: &Loaded, sources: &Sources) -> anyhow::Result<()> {
     let mut problems = config::mistakes(&loaded.config, &apps);
     problems.extend(hongyan_http_client::environment_problems());
     problems.extend(start::obstacles(&loaded.config));
+    problems.extend(super::app::problems(&loaded.config, &apps));
 
     let mut lines = Vec::new();
     if problems.is_empty() {

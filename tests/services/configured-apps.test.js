@@ -51,9 +51,9 @@ async function fails(node, message, ...words) {
   assert.match(text, message);
 }
 
-async function secretProblems(node) {
+async function appProblems(node) {
   const { problem_details: problems } = await node.status();
-  return problems.filter(({ kind }) => kind === 'app_secret').map(({ text }) => text);
+  return problems.filter(({ kind }) => kind === 'app_setting').map(({ text }) => text);
 }
 
 describe('a configured app that the cluster stores', { concurrency: true }, () => {
@@ -71,7 +71,7 @@ describe('a configured app that the cluster stores', { concurrency: true }, () =
     await settled(east, west);
     for (const node of [east, west]) assert.deepEqual(await valid(node), [THIRD]);
     assert.match(await succeeds(west, 'app', 'show', KEY), /policy = "public"[^]*profile.name = true/);
-    assert.deepEqual(await secretProblems(west), []);
+    assert.deepEqual(await appProblems(west), []);
   });
 
   test('gets no replaced secret back from `app unshare`, and status reports a secret without effect', async (t) => {
@@ -79,7 +79,7 @@ describe('a configured app that the cluster stores', { concurrency: true }, () =
     await west.stop();
     await succeeds(east, 'app', 'share', KEY);
     await restart(west, { secret: SECOND });
-    await until(async () => /in the files of west has no effect/.test(await secretProblems(west)));
+    await until(async () => /in the files of west has no effect/.test(await appProblems(west)));
     assert.deepEqual(await valid(west), [SECRET]);
 
     const file = join(east.group.directory, 'secret');
@@ -91,10 +91,39 @@ describe('a configured app that the cluster stores', { concurrency: true }, () =
 
     await restart(east, { secret: THIRD });
     await succeeds(east, 'app', 'unshare', KEY);
-    await until(async () => /west refuses the app/.test(await secretProblems(west)));
+    await until(async () => /west refuses the app/.test(await appProblems(west)));
     assert.deepEqual([await valid(east), await valid(west)], [[THIRD], []]);
     edit(west, { secret: THIRD });
     await accepts(west, THIRD);
+  });
+
+  test('makes status and check fail while a value of its file has no effect', async (t) => {
+    const [node] = await start(t, 1);
+    const webhooks = { before_send: `${node.url}/check` };
+    const check = ['--listen', new URL(node.url).host, 'check'];
+    async function assertReported(message) {
+      await until(async () => message.test(await appProblems(node)));
+      await fails(node, message, 'status');
+      await fails(node, message, ...check);
+    }
+
+    await restart(node, { webhooks });
+    await succeeds(node, 'app', 'set', KEY, 'webhooks.before_send_texts=true');
+    edit(node, {});
+    await assertReported(/webhooks.before_send of the app .* has no effect/);
+
+    edit(node, { webhooks, secret: SECOND });
+    await accepts(node, SECOND);
+    assert.deepEqual(await appProblems(node), []);
+    assert.match(await succeeds(node, 'app', 'show', KEY), /before_send_texts = true/);
+
+    edit(node, { webhooks });
+    await assertReported(/secret of the app .* has no effect/);
+    assert.deepEqual(await valid(node), [SECOND]);
+
+    await succeeds(node, 'app', 'rotate', KEY);
+    assert.deepEqual(await appProblems(node), []);
+    await succeeds(node, ...check);
   });
 
   test('loses no protection to a command, and takes former settings without effect', async (t) => {
@@ -114,6 +143,20 @@ describe('a configured app that the cluster stores', { concurrency: true }, () =
         await succeeds(node, 'app', 'update', KEY, '--file', file);
         assert.match(await succeeds(node, 'app', 'show', KEY), policy);
       }
+    });
+
+    await t.test('`app update` refuses another secret, and disables the app', async () => {
+      const file = join(node.group.directory, 'app.toml');
+      const write = (secret) =>
+        writeFileSync(file, `[[apps]]\nkey = "${KEY}"\nsecret = "${secret}"\ndisabled = true\n`);
+      write(SECOND);
+      await fails(node, /another secret/, 'app', 'update', KEY, '--file', file);
+      assert.deepEqual(await valid(node), [SECRET]);
+
+      write(SECRET);
+      assert.match(await succeeds(node, 'app', 'update', KEY, '--file', file), /is disabled/);
+      assert.deepEqual(await valid(node), []);
+      await succeeds(node, 'app', 'enable', KEY);
     });
 
     await t.test('the settings of before_send need it, and end with it', async () => {

@@ -65,8 +65,8 @@ pub enum Kind {
     NameInUse,
     /// The calls of an app need a relay, and the node has none.
     NoRelay,
-    /// The files of a node have a secret for an app that is not valid.
-    AppSecret,
+    /// The secret or a setting of an app has no effect.
+    AppSetting,
     /// A newer node has reported a kind that this version does not know.
     #[serde(other)]
     Other,
@@ -120,7 +120,7 @@ impl Kind {
             Self::Job => "Remove the cause that the text names. The node tries again by itself.",
             Self::NameInUse => "Let both machines send their data, one after the other. Then keep only one.",
             Self::NoRelay => "Set up a relay, or let the app's calls go directly.",
-            Self::AppSecret => "Give the app the same secret in the cluster and in the files of all nodes.",
+            Self::AppSetting => "Correct the value that the text names, in the cluster or in the files.",
             Self::Other => "Ask that node for its status, and read its log.",
         }
     }
@@ -146,7 +146,7 @@ impl Kind {
             Self::NodesDiffer => "docs/operations.md#nodes-differ",
             Self::Backup => "docs/operations.md#a-backup-fails",
             Self::Push => "docs/operations.md#push-notifications-fail",
-            Self::AppsDiffer | Self::AppSecret | Self::SettingsDiffer => {
+            Self::AppsDiffer | Self::AppSetting | Self::SettingsDiffer => {
                 "docs/operations.md#apps-or-settings-differ"
             }
             Self::PolicyIgnored | Self::AdmitsRemoved => "docs/operations.md#an-older-node-ignores-a-rule",
@@ -246,7 +246,7 @@ mod tests {
         (Kind::Backup, "backup"),
         (Kind::Push, "push"),
         (Kind::AppsDiffer, "apps_differ"),
-        (Kind::AppSecret, "app_secret"),
+        (Kind::AppSetting, "app_setting"),
         (Kind::SettingsDiffer, "settings_differ"),
         (Kind::AdmitsRemoved, "admits_removed"),
         (Kind::Certificate, "certificate"),

@@ -7,8 +7,11 @@
 
 use crate::cli::{http, operator, status};
 use hongyan_admin::answers::AppSettings;
-use hongyan_config::{Config, Loaded, former::FormerKey};
+use hongyan_config::{App, Config, Loaded, app_settings::AppSetting, contacts::Mode, former::FormerKey};
+use hongyan_core::text::normalise;
+use hongyan_hub::apps::differing_settings;
 use hongyan_support::note;
+use hongyan_words::Pattern;
 use serde::Deserialize;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,10 +43,12 @@ struct OldApp {
     settings: Known,
     /// Its sensitive words. `None` if they are unknown.
     words: Option<Vec<String>>,
+    /// The app with its secrets, if the cluster is known to store it.
+    stored: Option<App>,
 }
 
 /// Prints nothing for a new or an upgraded installation.
-pub(super) fn print_breaks(loaded: &Loaded, configured: &[hongyan_config::App]) {
+pub(super) fn print_breaks(loaded: &Loaded, configured: &[App]) {
     let config = &loaded.config;
     if !needs_upgrade(config) {
         return;
@@ -55,10 +60,10 @@ pub(super) fn print_breaks(loaded: &Loaded, configured: &[hongyan_config::App]) 
     let former = loaded.former_keys();
     let apps = running_apps(config).unwrap_or_else(|error| {
         note!("* This list lacks the apps of the cluster, and can have needless rows, because {error}.");
-        let old_app = |app: &hongyan_config::App| OldApp {
+        let old_app = |app: &App| OldApp {
             key: app.key.clone(),
             settings: Known::of_former_keys(&former, Some(&app.key)),
-            words: None,
+            ..OldApp::default()
         };
         configured.iter().map(old_app).collect()
     });
@@ -69,7 +74,9 @@ pub(super) fn print_breaks(loaded: &Loaded, configured: &[hongyan_config::App]) 
         note!("* {text}.");
     }
     for app in &apps {
-        for text in app_breaks(config, &node, app) {
+        let breaks = app_breaks(config, &node, app).into_iter().map(String::from);
+        let idle = app.stored.iter().flat_map(|stored| idle_values(config, stored, configured));
+        for text in breaks.chain(idle) {
             note!("* App {}: {text}.", app.key);
         }
     }
@@ -122,6 +129,7 @@ fn running_app(config: &Config, key: String) -> anyhow::Result<OldApp> {
 
     let arguments = json!({ "app": key });
     let shown: AppSettings = operator::run(config, "apps.show", &arguments)?;
+    let stored = shown.is_stored.then(|| stored_app(config, &key)).transpose()?;
     let settings = shown.settings.into_iter().map(|setting| {
         let text = setting.value.as_str().map_or_else(|| setting.value.to_string(), String::from);
         (setting.name, text)
@@ -130,7 +138,41 @@ fn running_app(config: &Config, key: String) -> anyhow::Result<OldApp> {
     // A disabled app does not list its words.
     let listed = operator::run::<Words>(config, "words.list", &arguments).ok();
     let words = listed.map(|listed| listed.words.into_iter().map(|row| row.word).collect());
-    Ok(OldApp { key, settings: Known(settings.collect()), words })
+    Ok(OldApp { key, settings: Known(settings.collect()), words, stored })
+}
+
+fn stored_app(config: &Config, key: &str) -> anyhow::Result<App> {
+    let shown: AppSettings = operator::run(config, "apps.secrets", &json!({ "app": key }))?;
+    let mut app = App { key: shown.key, secret: shown.secret.unwrap_or_default(), ..App::default() };
+    for setting in shown.settings {
+        // The earlier release also has former settings.
+        if let Ok(known) = AppSetting::find(&setting.name) {
+            known.set(&mut app, serde_json::from_value(setting.value).ok()).map_err(anyhow::Error::msg)?;
+        }
+    }
+    Ok(app)
+}
+
+/// The values of a stored app that have no effect, for which `status` fails after the upgrade.
+fn idle_values(config: &Config, stored: &App, configured: &[App]) -> Vec<String> {
+    let protection = stored.idle_protection(Mode::of(config));
+    let mut texts = Vec::from_iter(protection.map(|why| format!("{why}. Correct it with hongyan app set")));
+    let Some(file) = configured.iter().find(|file| file.key == stored.key) else { return texts };
+
+    if file.secret != stored.secret {
+        texts.push(
+            "the secret in this node's files has no effect, because the cluster stores another one. Apply it \
+             with hongyan app rotate --secret-file, or write the cluster's secret there"
+                .into(),
+        );
+    }
+    for name in differing_settings(file, stored) {
+        texts.push(format!(
+            "{name} in this node's files has no effect, because the cluster stores another value. Apply it \
+             with hongyan app set, or write the cluster's value there"
+        ));
+    }
+    texts
 }
 
 fn node_breaks(config: &Config, node: &Known, has_default_acks: bool) -> Vec<&'static str> {
@@ -158,12 +200,12 @@ fn node_breaks(config: &Config, node: &Known, has_default_acks: bool) -> Vec<&'s
 
 fn app_breaks(config: &Config, node: &Known, app: &OldApp) -> Vec<&'static str> {
     let OldApp { settings, words, .. } = app;
-    let may_match_less = |word: &String| {
-        let ends = [word.chars().next(), word.chars().next_back()];
-        // Chinese, Japanese and Korean words, whose letters begin here, match anywhere as before.
-        ends.into_iter().flatten().any(|end| end == '*' || end.is_alphanumeric() && end < '\u{2e80}')
+    let has_word = |is_such: &dyn Fn(&str) -> bool| {
+        words.as_ref().is_none_or(|words| words.iter().any(|word| is_such(&normalise(word))))
     };
-    let has_such_words = words.as_ref().is_none_or(|words| words.iter().any(may_match_less));
+    // With `api.whole_words`, release 0.6 has bounds only between these letters.
+    let is_latin = |c: char| matches!(c, 'a'..='z' | '\u{c0}'..='\u{2af}' | '\u{1e00}'..='\u{1eff}');
+    let is_new_bound = |c: char| !node.is("api.whole_words", "true") || !is_latin(c);
 
     concerning([
         (
@@ -172,8 +214,14 @@ fn app_breaks(config: &Config, node: &Known, app: &OldApp) -> Vec<&'static str> 
              Adapt the back end, and set api_edition=2 on the old release",
         ),
         (
-            has_such_words && !node.is("api.whole_words", "true"),
-            "sensitive words match only whole words. Add *word* for each that has to match inside others",
+            has_word(&|word| Pattern::of(word).bounds().any(is_new_bound)),
+            "sensitive words match only whole words and numbers, also in Cyrillic, Arabic and other scripts \
+             with spaces. Add *word* for each that has to match inside others",
+        ),
+        (
+            has_word(&|word| Pattern::of(word).stem != word),
+            "a single * at an end of a sensitive word is a wildcard, so f* matches friday. Remove the words \
+             in which it stands for itself",
         ),
         (
             config.files.max_size > 0 && !settings.is("files_end_with_messages", "true"),
@@ -228,17 +276,18 @@ mod tests {
             ("oidc.issuer", ""),
         ];
         let words = Some(words.iter().map(|word| (*word).into()).collect());
-        OldApp { key: "shop".into(), settings: known(&[&safe, changed].concat()), words }
+        OldApp { key: "shop".into(), settings: known(&[&safe, changed].concat()), words, stored: None }
     }
 
     #[test]
     fn each_break_of_an_app_is_named_only_if_it_can_concern_the_app() {
         let breaks = |app: &OldApp| app_breaks(&Config::default(), &Known::default(), app);
-        assert_eq!(breaks(&app(&[], &["加微信"])), [""; 0]);
+        assert_eq!(breaks(&app(&[], &["加微信", "ควาย"])), [""; 0]);
 
         for (app, named) in [
             (app(&[("api_edition", "0")], &[]), "friend/check"),
             (app(&[], &["spam"]), "whole words"),
+            (app(&[], &["*spam*"]), "wildcard"),
             (app(&[("files_end_with_messages", "false")], &[]), "ends with its message"),
             (app(&[("webhooks.before_send", "https://example.com")], &[]), "before_send_failure"),
             (app(&[("webhooks.unread", "https://example.com")], &[]), "each sender"),
@@ -248,7 +297,15 @@ mod tests {
             let breaks = breaks(&app);
             assert!(matches!(breaks[..], [text] if text.contains(named)), "{named}: {breaks:?}");
         }
-        assert_eq!(breaks(&OldApp::default()).len(), 7, "nothing is known");
+        assert_eq!(breaks(&OldApp::default()).len(), 8, "nothing is known");
+    }
+
+    #[test]
+    fn whole_words_rules_out_the_break_only_for_latin_words() {
+        let node = known(&[("api.whole_words", "true")]);
+        let count = |word| app_breaks(&Config::default(), &node, &app(&[], &[word])).len();
+        assert_eq!(["ass", "Café", "f***"].map(count), [0; 3]);
+        assert_eq!(["13800138000", "Сука", "كلب", "f*"].map(count), [1; 4]);
     }
 
     #[test]

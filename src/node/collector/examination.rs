@@ -36,7 +36,7 @@ impl Collector {
 
         problems.extend(Kind::Push.each(status.push.iter().flat_map(PushStatus::problems)));
         problems.extend(Kind::AppsDiffer.each(self.apps.problems(&self.node, |node| seen.names.get(node))));
-        problems.extend(Kind::AppSecret.each(self.apps.own().secret_problems(&self.node)));
+        problems.extend(Kind::AppSetting.each(self.apps.own().problems(&self.node)));
         problems.extend(Kind::PolicyIgnored.each(self.ignored_settings(status)));
         problems.extend(Kind::NoRelay.each(self.missing_relays()));
         problems.extend(Kind::Task.each(self.services.failures.problems(&self.node)));

@@ -62,7 +62,7 @@ fn is_repeated(reported: &Problem, own: &[Problem]) -> bool {
         | Kind::AdmitsRemoved
         | Kind::PolicyIgnored
         | Kind::NoRelay
-        | Kind::AppSecret
+        | Kind::AppSetting
         | Kind::Epochs => own.iter().any(|problem| problem.text == reported.text),
         Kind::Overloaded
         | Kind::StoreFailed

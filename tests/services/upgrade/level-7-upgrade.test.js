@@ -37,6 +37,36 @@ test('check names the breaks that concern a node, until it is upgraded', { skip 
   assert.doesNotMatch(await check(), /Before you upgrade/);
 });
 
+test('values of a stored app without effect are named before and after the upgrade', { skip }, async (t) => {
+  const group = new Nodes();
+  t.after(() => group.remove());
+  const [node] = await group.start(1, {}, {}, ([one]) => (one.program = program));
+  const webhooks = { before_send: `${node.url}/check` };
+  const set = ['app', 'set', KEY];
+  await succeeds(node, ...set, `webhooks.before_send=${webhooks.before_send}`, 'contacts.friends_only=true');
+
+  group.app = { secret: 'the-second-secret', policy: 'public', webhooks };
+  node.configure({});
+  node.program = binary;
+  const check = () => node.command('--listen', new URL(node.url).host, 'check');
+  function assertNamed({ text }) {
+    for (const name of ['secret', 'policy', 'before_send_failure', 'friends_only'])
+      assert.match(text, new RegExp(`${name} .*has no effect`));
+  }
+  assertNamed(await check());
+
+  await node.stop('SIGTERM');
+  await node.start();
+  for (const result of [await check(), await node.command('status')]) {
+    assertNamed(result);
+    assert.equal(result.code, 1);
+  }
+
+  await succeeds(node, ...set, 'policy=public', 'webhooks.before_send_failure=refuse', 'contacts.enabled=true');
+  await succeeds(node, 'app', 'rotate', KEY);
+  assert.doesNotMatch((await node.command('status')).text, /has no effect/);
+});
+
 test('a node of 0.6 follows the new defaults of an app that this version has stored', { skip }, async (t) => {
   const { east, west, shop, upgrade } = await mixedCluster(t, { program, level: 6 }, {});
   await succeeds(east, 'app', 'set', 'shop', 'profile.name=true');

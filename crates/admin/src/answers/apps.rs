@@ -15,6 +15,12 @@ pub struct AppListing {
     pub stored: Vec<App>,
     /// The keys that this node or a linked one uses.
     pub taken: BTreeSet<String>,
+    /// The fingerprint of the apps that the node has loaded from its files.
+    #[serde(default)]
+    pub files: String,
+    /// One sentence for each value of these files, and each stored protection, that has no effect.
+    #[serde(default)]
+    pub problems: Vec<String>,
 }
 
 /// The answer of `apps.show`, `apps.secrets` and `apps.set`.

@@ -107,7 +107,9 @@ pub(super) async fn list_apps(call: &Call, _: Nothing) -> Result<AppListing> {
         ..config::App::default()
     };
     let stored = stored.iter().map(brief).collect();
-    Ok(AppListing { is_cluster: call.parts.config.is_cluster(), stored, taken })
+    let files = call.parts.apps.files();
+    let problems = call.parts.apps.problems(&call.parts.config.node);
+    Ok(AppListing { is_cluster: call.parts.config.is_cluster(), stored, taken, files, problems })
 }
 
 #[derive(Deserialize)]

@@ -13,6 +13,7 @@ mod list;
 mod matching;
 
 pub use list::Word;
+pub use matching::Pattern;
 
 use hongyan_core::{
     log::{FactKey, Table},

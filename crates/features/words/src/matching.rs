@@ -4,7 +4,8 @@ use std::ops::Range;
 
 /// A normalised word of a list. A single `*` at an end allows more letters there. Several, as in `f***`, are
 /// part of the word.
-pub(super) struct Pattern<'a> {
+#[derive(Debug)]
+pub struct Pattern<'a> {
     /// What a text has to contain: the word without these stars.
     pub stem: &'a str,
     is_open_before: bool,
@@ -12,6 +13,8 @@ pub(super) struct Pattern<'a> {
 }
 
 impl<'a> Pattern<'a> {
+    /// Parses a normalised word.
+    #[must_use]
     pub fn of(word: &'a str) -> Self {
         let without_first = word.strip_prefix('*').filter(|rest| rest.starts_with(|c| c != '*'));
         let rest = without_first.unwrap_or(word);
@@ -23,8 +26,15 @@ impl<'a> Pattern<'a> {
         }
     }
 
+    /// The letters and digits at its ends that a text must not continue.
+    pub fn bounds(&self) -> impl Iterator<Item = char> {
+        let first = self.stem.chars().next().filter(|_| !self.is_open_before);
+        let last = self.stem.chars().rfind(|c| !is_accent(*c)).filter(|_| !self.is_open_after);
+        first.into_iter().chain(last).filter(|c| is_spaced_letter(*c) || c.is_ascii_digit())
+    }
+
     /// Whether it matches this range of a normalised text, where its stem was found.
-    pub fn fits(&self, normal: &str, range: &Range<usize>) -> bool {
+    pub(super) fn fits(&self, normal: &str, range: &Range<usize>) -> bool {
         (self.is_open_before || !is_within_word(normal, range.start))
             && (self.is_open_after || !is_within_word(normal, range.end))
     }

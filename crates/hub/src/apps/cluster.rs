@@ -12,7 +12,7 @@
 
 use super::{
     App, Apps,
-    configured::{Entry, Memory},
+    configured::{Entry, Memory, SECRET, fingerprint},
     stored::{Cipher, Sealed, Stored},
     versions,
 };
@@ -58,7 +58,7 @@ pub enum Change {
         name: Option<String>,
         /// Whether its users and back ends are refused.
         disabled: Option<bool>,
-        /// All settings except the secret and `disabled`.
+        /// All settings except `disabled`. Its secret has to be empty, or the current one.
         settings: Option<Box<config::App>>,
     },
     /// Changes only the settings that differ from the current ones. See [`ClusterApps::edit`].
@@ -91,8 +91,8 @@ pub(super) struct State {
     served: BTreeMap<String, config::App>,
     /// What the cluster has yet to store about this node's files, by app. It is in effect in `stored`.
     unsaved: BTreeMap<String, Unsaved>,
-    /// The stored apps whose [entry](Entry::has_unknown_secret) in this node's files has an unknown secret.
-    unknown_secrets: BTreeSet<String>,
+    /// The [ignored](Entry::ignored) fields of this node's files: the key of an app, and the name of a field.
+    ignored: Vec<(String, String)>,
     /// The warnings about apps that have been logged, with the keys of these apps.
     warned: BTreeSet<(String, &'static str)>,
 }
@@ -127,7 +127,7 @@ impl State {
     fn follow_files(&mut self, node: &str, now: Timestamp) {
         let no_memory = Memory::default();
         self.unsaved.clear();
-        self.unknown_secrets.clear();
+        self.ignored.clear();
 
         for file in &self.configured {
             let Some(Some(stored)) = self.stored.get_mut(&file.key) else { continue };
@@ -135,9 +135,7 @@ impl State {
             let before = stored.clone();
             let entry = memory.follow(node, file, self.served.get(&file.key), stored, now);
 
-            if entry.has_unknown_secret {
-                self.unknown_secrets.insert(file.key.clone());
-            }
+            self.ignored.extend(entry.ignored.keys().map(|name| (file.key.clone(), name.clone())));
             let changed = (*stored != before).then(|| stored.clone());
             if changed.is_some() || memory.entries.get(node).is_none_or(|(_, last)| *last != entry) {
                 self.unsaved.insert(file.key.clone(), Unsaved { entry, changed });
@@ -272,17 +270,32 @@ impl ClusterApps {
         self.reconfigured.notify_one();
     }
 
-    /// One sentence for each secret in the files of this node that the operator has to correct.
+    /// The [`fingerprint`] of the apps that this node has loaded from its files.
+    #[must_use]
+    pub fn files(&self) -> String {
+        fingerprint(&self.state.lock().configured)
+    }
+
+    /// One sentence for each value in the files of this node, and each stored protection, that has no effect.
     ///
     /// * `node`: the name of this node.
     #[must_use]
-    pub fn secret_problems(&self, node: &str) -> Vec<String> {
-        let unknown = |key: &String| {
+    pub fn problems(&self, node: &str) -> Vec<String> {
+        let ignored = |(key, name): &(String, String)| {
+            let command = if name == SECRET {
+                format!("rotate {key} --overlap 0 --secret-file FILE")
+            } else {
+                format!("set {key} {name}=VALUE")
+            };
             format!(
-                "the secret of the app {key} in the files of {node} has no effect, because the cluster stores \
-                 another one. To make it the only valid one, run: hongyan app rotate {key} --overlap 0 \
-                 --secret-file FILE. Otherwise, write the cluster's secret into these files"
+                "{name} of the app {key} in the files of {node} has no effect, because the cluster keeps \
+                 another value. To apply it, run: hongyan app {command}. Otherwise, write the cluster's value \
+                 into these files"
             )
+        };
+        let idle = |app: &config::App| {
+            let why = app.idle_protection(self.mode).filter(|_| !app.disabled)?;
+            Some(format!("in the app {0}, {why}. Correct it with: hongyan app set {0}", app.key))
         };
         let refused = |app: &config::App| {
             format!(
@@ -294,7 +307,8 @@ impl ClusterApps {
 
         let state = self.state.lock();
         let refused = state.configured.iter().filter(|app| state.is_refused(app)).map(refused);
-        state.unknown_secrets.iter().map(unknown).chain(refused).collect()
+        let idle = state.readable().map(|stored| &stored.app).filter_map(idle);
+        state.ignored.iter().map(ignored).chain(refused).chain(idle).collect()
     }
 
     /// Puts the apps of `state` into effect.
@@ -424,8 +438,11 @@ impl ClusterApps {
     async fn save(&self, key: &str) -> anyhow::Result<()> {
         let unsaved = self.state.lock().unsaved.get(key).cloned();
         let Some(Unsaved { entry, changed }) = unsaved else { return Ok(()) };
-        if entry.has_unknown_secret {
-            warn!(app = key, "the secret in the files has no effect, because the cluster stores another one");
+        for field in entry.ignored.keys() {
+            warn!(
+                app = key,
+                field, "a value in the files has no effect, because the cluster keeps another one"
+            );
         }
 
         // The app comes first. After a crash in between, the next start applies the change again.
@@ -590,6 +607,12 @@ impl ClusterApps {
             }
             Change::Update { name, disabled, settings } => {
                 let mut stored = state.current(key)?;
+                let secret = settings.as_ref().map_or("", |settings| settings.secret.as_str());
+                ensure!(
+                    secret.is_empty() || secret == stored.app.secret,
+                    "the file has another secret than the app. Remove it from the file, or first run: \
+                     hongyan app rotate {key} --secret-file FILE"
+                );
                 stored.update(name, disabled, settings.map(|settings| *settings), now);
                 stored
             }

@@ -5,12 +5,14 @@
 //! old it is.
 //!
 //! Invariants: the first entry of a node changes nothing, because it can be older than the stored app. No
-//! file brings back a secret that was replaced.
+//! file brings back a secret that was replaced. A value that a file sets and that does not apply is *ignored*.
+//! That is a problem until the file or the cluster gets another value.
 
 use super::{stored::Stored, versions::hash};
 use hongyan_config::{
     self as config,
     app_settings::{self, SETTINGS},
+    webhooks::Hook,
 };
 use hongyan_core::model::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -18,6 +20,9 @@ use std::{collections::BTreeMap, sync::Arc};
 
 /// Replaced secrets that the cluster remembers of an app that it no longer stores.
 const MAX_REPLACED: usize = 64;
+
+/// The name of the secret among the fields of an [`Entry`].
+pub(super) const SECRET: &str = "secret";
 
 /// What the files of one node say about an app.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,8 +34,8 @@ pub(super) struct Entry {
     settings: BTreeMap<String, String>,
     /// Whether these settings were a change, which the stored app has received.
     is_applied: bool,
-    /// Whether the cluster cannot tell if this secret is older or newer than its own.
-    pub has_unknown_secret: bool,
+    /// The names of the ignored fields, each with the hash of the value that applies instead.
+    pub ignored: BTreeMap<String, Option<String>>,
 }
 
 impl Entry {
@@ -39,6 +44,31 @@ impl Entry {
         let settings = settings.map(|(name, value)| (name.to_owned(), hash(&value.to_string())));
         Self { secret: hash(&app.secret), settings: settings.collect(), ..Self::default() }
     }
+
+    /// The hash of a field. `None` if it has its default.
+    fn get(&self, name: &str) -> Option<&String> {
+        if name == SECRET { Some(&self.secret) } else { self.settings.get(name) }
+    }
+}
+
+/// The settings that `file` sets, and that have other values in `stored`. The display name does not count.
+#[must_use]
+pub fn differing_settings(file: &config::App, stored: &config::App) -> Vec<&'static str> {
+    let ours = Entry::of(file);
+    let theirs = Entry::of(stored);
+    // A stored app can have the default of release 0.6, which lets messages pass.
+    let has_check = !file.webhooks.before_send.is_empty();
+    let is_set =
+        |name: &str| ours.get(name).is_some() || (has_check && name == "webhooks.before_send_failure");
+
+    let names = SETTINGS.iter().map(|setting| setting.name);
+    names.filter(|name| *name != "name" && is_set(name) && ours.get(name) != theirs.get(name)).collect()
+}
+
+/// Identifies the apps in the files of a node, without revealing them.
+#[must_use]
+pub fn fingerprint(files: &[config::App]) -> String {
+    hash(&serde_json::to_string(files).unwrap_or_default())
 }
 
 /// What the cluster remembers about the files with one app.
@@ -79,44 +109,69 @@ impl Memory {
         now: Timestamp,
     ) -> Entry {
         let mut entry = Entry::of(file);
-        let is_current = file.secret == stored.app.secret;
-        let is_known = is_current || stored.has_replaced(&file.secret) || self.has_replaced(&file.secret);
-
         let remembered = self.entries.get(node);
-        let Some(last) = served.map(Entry::of).or_else(|| remembered.map(|(_, last)| last.clone())) else {
-            let explains = |other: &Entry| other.secret == entry.secret && !other.has_unknown_secret;
-            let is_explained = is_known || self.entries.values().any(|(_, other)| explains(other));
-            return Entry { has_unknown_secret: !is_explained, ..entry };
-        };
+        let last = served.map(Entry::of).or_else(|| remembered.map(|(_, last)| last.clone()));
 
-        if entry.secret == last.secret {
-            entry.has_unknown_secret = last.has_unknown_secret && !is_known;
-            entry.is_applied = last.is_applied;
-        } else if !is_known {
-            stored.rotate(file.secret.clone(), 0, now);
-        } else if !is_current {
-            tracing::warn!(
-                app = file.key,
-                "the secret in the changed file stays invalid, because it was replaced"
-            );
-        }
-
-        if entry.settings != last.settings {
-            // A file reaches the nodes one after the other. A command may have followed its first arrival.
-            let since = remembered.map_or(Timestamp::ZERO, |(at, _)| *at);
-            let has_applied = |other: &Entry| other.is_applied && other.settings == entry.settings;
-            if !self.entries.values().any(|(at, other)| *at > since && has_applied(other)) {
-                stored.edit(with_changes(&stored.app, file, &last, &entry), now);
+        // The fields that are ignored if the stored app ends up with other values.
+        let mut wanted = Vec::new();
+        let place = self.place_of(&entry.secret, stored);
+        if let Some(last) = &last {
+            if entry.secret != last.secret {
+                // A file reaches the nodes one after the other. A command may have followed its first arrival.
+                let is_newer = self.place_of(&last.secret, stored).is_some_and(|old| Some(old) < place);
+                if place.is_none() {
+                    stored.rotate(file.secret.clone(), 0, now);
+                } else if !is_newer || !self.has_accepted(&entry, SECRET) {
+                    wanted.push(SECRET);
+                }
             }
-            entry.is_applied = true;
+
+            entry.is_applied = last.is_applied && entry.secret == last.secret;
+            if entry.settings != last.settings {
+                let since = remembered.map_or(Timestamp::ZERO, |(at, _)| *at);
+                let has_applied = |other: &Entry| other.is_applied && other.settings == entry.settings;
+                if !self.entries.values().any(|(at, other)| *at > since && has_applied(other)) {
+                    stored.edit(with_changes(&stored.app, file, last, &entry), now);
+                    let names = SETTINGS.iter().map(|setting| setting.name);
+                    wanted.extend(names.filter(|name| entry.get(name) != last.get(name)));
+                }
+                entry.is_applied = true;
+            }
+        } else {
+            wanted.extend(place.is_none().then_some(SECRET));
+            wanted.extend(differing_settings(file, &stored.app));
+            wanted.retain(|name| !self.has_accepted(&entry, name));
         }
-        entry
+
+        let actual = Entry::of(&stored.app);
+        let mut ignored = BTreeMap::new();
+        if let Some(last) = &last {
+            ignored.clone_from(&last.ignored);
+            ignored.retain(|name, value| {
+                value.as_ref() == actual.get(name) && last.get(name) == entry.get(name)
+            });
+        }
+        wanted.retain(|name| entry.get(name) != actual.get(name));
+        ignored.extend(wanted.into_iter().map(|name| (name.to_owned(), actual.get(name).cloned())));
+        Entry { ignored, ..entry }
+    }
+
+    /// The place of a secret's hash among all that the app has had, oldest first. `None` if it is unknown.
+    fn place_of(&self, secret: &str, stored: &Stored) -> Option<usize> {
+        let all = self.replaced.iter().cloned().chain(stored.replaced()).chain([hash(&stored.app.secret)]);
+        all.collect::<Vec<_>>().iter().rposition(|known| known == secret)
+    }
+
+    /// Whether a node has this field of `entry` in its files, and it is not ignored there.
+    fn has_accepted(&self, entry: &Entry, name: &str) -> bool {
+        let mut others = self.entries.values().map(|(_, other)| other);
+        others.any(|other| other.get(name) == entry.get(name) && !other.ignored.contains_key(name))
     }
 }
 
-/// `app` with those settings of `file` that differ between its entries `old` and `new`.
-fn with_changes(app: &config::App, file: &config::App, old: &Entry, new: &Entry) -> config::App {
-    let mut app = app.clone();
+/// `stored` with those settings of `file` that differ between its entries `old` and `new`.
+fn with_changes(stored: &config::App, file: &config::App, old: &Entry, new: &Entry) -> config::App {
+    let mut app = stored.clone();
     for setting in SETTINGS {
         if old.settings.get(setting.name) == new.settings.get(setting.name) {
             continue;
@@ -135,6 +190,11 @@ fn with_changes(app: &config::App, file: &config::App, old: &Entry, new: &Entry)
     // A command may have removed what a changed setting is a part of.
     if !app.oidc.problems().is_empty() {
         app.oidc = file.oidc.clone();
+    }
+    // A file cannot remove the webhook that the protection of a command needs.
+    if app.webhooks.missing_check(false).is_some() {
+        app.webhooks.before_send.clone_from(&stored.webhooks.before_send);
+        app.webhooks.guarded.extend(stored.webhooks.guarded.get(&Hook::BeforeSend).copied());
     }
     app.webhooks.reset_missing_check();
     app
@@ -164,15 +224,20 @@ mod tests {
             cluster
         }
 
-        /// Starts a node with a file. Returns whether its secret is unknown.
+        /// Starts a node with a file. Returns whether its secret is ignored.
         fn start(&mut self, node: &str, secret: &str, name: &str) -> bool {
+            self.load(node, &file(secret, name)).iter().any(|name| name == SECRET)
+        }
+
+        /// Gives a node a file. Returns its ignored fields.
+        fn load(&mut self, node: &str, file: &config::App) -> Vec<String> {
             self.now = self.now.next();
-            let entry = self.memory.follow(node, &file(secret, name), None, &mut self.stored, self.now);
-            let is_unknown = entry.has_unknown_secret;
+            let entry = self.memory.follow(node, file, None, &mut self.stored, self.now);
+            let ignored = entry.ignored.keys().cloned().collect();
             if self.memory.entries.get(node).is_none_or(|(_, last)| *last != entry) {
                 self.memory.entries.insert(node.into(), (self.now, entry));
             }
-            is_unknown
+            ignored
         }
 
         fn secrets(&self) -> Vec<String> {
@@ -198,7 +263,7 @@ mod tests {
         cluster.start("east", "second", "Shop");
         cluster.stored.rotate("third".into(), 0, cluster.now);
         cluster.stored.app.name = "Store".into();
-        cluster.start("west", "second", "Shop");
+        assert!(!cluster.start("west", "second", "Shop"));
 
         assert_eq!(cluster.secrets(), ["third"]);
         assert_eq!(cluster.stored.app.name, "Store");
@@ -208,10 +273,31 @@ mod tests {
     fn a_setting_can_be_changed_back_but_a_secret_cannot() {
         let mut cluster = Cluster::new();
         cluster.start("east", "second", "Shop");
-        cluster.start("east", "first", "");
+        assert!(cluster.start("east", "first", ""));
+        assert!(cluster.start("east", "first", ""));
+        assert!(!cluster.start("west", "first", ""), "its file is unchanged");
 
         assert_eq!(cluster.secrets(), ["second"]);
         assert_eq!(cluster.stored.app.name, "");
+
+        cluster.stored.rotate("third".into(), 0, cluster.now);
+        assert!(!cluster.start("east", "first", ""));
+    }
+
+    #[test]
+    fn a_setting_of_a_first_entry_is_ignored_until_the_cluster_gets_another_value() {
+        let mut cluster = Cluster::new();
+        let disabled = config::App { disabled: true, ..file("first", "Shop") };
+        cluster.stored.app.profile.name = true;
+        for node in ["north", "north", "south"] {
+            assert_eq!(cluster.load(node, &disabled), ["disabled"]);
+        }
+
+        for is_disabled in [true, false] {
+            cluster.stored.app.disabled = is_disabled;
+            assert_eq!(cluster.load("north", &disabled), [""; 0]);
+        }
+        assert_eq!(cluster.load("new", &disabled), [""; 0], "a command has replaced the value of north");
     }
 
     #[test]

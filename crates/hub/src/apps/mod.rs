@@ -6,6 +6,8 @@ pub mod differences;
 mod stored;
 mod versions;
 
+pub use configured::{differing_settings, fingerprint};
+
 use hongyan_config::webhooks;
 use hongyan_config::{
     self as config,
