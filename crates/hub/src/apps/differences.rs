@@ -66,13 +66,7 @@ fn settings_hash(app: &config::App) -> Hash {
         ..app.clone()
     };
     let mut own = serde_json::to_value(only_settings).unwrap_or_default();
-
-    // Release 0.6 compares with its default `"pass"`. Only an app with a check behaves differently there.
-    let mut defaults = config::App::default();
-    if !app.webhooks.before_send.is_empty() {
-        defaults.webhooks.before_send_failure = config::webhooks::OnFailure::Pass;
-    }
-    let defaults = serde_json::to_value(defaults).unwrap_or_default();
+    let defaults = serde_json::to_value(config::App::default()).unwrap_or_default();
     remove_defaults(&mut own, &defaults);
     hash(&own)
 }
