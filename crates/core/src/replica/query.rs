@@ -221,8 +221,8 @@ pub struct MessageState {
     /// A member who has blocked the sender, if only such members would be reached: in a group that [heeds
     /// blocks](Self::heeds_blocks), or by a change of a message that is for some members.
     pub blocker: Option<Arc<str>>,
-    /// A block stops the messages of this group while it has two members. That holds for a discussion, and for
-    /// a group with a [subject](crate::read::Subject).
+    /// A block stops the messages of this group while it has two members. That holds for a discussion of up
+    /// to two members, and for a group with a [subject](crate::read::Subject).
     pub heeds_blocks: bool,
     /// Messages of the chatroom's members are discarded.
     pub stopped: bool,

@@ -328,7 +328,7 @@ impl Replica {
             && !state.is_stranger
             && !state.muted
             && !state.stopped
-            // The cached permission would outlast a block, or the leave of a third member.
+            // The cached permission would outlast a block.
             && !state.heeds_blocks
             && state.slow_mode.is_zero();
         let finished_lookup = std::mem::replace(&mut session.lookup, Lookup::Done(state));

@@ -193,7 +193,12 @@ impl MessageLookup<'_> {
     ) -> Result<()> {
         state.muted = read::is_muted(view, group, self.from, self.now)?;
 
-        state.heeds_blocks = self.kind == Kind::Discussion || read::subject(view, group)?.is_some();
+        state.heeds_blocks = if self.kind == Kind::Discussion {
+            let (_, has_third_member) = read::members(view, group, "", 2)?;
+            !has_third_member
+        } else {
+            read::subject(view, group)?.is_some()
+        };
         if state.heeds_blocks {
             state.blocker = read::permissions::blocker_in_pair(view, group, self.from)?;
         }

@@ -77,6 +77,13 @@ impl Sessions {
                 }
             }
             Body::Membership(Membership { kind, group, at, joined, .. }) => {
+                // Two members may remain, between whom a block stops messages.
+                if *kind == Kind::Discussion && !*joined {
+                    for member in self.members(ids.conversation).collect::<Vec<_>>() {
+                        self.check_again(member, *kind, Some(group));
+                    }
+                }
+
                 let Some(cached) = self.users.get_mut(&ids.user) else { return };
                 let at = if self.fault == Some(Fault::ArrivalOrder) { turn.now } else { *at };
                 // The group may have been muted while the user was not in it.

@@ -318,3 +318,34 @@ fn a_final_dismissal_ends_a_membership_if_the_node_restarts_between_its_two_fact
         assert_eq!(effects.iter().any(|effect| matches!(effect, Effect::Entry(..))), !is_final);
     }
 }
+
+#[test]
+fn the_permission_for_a_discussion_is_cached_until_two_members_remain() {
+    let mut east = Node::with_ann();
+    let change = |east: &mut Node, name, joined| {
+        east.wait(1_000);
+        let request = Request::Member { kind: Kind::Discussion, group: "bo".into(), joined };
+        east.feed(Input::Request(Caller::Api(0), user(name), request));
+    };
+    let send = |east: &mut Node, r| {
+        east.wait(1_000);
+        let caller = Caller::Session(SESSION, r);
+        east.feed(Input::Request(caller, user("ann"), Request::Send(east.message(Kind::Discussion))));
+        east.effects.iter().find_map(|effect| match effect {
+            Effect::Reply(of, answer) if *of == caller => Some(answer.clone().map(drop)),
+            _ => None,
+        })
+    };
+    for name in ["ann", "cy", "di"] {
+        change(&mut east, name, true);
+    }
+    east.set(&FactKey::Blocked(user("cy"), "ann".into()), Some(FactValue::Time(Timestamp::MAX)));
+    assert_eq!(send(&mut east, 1), Some(Ok(())));
+
+    east.is_unavailable = true;
+    assert_eq!(send(&mut east, 2), Some(Ok(())));
+    east.is_unavailable = false;
+
+    change(&mut east, "di", false);
+    assert_eq!(send(&mut east, 3), Some(Err(Refused::Blocked { to: "cy".into() })));
+}
