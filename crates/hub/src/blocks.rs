@@ -36,7 +36,7 @@ impl Hub {
 
         // A node below the feature level `CHANGES_LEVEL` would send these events to the wrong webhook,
         // `contacts`.
-        if !self.wants_block_events(user.app()) || self.require_level(CHANGES_LEVEL).await.is_err() {
+        if !self.wants_block_events(user.app()) || !self.try_level(CHANGES_LEVEL).await? {
             return self.set(facts).await;
         }
 

@@ -249,6 +249,14 @@ impl Hub {
         Ok(())
     }
 
+    /// Like [`Self::require_level`], but returns `false` if a node is too old or not linked.
+    pub(crate) async fn try_level(&self, level: u32) -> Result<bool, Refused> {
+        match self.require_level(level).await {
+            Err(Refused::Outdated(_)) => Ok(false),
+            result => result.map(|()| true),
+        }
+    }
+
     /// Whether this node may have missed that a user's data was erased. See [`Replica::may_lack_erasures`].
     #[must_use]
     pub fn may_lack_erasures(&self) -> bool {

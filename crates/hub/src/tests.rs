@@ -1,9 +1,9 @@
 //! A hub whose disk hangs, one whose reads panic, and one with a large group.
 
-use super::{Encoded, Hub, HubOptions, Port, now};
+use super::{Deleter, Encoded, Hub, HubOptions, Port, now};
 use crate::metrics::Metrics;
 use hongyan_core::{
-    log::{ConversationSetting, FactKey, Item, Vector},
+    log::{ConversationSetting, FactKey, GroupKey, Item, Table, Vector},
     model::{Content, Conversation, Flags, Kind, Message, MessageId, NodeId, UserKey},
     read::{Attribute, Entry},
     replica::{Answer, Kick, Open, Options, Outgoing, Refused, Request, RoomEnd, Welcome},
@@ -101,6 +101,42 @@ async fn a_request_whose_read_panics_is_answered() {
     let answer = in_time("an answer", hub.call(ann(), recall)).await;
     assert_eq!(answer, Err(Refused::Failed));
     assert_eq!(hub.metrics().store_read_errors.get(), 1);
+}
+
+#[tokio::test]
+async fn a_node_that_cannot_raise_the_feature_level_is_not_taken_for_an_old_cluster() {
+    let hub = hub(|_| Ok(())).await;
+    assert_eq!(hub.try_level(hub.level()).await, Ok(true));
+    hub.inner.closed.store(true, Ordering::Release);
+    assert!(matches!(hub.try_level(hub.level() + 1).await, Err(Refused::Busy(_))));
+}
+
+#[tokio::test]
+async fn the_messages_of_many_users_are_deleted_with_one_scan() {
+    let scans = Arc::new(AtomicUsize::new(0));
+    let counted = scans.clone();
+    let hub = hub(move |name| {
+        counted.fetch_add(usize::from(name == "messages"), Ordering::AcqRel);
+        Ok(())
+    })
+    .await;
+    let records = async || {
+        let mut count = 0;
+        hub.each_record::<serde::de::IgnoredAny>(Table::DELETIONS, 100, |_| count += 1).await.unwrap();
+        count
+    };
+    let club = GroupKey::new(Kind::Group, UserKey::new("app", "club").unwrap());
+    let users: Vec<_> = (0..50).map(|number| UserKey::new("app", &number.to_string()).unwrap()).collect();
+
+    hub.delete_recent_messages(&club, &users, Deleter::Moderator).await.unwrap();
+    assert_eq!(scans.swap(0, Ordering::AcqRel), 1);
+    assert_eq!(records().await, 50);
+
+    tokio::select! {
+        () = hub.clone().complete_deletions() => unreachable!(),
+        _ = until("the records are applied", async || records().await == 0) => {}
+    }
+    assert_eq!(scans.load(Ordering::Acquire), 1);
 }
 
 /// What the devices of [`Device`] do.

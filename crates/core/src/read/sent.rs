@@ -13,7 +13,11 @@ use crate::{
     model::{ConversationId, MessageId, Timestamp, UserId},
     store::{Result, Row, ScanOrder},
 };
-use std::{collections::BTreeSet, ops::RangeInclusive, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::RangeInclusive,
+    sync::Arc,
+};
 
 /// About this many rows are read for one page, in all conversations together.
 const MAX_ROWS: usize = crate::small_in_tests(50_000, 6);
@@ -102,33 +106,55 @@ fn candidates(
     Ok(candidates)
 }
 
-/// The ids of the messages that `sender` has sent in a period, newest first. Only about the last `rows`
-/// messages that the conversation has up to then are searched.
+/// The ids of the messages that each sender has sent in a period, newest first. A sender can have several
+/// periods. For each period, about the last `rows` messages that the conversation has up to its end are
+/// searched. No message is searched twice.
 ///
 /// # Errors
 /// If the store cannot be read.
 pub fn recently_sent(
     view: View<'_>,
-    sender: UserId,
     conversation: ConversationId,
-    period: &RangeInclusive<Timestamp>,
+    periods: &[(UserId, RangeInclusive<Timestamp>)],
     rows: usize,
-) -> Result<Vec<MessageId>> {
-    let lowest = MessageId::at(period.start().minus(MAX_ID_AGE));
-    let highest = MessageId::last_at(period.end().plus(MAX_ID_AHEAD));
-    let is_wanted = |row: &Row| row.sender == sender.short() && period.contains(&row.at);
-
-    let mut scan = Rows::new(view, conversation, lowest..=highest, ScanOrder::Descending);
-    let mut sent = Vec::new();
-    let mut searched = 0;
-    while searched < rows
-        && let Some(page) = scan.next()?
-    {
-        searched += page.len();
-        sent.extend(page.iter().filter(|(_, row)| is_wanted(row)).map(|(id, _)| *id));
+) -> Result<BTreeMap<UserId, Vec<MessageId>>> {
+    let mut by_sender = BTreeMap::<_, Vec<_>>::new();
+    let mut lowest = MessageId::MAX;
+    // The highest ids of the periods that no scan has reached yet.
+    let mut ends = BTreeSet::new();
+    for (sender, period) in periods {
+        by_sender.entry(sender.short()).or_default().push((*sender, period));
+        lowest = lowest.min(MessageId::at(period.start().minus(MAX_ID_AGE)));
+        ends.insert(MessageId::last_at(period.end().plus(MAX_ID_AHEAD)));
     }
+
+    let mut sent = BTreeMap::<_, Vec<_>>::new();
+    while let Some(highest) = ends.pop_last() {
+        let mut scan = Rows::new(view, conversation, lowest..=highest, ScanOrder::Descending);
+        let mut searched = 0;
+        while searched < rows
+            && let Some(page) = scan.next()?
+        {
+            searched += page.len();
+            for (id, row) in &page {
+                let mut periods = by_sender.get(&row.sender).into_iter().flatten();
+                if let Some((sender, _)) = periods.find(|(_, period)| period.contains(&row.at)) {
+                    sent.entry(*sender).or_default().push(*id);
+                }
+            }
+            // The scan has reached a further period. `None`, after the last row, is below all ids.
+            while ends.last().copied() > scan.position() {
+                ends.pop_last();
+                searched = 0;
+            }
+        }
+        if scan.position().is_none() {
+            break;
+        }
+    }
+
     // A message that was sent again at another node has several rows, which are adjacent.
-    sent.dedup();
+    sent.values_mut().for_each(Vec::dedup);
     Ok(sent)
 }
 
@@ -144,6 +170,28 @@ mod tests {
         },
     };
     use proptest::prelude::*;
+
+    #[test]
+    fn each_period_has_its_own_number_of_searched_messages() {
+        const MINUTE: u64 = 60_000;
+        let mut author = Author::new(1);
+        let senders = ["ann", "bo"].into_iter().cycle();
+        let message = |(minute, from)| author.message(from, Kind::Group, "club", minute * MINUTE, "hi");
+        let items: Vec<_> = (1..=1_000).zip(senders).map(message).collect();
+        let store = MemoryStore::default();
+        let state = store.append(&Batch { items: items.clone(), ..Batch::default() }).unwrap().state;
+        let end = Position { seq: state.seq, vector: state.vector.into() };
+
+        let [ann, bo] = ["ann", "bo"].map(|name| UserId::of(&user(name)));
+        let minutes =
+            |first, last| Timestamp::from_millis(first * MINUTE)..=Timestamp::from_millis(last * MINUTE);
+        let periods = [(ann, minutes(101, 103)), (bo, minutes(102, 102)), (ann, minutes(999, 1_000))];
+        let view = View { store: &store, end: &end };
+        let sent = recently_sent(view, items[0].concerned().conversation, &periods, 100).unwrap();
+
+        let id = |minute: usize| items[minute - 1].concerned().message;
+        assert_eq!(sent, [(ann, vec![id(999), id(103), id(101)]), (bo, vec![id(102)])].into());
+    }
 
     proptest! {
         /// A message is a sender, a group and a time. Equal senders and times give equal ids, also in

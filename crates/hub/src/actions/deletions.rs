@@ -81,14 +81,8 @@ impl Hub {
 
         let senders: Vec<_> = users.iter().map(UserId::of).collect();
         let period = self.now().minus(RECENT_AGE)..=Timestamp::MAX;
-
-        let mut deleted = Deleted::default();
-        for sender in &senders {
-            let Deleted { count, has_more } =
-                self.delete_sent(group, *sender, period.clone(), MAX_DELETED).await?;
-            deleted.count += count;
-            deleted.has_more |= has_more;
-        }
+        let periods = senders.iter().map(|sender| (*sender, period.clone())).collect();
+        let deleted = self.delete_sent(group, periods, MAX_DELETED).await?;
 
         self.record_deletions(group, &senders).await?;
         Ok(deleted)
@@ -111,19 +105,34 @@ impl Hub {
         self.set(records.map(|(key, value)| (key, Some(value))).collect()).await
     }
 
-    /// Deletes up to `limit` of the messages that a user has sent in a period, newest first.
+    /// Deletes the messages that users have sent in these periods: up to `limit` of each user, newest first.
+    /// Scans the conversation once.
     pub(super) async fn delete_sent(
         &self,
         group: &GroupKey,
-        sender: UserId,
-        period: RangeInclusive<Timestamp>,
+        periods: Vec<(UserId, RangeInclusive<Timestamp>)>,
         limit: usize,
     ) -> Result<Deleted, ActionError> {
         let conversation = group.conversation();
-        let read =
-            self.read(move |view| read::recently_sent(view, sender, conversation, &period, RECENT_MESSAGES));
-        let ids = read.await?;
+        let read = self.read(move |view| read::recently_sent(view, conversation, &periods, RECENT_MESSAGES));
 
+        let mut deleted = Deleted::default();
+        for (sender, ids) in read.await? {
+            let Deleted { count, has_more } = self.delete_of_sender(group, sender, &ids, limit).await?;
+            deleted.count += count;
+            deleted.has_more |= has_more;
+        }
+        Ok(deleted)
+    }
+
+    /// Deletes up to `limit` of these messages of one sender.
+    async fn delete_of_sender(
+        &self,
+        group: &GroupKey,
+        sender: UserId,
+        ids: &[MessageId],
+        limit: usize,
+    ) -> Result<Deleted, ActionError> {
         let mut count = 0;
         for batch in ids.chunks(BATCH) {
             let group = group.clone();

@@ -55,7 +55,7 @@ impl Hub {
         // The holder of a lock must not wait for a quota.
         let hub = self.without_quota();
         let _locks = self.lock([&group.key]).await;
-        if group.kind == Kind::Group && hub.require_level(dismissal::LEVEL).await.is_ok() {
+        if group.kind == Kind::Group && hub.try_level(dismissal::LEVEL).await? {
             return hub.dismiss_at_once(group, Vec::new()).await;
         }
         hub.dismiss_gradually(group).await
@@ -87,7 +87,7 @@ impl Hub {
         let (mut settings, penalties_since) = read.await?;
 
         let (dismissal_key, mut dismissal_value) = self.dismissal_fact(group);
-        if group.kind == Kind::Chatroom && self.require_level(dismissal::LEVEL).await.is_ok() {
+        if group.kind == Kind::Chatroom && self.try_level(dismissal::LEVEL).await? {
             settings.retain(|key| !read::outlasts_room(key));
             // The value of a dismissal is usually a `Time`. A `Number` means that these settings stay, and is
             // the time from which on they are valid.
@@ -142,7 +142,7 @@ impl Hub {
     }
 
     /// Removes facts, a page at a time.
-    async fn remove_facts(&self, keys: &[FactKey]) -> Result<(), ActionError> {
+    pub(super) async fn remove_facts(&self, keys: &[FactKey]) -> Result<(), ActionError> {
         for page in keys.chunks(PAGE) {
             self.set(page.iter().map(|key| (key.clone(), None)).collect()).await?;
         }

@@ -17,7 +17,11 @@ use hongyan_core::{
     replica::Refused,
 };
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 
 /// Records that are read at a time.
 const PAGE: usize = 1_000;
@@ -84,18 +88,23 @@ impl Hub {
         tokio::time::sleep(DELAY).await;
         let is_final = self.settle_with_all().await;
 
-        for Record { owner, name, at, value } in records {
-            if is_final || !were_applied.contains(&name) {
+        let mut periods = BTreeMap::<_, Vec<_>>::new();
+        for Record { owner, name, at, value } in &records {
+            if is_final || !were_applied.contains(name) {
                 let group = GroupKey::new(value.kind, owner.clone());
-                self.delete_sent(&group, value.sender, at.minus(RECENT_AGE)..=at, usize::MAX).await?;
-            }
-
-            if is_final {
-                self.set(vec![(FactKey::Record(Table::DELETIONS, owner, name), None)]).await?;
-            } else {
-                applied.insert(name);
+                periods.entry(group).or_default().push((value.sender, at.minus(RECENT_AGE)..=*at));
             }
         }
+        for (group, periods) in periods {
+            self.delete_sent(&group, periods, usize::MAX).await?;
+        }
+
+        if is_final {
+            let key = |record: Record<_>| FactKey::Record(Table::DELETIONS, record.owner, record.name);
+            let keys: Vec<_> = records.into_iter().map(key).collect();
+            return self.remove_facts(&keys).await;
+        }
+        applied.extend(records.into_iter().map(|record| record.name));
         Ok(())
     }
 }
