@@ -318,9 +318,10 @@ pub(super) fn shown_content(view: View<'_>, item: &Item, message: &Message) -> S
         .retain(|amendment| amendment.erased_by() == item.erased_by() && !message.flags.has(Flags::RECALLED));
     let Amended { edit, reactions, .. } = Amended::of(&amendments, item.is_locked()).unwrap_or_default();
     let (content, edited) = edit.unzip();
+    let content = content.as_ref().unwrap_or(&message.content);
 
     Ok(Content {
-        content: content.as_ref().unwrap_or(&message.content).text(),
+        content: read::quotes::shown_content(view, about.conversation, content)?.text(),
         edited: edited.map(Timestamp::millis),
         push_texts: message.push_texts().map(|(name, text)| (name, text.into())).collect(),
         reactions: reactions.into_iter().map(|(emoji, users)| ListedReaction { emoji, users }).collect(),

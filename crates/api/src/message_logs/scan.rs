@@ -11,7 +11,7 @@
 use hongyan_core::{
     log::{Item, Series},
     model::{Flags, Timestamp},
-    read::View,
+    read::{View, quotes::without_recalled_quote},
     store::{Result, Seq},
 };
 use std::{
@@ -98,7 +98,7 @@ impl Scan {
 
             self.rotate_seen();
             if self.is_wanted(&item) && self.record_first_copy(&item) {
-                messages.push(item);
+                messages.push(without_recalled_quote(view, item)?);
             }
         }
 

@@ -263,6 +263,7 @@ fn written(
             if !belongs_to(reader, &item, &mut shown)? || is_duplicate_import(view, &item)? {
                 continue;
             }
+            let item = read::quotes::without_recalled_quote(view, item)?;
             let Some(object) = exported(&item) else { continue };
 
             objects.push(object);

@@ -326,10 +326,25 @@ impl Item {
         Arc::new(Self { amended: Some(Arc::new(amended)), ..item })
     }
 
-    /// The message with another content, to be shown to a user.
+    /// The content of a message or an edit.
+    #[must_use]
+    pub fn content(&self) -> Option<&Content> {
+        match self.amendment().map(|amendment| &amendment.change) {
+            Some(Amend::Edit(content)) => Some(content),
+            _ => self.message().map(|message| &message.content),
+        }
+    }
+
+    /// The message or the edit with another content, to be shown to a user.
     #[must_use]
     pub fn with_content(&self, content: Content) -> Arc<Self> {
-        Arc::new(self.showing(|message| message.content = content))
+        let Some(edit) = self.amendment() else {
+            return Arc::new(self.showing(|message| message.content = content));
+        };
+        let body = Body::Amendment(Box::new(Amendment { change: Amend::Edit(content), ..edit.clone() }));
+        // Encoding these types into memory cannot fail.
+        let bytes = encode(self.id, &body).unwrap_or_default();
+        Arc::new(Self { body, bytes, ..self.clone() })
     }
 
     /// A short form of the message, for conversation lists: a [preview](Content::preview) of

@@ -237,7 +237,8 @@ impl Amendments {
     }
 }
 
-/// Applies the amendments at these positions. The result is as that of [`Amendments::apply`].
+/// Applies the amendments at these positions. The result is as that of [`Amendments::apply`], but a reply
+/// keeps its quote.
 pub(super) fn apply_stored(
     view: View<'_>,
     reader: Reader<'_>,

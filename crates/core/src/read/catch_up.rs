@@ -14,7 +14,9 @@
 
 mod groups;
 
-use super::{ITEMS, Memberships, Position, Shown, View, summaries::Summaries};
+use super::{
+    ITEMS, Memberships, Position, Shown, View, quotes::without_recalled_quote, summaries::Summaries,
+};
 use crate::{
     access::Reader,
     hash::{Map, Set, map, set},
@@ -537,11 +539,11 @@ fn merge_receipts(entries: &mut Vec<Entry>, user: &UserKey) {
 }
 
 /// A message with its amendments, such as edits and reactions, for devices that do not get them as entries.
-/// Other items stay as they are.
+/// Neither a message nor an edit has the quote of a recalled message. Other items stay as they are.
 fn amended(view: View<'_>, shown: &mut Shown<'_>, reader: Reader<'_>, item: Arc<Item>) -> Result<Arc<Item>> {
-    let Some(message) = item.message() else { return Ok(item) };
+    let Some(message) = item.message() else { return without_recalled_quote(view, item) };
     if !shown.has_amendments(reader, &item)? {
-        return Ok(item);
+        return without_recalled_quote(view, item);
     }
 
     let user = reader.user();

@@ -31,7 +31,7 @@ mod mentions;
 pub mod names;
 mod penalties;
 pub mod permissions;
-mod quotes;
+pub mod quotes;
 mod receipts;
 pub mod records;
 pub mod restrictions;

@@ -7,7 +7,7 @@
 use crate::{
     log::{Amend, Item},
     model::{ConversationId, Flags, Kind, MessageId, Timestamp, UserId, json},
-    read::{self, View},
+    read::{self, View, quotes},
     store::Result,
 };
 use serde::{Deserialize, Serialize};
@@ -104,8 +104,9 @@ fn add_edits(mut kept: Vec<Edit>, mut current: Vec<Edit>) -> Vec<Edit> {
 }
 
 impl Evidence {
-    /// Copies a message, unless it is recalled. `kept` are the edits in an earlier copy.
-    pub(super) fn copy_from(view: View<'_>, item: &Item, kept: Vec<Edit>) -> Result<Option<Self>> {
+    /// Copies a message, unless it is recalled. The copy takes over the edits and the quote that an `earlier`
+    /// one has recorded.
+    pub(super) fn copy_from(view: View<'_>, item: &Item, earlier: Option<&Self>) -> Result<Option<Self>> {
         let Some(message) = item.message().filter(|message| !message.flags.has(Flags::RECALLED)) else {
             return Ok(None);
         };
@@ -119,9 +120,16 @@ impl Evidence {
                 && let Some(amendment) = later.amendment()
                 && let Amend::Edit(content) = &amendment.change
             {
-                edits.push(Edit { at: amendment.at, content: content.text(), is_shortened: false });
+                let content = quotes::shown_content(view, ids.conversation, content)?.text();
+                edits.push(Edit { at: amendment.at, content, is_shortened: false });
             }
         }
+
+        let shown = quotes::shown_content(view, ids.conversation, &message.content)?;
+        let content = match earlier {
+            Some(earlier) if shown != message.content => earlier.content.clone(),
+            _ => shown.text(),
+        };
 
         Ok(Some(Self {
             id: ids.message,
@@ -130,9 +138,9 @@ impl Evidence {
             to: message.to.clone(),
             class: message.class.clone(),
             at: message.at,
-            content: message.content.text().to_string(),
+            content,
             push: message.push_texts().map(|(name, text)| (name.into(), text.into())).collect(),
-            edits: add_edits(kept, edits),
+            edits: add_edits(earlier.map_or_default(|earlier| earlier.edits.clone()), edits),
         }))
     }
 

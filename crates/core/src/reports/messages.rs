@@ -56,9 +56,8 @@ pub fn file(
 
     let case = case_id(ids);
     let earlier = records::get::<Evidence>(view, Table::REPORTS, &UserKey::of_app(by.app()), &case)?;
-    // A new copy replaces the earlier one, and takes over the edits of the message that it has recorded.
-    let kept_edits = earlier.as_ref().map_or_default(|earlier| earlier.edits.clone());
-    let evidence = Evidence::copy_from(view, item, kept_edits)?.ok_or(Refused::NoMessage)?;
+    // A new copy replaces the earlier one.
+    let evidence = Evidence::copy_from(view, item, earlier.as_ref())?.ok_or(Refused::NoMessage)?;
 
     let mut filed = Filed {
         name: report_name(&case, by).into(),

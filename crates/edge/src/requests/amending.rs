@@ -85,9 +85,10 @@ pub(crate) async fn edit(
     submit(&session, r, Request::Amend { conversation, id, change: Amend::Edit(edited.content) }).await
 }
 
-/// Applies the rule about mentions, the sensitive words and the webhook `before_send` to an edited message.
+/// Applies the rules about mentions and quotes, the sensitive words and the webhook `before_send` to an edited message.
 async fn filter_edit(session: &Session, edited: &mut Outgoing) -> Result<(), ClientError> {
     strangers::check_mentions(session, edited.kind, &edited.to, &edited.content).await?;
+    checks::drop_recalled_quote(session, edited).await?;
     texts::content(session, &edited.class, &mut edited.content)?;
 
     let webhooks = &session.edge.features.webhooks;

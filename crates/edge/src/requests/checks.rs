@@ -19,7 +19,7 @@ use crate::{
 use hongyan_core::{
     log::Item,
     model::{ConversationId, Flags, Kind, MessageId},
-    read,
+    read::{self, quotes},
     replica::{Caller, Input, Outgoing, Request},
 };
 use hongyan_interfaces::webhooks::Rejected;
@@ -72,6 +72,7 @@ fn needs_store(session: &Session, message: &Outgoing) -> bool {
     message.kind == Kind::Private && strangers::needs_new_chat_check(session, &message.to)
         || strangers::needs_mention_check(session, message.kind, &message.content)
         || strangers::needs_directed_check(session, message)
+        || quotes::is_reply(&message.content)
         || needs_registration(session, message)
 }
 
@@ -93,9 +94,25 @@ pub(super) async fn apply_rules(session: &Session, message: &mut Outgoing) -> Re
     }
     strangers::check_mentions(session, message.kind, &message.to, &message.content).await?;
     strangers::drop_blockers(session, message).await?;
+    drop_recalled_quote(session, message).await?;
 
     if needs_registration(session, message) {
         session.register_user(Occasion::Write).await.map_err(|why| ClientError::from(&why))?;
+    }
+    Ok(())
+}
+
+/// Takes the quote of a recalled message out of a reply. Its sender may have written it before the recall.
+pub(super) async fn drop_recalled_quote(
+    session: &Session,
+    message: &mut Outgoing,
+) -> Result<(), ClientError> {
+    if quotes::is_reply(&message.content) {
+        let user = &session.client.user;
+        let conversation = ConversationId::of(message.kind, user.app(), user.id(), &message.to);
+        let content = message.content.clone();
+        message.content =
+            session.hub.read(move |view| quotes::shown_content(view, conversation, &content)).await?;
     }
     Ok(())
 }

@@ -355,7 +355,9 @@ fn load(
             unread::payload(view, asker, conversation, id)?
         }
         (Some(conversation), _) => {
-            read::message(view, conversation, id, |_| true)?.map(|item| events::stored(&item, lists))
+            let item = read::message(view, conversation, id, |_| true)?;
+            let shown = item.map(|item| read::quotes::without_recalled_quote(view, item)).transpose()?;
+            shown.map(|item| events::stored(&item, lists))
         }
         (None, Some(report)) => events::of_report(view, owner.app(), id, &report)?,
         (None, None) => record.body.map(|body| events::of_json(id, &body)),

@@ -22,7 +22,7 @@ use hongyan_config::webhooks::Hook;
 use hongyan_core::{
     log::{Body, Item, Vector},
     model::{Flags, Timestamp, UserId},
-    read::View,
+    read::{View, quotes},
     reminders,
     store::{Seq, StoreError},
     time::DAY,
@@ -279,7 +279,11 @@ impl Webhooks {
         let id = event.id;
         match &event.source {
             Source::Message(item) => {
-                Some(events::of_stored(item, &self.hub.erasing(), self.lists(&endpoint.app)))
+                let mut item = item.clone();
+                if item.content().is_some_and(quotes::is_reply) {
+                    item = self.read_payload(move |view| quotes::without_recalled_quote(view, item)).await;
+                }
+                Some(events::of_stored(&item, &self.hub.erasing(), self.lists(&endpoint.app)))
             }
             Source::Json(body) => Some(events::of_json(id, body)),
             Source::Report(name) => {
@@ -303,10 +307,10 @@ impl Webhooks {
     }
 
     /// Repeats a read until it succeeds.
-    async fn read_payload(
+    async fn read_payload<T: Send + 'static>(
         &self,
-        read: impl FnOnce(View<'_>) -> Result<Option<Payload>, StoreError> + Clone + Send + 'static,
-    ) -> Option<Payload> {
+        read: impl FnOnce(View<'_>) -> Result<T, StoreError> + Clone + Send + 'static,
+    ) -> T {
         loop {
             match self.hub.read(read.clone()).await {
                 Ok(payload) => return payload,

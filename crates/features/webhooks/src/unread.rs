@@ -55,6 +55,7 @@ fn entry(
         return Ok(None);
     };
     let id = item.concerned().message;
+    let content = read::quotes::shown_content(view, item.concerned().conversation, &message.content)?;
 
     let mut entry = json!({
         "event": "conversation.unread",
@@ -68,7 +69,7 @@ fn entry(
             "fromUserId": message.from.id(),
             "source": events::source(message),
             "objectName": message.class,
-            "content": message.content.text(),
+            "content": content.text(),
             "sentTime": id.time().millis(),
         },
         "time": now.millis(),
