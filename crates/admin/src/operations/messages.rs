@@ -321,7 +321,7 @@ pub(super) fn shown_content(view: View<'_>, item: &Item, message: &Message) -> S
     let content = content.as_ref().unwrap_or(&message.content);
 
     Ok(Content {
-        content: read::quotes::shown_content(view, about.conversation, content)?.text(),
+        content: read::quotes::shown_content(view, message.from.app(), about.conversation, content)?.text(),
         edited: edited.map(Timestamp::millis),
         push_texts: message.push_texts().map(|(name, text)| (name, text.into())).collect(),
         reactions: reactions.into_iter().map(|(emoji, users)| ListedReaction { emoji, users }).collect(),

@@ -111,6 +111,7 @@ impl Evidence {
             return Ok(None);
         };
         let ids = item.concerned();
+        let app = message.from.app();
 
         let mut edits = Vec::new();
         for later in read::amendments(view, ids.conversation, ids.message)? {
@@ -120,12 +121,12 @@ impl Evidence {
                 && let Some(amendment) = later.amendment()
                 && let Amend::Edit(content) = &amendment.change
             {
-                let content = quotes::shown_content(view, ids.conversation, content)?.text();
+                let content = quotes::shown_content(view, app, ids.conversation, content)?.text();
                 edits.push(Edit { at: amendment.at, content, is_shortened: false });
             }
         }
 
-        let shown = quotes::shown_content(view, ids.conversation, &message.content)?;
+        let shown = quotes::shown_content(view, app, ids.conversation, &message.content)?;
         let content = match earlier {
             Some(earlier) if shown != message.content => earlier.content.clone(),
             _ => shown.text(),

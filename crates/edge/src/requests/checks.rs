@@ -108,11 +108,13 @@ pub(super) async fn drop_recalled_quote(
     message: &mut Outgoing,
 ) -> Result<(), ClientError> {
     if quotes::is_reply(&message.content) {
-        let user = &session.client.user;
+        let user = session.client.user.clone();
         let conversation = ConversationId::of(message.kind, user.app(), user.id(), &message.to);
         let content = message.content.clone();
-        message.content =
-            session.hub.read(move |view| quotes::shown_content(view, conversation, &content)).await?;
+        message.content = session
+            .hub
+            .read(move |view| quotes::shown_content(view, user.app(), conversation, &content))
+            .await?;
     }
     Ok(())
 }

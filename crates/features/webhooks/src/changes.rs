@@ -84,7 +84,8 @@ impl MessageName {
 
         let mut fields = self.json();
         fields["objectName"] = json!(message.class);
-        fields["content"] = json!(read::quotes::shown_content(view, self.conversation(app), content)?.text());
+        fields["content"] =
+            json!(read::quotes::shown_content(view, app, self.conversation(app), content)?.text());
         Ok(Some(fields))
     }
 }

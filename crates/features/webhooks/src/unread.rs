@@ -55,7 +55,8 @@ fn entry(
         return Ok(None);
     };
     let id = item.concerned().message;
-    let content = read::quotes::shown_content(view, item.concerned().conversation, &message.content)?;
+    let content =
+        read::quotes::shown_content(view, user.app(), item.concerned().conversation, &message.content)?;
 
     let mut entry = json!({
         "event": "conversation.unread",
