@@ -61,14 +61,13 @@ fn record_purge(store: &dyn Store, at: Timestamp, mark: u64) -> StoreResult<()> 
 
 /// Deletes the `expired` messages and the superseded facts, and rewrites the files. Blocks.
 ///
-/// `everywhere` covers the facts that all nodes have. With it, some removals are deleted too, because no
-/// earlier value can arrive any more. `level` is the feature level of the cluster.
+/// `everywhere` covers the facts that all nodes have. With it, the removals of chatroom attributes and of
+/// sign-outs are deleted too, because no earlier value can arrive any more.
 fn purge_store(
     storage: &Storage,
     now: Timestamp,
     expired: Option<Expired>,
     everywhere: Option<&Vector>,
-    level: u32,
     pace: &Pace,
 ) -> StoreResult<()> {
     let store = &*storage.store();
@@ -81,7 +80,7 @@ fn purge_store(
         if storage.shared_id().is_some() { now.minus(SHARED_STORE_DELAY) } else { Timestamp::MAX };
     while compact(store, superseded_before, BATCH)? {}
     if let Some(everywhere) = everywhere {
-        forget_removals(store, everywhere, level, BATCH)?;
+        forget_removals(store, everywhere, BATCH)?;
     }
 
     let mark = change_mark(store)?;
@@ -242,7 +241,6 @@ impl Purge {
 
         // Then the store deletes what has expired or was superseded, and rewrites its files.
         let everywhere = self.stored_everywhere().await;
-        let level = hub.level();
         let now = hub.now();
         let mut expired = Expired::at(hub, now, &self.config.retention).await;
         // After a leap of the clock, messages may only seem to have expired.
@@ -258,7 +256,7 @@ impl Purge {
         let checkpoint_time = if hub.check_clock(now).is_ok() { now } else { Timestamp::ZERO };
         blocking(&self.storage, move |storage| {
             storage.store().write_checkpoint(checkpoint_time)?;
-            anyhow::Ok(purge_store(&storage, now, expired, everywhere.as_ref(), level, &pace)?)
+            anyhow::Ok(purge_store(&storage, now, expired, everywhere.as_ref(), &pace)?)
         })
         .await?;
 

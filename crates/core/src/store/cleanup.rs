@@ -221,15 +221,12 @@ fn delete_predecessors(
     Ok(())
 }
 
-/// The feature level from which nodes forget the removals of the uses of files.
-const FORGETS_USES_LEVEL: u32 = 7;
-
 /// Whether nodes forget that a fact with this key was removed. Removals are normally kept for good. But the
-/// keys of chatroom attributes are texts that users have written, and the removals of sign-outs and of
-/// the uses of files would pile up.
+/// keys of chatroom attributes are texts that users have written, and the removals of sign-outs would pile
+/// up.
 #[must_use]
 pub const fn is_forgettable(key: &FactKey) -> bool {
-    matches!(key, FactKey::Attribute(..) | FactKey::Record(Table::SIGN_OUTS | Table::FILE_USES, ..))
+    matches!(key, FactKey::Attribute(..) | FactKey::Record(Table::SIGN_OUTS, ..))
 }
 
 /// Whether an item removes a [forgettable](is_forgettable) fact. Several nodes can write the same removal.
@@ -242,21 +239,14 @@ fn is_forgettable_removal(item: &Item) -> bool {
 ///
 /// * `everywhere`: all nodes have stored these items, and this store has all that they had written by then.
 ///   No earlier value can arrive.
-/// * `level`: the feature level of the cluster.
 ///
 /// # Errors
 /// If the store fails.
-pub fn forget_removals(store: &dyn Store, everywhere: &Vector, level: u32, limit: usize) -> Result<()> {
+pub fn forget_removals(store: &dyn Store, everywhere: &Vector, limit: usize) -> Result<()> {
     // Facts are sorted by key. Each of these keys lies just before one range of forgettable facts.
     let attributes = FactKey::Attribute(GroupKey::new(Kind::Chatroom, UserKey::before_all("")), "".into());
     let sign_outs = FactKey::Record(Table::SIGN_OUTS, UserKey::of_cluster(), "".into());
-    // Older nodes would report a forgotten removal of a use as a difference.
-    let uses = (level >= FORGETS_USES_LEVEL)
-        .then(|| FactKey::Record(Table::FILE_USES, UserKey::before_all(""), "".into()));
-    [attributes, sign_outs]
-        .into_iter()
-        .chain(uses)
-        .try_for_each(|first| forget_range(store, first, everywhere, limit))
+    [attributes, sign_outs].into_iter().try_for_each(|first| forget_range(store, first, everywhere, limit))
 }
 
 /// Deletes the removals among the forgettable facts that directly follow the key `after`.

@@ -2,7 +2,7 @@
 
 use super::{Author, Provider, append, every, history, inbox, private, text, user};
 use crate::{
-    log::{FactKey, FactValue, GroupKey, Item, Table},
+    log::{FactKey, FactValue, GroupKey, Item},
     model::{Kind, Timestamp},
     store::{Indexer, MemoryStore, Note, Seq, Store, What, compact, copy, expire, forget_removals},
 };
@@ -120,18 +120,8 @@ pub fn equal_removals_of_an_attribute_are_forgotten(provider: &mut impl Provider
     store.write_checkpoint(at(1_000)).unwrap();
     while compact(&store, at(1_001), 2).unwrap() {}
     assert_eq!(log(&store), [3]);
-    forget_removals(&store, &store.state().unwrap().vector, 6, 9).unwrap();
+    forget_removals(&store, &store.state().unwrap().vector, 9).unwrap();
     assert!(log(&store).is_empty());
-
-    // The removal of a file's use stays until all nodes are able to forget it.
-    let key = FactKey::Record(Table::FILE_USES, user("ann"), "file/7".into());
-    append(&store, 2_000, &[Author::new(4).fact(key, 2, None)]);
-    store.write_checkpoint(at(2_000)).unwrap();
-    while compact(&store, at(2_001), 2).unwrap() {}
-    for (level, kept) in [(6, 1), (7, 0)] {
-        forget_removals(&store, &store.state().unwrap().vector, level, 9).unwrap();
-        assert_eq!(log(&store).len(), kept);
-    }
 }
 
 /// An item of a kind that no version knows, with the id of `item`.
