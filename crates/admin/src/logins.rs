@@ -184,7 +184,7 @@ impl Logins {
     /// The login with this token.
     pub async fn of_token(&self, token: &str) -> Result<Login> {
         let login = self.get(&id(token)).await?.filter(|login| login.kind != Kind::Link);
-        // Nodes can have different rules, so the record stays. A node without a provider has none to judge by.
+        // Nodes can have different rules, so the record stays. A node without rules does not judge.
         let rules = &self.parts.config.console.oidc_allow;
         let is_allowed =
             |login: &Login| rules.is_empty() || login.rule.as_ref().is_none_or(|rule| rules.contains(rule));

@@ -2,8 +2,8 @@
 //!
 //! Settings are *facts*: of those with one key, the latest counts. A *dismissal* ends a group, and a new
 //! group can then have its id. A setting from before the last dismissal belongs to the earlier group, and is
-//! ignored. The exception is a dismissal that keeps the mutes, the bans and the restriction of a chatroom, see
-//! `penalties_since`. A fact without a value is a removed setting.
+//! ignored. The exception is a dismissal that keeps the mutes, the bans and the restriction of a chatroom,
+//! see `penalties_since`. A fact without a value is a removed setting.
 //!
 //! A `GroupKey` names a group, a discussion (which its members manage) or a chatroom. Its id, like that of a
 //! message class (a type of content), is kept in a `UserKey`: an app and an id.

@@ -79,7 +79,7 @@ impl Hub {
     }
 
     /// Ends a chatroom, or a group without members. A later one with the same id has none of its messages and
-    /// settings. Only those that [outlast a chatroom](read::outlasts_room) stay, even if this node lacks them.
+    /// settings. Those that [outlast a chatroom](read::outlasts_room) stay, even if this node lacks them.
     pub async fn end_group(&self, group: &GroupKey) -> Result<(), ActionError> {
         let key = group.clone();
         let read =
