@@ -731,7 +731,7 @@ export class Client extends Emitter {
    */
   async createGroup(name, users) {
     check({ name, users });
-    const { target } = await this.#request({ t: 'group_create', name, users });
+    const { target } = await this.#request({ t: 'group_create', id: this.#driver.newId(), name, users });
     return { kind: DISCUSSION, target };
   }
 

@@ -2,9 +2,9 @@
  * The requests that the server has not answered yet. They are a part of the *outbox* (outbox.js), which also has the
  * unanswered messages, and numbers both.
  *
- * Requests are idempotent, except those in `NOT_REPEATED`, so they are sent again after a lost connection. Those of
- * calls are not. `r` is the number by which an answer names its request. A *lane* has the requests of one type, which a
- * limit of the server pauses together (waiting.js).
+ * Requests are idempotent, so they are sent again after a lost connection, except those of calls. `r` is the number by
+ * which an answer names its request. A *lane* has the requests of one type, which a limit of the server pauses together
+ * (waiting.js).
  *
  * A request with the option `inHello` is *offered* in each `hello` while it waits. Several nodes can get an offer, so
  * only reads may have this option. If the `welcome` does not accept the offer, the request leaves like any other.
@@ -21,9 +21,6 @@ import { endsSoon, pauseAfter, requestLane } from './waiting.js';
  * server's buffer for this session.
  */
 const MAX_REQUESTS_IN_FLIGHT = 8;
-
-/** Requests that the client does not send again, because the server would carry them out twice. */
-const NOT_REPEATED = new Set(['group_create']);
 
 /** Reads of which a page makes many at once for one conversation. Their order does not matter. */
 const UNORDERED = new Set(['history', 'imported', 'readers', 'search']);
@@ -196,6 +193,6 @@ export class RequestQueue {
  *
  * @param {Request} request
  */
-function endsWithConnection({ r, frame }) {
-  return frame.t.startsWith('call') || (r !== 0 && NOT_REPEATED.has(frame.t));
+function endsWithConnection({ frame }) {
+  return frame.t.startsWith('call');
 }

@@ -49,6 +49,22 @@ describe('with a real node', { skip: !binary && lacking('TEST_HONGYAN') }, () =>
   const messages = (one, type) => one.log.filter(([name, m]) => name === 'message' && m.type === type).map(([, m]) => m);
   const details = (one, event) => one.log.filter(([name]) => name === event).map(([, detail]) => detail);
 
+  test('createGroup resolves with the only discussion if its answer is lost', async () => {
+    let isLost = false;
+    class LosingWebSocket extends TinyWebSocket {
+      emit(name, data, ...rest) {
+        if (isLost || name !== 'message' || !/"t":"ok"[^}]*"target"/.test(String(data))) return super.emit(name, data, ...rest);
+        isLost = true;
+        this.terminate();
+        return true;
+      }
+    }
+    const dan = await connected('dan', { transports: ['ws'], WebSocket: LosingWebSocket });
+    const { target } = await dan.createGroup('Trip', []);
+    assert.ok(isLost);
+    assert.deepEqual((await dan.groups()).map((group) => group.target), [target]);
+  });
+
   for (const transport of ['ws', 'poll']) {
     const transports = [transport];
     const [annName, boName, cyName] = ['ann', 'bo', 'cy'].map((name) => `${name}-${transport}`);

@@ -174,18 +174,6 @@ describe('sends', () => {
     assert.equal(harness.effects.find((effect) => effect.do === 'settleRequest').ok.unread, 3);
   });
 
-  test('a request that creates a discussion is not repeated, because this could create a second one', () => {
-    const harness = new SessionHarness();
-    harness.connect();
-    const create = (key) => harness.input('request', { key, frame: { t: 'group_create', name: 'Trip', users: [] } });
-    create(1);
-    harness.lose();
-    create(2); // was not sent
-    assert.deepEqual(transmitted(harness.reconnect(), 'group_create').length, 1);
-    const settled = harness.effects.filter(({ do: type }) => type === 'settleRequest').map(({ key, error }) => [key, error.code]);
-    assert.deepEqual(settled, [[1, 'network']]);
-  });
-
   test('`read` and `remove` contain the cursor of the moment when the page called them', () => {
     const harness = new SessionHarness();
     harness.connect();
