@@ -100,7 +100,7 @@ describe('a configured app that the cluster stores', { concurrency: true }, () =
   test('makes status and check fail while a value of its file has no effect', async (t) => {
     const [node] = await start(t, 1);
     const webhooks = { before_send: `${node.url}/check` };
-    const check = ['--listen', new URL(node.url).host, 'check'];
+    const check = ['--set', `node=${node.name}`, '--listen', new URL(node.url).host, 'check'];
     async function assertReported(message) {
       await until(async () => message.test(await appProblems(node)));
       await fails(node, message, 'status');

@@ -43,12 +43,13 @@ test('values of a stored app without effect are named before and after the upgra
   const [node] = await group.start(1, {}, {}, ([one]) => (one.program = program));
   const webhooks = { before_send: `${node.url}/check` };
   const set = ['app', 'set', KEY];
-  await succeeds(node, ...set, `webhooks.before_send=${webhooks.before_send}`, 'contacts.friends_only=true');
+  await succeeds(node, ...set, `webhooks.before_send=${webhooks.before_send}`);
+  await succeeds(node, ...set, 'contacts.friends_only=true', 'contacts.enabled=false');
 
   group.app = { secret: 'the-second-secret', policy: 'public', webhooks };
   node.configure({});
   node.program = binary;
-  const check = () => node.command('--listen', new URL(node.url).host, 'check');
+  const check = () => node.command('--set', `node=${node.name}`, '--listen', new URL(node.url).host, 'check');
   function assertNamed({ text }) {
     for (const name of ['secret', 'policy', 'before_send_failure', 'friends_only'])
       assert.match(text, new RegExp(`${name} .*has no effect`));
