@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { basename } from 'node:path';
-import { job } from '../support/admin.js';
+import { job, settled } from '../support/admin.js';
 import { until } from '../support/wait.js';
 import { CONTACTS, PUBLIC, Site, group, room } from './support/apps.js';
 import { download, has, request } from './support/files.js';
@@ -250,6 +250,43 @@ site.test('the bytes wait for the messages and reports of a node that is away', 
   await sweep(site);
   assert.deepEqual(await statuses(app, reported), [410, 410]);
   assert.ok(has(east, reported));
+});
+
+site.test('the three records of an invented link are removed, once', {}, async (app) => {
+  async function writesOfSweep() {
+    await site.position();
+    const before = (await app.node.status()).items;
+    await job(app.node, 'file_expiry').run();
+    await site.settled();
+    await sweep(site);
+    await site.settled();
+    return (await app.node.status()).items - before;
+  }
+
+  await Promise.all(site.nodes.map((node) => job(node, 'file_expiry').hold()));
+  const ann = await app.connect('ann');
+  await sweep(site);
+  await post(ann, to('bo'), `/v1/files/${'0123456789abcdef'.repeat(2)}`);
+
+  assert.equal(await writesOfSweep(), 3);
+  assert.equal(await writesOfSweep(), 0);
+});
+
+site.test('a recall at a node that lacks the file ends it when its node returns', {}, async (app) => {
+  const [east, west] = site.nodes;
+  const ann = await app.connect('ann');
+  await site.settled();
+  await west.stop('SIGTERM');
+  const link = await upload(app, ann);
+
+  await east.stop();
+  await west.start();
+  await postAndRecall(await app.west.connect('ann'), to('bo'), link);
+  await settled(west);
+  await sweep(site);
+
+  await east.start();
+  await becomes(app, link, 410);
 });
 
 site.test('a crash after a recall and retention both end a link', {}, async (app) => {
