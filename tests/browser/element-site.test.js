@@ -240,6 +240,24 @@ describe('the element in a site', () => {
     await gil.leave();
   });
 
+  it('shows what the site sends, streams and recalls with the client of the element', async (t) => {
+    await say('bo', 'ivy', 'Hello');
+    const ivy = await visit(t, `<hongyan-chat token="${jwt(Person.server, 'ivy')}" with="bo"></hongyan-chat>`);
+    await ivy.message('Hello').waitFor();
+    const sent = await ivy.run(async (chat) => {
+      const client = await chat.getClient();
+      const first = await client.send({ kind: 1, target: 'bo', type: 'RC:TxtMsg', content: { content: 'Sent' } });
+      await client.stream({ kind: 1, target: 'bo' }).writeAll(['Stre', 'amed']);
+      return first;
+    });
+    const texts = () => ivy.page.locator('.message .text').allTextContents();
+    await until(async () => (await texts()).join() === 'Hello,Sent,Streamed', 'each message is shown once');
+
+    await ivy.run(async (chat, message) => (await chat.getClient()).recall(message), sent);
+    await until(async () => (await texts()).join() === 'Hello,Streamed', 'the recall is shown');
+    await ivy.leave();
+  });
+
   it('goes on with a new JWT when its session ends, and loads the chats when the token begins to read them', async (t) => {
     await say('bo', 'gil', 'before');
     const sign = (claims) => jwt(Person.server, 'gil', claims);

@@ -373,7 +373,7 @@ export class HongyanChat extends Additions {
 
   /** The element's session as an object of the SDK, for what the element has no method. */
   async getClient() {
-    return (await this.#chat()).page.sdk;
+    return (await this.#chat()).siteClient;
   }
 
   #throwFault() {

@@ -6,6 +6,7 @@
  * conversation to which the element is limited, or ''.
  */
 
+import { Client } from '../../sdk/js/client.js';
 import { readNotification } from '../../sdk/js/notification.js';
 import { code } from '../errors.js';
 import { layersOf } from '../layers.js';
@@ -73,6 +74,32 @@ function addressIn({ kind, target }) {
   return kind && target ? addressOf(keyOf(kind, target)) : undefined;
 }
 
+/** The client that the site gets. No event announces what a session has sent or recalled, so it tells the chat. */
+class SiteClient extends Client {
+  #chat;
+
+  /** @param {Page} page */
+  constructor({ sdk, chat }) {
+    super(sdk.link);
+    this.#chat = chat;
+  }
+
+  /** @type {Client['send']} */
+  async send(message) {
+    const sent = await super.send(message);
+    this.#chat.showSent(/** @type {import('../model/types.js').Message} */ (sent));
+    return sent;
+  }
+
+  /** @type {Client['recall']} */
+  async recall(message, options) {
+    await super.recall(message, options);
+    const key = keyOf(message.kind, message.target);
+    this.#chat.store.outdate('thread', key);
+    this.#chat.store.outdate('conversation', key);
+  }
+}
+
 export class Interface {
   /** The settings with which the chat was last drawn. */
   #drawn = '';
@@ -86,6 +113,8 @@ export class Interface {
   #element;
   #hearsPerson;
   #registration;
+  /** @type {Client | undefined} */
+  #siteClient;
 
   /** @param {Place} place */
   constructor({ element, parent, link, texts, scope, signal, hearsPerson, navigated, pushFailed, host }) {
@@ -110,6 +139,10 @@ export class Interface {
       this.page.stop();
       frame.remove();
     });
+  }
+
+  get siteClient() {
+    return (this.#siteClient ??= new SiteClient(this.page));
   }
 
   /** Applies the attributes and properties of the element. @param {string} only key of the only conversation, or '' */

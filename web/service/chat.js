@@ -503,6 +503,11 @@ export class Chat extends EventTarget {
     if (item) this.#deliver(key, item, result);
   }
 
+  /** Shows a message that another client of this session has sent. @param {Message} m */
+  showSent(m) {
+    if (!m.status) this.#message(m);
+  }
+
   /** What a message has to wait for, if its group does not exist yet. @param {string} key */
   admit(key) {
     return admit(this.client, this.store, key);
