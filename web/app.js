@@ -3,7 +3,7 @@
  */
 
 import { Link } from '../sdk/js/link.js';
-import { ownerOf } from '../sdk/js/token.js';
+import { appOf, ownerOf } from '../sdk/js/token.js';
 import { Back } from './back.js';
 import { isSupported } from './browsers.js';
 import { code, isPassing } from './errors.js';
@@ -17,10 +17,10 @@ import {
   watchLogin,
 } from './service/login.js';
 import {
-  acceptInvitation, beginSignIn, callbackInAddress, clearAddress, deviceCodeInAddress, finishSignIn, hasJoinLink, invitationInAddress, joinDevices,
+  acceptInvitation, beginSignIn, callbackInAddress, clearAddress, deviceCodeInAddress, finishLogouts, finishSignIn, hasJoinLink, invitationInAddress, joinDevices,
   keepJoinLink, readInvitation, signOut, takeJoinLink,
 } from './service/sign-in.js';
-import { forgetStored } from './service/stored.js';
+import { forgetStored, forgetUnsent } from './service/stored.js';
 import { local } from './storage.js';
 import { confirm, endedDialog, replacedDialog } from './view/dialogs.js';
 import { languageChoice } from './view/language-choice.js';
@@ -159,7 +159,16 @@ function admit({ userId, token }, via) {
 function forgetOther({ token, dev }) {
   const old = savedLogin();
   const isSame = old?.token === token || (ownerOf(token) !== '' && ownerOf(token) === ownerOf(old?.token ?? ''));
-  if (old && !isSame && (old.dev || !dev)) forgetStored(keepingOf(old));
+  if (old && !isSame && (old.dev || !dev)) forgetData(old);
+}
+
+/** @param {import('./service/login.js').Login} account */
+function forgetData(account) {
+  const { user, token, dev } = account;
+  const keeping = keepingOf(account);
+  forgetStored(keeping);
+  // After a login by name, other tabs can still be the same user.
+  if (user && !dev) forgetUnsent(home(), { user, app: appOf(token), scope: '' }, keeping.tab);
 }
 
 /** An installed page has no address bar, so its field also takes the link of an invitation or of another device. @param {string} text */
@@ -191,7 +200,7 @@ async function logIn(account) {
     const until = performance.now() + retryIn;
     login.busy(() => t('login.waiting', { n: Math.max(1, Math.ceil((until - performance.now()) / 1000)) }));
   });
-  own.addEventListener('kick', ({ detail }) => isShown && kicked(own, account, detail.code));
+  own.addEventListener('kick', ({ detail }) => isShown && current === account && kicked(own, account, detail.code));
   const countdown = setInterval(() => login.render(), 500);
   try {
     await showChat(own, account);
@@ -286,9 +295,15 @@ async function stop({ logout = false } = {}) {
 
 /** Shows that the server refuses a login which the browser keeps. @param {import('./service/login.js').Login} account @param {string} error */
 async function suspend(account, error) {
+  const hasExpired = error === 'token_expired';
   page?.suspend();
+  if (hasExpired) stop({ logout: true });
   await showLogin();
   if (current !== account) return;
+  if (hasExpired) {
+    current = null;
+    return login.expire(() => errorText(notice(account, error)));
+  }
   login.suspend(() => (error === 'banned' ? errorText(error) : t('login.refused')));
   reloadWhenAdmitted(account);
 }
@@ -308,7 +323,7 @@ async function reloadWhenAdmitted(account) {
 /** Removes a login and what was stored with it. @param {import('./service/login.js').Login} account */
 function forget(account) {
   removeLogin(account);
-  if (!savedLogin() || account.dev) forgetStored(keepingOf(account));
+  if (!savedLogin() || account.dev) forgetData(account);
 }
 
 /** Who has not pasted a token is not told about tokens. @param {import('./service/login.js').Login} account @param {string} error */
@@ -326,6 +341,7 @@ function ended(error) {
 }
 
 async function askToLogOut() {
+  current ??= savedLogin(); // it has expired
   const warning = [page?.uploads.busy && t('files.unsent'), current?.via === 'invitation' && t('logout.invited')].filter(Boolean).join(' ');
   if (!warning || (await confirm(ui, warning, t('logout')))) await logOut();
 }
@@ -339,8 +355,7 @@ async function logOut(error = '') {
   if (account) forget(account);
   current = null;
   const briefly = (/** @type {unknown} */ work) => Promise.race([work, new Promise((resolve) => setTimeout(resolve, PATIENCE))]);
-  await briefly(stop({ logout: true })); // first, because it needs the session
-  if (account) await briefly(signOut(account));
+  await briefly(Promise.all([stop({ logout: true }), account && signOut(account)]));
   await briefly(back.settled); // going back would cancel the reload
   location.reload();
 }
@@ -408,6 +423,7 @@ async function start() {
   addEventListener('hashchange', () => (invitationInAddress() || deviceCodeInAddress()) && location.reload());
   addEventListener('hashchange', followJoinLink);
   keepJoinLink();
+  finishLogouts();
   // The user has come back from the provider with the back button.
   addEventListener('pageshow', ({ persisted }) => persisted && !current && location.reload());
   await begin();

@@ -4,22 +4,19 @@
  *
  * A browser can end Web Push by itself. Only a node can end a *native* registration: one with APNs, FCM or a gateway.
  * Until a node has confirmed that, the registration is remembered as a *leftover*. The SDK tries again to end it
- * after growing pauses, when the network returns, when the app is shown or hidden, and at the next start.
+ * (retry.js), also at the next start.
  */
 
 import { browserStorage, memoryStorage } from './browser-storage.js';
 import { HongyanError } from './errors.js';
 import { parseStoredNodes } from './nodes.js';
+import { Retry } from './retry.js';
 import { singleRequest } from './single-request.js';
 import { Store } from './storage.js';
 import { TIMING } from './timing.js';
 
 /** How long the end of Web Push waits for the node and the browser, ms. */
 const WEB_WAIT = 2000;
-
-/** First and longest pause before the end of a leftover is tried again, ms. */
-const FIRST_PAUSE = 1000;
-const MAX_PAUSE = 60_000;
 
 /** The requests that are ending leftovers, of all stores. @type {Set<{token: string, answer: Promise<unknown>}>} */
 const endings = new Set();
@@ -79,13 +76,13 @@ export class RegistrationStore {
   #storage;
   #key;
   #options;
-  #isRetryPlanned = false;
-  #pause = FIRST_PAUSE;
+  #retry;
 
   /** @param {StoreOptions} options */
   constructor(options) {
     const { url, storage } = options;
     this.#options = options;
+    this.#retry = new Retry(options.lifecycle);
     this.#storage = storage ?? browserStorage('localStorage') ?? memoryStorage();
     this.#key = `hongyan:push:${new URL(url).host}`;
   }
@@ -134,14 +131,9 @@ export class RegistrationStore {
   }
 
   /** If that fails, it rejects, and tries again later. @param {Unregister} unregister */
-  async endLeftovers(unregister) {
-    try {
-      await Promise.all(this.read().leftovers.map((leftover) => this.#endLeftover(leftover, unregister)));
-      this.#pause = FIRST_PAUSE;
-    } catch (error) {
-      this.#planRetry(unregister);
-      throw error;
-    }
+  endLeftovers(unregister) {
+    const end = (/** @type {NativeRegistration} */ leftover) => this.#endLeftover(leftover, unregister);
+    return this.#retry.run(() => Promise.all(this.read().leftovers.map(end)));
   }
 
   /** @param {NativeRegistration} leftover @param {Unregister} unregister */
@@ -156,29 +148,6 @@ export class RegistrationStore {
 
     const { current, leftovers } = this.read();
     this.write({ current, leftovers: leftovers.filter((other) => !hasSameAddress(other, leftover)) });
-  }
-
-  /** Waits for a pause, the network, or a change of the app's visibility. @param {Unregister} unregister */
-  #planRetry(unregister) {
-    if (this.#isRetryPlanned) return;
-    this.#isRetryPlanned = true;
-
-    const lifecycle = this.#options.lifecycle ?? globalThis.document;
-    const listen = (/** @type {'addEventListener' | 'removeEventListener'} */ method) => {
-      globalThis[method]?.('online', retry);
-      for (const name of ['online', 'visibilitychange']) lifecycle?.[method](name, retry);
-    };
-    const retry = () => {
-      clearTimeout(timer);
-      listen('removeEventListener');
-      this.#isRetryPlanned = false;
-      this.endLeftovers(unregister).catch(() => {}); // it has planned the next attempt
-    };
-
-    listen('addEventListener');
-    const timer = setTimeout(retry, this.#pause);
-    Object(timer).unref?.(); // it must not keep a Node.js process alive
-    this.#pause = Math.min(2 * this.#pause, MAX_PAUSE);
   }
 }
 

@@ -8,6 +8,8 @@ import { hash53 } from './received-ids.js';
 // A node's own token consists of a header, the owner and a signature. Sizes are in bytes.
 const HEADER = 17;
 const SIGNATURE = 32;
+/** The header ends with the time of expiry, which begins at this offset. */
+const EXPIRY = 9;
 const AUDIENCE = 'hongyan';
 
 /** @param {string} text base64url @returns {string} one character per byte */
@@ -58,9 +60,16 @@ function ownerOfJwt(token) {
  */
 export const identityOf = (token) => ownerOf(token) || `#${hash53(token)}`;
 
-/** When a JWT ends, ms; Infinity for other tokens. @param {string} token */
+/** When a token expires, ms. Infinity: never, or it has another format. @param {string} token */
 export function expiryOf(token) {
-  const seconds = isJwt(token) ? JSON.parse(toText(decode(token.split('.')[1]))).exp : undefined;
+  if (ownerOf(token) === '') return Infinity;
+  if (!isJwt(token)) {
+    const bytes = [...decode(token).slice(EXPIRY, HEADER)];
+    const microseconds = bytes.reduce((sum, byte) => sum * 256 + byte.charCodeAt(0), 0);
+    return microseconds / 1000 || Infinity;
+  }
+
+  const seconds = JSON.parse(toText(decode(token.split('.')[1]))).exp;
   return typeof seconds === 'number' ? seconds * 1000 : Infinity;
 }
 

@@ -107,7 +107,8 @@ export class Session {
 
   /** Tells the owner if an error means that the user has lost access. A JWT's expiry does not. @param {unknown} e */
   #noteRefusal(e) {
-    const isOver = expiryOf(this.token) <= Date.now() + this.link.driver.clockOffset + CLOCK_ERROR || this.#hasExpired;
+    const expiry = isJwt(this.token) ? expiryOf(this.token) : Infinity;
+    const isOver = expiry <= Date.now() + this.link.driver.clockOffset + CLOCK_ERROR || this.#hasExpired;
     const isRevoked = code(e) === 'token_expired' && !isOver;
     if (!isRevoked && code(e) !== 'banned' && code(e) !== 'bad_token') return;
     this.#wasEnded = true;

@@ -5,11 +5,14 @@
  * be two users.
  */
 
+import { expiryOf } from '../../sdk/js/token.js';
 import { local, session } from '../storage.js';
 
 const LOGIN = 'hongyan.login';
 const NOTICE = 'hongyan.notice';
 const LAST_NAME = 'hongyan.name';
+/** The device's clock may be behind by this much, ms. */
+const CLOCK_ERROR = 3_600_000;
 
 /** The address of the node that has served the page, with the path of a proxy. */
 export const home = () => new URL('.', location.href).href.slice(0, -1);
@@ -99,13 +102,15 @@ export function saveLogin(login) {
 
 /**
  * Whether a stored login is kept after the server has refused it. A ban can end, and the server also responds with `bad_token` while
- * an app is disabled. A login by name is not kept, because the user can enter the name again.
+ * an app is disabled. An expired login says whose drafts and unsent messages wait for the next one. A revoked token gets the same
+ * code, but ends like a logout. A login by name is not kept, because the user can enter the name again.
  *
  * @param {Login} login
  * @param {string} error its code
  */
 export function outlasts(login, error) {
-  return (error === 'bad_token' || error === 'banned') && !login.dev && savedLogin()?.token === login.token;
+  const hasExpired = error === 'token_expired' && expiryOf(login.token) <= Date.now() + CLOCK_ERROR;
+  return (hasExpired || error === 'bad_token' || error === 'banned') && !login.dev && savedLogin()?.token === login.token;
 }
 
 /** Leaves a newer login of another tab. @param {Login} login */

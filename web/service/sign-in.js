@@ -6,6 +6,7 @@
  *   text from the node that is needed to finish this sign-in.
  */
 
+import { Retry } from '../../sdk/js/retry.js';
 import { isPassing } from '../errors.js';
 import { findJoinLink } from '../model/join-link.js';
 import { local, session } from '../storage.js';
@@ -26,6 +27,12 @@ const JOIN = 'hongyan.join';
 /** Pause between two requests of a new device, ms, and how many of them may fail. */
 const POLL = 1000;
 const MAX_FAILURES = 10;
+/** The tokens whose logout no node has confirmed yet. */
+const LOGOUTS = 'hongyan.logouts';
+/** Timeout of one request for a logout, ms. */
+const LOGOUT_TIMEOUT = 10_000;
+
+const logoutRetry = new Retry();
 
 /** @typedef {{userId: string, token: string}} Admission */
 
@@ -166,6 +173,31 @@ function askAgain() {
  */
 export async function signOut({ token, via }) {
   if (via === 'provider') askAgain();
-  // Without a network, the token is only removed from the browser.
-  if (via) await post('/v1/sign-out', { token }, { keepalive: true }).catch(() => {});
+  if (!via) return;
+
+  storeLogouts([...new Set([...logouts(), token])]);
+  await finishLogouts();
+}
+
+/** Revokes the tokens of unconfirmed logouts. If that fails, this page and later ones try again. */
+export function finishLogouts() {
+  return logoutRetry.run(() => Promise.all(logouts().map(revoke))).catch(() => {});
+}
+
+/** @param {string} token */
+async function revoke(token) {
+  await post('/v1/sign-out', { token }, { keepalive: true, signal: AbortSignal.timeout(LOGOUT_TIMEOUT) });
+  storeLogouts(logouts().filter((other) => other !== token));
+}
+
+/** @returns {string[]} */
+function logouts() {
+  const stored = local.getJson(scoped(LOGOUTS));
+  return Array.isArray(stored) ? stored : [];
+}
+
+/** @param {string[]} tokens */
+function storeLogouts(tokens) {
+  if (tokens.length > 0) local.setItem(scoped(LOGOUTS), JSON.stringify(tokens));
+  else local.removeItem(scoped(LOGOUTS));
 }

@@ -54,7 +54,15 @@ test('a refusal removes the received messages, and keeps the unsent ones', () =>
   assert.deepEqual([left(), keeping.isRefused()], [{ snapshot: false, unsent: 1 }, true]);
 });
 
-test('only a JWT says when it expires', () => {
+test("a JWT and a node's token say when they expire", () => {
+  const ofNode = (microseconds) => {
+    const header = Buffer.alloc(17);
+    header[0] = 1;
+    header.writeBigUInt64BE(microseconds, 9);
+    return Buffer.concat([header, Buffer.from('\x04shopann'), Buffer.alloc(32)]).toString('base64url');
+  };
+  assert.equal(expiryOf(ofNode(1_800_000_000_000_000n)), 1_800_000_000_000);
+  assert.equal(expiryOf(ofNode(0n)), Infinity);
   assert.equal(expiryOf(jwt({ iss: 'shop', sub: 'ann', exp: 60 })), 60_000);
   assert.equal(expiryOf('imported'), Infinity);
 });

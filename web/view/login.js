@@ -19,6 +19,7 @@ export class LoginView {
   #invitation = null;
   /** The digits that the other device has to confirm. */
   #check = '';
+  #hasExpired = false;
   #joining = h('p', { class: 'login-join', hidden: true });
   /** Functions, because the language can change. @type {() => string} */
   #error = () => '';
@@ -82,7 +83,7 @@ export class LoginView {
     const { byId } = this.ui;
     this.#invitation = null;
     this.#check = '';
-    this.#isSuspended = false;
+    this.#isSuspended = this.#hasExpired = false;
     this.#isFolded = mode === 'token' && providers.length > 0;
     this.#providers = providers.map((provider) => ({
       provider, button: h('button', { type: 'button', class: 'button primary wide', onclick: () => this.actions.signIn(provider.app) }),
@@ -127,6 +128,12 @@ export class LoginView {
     this.fail(text);
   }
 
+  /** Explains that the stored login has expired, and offers to remove it. @param {() => string} text */
+  expire(text) {
+    this.#hasExpired = true;
+    this.fail(text);
+  }
+
   #focus() {
     if (this.#invitation) this.accept.focus();
     else if (this.#isFolded) (this.#isSuspended ? this.retry : this.#providers[0].button).focus();
@@ -167,7 +174,7 @@ export class LoginView {
     this.form.hidden = !mode || this.#isFolded || (busy && this.#status() !== t('login.busy'));
     const suspended = this.#isSuspended && !busy;
     this.retry.hidden = !suspended && (Boolean(mode || this.#invitation) || busy || !error);
-    this.leave.hidden = !suspended;
+    this.leave.hidden = !suspended && (!this.#hasExpired || busy);
     this.cancel.hidden = !busy;
     this.input.readOnly = busy;
     this.input.setAttribute('aria-invalid', String(Boolean(error && mode)));
