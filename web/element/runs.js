@@ -168,9 +168,8 @@ export class Runs {
   /**
    * Begins a run, or reports why it cannot.
    * @param {string} token '': asks the application
-   * @param {{isFresh?: boolean}} [options] see `Session.connect`
    */
-  #begin(token, options) {
+  #begin(token) {
     if (!isSupported()) return this.#changed('failed', { code: 'old_browser', message: 'this browser is too old' });
     if (this.isLoggedOut) return this.end();
 
@@ -190,7 +189,7 @@ export class Runs {
       const { session } = this.current;
       session.link.driver.keepPush(this.#owner.keepsPush());
       if (stored) session.expect((this.current.account = stored));
-      if (canConnect) session.connect(token, options);
+      if (canConnect) session.connect(token);
       else this.#changed('waiting', null);
     } catch (e) {
       const message = `The attribute url needs the address of a node: ${e instanceof Error ? e.message : e}`;
@@ -216,7 +215,7 @@ export class Runs {
         received: (token) => this.#tokenReturned(token),
         replaced: (token) => {
           this.#leave(token);
-          this.#begin(token, { isFresh: true });
+          this.#begin(token);
         },
         changed: (state, failure) => this.#changed(state, failure),
       },

@@ -1,8 +1,7 @@
 /**
  * The session of a `<hongyan-chat>` element: gets and renews its token, and finds out why there is no connection.
  *
- * A JWT can be short-lived, so the SDK replaces it within the session (`#nextToken`). After any other refusal of a
- * token, this class asks for a new one, and connects again.
+ * The SDK replaces a refused token within the session, and asks `#nextToken` for the new one.
  *
  * New tokens come from the application's callback `getToken`. The *owner* of a session is its element, and
  * the *identity* of a token stands for its user and app.
@@ -51,8 +50,6 @@ export class Session {
   #misses = 0;
   /** Whether the node has ended the last session before its time. */
   #wasEnded = false;
-  /** Whether the SDK's next call for a token comes from `widen`, and not from a refusal. */
-  #isWidening = false;
   #pause = FIRST_PAUSE;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
@@ -67,8 +64,7 @@ export class Session {
     this.link.addEventListener('kick', ({ detail }) => {
       this.#wasEnded = true;
       this.#noteRefusal(detail);
-      if (this.#canReplace(detail)) this.connect('');
-      else this.#fail(detail);
+      this.#fail(detail);
     });
     this.link.addEventListener('state', ({ detail }) => this.#stateChanged(detail));
   }
@@ -81,8 +77,10 @@ export class Session {
     }
     if (state !== 'waiting') return;
 
-    if (error?.code === 'token_failed') this.owner.changed('waiting', failureOf(error));
-    else if (error?.code === 'token_expired') this.owner.changed('waiting', null);
+    // A wrong token before any session is probably the site's mistake, which should not wait for the last attempt.
+    const isMistake = error?.code === 'bad_token' && this.link.driver.session.user === null;
+    if (isMistake || error?.code === 'token_failed') this.owner.changed('waiting', failureOf(error));
+    else if (needsNewToken(error)) this.owner.changed('waiting', null);
     else this.#missed();
   }
 
@@ -116,13 +114,11 @@ export class Session {
   }
 
   /**
-   * Connects with a token. If the node refuses a token that may be old, it tries once more with a new one. The token of
-   * another user goes to the owner instead, which begins a new session.
+   * Connects with a token. The token of another user goes to the owner instead, which begins a new session.
    * @param {string} token '': asks the application for one
-   * @param {{isFresh?: boolean}} [options] `isFresh`: the application has just returned it
    * @returns {Promise<boolean>} whether it has succeeded
    */
-  async connect(token, { isFresh } = {}) {
+  async connect(token) {
     const turn = ++this.#turn;
     clearTimeout(this.#timer);
     this.#earlySocket.open(this.link.url);
@@ -151,7 +147,6 @@ export class Session {
     } catch (e) {
       if (turn !== this.#turn) return false;
       this.#noteRefusal(e);
-      if (token && !isFresh && this.#canReplace(e)) return this.connect('');
       this.#fail(e);
       return false;
     }
@@ -179,9 +174,7 @@ export class Session {
    * @param {import('../../sdk/js/client.js').Client} client
    */
   async widen(client) {
-    if (!this.owner.getToken()) return false;
-    this.#isWidening = true;
-    return client.renewToken().finally(() => (this.#isWidening = false));
+    return Boolean(this.owner.getToken()) && client.renewToken();
   }
 
   /** Whether the session ends with its token, and that time is over. */
@@ -190,34 +183,29 @@ export class Session {
     return (session.rights?.expires ?? Infinity) <= Date.now() + clockOffset + CLOCK_ERROR;
   }
 
-  /** Whether a new session with a new token can help after this error. @param {unknown} e */
-  #canReplace(e) {
-    // For an expired JWT, the SDK has already tried new tokens through `#nextToken`.
-    const hasTried = code(e) === 'token_expired' && isJwt(this.token);
-    return needsNewToken(e) && !hasTried && Boolean(this.owner.getToken());
-  }
-
   /**
-   * The SDK asks after `token_expired`, or for `widen`.
+   * The SDK asks after a refusal, or for `widen`.
    * @returns {Promise<string | null>} null: there is none. After a refusal, the session ends
    */
   async #nextToken() {
-    const isRefused = !this.#isWidening;
-    this.#isWidening = false;
-    if (isRefused) this.#noteRefusal({ code: 'token_expired' });
-    // Only a refused JWT is replaced within the session. For other tokens, `connect` begins a new one.
-    if ((isRefused && !isJwt(this.token)) || !this.owner.getToken()) return null;
+    const refusal = this.link.driver.session.tokenRefusal;
+    if (refusal) this.#noteRefusal(refusal);
+    if (!this.owner.getToken()) return null;
     const turn = this.#turn;
     // A token that is refused before its time was revoked.
-    this.#wasEnded ||= isRefused && !this.#hasExpired;
+    this.#wasEnded ||= refusal !== null && !this.#hasExpired;
 
     const token = await this.#ask();
     if (turn !== this.#turn) return null;
     // The error text of a back end must not end a session that works.
-    if (!isRefused && !ownerOf(token)) return null;
-    if (!this.#isForeign(token)) return (this.token = token);
-    this.owner.replaced(token);
-    return null;
+    if (!refusal && !ownerOf(token)) return null;
+    if (this.#isForeign(token)) {
+      this.owner.replaced(token);
+      return null;
+    }
+
+    if (refusal) this.owner.received(token);
+    return turn === this.#turn ? (this.token = token) : null;
   }
 
   /** There is a session again. Tells the owner if the node had ended the last one before its time. */
