@@ -1,7 +1,8 @@
-/** Nobody gets the text of a recalled message from a reply. amendments.test.js has the history and the list. */
+/** Nobody gets the text of a recalled or erased message from a reply. amendments.test.js has the history and the list. */
 
 import assert from 'node:assert/strict';
 import { Site, group } from './support/apps.js';
+import { succeeds } from './support/features.js';
 import { holdNext } from './support/unread.js';
 import { to } from './support/wire.js';
 import { unzip } from './support/zip.js';
@@ -105,4 +106,27 @@ site.test('events that wait during the recall lack the quote', { hooks: ['messag
   held.fail();
   await site.settled();
   assertNoQuote(receiver.accepted.splice(0), 'Waiting');
+});
+
+site.test('the words of an erased user leave the quotes, but not those of a new user with that id', {}, async (app) => {
+  await app.createGroup('club', ['ann', 'bo', 'cy']);
+  const [ann, bo] = await app.users('ann', 'bo');
+  const replyToAnn = (original, text) =>
+    bo.say(CLUB, '', { type: 'RC:ReferenceMsg', content: { ...quoting(original, text), referMsgUserId: 'ann' } });
+  const quotes = async () => (await bo.messages(CLUB)).flatMap(({ content }) => content.referMsg?.content ?? []);
+
+  await replyToAnn(await ann.say(CLUB, PASSWORD), 'Wrong chat?');
+  await replyToAnn({ id: 'ID-OF-ANOTHER-SERVICE' }, 'Imported');
+  assert.deepEqual(await quotes(), [PASSWORD, PASSWORD]);
+
+  await app.call('user/erase', { userId: 'ann' });
+  assert.deepEqual(await quotes(), ['', '']);
+  await succeeds(app.node, 'purge');
+  assert.deepEqual(await quotes(), ['', '']);
+  assertNoQuote((await app.connect('cy')).frames, 'Wrong chat?', 'Imported');
+
+  const newAnn = await app.connect('ann');
+  await app.call('group/join', { groupId: 'club', userId: 'ann' });
+  await replyToAnn(await newAnn.say(CLUB, PASSWORD), 'Again?');
+  assert.deepEqual(await quotes(), ['', '', PASSWORD]);
 });
