@@ -28,9 +28,10 @@ export const BUNDLES = {
 
 const IMPORT = `import { ${Object.keys(globals).join(', ')}, realm as globalThis } from './platforms/globals.js';`;
 
-/** Properties that get short names. Only the session uses them, and they are neither stored nor sent. */
-const INTERNAL_PROPERTIES = `awaitedUser bytesInFlight catchingUp connectionLost explainsReplaced hasNewId hasSentHello
-  helloAt isChained isOutdated isUntried mayBeStored nextDelay outbox pendingInput takeRequests wasRefused`;
+/** Properties that get short names. Only the SDK uses them, and they are neither stored nor sent. */
+const INTERNAL_PROPERTIES = `addMessage awaitedUser bytesInFlight catchingUp connectionLost endLeftovers explainsReplaced
+  hasNewId hasSentHello helloAt isChained isOutdated isUntried mayBeStored nextDelay outbox pendingInput takeRequests
+  unsentRecords wasRefused`;
 
 /** @type {import('esbuild').Plugin} */
 const importGlobals = {
