@@ -104,7 +104,7 @@ async function alertsFor(t, messages) {
   announceArrivals({
     chat,
     store,
-    ui: { ...ui, signal: {}, announce: (text) => alerts.push(text) },
+    ui: Object.assign(new EventTarget(), ui, { signal: {}, announce: (text) => alerts.push(text) }),
     reading: { attention: () => 'away' },
     alerts: { sound: () => alerts.push('sound'), notify: (_, title, body) => alerts.push(`${title} / ${body}`) },
   });
