@@ -250,7 +250,7 @@ impl Hub {
     }
 
     /// Like [`Self::require_level`], but returns `false` if a node is too old or not linked.
-    pub(crate) async fn try_level(&self, level: u32) -> Result<bool, Refused> {
+    pub async fn try_level(&self, level: u32) -> Result<bool, Refused> {
         match self.require_level(level).await {
             Err(Refused::Outdated(_)) => Ok(false),
             result => result.map(|()| true),

@@ -117,7 +117,7 @@ impl Files {
 
         let smallest = if self.bucket.is_some() { BUCKET_PART } else { DISK_PART };
         // The messages with a file can be recorded only once all nodes can read such records.
-        let is_tracked = entrance != Entrance::Import && self.hub.require_level(files::LEVEL).await.is_ok();
+        let is_tracked = entrance != Entrance::Import && self.hub.try_level(files::LEVEL).await?;
         let key = if let Entrance::WithKey(key) = entrance { Some(key) } else { None };
         let mut stored = Stored {
             owner,
