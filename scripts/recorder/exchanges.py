@@ -283,6 +283,9 @@ def record(node, kept, receiver):
         level_5_reads(to, kept)
     if kept.level >= 6:
         level_6_reads(to, kept)
+    if kept.level >= 7:
+        to.connect("wen", BEGINNING)
+        to.ask("wen", "history", kind=GROUP, target="cleaned")
     for session in ("lee", "max", "max again"):
         if session in kept.tokens:
             to.connect(session, BEGINNING)

@@ -7,7 +7,7 @@ import json
 import socket
 import types
 
-from . import level_4, level_5, level_6
+from . import level_4, level_5, level_6, level_7
 from .clients import DISCUSSION, GROUP, KEY, PRIVATE, ROOM, SYSTEM, Backend, Device, fetch, text
 from .processes import Node, free_port, until
 from .webhooks import Receiver
@@ -377,6 +377,8 @@ def write(program, directory, clock, url):
             level_5.write(story)
         if level >= 6:
             level_6.write(story)
+        if level >= 7:
+            level_7.write(story)
         if "\n  console " in east.run("--help"):
             story.console()
         if "\n  friends " in east.run("migrate", "--help"):
