@@ -349,7 +349,9 @@ describe('the element in an app', () => {
       await app.run((chat, name) => {
         chat[name] = name === 'token' ? 'Unauthorized' : () => 'Unauthorized';
       }, source);
-      await until(() => app.run((chat) => chat.state === 'failed'), 'the node has refused the text');
+      // After a refused `token`, the element waits for the failing `getToken`.
+      const state = source === 'token' ? 'waiting' : 'failed';
+      await until(async () => (await app.run((chat) => chat.state)) === state, 'the node has refused the text');
       assert.match(await stored(app), /Draft words/);
       assert.notEqual(await registration(app), null);
     }
