@@ -11,7 +11,7 @@ use crate::{
 };
 use hongyan_core::{
     log::{Body, Recall, RecallMarks, Vector},
-    model::{ConversationId, NodeId},
+    model::{ConversationId, NodeId, UserKey},
     read::{self, View},
     replica::{Input, Refused, Request},
     store::{Result, Seq},
@@ -26,6 +26,8 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 const IDLE_PAUSE: Duration = Duration::from_millis(500);
 /// The pause while a peer has more pages.
 const PAGE_PAUSE: Duration = Duration::from_millis(10);
+/// How often the node tries to store a recall before it stops serving.
+const ATTEMPTS: usize = 3;
 /// Items that a peer reads for one page, and their size in bytes.
 const PAGE_ITEMS: usize = 2_048;
 const PAGE_BYTES: usize = 2 << 20;
@@ -122,12 +124,26 @@ async fn repeat(hub: &Hub, calls: &PeerCalls, peer: NodeId, after: Option<Seq>) 
         Ok(requests)
     });
 
-    let answers = hub.call_all(read.await.ok()?).await;
-    let is_busy = answers.iter().any(|answer| matches!(answer, Err(Refused::Busy(_))));
-    if is_busy {
+    if !store_all(hub, read.await.ok()?).await {
         // An error means that the node is stopping.
         let _ = hub.submit(vec![Input::MissedRecall]).await;
         return None;
     }
     Some((page.upto, page.more))
+}
+
+/// Returns `false` if a recall stays refused as busy. One refusal proves nothing: the second recall of a
+/// message is refused while the first is on its way to the disk.
+async fn store_all(hub: &Hub, mut recalls: Vec<(UserKey, Request)>) -> bool {
+    for _ in 0..ATTEMPTS {
+        let answers = hub.call_all(recalls.clone()).await;
+        let busy =
+            recalls.into_iter().zip(answers).filter(|(_, answer)| matches!(answer, Err(Refused::Busy(_))));
+        recalls = busy.map(|(recall, _)| recall).collect();
+        if recalls.is_empty() {
+            return true;
+        }
+        tokio::time::sleep(IDLE_PAUSE).await;
+    }
+    false
 }
