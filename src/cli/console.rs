@@ -2,10 +2,10 @@
 
 use super::{
     UsageError, app, http, operator, output,
-    shown::{Form, Table, WithJson, text, time},
+    shown::{Form, Table, WithJson, text, time, warn_of_unconfirmed},
 };
 use clap::{Args, Subcommand};
-use hongyan_admin::answers::{CreatedLink, Done, Login, LoginList, RevokedLogins};
+use hongyan_admin::answers::{CreatedLink, Login, LoginList, RevokedLogins};
 use hongyan_config::{BaseUrl, Config};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
@@ -144,14 +144,13 @@ fn cells(login: &Login) -> [String; 6] {
 
 /// Without an id, revokes all.
 fn revoke(id: Option<&str>, config: &Config) -> anyhow::Result<()> {
-    if let Some(id) = id {
-        operator::run::<Done>(config, "logins.revoke", &json!({ "id": id }))?;
-        return Ok(output::line("Revoked: 1.")?);
-    }
-    let revoked: RevokedLogins = operator::run(config, "logins.revoke-all", &json!({}))?;
-    output::line(&format!("Revoked: {}.", revoked.count))?;
-    for node in revoked.unreachable {
-        output::line(&format!("The node {node} is not linked. Logins work there until it is."))?;
-    }
-    Ok(())
+    let revoked: RevokedLogins = match id {
+        // Release 0.6 answers without a count.
+        Some(id) => {
+            RevokedLogins { count: 1, ..operator::run(config, "logins.revoke", &json!({ "id": id }))? }
+        }
+        None => operator::run(config, "logins.revoke-all", &json!({}))?,
+    };
+    warn_of_unconfirmed(&revoked.unreachable);
+    Ok(output::line(&format!("Revoked: {}.", revoked.count))?)
 }

@@ -130,6 +130,19 @@ pub(super) fn parse_time(text: &str) -> Result<u64, String> {
         .map_err(|why| format!("the value {why}"))
 }
 
+/// Prints a warning with the names of `nodes`, if there are any.
+pub(super) fn warn_of_absent(nodes: &[String], warning: &str) {
+    let names: std::collections::BTreeSet<_> = nodes.iter().map(|node| text(node)).collect();
+    if !names.is_empty() {
+        eprintln!("Warning: {warning}: {}", Vec::from_iter(names).join(", "));
+    }
+}
+
+/// Warns of the nodes that have not confirmed a change, if there are any.
+pub(super) fn warn_of_unconfirmed(nodes: &[String]) {
+    warn_of_absent(nodes, "these nodes have not confirmed the change, and get it when they are linked again");
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

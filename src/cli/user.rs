@@ -2,7 +2,7 @@
 
 use super::{
     UsageError, app, operator, output,
-    shown::{Form, Table, WithJson, refusal, text, time, until},
+    shown::{Form, Table, WithJson, refusal, text, time, until, warn_of_absent, warn_of_unconfirmed},
 };
 use anyhow::bail;
 use clap::{Args, Subcommand};
@@ -10,7 +10,6 @@ use hongyan_admin::answers::{Erasure, ExportPage, User, UserChange, UserDetails,
 use hongyan_config::Config;
 use hongyan_support::hints;
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
 
 /// A user.
 #[derive(Debug, Args)]
@@ -240,16 +239,8 @@ fn change(
 ) -> anyhow::Result<()> {
     let answer: WithJson<UserChange> = operator::run(config, operation, &which.arguments(arguments))?;
     let UserChange { user, unreachable } = &answer.typed;
-    warn_of_absent(unreachable, "these nodes get the change only when they are linked again");
+    warn_of_unconfirmed(unreachable);
     which.form.one(&answer.json, || format!("The user {} is {}.{note}", text(&user.id), state(user)))
-}
-
-/// Prints a warning with the names of the nodes that are not linked, if there are any.
-fn warn_of_absent(nodes: &[String], warning: &str) {
-    let names: BTreeSet<_> = nodes.iter().map(|node| text(node)).collect();
-    if !names.is_empty() {
-        eprintln!("Warning: {warning}: {}", Vec::from_iter(names).join(", "));
-    }
 }
 
 fn erase(which: &Which, force: bool, config: &Config) -> anyhow::Result<()> {

@@ -25,7 +25,7 @@ use std::{
 };
 use tokio::sync::oneshot;
 
-/// How long [`Hub::settle`] waits.
+/// How long [`Hub::settle`] and [`Hub::unconfirmed`] wait.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The pause before a question to the state machine is repeated.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
@@ -140,10 +140,7 @@ impl Hub {
     /// node has all that they had stored by then. Returns a vector of these facts, or `None` after 3 s.
     pub async fn settle(&self) -> Option<Vector> {
         let settled = async {
-            let mut facts = self.inspect(|replica| Vector::clone(&replica.position().vector)).await?;
-            // Facts are numbered apart from other items, in series of their own.
-            facts.retain(|item| item.series.facts);
-
+            let facts = self.inspect(stored_facts).await?;
             let own_facts = facts.clone();
             let theirs = self.wait_for(move |replica| {
                 let have_facts = replica.peers().all(|(_, have)| have.includes(&own_facts));
@@ -153,6 +150,21 @@ impl Hub {
             Some(facts)
         };
         tokio::time::timeout(SETTLE_TIMEOUT, settled).await.ok()?
+    }
+
+    /// The other members of the cluster that have not confirmed all facts that this node has. Waits up to 3 s
+    /// for the linked ones, because a node that has just failed still counts as linked. `None` if the driver
+    /// has ended.
+    pub async fn unconfirmed(&self) -> Option<Vec<NodeId>> {
+        let facts = self.inspect(stored_facts).await?;
+        let behind = move |replica: &Replica| -> Vec<NodeId> {
+            replica.peers().filter(|(_, have)| !have.includes(&facts)).map(|(peer, _)| peer).collect()
+        };
+
+        let waiting = behind.clone();
+        let confirmed = self.wait_for(move |replica| waiting(replica).is_empty().then_some(()));
+        let _ = tokio::time::timeout(SETTLE_TIMEOUT, confirmed).await;
+        self.inspect(move |replica| [replica.unlinked(), behind(replica)].concat()).await
     }
 
     /// Whether this node has [settled](Self::settle) with all other members of the cluster.
@@ -305,6 +317,14 @@ impl Hub {
         self.inner.queue.send(job).await.ok()?;
         answer.await.ok()
     }
+}
+
+/// Covers the facts that this node has stored.
+fn stored_facts(replica: &Replica) -> Vector {
+    let mut facts = Vector::clone(&replica.position().vector);
+    // Facts are numbered apart from other items, in series of their own.
+    facts.retain(|item| item.series.facts);
+    facts
 }
 
 /// Covers all that the linked nodes have reported as stored.

@@ -2,7 +2,7 @@
 
 use crate::{
     admin::access::Access,
-    cli::{http, operator},
+    cli::{http, operator, shown::warn_of_unconfirmed},
 };
 use anyhow::{Context as _, bail};
 use hongyan_admin::answers::AppListing;
@@ -32,14 +32,13 @@ pub(super) fn await_app(config: &Config, key: &str) {
     }
 }
 
-/// Changes an app in the whole cluster.
+/// Changes an app in the whole cluster, and warns of the nodes that have not confirmed it.
 pub(super) fn change(config: &Config, key: &str, change: &Change) -> anyhow::Result<()> {
     let change = serde_json::to_string(change)?;
     let changed = request(config, &[("key", key), ("change", &change)]);
-    changed
-        .with_context(|| format!("cannot change the app {key}"))?
-        .map(drop)
-        .with_context(|| operator::no_node(config))
+    let apps = changed.with_context(|| format!("cannot change the app {key}"))?;
+    warn_of_unconfirmed(&apps.with_context(|| operator::no_node(config))?.unreachable);
+    Ok(())
 }
 
 /// Sends a form to `/apps`, and returns the apps in the answer. `None` if no node is running.

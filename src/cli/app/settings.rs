@@ -2,7 +2,7 @@
 
 use crate::cli::{
     key_value, operator,
-    shown::{Form, text},
+    shown::{Form, text, warn_of_unconfirmed},
 };
 use clap::Args;
 use hongyan_admin::answers::{AppSettings, Setting};
@@ -54,6 +54,7 @@ fn print_warnings(app: &AppSettings) {
     for warning in &app.warnings {
         eprintln!("Warning: {}.", text(warning));
     }
+    warn_of_unconfirmed(&app.unreachable);
 }
 
 /// An app for scripts, with its settings by name. Hidden values are `null`.

@@ -46,13 +46,13 @@ pub struct CreatedLink<Row = Login> {
     pub console_address: Option<String>,
 }
 
-/// The answer of `logins.revoke-all`.
+/// The answer of `logins.revoke` and `logins.revoke-all`.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RevokedLogins {
-    /// How many logins and links the node knew.
+    /// How many logins and links the node knew, or 1 for `logins.revoke`.
     pub count: usize,
-    /// The names of the nodes at which they work until these are linked again.
+    /// The names of the nodes that have not confirmed the revocation.
     pub unreachable: Vec<String>,
 }
 

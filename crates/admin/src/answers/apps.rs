@@ -21,6 +21,9 @@ pub struct AppListing {
     /// One sentence for each value of these files, and each stored protection, that has no effect.
     #[serde(default)]
     pub problems: Vec<String>,
+    /// The names of the nodes that have not confirmed the change of `apps.change`.
+    #[serde(default)]
+    pub unreachable: Vec<String>,
 }
 
 /// The answer of `apps.show`, `apps.secrets` and `apps.set`.
@@ -41,6 +44,8 @@ pub struct AppSettings {
     pub webhooks: Vec<EndpointStatus>,
     /// A sentence for each valid setting that has no effect.
     pub warnings: Vec<String>,
+    /// The names of the nodes that have not confirmed the change of `apps.set`.
+    pub unreachable: Vec<String>,
 }
 
 /// A setting of an app.

@@ -112,7 +112,7 @@ pub struct Refusal {
 pub struct UserChange {
     /// The user after the change.
     pub user: User,
-    /// The names of the nodes that get the change only when they are linked again.
+    /// The names of the nodes that have not confirmed the change.
     pub unreachable: Vec<String>,
 }
 
@@ -120,7 +120,7 @@ pub struct UserChange {
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Erasure {
-    /// The names of the nodes that are not linked.
+    /// The names of the nodes that have not confirmed the erasure.
     pub unreachable: Vec<String>,
 }
 

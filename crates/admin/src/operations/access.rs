@@ -151,18 +151,18 @@ pub(super) struct Revocation {
     id: String,
 }
 
-pub(super) async fn revoke(call: &Call, Revocation { id }: Revocation) -> Result<Done> {
+pub(super) async fn revoke(call: &Call, Revocation { id }: Revocation) -> Result<RevokedLogins> {
     let (valid, _) = call.logins.all().await?;
     let Some((_, login)) = valid.iter().find(|(known, _)| **known == id) else {
         return Err(Code::NotFound.because("no valid login or link has this id"));
     };
     call.logins.revoke_with_derived(&id, login).await?;
-    Ok(Done {})
+    Ok(RevokedLogins { count: 1, unreachable: call.unconfirmed().await })
 }
 
 pub(super) async fn revoke_all(call: &Call, _: Nothing) -> Result<RevokedLogins> {
     let (count, is_complete) = call.logins.revoke_all().await?;
-    let unreachable = call.unreachable().await;
+    let unreachable = call.unconfirmed().await;
     if !is_complete && !unreachable.is_empty() {
         return Err(Code::Conflict.because(format_args!(
             "{count} were revoked, but not the logins that only these nodes know: {}. \

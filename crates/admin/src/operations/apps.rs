@@ -106,6 +106,7 @@ fn describe_app(call: &Call, secrets: Secrets) -> Result<AppSettings> {
         settings,
         webhooks,
         warnings: warnings.into_iter().map(String::from).collect(),
+        unreachable: Vec::new(),
     })
 }
 
@@ -283,6 +284,7 @@ pub(super) async fn set(call: &Call, Set { settings }: Set) -> Result<AppSetting
 
     let mut answer = describe_app(call, Secrets::Hidden)?;
     answer.warnings.extend(former_keys.iter().map(ToString::to_string));
+    answer.unreachable = call.unconfirmed().await;
     Ok(answer)
 }
 
@@ -296,11 +298,13 @@ pub(super) struct Rotation {
 #[derive(Serialize)]
 pub(super) struct Rotated {
     secret: String,
+    /// The names of the nodes that have not confirmed the change.
+    unreachable: Vec<String>,
 }
 
 pub(super) async fn rotate(call: &Call, Rotation { overlap }: Rotation) -> Result<Rotated> {
     let secret = random_secret()?;
     let change = Change::Rotate { secret: secret.clone(), overlap };
     call.parts.apps.change(call.key(), change).await.map_err(refusal)?;
-    Ok(Rotated { secret })
+    Ok(Rotated { secret, unreachable: call.unconfirmed().await })
 }

@@ -109,7 +109,8 @@ pub(super) async fn list_apps(call: &Call, _: Nothing) -> Result<AppListing> {
     let stored = stored.iter().map(brief).collect();
     let files = call.parts.apps.files();
     let problems = call.parts.apps.problems(&call.parts.config.node);
-    Ok(AppListing { is_cluster: call.parts.config.is_cluster(), stored, taken, files, problems })
+    let is_cluster = call.parts.config.is_cluster();
+    Ok(AppListing { is_cluster, stored, taken, files, problems, unreachable: Vec::new() })
 }
 
 #[derive(Deserialize)]
@@ -149,5 +150,6 @@ pub(super) async fn change_app(call: &Call, AppChange { key, change }: AppChange
             .map_err(|error| Code::Conflict.because(format_args!("{error:#}")))
     };
     call.audit.record(&call.by.actor, action, work).await?;
-    list_apps(call, Nothing {}).await
+    let unreachable = call.unconfirmed().await;
+    Ok(AppListing { unreachable, ..list_apps(call, Nothing {}).await? })
 }

@@ -177,6 +177,12 @@ impl Call {
         known.or_else(|| BaseUrl::parse(&format!("{scheme}://{listen}"))).unwrap_or_else(BaseUrl::localhost)
     }
 
+    /// The names of the nodes that have not confirmed the change that this call has made.
+    async fn unconfirmed(&self) -> Vec<String> {
+        let nodes = self.hub.unconfirmed().await.unwrap_or_default();
+        nodes.into_iter().map(|node| self.parts.node_name(node)).collect()
+    }
+
     /// Fails while the node serves nobody. Its store may then lack users and messages.
     fn check_ready(&self) -> Result<()> {
         match self.hub.why_not_ready() {

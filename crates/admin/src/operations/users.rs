@@ -125,11 +125,11 @@ impl Call {
 
     /// The answer to a change of a user.
     async fn changed(&self, user: &UserKey) -> Result<UserChange> {
-        Ok(UserChange { user: self.describe_user(user).await?, unreachable: self.unreachable().await })
+        Ok(UserChange { user: self.describe_user(user).await?, unreachable: self.unconfirmed().await })
     }
 
     /// The names of the nodes that are not linked, or get no data from this one.
-    pub(super) async fn unreachable(&self) -> Vec<String> {
+    async fn unreachable(&self) -> Vec<String> {
         let mut away = self.hub.unlinked().await.unwrap_or_default();
         away.extend(self.hub.status().await.unwrap_or_default().held);
         away.into_iter().map(|node| self.parts.node_name(node)).collect()
@@ -401,7 +401,7 @@ pub(super) async fn restore(call: &Call, Which { user }: Which) -> Result<UserCh
 pub(super) async fn erase(call: &Call, which: Forced) -> Result<Erasure> {
     let user = which.user(call).await?;
     call.parts.api_services.erasure.erase(&[user]).await?;
-    Ok(Erasure { unreachable: call.unreachable().await })
+    Ok(Erasure { unreachable: call.unconfirmed().await })
 }
 
 #[derive(Deserialize)]
