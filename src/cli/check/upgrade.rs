@@ -9,7 +9,7 @@ use crate::cli::{http, operator, status};
 use hongyan_admin::answers::AppSettings;
 use hongyan_config::{App, Config, Loaded, app_settings::AppSetting, contacts::Mode, former::FormerKey};
 use hongyan_core::text::normalise;
-use hongyan_hub::apps::differing_settings;
+use hongyan_hub::apps::{advice, differing_settings};
 use hongyan_support::note;
 use hongyan_words::Pattern;
 use serde::Deserialize;
@@ -159,17 +159,11 @@ fn idle_values(config: &Config, stored: &App, configured: &[App]) -> Vec<String>
     let mut texts = Vec::from_iter(protection.map(|why| format!("{why}. Correct it with hongyan app set")));
     let Some(file) = configured.iter().find(|file| file.key == stored.key) else { return texts };
 
-    if file.secret != stored.secret {
-        texts.push(
-            "the secret in this node's files has no effect, because the cluster stores another one. Apply it \
-             with hongyan app rotate --secret-file, or write the cluster's secret there"
-                .into(),
-        );
-    }
-    for name in differing_settings(file, stored) {
+    let secret = (file.secret != stored.secret).then_some("secret");
+    for name in secret.into_iter().chain(differing_settings(file, stored)) {
         texts.push(format!(
-            "{name} in this node's files has no effect, because the cluster stores another value. Apply it \
-             with hongyan app set, or write the cluster's value there"
+            "{name} in this node's files has no effect, because the cluster stores another value. {}",
+            advice(file, name)
         ));
     }
     texts
@@ -232,7 +226,7 @@ fn app_breaks(config: &Config, node: &Known, app: &OldApp) -> Vec<&'static str> 
             !settings.is("webhooks.before_send", "")
                 && !settings.is("webhooks.before_send_failure", "refuse"),
             "if before_send fails, a configured app refuses the message, and a stored app still lets it pass. \
-             Set webhooks.before_send_failure to refuse or pass",
+             Set webhooks.before_send_failure to refuse, or write pass into each file that has the app",
         ),
         (
             !settings.is("webhooks.unread", "") && !settings.is("webhooks.unread_per_sender", "false"),

@@ -29,6 +29,9 @@ use hongyan_core::{
 use serde::de::IgnoredAny;
 use std::{sync::Arc, time::Duration};
 
+/// The feature level from which the restriction of a chatroom outlasts the room. Older nodes ignore a
+/// restriction from before a dismissal.
+pub(super) const RESTRICTION_LEVEL: u32 = 7;
 /// The name of the record that marks a dismissal as pending.
 const PENDING: &str = "pending";
 /// Records, members or settings that are read or removed at a time.
@@ -88,7 +91,9 @@ impl Hub {
 
         let (dismissal_key, mut dismissal_value) = self.dismissal_fact(group);
         if group.kind == Kind::Chatroom && self.try_level(dismissal::LEVEL).await? {
-            settings.retain(|key| !read::outlasts_room(key));
+            let keeps_restriction = self.try_level(RESTRICTION_LEVEL).await?;
+            let is_restriction = |key: &FactKey| matches!(key, FactKey::Group(GroupSetting::NeedsToken, _));
+            settings.retain(|key| !read::outlasts_room(key) || (is_restriction(key) && !keeps_restriction));
             // The value of a dismissal is usually a `Time`. A `Number` means that these settings stay, and is
             // the time from which on they are valid.
             dismissal_value = Some(FactValue::Number(penalties_since.0));

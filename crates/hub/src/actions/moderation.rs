@@ -1,6 +1,7 @@
 //! Bans from chatrooms, their settings, and the removal of reactions. The caller has checked that the user or
 //! back end who asks may do so. Bans and settings are *facts*: replicated values, of which the latest wins.
 
+use super::dismissals::RESTRICTION_LEVEL;
 use crate::{ActionError, Hub};
 use hongyan_core::{
     discussion::Requests,
@@ -55,18 +56,23 @@ impl Hub {
         self.require_level(rights::LEVEL).await?;
 
         let key = room.clone();
-        let restricted_since =
-            self.read(move |view| read::group_setting(view, &key, GroupSetting::NeedsToken)).await?;
+        let read = self.read(move |view| {
+            Ok((read::group_setting(view, &key, GroupSetting::NeedsToken)?, read::dismissed(view, &key)?))
+        });
+        let (restriction, dismissed) = read.await?;
 
         let mut facts = Vec::new();
         let mut set = |which, value| facts.push((FactKey::Group(which, room.clone()), value));
-        match needs_token {
+        match (needs_token, restriction) {
+            // Older nodes ignore this fact. The node that has closed the room did not know it.
+            (Some(true), Some(fact)) if fact.at < dismissed && self.level() < RESTRICTION_LEVEL => {
+                set(GroupSetting::NeedsToken, fact.value);
+            }
             // The value is the time since which the room needs a token. A new time would evict the users whom
             // the back end has put into the room since then.
-            Some(true) if restricted_since.is_some() => {}
-            Some(true) => set(GroupSetting::NeedsToken, Some(FactValue::Time(self.now()))),
-            Some(false) => set(GroupSetting::NeedsToken, None),
-            None => {}
+            (Some(true), Some(_)) | (None, _) => {}
+            (Some(true), None) => set(GroupSetting::NeedsToken, Some(FactValue::Time(self.now()))),
+            (Some(false), _) => set(GroupSetting::NeedsToken, None),
         }
         match slow_mode {
             Some(0) => set(GroupSetting::SlowMode, None),

@@ -12,7 +12,7 @@
 
 use super::{
     App, Apps,
-    configured::{Entry, Memory, SECRET, fingerprint},
+    configured::{Entry, Memory, advice, fingerprint},
     stored::{Cipher, Sealed, Stored},
     versions,
 };
@@ -281,17 +281,13 @@ impl ClusterApps {
     /// * `node`: the name of this node.
     #[must_use]
     pub fn problems(&self, node: &str) -> Vec<String> {
+        let state = self.state.lock();
         let ignored = |(key, name): &(String, String)| {
-            let command = if name == SECRET {
-                format!("rotate {key} --overlap 0 --secret-file FILE")
-            } else {
-                format!("set {key} {name}=VALUE")
-            };
-            format!(
+            let advice = advice(state.configured_app(key)?, name);
+            Some(format!(
                 "{name} of the app {key} in the files of {node} has no effect, because the cluster keeps \
-                 another value. To apply it, run: hongyan app {command}. Otherwise, write the cluster's value \
-                 into these files"
-            )
+                 another value. {advice}"
+            ))
         };
         let idle = |app: &config::App| {
             let why = app.idle_protection(self.mode).filter(|_| !app.disabled)?;
@@ -305,10 +301,9 @@ impl ClusterApps {
             )
         };
 
-        let state = self.state.lock();
         let refused = state.configured.iter().filter(|app| state.is_refused(app)).map(refused);
         let idle = state.readable().map(|stored| &stored.app).filter_map(idle);
-        state.ignored.iter().map(ignored).chain(refused).chain(idle).collect()
+        state.ignored.iter().filter_map(ignored).chain(refused).chain(idle).collect()
     }
 
     /// Puts the apps of `state` into effect.

@@ -22,7 +22,10 @@ use std::{collections::BTreeMap, sync::Arc};
 const MAX_REPLACED: usize = 64;
 
 /// The name of the secret among the fields of an [`Entry`].
-pub(super) const SECRET: &str = "secret";
+const SECRET: &str = "secret";
+
+/// The setting whose default differs from that of release 0.6.
+const CHECK_FAILURE: &str = "webhooks.before_send_failure";
 
 /// What the files of one node say about an app.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -58,11 +61,34 @@ pub fn differing_settings(file: &config::App, stored: &config::App) -> Vec<&'sta
     let theirs = Entry::of(stored);
     // A stored app can have the default of release 0.6, which lets messages pass.
     let has_check = !file.webhooks.before_send.is_empty();
-    let is_set =
-        |name: &str| ours.get(name).is_some() || (has_check && name == "webhooks.before_send_failure");
+    let is_set = |name: &str| ours.get(name).is_some() || (has_check && name == CHECK_FAILURE);
 
     let names = SETTINGS.iter().map(|setting| setting.name);
     names.filter(|name| *name != "name" && is_set(name) && ours.get(name) != theirs.get(name)).collect()
+}
+
+/// What an operator can do about a field of `file` that has another value in the stored app. `name` is that
+/// of a setting, or `secret`.
+#[must_use]
+pub fn advice(file: &config::App, name: &str) -> String {
+    let key = &file.key;
+    if name == SECRET {
+        format!(
+            "The file's secret may be one that was replaced, and may have leaked. Write the cluster's secret \
+             into the files. Only if the file's secret is new, apply it instead with: hongyan app rotate \
+             {key} --overlap 0 --secret-file FILE"
+        )
+    } else if name == CHECK_FAILURE && Entry::of(file).get(name).is_none() {
+        format!(
+            "A file without this key means \"refuse\". To apply that, run: hongyan app set {key} \
+             {name}=refuse. To keep the cluster's value, write {name} = \"pass\" into the files"
+        )
+    } else {
+        format!(
+            "To apply the file's value, run with that value: hongyan app set {key} {name}=VALUE. To keep the \
+             cluster's value, write it into the files"
+        )
+    }
 }
 
 /// Identifies the apps in the files of a node, without revealing them.

@@ -6,7 +6,7 @@ pub mod differences;
 mod stored;
 mod versions;
 
-pub use configured::{differing_settings, fingerprint};
+pub use configured::{advice, differing_settings, fingerprint};
 
 use hongyan_config::webhooks;
 use hongyan_config::{
