@@ -53,6 +53,8 @@ test('values of a stored app without effect are named before and after the upgra
   function assertNamed({ text }) {
     for (const name of ['secret', 'policy', 'before_send_failure', 'friends_only'])
       assert.match(text, new RegExp(`${name} .*has no effect`));
+    assert.match(text, /secret may be one that was replaced.*app rotate/);
+    assert.match(text, new RegExp(`run: hongyan app set ${KEY} webhooks.before_send_failure=refuse`));
   }
   assertNamed(await check());
 
@@ -91,4 +93,34 @@ test('a node of 0.6 follows the new defaults of an app that this version has sto
 
   await upgrade();
   await assertPhotoEnds(shop.west);
+});
+
+test('old and new nodes agree on the restriction of a room that is created again', { skip }, async (t) => {
+  const { east, west, shop, upgrade } = await mixedCluster(t, { program, level: 6 }, {});
+  const room = { chatroomId: 'staff' };
+  const restrict = () => shop.call('chatroom/settings/set', { ...room, needsToken: true });
+  async function createAgain() {
+    await shop.call('chatroom/destroy', room);
+    await shop.createRoom('staff');
+  }
+  async function assertJoins(outcome) {
+    await settled(east, west);
+    for (const side of [shop, shop.west]) {
+      const eve = await side.connect('eve');
+      assert.equal(await eve.outcome({ t: 'room_join', target: 'staff' }), outcome);
+    }
+  }
+
+  await restrict();
+  await createAgain();
+  await restrict();
+  await assertJoins('out_of_scope');
+
+  await createAgain();
+  await assertJoins('ok');
+
+  await upgrade();
+  await restrict();
+  await createAgain();
+  await assertJoins('out_of_scope');
 });
