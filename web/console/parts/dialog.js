@@ -4,9 +4,9 @@
 
 import { h, setText } from '../../view/dom.js';
 import { Failure } from '../api.js';
-import { t } from '../language.js';
+import { listOf, t } from '../language.js';
 import { button, form } from './form.js';
-import { actions, errorNote, phrase } from './layout.js';
+import { actions, errorNote, note, phrase } from './layout.js';
 import { replacedNote } from './replaced.js';
 
 /** @typedef {import('../types.js').Child} Child */
@@ -45,6 +45,18 @@ function open(title, ...children) {
 /** Shows a result. @param {Child} title @param {...Child} children */
 export function tell(title, ...children) {
   const dialog = open(title, ...children, actions(button(t('close'), () => dialog.close())));
+}
+
+/**
+ * Makes a `done` for `operation`, which says whether the change has reached all nodes.
+ * @param {string} warning the key of the text if it has not
+ * @param {string} [success] the key of the text if it has
+ */
+export function reportReach(warning, success = 'done') {
+  return (/** @type {{unreachable?: string[]}} */ { unreachable = [] }) => {
+    if (unreachable.length > 0) tell(t('user.pending'), note('bad', t(warning, { nodes: listOf(unreachable) })));
+    else toast(t(success));
+  };
 }
 
 /**

@@ -51,6 +51,7 @@ export const en = {
   'list.symbols': 'Line {line}: “{name}” has no letter, digit or Chinese character.',
   'list.id': 'Line {line}: “{name}” has more than 64 bytes, or a control character.',
   'list.more': '{n} entries are invalid in total.',
+  'unconfirmed': 'No confirmation from {nodes}. The change applies there when the link is back.',
   'unreachable': 'No answer from {nodes}. The newest data may be missing.',
   'pages.all': '{n} in total',
   'pages.some': '{n} so far',

@@ -51,6 +51,7 @@ export const zh = {
   'list.symbols': '第 {line} 行：“{name}”不含汉字、字母或数字。',
   'list.id': '第 {line} 行：“{name}”超过 64 字节或含有控制字符。',
   'list.more': '共 {n} 项有误。',
+  'unconfirmed': '节点 {nodes} 尚未确认此操作，链路恢复后才会在其上生效。',
   'unreachable': '节点 {nodes} 无响应，可能缺少最新数据。',
   'pages.all': '共 {n} 条',
   'pages.some': '已显示 {n} 条',

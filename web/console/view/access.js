@@ -4,7 +4,7 @@
 
 import { call } from '../api.js';
 import { dateTime, DAY, HOUR, t, term } from '../language.js';
-import { ask, operation, tell } from '../parts/dialog.js';
+import { ask, operation, reportReach, tell } from '../parts/dialog.js';
 import { button, choice, durations, field } from '../parts/form.js';
 import { badge, bdi, card, code, heading, hint, note, phrase, time } from '../parts/layout.js';
 import { localTable } from '../parts/pages.js';
@@ -42,6 +42,7 @@ function cells(view, { id, name, role, app, via, by, created, expires }) {
   const revoke = operation({ ...view, call }, 'logins.revoke', {
     target: name,
     request: () => ({ id }),
+    done: reportReach('unconfirmed'),
     isDanger: true,
     isInRow: true,
   });

@@ -4,10 +4,10 @@
 
 import { h } from '../../view/dom.js';
 import { call } from '../api.js';
-import { t } from '../language.js';
+import { listOf, t } from '../language.js';
 import { ask, tell } from '../parts/dialog.js';
 import { button, choice, field } from '../parts/form.js';
-import { bdi, heading, hint, phrase } from '../parts/layout.js';
+import { bdi, heading, hint, note, phrase } from '../parts/layout.js';
 import { copyable } from '../parts/transfer.js';
 
 /** @typedef {import('../types.js').View} View */
@@ -32,10 +32,14 @@ export function appFrame(view, ...content) {
   ];
 }
 
-/** @param {string} name of the app @param {string} key @param {string} secret */
-export function tellSecret(name, key, secret) {
+/**
+ * @param {string} name of the app @param {string} key @param {string} secret
+ * @param {string[]} [unreachable] the nodes that have not confirmed a new secret
+ */
+export function tellSecret(name, key, secret, unreachable = []) {
   tell(
     phrase('secret.title', name),
+    unreachable.length > 0 && note('bad', t('unconfirmed', { nodes: listOf(unreachable) })),
     h('h3', {}, t('app.key')),
     copyable(key),
     h('h3', {}, t('app.secret')),

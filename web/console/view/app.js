@@ -5,7 +5,7 @@
 import { fill, h } from '../../view/dom.js';
 import { DAY, hasText, HOUR, listOf, t, term } from '../language.js';
 import { changedSettings, settingText } from '../model/settings.js';
-import { ask, operation, toast } from '../parts/dialog.js';
+import { ask, operation, reportReach, toast } from '../parts/dialog.js';
 import { button, checkbox, choice, durations, field, form, textArea } from '../parts/form.js';
 import { actions, card, code, facts, hint, note, phrase } from '../parts/layout.js';
 import { appFrame, tellSecret } from './app-frame.js';
@@ -32,7 +32,7 @@ export async function appView(view) {
     fields: () =>
       choice(t('apps.rotate.overlap'), 'overlap', [...durations(7 * DAY, DAY, HOUR), ['0', t('apps.rotate.now')]]),
     request: ({ overlap }) => ({ overlap: Number(overlap) }),
-    done: ({ secret }) => tellSecret(view.appName, key, secret),
+    done: ({ secret, unreachable }) => tellSecret(view.appName, key, secret, unreachable),
     isDanger: true,
   });
 
@@ -127,8 +127,7 @@ function confirmChanges(view, settings) {
   }
 
   async function submit() {
-    await view.call('apps.set', { settings });
-    toast(t('settings.saved'));
+    reportReach('unconfirmed', 'settings.saved')(await view.call('apps.set', { settings }));
     view.refresh();
   }
 

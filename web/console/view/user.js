@@ -6,7 +6,7 @@ import { h } from '../../view/dom.js';
 import { Failure } from '../api.js';
 import { listOf, t, term } from '../language.js';
 import { isBanned } from '../model/verdict.js';
-import { operation, tell, toast } from '../parts/dialog.js';
+import { operation, reportReach, tell } from '../parts/dialog.js';
 import { button, field } from '../parts/form.js';
 import {
   actions,
@@ -78,17 +78,6 @@ function sessionTable({ sessions, unreachable }) {
     return hint(unreachable.length > 0 ? t('user.sessions.unknown') : t('user.sessions.empty'));
   const rows = sessions.map(({ node, text }) => [node, bdi(text)]);
   return table([t('column.node'), t('column.detail')], rows);
-}
-
-/**
- * Makes a `done` for `operation`, which says whether the change has reached all nodes.
- * @param {string} warning the key of the text if it has not
- */
-function reportReach(warning) {
-  return (/** @type {{unreachable: string[]}} */ { unreachable }) => {
-    if (unreachable.length > 0) tell(t('user.pending'), note('bad', t(warning, { nodes: listOf(unreachable) })));
-    else toast(t('done'));
-  };
 }
 
 /** Options of `operation` for a ban from the app. @param {{id: string, name: string}} user */
