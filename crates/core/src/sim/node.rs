@@ -117,8 +117,6 @@ impl Node {
         let store = self.shares_store.then_some(1);
         let options = Options {
             founders: self.founders,
-            // Both values of `replication.acks` occur in a cluster.
-            replicated: self.id.0 % 2 == 1,
             store,
             doubtful: self.doubtful.clone(),
             required: self.required.clone(),
