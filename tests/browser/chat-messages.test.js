@@ -59,19 +59,19 @@ describe('the chat page', () => {
   });
 
   it('takes a recalled text out of the announcements for screen readers', async (t) => {
-    const gus = await Person.login('Gus');
-    const hal = client({ url: Person.server.origin });
-    t.after(() => hal.disconnect());
-    await hal.connect(await Person.server.token('hal'));
-    const announced = (hasText) => gus.page.locator('#announce p', { hasText });
+    const quin = await Person.login('Quin');
+    const rolf = client({ url: Person.server.origin });
+    t.after(() => rolf.disconnect());
+    await rolf.connect(await Person.server.token('rolf'));
+    const announced = (hasText) => quin.page.locator('#announce p', { hasText });
 
-    const sent = await hal.send(text('The code is 4711', 'gus'));
+    const sent = await rolf.send(text('The code is 4711', 'quin'));
     await announced('4711').waitFor({ state: 'attached' });
-    await hal.recall(sent);
-    await hal.send(text('Wrong chat', 'gus'));
+    await rolf.recall(sent);
+    await rolf.send(text('Wrong chat', 'quin'));
     await announced('Wrong chat').waitFor({ state: 'attached' });
     assert.equal(await announced('4711').count(), 0);
-    await gus.leave();
+    await quin.leave();
   });
 
   it('plays a sound for messages of other chats until it is muted, and leaves keys to the input method', async () => {
