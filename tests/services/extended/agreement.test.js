@@ -162,7 +162,7 @@ describe('agreement', { concurrency: true }, () => {
       await heal();
       for (const [name, login] of Object.entries(logins)) assert.deepEqual(await statuses(login), [401, 401], name);
       assert.deepEqual(await statuses(fresh), [200, 200]);
-      assert.match(output, /west is not linked/);
+      assert.match(output, /have not confirmed the change.*: west\n/);
     });
   });
 });
