@@ -228,7 +228,7 @@ impl SetClosing {
 
 call! {
     /// Closes chatrooms. Their members leave. A new room with the same id has none of their messages and
-    /// attributes. The mutes and bans of users stay, and so does `needsToken`.
+    /// attributes. The mutes and bans of users stay, and from feature level 7 on also `needsToken`.
     Close("chatroom/destroy") {
         /// The rooms.
         rooms: Users<100> = "chatroomId",
