@@ -150,9 +150,6 @@ impl Memory {
                 } else if !is_newer || !self.has_accepted(&entry, SECRET) {
                     wanted.push(SECRET);
                 }
-            } else if served.is_some() && place.is_none() {
-                // Another node has stored the app, with a secret that this node's files never had.
-                wanted.push(SECRET);
             }
 
             entry.is_applied = last.is_applied && entry.secret == last.secret;
@@ -284,18 +281,6 @@ mod tests {
         assert_eq!(cluster.secrets(), ["second"]);
         assert_eq!(cluster.stored.app.name, "Shop");
         assert!(cluster.stored.app.profile.name);
-    }
-
-    #[test]
-    fn an_unknown_secret_is_reported_even_if_the_node_has_served_it() {
-        let mut cluster = Cluster::new();
-        for (secret, is_ignored) in [("first", false), ("other", true)] {
-            let served = file(secret, "");
-            let entry =
-                cluster.memory.follow("north", &served, Some(&served), &mut cluster.stored, cluster.now);
-            assert_eq!(entry.ignored.contains_key(SECRET), is_ignored, "{secret}");
-        }
-        assert_eq!(cluster.secrets(), ["first"]);
     }
 
     #[test]
