@@ -80,6 +80,8 @@ pub enum Change {
 pub(super) struct State {
     /// The apps of the configuration and of `apps.toml`.
     pub configured: Vec<config::App>,
+    /// Since when this node has had these apps.
+    configured_at: Timestamp,
     /// The apps of the cluster. `None`: this node cannot decrypt it, and refuses its users.
     pub stored: BTreeMap<String, Option<Stored>>,
     /// The record names of each app's [`versions`], as last loaded. The next change removes these records.
@@ -253,7 +255,11 @@ impl ClusterApps {
             hub: hub.clone(),
             cipher: Cipher::load(config)?,
             mode: Mode::of(config),
-            state: Mutex::new(State { configured: config.all_apps()?, ..State::default() }),
+            state: Mutex::new(State {
+                configured: config.all_apps()?,
+                configured_at: hub.now(),
+                ..State::default()
+            }),
             replace: Box::new(replace),
             updating: tokio::sync::Mutex::default(),
             reconfigured: Notify::new(),
@@ -265,6 +271,9 @@ impl ClusterApps {
     /// Replaces the apps of the configuration and of `apps.toml`.
     pub fn configure(&self, configured: Vec<config::App>) {
         let mut state = self.state.lock();
+        if state.configured != configured {
+            state.configured_at = self.hub.now();
+        }
         state.configured = configured;
         self.apply(&mut state);
         self.reconfigured.notify_one();
@@ -350,7 +359,9 @@ impl ClusterApps {
         }
 
         let mut stored = BTreeMap::new();
+        let mut written = Vec::new();
         for Record { name, at, value, .. } in app_records {
+            written.push((name.clone(), at));
             let versions = versions_by_app.remove(&*name).unwrap_or_default();
             let app = self.cipher.open(&name, value).and_then(|record| versions::merge(at, record, versions));
             if app.is_none() {
@@ -361,6 +372,13 @@ impl ClusterApps {
 
         let memories = self.read_memories().await?;
         let mut state = self.state.lock();
+
+        // An app that is older than this node's files has not replaced them. The node has only learnt of it late.
+        for (key, at) in written {
+            if at < state.configured_at && !state.stored.contains_key(&*key) {
+                state.served.remove(&*key);
+            }
+        }
         state.stored = stored;
         state.versions = version_names;
         state.memories = memories;
