@@ -16,7 +16,7 @@ def link(node: Node) -> list[str]:
 
 def write(program: pathlib.Path, work: pathlib.Path, clock: Clock) -> list[Node]:
     """Returns the stopped nodes. East has the authority, has removed north, and has a message that west lacks."""
-    with Node(program, work / "east", "east", clock, more="[replication]\nacks = 1\n") as east, \
+    with Node(program, work / "east", "east", clock, more="[replication]\nacks = 0\n") as east, \
             Node(program, work / "west", "west", clock) as west:
         def say(node: Node, words: str) -> None:
             Backend(node)("message/private/publish", fromUserId="ann", toUserId="bo", **text(words))

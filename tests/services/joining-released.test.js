@@ -21,7 +21,7 @@ async function reviveAndGrow(t, recording) {
   await Promise.all([serve(east), serve(west)]);
   await healthy(east, west);
 
-  // West has inherited this setting. `check` does not print it, because it has the default value.
+  // West has inherited this setting. Releases up to 0.6 have recorded 1, which `check` omits as the default.
   const settings = join(west.directory, 'data/cluster/settings.toml');
   writeFileSync(settings, readFileSync(settings, 'utf8').replace('replication.acks = 1', 'replication.acks = 0'));
   assert.match(await west.succeeds('check'), /replication.acks = 0/);
