@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { createHmac, randomUUID } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
 import jsQR from 'jsqr';
+import { settled } from '../support/admin.js';
 import { Cluster } from '../support/cluster.js';
 import { open } from '../support/frame-client.js';
 import { binary } from '../support/node-process.js';
@@ -281,6 +282,7 @@ describe('two nodes', () => {
 
     await request(east, codes[1]);
     await Promise.all(Array.from({ length: 49 }, () => signIn(east, 'jo')));
+    await settled(east, west);
     assert.deepEqual(
       [(await offer(east, token)).code, (await confirm(west, token, codes[1])).code],
       ['too_many_devices', 'too_many_devices'],
