@@ -281,7 +281,8 @@ describe('two nodes', () => {
     assert.ok((await offer(east, token)).link);
 
     await request(east, codes[1]);
-    await Promise.all(Array.from({ length: 49 }, () => signIn(east, 'jo')));
+    // One at a time, because a sign-in waits only 2 s for those before it.
+    for (let i = 0; i < 49; i++) await signIn(east, 'jo');
     await settled(east, west);
     assert.deepEqual(
       [(await offer(east, token)).code, (await confirm(west, token, codes[1])).code],
